@@ -85,10 +85,22 @@ package struct KubernetesAPI: Sendable {
   /// Returns a node, or nil if it has not registered.
   /// - Throws: `Failure` (`invalidInput`) for an invalid name, because it becomes part of a path.
   package func node(_ name: String) async throws -> NodeStatus? {
+    try await get(node: name, in: "/api/v1/nodes").map { NodeStatus($0) }
+  }
+
+  /// Returns when a kubelet last renewed its node's lease: `2026-01-31T12:00:00.250000Z`.
+  ///
+  /// It does so when it starts, and then every 10 s. Before Kubernetes 1.14, the result is nil.
+  package func leaseRenewal(of node: String) async throws -> String? {
+    let leases = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
+    return try await get(node: node, in: leases)?["spec"]?["renewTime"]?.string
+  }
+
+  private func get(node name: String, in collection: String) async throws -> JSONValue? {
     guard name.utf8.allSatisfy({ $0.isNameByte }) else {
       throw Failure(.invalidInput, "invalid node name")
     }
-    return try await get("/api/v1/nodes/\(name)").map { NodeStatus($0) }
+    return try await get("\(collection)/\(name)")
   }
 
   private func write(

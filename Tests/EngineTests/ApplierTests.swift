@@ -111,6 +111,14 @@ import Values
     state: StateFolder,
     answering objects: [String: [JSONValue]]
   ) -> Applier {
+    applier(hosts, state: state, api: ClusterClients.answering(objects))
+  }
+
+  private func applier(
+    _ hosts: [ScriptedTransport],
+    state: StateFolder,
+    api: @escaping ClusterClients.SimulatedServers
+  ) -> Applier {
     let admin = Credential(certificate: "", key: Sensitive(""))
     return applier(
       hosts,
@@ -119,7 +127,7 @@ import Values
       pki: PKIBundle(authorities: [.cluster: admin], leaves: [.admin: admin]),
       patience: .zero,
       roles: [.controlPlane, .worker],
-      servers: ClusterClients.answering(objects)
+      servers: api
     )
   }
 
@@ -344,6 +352,43 @@ import Values
       } catch let failure as Failure {
         #expect(isBroken && failure.kind == .deadline)
         #expect(failure.what.contains("until b is Ready, which the last run has changed"))
+      }
+    }
+  }
+
+  /// The kubelet started at second 40.75; `lease` is the second of its renewal, or an HTTP status.
+  @Test(
+    "the last report of the former kubelet does not count for the new one",
+    arguments: [
+      ("38", "41.000000", false), ("39", "39.500000", false), ("40", "40.700000", false),
+      ("40", "40.900000", true), ("41", "39.500000", true), ("40", "404", true),
+      ("40", "403", true),
+    ]
+  )
+  func formerReport(_ report: String, _ lease: String, _ passes: Bool) async throws {
+    try await with { state in
+      let ready: JSONValue = [
+        "type": "Ready", "status": "True",
+        "lastHeartbeatTime": .string("1970-01-01T00:01:\(report)Z"),
+      ]
+      let node: JSONValue = ["metadata": ["name": "a"], "status": ["conditions": [ready]]]
+      let answer: JSONValue = [
+        "items": [node], "spec": ["renewTime": .string("1970-01-01T00:01:\(lease)Z")],
+      ]
+      let host = ScriptedTransport(host: "a") { _ in
+        ScriptResult(exitCode: 0, standardOutput: "9875000 90 12.00 102.875", standardError: "")
+      }
+      let applier = applier([host], state: state) { _, _, _ in
+        { _, path, _ in
+          let status = path.hasSuffix("/kube-node-lease/leases/a") ? Int(lease) : nil
+          return SecureClient.Reply(status: status ?? 200, body: answer.encoded)
+        }
+      }
+      do {
+        try await applier.awaitReports(of: ["a"])
+        #expect(passes)
+      } catch let failure as Failure {
+        #expect(!passes && failure.why?.hasPrefix("a: its new kubelet has not reported") == true)
       }
     }
   }

@@ -62,7 +62,8 @@ struct SimulatedAccess: HostAccess, Transport {
   }
 
   func start(of service: String) async throws -> ServiceStart? {
-    try await answering().runs(service) ? ServiceStart(time: "1", age: .seconds(3600)) : nil
+    guard try await answering().runs(service) else { return nil }
+    return ServiceStart(earliest: "1", latest: "1", age: .seconds(3600))
   }
 
   // MARK: Scripts

@@ -68,22 +68,59 @@ extension Applier {
   func awaitReports(of hosts: [String]) async throws {
     guard !hosts.isEmpty else { return }
     let starts = try await fleet.all(of: hosts) { try await $0.access.start(of: Kubelet.name) }
+      .compactMapValues(\.self)
     let watch = watch(.workers, hosts: hosts)
     let what = "\(hosts.joined(separator: ", ")) \(hosts.count == 1 ? "is" : "are") Ready again"
+    var doubtful: [String: ServiceStart] = [:]
+    func problem(_ nodes: [String: NodeStatus]) -> String? {
+      doubtful = starts.filter { $1.mayFollow(report: nodes[$0]?.reported ?? "") }
+      let waiting = hosts.compactMap { host -> String? in
+        guard let node = nodes[host] else { return "\(host) has no node" }
+        guard node.ready else { return "\(host): \(node.reason)" }
+        guard let start = starts[host] else { return "\(host): the kubelet does not run" }
+        return (node.reported ?? "") < start.earliest ? Self.silent(host) : nil
+      }
+      return waiting.isEmpty ? nil : waiting.joined(separator: "; ")
+    }
     do {
-      try await gate.until(what, nodesOf: hosts, watch.check) { nodes in
-        let waiting = hosts.compactMap { host -> String? in
-          guard let node = nodes[host] else { return "\(host) has no node" }
-          guard node.ready else { return "\(host): \(node.reason)" }
-          guard let start = starts[host] ?? nil else { return "\(host): the kubelet does not run" }
-          return (node.reported ?? "") < start.time
-            ? "\(host): its new kubelet has not reported" : nil
-        }
-        return waiting.isEmpty ? nil : waiting.joined(separator: "; ")
+      try await gate.until(what, nodesOf: hosts, watch.check, problem)
+      if !doubtful.isEmpty {
+        try await gate.until(what, host: nil, watch.check) { try await leaseProblem(doubtful) }
+        try await Task.sleep(for: min(Self.firstReport, gate.patience))
+        try await gate.until(what, nodesOf: hosts, watch.check, problem)
       }
     } catch let failure as Failure where failure.kind == .deadline {
       throw await diagnosed(failure, stage: .workers, hosts: hosts)
     }
     await events(.gatePassed(what))
+  }
+
+  /// How long after its first lease a kubelet has reported its node.
+  private static let firstReport = Duration.seconds(1)
+
+  private static func silent(_ host: String) -> String {
+    "\(host): its new kubelet has not reported"
+  }
+
+  /// Names the hosts whose kubelets have not renewed their leases since they started.
+  ///
+  /// Reports have whole seconds, so the last one of the former kubelet can look like the first one
+  /// of the new kubelet. Leases have microseconds.
+  private func leaseProblem(_ starts: [String: ServiceStart]) async throws -> String? {
+    do {
+      return try await gate.clients.withAnyAPI { api in
+        var waiting: [String] = []
+        for (host, start) in starts.sorted(by: { $0.key < $1.key }) {
+          guard let renewal = try await api.leaseRenewal(of: gate.nodeName(of: host)) else {
+            continue
+          }
+          if renewal < start.latest { waiting.append(Self.silent(host)) }
+        }
+        return waiting.isEmpty ? nil : waiting.joined(separator: "; ")
+      }
+    } catch let failure as Failure where failure.kind.isAccessDenied {
+      // An operator of EKS may have permission for nodes only.
+      return nil
+    }
   }
 }

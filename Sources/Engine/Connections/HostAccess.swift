@@ -43,18 +43,6 @@ package protocol HostAccess: Sendable {
   func start(of service: String) async throws -> ServiceStart?
 }
 
-/// When a service of a host started.
-package struct ServiceStart: Sendable {
-  /// By the host's clock, as the API writes times.
-  package var time: String
-  package var age: Duration
-
-  package init(time: String, age: Duration) {
-    self.time = time
-    self.age = age
-  }
-}
-
 /// A host that runs scripts over its transport.
 package struct ScriptedHost: HostAccess {
   let transport: any Transport
@@ -148,19 +136,6 @@ package struct ScriptedHost: HostAccess {
   }
 
   package func start(of service: String) async throws -> ServiceStart? {
-    // systemd counts from the boot. Both parts are rounded down, so the time is never too late.
-    let script = """
-      start=$(systemctl show -p ExecMainStartTimestampMonotonic \(Shell.quote("\(service).service")))
-      start=${start#*=}
-      [ "${start:-0}" -gt 0 ] || exit 0
-      start=$((start / 1000000))
-      boot=$(sed -n 's/^btime //p' /proc/stat)
-      now=$(sed 's/[. ].*//' /proc/uptime)
-      echo "$(date -u -d "@$((boot + start))" +%Y-%m-%dT%H:%M:%SZ) $((now - start))"
-
-      """
-    let words = try await read(script).standardOutput.split(whereSeparator: \.isWhitespace)
-    guard words.count == 2, let age = Int(words[1]) else { return nil }
-    return ServiceStart(time: String(words[0]), age: .seconds(age))
+    ServiceStart(answer: try await read(ServiceStart.script(for: service)).standardOutput)
   }
 }
