@@ -32,6 +32,8 @@ extension Play {
       node.runs("kubelet"), !node.isFull
     else { return }
     mistake.make(in: &cluster, host: index)
+    // This run clears the warnings of the last one, so the next `up` has to run again.
+    last = nil
     let (outcome, wroteNothing) = await owner.run(.up, cluster)
     result.log.append("\(step): \(outcome)")
     if case .failed = outcome, wroteNothing { return }
