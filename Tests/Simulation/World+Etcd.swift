@@ -125,10 +125,14 @@ extension World {
     // etcd exits unless the initial cluster has its name with exactly its address.
     let own = initial.split(separator: ",").filter { $0.hasPrefix("\(name)=") }
     guard own == ["\(name)=\(url)"] else { return false }
-    let cluster = etcds.lastIndex { etcd in
-      isNew
-        ? etcd.founding == initial && etcd.members.contains { $0.peerURL == url }
-        : etcd.members.contains { $0.peerURL == url && !etcd.started.contains($0.id) }
+    let cluster = etcds.indices.last { index in
+      let etcd = etcds[index]
+      guard !isNew else {
+        return etcd.founding == initial && etcd.members.contains { $0.peerURL == url }
+      }
+      // Nobody can join a cluster that a restore has replaced on all its hosts.
+      return etcd.members.contains { $0.peerURL == url && !etcd.started.contains($0.id) }
+        && (!etcd.isReplaced || hosts.values.contains { $0.disk.member?.cluster == index })
     }
     if let cluster, let member = etcds[cluster].members.first(where: { $0.peerURL == url }),
       !etcds[cluster].started.contains(member.id)
