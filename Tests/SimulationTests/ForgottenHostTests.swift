@@ -18,6 +18,16 @@ import Testing
     #expect(result.violations.isEmpty, "\(result)")
   }
 
+  @Test func aDiskThatReturnsStartsNoSecondCluster() async {
+    let result = await Simulation.run([
+      .roles("a", Self.all), .roles("b", Self.all), .roles("c", Self.all), .up,
+      .run(.backUp, killedAfter: nil), .replace("a"), .unmount("c"), .roles("b", []),
+      .run(.restoreBackup, killedAfter: 5), .mount("c"), .up,
+    ])
+    #expect(result.violations.isEmpty, "\(result)")
+    #expect(result.log[3].contains("c: holds etcd"), "\(result)")
+  }
+
   @Test(arguments: [Command.replaceTokenKey, .replaceSecretsKey, .replaceAuthority(.cluster)])
   func keysStayWhileItsAPIServerServesTheCluster(_ command: Command) async {
     let result = await Simulation.run([

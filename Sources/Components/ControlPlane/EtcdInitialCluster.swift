@@ -18,7 +18,7 @@ package struct EtcdInitialCluster: Sendable, Equatable, Codable {
   package var members: [String]
   package var state: State
   /// Whether a restore has made the data of the first member, before etcd started there.
-  private(set) var isRestored: Bool?
+  package private(set) var isRestored: Bool?
 
   package init(members: [String], state: State) {
     self.members = members

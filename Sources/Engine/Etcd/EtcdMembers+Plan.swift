@@ -6,7 +6,7 @@ import Resources
 import Values
 
 extension EtcdMembers {
-  /// What to do if a member does not start, because another one is outside the spec.
+  /// What to do if a member does not start, because the host of another one has lost the role.
   package var advice: String? {
     missing.isEmpty ? nil : "if these hosts had members: " + Self.returning(missing)
   }

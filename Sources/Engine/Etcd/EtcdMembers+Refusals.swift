@@ -56,6 +56,27 @@ extension EtcdMembers {
     }
   }
 
+  /// Checks that no host of `holders` would start the former etcd beside the one that an unfinished
+  /// restore has made.
+  ///
+  /// A restore cannot move data out of the way whose disk is not mounted.
+  /// - Throws: `Failure` (`state`).
+  static func requireRestoredData(on holders: [String], _ record: EtcdRecord) throws {
+    let initial = record.initialClusters
+    guard record.release == nil,
+      let first = holders.first(where: { initial[$0]?.isRestored == true }),
+      let other = holders.first(where: { $0 != first && initial[$0]?.state != .existing })
+    else { return }
+    throw Failure(
+      .state,
+      host: other,
+      "holds etcd's data from before the restore on \(first)",
+      why: "it would start a second cluster; maybe its disk was not mounted during the restore",
+      remedy: "run the restore again, which moves this data out of the way; or delete it: "
+        + resetMember(other)
+    )
+  }
+
   /// Its certificates may have expired, which `up` repairs only without a change of members.
   private static let startOthers =
     "restore the former roles in the spec and run `kubewright up`, which starts etcd and renews its "

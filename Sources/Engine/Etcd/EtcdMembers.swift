@@ -92,7 +92,7 @@ package struct EtcdMembers: Sendable, Equatable {
   package var postponed: [String] = []
   /// Whether no member answers, so that only a later survey can compare them with the spec.
   package var isUnknown = false
-  /// Hosts outside the spec that may have members, if no member answers.
+  /// Hosts without the role that may have members, if no member answers.
   package var missing: [String] = []
   /// Hosts whose members can answer requests now.
   package var present: [String] = []
@@ -106,6 +106,7 @@ package struct EtcdMembers: Sendable, Equatable {
   package func recordWhenDone(_ cluster: ClusterSpec) -> EtcdRecord {
     var record = record
     record.isFormed = true
+    record.release = cluster.kubernetes.version
     guard !isUnknown else { return record }
     record.learners = nil
     let members = cluster.hosts(with: .etcd).map(\.name)
@@ -121,6 +122,7 @@ package struct EtcdMembers: Sendable, Equatable {
       isFormed: found.record.isFormed,
       adoptedData: found.record.adoptedData
     )
+    record.release = found.record.release
     let founding = EtcdInitialCluster.founding(hosts)
     for host in hosts {
       record.initialClusters[host.name] = found.record.initialClusters[host.name] ?? founding
@@ -140,14 +142,17 @@ package struct EtcdMembers: Sendable, Equatable {
         throw Self.noAnswer("leave", host.name, Self.returning(former.map(\.name)))
       }
       let holders = hosts.map(\.name).filter(found.withData.contains)
-      if !found.isRestored { try Self.requireFormerAddress(of: holders, found) }
+      if !found.isRestored {
+        try Self.requireRestoredData(on: holders, found.record)
+        try Self.requireFormerAddress(of: holders, found)
+      }
       isUnknown = true
       record.learners = found.record.learners
       if record.isFormed {
         postponed = empty.map(\.name)
-        missing = found.record.initialClusters.keys.sorted().filter { name in
-          !cluster.hosts.contains { $0.name == name }
-        }
+        // Also a worker that was left out of this run because it does not answer.
+        let seen = Set((hosts + found.withoutData).map(\.name))
+        missing = found.record.initialClusters.keys.sorted().filter { !seen.contains($0) }
         // They stay on record until the member list tells.
         for name in missing {
           record.initialClusters[name] = found.record.initialClusters[name]

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Components
+import Values
 
 /// What the state folder keeps about etcd's members.
 package struct EtcdRecord: Sendable, Equatable, Codable {
@@ -13,6 +14,8 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
   package var adoptedData: [String: String]?
   /// Hosts that an unfinished run was to add, and that may have no vote yet; nil if there are none.
   package var learners: [String]?
+  /// The release of Kubernetes that used the data at the end of the last run, if it is known.
+  var release: KubernetesVersion?
 
   /// Existing state folders have these keys.
   private enum CodingKeys: String, CodingKey {
@@ -20,6 +23,7 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
     case isFormed
     case adoptedData
     case learners
+    case release
   }
 
   package init(

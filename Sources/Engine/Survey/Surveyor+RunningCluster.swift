@@ -195,7 +195,10 @@ extension Surveyor {
     let hosts = facts.filter { $0.value.manifestCluster == cluster.name }
     // Before etcd has data, no API server has run, and any spec will do.
     guard hosts.values.contains(where: { $0.paths.contains(Self.data) }) else { return }
-    running.add(try await installations(on: Array(hosts.keys)), of: cluster)
+    let installed = try await installations(on: Array(hosts.keys))
+    running.add(installed, of: cluster)
+    guard installed.values.allSatisfy({ $0.apiServer == nil }) else { return }
+    running.recorded = try state.etcd().release
   }
 
   /// Adds the API servers that were not asked or did not answer, if they run a newer minor.

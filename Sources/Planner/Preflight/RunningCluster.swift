@@ -34,6 +34,10 @@ package struct RunningCluster: Sendable, Equatable {
 
   /// The release that each API server runs, by host name; without any, that of the newest kubelet.
   package var releases: [String: KubernetesVersion]
+  /// The release of the last complete run, if no host has an API server that could tell.
+  ///
+  /// Another operator may have upgraded since, so it only forbids older minors.
+  package var recorded: KubernetesVersion?
   /// The release that each etcd member runs, by host name.
   package var etcd: [String: KubernetesVersion]
   /// The address of the service `kubernetes`, the first of the service network.
@@ -86,17 +90,21 @@ package struct RunningCluster: Sendable, Equatable {
   /// An older minor does not read what a newer one wrote to etcd.
   private func releaseFaults(_ cluster: ClusterSpec) -> [Failure] {
     let wanted = cluster.kubernetes.version
-    return releases.sorted { $0.key < $1.key }.compactMap { host, running in
+    func fault(_ host: String?, _ running: KubernetesVersion) -> Failure? {
       guard wanted.minor < running.minor else { return nil }
       return Failure(
         .preflight,
         host: host,
-        "runs Kubernetes \(running), which cannot go back to \(wanted)",
+        (host == nil ? "the cluster last ran" : "runs")
+          + " Kubernetes \(running), which cannot go back to \(wanted)",
         why: "an older minor does not read what a newer one wrote to etcd",
         remedy: "set kubernetes.version to a release of \(running.minor) or later, or run "
           + "`kubewright restore` with a backup from before the upgrade"
       )
     }
+    let faults = releases.sorted { $0.key < $1.key }.compactMap { fault($0, $1) }
+    guard faults.isEmpty, let recorded, let last = fault(nil, recorded) else { return faults }
+    return [last]
   }
 
   private func etcdFaults(_ cluster: ClusterSpec) -> [Failure] {
