@@ -52,7 +52,8 @@ extension ServiceStart {
     // The kernel has rounded the time of the boot down too, so this is up to 2 s early.
     let earliest = boot + start.rounded(.down)
     // Not every `date` knows nanoseconds, and a container may have an uptime of its own.
-    let exact = seconds(3).map { $0 - uptime + start } ?? .infinity
+    let now = words[3].hasSuffix(".") ? nil : seconds(3)
+    let exact = now.map { $0 - uptime + start } ?? .infinity
     let latest = (earliest...earliest + 2).contains(exact) ? exact : earliest + 2
     func text(_ time: Double) -> String {
       Date(timeIntervalSince1970: time.rounded(.down)).ISO8601Format()
