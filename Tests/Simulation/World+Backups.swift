@@ -40,6 +40,9 @@ extension World {
         guard host.runs("etcd"), let data = host.disk.member else { return Self.result(false) }
         hosts[name]?.disk.snapshots[Self.snapshotPath] = snapshots.count
         snapshots.append(etcds[data.cluster])
+      case "systemctl" where words.starts(with: ["systemctl", "is-enabled", "etcd.service"]):
+        let answer = host.disk.startsEtcd ? "enabled\n" : "disabled\n"
+        return ScriptResult(exitCode: 0, standardOutput: answer, standardError: "")
       case "[" where words[1] == "-s": return Self.result(host.disk.snapshots[words[2]] != nil)
       default: continue
       }

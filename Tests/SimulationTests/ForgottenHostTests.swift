@@ -23,9 +23,22 @@ import Testing
       .roles("a", Self.all), .roles("b", Self.all), .roles("c", Self.all), .up,
       .run(.backUp, killedAfter: nil), .replace("a"), .unmount("c"), .roles("b", []),
       .run(.restoreBackup, killedAfter: 5), .mount("c"), .up,
+      .run(.restoreBackup, killedAfter: nil),
     ])
     #expect(result.violations.isEmpty, "\(result)")
     #expect(result.log[3].contains("c: holds etcd"), "\(result)")
+    #expect(result.log[4].hasSuffix("applied"), "\(result)")
+  }
+
+  /// The certificates expire, so that the restored member does not answer.
+  @Test("disks return after a restore that was cut off", arguments: 1...16)
+  func returningDisk(changes: Int) async {
+    let result = await Simulation.run([
+      .roles("a", Self.all), .roles("b", Self.all), .roles("c", Self.all), .up,
+      .run(.backUp, killedAfter: nil), .unmount("b"), .unmount("c"),
+      .run(.restoreBackup, killedAfter: changes), .pass(days: 400), .mount("b"), .mount("c"), .up,
+    ])
+    #expect(result.violations.isEmpty, "\(result)")
   }
 
   @Test(arguments: [Command.replaceTokenKey, .replaceSecretsKey, .replaceAuthority(.cluster)])

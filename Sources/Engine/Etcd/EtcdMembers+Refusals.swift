@@ -61,11 +61,15 @@ extension EtcdMembers {
   ///
   /// A restore cannot move data out of the way whose disk is not mounted.
   /// - Throws: `Failure` (`state`).
-  static func requireRestoredData(on holders: [String], _ record: EtcdRecord) throws {
-    let initial = record.initialClusters
-    guard record.release == nil,
+  static func requireRestoredData(on holders: [String], _ found: CurrentState) throws {
+    let initial = found.record.initialClusters
+    // The record names a new member before it starts.
+    func hasJoined(_ host: String) -> Bool {
+      initial[host]?.state == .existing && !found.disabled.contains(host)
+    }
+    guard found.record.isRestoring == true,
       let first = holders.first(where: { initial[$0]?.isRestored == true }),
-      let other = holders.first(where: { $0 != first && initial[$0]?.state != .existing })
+      let other = holders.first(where: { $0 != first && !hasJoined($0) })
     else { return }
     throw Failure(
       .state,
@@ -85,9 +89,7 @@ extension EtcdMembers {
   /// Checks that a new etcd cluster would not replace an existing one.
   /// - Throws: `Failure` (`state`).
   static func requireNoData(_ found: CurrentState, in cluster: ClusterSpec) throws {
-    // Also a worker that was left out of this run because it does not answer.
-    let seen = Set(found.withoutData.map(\.name) + cluster.hosts(with: .etcd).map(\.name))
-    let gone = found.record.initialClusters.keys.sorted().filter { !seen.contains($0) }
+    let gone = found.missing(from: cluster)
     // `adopt` records no members, and a reload may have deleted all signs of an adopted cluster.
     let isAdopted = found.record.initialClusters.isEmpty || found.record.adoptedData != nil
     guard found.record.isFormed, found.isInstalled || isAdopted || !gone.isEmpty else { return }

@@ -28,6 +28,8 @@ package struct EtcdMembers: Sendable, Equatable {
     package var connected: Set<String>?
     /// Hosts that had another address when `up` last ran.
     package var moved: Set<String> = []
+    /// Hosts with data whose etcd an unfinished restore has disabled, if no member answers.
+    package var disabled: Set<String> = []
     /// The ID of the member on each host that answers.
     package var ids: [String: String] = [:]
     /// The host of the leader, if it is known.
@@ -54,6 +56,14 @@ package struct EtcdMembers: Sendable, Equatable {
       self.members = members
       self.healthy = healthy
       self.record = record
+    }
+
+    /// Returns the hosts on record that have no role etcd in `cluster`, and may still have data.
+    ///
+    /// They have left the spec, or are workers that this run leaves out because they do not answer.
+    func missing(from cluster: ClusterSpec) -> [String] {
+      let seen = Set((cluster.hosts(with: .etcd) + withoutData).map(\.name))
+      return record.initialClusters.keys.sorted().filter { !seen.contains($0) }
     }
   }
 
@@ -109,6 +119,7 @@ package struct EtcdMembers: Sendable, Equatable {
     record.release = cluster.kubernetes.version
     guard !isUnknown else { return record }
     record.learners = nil
+    record.isRestoring = nil
     let members = cluster.hosts(with: .etcd).map(\.name)
     record.initialClusters = record.initialClusters.filter { members.contains($0.key) }
     return record
@@ -123,6 +134,7 @@ package struct EtcdMembers: Sendable, Equatable {
       adoptedData: found.record.adoptedData
     )
     record.release = found.record.release
+    record.isRestoring = found.record.isRestoring
     let founding = EtcdInitialCluster.founding(hosts)
     for host in hosts {
       record.initialClusters[host.name] = found.record.initialClusters[host.name] ?? founding
@@ -143,16 +155,14 @@ package struct EtcdMembers: Sendable, Equatable {
       }
       let holders = hosts.map(\.name).filter(found.withData.contains)
       if !found.isRestored {
-        try Self.requireRestoredData(on: holders, found.record)
+        try Self.requireRestoredData(on: holders, found)
         try Self.requireFormerAddress(of: holders, found)
       }
       isUnknown = true
       record.learners = found.record.learners
       if record.isFormed {
         postponed = empty.map(\.name)
-        // Also a worker that was left out of this run because it does not answer.
-        let seen = Set((hosts + found.withoutData).map(\.name))
-        missing = found.record.initialClusters.keys.sorted().filter { !seen.contains($0) }
+        missing = found.missing(from: cluster)
         // They stay on record until the member list tells.
         for name in missing {
           record.initialClusters[name] = found.record.initialClusters[name]
@@ -178,6 +188,7 @@ package struct EtcdMembers: Sendable, Equatable {
       record.initialClusters[name] = found.record.initialClusters[name]
     }
     record.learners = (joining + learners).isEmpty ? nil : joining + learners
+    if record.learners == nil { record.isRestoring = nil }
     present = hosts.map(\.name).filter { !joining.contains($0) } + retiring.map(\.name)
     unhealthy = present.filter { !found.healthy.contains($0) && !learners.contains($0) }
     let lost = members.filter { member in

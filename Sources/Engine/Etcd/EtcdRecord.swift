@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Components
+package import Spec
 import Values
 
 /// What the state folder keeps about etcd's members.
@@ -16,6 +17,8 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
   package var learners: [String]?
   /// The release of Kubernetes that used the data at the end of the last run, if it is known.
   var release: KubernetesVersion?
+  /// True from a restore until the other members have joined the restored one; else nil.
+  var isRestoring: Bool?
 
   /// Existing state folders have these keys.
   private enum CodingKeys: String, CodingKey {
@@ -24,6 +27,7 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
     case adoptedData
     case learners
     case release
+    case isRestoring
   }
 
   package init(
@@ -34,6 +38,13 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
     self.initialClusters = initialClusters
     self.isFormed = isFormed
     self.adoptedData = adoptedData
+  }
+
+  /// The record after a restore has made the data on `host`: the others join it as new members.
+  package static func restored(on host: HostSpec) -> Self {
+    var record = Self(initialClusters: [host.name: .restored(on: host)], isFormed: true)
+    record.isRestoring = true
+    return record
   }
 
   /// Returns the folder that still has the data of the member on `host`, as far as the record tells.

@@ -70,6 +70,21 @@ extension Surveyor {
       // The list of an unhealthy member may be outdated.
       if found.members == nil || isHealthy { found.members = members }
     }
+    if found.members == nil, found.record.isRestoring == true {
+      found.disabled = try await disabledMembers(among: withData)
+    }
     return try EtcdMembers(cluster, found)
+  }
+
+  /// Returns the hosts on which no run has started etcd since a restore has disabled it.
+  private func disabledMembers(among hosts: [String]) async throws -> Set<String> {
+    let answers = try await fleet.all(of: hosts) { member in
+      try await member.run(
+        "systemctl is-enabled etcd.service 2>/dev/null || :\n",
+        or: "cannot ask systemd about etcd",
+        remedy: "run the same command again"
+      )
+    }
+    return Set(answers.filter { $0.value.hasPrefix("disabled") }.keys)
   }
 }

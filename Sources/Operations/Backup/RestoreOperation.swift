@@ -208,10 +208,7 @@ package struct RestoreOperation: Sendable {
       EtcdRestore.restore(snapshot, on: host, of: cluster, stamp: stamp),
       on: member
     )
-    // The others join this one as new members.
-    try session.state.record(
-      etcd: EtcdRecord(initialClusters: [host.name: .restored(on: host)], isFormed: true)
-    )
+    try session.state.record(etcd: .restored(on: host))
   }
 
   private func run(_ script: String, on member: Fleet.Member) async throws {
