@@ -8,7 +8,7 @@ import Values
 /// Compares the catalog with what real programs say.
 ///
 /// KUBEWRIGHT_PROGRAMS names a folder with the five server programs of one release;
-/// scripts/end-to-end sets it.
+/// Tests/EndToEnd/quickstart sets it.
 @Suite(.enabled(if: RealPrograms.folder != nil, "KUBEWRIGHT_PROGRAMS names no folder"))
 struct RealProgramsTests {
   /// Flags of the published programs that a build without cloud providers lacks.

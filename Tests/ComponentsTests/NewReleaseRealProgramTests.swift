@@ -10,7 +10,7 @@ import Values
 
 /// Asks the programs of a known release in the way that `up` asks those of an unknown one.
 ///
-/// KUBEWRIGHT_PROGRAMS names a folder with the five server programs; scripts/end-to-end sets it.
+/// KUBEWRIGHT_PROGRAMS names a folder with the five server programs; Tests/EndToEnd/quickstart sets it.
 @Suite(.enabled(if: ConntrackTrace.folder != nil, "KUBEWRIGHT_PROGRAMS names no folder"))
 struct NewReleaseRealProgramTests {
   private let folder = ConntrackTrace.folder ?? ""

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # EKS and EC2 for the lab of examples/eks-worker: started, stopped, and what a test asks of them.
-# Sourced by scripts/end-to-end-eks; see README.md beside this file.
+# Sourced by Tests/EndToEnd/eks; see README.md beside this file.
 # shellcheck shell=sh disable=SC2154,SC2100 # kubewright, topology, work and on() are the sourcing script's
 
 eks=Tests/EKS

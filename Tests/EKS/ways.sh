@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # The ways in which a host becomes a worker: over SSH, on the host itself, by user data, and from outside AWS.
-# Sourced by scripts/end-to-end-eks after stand-in.sh.
+# Sourced by Tests/EndToEnd/eks after stand-in.sh.
 # shellcheck shell=sh disable=SC2034,SC2154 # those of the sourcing script
 
 # worker_spec HOST SOURCES EKS [RUNTIME]: the host as a worker; reached over ssh, unless HOST is `here`.

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# One host for scripts/end-to-end-registries, which starts registries beside it.
+# One host for scripts/end-to-end registries, which starts registries beside it.
 apiVersion: kubewright/v1alpha1
 kind: Topology
 metadata: {name: registries}

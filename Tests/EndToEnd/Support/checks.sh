@@ -45,6 +45,17 @@ within() {
   done
 }
 
+# static_program FILE writes a kubewright that needs no libraries: the one that KUBEWRIGHT_STATIC names, or else the
+# debug build, linked once more.
+static_program() {
+  if [ -n "${KUBEWRIGHT_STATIC:-}" ]; then
+    cp "$KUBEWRIGHT_STATIC" "$1"
+  else
+    build_program >/dev/null
+    link_statically "$1"
+  fi
+}
+
 # on HOST COMMAND... runs COMMAND on a host of $topology.
 on() {
   host=$1
