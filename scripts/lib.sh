@@ -11,23 +11,36 @@ say() {
   printf '== %s\n' "$*" >&2
 }
 
-# alone COMMAND... runs COMMAND when no other script does the same kind of work.
+# alone COMMAND... runs COMMAND when no other script does the same kind of work: building or installing.
 alone() {
   mkdir -p "$KUBEWRIGHT_CACHE"
-  flock "$KUBEWRIGHT_CACHE/scripts.lock" "$@"
+  case $1 in
+    swift) flock "$KUBEWRIGHT_CACHE/build.lock" "$@" ;;
+    *) flock "$KUBEWRIGHT_CACHE/scripts.lock" "$@" ;;
+  esac
 }
 
-# install_missing COMMAND:PACKAGE... installs the Debian packages whose commands are absent.
+# The words before a command that needs root.
+as_root=
+[ "$(id -u)" = 0 ] || as_root='sudo --preserve-env=http_proxy,https_proxy,no_proxy,HTTPS_PROXY,NO_PROXY'
+
+# install_missing COMMAND:PACKAGE... installs the packages of Debian or Ubuntu whose commands are absent.
+# shellcheck disable=SC2086 # lists of words
 install_missing() {
   missing=
   for pair in "$@"; do
-    command -v "${pair%%:*}" >/dev/null 2>&1 || missing="$missing ${pair#*:}"
+    command -v "${pair%%:*}" >/dev/null 2>&1 || [ -x "/usr/sbin/${pair%%:*}" ] || missing="$missing ${pair#*:}"
   done
   [ -n "$missing" ] || return 0
-  say "installing Debian packages:$missing"
-  alone apt-get update -qq
-  # shellcheck disable=SC2086 # a list of words
-  alone env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $missing >/dev/null
+  if ! command -v apt-get >/dev/null; then
+    echo "this system has no apt-get: install what Debian has in these packages:$missing" >&2
+    return 1
+  fi
+  say "installing packages:$missing"
+  alone $as_root apt-get update -qq >&2
+  # Automatic updates often hold dpkg's lock on a new machine.
+  alone $as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends \
+    -o DPkg::Lock::Timeout=300 $missing >/dev/null
 }
 
 # install_ubuntu_keyring installs the keys of Ubuntu's archive. Debian has a package for them from 13
@@ -102,6 +115,40 @@ release() {
   printf '%s\n' "$folder/bin"
 }
 
+# newest_release prints the newest release that `release` can get, or nothing.
+newest_release() {
+  command -v micromamba >/dev/null || return 0
+  micromamba search --json --channel conda-forge kubernetes-server 2>/dev/null \
+    | sed -n 's/^ *"version": "\(1\.[0-9]*\.[0-9]*\)",\{0,1\}$/\1/p' | sort -V | tail -n 1
+}
+
+# network_plugins prints a folder with the CNI plugins.
+network_plugins() {
+  conda_forge "$KUBEWRIGHT_CACHE/releases/plugins" cni-plugins
+  printf '%s\n' "$KUBEWRIGHT_CACHE/releases/plugins/lib/cni"
+}
+
+# with_release VERSION copies the output of `lab spec`, with the folders of `release` and `network_plugins` in place of
+# the published programs. etcd then comes from Debian, whose release is newer than conda-forge's.
+with_release() (
+  programs=$(release "$1")
+  plugins=$(network_plugins)
+  FOLDERS="{folder: \"$programs\"}, {folder: \"$plugins\"}" awk '
+    /^  artifacts: / && (at = index($0, "published")) {
+      print "  etcd: {version: 3.4.23}"
+      $0 = substr($0, 1, at - 1) ENVIRON["FOLDERS"] substr($0, at + length("published"))
+    }
+    { print }'
+)
+
+# need_swift ends the script unless Swift is installed.
+need_swift() {
+  command -v swift >/dev/null 2>&1 && return 0
+  echo "${0##*/}: Swift 6.2 or newer is needed: https://swift.org/install" >&2
+  [ -z "${SUDO_USER:-}" ] || echo "${0##*/}: sudo has a PATH of its own, so run it without sudo" >&2
+  exit 1
+}
+
 # serve_releases PORT VERSION... serves real releases on 127.0.0.1. It sets $sources for a spec and $server, its
 # process ID. conda-forge has the programs; without micromamba, they come from the projects' own site.
 # shellcheck disable=SC2034 # read by the scripts that call it
@@ -112,7 +159,7 @@ serve_releases() {
   shift
   mirror=$KUBEWRIGHT_CACHE/releases/mirror
   mkdir -p "$mirror/release"
-  conda_forge "$KUBEWRIGHT_CACHE/releases/plugins" cni-plugins
+  plugins=$(network_plugins)
   for version in "$@"; do
     programs=$(release "$version")
     for program in kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy kubectl kubeadm; do
@@ -124,19 +171,20 @@ serve_releases() {
   done
   python3 -m http.server --bind 127.0.0.1 --directory "$mirror" "$port" >/dev/null 2>&1 &
   server=$!
-  sources="{mirror: \"http://127.0.0.1:$port\"}, {folder: $KUBEWRIGHT_CACHE/releases/plugins/lib/cni}, "
+  sources="{mirror: \"http://127.0.0.1:$port\"}, {folder: $plugins}, "
 }
 
-# install_static_libraries: the archives that a program without libraries is linked from.
+# install_static_libraries: the tools and archives that a program without libraries is linked from.
 install_static_libraries() {
+  set -- objcopy:binutils
   for library in libc.a:libc6-dev libstdc++.a:g++ libz.a:zlib1g-dev; do
-    set -- /usr/lib/*-linux-gnu/"${library%%:*}" /usr/lib/gcc/*-linux-gnu/*/"${library%%:*}"
-    found=
-    for file in "$@"; do
-      [ ! -e "$file" ] || found=$file
-    done
-    [ -n "$found" ] || install_missing "no-such-command:${library#*:}"
+    # clang prints the bare name of a file that it does not find.
+    case $(clang -print-file-name="${library%%:*}") in
+      /*) ;;
+      *) set -- "$@" "no-such-command:${library#*:}" ;;
+    esac
   done
+  install_missing "$@"
 }
 
 # link_statically FILE [FOLDER]: links what swift built in FOLDER once more, as a program that needs no library. Without

@@ -177,8 +177,8 @@ struct DebianArchive: Sendable {
     return try await body(options)
   }
 
-  /// Returns the Debian mirror that this computer's apt uses.
-  /// - Throws: `Failure(.artifact)` if it uses none.
+  /// Returns the Debian mirror that this computer's apt uses, or else that of debootstrap.
+  /// - Throws: `Failure(.artifact)` if there is none.
   private func mirror() async throws -> String {
     let outcome = try? await LocalCommand([
       "apt-get", "indextargets", "--format", "$(ORIGIN) $(LABEL) $(REPO_URI)",
@@ -188,15 +188,25 @@ struct DebianArchive: Sendable {
       .map { $0.split(separator: " ") }
     // The security archive has another label.
     let uri = lines.first { $0.count == 3 && $0[0] == "Debian" && $0[1] == "Debian" }?[2]
-    guard let uri else {
+    if let uri { return String(uri) }
+    // Ubuntu's apt knows no mirror of Debian. The lab's hosts then come from debootstrap's too.
+    let script = (try? LocalFile.read("/usr/sbin/debootstrap")) ?? []
+    guard let uri = Self.mirror(inDebootstrap: String(decoding: script, as: UTF8.self)) else {
       throw Failure(
         .artifact,
-        "no Debian mirror is configured for apt on this computer",
-        remedy: "run apt-get update, add a mirror to /etc/apt/sources.list, or add a mirror or a "
-          + "folder of binaries to spec.artifacts.sources"
+        "this computer knows no mirror of Debian's archive",
+        remedy: "run `apt-get install debootstrap`, or add a mirror or a folder of binaries to "
+          + "spec.artifacts.sources"
       )
     }
-    return String(uri)
+    return uri
+  }
+
+  /// Returns the default mirror in the text of the program debootstrap.
+  static func mirror(inDebootstrap script: String) -> String? {
+    let start = "DEF_MIRROR=\""
+    return script.split(separator: "\n").first { $0.hasPrefix(start) }
+      .map { String($0.dropFirst(start.count).prefix { $0 != "\"" }) }
   }
 }
 
