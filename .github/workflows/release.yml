@@ -1,14 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 # Makes the packages of a release when somebody pushes its tag, and adds them to a draft of it.
+# When somebody publishes the draft, its Homebrew formula goes to Formula/, which makes this repository a tap.
 name: Release
 on:
   push:
     tags: ["v*"]
+  release:
+    types: [released]
 permissions:
   contents: write
 
 jobs:
   packages:
+    if: github.event_name == 'push'
     strategy:
       matrix:
         runner: [ubuntu-24.04, ubuntu-24.04-arm]
@@ -39,11 +43,36 @@ jobs:
     needs: packages
     runs-on: ubuntu-24.04
     steps:
+      - uses: actions/checkout@v5
       - uses: actions/download-artifact@v5
         with:
           path: packages
           merge-multiple: true
+      - name: Add the source and the Homebrew formula
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          git archive --prefix "kubewright-$version/" --output "packages/kubewright-$version-source.tar.gz" HEAD
+          scripts/formula "$version" "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" packages >packages/kubewright.rb
       - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag packages/*
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
+
+  # The files of a draft cannot be downloaded, so the formula waits for the release.
+  formula:
+    if: github.event_name == 'release'
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          ref: ${{ github.event.repository.default_branch }}
+      - name: Commit the formula of the latest release
+        run: |
+          gh release download --pattern kubewright.rb --dir Formula --clobber
+          git add Formula
+          git diff --cached --quiet && exit 0
+          git -c user.name='github-actions[bot]' -c user.email='github-actions[bot]@users.noreply.github.com' \
+            commit --message "Update the Homebrew formula"
+          git push
+        env:
+          GH_TOKEN: ${{ github.token }}
