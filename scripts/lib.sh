@@ -43,12 +43,16 @@ install_missing() {
     -o DPkg::Lock::Timeout=300 $missing >/dev/null
 }
 
-# install_ubuntu_keyring installs the keys of Ubuntu's archive. Debian has a package for them from 13
-# on. debootstrap knows where the archive is.
+# ubuntu_archive prints the URL of Ubuntu's archive, which debootstrap knows.
+ubuntu_archive() {
+  awk '$1 == "default_mirror" && $2 !~ /old-releases/ { print $2; exit }' /usr/share/debootstrap/scripts/gutsy
+}
+
+# install_ubuntu_keyring installs the keys of Ubuntu's archive. Debian has a package for them from 13 on.
 install_ubuntu_keyring() {
   [ ! -e /usr/share/keyrings/ubuntu-archive-keyring.gpg ] || return 0
   install_missing debootstrap:debootstrap
-  archive=$(awk '$1 == "default_mirror" && $2 !~ /old-releases/ { print $2; exit }' /usr/share/debootstrap/scripts/gutsy)
+  archive=$(ubuntu_archive)
   package=$(mktemp)
   curl -sS --fail --max-time 20 -o "$package" \
     "$archive/pool/main/u/ubuntu-keyring/ubuntu-keyring_2023.11.28.1_all.deb" \

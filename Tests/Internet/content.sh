@@ -1,0 +1,71 @@
+# SPDX-License-Identifier: Apache-2.0
+# Collects the programs and packages that the stand-in internet serves. Source it after scripts/lib.sh.
+# shellcheck shell=sh
+
+# download_packages DISTRIBUTION 'SUITE...' PACKAGE... prints a folder with the packages and all that they depend on,
+# as a flat repository for apt. apt checks the archive's signatures.
+download_packages() (
+  set -e
+  distribution=$1 suites=$2
+  shift 2
+  folder=$KUBEWRIGHT_CACHE/internet/${suites%% *}-$(echo "$suites $*" | sha256sum | cut -c 1-12)
+  mkdir -p "$folder.apt/partial" "$folder.apt/lists/partial"
+  exec 9>"$folder.apt/in-use"
+  flock 9
+  if [ ! -d "$folder" ]; then
+    case $distribution in
+      debian) archive=$(sed -n 's/^DEF_MIRROR="\(.*\)"/\1/p' /usr/sbin/debootstrap) components=main ;;
+      ubuntu) archive=$(ubuntu_archive) components='main universe' ;;
+    esac
+    for suite in $suites; do
+      echo "deb [signed-by=/usr/share/keyrings/$distribution-archive-keyring.gpg] $archive $suite $components"
+    done >"$folder.apt/sources.list"
+    apt="apt-get -qq -o Dir::Etc::SourceList=$folder.apt/sources.list -o Dir::Etc::SourceParts=/dev/null
+      -o Dir::State::Lists=$folder.apt/lists -o Dir::State::status=/dev/null -o Dir::Cache::Archives=$folder.apt
+      -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= -o APT::Sandbox::User=root -o Acquire::Languages=none"
+    say "downloading packages of $suites: $*"
+    $apt update >&2 || exit
+    $apt install --yes --download-only --no-install-recommends "$@" >&2 || exit
+    mkdir -p "$folder.part"
+    mv "$folder.apt"/*.deb "$folder.part"
+    (cd "$folder.part" && apt-ftparchive packages . >Packages) || exit
+    mv "$folder.part" "$folder"
+    rm -r "$folder.apt/lists"
+  fi
+  printf '%s\n' "$folder"
+)
+
+# extract FOLDER PACKAGE PROGRAM TARGET writes a program of a package that download_packages has downloaded.
+extract() {
+  dpkg-deb --fsys-tarfile "$1/$2"_*.deb | tar -xO --wildcards "*bin/$3" >"$4"
+  chmod +x "$4"
+}
+
+# collect_content FOLDER VERSION... fills a new folder, with the programs of these Kubernetes releases.
+collect_content() (
+  set -e
+  content=$1
+  shift
+  mkdir -p "$content/kubernetes" "$content/etcd" "$content/images"
+  for served in "$@"; do
+    programs=$(release "$served")
+    ln -s "$programs" "$content/kubernetes/v$served"
+  done
+  programs=$(network_plugins)
+  ln -s "$programs" "$content/cni-plugins"
+  conda_forge "$KUBEWRIGHT_CACHE/releases/coredns" coredns=1.8.4
+  ln -s "$KUBEWRIGHT_CACHE/releases/coredns/bin/coredns" "$content/images/coredns"
+  CGO_ENABLED=0 go build -o "$content/images/pause" Sources/Artifacts/Images/pause.go
+
+  packages=$(download_packages debian trixie etcd-server etcd-client busybox-static)
+  extract "$packages" etcd-server etcd "$content/etcd/etcd"
+  extract "$packages" etcd-server etcdutl "$content/etcd/etcdutl"
+  extract "$packages" etcd-client etcdctl "$content/etcd/etcdctl"
+  extract "$packages" busybox-static busybox "$content/images/busybox"
+  packages=$(download_packages ubuntu bionic busybox-static)
+  extract "$packages" busybox-static busybox "$content/images/busybox-old"
+
+  packages=$(download_packages ubuntu 'noble noble-updates' \
+    chrony conntrack containerd haproxy ipset iptables nftables socat)
+  ln -s "$packages" "$content/packages"
+)

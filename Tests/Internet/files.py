@@ -1,0 +1,157 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The files of the download sites, under the publishers' paths and with their checksum formats."""
+
+import functools
+import gzip
+import hashlib
+import io
+import tarfile
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+import published
+from published import numbers
+
+Body = Callable[[], bytes]
+Entries = Iterator[tuple[str, Body]]
+
+ARCHITECTURES = ("amd64", "arm64")
+KUBERNETES = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy", "kubectl")
+PLUGINS = ("bridge", "host-local", "loopback", "portmap")
+PLACEHOLDER = b'#!/bin/sh\necho "$0 is published, but the stand-in internet has no build of it" >&2\nexit 1\n'
+
+
+@functools.cache
+def pack(members: tuple[tuple[str, Path | None], ...]) -> bytes:
+    """Returns a .tar.gz that is the same at every request."""
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w") as archive:
+        for name, path in members:
+            data = read(path)
+            member = tarfile.TarInfo(name)
+            member.size, member.mode = len(data), 0o755
+            archive.addfile(member, io.BytesIO(data))
+    return gzip.compress(packed.getvalue(), compresslevel=1, mtime=0)
+
+
+def read(path: Path | None) -> bytes:
+    return path.read_bytes() if path else PLACEHOLDER
+
+
+def constant(text: str) -> Body:
+    return text.encode
+
+
+def bare_digest(body: Body, algorithm: str, end: str = "") -> Body:
+    return functools.cache(lambda: (hashlib.new(algorithm, body()).hexdigest() + end).encode())
+
+
+def digest_list(files: dict[str, Body], algorithm: str = "sha256") -> Body:
+    """Returns what sha256sum prints."""
+    return functools.cache(
+        lambda: "".join(f"{hashlib.new(algorithm, body()).hexdigest()}  {name}\n" for name, body in files.items())
+        .encode()
+    )
+
+
+def with_digest_lists(base: str, name: str, body: Body) -> Entries:
+    yield f"{base}/{name}", body
+    for algorithm in ("sha256", "sha512"):
+        yield f"{base}/{name}.{algorithm}", digest_list({name: body}, algorithm)
+
+
+def github(repository: str, tag: str) -> str:
+    return f"github.com/{repository}/releases/download/{tag}"
+
+
+class Sites:
+    """All files by host and path. `content` has the builds that there are, for amd64."""
+
+    def __init__(self, content: Path) -> None:
+        self.content = content
+        kinds: dict[str, Callable[[str], Entries]] = {
+            "kubernetes": self.kubernetes,
+            "etcd": self.etcd,
+            "cni-plugins": self.cni_plugins,
+            "ecr-credential-provider": self.ecr_credential_provider,
+            "aws-iam-authenticator": self.authenticator,
+            "flannel": self.flannel,
+            "flannel-cni-plugin": self.flannel_plugin,
+        }
+        self.files: dict[str, Body] = {}
+        for name, versions in published.read("files").items():
+            for version in sorted(versions, key=numbers):
+                self.files.update(kinds[name](version))
+
+    def build(self, architecture: str, path: str) -> Path | None:
+        file = self.content / path
+        return file if architecture == "amd64" and file.exists() else None
+
+    def kubernetes(self, version: str) -> Entries:
+        release = numbers(version)
+        algorithms = ["md5", "sha1"] * (release < (1, 18)) + ["sha512"] * (release >= (1, 12))
+        algorithms += ["sha256"] * (release >= (1, 16))
+        for architecture in ARCHITECTURES:
+            for name in KUBERNETES:
+                body = functools.partial(read, self.build(architecture, f"kubernetes/{version}/{name}"))
+                for prefix in ("dl.k8s.io", "dl.k8s.io/release"):
+                    url = f"{prefix}/{version}/bin/linux/{architecture}/{name}"
+                    yield url, body
+                    yield from ((f"{url}.{algorithm}", bare_digest(body, algorithm)) for algorithm in algorithms)
+        # Later versions replace these.
+        yield f"dl.k8s.io/release/stable-{release[0]}.{release[1]}.txt", constant(version)
+        yield "dl.k8s.io/release/stable.txt", constant(version)
+
+    def etcd(self, version: str) -> Entries:
+        is_recent = numbers(version) >= (3, 5)
+        names = ["etcd", "etcdctl"] + ["etcdutl"] * is_recent
+        archives: dict[str, Body] = {}
+        for architecture in ARCHITECTURES:
+            stem = f"etcd-{version}-linux-{architecture}"
+            members = tuple(
+                (f"{stem}/{name}", self.build(architecture, f"etcd/{name}") if is_recent else None) for name in names
+            )
+            archives[f"{stem}.tar.gz"] = functools.partial(pack, members)
+        base = github("etcd-io/etcd", version)
+        yield from ((f"{base}/{name}", body) for name, body in archives.items())
+        if numbers(version) >= (3, 4):
+            yield f"{base}/SHA256SUMS", digest_list(archives)
+
+    def cni_plugins(self, version: str) -> Entries:
+        system = "linux-" if numbers(version) >= (0, 8) else ""
+        for architecture in ARCHITECTURES:
+            members = tuple((f"./{name}", self.build(architecture, f"cni-plugins/{name}")) for name in PLUGINS)
+            name = f"cni-plugins-{system}{architecture}-{version}.tgz"
+            yield from with_digest_lists(
+                github("containernetworking/plugins", version), name, functools.partial(pack, members)
+            )
+
+    def ecr_credential_provider(self, version: str) -> Entries:
+        for architecture in ARCHITECTURES:
+            url = f"artifacts.k8s.io/binaries/cloud-provider-aws/{version}/linux/{architecture}"
+            url += f"/ecr-credential-provider-linux-{architecture}"
+            body = functools.partial(read, None)
+            yield url, body
+            yield f"{url}.sha256", bare_digest(body, "sha256", "\n")
+
+    def authenticator(self, version: str) -> Entries:
+        programs: dict[str, Body] = {
+            f"aws-iam-authenticator_{version[1:]}_linux_{architecture}": functools.partial(read, None)
+            for architecture in ARCHITECTURES
+        }
+        base = github("kubernetes-sigs/aws-iam-authenticator", version)
+        yield from ((f"{base}/{name}", body) for name, body in programs.items())
+        yield f"{base}/authenticator_{version[1:]}_checksums.txt", digest_list(programs)
+
+    def flannel(self, version: str) -> Entries:
+        for architecture in ARCHITECTURES:
+            yield f"{github('flannel-io/flannel', version)}/flanneld-{architecture}", functools.partial(read, None)
+
+    def flannel_plugin(self, version: str) -> Entries:
+        short = version.partition("-")[0] if numbers(version) >= (1, 8, 0, 2) else version
+        for architecture in ARCHITECTURES:
+            yield from with_digest_lists(
+                github("flannel-io/cni-plugin", version),
+                f"cni-plugin-flannel-linux-{architecture}-{short}.tgz",
+                functools.partial(pack, ((f"flannel-{architecture}", None),)),
+            )
