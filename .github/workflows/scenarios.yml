@@ -1,0 +1,35 @@
+# SPDX-License-Identifier: Apache-2.0
+# Every end-to-end scenario, each on a runner of its own.
+name: Scenarios
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+permissions:
+  contents: read
+
+jobs:
+  list:
+    runs-on: ubuntu-24.04
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v5
+      - id: list
+        run: echo "names=$(scripts/end-to-end --list | jq -cRn '[inputs]')" >>"$GITHUB_OUTPUT"
+
+  scenario:
+    needs: list
+    strategy:
+      fail-fast: false
+      matrix:
+        name: ${{ fromJSON(needs.list.outputs.names) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+      - uses: mamba-org/setup-micromamba@v2
+      - run: sudo env "PATH=$PATH" scripts/test --prepare
+      - run: sudo env "PATH=$PATH" scripts/end-to-end "$NAME"
+        env:
+          NAME: ${{ matrix.name }}
