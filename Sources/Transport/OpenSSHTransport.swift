@@ -55,6 +55,11 @@ package struct OpenSSHTransport: Transport {
     try await connection.privateForward(to: address, port: port)
   }
 
+  /// Connects, and returns the key in known_hosts that has verified the host; nil if none has.
+  package func verifiedHostKey() async throws -> String? {
+    VerifiedHostKey.find(inLog: SSHConnection.readLog(try await connection.arguments().log))
+  }
+
   package func close() async {
     await connection.close()
   }

@@ -205,7 +205,7 @@ actor SSHConnection {
   }
 
   /// Returns the last 256 KiB of a log.
-  private static func readLog(_ path: String) -> String {
+  static func readLog(_ path: String) -> String {
     guard let file = try? FileDescriptor.open(path, .readOnly, options: .closeOnExec) else {
       return ""
     }

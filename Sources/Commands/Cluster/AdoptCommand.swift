@@ -26,8 +26,10 @@ struct AdoptCommand: ConsoleCommand {
   @Option(help: "The cluster's name, which you choose.")
   var name: String
 
-  @Argument(help: ArgumentHelp("The hosts, as for ssh.", valueName: "user@host"))
+  @Argument(help: HostArguments.help)
   var hosts: [String]
+
+  func validate() throws { _ = try HostArguments.parse(hosts) }
 
   func run(_ console: Console) async throws {
     guard access(spec.path, F_OK) != 0 else {
@@ -38,7 +40,7 @@ struct AdoptCommand: ConsoleCommand {
       )
     }
     let progress = Progress(console: console)
-    let members = hosts.map(Self.host)
+    let members = try HostArguments.parse(hosts)
     let fleet = spec.fleet(members, SudoPasswords(of: members))
     let operation = AdoptOperation(
       name: name,
@@ -60,17 +62,6 @@ struct AdoptCommand: ConsoleCommand {
     await console.say(
       "\(spec.path) describes \(name) with \(found.hosts.count) hosts; `kubewright plan\(file)` shows "
         + "what would change"
-    )
-  }
-
-  /// `admin@192.0.2.11` or a name of ssh_config.
-  private static func host(_ text: String) -> HostSpec {
-    let parts = text.split(separator: "@", maxSplits: 1).map(String.init)
-    return HostSpec(
-      name: text,
-      ssh: SSHSpec(address: parts.last ?? text, user: parts.count > 1 ? parts[0] : nil),
-      nodeIP: .unspecified,
-      roles: [.worker]
     )
   }
 }

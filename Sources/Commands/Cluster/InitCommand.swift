@@ -2,31 +2,134 @@
 
 import ArgumentParser
 import Catalog
+import FoundationEssentials
+import Operations
 import Spec
+import Values
 
 struct InitCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
     commandName: "init",
-    abstract: "Print a commented cluster.yaml."
+    abstract: "Write a cluster.yaml for your hosts, or print a commented example.",
+    discussion: """
+      With hosts, this logs in to each and writes cluster.yaml; the hosts stay as they are. The first \
+      three run etcd and the control plane, or the first alone if there are fewer. All are workers. \
+      SSH must know their host keys, so log in to each once before.
+
+        kubewright init ubuntu@192.0.2.11 ubuntu@node-2:2222 'ubuntu@[2001:db8::13]:22'
+
+      Without hosts, it prints an example that explains every key.
+      """
   )
 
   @Option(
     help: ArgumentHelp(
-      "Print this example: \(SpecExample.names.joined(separator: ", ")).",
+      "Print this example: \(SpecExample.names.joined(separator: ", ")) (default: the first).",
       valueName: "name"
     )
   )
-  var example: String = "three-hosts"
+  var example: String?
+
+  @Option(
+    name: .customLong("kubernetes"),
+    help: ArgumentHelp("Install this release of Kubernetes.", valueName: "version")
+  )
+  var release = Catalog.standard.proven.description
+
+  @Option(help: "Give the cluster this name (default: my-cluster).")
+  var name: String?
+
+  @Option(name: .shortAndLong, help: "Write the spec to this file (default: cluster.yaml).")
+  var file: String?
+
+  @Option(name: .shortAndLong, help: ArgumentHelp("Log in with this key.", valueName: "file"))
+  var identityFile: String?
+
+  @Option(
+    name: [.customShort("J"), .long],
+    help: ArgumentHelp("Connect through these jump hosts, as ssh -J does.", valueName: "hosts")
+  )
+  var jump: String?
+
+  @Option(
+    help: ArgumentHelp("Use this SSH configuration instead of ~/.ssh/config.", valueName: "file")
+  )
+  var sshConfig: String?
+
+  @Argument(help: HostArguments.help)
+  var hosts: [String] = []
 
   func validate() throws {
-    guard SpecExample.names.contains(example) else {
+    _ = try (version(), HostArguments.parse(hosts))
+    if let example, !SpecExample.names.contains(example) {
       throw ValidationError(
         "there is no example '\(example)'; choose one of: \(SpecExample.names.joined(separator: ", "))"
       )
     }
+    guard example == nil || hosts.isEmpty else {
+      throw ValidationError("--example cannot be combined with hosts")
+    }
+    guard !hosts.isEmpty || [name, file, identityFile, jump, sshConfig].allSatisfy({ $0 == nil })
+    else {
+      throw ValidationError("name the hosts, or print an example: kubewright init > cluster.yaml")
+    }
+    if let name, !ClusterSpec.isName(name) {
+      throw ValidationError("'\(name)' is not a name of lower-case letters, digits and dashes")
+    }
+    if let jump, !SSHSpec.isJump(jump) {
+      throw ValidationError("'\(jump)' is not a list of jump hosts, such as admin@bastion:2222")
+    }
+  }
+
+  private func version() throws -> KubernetesVersion {
+    let minors = Catalog.standard.installable
+    guard let version = KubernetesVersion(release), minors.contains(version.minor) else {
+      throw ValidationError(
+        "'\(release)' is not a version from \(minors.lowerBound) to \(minors.upperBound), such as "
+          + "\(Catalog.standard.proven)"
+      )
+    }
+    return version
   }
 
   func run(_ console: Console) async throws {
-    await console.out(SpecExample.text(named: example, release: Catalog.standard.proven) ?? "")
+    guard !hosts.isEmpty else {
+      let name = example ?? SpecExample.names[0]
+      await console.out(SpecExample.text(named: name, release: try version()) ?? "")
+      return
+    }
+    // The commands that the user runs next need these options too.
+    let options =
+      (file.map { ["--file=\($0)"] } ?? []) + (sshConfig.map { ["--ssh-config=\($0)"] } ?? [])
+    let spec = try SpecOptions.parse(options)
+    var members = try HostArguments.parse(hosts)
+    for index in members.indices {
+      members[index].ssh?.identityFile = identityFile.map(Self.independentOfSpec)
+      members[index].ssh?.jump = jump
+    }
+    let progress = Progress(console: console)
+    let operation = InitOperation(
+      name: name ?? "my-cluster",
+      release: try version(),
+      file: spec.path,
+      events: { await progress.show($0) }
+    )
+    let cluster = try await operation.run(on: spec.fleet(members, SudoPasswords(of: members)))
+    let rows = zip(hosts, cluster.spec.hosts).map { argument, host in
+      let roles = Role.allCases.filter(host.roles.contains).map(\.rawValue)
+      return [argument, host.name, host.nodeIP.description, roles.joined(separator: ", ")]
+    }
+    await console.say(table([["HOST", "NAME", "NODE IP", "ROLES"]] + rows))
+    for note in cluster.notes { await console.say("note: \(note)") }
+    let next = (["kubewright", "up"] + options).joined(separator: " ")
+    await console.say(
+      "wrote \(spec.path); `\(next)` shows the plan and asks before it changes anything"
+    )
+  }
+
+  /// Makes a path absolute, because a relative one in a spec starts at the spec's folder.
+  private static func independentOfSpec(_ path: String) -> String {
+    path.hasPrefix("/") || path.hasPrefix("~/")
+      ? path : "\(FileManager.default.currentDirectoryPath)/\(path)"
   }
 }

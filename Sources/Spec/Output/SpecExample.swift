@@ -103,7 +103,8 @@ package enum SpecExample {
     return spec
   }()
 
-  private static func spec(hosts: [HostSpec]) -> ClusterSpec {
+  /// Returns a spec with the settings that every new cluster should have, and without a release.
+  package static func spec(hosts: [HostSpec]) -> ClusterSpec {
     ClusterSpec(
       name: "example",
       kubernetes: KubernetesSpec(version: KubernetesVersion(0, 0, 0)),

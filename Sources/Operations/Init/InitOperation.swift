@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Engine
+import Facts
+import FoundationEssentials
+import Platform
+import Spec
+import Transport
+package import Values
+
+/// Logs in to hosts, and writes the spec of a new cluster on them.
+///
+/// It changes nothing on the hosts.
+package struct InitOperation: Sendable {
+  private let name: String
+  private let release: KubernetesVersion
+  private let file: String
+  private let events: EventSink
+
+  /// `name` and `release` are the cluster's, and `file` is the path of its spec.
+  package init(
+    name: String,
+    release: KubernetesVersion,
+    file: String,
+    events: @escaping EventSink
+  ) {
+    self.name = name
+    self.release = release
+    self.file = file
+    self.events = events
+  }
+
+  /// Writes the spec for the hosts of `fleet`, and closes the connections to them.
+  /// - Throws: `Failure` or `Failures` with everything that prevents it; nothing is written then.
+  package func run(on fleet: Fleet) async throws -> NewCluster {
+    try checkFile()
+    let hosts: [NewCluster.Host]
+    do {
+      hosts = try await read(fleet)
+    } catch {
+      await fleet.close()
+      throw error
+    }
+    await fleet.close()
+    let cluster = try NewCluster(name: name, release: release, hosts: hosts)
+    let errors = SpecReader.read(text: cluster.text, file: file).diagnostics
+      .filter { $0.severity == .error }
+    guard errors.isEmpty else {
+      throw Failure(
+        .invalidInput,
+        "the spec for these hosts would not be valid",
+        why: errors.map { "\($0.keyPath): \($0.message)" }.joined(separator: "\n"),
+        remedy: "change the arguments, or start from `kubewright init > cluster.yaml`"
+      )
+    }
+    // The logins may have taken minutes.
+    try checkFile()
+    try AtomicFile.write(Array(cluster.text.utf8), to: file, mode: 0o644)
+    return cluster
+  }
+
+  /// Allows an empty file, because the shell makes one for `kubewright init HOST > cluster.yaml`.
+  private func checkFile() throws {
+    guard let found = try? FileManager.default.attributesOfItem(atPath: file) else { return }
+    let isEmpty = found[.type] as? FileAttributeType == .typeRegular && found[.size] as? UInt64 == 0
+    guard isEmpty else {
+      throw Failure(
+        .invalidInput,
+        "\(file) exists already",
+        remedy: "name another file with --file"
+      )
+    }
+  }
+
+  private func read(_ fleet: Fleet) async throws -> [NewCluster.Host] {
+    await events(.phase("connect and probe"))
+    do {
+      let found = try await fleet.all { try await Self.read($0) }
+      return fleet.members.compactMap { found[$0.spec.name] }
+    } catch let all as Failures where all.failures.contains(where: { $0.kind == .unreachable }) {
+      // The remedies of these failures name keys of a spec, which the user does not have yet.
+      let advice = Failure(
+        .unreachable,
+        "\(file) was not written",
+        remedy: "make `ssh -t USER@HOST sudo true` work for each host, and run the command again; "
+          + "`kubewright init --help` shows how to name a port, a key and a jump host"
+      )
+      throw Failures(all.failures + [advice])
+    }
+  }
+
+  private static func read(_ member: Fleet.Member) async throws -> NewCluster.Host {
+    guard var ssh = member.spec.ssh, let transport = member.transport as? OpenSSHTransport else {
+      throw Failure(.internalError, "init reaches hosts only by SSH")
+    }
+    ssh.hostKey = try await transport.verifiedHostKey()
+    let facts = try await member.access.probe().facts
+    let networks = try await member.run(
+      HostNetworks.script,
+      or: "cannot list its addresses and routes",
+      remedy: "install the program ip on the host (package iproute2 or iproute)"
+    )
+    return NewCluster.Host(
+      argument: member.spec.name,
+      ssh: ssh,
+      facts: facts,
+      networks: try HostNetworks(networks)
+    )
+  }
+}

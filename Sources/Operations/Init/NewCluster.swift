@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Engine
+import Facts
+package import Spec
+import Values
+
+/// The spec of a cluster on hosts that have none yet.
+///
+/// It only evaluates what the hosts have reported.
+package struct NewCluster: Sendable {
+  /// A host, and what it has reported.
+  struct Host: Sendable {
+    /// The host as the user wrote it, for messages.
+    var argument: String
+    /// The login, with the verified host key.
+    var ssh: SSHSpec
+    var facts: HostFacts
+    var networks: HostNetworks
+  }
+
+  package let spec: ClusterSpec
+  /// The reasons for all settings that differ from the defaults.
+  package let notes: [String]
+
+  /// - Throws: `Failure` or `Failures` (`preflight`) if the hosts cannot form a new cluster.
+  init(name: String, release: KubernetesVersion, hosts: [Host]) throws {
+    let faults = hosts.indices.compactMap { Self.fault(of: hosts[$0], after: hosts[..<$0]) }
+    guard faults.isEmpty else { throw Failures(faults) }
+    let addresses = try NodeAddresses.choose(for: hosts)
+    let names = HostNames.choose(for: hosts.map { ($0.facts.hostname, $0.ssh.address) })
+    // Two members of etcd survive no more failures than one, and five slow down each write.
+    let controlPlanes = hosts.count < 3 ? 1 : 3
+    var spec = SpecExample.spec(
+      hosts: hosts.enumerated().map { index, host in
+        HostSpec(
+          name: names[index],
+          ssh: host.ssh,
+          nodeIP: addresses[index],
+          roles: index < controlPlanes ? Set(Role.allCases) : [.worker]
+        )
+      }
+    )
+    spec.name = name
+    spec.kubernetes.version = release
+
+    let usual = addresses.first?.family == .ipv6 ? NetworkSpec.ipv6 : NetworkSpec()
+    spec.network = try FreeNetworks.choose(like: usual, beside: hosts.flatMap(\.networks.used))
+    var notes = [
+      ("pods", usual.podCIDR, spec.network.podCIDR),
+      ("services", usual.serviceCIDR, spec.network.serviceCIDR),
+    ].filter { $0.1 != $0.2 }.map { "\($0) get \($2), because the hosts use addresses in \($1)" }
+
+    notes += spec.hosts.filter { $0.ssh?.hostKey == nil }.map {
+      "\($0.name) has no ssh.hostKey, because ssh did not verify it by a key in known_hosts"
+    }
+    self.spec = spec
+    self.notes = notes
+  }
+
+  /// The content of cluster.yaml.
+  package var text: String {
+    let comments =
+      ["Written by `kubewright init`. Without hosts, that command explains all other keys."]
+      + notes.map { "Note: \($0)." }
+    return comments.map { "# \($0)\n" }.joined() + spec.text
+  }
+
+  /// Returns why a host cannot join a new cluster with the `earlier` hosts, if it cannot.
+  private static func fault(of host: Host, after earlier: ArraySlice<Host>) -> Failure? {
+    func fault(_ what: String, why: String? = nil, remedy: String) -> Failure {
+      Failure(.preflight, host: host.argument, what, why: why, remedy: remedy)
+    }
+    let id = host.facts.machineID
+    if !id.isEmpty, let other = earlier.first(where: { $0.facts.machineID == id }) {
+      return host.networks.addresses == other.networks.addresses
+        ? fault("is the same machine as \(other.argument)", remedy: "name each machine once")
+        : fault(
+          "is a clone of \(other.argument)",
+          why: "both have the machine id \(id)",
+          remedy: "give it an id of its own: as root, run `: >/etc/machine-id; "
+            + "rm -f /var/lib/dbus/machine-id; reboot`"
+        )
+    }
+    if let owner = host.facts.manifestCluster {
+      return fault(
+        "belongs to the cluster '\(owner)' already",
+        remedy: "use that cluster's spec, or run `kubewright reset` with it first"
+      )
+    }
+    guard !host.facts.foreign.isEmpty else { return nil }
+    return fault(
+      "has a cluster that Kubewright did not install",
+      why: host.facts.foreign.joined(separator: ", "),
+      remedy: "take it over with `kubewright adopt`, or remove it with its own tool first"
+    )
+  }
+}

@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Engine
+import Facts
+import Spec
+import Testing
+import Values
+
+@testable import Operations
+
+/// What `init` decides from the reports of hosts.
+@Suite struct InitChoicesTests {
+  /// Returns a host with `addresses`, such as `eth0 192.0.2.11/24`; eth0 has the default route.
+  private static func host(
+    _ number: Int,
+    _ addresses: [String]? = nil,
+    named address: String? = nil,
+    routes: [String] = []
+  ) throws -> NewCluster.Host {
+    let own = (addresses ?? ["eth0 192.0.2.\(number)/24"]).map { $0.split(separator: " ") }
+    let lines =
+      ["kubewright-networks 1", "route4 default dev eth0", "route6 default dev eth0"]
+      + own.map { "address 2: \($0[0]) inet \($0[1]) scope global" }
+      + routes.map { "route4 \($0) dev tun0" } + ["end"]
+    let networks = try HostNetworks(lines.joined(separator: "\n"))
+    let facts = HostFacts(hostname: "ubuntu", machineID: "id-\(number)")
+    return NewCluster.Host(
+      argument: "host-\(number)",
+      ssh: SSHSpec(address: address ?? "host-\(number)", user: "ubuntu"),
+      facts: facts,
+      networks: networks
+    )
+  }
+
+  /// Returns the spec as later commands read it, which must have no warning.
+  private static func spec(_ hosts: [NewCluster.Host]) throws -> ClusterSpec {
+    let cluster = try NewCluster(name: "mine", release: KubernetesVersion(1, 34, 3), hosts: hosts)
+    let read = SpecReader.read(text: cluster.text, file: "cluster.yaml")
+    #expect(read.diagnostics == [])
+    #expect(read.spec == cluster.spec)
+    return cluster.spec
+  }
+
+  private static func error(_ hosts: [NewCluster.Host]) -> String {
+    do { return "no error: \(try spec(hosts).text)" } catch { return "\(error)" }
+  }
+
+  @Test(arguments: [
+    ("Web_1.example.com db", "a b", "web-1 db"),
+    ("ubuntu ubuntu db", "a.example.com b c", "a b db"),
+    ("ubuntu ubuntu", "192.0.2.11 192.0.2.12", "node-1 node-2"),
+    ("localhost.localdomain", "2001:db8::1", "node-1"),
+    ("localhost localhost", "localhost localhost", "node-1 node-2"),
+    ("ubuntu node-1 ubuntu", "192.0.2.11 192.0.2.12 192.0.2.13", "node-2 node-1 node-3"),
+    ("a ubuntu ubuntu", "x a b", "a node-2 b"),
+    ("(none) 10.0.0.1 -x größe", "h.a h.b h.c h.d", "node-1 node-2 node-3 node-4"),
+  ])
+  func namesAreValidAndUnique(hostnames: String, addresses: String, expected: String) {
+    let hosts = zip(hostnames.split(separator: " "), addresses.split(separator: " "))
+    let names = HostNames.choose(for: hosts.map { (String($0), String($1)) })
+    #expect(names.joined(separator: " ") == expected)
+  }
+
+  @Test(arguments: [(1, 1), (2, 1), (3, 3), (4, 3), (12, 3)])
+  func etcdHasAnOddNumberOfMembers(hosts: Int, members: Int) throws {
+    let spec = try Self.spec((1...hosts).map { try Self.host($0) })
+    #expect(spec.hosts(with: .etcd) == Array(spec.hosts.prefix(members)))
+    #expect(spec.hosts(with: .controlPlane) == spec.hosts(with: .etcd))
+    #expect(spec.hosts(with: .worker).count == hosts)
+    #expect(spec.network == NetworkSpec())
+  }
+
+  /// `N` stands for the number of each host.
+  @Test(arguments: [
+    // NAT on the first interface, as with Vagrant
+    (["eth0 10.0.2.15/24", "eth1 192.168.56.N/24"], "host-N", "192.168.56.N"),
+    // a public address that no interface has, as on EC2
+    (["eth0 172.31.N.9/24"], "203.0.113.N", "172.31.N.9"),
+    // a private network beside public ones, and a second address that leads nowhere
+    (["eth0 198.51.N.9/24", "eth0 10.10.0.N/16", "eth1 10.114.0.N/20"], "host-N", "10.114.0.N"),
+    (["eth1 10.1.0.N/24", "eth0 10.0.0.N/24"], "host-N", "10.0.0.N"),
+    (["eth1 10.1.0.N/24", "eth0 10.0.0.N/24"], "10.1.0.N", "10.1.0.N"),
+    (["eth0 2001:db8::N/64", "eth0 10.0.0.N/24"], "2001:db8::N", "10.0.0.N"),
+    (["docker0 172.17.0.N/16", "eth0 2001:db8::N/64"], "host-N", "2001:db8::N"),
+    (["br-0123456789ab 172.18.0.N/16", "br-lan 10.N.0.1/24"], "host-N", "10.N.0.1"),
+  ])
+  func nodeIPsReachEachOther(addresses: [String], named: String, expected: String) throws {
+    func text(_ pattern: String, _ number: Int) -> String {
+      pattern.replacing("N", with: "\(number)")
+    }
+    let hosts = try (1...3).map { number in
+      try Self.host(number, addresses.map { text($0, number) }, named: text(named, number))
+    }
+    let spec = try Self.spec(hosts)
+    #expect(spec.hosts.map(\.nodeIP.description) == (1...3).map { text(expected, $0) })
+  }
+
+  @Test(arguments: [
+    ("eth0 192.0.2.1/24", ["10.8.0.0/24"], "10.244.0.0/16 10.96.0.0/16"),
+    ("eth0 10.244.7.1/24", [], "10.245.0.0/16 10.96.0.0/16"),
+    ("eth0 192.0.2.1/24", ["10.96.200.1"], "10.244.0.0/16 10.245.0.0/16"),
+    ("eth0 192.0.2.1/24", ["10.240.0.0/12"], "10.97.0.0/16 10.96.0.0/16"),
+    ("eth0 10.0.0.1/8", [], "172.24.0.0/16 172.25.0.0/16"),
+    ("eth0 192.0.2.1/24", ["10.0.0.0/8", "172.16.0.0/12"], "198.18.0.0/16 198.19.0.0/16"),
+    ("eth0 192.0.2.1/24", ["0.0.0.0/1", "128.0.0.0/1"], "10.244.0.0/16 10.96.0.0/16"),
+    ("eth0 2001:db8::1/64", [], "fd00:10:244::/48 fd00:10:96::/112"),
+    ("eth0 fd00:10:96::1/64", [], "fd00:10:244::/48 fd00:10:200::/112"),
+  ])
+  func networksOverlapNothing(address: String, routes: [String], expected: String) throws {
+    let network = try Self.spec([Self.host(1, [address], routes: routes)]).network
+    #expect("\(network.podCIDR) \(network.serviceCIDR)" == expected)
+  }
+
+  @Test func theRoutesOfAllHostsCount() throws {
+    let hosts = try [Self.host(1), Self.host(2, routes: ["10.244.0.0/15"])]
+    let cluster = try NewCluster(name: "mine", release: KubernetesVersion(1, 34, 3), hosts: hosts)
+    #expect(cluster.spec.network.podCIDR == CIDR("10.246.0.0/16"))
+    #expect(cluster.text.contains("because the hosts use addresses in 10.244.0.0/16"))
+  }
+
+  @Test func hostsThatCannotFormAClusterAreRejected() throws {
+    let first = try Self.host(1)
+    var (clone, owned, foreign) = (try Self.host(2), try Self.host(3), try Self.host(4))
+    clone.facts.machineID = first.facts.machineID
+    owned.facts.manifestCluster = "production"
+    foreign.facts.foreign = ["/etc/k0s"]
+    let all = Self.error([first, clone, owned, foreign, first])
+    #expect(all.contains("host-2: is a clone of host-1"))
+    #expect(all.contains("host-3: belongs to the cluster 'production' already"))
+    #expect(all.contains("host-4: has a cluster that Kubewright did not install: /etc/k0s"))
+    #expect(all.contains("host-1: is the same machine as host-1"))
+
+    let behindNAT = try (1...2).map { try Self.host($0, ["eth0 10.0.2.15/24"]) }
+    #expect(Self.error(behindNAT).contains("host-2: has no address that only this host has"))
+    let mixed = try [first, Self.host(2, ["eth0 2001:db8::2/64"])]
+    #expect(Self.error(mixed).contains("others only IPv6"))
+    let routes = ["10.0.0.0/8", "172.16.0.0/12", "198.18.0.0/15", "100.64.0.0/10"]
+    #expect(Self.error([try Self.host(1, routes: routes)]).contains("no network is free"))
+  }
+}
