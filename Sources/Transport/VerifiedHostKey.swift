@@ -5,7 +5,7 @@ import Values
 
 /// Finds the line of known_hosts with which ssh has verified a host.
 ///
-/// The key comes from the operator's file, never from the host, so it is as trustworthy as that file.
+/// The key comes from the operator's file, never from the host.
 enum VerifiedHostKey {
   /// Returns the key as `ssh-ed25519 AAAA…`, given the output of `ssh -v` for a successful login.
   ///

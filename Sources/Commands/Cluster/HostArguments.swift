@@ -17,7 +17,7 @@ enum HostArguments {
     return try arguments.map { text in
       guard let ssh = SSHSpec(argument: text) else {
         throw ValidationError(
-          "'\(text)' is not a host; write it like ubuntu@192.0.2.11, node-1:2222 or [2001:db8::1]:22"
+          "'\(text)' is not a host, such as ubuntu@192.0.2.11, node-1:2222 or [2001:db8::1]:22"
         )
       }
       guard seen.insert(text).inserted else {

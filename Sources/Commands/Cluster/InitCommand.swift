@@ -12,9 +12,9 @@ struct InitCommand: ConsoleCommand {
     commandName: "init",
     abstract: "Write a cluster.yaml for your hosts, or print a commented example.",
     discussion: """
-      With hosts, this logs in to each and writes cluster.yaml; the hosts stay as they are. The first \
-      three run etcd and the control plane, or the first alone if there are fewer. All are workers. \
-      SSH must know their host keys, so log in to each once before.
+      With hosts, this logs in to each and writes cluster.yaml; the hosts stay as they are. The \
+      first three run etcd and the control plane, or the first alone if there are fewer. All are \
+      workers. SSH must know their host keys, so log in to each once before.
 
         kubewright init ubuntu@192.0.2.11 ubuntu@node-2:2222 'ubuntu@[2001:db8::13]:22'
 

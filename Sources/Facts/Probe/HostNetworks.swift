@@ -22,7 +22,7 @@ package struct HostNetworks: Sendable, Equatable {
 
   /// Flags of IPv6 addresses that will go away, or do not work.
   private static let passing: Set<String> = ["temporary", "deprecated", "dadfailed"]
-  /// Types of routes that lead to no machine. Source: ip-route(8).
+  /// Types of routes that lead to no machine, from ip-route(8).
   private static let withoutTarget: Set<String> = [
     "unreachable", "prohibit", "throw", "broadcast", "multicast", "anycast",
   ]
@@ -71,7 +71,7 @@ package struct HostNetworks: Sendable, Equatable {
     addresses.append(Address(address: address, subnet: subnet, interface: words[1]))
   }
 
-  /// Reads `[TYPE] TARGET via GATEWAY dev INTERFACE`, and returns the interfaces of a default route.
+  /// Reads `[TYPE] TARGET via GATEWAY dev INTERFACE`, and returns a default route's interfaces.
   private mutating func read(route words: [String]) -> [String] {
     guard let first = words.first, !Self.withoutTarget.contains(first) else { return [] }
     used.formUnion(Self.values(of: "via", in: words).compactMap(Self.network))

@@ -7,8 +7,8 @@ import Values
 extension SSHSpec {
   /// Parses `[USER@]HOST[:PORT]`; returns nil for anything else.
   ///
-  /// The host is a name, an alias of ssh_config or an address. Before a port, an IPv6 address stands
-  /// in brackets.
+  /// The host is a name, an alias of ssh_config or an address. Before a port, an IPv6 address
+  /// stands in brackets.
   package init?(argument: String) {
     let at = argument.lastIndex(of: "@")
     let user = at.map { String(argument[..<$0]) }
