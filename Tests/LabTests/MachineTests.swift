@@ -69,8 +69,9 @@ import Values
     let scripts = try scripts("a")
     let fabric = Fabric(names: scripts.names, topology: topology)
     let texts = [
-      scripts.start, scripts.run, fabric.setupScript, Fabric.removalScript(lab: "kwl-a-12345"),
-      RootFileSystem.finish, MachineSeed.systemctl, MachineSeed.ctr,
+      scripts.start, scripts.container, fabric.setupScript,
+      Fabric.removalScript(lab: "kwl-a-12345"),
+      RootFileSystem.containerFinish, MachineSeed.systemctl, MachineSeed.ctr,
     ]
     for text in texts {
       let outcome = try await LocalCommand("shellcheck", "-s", "sh", "-").outcome(input: text)

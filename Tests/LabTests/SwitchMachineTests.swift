@@ -89,7 +89,7 @@ import Values
   }
 
   @Test func switchesLoseTheirDiskAtEveryBoot() throws {
-    let run = try scripts(0).run
+    let run = try scripts(0).container
     #expect(run.contains("  rm -rf --one-file-system upper work var-lib\n"))
     #expect(run.contains("  cp -a seed/. upper/\n"))
     #expect(run.contains("  attach flash /mnt/flash\n"))
@@ -97,7 +97,7 @@ import Values
     // The configuration's default route replaces the lab's.
     #expect(run.contains("  ip -n machine route append 0.0.0.0/0 via 10.0.0.1\n"))
     #expect(!run.contains("route add default via 172."))
-    let computer = try scripts(2).run
+    let computer = try scripts(2).container
     #expect(!computer.contains("rm -rf") && !computer.contains("/mnt/flash"))
     #expect(computer.contains("  ip -n machine route add default via 172.30.77.1\n"))
   }
@@ -106,7 +106,8 @@ import Values
     let bind = BindMount(source: "/a b", target: "/c d", isReadOnly: true, link: "/l")
     let library = BindMount(source: "/s", target: OperatorMounts.libraries, isReadOnly: true)
     let scripts = [
-      try scripts(0).run, try scripts(1, binds: [bind, library]).run, MachineDisk.owners,
+      try scripts(0).container, try scripts(1, binds: [bind, library]).container,
+      MachineDisk.owners,
       MachineSeed.runc,
     ]
     for script in scripts {

@@ -105,6 +105,7 @@ struct Drawing {
     if let memory = machine.memory { about += ", \(memory >> 20) MiB" }
     var part: [String] = []
     if machine.system == .eos { part.append("EOS") }
+    if machine.system == .vm { part.append("virtual machine") }
     if machine.isOperator { part.append("operator's machine") }
     return machine.loopbacks.map { "lo \($0)" }
       + (part.isEmpty ? [] : [part.joined(separator: ", ")])

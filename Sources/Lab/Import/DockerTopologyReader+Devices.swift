@@ -3,7 +3,9 @@
 import Values
 
 extension DockerTopologyReader {
-  private static let systems = Machine.System.allCases.map { (name: $0.rawValue, value: $0) }
+  private static let systems = [Machine.System.linux, .eos, .sshd].map {
+    (name: $0.rawValue, value: $0)
+  }
 
   /// Applies the settings of all matching patterns to each device; later patterns take precedence.
   mutating func applySettings(_ entry: Entry?) {

@@ -8,6 +8,7 @@ import Values
 struct MachineDisk: Sendable {
   let topology: Topology
   let machine: Machine
+  let ports: [Fabric.Port]
   let directory: MachineDirectory
   let folder: LabFolder
 
@@ -36,9 +37,7 @@ struct MachineDisk: Sendable {
       "remove \(directory.path)",
       host: machine.name
     )
-    for path in [directory.path, directory.work, directory.root, directory.upper] {
-      try TextFile.makeDirectory(path)
-    }
+    for path in [directory.path, directory.root] { try TextFile.makeDirectory(path) }
     guard symlink(lower, directory.lower) == 0 else {
       throw Failure(.state, host: machine.name, "cannot create the link \(directory.lower)")
     }
@@ -48,20 +47,7 @@ struct MachineDisk: Sendable {
     ).run("create the host key", host: machine.name)
     try TextFile.write(Self.machineID() + "\n", to: directory.seed + "/etc/machine-id", mode: 0o444)
     try await writeSeed(lower)
-    switch machine.system {
-    case .linux, .sshd:
-      try await LocalCommand("cp", "-a", directory.seed + "/.", directory.upper).run(
-        "copy the machine's files",
-        host: machine.name
-      )
-      // Without a container runtime, /var/lib can stay on the overlay.
-      if machine.system == .sshd { break }
-      try await LocalCommand("cp", "-a", "\(lower)/var/lib", directory.varLib).run(
-        "copy /var/lib",
-        host: machine.name
-      )
-    case .eos: try TextFile.makeDirectory(directory.flash, mode: 0o775)
-    }
+    try await machine.kind.makeDisk(in: directory)
     try TextFile.write(key, to: directory.madeFrom)
   }
 
@@ -69,14 +55,11 @@ struct MachineDisk: Sendable {
     let seed = MachineSeed(
       topology: topology,
       machine: machine,
+      ports: ports,
       loginKey: TextFile.read(folder.publicKey) ?? "",
       lower: { TextFile.read("\(lower)/\($0)") }
     )
-    for file in seed.files {
-      let path = "\(directory.seed)/\(file.path)"
-      if let slash = path.lastIndex(of: "/") { try TextFile.makeDirectory(String(path[..<slash])) }
-      try TextFile.write(file.text, to: path, mode: file.mode)
-    }
+    for file in seed.files { try file.write(below: directory.seed) }
     try await LocalCommand("sh", "-s", directory.seed, lower, seed.home).run(
       "set the owners of the machine's files",
       host: machine.name,

@@ -3,7 +3,7 @@
 import Platform
 import Values
 
-/// The two POSIX sh scripts that start and run a machine.
+/// The two POSIX sh scripts that start and run a machine; its `MachineKind` writes the second.
 ///
 /// They are in the machine's directory, where users can read how it works.
 struct MachineScripts: Sendable, Equatable {
@@ -44,95 +44,10 @@ struct MachineScripts: Sendable, Equatable {
     lab=\(names.lab)
     name=\(names.machine(machine.name))
     group=\(names.lab)/\(machine.name)
-    memory=\(machine.memory.map(String.init) ?? "")
+    memory=\(machine.kind.memoryLimit.map(String.init) ?? "")
     \(Shell.library(PackageResources.start_sh))
 
     """
-  }
-
-  /// Mounts the machine's disk, and boots it again whenever it reboots.
-  ///
-  /// Only the machine has these mounts, and they end with it. Its network is created at every boot.
-  var run: String {
-    """
-    #!/bin/sh
-    # A machine of a kubewright lab; started by the file "start" beside this one.
-    set -eu
-    cd \(Shell.quote(directory.path))
-    name=\(names.machine(machine.name))
-    hostname=\(machine.hostname)
-    system=\(machine.system.rawValue)
-    runc=\(MachineSeed.runcPath)
-    reset_disk() {
-    \(machine.system == .eos ? Self.resetDisk : "  :")
-    }
-    attach_more() {
-      :
-    \(attachments)
-    }
-    connect() {
-    \(network)
-    }
-
-    \(Shell.library(PackageResources.machine_sh))
-
-    """
-  }
-
-  /// The root file system of a switch is in memory, so that only /mnt/flash survives a reboot.
-  ///
-  /// Switches have no package manager either.
-  private static let resetDisk = #"""
-      rm -rf --one-file-system upper work var-lib
-      mkdir upper work
-      cp -a seed/. upper/
-      cp -a lower/var/lib var-lib
-      mount -t overlay overlay -o lowerdir=lower,upperdir=upper,workdir=work root
-      rm -f root/usr/bin/apt root/usr/bin/apt-* root/usr/bin/dpkg root/usr/bin/dpkg-*
-      umount root
-    """#
-
-  private var attachments: String {
-    let flash =
-      machine.system == .eos
-      ? [BindMount(source: "flash", target: "/mnt/flash", isReadOnly: false)] : []
-    var lines = (flash + binds).map { bind in
-      "  attach "
-        + Shell.command([bind.source, bind.target] + (bind.isReadOnly ? ["ro"] : []))
-    }
-    for bind in binds {
-      guard let link = bind.link else { continue }
-      lines.append("  ln -sfn \(Shell.quote(bind.target)) \(Shell.quote("root" + link))")
-    }
-    if binds.contains(where: { $0.target == OperatorMounts.libraries }) {
-      lines += [
-        "  for library in root\(OperatorMounts.libraries)/*.so; do",
-        "    ln -sf \"lib/${library##*/}\" root\(OperatorMounts.folder)/",
-        "  done",
-      ]
-    }
-    return lines.joined(separator: "\n")
-  }
-
-  /// The commands for interfaces, loopback addresses and routes.
-  private var network: String {
-    var lines = ports.map { port in
-      let words =
-        [port.name, port.bridge, port.interface, port.hardwareAddress]
-        + (port.address.map { [$0.description] } ?? [])
-      return "plug " + Shell.command(words)
-    }
-    lines += machine.loopbacks.map { "ip -n machine address add \($0) dev lo" }
-    if !machine.routes.contains(where: { $0.network.prefix == 0 }) {
-      lines.append("ip -n machine route add default via \(gateway)")
-    }
-    lines.append("ip -n machine address add \(machine.address6)/64 dev eth0 nodad")
-    // Nobody routes IPv6 out of the lab, but hosts need a route before services can redirect packets.
-    // cloud-init fails if it has no gateway.
-    lines.append("ip -n machine -6 route add default via fe80::1 dev eth0 onlink")
-    // A network with several next hops has several routes.
-    lines += machine.routes.map { "ip -n machine route append \($0.network) via \($0.nextHop)" }
-    return lines.map { "  " + $0 }.joined(separator: "\n")
   }
 }
 

@@ -8,10 +8,18 @@ struct MachineSeed: Sendable {
     var path: String
     var text: String
     var mode: FileMode = 0o644
+
+    func write(below root: String) throws {
+      let path = "\(root)/\(path)"
+      if let slash = path.lastIndex(of: "/") { try TextFile.makeDirectory(String(path[..<slash])) }
+      try TextFile.write(text, to: path, mode: mode)
+    }
   }
 
   let topology: Topology
   let machine: Machine
+  /// The machine's interfaces.
+  var ports: [Fabric.Port] = []
   /// The public key of the login user.
   let loginKey: String
   /// Reads a file of the shared root file system.
@@ -27,13 +35,8 @@ struct MachineSeed: Sendable {
       File(path: "\(home)/.ssh/authorized_keys", text: loginKey, mode: 0o600),
       // OpenSSH's default before version 9.9 takes half a second, and these hosts have no secrets.
       File(path: "etc/ssh/sshd_config.d/fast.conf", text: "KexAlgorithms curve25519-sha256\n"),
-      File(path: "etc/systemd/system/lab-interfaces.service", text: Self.interfaces),
-      // Containers that ignore signals would delay a shutdown by 90 s.
-      File(
-        path: "etc/systemd/system.conf.d/lab.conf",
-        text: "[Manager]\nDefaultTimeoutStopSec=10s\n"
-      ),
     ]
+    files += machine.kind.bootFiles(ports: ports, management: topology.management)
     if machine.isRouter {
       files.append(File(path: "etc/sysctl.d/20-lab-router.conf", text: "net.ipv4.ip_forward = 1\n"))
     }
@@ -44,14 +47,14 @@ struct MachineSeed: Sendable {
         File(path: "etc/frr/frr.conf", text: routing.configuration, mode: 0o640),
       ]
     }
-    if machine.system == .eos { files += switchFiles + account }
+    if machine.user != "root" { files += account }
+    if machine.system == .eos { files += switchFiles }
     if machine.system == .sshd {
       files += [
         File(path: "usr/bin/systemctl", text: Self.systemctl, mode: 0o755),
         File(path: "usr/bin/ctr", text: Self.ctr, mode: 0o755),
       ]
     }
-    if hasDocker { files.append(File(path: Self.runcPath, text: Self.runc, mode: 0o755)) }
     return files
   }
 
@@ -66,16 +69,13 @@ struct MachineSeed: Sendable {
     return lines.joined(separator: "\n") + "\n"
   }
 
-  /// Mounts a /sys with the machine's interfaces; systemd-nspawn's has those of the lab's
-  /// namespace.
-  private static let interfaces = Shell.library(PackageResources.lab_interfaces_service) + "\n"
-
-  /// The files that identify a switch, and its boot hook.
+  /// The files that identify a switch, its boot hook, and the PATH of its user.
   private var switchFiles: [File] {
     [
       File(path: "etc/arista-release", text: Self.release),
       File(path: "etc/Eos-release", text: Self.release),
       File(path: "etc/systemd/system/rc-eos.service", text: Self.bootHook),
+      File(path: "\(home)/.bashrc", text: "PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin\n"),
     ]
   }
 
@@ -101,7 +101,6 @@ struct MachineSeed: Sendable {
       // With an asterisk, the account is not locked, but accepts only keys.
       File(path: "etc/shadow", text: appended("etc/shadow", "\(user):*:19000::::::"), mode: 0o640),
       File(path: "etc/sudoers.d/lab", text: "\(user) ALL=(ALL) NOPASSWD: ALL\n", mode: 0o440),
-      File(path: "\(home)/.bashrc", text: "PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin\n"),
     ]
   }
 
@@ -112,8 +111,6 @@ struct MachineSeed: Sendable {
 
   /// Records the names of images on a host without containerd.
   static let ctr = "#!/bin/sh\n" + Shell.library(PackageResources.ctr_sh) + "\n"
-
-  private var hasDocker: Bool { machine.userland.packages.contains("docker.io") }
 
   static let runcPath = "usr/local/libexec/lab-runc"
 

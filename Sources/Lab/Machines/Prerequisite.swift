@@ -18,9 +18,9 @@ package struct MissingPrerequisite: Sendable, Equatable, CustomStringConvertible
 /// What a lab needs on this computer.
 enum Prerequisites {
   private static let commands = [
-    ("systemd-nspawn", "systemd-container"), ("ip", "iproute2"), ("unshare", "util-linux"),
-    ("nsenter", "util-linux"), ("setsid", "util-linux"), ("mount", "mount"),
-    ("ssh", "openssh-client"), ("ssh-keygen", "openssh-client"),
+    ("ip", "iproute2"), ("unshare", "util-linux"), ("nsenter", "util-linux"),
+    ("setsid", "util-linux"), ("mount", "mount"), ("ssh", "openssh-client"),
+    ("ssh-keygen", "openssh-client"),
   ]
 
   /// Needed only to create a root file system.
@@ -28,9 +28,10 @@ enum Prerequisites {
   /// Needed only to build an image.
   private static let compileCommands = [("go", "golang-go"), ("dpkg-deb", "dpkg")]
 
+  /// Returns what is missing; `building` are the root file systems that the cache lacks.
   static func missing(
     for topology: Topology,
-    building: Bool,
+    building: [RootFileSystem],
     compiling: Bool,
     searchPath: String,
     userID: UInt32
@@ -47,11 +48,13 @@ enum Prerequisites {
       )
     }
     let needed =
-      commands + (building ? buildCommands : []) + (compiling ? compileCommands : [])
-    for (command, package) in needed where !isInstalled(command, searchPath) {
-      missing.append(MissingPrerequisite(what: "the command \(command)", package: package))
+      commands + (building.isEmpty ? [] : buildCommands) + (compiling ? compileCommands : [])
+    missing += Self.missing(needed, in: searchPath)
+    missing += topology.machines.flatMap { $0.kind.missingPrerequisites(searchPath: searchPath) }
+    for format in building.compactMap(\.foreignFormat) where !TextFile.exists(format) {
+      missing.append(MissingPrerequisite(what: "the file \(format)", package: "qemu-user-static"))
     }
-    var archives = Set(building ? topology.machines.map(\.userland.distribution) : [])
+    var archives = Set(building.map(\.userland.distribution))
     if compiling { archives.insert(.debian) }
     for archive in archives.sorted(by: { $0.rawValue < $1.rawValue })
     where !TextFile.exists(archive.keyring) {
@@ -65,13 +68,18 @@ enum Prerequisites {
     {
       missing.append(MissingPrerequisite(what: "the kernel has no overlay file system"))
     }
-    let foreign = Set(topology.machines.map(\.userland.architecture)).filter { !runsHere($0) }
-    for architecture in foreign.sorted(by: { $0.rawValue < $1.rawValue }) {
-      missing.append(
-        MissingPrerequisite(what: "this computer's kernel does not run \(architecture.rawValue)")
-      )
+    var seen: Set<String> = []
+    return missing.filter { seen.insert($0.what).inserted }
+  }
+
+  /// Returns the commands that are not installed.
+  static func missing(
+    _ commands: [(name: String, package: String)],
+    in searchPath: String
+  ) -> [MissingPrerequisite] {
+    commands.filter { !isInstalled($0.name, searchPath) }.map {
+      MissingPrerequisite(what: "the command \($0.name)", package: $0.package)
     }
-    return missing
   }
 
   private static func isInstalled(_ command: String, _ searchPath: String) -> Bool {
@@ -80,12 +88,15 @@ enum Prerequisites {
       access("\($0)/\(command)", X_OK) == 0
     }
   }
+}
 
-  private static func runsHere(_ architecture: Architecture) -> Bool {
+extension Architecture {
+  /// Whether this computer's processor runs such programs.
+  var runsHere: Bool {
     #if arch(x86_64)
-    architecture == .amd64 || architecture == .x86
+    self == .amd64 || self == .x86
     #elseif arch(arm64)
-    architecture == .arm64
+    self == .arm64
     #else
     false
     #endif

@@ -6,6 +6,13 @@ import Values
 /// The recipe of a root file system, which machines with the same userland share and never change.
 struct RootFileSystem: Sendable, Equatable {
   let userland: Userland
+  /// Settings that packages read while they are installed.
+  var presets: [MachineSeed.File] = []
+  /// A POSIX sh script that prepares the new system in the working directory for the lab.
+  ///
+  /// It removes what must differ between machines, such as host keys. `key` depends on its text, so
+  /// a changed comment makes all labs create their root file systems again.
+  var finish = Self.containerFinish
 
   /// A higher number makes labs create their root file systems again.
   private static let recipeVersion = 1
@@ -22,13 +29,25 @@ struct RootFileSystem: Sendable, Equatable {
 
   /// A name that depends on the whole recipe: `bookworm-amd64-0123456789ab`.
   var key: String {
-    let recipe = [
-      "\(Self.recipeVersion)", userland.distribution.rawValue, userland.release,
-      userland.architecture.rawValue, packages.joined(separator: " "), Self.finish,
-    ]
+    let recipe =
+      [
+        "\(Self.recipeVersion)", userland.distribution.rawValue, userland.release,
+        userland.architecture.rawValue, packages.joined(separator: " "), finish,
+      ] + presets.flatMap { [$0.path, $0.text] }
     let digest = Digest(of: recipe.joined(separator: "\n")).short
     return "\(userland.release)-\(userland.debianArchitecture)-\(digest)"
   }
+
+  /// The file that tells the kernel how to emulate the system's programs (binfmt.d(5)); nil if
+  /// this computer runs them itself.
+  var foreignFormat: String? {
+    if userland.architecture.runsHere { return nil }
+    return "/usr/lib/binfmt.d/qemu-\(userland.architecture == .arm64 ? "aarch64" : "x86_64").conf"
+  }
+
+  /// `sh -c SCRIPT sh FORMAT COMMAND...`: runs a command that starts programs of another
+  /// architecture.
+  static let foreign = Shell.library(PackageResources.foreign_sh) + "\n"
 
   /// Returns the command that creates the root file system in `target`.
   ///
@@ -38,7 +57,11 @@ struct RootFileSystem: Sendable, Equatable {
   func command(target: String, archive: AptSources.Entry?) -> LocalCommand {
     var words = [
       "unshare", "--mount", "--propagation=private", "--pid", "--fork", "--kill-child",
-      "--mount-proc", "--", "debootstrap", "--variant=minbase",
+      "--mount-proc", "--",
+    ]
+    if let format = foreignFormat { words += ["sh", "-c", Self.foreign, "sh", format] }
+    words += [
+      "debootstrap", "--variant=minbase",
       "--components=\(userland.distribution.components.joined(separator: ","))",
       "--arch=\(userland.debianArchitecture)", "--include=\(packages.joined(separator: ","))",
     ]
@@ -61,9 +84,5 @@ struct RootFileSystem: Sendable, Equatable {
 
     """
 
-  /// A POSIX sh script that prepares the new system in the working directory for the lab.
-  ///
-  /// It removes what must differ between machines: host keys and the machine ID. `key` depends on
-  /// its text, so a changed comment makes all labs create their root file systems again.
-  static let finish = Shell.library(PackageResources.finish_sh) + "\n"
+  static let containerFinish = Shell.library(PackageResources.finish_sh) + "\n"
 }

@@ -17,36 +17,52 @@ struct RootFileSystemCache: Sendable {
   func contains(_ recipe: RootFileSystem) -> Bool { TextFile.exists(path(of: recipe)) }
 
   /// Returns the path of the root file system, and creates it if it is missing.
-  ///
-  /// An interrupted build is never used, and two runs at the same time build it only once.
   /// - Throws: `Failure` (`step`) with debootstrap's last lines.
   func make(_ recipe: RootFileSystem, progress: LabProgress) async throws -> String {
     let path = path(of: recipe)
-    if contains(recipe) { return path }
+    try await create(path, "making the root file system \(recipe.key)", progress) { target in
+      try await build(recipe, in: target, log: path + ".log", progress)
+    }
+    return path
+  }
+
+  /// Creates the folder `path` of the cache if it is missing; `fill` gets a new, empty folder.
+  ///
+  /// An interrupted build is never used, and two runs at the same time build it only once.
+  func create(
+    _ path: String,
+    _ what: String,
+    _ progress: LabProgress,
+    fill: (_ target: String) async throws -> Void
+  ) async throws {
+    if TextFile.exists(path) { return }
     try TextFile.makeDirectory(folder)
-    return try await FileLock.hold(path + ".lock") {
-      await progress(.detail("waiting for another build of the root file system \(recipe.key)"))
+    try await FileLock.hold(path + ".lock") {
+      await progress(.detail("waiting for another process that is \(what)"))
     } body: {
-      if contains(recipe) { return path }
-      let archive = Self.archive(for: recipe.userland)
-      try await step("making the root file system \(recipe.key)", progress) {
-        try await build(recipe, from: archive, at: path, progress)
+      if TextFile.exists(path) { return }
+      try await step(what, progress) {
+        let target = path + ".new"
+        try await LocalCommand("rm", "-rf", "--one-file-system", target).run("remove \(target)")
+        try TextFile.makeDirectory(target)
+        try await fill(target)
+        // The files must be on the disk before the rename is.
+        try await LocalCommand("sync", "-f", target).run("write \(target) to the disk")
+        try await LocalCommand("mv", "-T", target, path).run("move \(target) to \(path)")
       }
-      return path
     }
   }
 
   private func build(
     _ recipe: RootFileSystem,
-    from archive: AptSources.Entry?,
-    at path: String,
+    in target: String,
+    log: String,
     _ progress: LabProgress
   ) async throws {
-    let target = path + ".new"
-    try await LocalCommand("rm", "-rf", "--one-file-system", target).run("remove \(target)")
-    try TextFile.makeDirectory(target + "/etc/dpkg/dpkg.cfg.d")
-    try TextFile.write(RootFileSystem.dpkgOptions, to: target + "/etc/dpkg/dpkg.cfg.d/lab-build")
-    let command = recipe.command(target: target, archive: archive)
+    try MachineSeed.File(path: "etc/dpkg/dpkg.cfg.d/lab-build", text: RootFileSystem.dpkgOptions)
+      .write(below: target)
+    for file in recipe.presets { try file.write(below: target) }
+    let command = recipe.command(target: target, archive: Self.archive(for: recipe.userland))
     let proxy = try await LocalCommand([
       "apt-config", "dump", "--format", "%v", "Acquire::http::Proxy",
     ])
@@ -57,14 +73,11 @@ struct RootFileSystemCache: Sendable {
         ["sh", "-c", #"exec "$@" >&2"#, "sh"] + command.words,
         environment: proxy.isEmpty || proxy == "DIRECT" ? [:] : ["http_proxy": proxy]
       ),
-      log: path + ".log",
+      log: log,
       progress
     )
     try await LocalCommand("sh", "-c", "cd \"$1\" && exec sh -s", "sh", target)
-      .run("finish the root file system", input: RootFileSystem.finish)
-    // The files must be on the disk before the rename is.
-    try await LocalCommand("sync", "-f", target).run("write the root file system to the disk")
-    try await LocalCommand("mv", "-T", target, path).run("move the root file system to \(path)")
+      .run("finish the root file system", input: recipe.finish)
   }
 
   /// Runs debootstrap, shows its output with the elapsed time, and writes it to `log`.

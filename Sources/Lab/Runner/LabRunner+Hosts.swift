@@ -42,12 +42,9 @@ package struct LabHostStatus: Sendable, Equatable, Encodable {
 extension LabRunner {
   /// Returns what this topology needs and this computer does not have.
   package func checkPrerequisites() async throws -> [MissingPrerequisite] {
-    let building = topology.machines.contains {
-      !cache.contains(RootFileSystem(userland: $0.userland))
-    }
-    return Prerequisites.missing(
+    Prerequisites.missing(
       for: topology,
-      building: building,
+      building: topology.machines.map(\.kind.rootFileSystem).filter { !cache.contains($0) },
       compiling: !missingImages.isEmpty,
       searchPath: ProcessInfo.processInfo.environment["PATH"] ?? "",
       userID: geteuid()

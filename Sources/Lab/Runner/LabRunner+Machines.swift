@@ -5,9 +5,6 @@ import Platform
 import Values
 
 extension LabRunner {
-  /// How long a host may take until its sshd answers; on an idle computer it takes two seconds.
-  private static let bootDeadline = Duration.seconds(120)
-
   func locked<Result>(_ body: () async throws -> Result) async throws -> Result {
     try await FileLock.hold(folder.lock) {
       throw Failure(
@@ -36,30 +33,32 @@ extension LabRunner {
     if MachineProcess(at: directory)?.isAlive == true {
       return try await wait(for: machine) { try await shell.answers(machine) }
     }
-    try await step("starting", host: machine.name, progress) {
+    let scripts = MachineScripts(
+      names: names,
+      machine: machine,
+      ports: fabric.ports(of: machine),
+      gateway: topology.operatorAddress,
+      directory: directory,
+      binds: machine.isOperator ? try await operatorMounts.binds() : []
+    )
+    let boot = try await machine.kind.boot(scripts, cache: cache)
+    try await step(boot.description, host: machine.name, progress) {
       try await clearGroups(of: machine.name)
       for file in [directory.process, directory.log] { unlink(file) }
-      let scripts = MachineScripts(
-        names: names,
-        machine: machine,
-        ports: fabric.ports(of: machine),
-        gateway: topology.operatorAddress,
-        directory: directory,
-        binds: machine.isOperator ? try await operatorMounts.binds() : []
-      )
       try TextFile.write(scripts.start, to: directory.startScript, mode: 0o755)
-      try TextFile.write(scripts.run, to: directory.machineScript, mode: 0o755)
+      try TextFile.write(boot.script, to: directory.machineScript, mode: 0o755)
       try await scripts.launch(underSystemd: TextFile.exists("/run/systemd/system"))
         .run("start the host", host: machine.name)
       try await wait(for: machine) { try await shell.answers(machine) }
     }
   }
 
-  /// Waits until `isDone`, and fails if the machine's process ends or `bootDeadline` passes.
+  /// Waits until `isDone`, and fails if the machine's process ends or it is too slow.
   func wait(for machine: Machine, isDone: () async throws -> Bool) async throws {
     let directory = folder.directory(of: machine.name)
     let clock = ContinuousClock()
     let start = clock.now
+    let pace = machine.kind.pace
     var wasSeen = false
     while true {
       let isAlive = MachineProcess(at: directory)?.isAlive == true
@@ -74,16 +73,16 @@ extension LabRunner {
         )
       }
       wasSeen = wasSeen || isAlive
-      guard clock.now - start < Self.bootDeadline else {
+      guard clock.now - start < pace.boot else {
         throw Failure(
           .deadline,
           host: machine.name,
-          "its sshd did not answer within \(Self.bootDeadline.components.seconds) s",
+          "its sshd did not answer within \(pace.boot.components.seconds) s",
           why: console(directory),
           remedy: "see its console: \(directory.log)"
         )
       }
-      try await Task.sleep(for: .milliseconds(100))
+      try await Task.sleep(for: pace.pause)
     }
   }
 

@@ -54,24 +54,19 @@ package struct LabRunner: Sendable {
     try await checkManagementNetwork()
     try TextFile.makeDirectory(folder.path, mode: 0o700)
     return try await locked {
-      var roots: [Userland: String] = [:]
-      for machine in topology.machines where roots[machine.userland] == nil {
-        roots[machine.userland] = try await cache.make(
-          RootFileSystem(userland: machine.userland),
-          progress: progress
-        )
+      var roots: [String: String] = [:]
+      for machine in topology.machines {
+        roots[machine.name] = try await machine.kind.prepare(in: cache, progress: progress)
       }
       try await makeKey()
       _ = try await topology.machines.concurrentMap { [roots] machine in
         try await MachineDisk(
           topology: topology,
           machine: machine,
+          ports: fabric.ports(of: machine),
           directory: folder.directory(of: machine.name),
           folder: folder
-        ).make(
-          over: roots[machine.userland] ?? "",
-          key: RootFileSystem(userland: machine.userland).key
-        )
+        ).make(over: roots[machine.name] ?? "", key: machine.kind.rootFileSystem.key)
       }
       try TextFile.write(try knownHosts(), to: folder.knownHosts)
       try await LocalCommand("sh", "-s").run("create the lab's network", input: fabric.setupScript)

@@ -15,12 +15,14 @@ struct LabShell: Sendable, Equatable {
     _ command: [String],
     on machine: Machine,
     terminal: Bool = false,
-    patience: Int = 30
+    patience: Int? = nil
   ) -> LocalCommand {
     let words = machine.user == "root" ? command : ["sudo", "-n", "--"] + command
+    let patience = patience ?? max(30, machine.kind.pace.greeting)
     let options = [
       "BatchMode=yes", "ConnectTimeout=\(patience)", "StrictHostKeyChecking=yes",
-      "IdentitiesOnly=yes",
+      // A host that reboots or loses its power does not close its connections.
+      "ServerAliveInterval=20", "IdentitiesOnly=yes",
       "LogLevel=ERROR", "GlobalKnownHostsFile=none",
       "UserKnownHostsFile=\(Self.path(folder.knownHosts))",
       "IdentityFile=\(Self.path(folder.key))",
@@ -33,13 +35,15 @@ struct LabShell: Sendable, Equatable {
 
   /// Whether sshd has the right host key and accepts the login.
   func answers(_ machine: Machine) async throws -> Bool {
-    try await command(["true"], on: machine, patience: 2).outcome().exitCode == 0
+    try await command(["true"], on: machine, patience: machine.kind.pace.greeting).outcome()
+      .exitCode == 0
   }
 
   /// Returns the ID of the host's current boot; nil if it does not answer.
   func bootID(_ machine: Machine) async throws -> String? {
     let question = ["cat", "/proc/sys/kernel/random/boot_id"]
-    let outcome = try await command(question, on: machine, patience: 2).outcome()
+    let outcome = try await command(question, on: machine, patience: machine.kind.pace.greeting)
+      .outcome()
     return outcome.exitCode == 0 ? outcome.output : nil
   }
 

@@ -15,9 +15,9 @@ case $3 in
 home/*) chown -R 1000:1000 "$3" ;;
 esac
 if [ -d etc/frr ]; then chown --reference="$2/etc/frr" etc/frr/*; fi
-cd etc/systemd/system
-for unit in *.service; do
-  target=$(sed -n 's/^WantedBy=//p' "$unit").wants
+for unit in etc/systemd/system/*.service; do
+  [ -e "$unit" ] || continue
+  target=${unit%/*}/$(sed -n 's/^WantedBy=//p' "$unit").wants
   mkdir -p "$target"
-  ln -sf "../$unit" "$target/"
+  ln -sf "../${unit##*/}" "$target/"
 done

@@ -15,6 +15,9 @@ package struct Machine: Sendable, Equatable {
     ///
     /// A stand-in for `systemctl` records which units would run.
     case sshd
+    /// A virtual machine with its own kernel: `admin` logs in and has sudo, and no container
+    /// runtime is installed.
+    case vm
   }
 
   package var name: String
@@ -24,7 +27,7 @@ package struct Machine: Sendable, Equatable {
   package var address: IPAddress
   package var userland: Userland
   package var system: System
-  /// The memory limit in bytes; nil for no limit.
+  /// Its memory in bytes; nil for no limit, or for the usual size of a virtual machine.
   package var memory: Int?
   /// The addresses of its loopback interface.
   package var loopbacks: [InterfaceAddress] = []
@@ -57,10 +60,13 @@ package struct Machine: Sendable, Equatable {
   }
 
   /// Its IPv6 address on the management network, which follows from `address`.
-  package var address6: IPAddress {
+  package var address6: IPAddress { address6(inBlock: 0) }
+
+  /// Returns an address of the management network's IPv6 prefix that ends with `address`.
+  func address6(inBlock block: UInt16) -> IPAddress {
     let number = address.raw
     return IPAddress(
-      groups: [0xFD6B, 0x7761, 0, 0, 0, 0, UInt16(number >> 16), UInt16(number & 0xFFFF)]
+      groups: [0xFD6B, 0x7761, 0, 0, 0, block, UInt16(number >> 16), UInt16(number & 0xFFFF)]
     )
   }
 
@@ -68,7 +74,7 @@ package struct Machine: Sendable, Equatable {
   package var user: String {
     switch system {
     case .linux, .sshd: "root"
-    case .eos: "admin"
+    case .eos, .vm: "admin"
     }
   }
 }

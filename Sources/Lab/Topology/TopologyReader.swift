@@ -39,12 +39,16 @@ struct TopologyReader {
   private static let firstOffset: UInt32 = 11
 
   /// The systems of hosts; switches need a file of docker-topo.
-  private static let systems = [Machine.System.linux, .sshd].map { (name: $0.rawValue, value: $0) }
+  private static let systems = [Machine.System.linux, .sshd, .vm].map {
+    (name: $0.rawValue, value: $0)
+  }
 
   private static let distributions = Distribution.allCases.map { (name: $0.rawValue, value: $0) }
 
   var document: TopologyDocument
   private var rules = TopologyRules()
+  /// Whether the userland of all hosts names a release.
+  private var namesRelease = false
 
   init(document: TopologyDocument) {
     self.document = document
@@ -90,6 +94,7 @@ struct TopologyReader {
   private mutating func userland(_ entry: Entry) -> Userland {
     let fields = document.fields(of: entry, known: ["distribution", "release", "arch", "packages"])
     var userland = Userland()
+    namesRelease = fields["release"] != nil
     readSystem(fields, into: &userland)
     if let entry = fields["packages"] { userland.packages = document.packages(entry) }
     return userland
@@ -109,6 +114,20 @@ struct TopologyReader {
     if let entry = fields["arch"], let parsed = document.architecture(entry) {
       userland.architecture = parsed
     }
+  }
+
+  /// Gives a virtual machine its standard release, and rejects what it cannot run.
+  private mutating func completeGuest(
+    _ userland: inout Userland,
+    _ fields: [String: Entry],
+    at host: Entry
+  ) {
+    // A host that names its distribution does not inherit the release of all hosts.
+    let inheritsRelease = namesRelease && fields["distribution"] == nil
+    if fields["release"] == nil, !inheritsRelease {
+      userland.release = VirtualMachine.standardRelease
+    }
+    if let problem = VirtualMachine.problem(with: userland) { document.error(at: host, problem) }
   }
 
   private mutating func machines(
@@ -139,6 +158,7 @@ struct TopologyReader {
         machine.system = document.oneOf(Self.systems, entry, what: "a host's system") ?? .linux
       }
       readSystem(fields, into: &machine.userland)
+      if machine.system == .vm { completeGuest(&machine.userland, fields, at: item) }
       if let entry = fields["packages"] {
         // A host's list adds packages, while the userland's list replaces the defaults.
         machine.userland.packages += document.packages(entry)

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Platform
+import Values
+
+/// A machine that shares this computer's kernel; its disk is an overlay of the root file system.
+struct Container: MachineKind {
+  let machine: Machine
+
+  var rootFileSystem: RootFileSystem { RootFileSystem(userland: machine.userland) }
+
+  /// On an idle computer, a boot takes two seconds.
+  var pace: MachinePace {
+    MachinePace(boot: .seconds(120), greeting: 2, pause: .milliseconds(100))
+  }
+
+  var memoryLimit: Int? { machine.memory }
+
+  func missingPrerequisites(searchPath: String) -> [MissingPrerequisite] {
+    let missing = Prerequisites.missing([("systemd-nspawn", "systemd-container")], in: searchPath)
+    let architecture = machine.userland.architecture
+    if architecture.runsHere { return missing }
+    return missing + [
+      MissingPrerequisite(what: "this computer's kernel does not run \(architecture.rawValue)")
+    ]
+  }
+
+  func prepare(in cache: RootFileSystemCache, progress: LabProgress) async throws -> String {
+    try await cache.make(rootFileSystem, progress: progress)
+  }
+
+  func bootFiles(ports: [Fabric.Port], management: CIDR) -> [MachineSeed.File] {
+    let files = [
+      MachineSeed.File(path: "etc/systemd/system/lab-interfaces.service", text: Self.interfaces),
+      // Containers that ignore signals would delay a shutdown by 90 s.
+      MachineSeed.File(
+        path: "etc/systemd/system.conf.d/lab.conf",
+        text: "[Manager]\nDefaultTimeoutStopSec=10s\n"
+      ),
+    ]
+    guard machine.userland.packages.contains("docker.io") else { return files }
+    return files + [.init(path: MachineSeed.runcPath, text: MachineSeed.runc, mode: 0o755)]
+  }
+
+  /// Mounts a /sys with the machine's interfaces; systemd-nspawn's has those of the lab's
+  /// namespace.
+  private static let interfaces = Shell.library(PackageResources.lab_interfaces_service) + "\n"
+
+  func makeDisk(in directory: MachineDirectory) async throws {
+    for path in [directory.work, directory.upper] { try TextFile.makeDirectory(path) }
+    // A switch gets new files at every boot.
+    if machine.system == .eos { return try TextFile.makeDirectory(directory.flash, mode: 0o775) }
+    try await LocalCommand("cp", "-a", directory.seed + "/.", directory.upper).run(
+      "copy the machine's files",
+      host: machine.name
+    )
+    // Without a container runtime, /var/lib can stay on the overlay.
+    if machine.system == .sshd { return }
+    try await LocalCommand("cp", "-a", directory.lower + "/var/lib", directory.varLib).run(
+      "copy /var/lib",
+      host: machine.name
+    )
+  }
+
+  func boot(_ scripts: MachineScripts, cache: RootFileSystemCache) async throws -> MachineBoot {
+    MachineBoot(script: scripts.container)
+  }
+}

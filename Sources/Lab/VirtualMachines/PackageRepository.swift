@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Platform
+import Values
+
+/// The recipe of an apt repository for virtual machines, which cannot reach Debian's archive.
+///
+/// It has some packages, and those of their dependencies that the root file system lacks.
+struct PackageRepository: Sendable, Equatable {
+  let system: RootFileSystem
+  /// Sorted.
+  let packages: [String]
+
+  init(system: RootFileSystem, packages: [String]) {
+    self.system = system
+    self.packages = Set(packages).sorted()
+  }
+
+  /// A name that depends on the whole recipe.
+  var key: String {
+    "\(system.key)-packages-\(Digest(of: packages.joined(separator: " ") + Self.script).short)"
+  }
+
+  func path(in cache: RootFileSystemCache) -> String { "\(cache.folder)/\(key)" }
+
+  /// Downloads the packages, unless the cache has them; it must have the root file system.
+  /// - Throws: `Failure` (`step`) with apt's last lines.
+  func make(in cache: RootFileSystemCache, progress: LabProgress) async throws {
+    let what = "downloading packages for virtual machines"
+    try await cache.create(path(in: cache), what, progress) { target in
+      let architecture = system.userland.debianArchitecture
+      try await LocalCommand(["sh", "-s", cache.path(of: system), architecture, target] + packages)
+        .run("download \(packages.joined(separator: ", "))", input: Self.script)
+    }
+  }
+
+  /// `sh -s ROOT ARCHITECTURE TARGET PACKAGE…`: downloads the packages, and writes their index.
+  static let script = Shell.library(PackageResources.guest_packages_sh) + "\n"
+}

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Platform
+import Values
+
+/// The command that boots a virtual machine once; its paths are relative to the machine's directory.
+struct QEMU: Sendable, Equatable {
+  enum Accelerator: String, Sendable {
+    case kvm = "KVM"
+    case emulation = "software emulation"
+  }
+
+  /// The computer that QEMU provides for an architecture.
+  struct Board: Sendable, Equatable {
+    var architecture: Architecture
+    var program: String
+    /// The Debian package with `program`.
+    var package: String
+    var model: String
+    /// A processor without the features that are slow to emulate, such as AVX and pointer
+    /// authentication.
+    var emulatedProcessor: String
+    /// The guest's name for its serial port.
+    var console: String
+  }
+
+  let board: Board
+  let accelerator: Accelerator
+  /// In bytes.
+  let memory: Int
+  let ports: [Fabric.Port]
+
+  /// The console goes to standard error, and QEMU's events to standard output.
+  var words: [String] {
+    var kernel = ["root=/dev/vda", "rw", "net.ifnames=0", "systemd.show_status=1"]
+    if accelerator == .emulation {
+      // An emulated processor cannot speculate, and its timers are late on a busy computer.
+      kernel += ["mitigations=off", "no_timer_check", "tsc=reliable"]
+    }
+    var words = board.words(accelerator, memory: memory, kernel: kernel)
+    // Emulation of a second processor costs more than it gains on a small computer.
+    words += ["-smp", accelerator == .kvm ? "2" : "1", "-initrd", "lower/boot/initrd.img"]
+    words += ["-chardev", "file,id=console,path=/dev/stderr,append=on"]
+    words += ["-serial", "chardev:console", "-qmp", "stdio", "-device", "virtio-rng-pci"]
+    for disk in ["disk", "swap"] {
+      // The computer's page cache outlives QEMU, so a guest whose power is cut loses no more than
+      // with a real disk.
+      words += ["-drive", "file=\(disk),format=raw,if=virtio,cache=unsafe"]
+    }
+    for port in ports {
+      words += [
+        "-netdev", "tap,id=\(port.name),ifname=\(port.name),script=no,downscript=no",
+        "-device", "virtio-net-pci,netdev=\(port.name),mac=\(port.hardwareAddress),romfile=",
+      ]
+    }
+    return words
+  }
+}
+
+extension QEMU.Board {
+  private static let all = [
+    Self(
+      architecture: .amd64,
+      program: "qemu-system-x86_64",
+      package: "qemu-system-x86",
+      model: "q35",
+      emulatedProcessor: "qemu64,+aes,+pclmulqdq,+ssse3,+sse4.1,+sse4.2,+popcnt",
+      console: "ttyS0"
+    ),
+    Self(
+      architecture: .arm64,
+      program: "qemu-system-aarch64",
+      package: "qemu-system-arm",
+      model: "virt,gic-version=max",
+      emulatedProcessor: "cortex-a72",
+      console: "ttyAMA0"
+    ),
+  ]
+
+  init?(_ architecture: Architecture) {
+    guard let board = Self.all.first(where: { $0.architecture == architecture }) else { return nil }
+    self = board
+  }
+
+  /// Returns the command that boots the kernel with the arguments `kernel`, and ends at a reboot.
+  fileprivate func words(
+    _ accelerator: QEMU.Accelerator,
+    memory: Int,
+    kernel: [String]
+  ) -> [String] {
+    let processor =
+      switch accelerator {
+      case .kvm: ["-accel", "kvm", "-cpu", "host"]
+      case .emulation: ["-accel", "tcg", "-cpu", emulatedProcessor]
+      }
+    return [program, "-machine", model] + processor + [
+      "-m", "\(memory >> 20)", "-nodefaults", "-display", "none", "-no-reboot",
+      "-kernel", "lower/boot/vmlinuz",
+      "-append", (["console=\(console)", "quiet"] + kernel).joined(separator: " "),
+    ]
+  }
+
+  /// Boots the kernel with KVM and without a disk: it reports that on its console, and reboots.
+  var trial: [String] {
+    ["timeout", "--foreground", "--signal=KILL", "5"]
+      + words(.kvm, memory: 256 << 20, kernel: ["panic=-1"])
+      + ["-serial", "stdio"]
+  }
+
+  /// Returns KVM if it boots the kernel of the machine in `directory` within seconds.
+  ///
+  /// Inside another virtual machine, /dev/kvm may exist although guests hang or crash.
+  func accelerator(in directory: String) async throws -> QEMU.Accelerator {
+    guard architecture.runsHere, TextFile.exists("/dev/kvm") else { return .emulation }
+    return QEMU.Accelerator(after: try await LocalCommand(trial, folder: directory).outcome())
+  }
+}
+
+extension QEMU.Accelerator {
+  /// A processor that crashes before the kernel has a console also reboots, but prints nothing.
+  init(after trial: LocalCommand.Outcome) {
+    self = trial.exitCode == 0 && !trial.output.isEmpty ? .kvm : .emulation
+  }
+}
