@@ -74,6 +74,13 @@ package struct Catalog: Sendable {
     key.steps.last { Minor(1, $0.since) <= minor }?.value ?? ""
   }
 
+  /// Returns the value that earlier versions of Kubewright used at `minor`; nil if it is the same.
+  ///
+  /// Caches, mirrors and bundles without internet access may have nothing else.
+  package func former(_ key: FactKey, at minor: Minor) -> String? {
+    key.steps.last { Minor(1, $0.since) <= minor }?.former
+  }
+
   /// Returns the fact's value at `minor` as a release.
   package func release(_ key: FactKey, at minor: Minor) -> KubernetesVersion {
     KubernetesVersion(fact(key, at: minor)) ?? .unspecified

@@ -107,9 +107,10 @@ struct AvailabilityTests {
 
   /// The releases that members must run on the way from one to another.
   @Test(arguments: [
-    ("3.5.26", "3.6.5", nil), ("3.6.5", "3.6.8", nil), ("3.6.8", "3.5.26", nil),
-    ("3.4.23", "3.5.9", nil), ("3.5.24", "3.6.5", "3.5.26"), ("3.4.23", "3.6.5", "3.5.26"),
-    ("3.3.17", "3.6.5", "3.4.0"), ("3.6.8", "3.7.0", "3.6.11"), ("3.6.11", "3.7.0", nil),
+    ("3.5.32", "3.6.5", nil), ("3.6.5", "3.6.8", nil), ("3.6.8", "3.5.26", nil),
+    ("3.4.23", "3.5.9", nil), ("3.5.26", "3.6.5", "3.5.33"), ("3.4.23", "3.6.5", "3.5.33"),
+    ("3.3.17", "3.6.5", "3.4.13"), ("3.6.8", "3.7.0", "3.6.14"), ("3.6.11", "3.7.0", nil),
+    ("3.2.24", "3.4.3", "3.3.17"),
   ])
   func etcdStop(running: String, wanted: String, stop: String?) throws {
     let running = try #require(KubernetesVersion(running))

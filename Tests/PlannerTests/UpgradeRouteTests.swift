@@ -68,36 +68,36 @@ import Values
     var steps: [String]
   }
 
-  /// etcd 3.6 needs 3.5.26 on every member before it, and 3.7 needs 3.6.11.
+  /// etcd 3.6 needs 3.5.32 on every member before it, and 3.7 needs 3.6.11.
   @Test(arguments: [
     Steps(
       kubernetes: "1.32.1",
       etcd: "3.5.24",
       through: ["1.33.9"],
       wanted: "1.34.1",
-      steps: ["v1.33.9 v3.5.26", "v1.34.1 v3.6.5"]
+      steps: ["v1.33.9 v3.5.33", "v1.34.1 v3.6.14"]
     ),
     Steps(
       kubernetes: "1.33.9",
       etcd: "3.5.24",
       wanted: "1.34.1",
-      steps: ["v1.33.9 v3.5.26", "v1.34.1 v3.6.5"]
+      steps: ["v1.33.9 v3.5.33", "v1.34.1 v3.6.14"]
     ),
-    Steps(kubernetes: "1.33.9", etcd: "3.5.26", wanted: "1.34.1", steps: ["v1.34.1 v3.6.5"]),
+    Steps(kubernetes: "1.33.9", etcd: "3.5.32", wanted: "1.34.1", steps: ["v1.34.1 v3.6.14"]),
     // A newer etcd does not go back on the way.
     Steps(
       kubernetes: "1.32.1",
       etcd: "3.6.5",
       through: ["1.33.9"],
       wanted: "1.34.1",
-      steps: ["v1.33.9 v3.6.5", "v1.34.1 v3.6.5"]
+      steps: ["v1.33.9 v3.6.5", "v1.34.1 v3.6.14"]
     ),
     Steps(
       kubernetes: "1.33.9",
       etcd: "3.5.24",
       wanted: "1.33.9",
       pinned: "3.6.8",
-      steps: ["v1.33.9 v3.5.26", "v1.33.9 v3.6.8"]
+      steps: ["v1.33.9 v3.5.33", "v1.33.9 v3.6.8"]
     ),
   ])
   func etcdComesAlong(example: Steps) {

@@ -62,22 +62,25 @@ extension Catalog {
   /// Returns the release that members must run between `running` and `wanted`; nil if they can
   /// upgrade directly.
   ///
-  /// etcd is upgraded one minor at a time.
+  /// etcd is upgraded one minor at a time, through the releases that clusters get by default.
   package func etcdStop(
     from running: KubernetesVersion,
     to wanted: KubernetesVersion
   ) -> KubernetesVersion? {
     guard running.minor < wanted.minor else { return nil }
-    let stop =
+    let oldest =
       Self.etcdStops[wanted.minor]
       ?? KubernetesVersion(wanted.minor.major, wanted.minor.minor - 1, 0)
-    return running < stop ? etcdStop(from: running, to: stop) ?? stop : nil
+    guard running < oldest else { return nil }
+    let usual = minors.map { release(.etcdVersion, at: $0) }.last { $0.minor == oldest.minor }
+    let stop = max(oldest, usual ?? oldest)
+    return etcdStop(from: running, to: stop) ?? stop
   }
 
   /// Minors that need a late patch release of the previous minor.
   private static let etcdStops = [
-    // etcd.io/blog/2025/zombie_members_upgrade
-    Minor(3, 6): KubernetesVersion(3, 5, 26),
+    // etcd.io/docs/v3.6/upgrades/upgrade_3_6
+    Minor(3, 6): KubernetesVersion(3, 5, 32),
     // etcd.io/docs/v3.7/upgrades/upgrade_3_7
     Minor(3, 7): KubernetesVersion(3, 6, 11),
   ]

@@ -2,8 +2,10 @@
 
 /// A value that the catalog knows for each minor.
 package enum FactKey: String, Sendable, CaseIterable {
-  /// The etcd that the minor's last patch releases are shipped and tested with: `3.4.13`.
+  /// The etcd for the minor: `3.4.13`.
   case etcdVersion
+  /// The extension of the best checksum that Kubernetes publishes for its binaries: `sha256`.
+  case releaseChecksum
   /// The oldest etcd that the API server works with: `3.4.0`.
   case etcdMinimum
   /// The CNI plugins that the minor is tested with: `0.8.7`.
@@ -16,6 +18,12 @@ package enum FactKey: String, Sendable, CaseIterable {
   case metricsServerImage
   /// local-path-provisioner; empty where it does not work.
   case localPathProvisionerImage
+  /// An image with BusyBox, for test pods and for the helper of local-path-provisioner.
+  case testImage
+  /// flanneld: `0.27.4`.
+  case flannelVersion
+  /// flannel's CNI plugin: `1.9.1-flannel1`.
+  case flannelPluginVersion
   /// The oldest containerd that serves the CRI that the kubelet needs: `1.6.0`.
   case containerdMinimum
   /// The oldest kernel that Kubernetes is tested with: `4.19.0`.
@@ -66,6 +74,8 @@ package enum FactKey: String, Sendable, CaseIterable {
 struct FactStep: Sendable {
   let since: Int
   let value: String
+  /// The value that earlier versions of Kubewright used.
+  let former: String?
   let source: String
 }
 
@@ -77,7 +87,7 @@ extension FactKey {
   ///
   ///     etcdVersion # cmd/kubeadm/app/constants/constants.go of kubernetes at the minor
   ///       1.11 3.2.18
-  ///       1.37 3.7.0 # 1.37 release notes, PR #140333
+  ///       1.37 3.7.1 was 3.7.0 # 1.37 release notes, PR #140333
   private static let table: [String: [FactStep]] = {
     var table: [String: [FactStep]] = [:]
     var (fact, usual) = ("", "")
@@ -89,8 +99,9 @@ extension FactKey {
       if line.hasPrefix(" ") {
         let since = Int(words[0].dropFirst("1.".count)) ?? 0
         let value = words.count > 1 ? words[1] : ""
+        let former = words.count == 4 && words[2] == "was" ? words[3] : nil
         table[fact, default: []].append(
-          FactStep(since: since, value: value, source: source ?? usual)
+          FactStep(since: since, value: value, former: former, source: source ?? usual)
         )
       } else {
         (fact, usual) = (words[0], source ?? "")

@@ -115,5 +115,10 @@ struct PreloadedImages: Component {
 package enum ShellImage {
   /// The preloaded image, if a source of binaries has it.
   package static let delivered = "kubewright.local/busybox:1"
-  package static let published = "registry.k8s.io/e2e-test-images/busybox:1.29-4"
+  /// The image that nodes pull otherwise.
+  package static let published = Catalog.standard.fact(.testImage, at: minor)
+  /// The image that earlier versions of Kubewright named, which old bundles and folders have.
+  package static let former = Catalog.standard.former(.testImage, at: minor)
+
+  private static let minor = Catalog.standard.newest.minor
 }

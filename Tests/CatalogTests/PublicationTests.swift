@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Testing
+import Values
+
+@testable import Catalog
+
+/// Every outside name in the catalog needs evidence.
+///
+/// `DownloadSiteTests` has the files.
+struct PublicationTests {
+  let catalog = Catalog.standard
+
+  @Test func everyLineCanBeRead() {
+    #expect(Publication.table.malformed == [])
+  }
+
+  @Test func everyImageHasEvidenceAndADigest() {
+    for image in catalog.images {
+      #expect(catalog.publication(of: image)?.digest != nil, "\(image)")
+    }
+  }
+
+  @Test func everyRepositoryHasEvidence() {
+    for url in catalog.crioRepositories { #expect(catalog.publication(of: url) != nil, "\(url)") }
+  }
+
+  /// A new fact must not escape these tests.
+  @Test(arguments: FactKey.allCases)
+  func factsThatNameImagesAreListed(key: FactKey) {
+    let namesImage = key.steps.contains { $0.value.wholeMatch(of: /[\w.-]+\/[^:]+:.+/) != nil }
+    #expect(namesImage == Catalog.imageFacts.contains(key))
+  }
+
+  /// BusyBox 1.29 would take the seconds of `timeout 3 PROGRAM` for the program.
+  @Test func theTestImageHasACurrentTimeout() throws {
+    for step in FactKey.testImage.steps {
+      let minor = try #require(step.value.firstMatch(of: /busybox:1\.(\d+)/).flatMap { Int($0.1) })
+      #expect(minor >= 30)
+    }
+  }
+
+  /// Source: etcd.io/blog/2026/july-23-patch-release.
+  @Test(arguments: [KubernetesVersion(3, 5, 33), .init(3, 6, 14), .init(3, 7, 1)])
+  func etcdHasTheFixForItsDenialOfService(fixed: KubernetesVersion) {
+    let releases = catalog.minors.map { catalog.release(.etcdVersion, at: $0) }
+      .filter { $0.minor == fixed.minor }
+    #expect(releases.min().map { $0 >= fixed } == true)
+  }
+
+  /// A member does not start with the data of a newer minor.
+  @Test func aFormerEtcdHasTheSameMinor() {
+    for step in FactKey.etcdVersion.steps {
+      let former = KubernetesVersion(step.former ?? step.value)
+      #expect(former?.minor == KubernetesVersion(step.value)?.minor)
+    }
+  }
+}
