@@ -100,7 +100,7 @@ let package = Package(
     // Programs (binaries) a cluster needs: listed, fetched, built, cached by content.
     .target(
       name: "Artifacts",
-      dependencies: ["Values", "Platform", "Catalog", "TLS", system],
+      dependencies: ["Values", "Platform", "Catalog", "TLS", crypto, system],
       resources: [.embedInCode("Images/pause.go")]
     ),
     // Delivers programs to hosts: OpenSSH, this machine.
@@ -265,7 +265,7 @@ let package = Package(
     .testTarget(name: "TLSTests", dependencies: ["Values", "TLS", "TestSupport", nioSSL]),
     .testTarget(
       name: "ArtifactsTests",
-      dependencies: ["Values", "Platform", "Artifacts", "TestSupport"]
+      dependencies: ["Values", "Platform", "Catalog", "Artifacts", "TestSupport"]
     ),
     .testTarget(
       name: "TransportTests",

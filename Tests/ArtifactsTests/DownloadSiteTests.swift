@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Testing
 import Values
 
@@ -49,6 +50,28 @@ import Values
     ("<html>", false), ("\(digest.dropLast())\n", false), ("\(digest)\n\(other)\n", false),
   ])
   func readsChecksums(text: String, isFound: Bool) {
-    #expect(Digest(published: text, file: "kubelet")?.hex == (isFound ? Self.digest : nil))
+    let checksum = Checksum(.sha256, published: text, file: "kubelet")
+    #expect(checksum?.description == (isFound ? Self.digest : nil))
+  }
+
+  /// A name without evidence is probably a 404 for every user.
+  @Test(arguments: Catalog.publishedArchitectures)
+  func everyDownloadOfTheCatalogHasEvidence(architecture: Architecture) {
+    let releases = DownloadSite.official.releasesOfCatalog(for: architecture)
+      .filter { $0.names[0].family != .kubernetes }
+    #expect(Set(releases.map { $0.names[0].family }).count == 6)
+    for release in releases {
+      #expect(Catalog.standard.publication(of: release.url) != nil, "\(release.url)")
+      // Their publishers serve no checksums.
+      if release.url.contains(/flanneld-|etcd-v3\.[23]\./) {
+        #expect(release.pinned != nil, "\(release.url)")
+      }
+    }
+  }
+
+  @Test(arguments: [Catalog.standard.proven, Catalog.standard.newest])
+  func theNamedReleasesOfKubernetesHaveEvidence(version: KubernetesVersion) {
+    let url = DownloadSite.official.releases(of: [.kubectl], request(version: version))[0].url
+    #expect(Catalog.standard.publication(of: url) != nil, "\(url)")
   }
 }

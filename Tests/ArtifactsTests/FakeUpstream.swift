@@ -10,7 +10,9 @@ import Values
 /// A download site on loopback that can be made to fail.
 ///
 /// If there is a file `FILE.cut`, the site sends only half of `FILE`. With `FILE.cut-once` it does
-/// so once. With `FILE.no-range` it cannot resume a download.
+/// so once. With `FILE.no-range` it cannot resume a download. `FILE.status` has the statuses of
+/// the next answers, and `FILE.redirect` another URL. With a file `token`, all other paths
+/// need that token, which `/token` gives. As a proxy, it refuses with the status in `connect`.
 struct FakeUpstream: Sendable {
   let root: String
   let base: String
@@ -19,20 +21,44 @@ struct FakeUpstream: Sendable {
     import http.server, os, sys
     root = sys.argv[1]
     class Handler(http.server.BaseHTTPRequestHandler):
+        def reply(self, status, headers={}, body=b''):
+            self.send_response(status)
+            for name, value in headers.items(): self.send_header(name, value)
+            self.send_header('Content-Length', str(len(body)))
+            self.end_headers()
+            self.wfile.write(body)
+        def do_CONNECT(self):
+            with open(root + '/requests', 'a') as log: log.write(self.path + '\\n')
+            self.reply(int(open(root + '/connect').read()))
         def do_GET(self):
             with open(root + '/requests', 'a') as log: log.write(self.path + '\\n')
             path = root + self.path
+            statuses = os.path.exists(path + '.status') and open(path + '.status').read().split()
+            if statuses:
+                with open(path + '.status', 'w') as rest: rest.write(' '.join(statuses[1:]))
+                return self.reply(int(statuses[0]))
+            if os.path.exists(path + '.redirect'):
+                return self.reply(307, {'Location': open(path + '.redirect').read()}, b'moved')
+            if os.path.exists(root + '/token'):
+                token = open(root + '/token').read()
+                if self.path.startswith('/token?'):
+                    return self.reply(200, {}, b'{"token": "%s"}' % token.encode())
+                if self.headers.get('Authorization') != 'Bearer ' + token:
+                    realm = f'http://{self.headers["Host"]}/token'
+                    challenge = f'Bearer realm="{realm}",service="a b",scope="r:x:pull,push"'
+                    return self.reply(401, {'Www-Authenticate': challenge}, b'{}')
             if not os.path.isfile(path): return self.send_error(404)
             body = open(path, 'rb').read()
-            start = 0
+            start, end = 0, len(body) - 1
             wanted = self.headers.get('Range')
             if wanted and not os.path.exists(path + '.no-range'):
-                start = int(wanted.split('=')[1].split('-')[0])
+                first, last = wanted.split('=')[1].split('-')
+                start, end = int(first), int(last or end)
                 if start >= len(body): return self.send_error(416)
-            part = body[start:]
-            self.send_response(206 if start else 200)
-            if start:
-                self.send_header('Content-Range', f'bytes {start}-{len(body) - 1}/{len(body)}')
+            part = body[start:end + 1]
+            self.send_response(206 if part != body else 200)
+            if part != body:
+                self.send_header('Content-Range', f'bytes {start}-{end}/{len(body)}')
             self.send_header('Content-Length', str(len(part)))
             self.end_headers()
             if os.path.exists(path + '.cut-once'):
@@ -94,8 +120,38 @@ struct FakeUpstream: Sendable {
   }
 
   /// Makes the site fail for a file with `cut`, `cut-once` or `no-range`.
-  func mark(_ path: String, _ fault: String) throws {
-    try put([], at: "\(path).\(fault)")
+  func mark(_ path: String, _ fault: String, _ content: String = "") throws {
+    try put(Array(content.utf8), at: "\(path).\(fault)")
+  }
+
+  /// Adds an archive with binaries at the paths `members`, and its checksum in the file `sums`.
+  func put(archive path: String, members: [String], sums: String? = nil) async throws {
+    let bytes = try await withScratchFolder { folder in
+      for member in members {
+        try LocalFile.makeFolder("\(folder)/\(member)".parentFolder)
+        try LocalFile.write(binary(member), to: "\(folder)/\(member)")
+      }
+      _ = try await Tool.output("tar", ["-czf", "a"] + members, folder: folder, purpose: "packing")
+      return try LocalFile.read("\(folder)/a")
+    }
+    try put(bytes, at: path)
+    let line = "\(Digest(of: bytes))  \(path.dropFirst(path.parentFolder.count + 1))\n"
+    try put(Array(line.utf8), at: sums.map { "\(path.parentFolder)/\($0)" } ?? "\(path).sha256")
+  }
+
+  /// Returns a store whose source `published` is this site, and that does not pause.
+  func store() throws -> ArtifactStore {
+    var store = ArtifactStore(hurried: "\(root)/cache")
+    store.publishedSite = try DownloadSite(mirror: base)
+    return store
+  }
+}
+
+extension ArtifactStore {
+  /// Creates a store that tries as often as usual, but does not pause.
+  init(hurried cache: String) {
+    self.init(cache: cache)
+    download.pauses = download.pauses.map { _ in .zero }
   }
 }
 

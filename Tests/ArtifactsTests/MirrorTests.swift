@@ -14,7 +14,7 @@ import Values
       try upstream.put(binary("kubectl"), as: "kubectl")
       try await putArchives(upstream)
       try await withScratchFolder { cache in
-        let store = ArtifactStore(cache: cache)
+        let store = ArtifactStore(hurried: cache)
         let wanted = request(.kubelet, .kubectl, .etcd, .etcdctl, .bridge, .loopback, .pause)
         let sources = [ArtifactSource.mirror(upstream.base)]
         let first = try await store.ensure(wanted, sources: sources, progress: EventLog().sink)
@@ -52,7 +52,7 @@ import Values
       try upstream.put(binary("kubectl"), as: "kubectl")
       try await putArchives(upstream)
       try await withScratchFolder { cache in
-        let store = ArtifactStore(cache: cache)
+        let store = ArtifactStore(hurried: cache)
         let wanted = request(.kubelet, .kubectl, .bridge, .loopback)
         let sources = [ArtifactSource.mirror(upstream.base)]
         let stored = try await store.ensure(wanted, sources: sources, progress: EventLog().sink)
@@ -97,7 +97,7 @@ import Values
     try await FakeUpstream.with { upstream in
       try upstream.put(binary("kubelet"), as: "kubelet")
       try await withScratchFolder { cache in
-        let store = ArtifactStore(cache: cache)
+        let store = ArtifactStore(hurried: cache)
         let sources = [ArtifactSource.mirror(upstream.base)]
         var stored = try await store.ensure(
           request(.kubelet),
@@ -130,7 +130,7 @@ import Values
     try await FakeUpstream.with { upstream in
       try upstream.put(binary("kubelet"), as: "kubelet")
       try await withScratchFolder { cache in
-        let store = ArtifactStore(cache: cache)
+        let store = ArtifactStore(hurried: cache)
         let sources = [ArtifactSource.mirror(upstream.base)]
         async let one = store.ensure(
           request(.kubelet),
@@ -174,8 +174,9 @@ import Values
   @Test func requiresAPublishedDigest() async throws {
     try await FakeUpstream.with { upstream in
       try upstream.put(binary("kubelet"), at: "v1.20.2/bin/linux/amd64/kubelet")
-      try await expectNothingCached(upstream, says: "no SHA-256 digest is published")
-      #expect(!upstream.requests.contains { $0.hasSuffix("/kubelet") })
+      try await expectNothingCached(upstream, says: "no digest is published")
+      // The only request is the one for its first byte.
+      #expect(upstream.requests.count { $0.hasSuffix("/kubelet") } == 1)
     }
   }
 
@@ -204,7 +205,7 @@ import Values
       try upstream.put(kubelet, as: "kubelet")
       for fault in faults { try upstream.mark("v1.20.2/bin/linux/amd64/kubelet", fault) }
       try await withScratchFolder { cache in
-        let found = try await ArtifactStore(cache: cache).ensure(
+        let found = try await ArtifactStore(hurried: cache).ensure(
           request(.kubelet),
           sources: [.mirror(upstream.base)],
           progress: EventLog().sink
@@ -219,7 +220,7 @@ import Values
       try upstream.put(binary("kubelet"), as: "kubelet")
       try await withScratchFolder { cache in
         let log = EventLog()
-        let found = try await ArtifactStore(cache: cache).ensure(
+        let found = try await ArtifactStore(hurried: cache).ensure(
           request(.kubelet),
           sources: [.mirror("http://127.0.0.1:1"), .mirror(upstream.base)],
           progress: log.sink
@@ -251,7 +252,7 @@ import Values
     try await FakeUpstream.with { upstream in
       try upstream.put(Array(answer.utf8), at: "release/stable-1.20.txt")
       try await withScratchFolder { cache in
-        let store = ArtifactStore(cache: cache)
+        let store = ArtifactStore(hurried: cache)
         let found = try? await store.newestPatch(
           of: Minor(1, 20),
           sources: [.mirror(upstream.base)],
@@ -265,7 +266,7 @@ import Values
   private func expectNothingCached(_ upstream: FakeUpstream, says text: String) async throws {
     try await withScratchFolder { cache in
       let failure = await #expect(throws: Failure.self) {
-        try await ArtifactStore(cache: cache).ensure(
+        try await ArtifactStore(hurried: cache).ensure(
           request(.kubelet),
           sources: [.mirror(upstream.base)],
           progress: EventLog().sink
@@ -273,7 +274,7 @@ import Values
       }
       #expect(failure?.kind == .artifact)
       #expect(failure?.description.contains(text) == true, "\(failure?.description ?? "")")
-      #expect(ArtifactStore(cache: cache).list().isEmpty)
+      #expect(ArtifactStore(hurried: cache).list().isEmpty)
     }
   }
 

@@ -6,8 +6,8 @@ extension ArtifactDownloader {
   /// A file that has changed on the download site since it was fetched.
   struct Change: Sendable, Equatable {
     let url: String
-    let fetched: Digest
-    let published: Digest
+    let fetched: Checksum
+    let published: Checksum
     /// The cached files that came from it.
     let paths: [String]
   }
@@ -32,23 +32,25 @@ extension ArtifactDownloader {
           $0.published ?? (release.members.isEmpty ? $0.digest : nil)
         }).first
       else { continue }
-      let (outcome, digest) = try await publishedDigest(of: release)
-      switch (outcome, digest) {
-      case (.done, let published?) where published != fetched:
+      switch try await download.expectation(of: release) {
+      case .published(let published):
+        // Only binaries that are cached as they came have other checksums than SHA-256.
+        let own =
+          published.algorithm == .sha256
+          ? Checksum(fetched)
+          : Checksum(published.algorithm, of: try LocalFile.read(artifacts[0].path))
+        guard own != published else { continue }
         changes.append(
-          Change(
-            url: release.url,
-            fetched: fetched,
-            published: published,
-            paths: artifacts.map(\.path)
-          )
+          Change(url: release.url, fetched: own, published: published, paths: artifacts.map(\.path))
         )
-      case (.unreachable, _):
+      case .pinned: break
+      case .none(.unreachable):
         let host = release.url.urlHost
         silent.insert(host)
         await progress(.note("\(host) cannot be reached to check whether its files have changed"))
-      case (.done, _): break
-      case (.absent, _), (.broken, _):
+      case .none(.broken(let why)):
+        await progress(.note("cannot check whether \(release.url) has changed: \(why)"))
+      case .none:
         await progress(.note("\(release.url) no longer has a published digest"))
       }
     }

@@ -11,7 +11,7 @@ struct SourceResult: Sendable {
 
   mutating func merge(_ other: SourceResult) {
     stored.merge(other.stored) { first, _ in first }
-    reasons += other.reasons
+    reasons += other.reasons.filter { !reasons.contains($0) }
     lacksRelease = lacksRelease || other.lacksRelease
   }
 }
@@ -29,7 +29,7 @@ struct ArtifactDownloader: Sendable {
   private static let width = 4
 
   /// Fetches `names`, and returns the reasons for those that cannot be fetched.
-  /// - Throws: `Failure(.artifact)` if a file does not match its published digest.
+  /// - Throws: `Failure(.artifact)` if a file does not match its digest.
   func fetch(_ names: [ArtifactName], _ request: ArtifactRequest) async throws -> SourceResult {
     var result = SourceResult()
     var unreachable: Set<Substring> = []
@@ -48,15 +48,14 @@ struct ArtifactDownloader: Sendable {
         continue
       }
       let fetched = try await fetch(release, request)
-      if case .unreachable(let why) = fetched.outcome {
+      result.merge(fetched.result)
+      if case .unreachable = fetched.outcome {
         unreachable.insert(host)
-        result.reasons.append("\(host) cannot be reached: \(why)")
         await progress(.note("\(host) cannot be reached"))
         continue
       }
       done += 1
       await progress(.progress(stage: stage, done: done, total: releases.count))
-      result.merge(fetched.result)
     }
     rest.removeAll { unreachable.contains($0.url.urlHost) }
     try await withThrowingTaskGroup(of: (Download.Outcome, SourceResult).self) { group in
@@ -78,9 +77,10 @@ struct ArtifactDownloader: Sendable {
       await progress(.finished(stage: stage, seconds: (clock.now - start) / .seconds(1)))
     }
     // Other sites may lack a part of a release only.
-    if source == .published, !result.reasons.isEmpty,
-      names.contains(where: { $0.family == .kubernetes }),
-      try await has(request.version, architecture: request.architecture) == false
+    let kubelet = site.kubeletURL(of: request.version, architecture: request.architecture)
+    if source == .published, !unreachable.contains(kubelet.urlHost),
+      names.contains(where: { $0.family == .kubernetes && result.stored[$0] == nil }),
+      try await download.probe(kubelet) == .absent
     {
       result.lacksRelease = true
       result.reasons = ["\(source.label) has no Kubernetes \(request.version)"]
@@ -88,75 +88,46 @@ struct ArtifactDownloader: Sendable {
     return result
   }
 
-  /// Returns the newest patch release of a minor; nil if the site cannot be reached or names none.
-  func newestPatch(of minor: Minor) async throws -> KubernetesVersion? {
-    let (outcome, text) = try await download.text(site.newestPatch(of: minor))
-    guard outcome == .done else { return nil }
-    let version = KubernetesVersion(String(text.prefix { !$0.isWhitespace }))
-    return version?.minor == minor ? version : nil
-  }
-
-  /// Whether the site has Kubernetes `version`; nil if it cannot be reached.
-  func has(_ version: KubernetesVersion, architecture: Architecture) async throws -> Bool? {
-    let url = site.binaryURL(.kubelet, version: version, architecture: architecture)
-    switch try await download.text(url + ".sha256").0 {
-    case .done: return true
-    case .absent, .broken: return false
-    case .unreachable: return nil
-    }
-  }
-
-  private func fetch(
+  /// Fetches, verifies and caches one file.
+  func fetch(
     _ release: DownloadSite.Release,
     _ request: ArtifactRequest
   ) async throws -> (outcome: Download.Outcome, result: SourceResult) {
-    let (asked, expected) = try await publishedDigest(of: release)
-    switch asked {
-    case .done, .absent: break
-    case .unreachable: return (asked, SourceResult())
-    case .broken(let why): return (asked, SourceResult(reasons: [why]))
+    func failed(_ outcome: Download.Outcome, _ reason: String) -> (Download.Outcome, SourceResult) {
+      guard case .unreachable(let why) = outcome else {
+        return (outcome, SourceResult(reasons: [reason]))
+      }
+      return (outcome, SourceResult(reasons: ["\(release.url.urlHost) cannot be reached: \(why)"]))
     }
-    guard let expected else {
-      return (.absent, SourceResult(reasons: ["no SHA-256 digest is published for \(release.url)"]))
+    let absence = "\(release.url) does not exist"
+    let expected: Checksum
+    let origin: String
+    switch try await download.expectation(of: release) {
+    case .published(let checksum): (expected, origin) = (checksum, "its published digest")
+    case .pinned(let checksum): (expected, origin) = (checksum, "the digest that Kubewright knows")
+    case .none(.absent):
+      let exists = try await download.probe(release.url) != .absent
+      return failed(.absent, exists ? "no digest is published for \(release.url)" : absence)
+    case .none(let outcome): return failed(outcome, outcome.reason ?? "")
     }
     let (outcome, path) = try await download.file(release.url)
-    switch outcome {
-    case .done: break
-    case .absent: return (outcome, SourceResult(reasons: ["\(release.url) does not exist"]))
-    case .unreachable: return (outcome, SourceResult())
-    case .broken(let why): return (outcome, SourceResult(reasons: ["\(release.url): \(why)"]))
+    if let why = outcome.reason {
+      return failed(outcome, outcome == .absent ? absence : "\(release.url): \(why)")
     }
-    let found = Digest(of: try LocalFile.read(path))
+    let bytes = try LocalFile.read(path)
+    let found = Checksum(expected.algorithm, of: bytes)
     guard found == expected else {
       try LocalFile.remove(path)
       throw Failure(
         .artifact,
-        "\(release.url) does not match its published digest; the download was deleted",
-        why: "published: \(expected)\nfetched:   \(found)",
+        "\(release.url) does not match \(origin); the download was deleted",
+        why: "expected: \(expected)\nfetched:  \(found)",
         remedy: "run the command again; if the digest is still wrong, do not use this source"
       )
     }
-    return (
-      .done, SourceResult(stored: try await store(release, path, request, published: expected))
-    )
-  }
-
-  /// Returns the digest that the site publishes for a file now; nil if there is none.
-  func publishedDigest(
-    of release: DownloadSite.Release
-  ) async throws -> (outcome: Download.Outcome, digest: Digest?) {
-    var digest: Digest?
-    let file = release.url.split(separator: "/").last ?? ""
-    for checksum in release.checksums {
-      let (outcome, text) = try await download.text(checksum)
-      switch outcome {
-      case .done: digest = Digest(published: text, file: file)
-      case .absent: break
-      case .unreachable: return (outcome, nil)
-      case .broken(let why): return (.broken("\(checksum): \(why)"), nil)
-      }
-    }
-    return (digest == nil ? .absent : .done, digest)
+    let digest = found.algorithm == .sha256 ? Digest(hex: found.description) : nil
+    let stored = try await store(release, path, request, published: digest ?? Digest(of: bytes))
+    return (.done, SourceResult(stored: stored))
   }
 
   private func store(

@@ -5,21 +5,36 @@ import Platform
 import TLS
 import Values
 
-/// Fetches files over HTTPS with curl.
+/// Fetches files over HTTPS with curl, and tries again after failures that may pass.
 struct Download: Sendable {
   /// The result of a download.
   enum Outcome: Sendable, Equatable {
     case done
-    /// The site has no such file.
+    /// The site says that it has no such file: HTTP 404 or 410.
     case absent
-    /// The site cannot be reached.
+    /// The site cannot be reached, or a proxy refuses to connect to it.
     case unreachable(String)
-    /// The download started, but failed.
+    /// The site refused the request, or the download started but failed.
     case broken(String)
+
+    /// Why the download failed; nil if it did not.
+    var reason: String? {
+      switch self {
+      case .done: nil
+      case .absent: "the server has no such file"
+      case .unreachable(let reason), .broken(let reason): reason
+      }
+    }
   }
 
   /// The folder for partial files, with which later runs continue.
   let folder: String
+  /// The pause before each further attempt.
+  var pauses: [Duration] = [.seconds(1), .seconds(3), .seconds(8)]
+  /// Changes to the environment that curl inherits.
+  var variables: [String: String?] = [:]
+  /// A file with the certificate authorities to trust; nil for those of this computer.
+  var authorityFile: String?
   private let environment: [String: String]
 
   init(
@@ -30,15 +45,10 @@ struct Download: Sendable {
     self.environment = environment
   }
 
-  /// curl's exit codes if a name does not resolve, or if there is no connection or no TLS.
-  ///
-  /// Source: curl(1), EXIT CODES.
-  private static let unreachableCodes: Set<Int32> = [5, 6, 7, 35]
   /// curl's exit codes for an untrusted certificate, and for unreadable certificate authorities.
   private static let distrustCodes: [Int32: Distrust] = [60: .unsigned, 77: .unreadableAuthorities]
-  /// curl's exit codes for partial files, timeouts and receive errors.
-  private static let brokenCodes: Set<Int32> = [18, 28, 52, 56, 92]
-  private static let attempts = 3
+  /// curl's exit code if the answer is larger than `--max-filesize`.
+  private static let tooLarge: Int32 = 63
 
   /// Whether `url` uses HTTPS, or HTTP on this computer.
   static func isAllowed(_ url: String) -> Bool {
@@ -53,8 +63,29 @@ struct Download: Sendable {
 
   /// Fetches a small text.
   func text(_ url: String) async throws -> (Outcome, String) {
-    let (outcome, result) = try await curl(url, ["--max-time", "30", "--max-filesize", "1048576"])
-    return (outcome, result?.output ?? "")
+    let (outcome, transfer) = try await curl(url) {
+      ["--fail", "--max-time", "30", "--max-filesize", "1048576"]
+    }
+    return (outcome, transfer?.output ?? "")
+  }
+
+  /// Asks whether `url` exists, by a request for its first byte.
+  func probe(_ url: String) async throws -> Outcome {
+    let (outcome, transfer) = try await curl(url) {
+      ["--fail", "--max-time", "30", "--range", "0-0"]
+        + ["--max-filesize", "65536", "--output", "/dev/null"]
+    }
+    // A server without ranges begins to send the whole file.
+    return transfer?.exitCode == Self.tooLarge && transfer?.isSuccess == true ? .done : outcome
+  }
+
+  /// Fetches a small answer of any status, with its headers.
+  ///
+  /// `headers` may contain secrets. curl does not send Authorization to another host.
+  func answer(_ url: String, headers: [String]) async throws -> (Outcome, Transfer?) {
+    try await curl(url, input: headers.map { "\($0)\n" }.joined()) {
+      ["--include", "--max-time", "30", "--max-filesize", "4194304", "--header", "@-"]
+    }
   }
 
   /// Fetches `url` into a file and returns its path; an interrupted download continues where it
@@ -62,62 +93,62 @@ struct Download: Sendable {
   func file(_ url: String) async throws -> (Outcome, path: String) {
     try LocalFile.makeFolder(folder)
     let path = "\(folder)/\(Digest(of: url).short)-\(url.split(separator: "/").last ?? "file").part"
-    var outcome = Outcome.broken("not tried")
-    for _ in 0..<Self.attempts {
-      let begun = FileStatus(of: path)?.size ?? 0
-      let result: LocalCommand.Outcome?
-      (outcome, result) = try await curl(
-        url,
-        ["--speed-limit", "1024", "--speed-time", "30", "--output", path]
-          + (begun > 0 ? ["--continue-at", "-"] : [])
-      )
-      switch outcome {
-      case .done, .unreachable: return (outcome, path)
-      case .broken where !Self.refusedResuming(result?.exitCode ?? 0): continue
-      case .absent, .broken:
-        // Servers that cannot resume a download answer in one of these ways.
-        guard begun > 0 else { return (outcome, path) }
-        try LocalFile.remove(path)
-      }
+    let options = ["--fail", "--speed-limit", "1024", "--speed-time", "30", "--output", path]
+    let (outcome, transfer) = try await curl(url) {
+      options + ((FileStatus(of: path)?.size ?? 0) > 0 ? ["--continue-at", "-"] : [])
     }
-    return (outcome, path)
+    guard transfer?.refusesResuming == true else { return (outcome, path) }
+    try LocalFile.remove(path)
+    return (try await curl(url) { options }.outcome, path)
   }
 
-  /// 33: the server does not support ranges; 36: curl could not resume.
-  private static func refusedResuming(_ code: Int32) -> Bool { code == 33 || code == 36 }
-
-  /// Runs curl with the certificate authorities that Kubewright trusts; without any, it does not
-  /// run.
+  /// Runs curl until it succeeds or further attempts are of no use.
+  ///
+  /// curl gets the certificate authorities that Kubewright trusts; without any, it does not run.
   private func curl(
     _ url: String,
-    _ options: [String]
-  ) async throws -> (outcome: Outcome, result: LocalCommand.Outcome?) {
+    input: String = "",
+    options: () -> [String]
+  ) async throws -> (outcome: Outcome, transfer: Transfer?) {
     let isSecure = !url.hasPrefix("http://")
     let scheme = isSecure ? "=https" : "=http"
     var common = [
-      "--disable", "--silent", "--show-error", "--fail", "--location", "--proto", scheme,
-      "--proto-redir", scheme, "--max-redirs", "5", "--connect-timeout", "5",
+      "curl", "--disable", "--silent", "--show-error", "--globoff", "--location", "--proto", scheme,
+      "--proto-redir", scheme, "--max-redirs", "5", "--write-out", Transfer.report, "--url", url,
     ]
-    guard isSecure else {
-      let result = try await LocalCommand(["curl"] + common + options + [url]).outcome()
-      return (Self.outcome(result.exitCode, result.error), result)
+    var authorities: Authorities?
+    if isSecure {
+      do {
+        let found = try Authorities.find(
+          variables: ["CURL_CA_BUNDLE", "SSL_CERT_FILE"],
+          environment: authorityFile.map { ["SSL_CERT_FILE": $0] } ?? environment
+        )
+        common += [found.isFolder ? "--capath" : "--cacert", found.path]
+        authorities = found
+      } catch {
+        return (.unreachable(error.description), nil)
+      }
     }
-    let authorities: Authorities
-    do {
-      authorities = try Authorities.find(
-        variables: ["CURL_CA_BUNDLE", "SSL_CERT_FILE"],
-        environment: environment
+    var attempt = 1
+    while true {
+      // The time to connect includes DNS and TLS, so a slow network gets more of it.
+      let words = common + ["--connect-timeout", attempt == 1 ? "5" : "15"] + options()
+      let result = try await LocalCommand(words, environment: variables).outcome(input: input)
+      let transfer = Transfer(
+        exitCode: result.exitCode,
+        output: result.output,
+        errors: result.error
       )
-    } catch {
-      return (.unreachable(error.description), nil)
+      if let authorities, let distrust = Self.distrustCodes[result.exitCode] {
+        let failure = await explained(distrust, url, result.error, authorities)
+        return (.unreachable(failure.description), transfer)
+      }
+      guard attempt < transfer.attempts, attempt <= pauses.count else {
+        return (transfer.outcome, transfer)
+      }
+      try await Task.sleep(for: pauses[attempt - 1])
+      attempt += 1
     }
-    common += [authorities.isFolder ? "--capath" : "--cacert", authorities.path]
-    let result = try await LocalCommand(["curl"] + common + options + [url]).outcome()
-    if let distrust = Self.distrustCodes[result.exitCode] {
-      let failure = await explained(distrust, url, result.error, authorities)
-      return (.unreachable(failure.description), result)
-    }
-    return (Self.outcome(result.exitCode, result.error), result)
   }
 
   private func explained(
@@ -141,21 +172,5 @@ struct Download: Sendable {
       authorities: authorities,
       now: .now()
     )
-  }
-
-  private static func outcome(_ code: Int32, _ errors: String) -> Outcome {
-    switch code {
-    case 0: .done
-    case 22:
-      errors.contains(" 404") || errors.contains(" 403") || errors.contains(" 410")
-        || errors.contains(" 416") ? .absent : .broken(errors)
-    case 28
-    where errors.contains("onnection timed out") || errors.contains("Resolving timed out")
-      || errors.contains("Connection timeout"):
-      .unreachable(errors)
-    case _ where unreachableCodes.contains(code): .unreachable(errors)
-    case _ where brokenCodes.contains(code): .broken(errors)
-    default: .broken(errors.isEmpty ? "curl exited with code \(code)" : errors)
-    }
   }
 }

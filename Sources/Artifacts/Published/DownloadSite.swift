@@ -1,38 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Values
 
 /// The projects' download sites, or a mirror that has the same paths under one base URL.
 struct DownloadSite: Sendable {
   /// A published file: a binary or an archive of binaries.
-  struct Release: Sendable, Equatable {
+  struct Release: Sendable {
     var url: String
-    /// The URLs of its SHA-256 digest, best first: a bare digest, or the output of `sha256sum`.
-    var checksums: [String]
+    /// The files that may have its digest, best first.
+    var checksums: [(algorithm: Checksum.Algorithm, url: String)]
+    /// The catalog's digest of the publisher's file.
+    var pinned: Digest?
     /// The path of each binary in the archive; empty for a file that is a binary.
     var members: [ArtifactName: String] = [:]
     var names: [ArtifactName]
   }
 
-  private let kubernetes: String
-  private let github: String
-  private let binaries: String
-  /// The URL of image archives, which only mirrors have.
-  private let images: String?
+  private static let kubernetes = "https://dl.k8s.io"
+  private static let github = "https://github.com"
+  private static let binaries = "https://artifacts.k8s.io"
 
-  static let official = DownloadSite(
-    kubernetes: "https://dl.k8s.io",
-    github: "https://github.com",
-    binaries: "https://artifacts.k8s.io",
-    images: nil
-  )
+  /// The URL of a mirror; nil for the projects' own sites.
+  private let base: String?
 
-  private init(kubernetes: String, github: String, binaries: String, images: String?) {
-    self.kubernetes = kubernetes
-    self.github = github
-    self.binaries = binaries
-    self.images = images
-  }
+  static let official = DownloadSite(base: nil)
+
+  private init(base: String?) { self.base = base }
 
   /// Creates a mirror with the URL `base`.
   /// - Throws: `Failure(.invalidInput)` if `base` is not an HTTPS URL.
@@ -44,109 +38,106 @@ struct DownloadSite: Sendable {
         remedy: "use an https:// URL; http:// is only allowed for mirrors on this computer"
       )
     }
-    let trimmed = base.hasSuffix("/") ? String(base.dropLast()) : base
-    self.init(kubernetes: trimmed, github: trimmed, binaries: trimmed, images: trimmed + "/images")
+    self.init(base: base.hasSuffix("/") ? String(base.dropLast()) : base)
   }
 
   /// Returns the files that have `names`, each once.
   func releases(of names: [ArtifactName], _ request: ArtifactRequest) -> [Release] {
-    let architecture = request.architecture.rawValue
     var releases: [Release] = []
-    for name in names where name.family == .kubernetes {
-      let url = binaryURL(name, version: request.version, architecture: request.architecture)
-      releases.append(Release(url: url, checksums: [url + ".sha256"], names: [name]))
+    for name in names {
+      guard let release = release(of: name, request) else { continue }
+      if let index = releases.firstIndex(where: { $0.url == release.url }) {
+        releases[index].names.append(name)
+        releases[index].members[name] = release.members[name]
+      } else {
+        releases.append(release)
+      }
     }
-    let etcd = names.filter { $0.family == .etcd }
-    if !etcd.isEmpty {
-      let version = request.version(of: .etcd)
-      let base = "\(github)/etcd-io/etcd/releases/download/\(version)"
-      let stem = "etcd-\(version)-linux-\(architecture)"
-      releases.append(
-        Release(
-          url: "\(base)/\(stem).tar.gz",
-          checksums: ["\(base)/SHA256SUMS"],
-          members: Dictionary(uniqueKeysWithValues: etcd.map { ($0, "\(stem)/\($0.rawValue)") }),
-          names: etcd
-        )
-      )
-    }
-    let plugins = names.filter { $0.family == .networkPlugins }
-    if !plugins.isEmpty {
-      let version = request.version(of: .bridge)
-      // Up to 0.7, the file name does not include the system.
-      let system =
-        version.hasPrefix("v0.") && (Int(version.split(separator: ".")[1]) ?? 8) < 8
-        ? "" : "linux-"
-      let url =
-        "\(github)/containernetworking/plugins/releases/download/\(version)/"
-        + "cni-plugins-\(system)\(architecture)-\(version).tgz"
-      releases.append(
-        Release(
-          url: url,
-          checksums: [url + ".sha256"],
-          members: Dictionary(uniqueKeysWithValues: plugins.map { ($0, "./\($0.rawValue)") }),
-          names: plugins
-        )
-      )
-    }
-    return releases + others(names, request)
+    return releases
   }
 
-  /// Returns the files for the credentials of EKS workers, and a mirror's image archives.
-  private func others(_ names: [ArtifactName], _ request: ArtifactRequest) -> [Release] {
+  private func release(of name: ArtifactName, _ request: ArtifactRequest) -> Release? {
     let architecture = request.architecture.rawValue
-    return names.compactMap { name in
-      switch name.family {
-      case .authenticator:
-        let version = request.authenticatorVersion
-        let base = "\(github)/kubernetes-sigs/aws-iam-authenticator/releases/download/v\(version)"
-        return Release(
-          url: "\(base)/aws-iam-authenticator_\(version)_linux_\(architecture)",
-          checksums: ["\(base)/authenticator_\(version)_checksums.txt"],
-          names: [name]
-        )
-      case .cloudProvider:
-        let url =
-          "\(binaries)/binaries/cloud-provider-aws/v\(request.cloudProviderVersion)/linux/"
-          + "\(architecture)/ecr-credential-provider-linux-\(architecture)"
-        return Release(url: url, checksums: [url + ".sha256"], names: [name])
-      case .image:
-        guard let images else { return nil }
-        let url =
-          "\(images)/\(architecture)/\(request.version(of: name).fileNameSafe)/\(name.rawValue)"
-        return Release(url: url, checksums: [url + ".sha256"], names: [name])
-      case .kubernetes, .etcd, .networkPlugins, .supplied: return nil
+    let version = request.version(of: name)
+
+    /// `list` is a file of checksums in the same folder; without one, the file has its own.
+    func file(
+      _ site: String,
+      _ folder: String,
+      _ file: String,
+      list: String? = nil,
+      member: String? = nil
+    ) -> Release {
+      let place = "\(base ?? site)/\(folder)"
+      return Release(
+        url: "\(place)/\(file)",
+        checksums: [(.sha256, "\(place)/\(list ?? "\(file).sha256")")],
+        pinned: Catalog.standard.publication(of: "\(site)/\(folder)/\(file)")?.digest,
+        members: member.map { [name: $0] } ?? [:],
+        names: [name]
+      )
+    }
+    func asset(_ project: String, _ name: String, list: String? = nil, member: String? = nil)
+      -> Release
+    {
+      file(Self.github, "\(project)/releases/download/\(version)", name, list: list, member: member)
+    }
+
+    switch name.family {
+    case .kubernetes:
+      var release = file(Self.kubernetes, "\(version)/bin/linux/\(architecture)", name.rawValue)
+      let best = Catalog.standard.fact(.releaseChecksum, at: request.version.minor)
+      if let algorithm = Checksum.Algorithm(rawValue: best), algorithm != .sha256 {
+        release.checksums.append((algorithm, "\(release.url).\(best)"))
       }
+      return release
+    case .etcd:
+      let stem = "etcd-\(version)-linux-\(architecture)"
+      let member = "\(stem)/\(name.rawValue)"
+      return asset("etcd-io/etcd", "\(stem).tar.gz", list: "SHA256SUMS", member: member)
+    case .networkPlugins:
+      // Up to 0.7, the file name does not include the system.
+      let isOld = KubernetesVersion(version).map { $0.minor < Minor(0, 8) } ?? false
+      return asset(
+        "containernetworking/plugins",
+        "cni-plugins-\(isOld ? "" : "linux-")\(architecture)-\(version).tgz",
+        member: "./\(name.rawValue)"
+      )
+    case .flannel:
+      return asset("flannel-io/flannel", "flanneld-\(architecture)")
+    case .flannelPlugin:
+      // The file name has the release without its suffix.
+      return asset(
+        "flannel-io/cni-plugin",
+        "cni-plugin-flannel-linux-\(architecture)-\(version.prefix { $0 != "-" }).tgz",
+        member: "flannel-\(architecture)"
+      )
+    case .authenticator:
+      return asset(
+        "kubernetes-sigs/aws-iam-authenticator",
+        "aws-iam-authenticator_\(request.authenticatorVersion)_linux_\(architecture)",
+        list: "authenticator_\(request.authenticatorVersion)_checksums.txt"
+      )
+    case .cloudProvider:
+      return file(
+        Self.binaries,
+        "binaries/cloud-provider-aws/\(version)/linux/\(architecture)",
+        "ecr-credential-provider-linux-\(architecture)"
+      )
+    case .image:
+      // Only mirrors have image archives.
+      return base.map { file($0, "images/\(architecture)/\(version.fileNameSafe)", name.rawValue) }
+    case .supplied: return nil
     }
   }
 
   /// Returns the URL of the file that names the newest patch release of a minor.
-  func newestPatch(of minor: Minor) -> String { "\(kubernetes)/release/stable-\(minor).txt" }
-
-  /// Returns the URL of a Kubernetes binary.
-  func binaryURL(_ name: ArtifactName, version: KubernetesVersion, architecture: Architecture)
-    -> String
-  {
-    "\(kubernetes)/\(version)/bin/linux/\(architecture.rawValue)/\(name.rawValue)"
+  func newestPatch(of minor: Minor) -> String {
+    "\(base ?? Self.kubernetes)/release/stable-\(minor).txt"
   }
-}
 
-extension Digest {
-  /// Reads a published checksum: a bare digest, or the line of `sha256sum` for `file`.
-  init?(published text: String, file: some StringProtocol) {
-    let lines = text.split(whereSeparator: \.isNewline).map {
-      $0.split(whereSeparator: \.isWhitespace)
-    }
-    if lines.count == 1, lines[0].count == 1 {
-      self.init(hex: String(lines[0][0]))
-      return
-    }
-    let line = lines.first { words in
-      guard words.count == 2 else { return false }
-      let name = words[1].hasPrefix("*") ? words[1].dropFirst() : words[1]
-      return name == file || name.hasSuffix("/\(file)")
-    }
-    guard let line else { return nil }
-    self.init(hex: String(line[0]))
+  /// Returns the URL of a release's kubelet.
+  func kubeletURL(of version: KubernetesVersion, architecture: Architecture) -> String {
+    "\(base ?? Self.kubernetes)/\(version)/bin/linux/\(architecture.rawValue)/kubelet"
   }
 }

@@ -205,6 +205,8 @@ struct ArtifactCache: Sendable {
       case .kubernetes: version
       case .etcd: "etcd-\(version)"
       case .networkPlugins: "cni-plugins-\(version)"
+      case .flannel: "flannel-\(version)"
+      case .flannelPlugin: "flannel-cni-plugin-\(version)"
       case .image: version.fileNameSafe
       case .authenticator: "aws-iam-authenticator-\(version)"
       case .cloudProvider: "cloud-provider-aws-\(version)"

@@ -29,6 +29,8 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   package static let pause = Self("pause.tar")
   /// An image archive of `kubewright.local/busybox:1`, a shell for test pods.
   package static let busybox = Self("busybox.tar")
+  package static let flanneld = Self("flanneld")
+  package static let flannelPlugin = Self("flannel")
   /// Connects kubelets from 1.24 on to Docker.
   package static let criDockerd = Self("cri-dockerd")
   /// Gets tokens for the kubelets of EKS workers.
@@ -51,11 +53,20 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   /// Whether clusters work without it: nodes pull images, and members of etcd make no snapshots.
   var isOptional: Bool { family == .image || self == .etcdctl || self == .etcdutl }
 
+  /// Whether a file in a folder of the user wins over a download, wherever the folder stands.
+  ///
+  /// The spec has no key for the release of flannel, so a folder is how users choose one.
+  var prefersFolders: Bool { family == .flannel || family == .flannelPlugin }
+
   /// Artifacts that are released together, under one version.
   enum Family: Sendable {
     case kubernetes
     case etcd
     case networkPlugins
+    /// flannel-io/flannel.
+    case flannel
+    /// flannel-io/cni-plugin.
+    case flannelPlugin
     case image
     /// kubernetes-sigs/aws-iam-authenticator.
     case authenticator
@@ -72,6 +83,8 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
       .kubernetes
     case .etcd, .etcdctl, .etcdutl: .etcd
     case .bridge, .hostLocal, .loopback, .portmap: .networkPlugins
+    case .flanneld: .flannel
+    case .flannelPlugin: .flannelPlugin
     case .pause, .busybox: .image
     case .iamAuthenticator: .authenticator
     case .ecrCredentialProvider: .cloudProvider

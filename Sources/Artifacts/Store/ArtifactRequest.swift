@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 package import Values
 
 /// The binaries and images to get for one Kubernetes version and one architecture.
@@ -14,9 +15,11 @@ package struct ArtifactRequest: Sendable, Equatable {
   package var pauseReference: String
   /// `0.7.6`.
   package var authenticatorVersion: String
-  /// `1.29.8`; empty if the minor needs none.
+  /// `1.31.7`; empty if the minor needs none.
   package var cloudProviderVersion: String
   package var needed: [ArtifactName]
+  /// The etcd to use if no source has `etcdVersion`; nil if only that one will do.
+  package var formerEtcdVersion: String?
 
   package init(
     version: KubernetesVersion,
@@ -38,12 +41,49 @@ package struct ArtifactRequest: Sendable, Equatable {
     self.needed = needed
   }
 
+  /// Creates a request for the releases that the catalog names for `version`.
+  ///
+  /// `etcd` is the user's choice, if there is one.
+  package init(
+    version: KubernetesVersion,
+    architecture: Architecture,
+    etcd: KubernetesVersion? = nil,
+    needed: [ArtifactName]
+  ) {
+    func fact(_ key: FactKey) -> String { Catalog.standard.fact(key, at: version.minor) }
+    self.init(
+      version: version,
+      architecture: architecture,
+      etcdVersion: etcd.map { "\($0.minor).\($0.patch)" } ?? fact(.etcdVersion),
+      cniVersion: fact(.cniPluginsVersion),
+      pauseReference: fact(.pauseImage),
+      authenticatorVersion: fact(.iamAuthenticatorVersion),
+      cloudProviderVersion: fact(.ecrCredentialProviderVersion),
+      needed: needed
+    )
+    if etcd == nil { formerEtcdVersion = Catalog.standard.former(.etcdVersion, at: version.minor) }
+  }
+
+  /// Returns a request for those of `names` of which earlier versions of Kubewright used another
+  /// release.
+  func former(_ names: [ArtifactName]) -> Self {
+    var former = self
+    former.etcdVersion = formerEtcdVersion ?? etcdVersion
+    former.cloudProviderVersion =
+      Catalog.standard.former(.ecrCredentialProviderVersion, at: version.minor)
+      ?? cloudProviderVersion
+    former.needed = names.filter { former.version(of: $0) != version(of: $0) }
+    return former
+  }
+
   /// Returns the requested version of `name`, as its own project writes it.
   func version(of name: ArtifactName) -> String {
     switch name.family {
     case .kubernetes: version.description
     case .etcd: "v" + etcdVersion.trimmingRelease()
     case .networkPlugins: "v" + cniVersion.trimmingRelease()
+    case .flannel: "v" + Catalog.standard.fact(.flannelVersion, at: version.minor)
+    case .flannelPlugin: "v" + Catalog.standard.fact(.flannelPluginVersion, at: version.minor)
     case .image: name == .pause ? pauseReference : BusyboxImage.reference
     case .authenticator: "v" + authenticatorVersion
     case .cloudProvider: "v" + cloudProviderVersion
@@ -76,6 +116,6 @@ package struct StoredArtifact: Sendable, Equatable, Codable {
   package var source: String
   /// The URL from which hosts can download the file themselves; `#PATH` is a file in an archive.
   package var url: String?
-  /// The published digest of the file at `url`, which may be an archive.
+  /// The SHA-256 digest of the file at `url`, which may be an archive.
   package var published: Digest?
 }

@@ -18,6 +18,9 @@ package enum ArtifactSource: Sendable, Equatable {
   /// Built on this computer from Debian's source package, or unpacked from its binary packages.
   case build
 
+  /// The minor of Kubernetes in Debian's source package.
+  static let debianMinor = Minor(1, 20)
+
   /// The text for `StoredArtifact.source`.
   var label: String {
     switch self {
@@ -49,11 +52,18 @@ package enum ArtifactSource: Sendable, Equatable {
     // The projects publish images in registries, not as archives.
     case .published: name.family != .image && name.family != .supplied
     case .mirror: name.family != .supplied
-    case .build: ![.authenticator, .cloudProvider, .supplied].contains(name.family)
+    case .build: [.kubernetes, .etcd, .networkPlugins, .image].contains(name.family)
     case .folder, .bundle: true
     case .own: name == .kubewright
     }
   }
+}
+
+extension [ArtifactSource] {
+  /// Whether these are the sources of a spec that names none.
+  ///
+  /// There, `build` only stands in for a release of Kubernetes that cannot be downloaded.
+  var areDefault: Bool { self == [.published, .build] }
 }
 
 /// Progress of an artifact store.

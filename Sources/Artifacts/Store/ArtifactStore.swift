@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import FoundationEssentials
-package import Values
+import Values
 
 /// Fetches or builds the binaries and images that clusters need, and caches them on this computer.
 package struct ArtifactStore: Sendable {
@@ -9,7 +9,11 @@ package struct ArtifactStore: Sendable {
   package let cache: String
 
   /// The kubewright binary for hosts that need one, if no source has it.
-  private let own: String?
+  let own: String?
+
+  var download: Download
+  /// The site of the source `published`.
+  var publishedSite = DownloadSite.official
 
   /// Creates a store in the folder `cache`.
   ///
@@ -17,9 +21,10 @@ package struct ArtifactStore: Sendable {
   package init(cache: String, own: String? = nil) {
     self.cache = cache.absolutePath
     self.own = own
+    download = Download(folder: "\(self.cache)/partial")
   }
 
-  private var artifactCache: ArtifactCache { ArtifactCache(folder: "\(cache)/programs") }
+  var artifactCache: ArtifactCache { ArtifactCache(folder: "\(cache)/programs") }
 
   /// Returns everything in the cache, sorted by path.
   package func list() -> [StoredArtifact] {
@@ -57,20 +62,60 @@ package struct ArtifactStore: Sendable {
     sources: [ArtifactSource],
     progress: @escaping ArtifactEventSink
   ) async throws -> [ArtifactName: StoredArtifact] {
-    let sources =
-      try await opened(sources, for: request.version) + (own.map { [.own($0)] } ?? [])
-    let found = ready(request, sources)
-    let absent = missing(request, found, sources)
-    // If a mirror had no images the first time, later runs do not ask it again.
-    let isPatient = !found.isEmpty && !sources.contains(.build)
-    if absent.allSatisfy({ isPatient && $0.family == .image }) { return found }
-    return try await CacheLock.hold(cache, progress: progress) {
-      var result = SourceResult(stored: ready(request, sources))
-      for source in sources {
+    let all = try await opened(sources, for: request.version) + (own.map { [.own($0)] } ?? [])
+    guard sources.areDefault else {
+      return try await ensure(request, cached: all, asked: all, progress: progress)
+    }
+    var programs = request
+    programs.needed.removeAll { $0.family == .image }
+    let canBuild =
+      request.version.minor == ArtifactSource.debianMinor
+      || artifactCache.find(.kubelet, request, from: .build) != nil
+    let asked = all.filter { canBuild || $0 != .build }
+    let stored = try await ensure(programs, cached: all, asked: asked, progress: progress)
+    // Nodes pull the real images, unless even Kubernetes had to be built.
+    guard stored[.kubelet]?.source == ArtifactSource.build.label else { return stored }
+    return try await ensure(request, cached: all, asked: all, progress: progress)
+  }
+
+  /// Uses the cached files of the sources `cached`, and gets the others from the sources `asked`.
+  private func ensure(
+    _ request: ArtifactRequest,
+    cached: [ArtifactSource],
+    asked: [ArtifactSource],
+    progress: @escaping ArtifactEventSink
+  ) async throws -> [ArtifactName: StoredArtifact] {
+    func gather(_ request: ArtifactRequest, from asked: [ArtifactSource]) async throws
+      -> SourceResult
+    {
+      var result = SourceResult(stored: ready(request, cached))
+      for source in asked {
         let wanted = missing(request, result.stored, [source])
         if wanted.isEmpty { continue }
         result.merge(try await obtain(wanted, request, from: source, progress: progress))
       }
+      return result
+    }
+    let found = ready(request, cached)
+    let absent = missing(request, found, cached)
+    // If a mirror had no images the first time, later runs do not ask it again.
+    let isPatient = !found.isEmpty && !asked.contains(.build)
+    if absent.allSatisfy({ isPatient && $0.family == .image }) { return found }
+    return try await CacheLock.hold(cache, progress: progress) {
+      var result = try await gather(request, from: asked)
+      // A cache or a mirror without internet access has only the releases that it was filled with.
+      let former = request.former(request.needed.filter { result.stored[$0] == nil })
+      let mirrors = asked.filter { if case .mirror = $0 { true } else { false } }
+      let older = try await gather(former, from: mirrors).stored
+      for name in former.needed where older[name] != nil && !name.isOptional {
+        await progress(
+          .note(
+            "hosts get the older \(name.rawValue) \(former.version(of: name)): no source has "
+              + request.version(of: name)
+          )
+        )
+      }
+      result.merge(SourceResult(stored: older))
       return try await checked(result, request, progress: progress)
     }
   }
@@ -98,75 +143,17 @@ package struct ArtifactStore: Sendable {
     }
   }
 
-  /// Returns the newest patch release of a minor that one of `sources` has or can build.
-  /// - Throws: `Failure(.artifact)` if there is none.
-  package func newestPatch(
-    of minor: Minor,
-    sources: [ArtifactSource],
-    progress: @escaping ArtifactEventSink
-  ) async throws -> KubernetesVersion {
-    for source in sources {
-      if let downloader = try downloader(for: source, progress: progress) {
-        if let version = try await downloader.newestPatch(of: minor) { return version }
-      } else if source == .build {
-        let version = try await builder(progress: progress).version()
-        if version.minor == minor { return version }
-      } else if case .bundle(let path) = source {
-        let found = try await releases(inBundle: path).filter { $0.minor == minor }.max()
-        if let found { return found }
-      }
-    }
-    throw Failure(
-      .artifact,
-      "no source has a release of Kubernetes \(minor)",
-      remedy: "set spec.kubernetes.version to a complete version, such as v1.20.2"
-    )
-  }
-
-  /// Returns the newest Kubernetes release that this computer can download or build.
-  ///
-  /// That is the newest of `candidates` on a download site of `sources`, or else the release that
-  /// can be built.
-  /// - Throws: `Failure(.artifact)` if there is none.
-  package func newestAvailable(
-    candidates: [KubernetesVersion],
-    sources: [ArtifactSource],
-    progress: @escaping ArtifactEventSink
-  ) async throws -> KubernetesVersion {
-    var reasons: [String] = []
-    for source in sources {
-      guard let downloader = try downloader(for: source, progress: progress) else { continue }
-      search: for candidate in candidates.sorted(by: >) {
-        switch try await downloader.has(candidate, architecture: .amd64) {
-        case true: return candidate
-        case false: reasons.append("\(source.label) has no \(candidate)")
-        case nil:
-          reasons.append("\(source.label) cannot be reached")
-          break search
-        }
-      }
-    }
-    guard sources.contains(.build) else {
-      throw Failure(
-        .artifact,
-        "none of these sources has a Kubernetes release",
-        why: reasons.joined(separator: "\n")
-      )
-    }
-    for reason in reasons { await progress(.note(reason)) }
-    return try await builder(progress: progress).version()
-  }
-
   /// Returns the artifacts that need no download and no build, each from the first source that has
   /// it.
-  private func ready(
+  func ready(
     _ request: ArtifactRequest,
     _ sources: [ArtifactSource]
   ) -> [ArtifactName: StoredArtifact] {
     var found: [ArtifactName: StoredArtifact] = [:]
     for name in request.needed {
+      let folders = sources.filter { if case .folder = $0 { name.prefersFolders } else { false } }
       found[name] =
-        sources.lazy.compactMap { artifactCache.find(name, request, from: $0) }.first
+        (folders + sources).lazy.compactMap { artifactCache.find(name, request, from: $0) }.first
     }
     return found
   }
@@ -204,7 +191,7 @@ package struct ArtifactStore: Sendable {
     }
   }
 
-  private func builder(
+  func builder(
     tree: String? = nil,
     installing: Bool = false,
     progress: @escaping ArtifactEventSink
@@ -225,7 +212,7 @@ package struct ArtifactStore: Sendable {
   ) throws -> ArtifactDownloader? {
     let site: DownloadSite
     switch source {
-    case .published: site = .official
+    case .published: site = publishedSite
     case .mirror(let base): site = try DownloadSite(mirror: base)
     case .folder, .own, .bundle, .build: return nil
     }
@@ -233,7 +220,7 @@ package struct ArtifactStore: Sendable {
       site: site,
       source: source,
       artifactCache: artifactCache,
-      download: Download(folder: "\(cache)/partial"),
+      download: download,
       work: "\(cache)/work",
       progress: progress
     )
@@ -254,8 +241,8 @@ package struct ArtifactStore: Sendable {
         if result.lacksRelease, missing.contains(where: { $0.family == .kubernetes }) {
           "choose a release that https://kubernetes.io/releases lists"
         } else if supplied.isEmpty {
-          "if this machine needs a proxy, set HTTPS_PROXY; otherwise add a mirror or a folder that "
-            + "has them to spec.artifacts.sources"
+          "if this machine needs a proxy, set HTTPS_PROXY, and have the proxy allow these sites; "
+            + "otherwise add a mirror or a folder that has them to spec.artifacts.sources"
         } else {
           "put \(supplied.joined(separator: " and ")) into a folder, and add {folder: PATH} to "
             + "spec.artifacts.sources; Kubewright cannot download them"

@@ -12,7 +12,7 @@ extension ArtifactStore {
       if Digest(of: bytes) == digest { return bytes }
       try LocalFile.remove(kept)
     }
-    let (outcome, path) = try await Download(folder: "\(cache)/partial").file(url)
+    let (outcome, path) = try await download.file(url)
     guard outcome == .done else {
       throw Failure(
         .artifact,
@@ -35,16 +35,5 @@ extension ArtifactStore {
     try LocalFile.makeFolder("\(cache)/pinned")
     try LocalFile.settle(path, at: kept)
     return bytes
-  }
-}
-
-extension Download.Outcome {
-  /// Why the download failed; nil if it did not.
-  fileprivate var reason: String? {
-    switch self {
-    case .done: nil
-    case .absent: "the server has no such file"
-    case .unreachable(let reason), .broken(let reason): reason
-    }
   }
 }

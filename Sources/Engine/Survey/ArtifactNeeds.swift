@@ -9,19 +9,12 @@ package import Values
 extension ClusterSpec {
   /// The binaries that hosts of `architecture` need.
   package func artifactRequest(for architecture: Architecture) -> ArtifactRequest {
-    let minor = kubernetes.version.minor
-    let catalog = Catalog.standard
-    let etcdRelease = etcd.version.map { "\($0.minor).\($0.patch)" }
-    return ArtifactRequest(
+    ArtifactRequest(
       version: kubernetes.version,
       architecture: architecture,
-      etcdVersion: etcdRelease ?? catalog.fact(.etcdVersion, at: minor),
-      cniVersion: catalog.fact(.cniPluginsVersion, at: minor),
-      pauseReference: catalog.fact(.pauseImage, at: minor),
-      authenticatorVersion: catalog.fact(.iamAuthenticatorVersion, at: minor),
-      cloudProviderVersion: catalog.fact(.ecrCredentialProviderVersion, at: minor),
+      etcd: etcd.version,
       needed: (controlPlane.eks == nil ? ArtifactName.hostPrograms + etcdTools : workerPrograms)
-        + supplied
+        + chosenPrograms
     )
   }
 
@@ -47,8 +40,8 @@ extension ClusterSpec {
     return programs
   }
 
-  /// Binaries that only the user can supply.
-  private var supplied: [ArtifactName] {
+  /// The binaries of the pod network and the container runtimes.
+  private var chosenPrograms: [ArtifactName] {
     let usesDocker = hosts(with: .worker).contains { $0.runtime.engine == .docker }
     let hasShim = Catalog.standard.has(.dockershim, at: kubernetes.version.minor)
     return (network.podNetwork?.binaries ?? []).map(ArtifactName.init(rawValue:))

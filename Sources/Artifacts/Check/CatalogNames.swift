@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+import Values
+
+extension DownloadSite {
+  /// Returns every file that a cluster of a supported minor can need, each once.
+  ///
+  /// Kubernetes itself is represented by the first release of each minor, and by the releases that
+  /// the catalog names.
+  func releasesOfCatalog(for architecture: Architecture) -> [Release] {
+    let catalog = Catalog.standard
+    let versions =
+      catalog.minors.map { KubernetesVersion($0.major, $0.minor, 0) }
+      + [catalog.proven, catalog.newest]
+    var seen: Set<String> = []
+    return versions.flatMap { version in
+      var request = ArtifactRequest(
+        version: version,
+        architecture: architecture,
+        needed: ArtifactName.hostPrograms.filter { $0.family != .image }
+          + [.kubectl, .kubeadm, .flanneld, .flannelPlugin, .iamAuthenticator]
+      )
+      if !request.cloudProviderVersion.isEmpty { request.needed.append(.ecrCredentialProvider) }
+      return releases(of: request.needed, request)
+    }.filter { seen.insert($0.url).inserted }
+  }
+}
+
+/// The name of an image, in the parts that a registry's API needs.
+struct ImageName: Sendable, Equatable {
+  /// The name as it was written.
+  let text: String
+  let registry: String
+  let repository: String
+  /// The digest if the name has one, or else the tag.
+  let reference: String
+
+  /// Parses `NAME`, `NAME:TAG` or either with `@sha256:DIGEST`; returns nil for anything else.
+  init?(_ text: String) {
+    let parts = text.split(separator: "@sha256:", omittingEmptySubsequences: false).map(String.init)
+    let digest = parts.count == 2 ? Digest(hex: parts[1]) : nil
+    guard parts.count == 1 || digest != nil, let name = ImageReference(parts[0])?.description,
+      let slash = name.firstIndex(of: "/"), let colon = name.lastIndex(of: ":")
+    else { return nil }
+    self.text = text
+    registry = String(name[..<slash])
+    repository = String(name[slash..<colon].dropFirst())
+    reference = digest.map { "sha256:\($0)" } ?? String(name[colon...].dropFirst())
+  }
+}

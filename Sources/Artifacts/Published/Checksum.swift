@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Crypto
+import Values
+
+/// The digest that a download must have.
+struct Checksum: Sendable, Equatable, CustomStringConvertible {
+  /// The raw value is the extension of a file with such a digest.
+  enum Algorithm: String, Sendable {
+    case sha256
+    case sha512
+    case sha1
+
+    fileprivate var digits: Int {
+      switch self {
+      case .sha256: 64
+      case .sha512: 128
+      case .sha1: 40
+      }
+    }
+  }
+
+  let algorithm: Algorithm
+  /// Lower-case hexadecimal digits.
+  let description: String
+
+  init(_ digest: Values.Digest) {
+    algorithm = .sha256
+    description = digest.hex
+  }
+
+  init(_ algorithm: Algorithm, of bytes: [UInt8]) {
+    self.algorithm = algorithm
+    description =
+      switch algorithm {
+      case .sha256: Values.Digest(of: bytes).hex
+      case .sha512: SHA512.hash(data: bytes).withUnsafeBytes { Hex.encode($0) }
+      case .sha1: Insecure.SHA1.hash(data: bytes).withUnsafeBytes { Hex.encode($0) }
+      }
+  }
+
+  /// Reads a published checksum: a bare digest, or the line of `sha256sum` or its kin for `file`.
+  init?(_ algorithm: Algorithm, published text: String, file: some StringProtocol) {
+    let lines = text.split(whereSeparator: \.isNewline).map {
+      $0.split(whereSeparator: \.isWhitespace)
+    }
+    let line = lines.first { words in
+      guard words.count == 2 else { return words.count == 1 && lines.count == 1 }
+      let name = words[1].hasPrefix("*") ? words[1].dropFirst() : words[1]
+      return name == file || name.hasSuffix("/\(file)")
+    }
+    guard let hex = line?.first, hex.count == algorithm.digits,
+      hex.allSatisfy({ $0.isASCII && $0.isHexDigit })
+    else { return nil }
+    self.algorithm = algorithm
+    description = hex.lowercased()
+  }
+}
+
+extension Download {
+  /// The checksum of a release, or why there is none.
+  enum Expectation: Sendable, Equatable {
+    /// The site serves it.
+    case published(Checksum)
+    /// The site serves none, but the catalog has one.
+    case pinned(Checksum)
+    /// `absent` if neither has one.
+    case none(Outcome)
+  }
+
+  /// Returns the checksum that verifies `release`: the site's, or else the catalog's.
+  ///
+  /// A checksum gives way to the next only if the site says that it does not exist.
+  func expectation(of release: DownloadSite.Release) async throws -> Expectation {
+    let file = release.url.split(separator: "/").last ?? ""
+    for (algorithm, url) in release.checksums {
+      let (outcome, content) = try await text(url)
+      switch outcome {
+      case .done:
+        guard let checksum = Checksum(algorithm, published: content, file: file) else {
+          // A proxy may answer every request with a page of its own.
+          return .none(.broken("\(url) does not contain a digest of \(file)"))
+        }
+        return .published(checksum)
+      case .absent: continue
+      case .unreachable: return .none(outcome)
+      case .broken(let why): return .none(.broken("\(url): \(why)"))
+      }
+    }
+    return release.pinned.map { .pinned(Checksum($0)) } ?? .none(.absent)
+  }
+}

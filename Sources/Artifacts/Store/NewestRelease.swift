@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+extension ArtifactStore {
+  /// Returns the newest patch release of a minor that one of `sources` has or can build.
+  /// - Throws: `Failure(.artifact)` if there is none, or if the sites cannot be asked.
+  package func newestPatch(
+    of minor: Minor,
+    sources: [ArtifactSource],
+    progress: @escaping ArtifactEventSink
+  ) async throws -> KubernetesVersion {
+    var obstacles: [String] = []
+    for source in sources {
+      if let site = try downloader(for: source, progress: progress)?.site {
+        let url = site.newestPatch(of: minor)
+        let (outcome, text) = try await download.text(url)
+        let version = KubernetesVersion(String(text.prefix { !$0.isWhitespace }))
+        if outcome == .done, let version, version.minor == minor { return version }
+        if outcome != .absent {
+          obstacles.append("\(url): \(outcome.reason ?? "it names no release of \(minor)")")
+        }
+      } else if source == .build, !sources.areDefault || minor == ArtifactSource.debianMinor {
+        let version = try await builder(progress: progress).version()
+        if version.minor == minor { return version }
+      } else if case .bundle(let path) = source {
+        let found = try await releases(inBundle: path).filter { $0.minor == minor }.max()
+        if let found { return found }
+      }
+    }
+    throw Failure(
+      .artifact,
+      obstacles.isEmpty
+        ? "no source has a release of Kubernetes \(minor)"
+        : "cannot ask for the newest release of Kubernetes \(minor) "
+          + "(\(obstacles.joined(separator: "; ")))",
+      remedy: "set spec.kubernetes.version to a complete version, such as v1.20.2"
+    )
+  }
+
+  /// Returns the newest Kubernetes release that this computer can download or build.
+  ///
+  /// That is the newest of `candidates` on a download site of `sources`, or else the release that
+  /// can be built.
+  /// - Throws: `Failure(.artifact)` if there is none.
+  package func newestAvailable(
+    candidates: [KubernetesVersion],
+    sources: [ArtifactSource],
+    progress: @escaping ArtifactEventSink
+  ) async throws -> KubernetesVersion {
+    var reasons: [String] = []
+    for source in sources {
+      guard let site = try downloader(for: source, progress: progress)?.site else { continue }
+      search: for candidate in candidates.sorted(by: >) {
+        let url = site.kubeletURL(of: candidate, architecture: .amd64)
+        switch try await download.probe(url) {
+        case .done: return candidate
+        case .absent: reasons.append("\(source.label) has no \(candidate)")
+        case .unreachable(let why), .broken(let why):
+          // An older candidate would be the wrong answer if the site has this one.
+          reasons.append("cannot ask \(url.urlHost) for \(candidate): \(why)")
+          break search
+        }
+      }
+    }
+    guard sources.contains(.build) else {
+      throw Failure(
+        .artifact,
+        "cannot find a Kubernetes release in these sources",
+        why: reasons.joined(separator: "\n")
+      )
+    }
+    for reason in reasons { await progress(.note(reason)) }
+    return try await builder(progress: progress).version()
+  }
+}
