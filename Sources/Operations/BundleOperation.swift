@@ -36,7 +36,7 @@ package struct BundleOperation: Sendable {
     let store = session.surveyor.artifacts
     let sources = cluster.artifacts.sources.map(ArtifactSource.init)
     let release = cluster.kubernetes.version
-    let needed = try await images()
+    let needed = try await session.workloadImages()
     var files: [Architecture: (stored: [StoredArtifact], images: [SuppliedImage])] = [:]
     var missing: Set<ImageReference> = []
     for architecture in architectures {
@@ -47,11 +47,7 @@ package struct BundleOperation: Sendable {
       )
       let images = try await store.images(for: architecture, release: release, sources: sources)
       files[architecture] = (Array(stored.values), images)
-      var pulled = needed
-      if stored[.pause] == nil {
-        pulled.insert(Catalog.standard.fact(.pauseImage, at: release.minor))
-      }
-      if stored[.busybox] == nil { pulled.insert(ShellImage.published) }
+      let pulled = needed.union(cluster.nodeImages(besides: Set(stored.keys)))
       missing.formUnion(
         Set(pulled.compactMap(ImageReference.init)).subtracting(images.flatMap(\.references))
       )
@@ -59,9 +55,21 @@ package struct BundleOperation: Sendable {
     try await store.bundle(files, release: release, to: path)
     return missing.sorted()
   }
+}
 
-  /// The images of add-ons and manifests.
-  private func images() async throws -> Set<String> {
+extension ClusterSpec {
+  /// Returns the images that every node needs, except those that come as one of `archives`.
+  func nodeImages(besides archives: Set<ArtifactName>) -> [String] {
+    [
+      (ArtifactName.pause, Catalog.standard.fact(.pauseImage, at: kubernetes.version.minor)),
+      (.busybox, ShellImage.published),
+    ].filter { !archives.contains($0.0) }.map(\.1)
+  }
+}
+
+extension ClusterSession {
+  /// Returns the images of add-ons and manifests.
+  func workloadImages() async throws -> Set<String> {
     let minor = cluster.kubernetes.version.minor
     var facts: [FactKey] = []
     if cluster.addons.dns.type != DNSType.none { facts.append(.coreDNSImage) }
@@ -69,7 +77,7 @@ package struct BundleOperation: Sendable {
     if cluster.addons.storage == .localPath { facts.append(.localPathProvisionerImage) }
     let objects = try await ManifestFiles.read(
       cluster.manifests,
-      artifacts: session.surveyor.artifacts
+      artifacts: surveyor.artifacts
     )
     let names =
       facts.map { Catalog.standard.fact($0, at: minor) }

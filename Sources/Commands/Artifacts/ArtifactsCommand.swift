@@ -12,11 +12,11 @@ import Values
 struct ArtifactsCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "artifacts",
-    abstract: "List, fetch, build and remove the binaries that clusters need.",
+    abstract: "List, check, fetch, build and remove the binaries that clusters need.",
     subcommands: [
       ArtifactsListCommand.self, ArtifactsFetchCommand.self, ArtifactsBuildCommand.self,
       ArtifactsBundleCommand.self, ArtifactsNewestCommand.self,
-      ArtifactsPruneCommand.self,
+      ArtifactsCheckCommand.self, ArtifactsPruneCommand.self,
     ]
   )
 }

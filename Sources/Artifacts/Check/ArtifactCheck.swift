@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+package import Values
+
+/// Asks sources and registries whether files and images exist, without downloading them.
+package struct ArtifactCheck: Sendable {
+  private let store: ArtifactStore
+  private let download: Download
+  private let outages = Outages()
+
+  /// How many requests run at once.
+  private static let width = 4
+
+  package init(_ store: ArtifactStore) {
+    self.store = store
+    download = store.download
+  }
+
+  /// Checks everything that the catalog names, at the publishers' own sites.
+  package func catalog(for architectures: [Architecture]) async throws -> [Availability] {
+    let releases = architectures.flatMap { architecture in
+      store.publishedSite.releasesOfCatalog(for: architecture).map { ($0, architecture) }
+    }
+    let files = try await Self.map(releases) { release, architecture in
+      try await ask(release).of(Self.name(of: release.names), architecture)
+    }
+    let repositories = Catalog.standard.crioRepositories.flatMap {
+      [$0 + "deb/Release", $0 + "rpm/repodata/repomd.xml"]
+    }
+    let packages = try await Self.map(repositories) { url in
+      try await outages.ask(url) {
+        let outcome = try await download.probe(url)
+        return (outcome, outcome == .done ? Finding(.found, at: url) : nil)
+      }.of("cri-o", nil)
+    }
+    return try await files + packages + images(Catalog.standard.images, for: architectures)
+  }
+
+  /// Checks the binaries of `request`, and the image archives that one of `sources` has.
+  ///
+  /// The cache counts only for what was built.
+  package func files(
+    _ request: ArtifactRequest,
+    sources: [ArtifactSource]
+  ) async throws -> [Availability] {
+    let opened =
+      try await store.opened(sources, for: request.version) + (store.own.map { [.own($0)] } ?? [])
+    let sites = try opened.compactMap { source in
+      try store.downloader(for: source) { _ in }.map { (source, $0.site) }
+    }
+    let local = store.ready(request, opened.filter { source in !sites.contains { $0.0 == source } })
+      .filter { !sources.areDefault || $0.key.family != .image }
+    var findings = local.mapValues { [Finding(.found, at: $0.path)] }
+    for (_, site) in sites {
+      let open = request.needed.filter { findings[$0]?.contains(where: \.exists) != true }
+      let releases = site.releases(of: open, request)
+      for (release, finding) in zip(releases, try await Self.map(releases) { try await ask($0) }) {
+        for name in release.names { findings[name, default: []].append(finding) }
+      }
+    }
+    let nowhere = sources.map(\.label).joined(separator: ", ")
+    var groups: [(names: [ArtifactName], finding: Finding)] = []
+    for name in request.needed {
+      let finding =
+        Finding.decisive(findings[name] ?? [])
+        ?? Finding(.missing, at: nowhere, "none of these sources has it")
+      // Nodes pull the image instead.
+      if name.family == .image, !finding.exists { continue }
+      if let index = groups.firstIndex(where: { $0.finding == finding }) {
+        groups[index].names.append(name)
+      } else {
+        groups.append(([name], finding))
+      }
+    }
+    return groups.map { $0.finding.of(Self.name(of: $0.names), request.architecture) }
+  }
+
+  /// Checks images, which are named by tag or by digest.
+  ///
+  /// `endpoints` returns the places to try for a registry, in order. Texts that are not the name of
+  /// an image are left out.
+  package func images(
+    _ names: [String],
+    for architectures: [Architecture],
+    endpoints: @escaping @Sendable (String) -> [RegistryEndpoint] = { [RegistryEndpoint(host: $0)] }
+  ) async throws -> [Availability] {
+    try await Self.map(names) { name -> [Availability] in
+      guard let image = ImageName(name) else { return [] }
+      var findings: [Architecture: [Finding]] = [:]
+      for endpoint in endpoints(image.registry) {
+        for (architecture, finding) in try await ask(endpoint, image, for: architectures) {
+          findings[architecture, default: []].append(finding)
+        }
+        if findings.values.allSatisfy({ $0.contains(where: \.exists) }) { break }
+      }
+      return architectures.compactMap { Finding.decisive(findings[$0] ?? [])?.of(name, $0) }
+    }.flatMap(\.self)
+  }
+
+  private func ask(_ release: DownloadSite.Release) async throws -> Finding {
+    let url = release.url
+    return try await outages.ask(url) {
+      let outcome = try await download.probe(url)
+      guard outcome == .done else { return (outcome, nil) }
+      switch try await download.expectation(of: release) {
+      case .published(let checksum) where checksum.algorithm == .sha256:
+        return (.done, Finding(digest: checksum.description, pinned: release.pinned, at: url))
+      case .published, .pinned: return (.done, Finding(.found, at: url))
+      case .none(.absent):
+        return (.done, Finding(.missing, at: url, "it exists, but no digest is published for it"))
+      case .none(let outcome): return (outcome, nil)
+      }
+    }
+  }
+
+  private func ask(
+    _ endpoint: RegistryEndpoint,
+    _ name: ImageName,
+    for architectures: [Architecture]
+  ) async throws -> [(Architecture, Finding)] {
+    let url = "\(endpoint.url(of: name.repository))/manifests/\(name.reference)"
+    var available: Set<String> = []
+    let finding = try await outages.ask(url) {
+      do {
+        let registry = Registry(endpoint, download: download)
+        let image = try await registry.image(name.repository, name.reference)
+        available = image.architectures
+        let pinned = Catalog.standard.publication(of: name.text)?.digest
+        return (.done, Finding(digest: image.digest.hex, pinned: pinned, at: url))
+      } catch let refusal as Registry.Refusal {
+        return (refusal.outcome, nil)
+      }
+    }
+    let others = "the image is only for \(available.sorted().joined(separator: ", "))"
+    return architectures.map {
+      let isLacking = finding.exists && !available.contains($0.rawValue)
+      return ($0, isLacking ? Finding(.missing, at: url, others) : finding)
+    }
+  }
+
+  private static func name(of names: [ArtifactName]) -> String {
+    names.map(\.rawValue).joined(separator: ",")
+  }
+
+  /// Returns the results of `body` in the order of `items`, of which some run at once.
+  private static func map<Item: Sendable, Value: Sendable>(
+    _ items: [Item],
+    _ body: @escaping @Sendable (Item) async throws -> Value
+  ) async throws -> [Value] {
+    try await withThrowingTaskGroup(of: (Int, Value).self) { group in
+      var results: [(Int, Value)] = []
+      for (index, item) in items.enumerated() {
+        if index >= width, let result = try await group.next() { results.append(result) }
+        group.addTask { (index, try await body(item)) }
+      }
+      while let result = try await group.next() { results.append(result) }
+      return results.sorted { $0.0 < $1.0 }.map(\.1)
+    }
+  }
+}
+
+/// The sites that cannot be reached, so that each costs one timeout and not one for each file.
+private actor Outages {
+  private var outcomes: [Substring: Download.Outcome] = [:]
+
+  /// Returns the finding of `request`, or one for its outcome if it has none.
+  nonisolated func ask(
+    _ url: String,
+    _ request: () async throws -> (Download.Outcome, Finding?)
+  ) async throws -> Finding {
+    if let known = await outcomes[url.urlHost] { return Finding(failed: known, at: url) }
+    let (outcome, finding) = try await request()
+    if case .unreachable = outcome { await record(outcome, of: url.urlHost) }
+    return finding ?? Finding(failed: outcome, at: url)
+  }
+
+  private func record(_ outcome: Download.Outcome, of host: Substring) { outcomes[host] = outcome }
+}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import Artifacts
+import Catalog
+import Operations
+import Values
+
+struct ArtifactsCheckCommand: ConsoleCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "check",
+    abstract: "Ask the download sites and registries whether they have what a cluster needs.",
+    discussion: """
+      It downloads no binaries and no layers. It exits with 1 if something is missing or a site \
+      cannot be asked; with --all, also if a digest is not the one that Kubewright knows.
+      """
+  )
+
+  @OptionGroup var arguments: SpecArguments
+
+  @Flag(help: "Check the files and images of all supported releases, instead of a spec.")
+  var all = false
+
+  @Option(
+    help: ArgumentHelp(
+      "amd64, 386, arm64 or arm; repeat it for more (default: those of the hosts, or else amd64 "
+        + "and arm64).",
+      valueName: "arch"
+    )
+  )
+  var arch: [Architecture] = []
+
+  @Option(name: .shortAndLong, help: "text or json.")
+  var output: OutputFormat = .text
+
+  func validate() throws {
+    guard !all || arguments.spec.file == nil else {
+      throw ValidationError("--all cannot be combined with a spec")
+    }
+  }
+
+  func run(_ console: Console) async throws {
+    let results: [Availability]
+    if all {
+      results = try await ArtifactCheck(ArtifactStore(cache: cacheFolder() + "/artifacts"))
+        .catalog(for: arch.isEmpty ? Catalog.publishedArchitectures : arch)
+    } else {
+      results = try await arguments.spec.session(console) { session in
+        try await ArtifactCheckOperation(session).run(arch)
+      }
+    }
+    await console.out(
+      try listing(results, output, "NAME ARCH STATE LOCATION") { result in
+        let detail = result.detail.map {
+          ": " + $0.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+        }
+        return [
+          result.name, result.architecture?.rawValue ?? "all", result.state.rawValue,
+          result.location + (detail ?? ""),
+        ]
+      }
+    )
+    func count(_ state: Availability.State) -> Int { results.count { $0.state == state } }
+    await console.say(
+      "\(count(.found)) found, \(count(.differs)) with another digest, \(count(.missing)) missing, "
+        + "\(count(.unknown)) could not be asked"
+    )
+    guard count(.missing) + count(.unknown) + (all ? count(.differs) : 0) == 0 else {
+      throw ExitCode(1)
+    }
+  }
+}

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import FoundationEssentials
+import TestSupport
+import Testing
+
+struct ArtifactsCheckTests {
+  private struct Row: Decodable {
+    var name: String
+    var state: String
+    var location: String
+  }
+
+  /// Everything that the spec names is on this computer, and nothing listens there.
+  @Test func asksTheMirrorsOfTheSpec() async throws {
+    let kubewright = try Program()
+    try kubewright.folder.write(
+      """
+      apiVersion: kubewright/v1alpha1
+      kind: Cluster
+      metadata: {name: one}
+      spec:
+        kubernetes: {version: v1.34.3}
+        addons: {dns: {type: none}}
+        artifacts: {sources: [{folder: programs}, {mirror: "http://127.0.0.1:1"}]}
+        manifests: [pod.yaml]
+        registries:
+          - {name: "127.0.0.1:1", mirrors: ["127.0.0.1:2/cache"]}
+          - {name: "127.0.0.1:2", protocol: http}
+        hosts:
+          - {name: a, nodeIP: 10.0.0.1, roles: [etcd, control-plane, worker]}
+
+      """,
+      to: "cluster.yaml"
+    )
+    try kubewright.folder.write(
+      """
+      {apiVersion: v1, kind: Pod, metadata: {name: a},
+       spec: {containers: [{name: a, image: "127.0.0.1:1/a:1"}]}}
+      """,
+      to: "pod.yaml"
+    )
+    for image in ["pause", "busybox"] {
+      try kubewright.folder.write("", to: "programs/\(image).tar")
+    }
+    let outcome = try await kubewright(
+      "artifacts",
+      "check",
+      "--arch",
+      "amd64",
+      "-o",
+      "json",
+      environment: ["XDG_CACHE_HOME": kubewright.folder.path, "https_proxy": "http://127.0.0.1:1"]
+    )
+    #expect(outcome.code == 1)
+    #expect(
+      outcome.errors.contains("2 found, 0 with another digest, 0 missing, 8 could not be asked"),
+      "\(outcome.errors)"
+    )
+    let rows = try JSONDecoder().decode([Row].self, from: Data(outcome.output.utf8))
+    #expect(rows.filter { $0.state == "found" }.map(\.name) == ["pause.tar", "busybox.tar"])
+    #expect(rows.last?.location == "http://127.0.0.1:2/v2/cache/a/manifests/1")
+  }
+}
