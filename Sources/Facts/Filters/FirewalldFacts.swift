@@ -1,5 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+extension HostFacts {
+  /// Whether a firewall drops incoming packets of any IP family.
+  package var hasFirewall: Bool { filtersInput || filtersIPv6Input == true }
+}
+
 /// A running firewalld.
 package struct FirewalldFacts: Sendable, Hashable, Codable {
   /// Such as `0.6.3`; empty if it is unknown.

@@ -113,6 +113,15 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var readOnlyFolders: [String]?
   /// The file from which cloud-init writes /etc/hosts at each boot; nil if it does not.
   package var hostsTemplate: String?
+  /// The networks of `addresses`, without those of Docker's bridge and of kube-proxy; nil if they
+  /// are not known.
+  package var subnets: [CIDR]?
+  /// The cloud that the firmware names; nil if there is none, or if the host is a container.
+  package var cloud: Cloud?
+  /// Whether programs can ask logind over D-Bus to delay a shutdown; nil if not.
+  package var delaysShutdown: Bool?
+  /// The units of etcd and the API server in the host's manifest; nil if it has neither.
+  package var serverUnits: [String]?
 
   package init(
     hostname: String,

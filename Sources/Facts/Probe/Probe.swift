@@ -69,6 +69,9 @@ package enum Probe {
     "openntpd.service", "systemd-timesyncd.service",
   ]
 
+  /// The units that connect to etcd.
+  static let serverUnits = ["etcd.service", "kube-apiserver.service"]
+
   /// systemd units of firewalls.
   static let filterServices = ["firewalld.service"]
 

@@ -98,6 +98,8 @@ struct ProbeReader {
         String(key),
         parts.count > 1 ? Self.printable(String(parts[1]), limit: 4096) : ""
       )
+    case "firmware": found.cloud = found.cloud ?? Cloud(firmware: value)
+    case "logind": found.delaysShutdown = value == "LoadState=loaded" ? true : nil
     case "kubelet-driver": found.kubeletDriver = value
     case "hosts-template":
       let folder = "/etc/cloud/templates/"
@@ -140,6 +142,15 @@ struct ProbeReader {
       let text = value.split(separator: "/").first.map(String.init) ?? ""
       guard let address = IPAddress(text), !address.isLoopback else { return }
       Self.append(address, to: &found.addresses)
+    case "subnet":
+      let parts = value.split(separator: "/")
+      guard let address = parts.first.flatMap({ IPAddress(String($0)) }), !address.isLoopback,
+        let prefix = parts.count > 1 ? Int(parts[1]) : address.family.width,
+        (0...address.family.width).contains(prefix)
+      else { return }
+      var subnets = found.subnets ?? []
+      Self.append(CIDR(base: address, prefix: prefix), to: &subnets)
+      found.subnets = subnets
     case "small-mtu":
       // IPv4 needs 68 bytes.
       guard words.count == 2, let address = IPAddress(words[0]), let mtu = Int(words[1]),
@@ -271,6 +282,10 @@ struct ProbeReader {
       manifest.contains { $0.hasPrefix("file:\(Self.dockerConfiguration)") }
       || manifest.contains { $0.hasPrefix("link:\(Self.dockerConfiguration)") }
     facts.foreignDockerDriver = isOurs ? nil : dockerDriver
+    let servers = Probe.serverUnits.filter { unit in
+      manifest.contains { $0.prefix { $0 != " " } == "unit:\(unit)" }
+    }
+    facts.serverUnits = servers.isEmpty ? nil : servers
     facts.filtersInput = filters.filtersInput
     facts.filtersIPv6Input = filters.dropsIPv6 ? true : nil
     facts.firewalld = filters.firewalld

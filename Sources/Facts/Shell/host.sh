@@ -126,6 +126,7 @@ addresses() {
     # Each pod's interface has an IPv6 address that is valid on its link only.
     { ip -4 -o addr show; ip -6 -o addr show scope global; } 2>/dev/null | while read -r _ name _ address _; do
       printf 'address %s\n' "$address"
+      case $name in docker0 | kube-ipvs0) ;; *) printf 'subnet %s\n' "$address" ;; esac
       # An interface of kube-proxy may have thousands of addresses.
       [ "$name" = "$last" ] || small_mtu "$name"
       last=$name
@@ -188,6 +189,19 @@ time_services() {
       [ ! -f "$folder/$name" ] || printf 'time-service %s\n' "$name"
     done
   done
+}
+
+# firmware: prints who made the machine, which tells its cloud without a request to anybody.
+firmware() {
+  for name in sys_vendor product_name chassis_asset_tag; do
+    first_line "firmware $name" "/sys/class/dmi/id/$name"
+  done
+}
+
+# logind: prints whether logind is installed, if there is a bus by which to reach it.
+logind() {
+  [ -e /run/dbus/system_bus_socket ] || return 0
+  printf 'logind %s\n' "$(systemctl show -p LoadState systemd-logind.service 2>/dev/null)"
 }
 
 # CAP_SYS_TIME is capability 25.

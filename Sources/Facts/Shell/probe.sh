@@ -118,9 +118,12 @@ main() {
     done
   fi
   time_services
-  # The host sets the clock of a container.
+  logind
+  # The host sets the clock of a container, and the firmware is the host's.
   if [ -e /run/systemd/container ] || ! may_set_clock; then
     echo 'service active host-of-this-container'
+  else
+    firmware
   fi
   filters
   printf 'machine %s\n' "$(uname -m)"

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+/// What container runtimes and kubelets need from their host.
+extension Catalog {
+  /// The first minor whose kubelet delays a shutdown without a feature gate.
+  ///
+  /// Source: kubernetes.io, Node Shutdowns; kubernetes/kubernetes PR #99735.
+  package static let firstWithGracefulShutdown = Minor(1, 21)
+
+  /// Returns the oldest minor of containerd that its project tests with a minor of Kubernetes; nil
+  /// if that is no newer than the oldest that works.
+  ///
+  /// Source: containerd RELEASES.md, "Kubernetes Support", which ends at 1.36.
+  package func testedContainerd(at minor: Minor) -> Minor? {
+    [(since: Minor(1, 35), oldest: Minor(1, 7)), (since: Minor(1, 36), oldest: Minor(2, 2))]
+      .last { $0.since <= minor }?.oldest
+  }
+
+  /// Returns the fingerprint of the key that signs the CRI-O project's packages of a minor; nil if
+  /// there are none.
+  package func crioKeyFingerprint(at minor: Minor) -> String? {
+    Self.fingerprints[fact(.crioSigner, at: minor)]
+  }
+
+  /// The build service extends its keys before they expire, which keeps their fingerprints.
+  ///
+  /// Source: the CRI-O project publishes none. Several unrelated public repositories read this one
+  /// from Release.key between July and October 2026, and agree.
+  private static let fingerprints = [
+    "isv:cri-o@build.opensuse.org": "85B67D5C50100B1AC8CEFE49CBA9C85640A2B579"
+  ]
+}
