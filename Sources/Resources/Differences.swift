@@ -32,3 +32,8 @@ struct Differences {
     return false
   }
 }
+
+extension Int {
+  /// `1 line`, `2 lines`.
+  package func counting(_ noun: String) -> String { "\(self) \(noun)\(self == 1 ? "" : "s")" }
+}

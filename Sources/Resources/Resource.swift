@@ -12,6 +12,7 @@ package indirect enum Resource: Sendable, Equatable {
   case kernelModule(KernelModule)
   case package(Package)
   case keptPackages(KeptPackages)
+  case aptKey(AptKey)
   case binary(Binary)
   case user(SystemUser)
   case swap(SwapOff)
@@ -35,6 +36,7 @@ package indirect enum Resource: Sendable, Equatable {
     case .kernelModule(let value): value
     case .package(let value): value
     case .keptPackages(let value): value
+    case .aptKey(let value): value
     case .binary(let value): value
     case .user(let value): value
     case .swap(let value): value

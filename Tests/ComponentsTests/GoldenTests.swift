@@ -147,6 +147,7 @@ import Values
     case .sysctl(let sysctl): detail = " = \(sysctl.value)" + (sysctl.optional ? " optional" : "")
     case .kernelModule(let module): detail = module.shownBy.map { " shown by \($0)" } ?? ""
     case .package(let package): detail = " by \(package.manager)"
+    case .aptKey(let key): detail = " from \(key.url)"
     case .keptPackages(let kept):
       detail = ""
       body = kept.packages.map { "\($0)\n" }.joined()

@@ -99,7 +99,7 @@ extension File: HostResource {
     guard observed.exists else {
       return change(
         .create,
-        "\(kind)\(bytes.count) bytes, mode \(mode), \(owner):\(group)",
+        "\(kind)\(bytes.count.counting("byte")), mode \(mode), \(owner):\(group)",
         contents: contents(from: nil)
       )
     }

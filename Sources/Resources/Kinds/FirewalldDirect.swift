@@ -37,9 +37,9 @@ extension FirewalldDirect: HostResource {
   package func change(from observed: Observation, in context: PlanContext) -> Change? {
     let counts = (observed["value"] ?? "").split(separator: " ").compactMap { Int($0) }
     if context.entry == nil {
-      return change(.create, "\(rules.count) rules, now and after a reload")
+      return change(.create, "\(rules.count.counting("rule")), now and after a reload")
     }
-    guard counts.count == 2 else { return change(.update, "\(rules.count) rules") }
+    guard counts.count == 2 else { return change(.update, rules.count.counting("rule")) }
     var differences = Differences()
     if counts[0] > 0 { differences.add("\(counts[0]) missing") }
     if counts[1] > 0 { differences.add("\(counts[1]) no longer wanted") }

@@ -89,6 +89,11 @@ extension Footprint: HostResource {
     var calls = containers.contains("docker") ? ["remove_docker_pods"] : []
     calls += containers.contains("pods") ? ["kill_pods"] : []
     calls += entry.values("mounts").map { "unmount_below_if_there \(Shell.quote($0))" }
+    if containers.contains("pods") {
+      calls += ["close_localnet", "remove_shutdown_delay"]
+      calls += entry.values("mounts").compactMap { runtimeStates[$0] }
+        .map { "remove_runtime_state \(Shell.command($0))" }
+    }
     calls += entry.values("namespaces").map { "remove_namespaces \(Shell.quote($0))" }
     if !entry.values("pinned").isEmpty { calls.append("remove_crio_state") }
     calls += entry.values("interface").map { "remove_interfaces \(Shell.quote($0))" }
@@ -101,6 +106,13 @@ extension Footprint: HostResource {
     return calls.map { $0 + " || return 1\n" }.joined() + "return 0\n"
   }
 
+  /// The folder with the containers' configurations, which have their secrets, and the programs that
+  /// use it; by the folder of a runtime's mounts.
+  private static let runtimeStates = [
+    "/run/containerd": ["/run/containerd", "containerd|dockerd"],
+    "/run/containers": ["/run/containers/storage", "conmon|crio|podman|buildah"],
+  ]
+
   private static func hasFlannel(_ entry: ManifestEntry) -> Bool {
     entry.values("interface").contains("flannel.1")
   }
@@ -108,7 +120,7 @@ extension Footprint: HostResource {
   /// The chain KUBEWRIGHT-INPUT stays: a host that only stops being a node still needs it, and the
   /// unit that made it removes it.
   private static func chains(_ prefix: String) -> [String] {
-    prefix == "KUBEWRIGHT-" ? ["KUBEWRIGHT-FORWARD", "KUBEWRIGHT-MASQ"] : [prefix]
+    prefix == "KUBEWRIGHT-" ? ["FORWARD", "MASQ", "NODES"].map { prefix + $0 } : [prefix]
   }
 
   /// Describes what `removal` removes, one kind of thing in a line.
@@ -130,4 +142,5 @@ extension Footprint: HostResource {
   package static let functions =
     [Directory.unmounting] + ContainerImage.dockerFunctions
     + [VPCCNI.functions, Shell.library(PackageResources.footprints_sh)]
+    + [Shell.library(PackageResources.node_remains_sh)]
 }

@@ -56,7 +56,7 @@ extension ManagedBlock: HostResource {
     guard observed.exists else {
       return change(
         .create,
-        "\(lines.count) lines, marked '\(label)'",
+        "\(lines.count.counting("line")), marked '\(label)'",
         contents: ContentChange(old: nil, new: text, path: path)
       )
     }

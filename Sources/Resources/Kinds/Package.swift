@@ -5,14 +5,16 @@ package import Values
 /// A package of the host's package manager.
 ///
 /// Kubewright installs it if it is missing, and removes it only if it installed it and no other
-/// package needs it. Dependencies stay for the package manager's autoremove. A package is upgraded
-/// only together with a program.
+/// package needs it. So it does with the dependencies that apt installed for it; dnf removes those
+/// by itself. A package is upgraded only together with a program.
 package struct Package: Sendable, Equatable {
   package var name: String
   package var manager: String
   /// A command that makes the package unnecessary if the host has it, because installing the
   /// distribution's package could remove another vendor's.
   package var program: String?
+  /// Whether an earlier package may bring `program`, in which case this one may not even exist.
+  package var isFallback = false
   /// The file of the package's repository, if an earlier step installs it.
   package var repository: String?
   /// A unit that the package would start, but that must not run.
@@ -40,7 +42,7 @@ package struct Package: Sendable, Equatable {
   }
 
   /// One run of the package manager can install all packages of a batch.
-  var batch: String { "\(manager) \(repository ?? "") \(idle ?? "")" }
+  var batch: String { "\(manager) \(repository ?? "") \(idle ?? "") \(isFallback ? name : "")" }
 }
 
 /// The minor that a package gets in the same run as a program, such as CRI-O with the kubelet.
@@ -108,7 +110,9 @@ extension Package: HostResource {
   private static func family(of manager: String) -> String { manager == "apt" ? "deb" : "rpm" }
 
   package func change(from observed: Observation, in context: PlanContext) -> Change? {
-    guard observed.exists else { return change(.create, "install with \(manager)") }
+    guard observed.exists else {
+      return change(.create, "install with \(manager)" + (isFallback ? ", if it is needed" : ""))
+    }
     guard let upgrade, let former = upgrade.former(in: observed["value"] ?? "") else { return nil }
     return change(.update, "\(former) -> \(upgrade.minor)")
   }
@@ -125,7 +129,8 @@ extension Package: HostResource {
     // The first step installs the whole batch, which saves time. Packages of a repository that
     // comes later are in another batch, because a single missing package makes the whole run fail.
     let names = [name] + (context.packages[batch] ?? []).filter { $0 != name }
-    return mask + keyImport
+    let skip = program.map { "! command -v \(Shell.quote($0)) || return 0\n" }
+    return (isFallback ? skip ?? "" : "") + mask + keyImport
       + "install_\(family) \(Shell.command([manager] + names)) || return 1\n"
   }
 

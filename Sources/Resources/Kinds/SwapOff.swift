@@ -27,11 +27,11 @@ extension SwapOff: HostResource {
 
   package func change(from observed: Observation, in context: PlanContext) -> Change? {
     var differences = Differences()
-    if let active = observed["active"], active != "0" {
-      differences.add("turn off \(TerminalText.escape(active)) active swap areas")
+    if let active = observed["active"].flatMap(Int.init), active != 0 {
+      differences.add("turn off \(active.counting("active swap area"))")
     }
-    if let lines = observed["fstab"], lines != "0" {
-      differences.add("comment out \(TerminalText.escape(lines)) lines of /etc/fstab")
+    if let lines = observed["fstab"].flatMap(Int.init), lines != 0 {
+      differences.add("comment out \(lines.counting("line")) of /etc/fstab")
     }
     if observed["masked"] == "no" { differences.add("mask swap.target") }
     guard !differences.isEmpty else { return nil }

@@ -57,7 +57,7 @@ extension Resource {
     case .link(let link): link.path.hasPrefix(folder + "/") || id == StateLocation.linkID
     case .directory(let directory): directory.path.hasPrefix(folder + "/")
     case .block(let block): block.path.hasPrefix(folder + "/")
-    case .sysctl, .kernelModule, .user, .swap, .image, .unit, .absence, .firewalld,
+    case .sysctl, .kernelModule, .user, .swap, .image, .unit, .absence, .aptKey, .firewalld,
       .firewalldDirect, .staticPod:
       false
     }

@@ -9,10 +9,18 @@ install_deb() {
   list_debs
   has_deb "$1" && return 0
   for name; do has_deb "$name" || missing="$missing $name"; done
+  deb_names >"$state/tmp/debs" || return 1
   # shellcheck disable=SC2086 # a list of names
   run_apt $missing || return 1
   list_debs
+  deb_names | grep -vxF -f "$state/tmp/debs" >>"$state/prior/new-debs"
   has_deb "$wanted" || refuse "apt-get did not install $wanted"
+}
+
+# deb_names: prints the installed packages of the last `list_debs`, after a line that is none.
+deb_names() {
+  echo -
+  printf '%s\n' "$debs" | tr ' ' '\n' | sed -n 's|^installed/||p'
 }
 
 # run_apt NAME...: installs packages, and keeps existing configuration files.
@@ -148,7 +156,17 @@ remove_deb() {
       verb=remove note='/var/lib/docker stays, because it has containers or volumes of others'
     fi
   done
-  DEBIAN_FRONTEND=noninteractive apt-get -q -y -o DPkg::Lock::Timeout=120 "$verb" "$2"
+  apt_remove "$verb" "$2" || return 1
+  # `autoremove` would also take what was there before us.
+  [ -s "$state/prior/new-debs" ] || return 0
+  names=$(apt-get -s autoremove | sed -n 's/^Remv \([^ :]*\).*/\1/p' | grep -xF -f "$state/prior/new-debs")
+  # shellcheck disable=SC2086 # a list of names
+  [ -z "$names" ] || apt_remove "$verb" $names
+}
+
+# apt_remove VERB NAME...
+apt_remove() {
+  DEBIAN_FRONTEND=noninteractive apt-get -q -y -o DPkg::Lock::Timeout=120 "$@"
 }
 
 # remove_rpm MANAGER NAME: another package may provide the name, as iptables-nft does.

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+/// The signing key of a repository, which the host downloads with apt's own settings for proxies.
+///
+/// Nothing here verifies it: the source that uses the key must name its fingerprint.
+package struct AptKey: Sendable, Equatable {
+  package var path: String
+  package var url: String
+  package var reason: String
+
+  package init(path: String, url: String, reason: String) {
+    self.path = path
+    self.url = url
+    self.reason = reason
+  }
+}
+
+extension AptKey: HostResource {
+  /// It is a file for the manifest, so that a key of the spec can take its place.
+  package static let kind = File.kind
+  package static let functions = [
+    ManagedPath.functions, Shell.library(PackageResources.apt_keys_sh),
+  ]
+
+  package var id: ResourceID { ResourceID(kind: Self.kind, name: path) }
+  package var prior: PriorState { .path(path) }
+  package var fingerprint: Digest { Digest(of: url) }
+  package var manifestFields: [String] { ["url=\(url)"] }
+
+  package func observe(as label: String, in script: inout ObservationScript) {
+    script.stat(label, path)
+  }
+
+  /// Each minor has a URL of its own, so an upgrade also gets a key whose life was extended.
+  package func change(from observed: Observation, in context: PlanContext) -> Change? {
+    guard observed.exists else { return change(.create, "download \(url)") }
+    return context.entry?["url"] == url ? nil : change(.update, "download \(url)")
+  }
+
+  package func converge(_ change: Change, in context: ApplyContext) -> String {
+    let file = ManagedPath(path)
+    return file.fresh + "download_key \(Shell.command([url, path])) || return 1\n"
+      + file.place(mode: 0o644, owner: "root", group: "root")
+  }
+
+  package static func removal(of entry: ManifestEntry) -> String { File.removal(of: entry) }
+}
