@@ -91,10 +91,10 @@ package struct ApplyOperation: Sendable {
       let isFirst = applied == nil
       applied = applied ?? survey.plan
       upgradesLeft = survey.plan.later.count
-      isAgreed = !hostsHaveLeft && survey.departures != nil
-      if isAgreed, let departures = survey.departures {
+      isAgreed = !hostsHaveLeft && (survey.departures != nil || survey.leavesPortsOpen)
+      if isAgreed {
         hostsHaveLeft = true
-        try await remove(departures)
+        if let departures = survey.departures { try await remove(departures) }
       }
       if isAgreed || upgradesLeft > 0 { continue }
       // A second look is enough: the first plan repaired the cluster, or failed.

@@ -141,7 +141,12 @@ import Values
     fixture.cluster.hosts[2].runtime.crio?.registries = wanted
     let resources = try fixture.resources("gamma")
     let main = resources.text("/etc/containers/registries.conf")
-    let dropIn = resources.text("/etc/containers/registries.conf.d/50-kubewright.conf")
+    // It must sort after the file of the project's packages.
+    let folder = "/etc/containers/registries.conf.d/"
+    let later = resources.files.map(\.path).first {
+      $0.hasPrefix(folder) && $0 > folder + "crio.conf"
+    }
+    let dropIn = resources.text(later ?? "")
     let crio = try TOMLTable(string: fixture.crioConfiguration())["crio"]?.table?["image"]?.table
     let inCRIO = crio?["registries"]?.array?.compactMap(\.string)
     let lists = [
@@ -240,15 +245,15 @@ import Values
     }
   }
 
-  @Test func aptNeedsAKey() throws {
+  @Test func aptNeedsTheKeyOfAnotherRepository() throws {
     var fixture = Fixture.crio(Minor(1, 36))
     fixture.facts.packageManager = .apt
     let list = try fixture.resources("gamma").text("/etc/apt/sources.list.d/kubewright-cri-o.list")
     #expect(list.contains("deb [signed-by=/etc/apt/kubewright-cri-o.asc] https://mirror.example/"))
-    fixture.cluster.hosts[2].runtime.crio?.repository = RepositorySpec()
+    fixture.cluster.hosts[2].runtime.crio?.repository.key = nil
     let failure = #expect(throws: Failure.self) { try fixture.resources("gamma") }
     #expect(failure?.kind == .preflight)
-    #expect(failure?.remedy?.contains("/v1.36/deb/Release.key under") == true)
+    #expect(failure?.remedy?.contains("/Release.key under") == true)
   }
 
   @Test(arguments: [CRIOSource.repository, .distribution])

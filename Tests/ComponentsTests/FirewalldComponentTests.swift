@@ -54,9 +54,9 @@ import Values
     for host in ["alpha", "beta", "gamma"] {
       let resources = try fixture.resources(host)
       let script = resources.text("/usr/local/libexec/kubewright-network")
-      let opened = script.split(separator: "\n").filter {
-        $0.hasPrefix("-A KUBEWRIGHT-INPUT -p") && $0.hasSuffix("ACCEPT")
-      }
+      let opened = Set(
+        script.matches(of: /-A KUBEWRIGHT-INPUT .*-p (.*) -j ACCEPT/).map { String($0.1) }
+      )
       let policy = resources.text("/etc/firewalld/policies/kubewright-in.xml")
       #expect(!opened.isEmpty)
       #expect(policy.split(separator: "\n").count { $0.hasPrefix("  <port ") } == opened.count)

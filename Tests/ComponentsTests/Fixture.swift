@@ -21,6 +21,9 @@ struct Fixture {
   var hasHiddenMember = false
   var registryFiles = RegistryFiles()
   var otherNodes: [OtherNode] = []
+  var formerHosts: [HostSpec] = []
+  /// What the other hosts know of a host, by its name.
+  var sharedFacts: [String: HostFacts] = [:]
   var facts = HostFacts(
     hostname: "host",
     paths: ["/run/systemd/resolve/resolv.conf"],
@@ -120,7 +123,13 @@ struct Fixture {
       facts: facts ?? self.facts,
       pki: pki ?? self.pki,
       podSubnets: podSubnets,
-      shared: SharedFiles(cluster, podSubnets: podSubnets, otherNodes: otherNodes),
+      shared: SharedFiles(
+        cluster,
+        podSubnets: podSubnets,
+        otherNodes: otherNodes,
+        formerHosts: formerHosts,
+        facts: sharedFacts
+      ),
       binaries: Dictionary(
         uniqueKeysWithValues: (Self.programs + supplied).map {
           ($0, BinaryFile(digest: Digest(of: $0), size: 1000, source: "/artifacts/\($0)"))

@@ -70,21 +70,26 @@ import Values
         podSubnet: PerFamily(try #require(CIDR("10.244.0.0/24")))
       )
     }
-    let script = try fixture.resources("gamma").text("/usr/local/libexec/kubewright-network")
+    let resources = try fixture.resources("gamma")
+    let script = resources.text("/usr/local/libexec/kubewright-network")
+    #expect(!script.contains("10.1.0."), "the script grows with the number of nodes")
     let sandbox = try await Sandbox()
     try sandbox.write(script, to: "/network", mode: 0o755)
+    try sandbox.write(
+      resources.text("/usr/local/libexec/kubewright-nodes"),
+      to: "/local/libexec/kubewright-nodes"
+    )
     let result = try await sandbox.run(
       """
       \(Self.iptables)
       sh /network start && sh /network check; echo "$?"
-      iptables -S KUBEWRIGHT-INPUT | grep 8472 >/rules
-      grep -c -e '-s 10.*ACCEPT' /rules
-      tail -n 1 /rules
+      iptables -S KUBEWRIGHT-NODES | grep -c -e '-s 10.*ACCEPT'
+      iptables -S KUBEWRIGHT-INPUT | sed -n 's/.*8472 -j //p'
 
       """
     )
     #expect(
-      result.output == "0\n1003\n-A KUBEWRIGHT-INPUT -p udp -m udp --dport 8472 -j DROP\n",
+      result.output == "0\n1003\nKUBEWRIGHT-NODES\nDROP\n",
       "\(result.error)"
     )
   }

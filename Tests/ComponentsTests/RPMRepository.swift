@@ -113,7 +113,7 @@ struct RPMRepository {
     EOF
     }
 
-    for name in base chrony conntrack-tools iproute iproute2 iptables socat; do
+    for name in base chrony conntrack-tools container-selinux iproute iproute2 iptables socat; do
       echo '%files' | package "$name" 1 os
     done
     echo '%files' | package firewall 1 os iptables

@@ -57,7 +57,7 @@ import Values
     let desired = try Self.resources(repository, by: manager)
     let done = try await sandbox.converge(desired).map(\.id.description)
 
-    for name in ["conntrack-tools", "socat", "chrony"] {
+    for name in ["conntrack-tools", "socat", "chrony", "container-selinux"] {
       #expect(try await Self.installed(name, in: sandbox) == "1")
     }
     #expect(try await Self.installed("cri-o", in: sandbox) == "1.11.15")

@@ -49,7 +49,9 @@ import Values
     var fixture = Fixture.crio(Minor(1, 11), handlers: [])
     fixture.facts = try host.facts()
     let resources = try fixture.resources("gamma")
-    #expect(Self.packages(resources) == expected + ["skopeo", "cri-o"])
+    let hasSELinux = [.centOS7, .amazonLinux2023, .rhel9, .rhel10].contains(host)
+    let policy = hasSELinux ? ["container-selinux"] : []
+    #expect(Self.packages(resources) == expected + policy + ["skopeo", "cri-o"])
   }
 
   /// It has no package manager, and keeps its own containerd and time service.

@@ -51,11 +51,18 @@ import Values
     }
   }
 
+  @Test(arguments: [(former, "pkgs.k8s.io"), (present, "download.opensuse.org")])
+  func theKeyChoosesTheRepositoryOfOlderMinors(_ key: String, _ site: String) throws {
+    let resources = try Self.resources(31, .apt, key)
+    let source = resources.text("/etc/apt/sources.list.d/kubewright-cri-o.list")
+    #expect(source.contains("] https://\(site)/") && resources.text(CRIOPackages.debKey) == key)
+  }
+
   @Test(
     "without the key of a minor, nothing is rendered",
     arguments: [
       (32, PackageManager.apt, former, "/v1.32/deb/Release.key"),
-      (31, .apt, present, "/v1.31/deb/Release.key"),
+      (31, .apt, Fixture.key, "/v1.31/deb/Release.key"),
       (32, .dnf, former, "/v1.32/rpm/repodata/repomd.xml.key"),
     ]
   )

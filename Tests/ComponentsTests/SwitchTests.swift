@@ -130,11 +130,12 @@ import Values
     fixture.facts.filtersInput = filters
     fixture.cluster.network.cni = cni
     let script = try fixture.resources("alpha").text("/usr/local/libexec/kubewright-network")
-    for match in [
-      "tcp --dport 6443", "tcp --dport 2379:2380", "tcp --dport 10250", "tcp --dport 30000:32767",
-      "udp --dport 30000:32767",
+    for rule in [
+      "-p tcp --dport 6443 -j ACCEPT", "-s 10.0.0.12/32 -p tcp --dport 2379:2380 -j ACCEPT",
+      "-p tcp --dport 10250 -j \(cni == .none ? "ACCEPT" : "KUBEWRIGHT-NODES")",
+      "-p tcp --dport 30000:32767 -j ACCEPT", "-p udp --dport 30000:32767 -j ACCEPT",
     ] {
-      #expect(script.contains("-A KUBEWRIGHT-INPUT -p \(match) -j ACCEPT\n") == filters, "\(match)")
+      #expect(script.contains("-A KUBEWRIGHT-INPUT \(rule)\n") == filters, "\(rule)")
     }
     let unit = try fixture.resources("beta").first {
       $0.resource.id.description == "unit:kubewright-routes.service"
@@ -253,7 +254,7 @@ import Values
     // It routes by itself; forwarding and masquerading stay ours.
     #expect(!script.contains("10.244.0.0/24 10.0.0.11") && script.contains("MASQUERADE"))
     for rule in [
-      "-s 10.0.0.11,10.0.0.12,10.0.0.13 -p udp --dport 8472 -j ACCEPT",
+      "-p udp --dport 8472 -j KUBEWRIGHT-NODES",
       "-p udp --dport 8472 -j DROP",
     ] {
       #expect(script.contains("\n-A KUBEWRIGHT-INPUT \(rule)\n") == (backend == .vxlan))

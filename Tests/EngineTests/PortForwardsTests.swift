@@ -1,46 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Platform
 import Spec
-import TestSupport
 import Testing
-import Transport
 import Values
 
 @testable import Engine
 
-/// Connections from this machine to ports of a host, with a real sshd.
 @Suite struct PortForwardsTests {
-  @Test("a forward is made again if its connection broke")
-  func reopened() async throws {
-    let server = try await SSHServer()
-    let target = try await SSHServer()
-    // This machine cannot reach the address of the node by itself.
+  /// Nothing listens at this loopback address, which looks like a firewall that rejects.
+  @Test(arguments: [(6443, "127.77.0.1:6443"), (2379, "127.0.0.1:2379")])
+  func aRefusalShowsTheWayOnlyForTheAPI(_ port: Int, _ expected: String) async throws {
     let host = HostSpec(
-      name: "h1",
-      ssh: SSHSpec(address: "localhost"),
-      nodeIP: IPAddress(raw: 0x7F00_0001),
-      roles: [.controlPlane]
+      name: "a",
+      ssh: SSHSpec(address: "127.77.0.1"),
+      nodeIP: try #require(IPAddress("127.77.0.1")),
+      roles: [.etcd, .controlPlane]
     )
-    let transport = try server.transport()
     let forwards = PortForwards(
-      fleet: Fleet(members: [Fleet.Member(spec: host, transport: transport)])
+      fleet: Fleet(members: [Fleet.Member(spec: host, transport: ScriptedTransport(host: "a"))])
     )
-    let first = try await forwards.address(of: "h1", port: target.port)
-    #expect(try await forwards.address(of: "h1", port: target.port) == first)
-    #expect(try await Self.answers(first))
-    server.cut()
-    // The master notices the end of its connection a moment later.
-    while try await Self.answers(first) { try await Task.sleep(for: .milliseconds(10)) }
-    #expect(try await Self.answers(forwards.address(of: "h1", port: target.port)))
-    await transport.close()
-    #expect(server.connections == 2)
-  }
-
-  /// Whether an sshd answers at `127.0.0.1:PORT`.
-  private static func answers(_ address: String) async throws -> Bool {
-    let port = address.split(separator: ":").last.map(String.init) ?? ""
-    let keys = try await Command.run("ssh-keyscan", "-T", "5", "-p", port, "127.0.0.1")
-    return keys.output.contains("ssh-ed25519")
+    #expect(try await forwards.address(of: "a", port: port) == expected)
   }
 }

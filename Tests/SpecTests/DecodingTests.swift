@@ -115,10 +115,9 @@ struct DecodingTests {
     #expect(SpecFixture.read(text).diagnostics.map(\.description) == [])
   }
 
-  @Test func acceptsFlannelWithAFolder() throws {
+  @Test func acceptsFlannelWithTheDefaultSources() throws {
     let text = SpecFixture.text
       .replacing("mode: iptables", with: "mode: iptables\n    cni: {type: flannel}")
-      .replacing("  hosts:", with: "  artifacts: {sources: [{folder: mine}]}\n  hosts:")
     let result = SpecFixture.read(text)
     #expect(result.diagnostics.map(\.description) == [])
     #expect(result.spec?.network.flannelBackend == .vxlan)

@@ -51,6 +51,7 @@ struct SpecRoundTripTests {
         conntrack: pick(ConntrackOwner.allCases),
         conntrackBuckets: pick([nil, 1024, 65536])
       )
+      spec.network.trustedSources = pick([[], [CIDR(only: IPAddress(raw: 0xC000_0208))]])
     }
     if flip() {
       spec.pki = PKISpec(

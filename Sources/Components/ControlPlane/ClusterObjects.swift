@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
+import Resources
 package import Spec
 package import Values
 
@@ -76,7 +77,7 @@ package enum ClusterObjects {
           ]
         )
       ]
-      var summary = "\(labels.count) labels"
+      var summary = labels.count.counting("label")
       if let subnet = podSubnets[host.name] {
         // The API server derives podCIDRs from one podCIDR.
         let first = ("podCIDR", Document.text(subnet.first.description))

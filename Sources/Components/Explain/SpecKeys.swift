@@ -49,6 +49,7 @@ enum SpecKeys {
     (Layout.etcdData, "spec.hosts[].roles"),
     (Layout.networkScript, "spec.network"),
     (Layout.podRoutes, "spec.hosts[].nodeIP, spec.network.podCIDR"),
+    (Layout.nodeList, "spec.hosts[].nodeIP"),
     (Firewalld.folder, "spec.network"),
     ("/etc/hosts", "spec.hosts[].name, spec.hosts[].nodeIP"),
   ]

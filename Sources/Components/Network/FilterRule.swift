@@ -11,11 +11,13 @@ struct FilterRule {
     case masquerade = "MASQUERADE"
     /// Skips the rest of the chain.
     case leave = "RETURN"
+    /// Jumps to the chain that accepts the addresses of nodes; no rule of firewalld does.
+    case acceptNodes = "KUBEWRIGHT-NODES"
   }
 
   var source: CIDR?
-  /// The only addresses that it applies to; no rule of firewalld has them.
-  var hosts: ArraySlice<IPAddress> = []
+  /// The interface at which packets arrive; no rule of firewalld has one.
+  var interface: String?
   var destination: CIDR?
   var port: OpenPort?
   var verdict: Verdict
@@ -32,7 +34,7 @@ struct FilterRule {
   private var matches: [String] {
     var words: [String] = []
     if let source { words.append("-s \(source)") }
-    if !hosts.isEmpty { words.append("-s " + hosts.map(\.description).joined(separator: ",")) }
+    if let interface { words.append("-i \(interface)") }
     if let destination { words.append("-d \(destination)") }
     if let port { words.append("-p \(port.transport) --dport \(port.range(":"))") }
     return words

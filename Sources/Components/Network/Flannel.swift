@@ -16,6 +16,9 @@ enum Flannel: PodNetworkFiles {
       "type": "flannel",
       "delegate": [
         "bridge": .text(network.bridge), "hairpinMode": true, "isDefaultGateway": true,
+        // Otherwise the plugin has the bridge masquerade even traffic to pods of other nodes.
+        // Source: flannel_linux.go of flannel-io/cni-plugin.
+        "ipMasq": false,
       ],
     ]
   }

@@ -25,12 +25,11 @@ struct NetworkScript {
     let families = context.byFamily
     let filters = Self.filters(families[0])
     // In the order of starting.
+    let filtering = (context.needsNodeList ? ["nodes"] : []) + (filters.isEmpty ? [] : ["filters"])
     let checked =
-      (filters.isEmpty ? [] : ["check_filters"])
+      filtering.map { "check_\($0)" }
       + (context.cluster.network.routesPods ? ["check_routes"] : [])
-    let parts =
-      (PodRoutes.forwardsAll(context) ? ["policy"] : []) + (filters.isEmpty ? [] : ["filters"])
-      + ["routes"]
+    let parts = (PodRoutes.forwardsAll(context) ? ["policy"] : []) + filtering + ["routes"]
     let functions = families.map { Self.functions($0, isOnly: families.count == 1) }
     text = """
       #!/bin/sh
@@ -61,13 +60,18 @@ struct NetworkScript {
 
   /// The functions for one IP family.
   private static func functions(_ context: HostContext, isOnly: Bool) -> String {
-    let filters = limited(filters(context), context, isOnly: isOnly)
+    let filters = filters(context).map { filter in
+      var filter = filter
+      filter.rules = filter.rules.flatMap { PortLimits.rules(for: $0, context) }
+      return filter
+    }
     // Each family has a policy of its own.
     let record =
       isOnly || !context.cluster.network.isIPv6 ? "" : "was_dropped=$was_dropped-ipv6\n"
     return
       ([programs(context) + "\n" + routes(context, isOnly: isOnly)]
       + (filters.isEmpty ? [] : [filterFunctions(filters)])
+      + (context.needsNodeList ? [nodeFunctions(context)] : [])
       + (PodRoutes.forwardsAll(context) ? [policyFunctions + record] : []))
       .joined(separator: "\n")
   }
@@ -206,31 +210,15 @@ struct NetworkScript {
     return filters
   }
 
-  /// Limits ports for nodes to their addresses.
-  ///
-  /// firewalld opens them for all, as it would have to reload for each new node. A packet must pass
-  /// both. With IPv6 alone, flannel may send from another address of the interface than the node's.
-  private static func limited(
-    _ filters: [FilterTable],
-    _ context: HostContext,
-    isOnly: Bool
-  ) -> [FilterTable] {
-    let family = context.cluster.network.podCIDR.family
-    guard !isOnly || family != .ipv6 else { return filters }
-    let nodes = context.shared.nodes.filter { $0.family == family }
-    return filters.map { filter in
-      var filter = filter
-      filter.rules = filter.rules.flatMap { rule -> [FilterRule] in
-        guard rule.port?.isForNodes == true else { return [rule] }
-        // iptables-restore reads words of up to 1023 characters.
-        return stride(from: 0, to: nodes.count, by: 25).map { start in
-          var part = rule
-          part.hosts = nodes[start..<min(start + 25, nodes.count)]
-          return part
-        } + [FilterRule(port: rule.port, verdict: .drop)]
-      }
-      return filter
-    }
+  /// The functions for the chain of nodes, which the host fills from the list that all hosts share.
+  private static func nodeFunctions(_ context: HostContext) -> String {
+    let list = Layout.nodeList
+    return """
+      nodes() { grep -\(context.cluster.network.isIPv6 ? "" : "v")F : \(list); }
+
+      \(Shell.library(PackageResources.node_rules_sh))
+
+      """
   }
 
   private static func filterFunctions(_ filters: [FilterTable]) -> String {

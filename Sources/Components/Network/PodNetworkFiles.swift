@@ -74,12 +74,12 @@ enum InstalledPodNetwork: Component {
   ) throws -> [StagedResource] {
     guard let daemon = network.daemon else { return [] }
     let type = context.cluster.network.cni
-    let program = try context.suppliedBinary(
+    let program = try context.binary(
       daemon.program,
       reason: "Connects the nodes' pod subnets."
     )
     let plugins = try network.plugins.map {
-      try context.suppliedBinary(
+      try context.binary(
         $0,
         in: Layout.cniPlugins,
         reason: "The CNI plugin \($0), called for each pod."

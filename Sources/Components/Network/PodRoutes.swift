@@ -25,14 +25,15 @@ package enum PodRoutes: Component {
     let file = Resource.file(
       unitFile(context).file(reason: "Runs the network script at boot and when it changes.")
     )
-    let routes = [context.shared.podRoutes].compactMap(\.self)
+    let lists = [context.shared.podRoutes, context.needsNodeList ? context.shared.nodeList : nil]
+      .compactMap(\.self)
     return
-      (routes + [
+      (lists + [
         script, file,
         .unit(
           Unit(
             name: unit,
-            dependsOn: (routes + [script, file] + Firewalld.reloading(context)).dependencies,
+            dependsOn: (lists + [script, file] + Firewalld.reloading(context)).dependencies,
             reloads: true,
             check: NetworkScript.checks(context) ? Layout.networkScript : nil,
             reason:
@@ -108,9 +109,4 @@ package enum PodRoutes: Component {
       ]
     )
   }
-}
-
-extension HostContext {
-  /// The ports that Kubewright opens on this host: none if it does not filter incoming traffic.
-  var portsToOpen: [OpenPort] { facts.filtersInput ? cluster.openPorts(of: host) : [] }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Facts
 import Resources
 package import Spec
 package import Values
@@ -14,17 +15,35 @@ package struct SharedFiles: Sendable {
   let podRoutes: Resource?
   /// The addresses of etcd's members.
   let members: [IPAddress]
-  /// The addresses of all hosts and other nodes.
-  let nodes: [IPAddress]
+  let sources: ClusterSources
+  /// The addresses of all hosts and other nodes, for hosts with a firewall.
+  let nodeList: Resource
 
   /// `podSubnets` are those of the hosts, by name; `otherNodes` are not hosts of the spec.
+  ///
+  /// `facts` have the further addresses of hosts, also of `formerHosts`, which have left the spec.
   package init(
     _ cluster: ClusterSpec,
     podSubnets: [String: PerFamily<CIDR>] = [:],
-    otherNodes: [OtherNode] = []
+    otherNodes: [OtherNode] = [],
+    formerHosts: [HostSpec] = [],
+    facts: [String: HostFacts] = [:]
   ) {
     members = cluster.hosts(with: .etcd).map(\.nodeIP)
-    nodes = cluster.hosts.flatMap(\.nodeIPs.all) + otherNodes.flatMap(\.address.all)
+    sources = ClusterSources(
+      hosts: cluster.hosts + formerHosts,
+      facts: facts,
+      others: otherNodes,
+      network: cluster.network
+    )
+    nodeList = .file(
+      File(
+        path: Layout.nodeList,
+        text: sources.nodes.map { "\($0)\n" }.joined(),
+        mode: 0o600,
+        reason: "The addresses of all nodes, for the host's firewall rules."
+      )
+    )
     names = ManagedBlock(
       path: "/etc/hosts",
       label: "kubewright \(cluster.name)",

@@ -113,6 +113,8 @@ package enum Kubelet: Component {
       // Pods keep running when the kubelet restarts.
       service: [("KillMode", "process")] + UnitFile.alwaysRestarted
         + [("LimitNOFILE", "65536"), ("CPUAccounting", "true"), ("MemoryAccounting", "true")]
+        // Services such as zramswap turn swap on at each boot, and the kubelet would not start.
+        + [("ExecStartPre", "-/sbin/swapoff -a")]
     )
   }
 

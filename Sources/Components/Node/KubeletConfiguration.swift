@@ -19,7 +19,7 @@ enum KubeletConfiguration {
     let node = context.eks == nil ? nil : try context.eksNode()
     return .map(
       header(context) + access + certificate(context) + names(context, node)
-        + limits(context, node) + kernel(context) + newer(context, node)
+        + limits(context, node) + kernel(context) + shutdown(context) + newer(context, node)
     )
   }
 
@@ -123,6 +123,17 @@ enum KubeletConfiguration {
       ("protectKernelDefaults", true),
       ("makeIPTablesUtilChains", true),
     ]
+  }
+
+  /// Lets pods end in order when the host shuts down, while the network still works.
+  ///
+  /// With unattended-upgrades, logind allows no more than 30 s (kubernetes/kubernetes#102818). A
+  /// reload of a switch must not wait.
+  private static func shutdown(_ context: HostContext) -> [(key: String, value: Document)] {
+    guard context.minor >= Catalog.firstWithGracefulShutdown, context.facts.delaysShutdown == true,
+      !context.isEOS
+    else { return [] }
+    return [("shutdownGracePeriod", "30s"), ("shutdownGracePeriodCriticalPods", "10s")]
   }
 
   /// Fields that only some minors have.

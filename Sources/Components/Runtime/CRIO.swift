@@ -34,7 +34,8 @@ package enum CRIO: Component {
         reason: "CRI-O runs, now and after a reboot."
       )
     )
-    return (directories + skopeo + delivered.archives).staged(.prepare)
+    return (directories + CRIOPackages.selinuxPolicy(context) + skopeo + delivered.archives)
+      .staged(.prepare)
       // Another minor may come no earlier than that of the kubelet, also by an update that somebody
       // else starts.
       + (repository + packages + CRIOFiles.absences + files + registries.resources

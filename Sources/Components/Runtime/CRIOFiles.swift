@@ -66,9 +66,10 @@ enum CRIOFiles {
   private static func registries(_ context: HostContext) -> [Resource] {
     let registries = context.imageRegistries
     guard Catalog.standard.has(.crioSearchRegistries, at: context.crioMinor) else { return [] }
+    // The last file wins, and the project's packages have a crio.conf there.
     let path =
       Catalog.standard.has(.crioRegistriesDropIns, at: context.crioMinor)
-      ? "/etc/containers/registries.conf.d/50-kubewright.conf" : "/etc/containers/registries.conf"
+      ? "/etc/containers/registries.conf.d/zz-kubewright.conf" : "/etc/containers/registries.conf"
     var text = TOMLText()
     text.set(
       "unqualified-search-registries",

@@ -51,7 +51,7 @@ package enum CRIOPackages {
 
   /// Returns the files of the repository and its signing key.
   /// - Throws: `Failure` (`preflight`) if there is no package manager, no such repository, or no
-  ///   key for apt.
+  ///   key for apt and the user's own repository.
   static func repository(_ context: HostContext) throws -> [Resource] {
     guard let manager = try manager(context), context.crio.source == .repository else { return [] }
     return try repository(context, manager: manager)
@@ -79,6 +79,20 @@ package enum CRIOPackages {
     return manager
   }
 
+  /// Returns the package with SELinux's policy for containers, on which CRI-O's own does not depend.
+  ///
+  /// Source: README.md and cri-o.spec of cri-o/packaging.
+  static func selinuxPolicy(_ context: HostContext) -> [Resource] {
+    guard let manager = context.facts.packageManager, manager != .apt,
+      context.crio.source == .repository, context.facts.paths.contains("/sys/fs/selinux"),
+      !context.crio.packages.contains(selinuxPackage)
+    else { return [] }
+    let reason = "SELinux lets CRI-O run containers only with this policy."
+    return [.package(Package(name: selinuxPackage, manager: manager.rawValue, reason: reason))]
+  }
+
+  private static let selinuxPackage = "container-selinux"
+
   /// Returns the package that loads image archives into CRI-O's storage.
   static func skopeo(_ context: HostContext) -> [Resource] {
     guard let manager = context.facts.packageManager else { return [] }
@@ -99,9 +113,9 @@ package enum CRIOPackages {
   ) throws -> [Resource] {
     var spec = context.crio.repository
     spec.url = spec.url?.replacing(placeholder, with: "v\(context.crioMinor)")
-    let signer = spec.url == nil ? Catalog.standard.fact(.crioSigner, at: context.crioMinor) : ""
-    spec.key = spec.key.flatMap { key(of: signer, in: $0) }
-    let project = Catalog.standard.fact(.crioRepository, at: context.crioMinor)
+    let home = projectRepository(for: spec.key, at: context.crioMinor)
+    spec.key = spec.key.flatMap { key(of: spec.url == nil ? home.signer : "", in: $0) }
+    let project = home.url
       .replacing(placeholder, with: "v\(context.crioMinor)")
     guard !(spec.url ?? project).isEmpty else {
       throw Failure(
@@ -140,22 +154,54 @@ package enum CRIOPackages {
             )
           )
         ]
-    case .apt:
-      let base = spec.url ?? project + "deb/"
-      guard spec.key != nil else {
-        throw missingKey(of: base, at: trailed(base) + "Release.key", context)
-      }
-      return keyFile(spec.key, at: debKey)
-        + [
-          .file(
-            File(
-              path: repositoryFile(manager),
-              text: "# Written by kubewright.\ndeb [signed-by=\(debKey)] \(trailed(base)) /\n",
-              reason: "The repository of CRI-O's packages, whose lists must be signed."
-            )
-          )
-        ]
+    case .apt: return try aptRepository(at: spec.url ?? project + "deb/", key: spec.key, context)
     }
+  }
+
+  /// Returns the project's repository, and who signs it.
+  ///
+  /// Hosts keep its former repository as long as the spec has the key of that.
+  private static func projectRepository(
+    for keys: String?,
+    at minor: Minor
+  ) -> (url: String, signer: String) {
+    let catalog = Catalog.standard
+    if let keys, let url = catalog.former(.crioRepository, at: minor),
+      let signer = catalog.former(.crioSigner, at: minor), key(of: signer, in: keys) != nil
+    {
+      return (url, signer)
+    }
+    return (catalog.fact(.crioRepository, at: minor), catalog.fact(.crioSigner, at: minor))
+  }
+
+  /// Returns the key and the source for apt.
+  ///
+  /// Without a key in the spec, the host downloads that of the project. apt then accepts only
+  /// signatures with the fingerprint that the source names (sources.list(5), Signed-By).
+  private static func aptRepository(
+    at base: String,
+    key: String?,
+    _ context: HostContext
+  ) throws -> [Resource] {
+    func source(signedBy signer: String) -> Resource {
+      .file(
+        File(
+          path: repositoryFile(.apt),
+          text: "# Written by kubewright.\ndeb [signed-by=\(signer)] \(trailed(base)) /\n",
+          reason: "The repository of CRI-O's packages, whose lists must be signed."
+        )
+      )
+    }
+    guard key == nil else { return keyFile(key, at: debKey) + [source(signedBy: debKey)] }
+    let published = trailed(base) + "Release.key"
+    guard context.crio.repository == RepositorySpec(),
+      let fingerprint = Catalog.standard.crioKeyFingerprint(at: context.crioMinor)
+    else { throw missingKey(of: base, at: published, context) }
+    let reason = "The key that signs CRI-O's packages; apt checks its fingerprint."
+    return [
+      .aptKey(AptKey(path: debKey, url: published, reason: reason)),
+      source(signedBy: "\(debKey),\(fingerprint)"),
+    ]
   }
 
   /// Returns when the key expires with which apt checks the repository of a host that should have

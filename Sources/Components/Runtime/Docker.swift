@@ -21,7 +21,7 @@ package enum Docker: Component {
     let authorities = context.registryAuthorities(in: Layout.dockerAuthorities)
     let delivered = try PreloadedImages(context, engine: name)
     let driver = try usesShim(context) ? shimFolder : CRIDockerd.resources(context)
-    return (package + delivered.archives).staged(.prepare)
+    return (package + client(context) + delivered.archives).staged(.prepare)
       + (configuration + authorities + olderClients(context) + [
         .unit(
           Unit(
@@ -62,6 +62,19 @@ package enum Docker: Component {
         )
       )
     ]
+  }
+
+  /// Returns the package with the command `docker`, which docker.io only recommends from Debian 13 on.
+  private static func client(_ context: HostContext) -> [Resource] {
+    guard context.packageManager == .apt else { return [] }
+    var package = Package(
+      name: "docker-cli",
+      manager: PackageManager.apt.rawValue,
+      program: "docker",
+      reason: "The command `docker`, unless Docker's own package brings it."
+    )
+    package.isFallback = true
+    return [.package(package)]
   }
 
   /// Lets Docker 29 and later accept the clients in kubelets, which ask for version 1.40 of its API

@@ -31,6 +31,7 @@ enum Layout {
   static let images = "/var/lib/kubewright/images"
   static let networkScript = "/usr/local/libexec/kubewright-network"
   static let podRoutes = "/usr/local/libexec/kubewright-pod-routes"
+  static let nodeList = "/usr/local/libexec/kubewright-nodes"
   static let containerdConfig = "/etc/containerd/config.toml"
   static let dockerConfig = "/etc/docker/daemon.json"
   static let containerdRegistries = "/etc/containerd/certs.d"

@@ -8,7 +8,7 @@ import Values
 /// Connects this machine to ports of the hosts, if necessary with port forwards over SSH.
 package actor PortForwards {
   private let fleet: Fleet
-  /// Whether this machine reaches a port of a host directly, by `HOST:PORT`.
+  /// Whether this machine reaches a port of a host directly, by `ADDRESS:PORT`.
   private var isDirect: [String: Bool] = [:]
 
   package init(fleet: Fleet) {
@@ -25,38 +25,56 @@ package actor PortForwards {
     // Only the address that SSH uses certainly leads to this host. In this machine's network, the
     // node's own address may belong to another machine.
     let isNear = member.spec.ssh?.jump == nil && member.spec.ssh?.address == target
-    let key = "\(host):\(port)"
-    let isDirect =
-      isDirect[key] ?? (member.spec.ssh == nil || isNear && Self.answers(target, port: port))
-    self.isDirect[key] = isDirect
-    if isDirect { return "\(member.spec.nodeIP.host):\(port)" }
+    if member.spec.ssh == nil || isNear && reaches(target, port: port) {
+      return "\(member.spec.nodeIP.host):\(port)"
+    }
     // The connection remembers its forwards, and makes new ones if it had to open again.
     return "127.0.0.1:\(try await member.transport.forward(to: target, port: port))"
   }
 
-  /// Whether the host accepts or refuses a TCP connection within a second.
+  /// Whether this machine reaches a port without SSH.
   ///
-  /// A refusal is enough, because it shows that packets reach the host. IPv6 addresses are not tried.
-  private static func answers(_ address: String, port: Int) -> Bool {
+  /// A refusal usually shows that packets reach the host. But firewalls do not open etcd's port for
+  /// this machine: there, a refusal may be the firewall's, and this run may close an open port.
+  private func reaches(_ address: String, port: Int) -> Bool {
+    let key = "\(address):\(port)"
+    if let known = isDirect[key] { return known }
+    let answer = Self.answer(of: address, port: port)
+    if answer != .silent, OpenPort.etcd.ports.contains(port) { return answer == .accepted }
+    isDirect[key] = answer != .silent
+    return answer != .silent
+  }
+
+  private enum Answer {
+    case accepted
+    case refused
+    case silent
+
+    init(error: Int32) {
+      self = error == 0 ? .accepted : error == ECONNREFUSED ? .refused : .silent
+    }
+  }
+
+  /// Returns how the host answers a TCP connection within a second; IPv6 addresses are not tried.
+  private static func answer(of address: String, port: Int) -> Answer {
     let descriptor = socket(AF_INET, SocketType.stream, 0)
-    guard descriptor >= 0, fcntl(descriptor, F_SETFL, O_NONBLOCK) == 0 else { return false }
+    guard descriptor >= 0, fcntl(descriptor, F_SETFL, O_NONBLOCK) == 0 else { return .silent }
     defer { close(descriptor) }
     var target = sockaddr_in()
     target.sin_family = sa_family_t(AF_INET)
     target.sin_port = in_port_t(port).bigEndian
-    guard inet_pton(AF_INET, address, &target.sin_addr) == 1 else { return false }
+    guard inet_pton(AF_INET, address, &target.sin_addr) == 1 else { return .silent }
     let result = withUnsafePointer(to: &target) {
       $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
         connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size))
       }
     }
-    if result == 0 || errno == ECONNREFUSED { return true }
-    guard errno == EINPROGRESS else { return false }
+    guard result != 0, errno == EINPROGRESS else { return Answer(error: result == 0 ? 0 : errno) }
     var wait = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
-    guard poll(&wait, 1, 1000) == 1 else { return false }
+    guard poll(&wait, 1, 1000) == 1 else { return .silent }
     var outcome: Int32 = 0
     var size = socklen_t(MemoryLayout<Int32>.size)
     getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &outcome, &size)
-    return outcome == 0 || outcome == ECONNREFUSED
+    return Answer(error: outcome)
   }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Components
 package import Facts
 package import Planner
 package import Resources
@@ -24,6 +25,12 @@ package struct Survey: Sendable {
   /// The workers that this run changes and waits for.
   package var workers: [String] {
     cluster.hosts(with: .worker).map(\.name).filter { !skipped.contains($0) }
+  }
+
+  /// Whether firewalls stay open during this run for a host that stops being a server.
+  package var leavesPortsOpen: Bool {
+    facts.values.contains(where: \.hasFirewall)
+      && cluster.hosts.contains { $0.servedRoles(by: facts[$0.name]) != $0.roles }
   }
 
   package func host(_ name: String) -> HostState? {

@@ -31,10 +31,17 @@ extension Surveyor {
   ) async throws -> [HostContext] {
     await events(.phase("binaries"))
     let programs = try await programs(for: facts)
+    let formerHosts = try state.formerHosts(of: cluster).map(\.spec)
+    // Firewalls also stay open for hosts that this run does not read.
+    let isPartial = facts.count < cluster.hosts.count + formerHosts.count
+    let recorded =
+      isPartial && facts.values.contains(where: \.hasFirewall) ? try state.facts() : [:]
     let shared = SharedFiles(
       cluster,
       podSubnets: controlPlane.podSubnets,
-      otherNodes: controlPlane.otherNodes
+      otherNodes: controlPlane.otherNodes,
+      formerHosts: formerHosts,
+      facts: recorded.merging(facts) { $1 }
     )
     return cluster.hosts.compactMap { host in
       facts[host.name].map { found in

@@ -21,6 +21,14 @@ enum NetworkModel {
     },
     .defaulted("nodePorts", \.network.nodePorts, .portRange) { "The ports for NodePort services." },
     .defaulted("dnsDomain", \.network.dnsDomain, .dnsDomain) { "The DNS domain of services." },
+    .defaulted(
+      "trustedSources",
+      \.network.trustedSources,
+      .distinct(.network(example: "192.0.2.8/32"))
+    ) {
+      "Networks outside the cluster that may connect to etcd and the kubelets, such as those of "
+        + "your monitoring. It matters only on hosts with a firewall."
+    },
     .group(
       "cni",
       "The pod network.",

@@ -38,7 +38,7 @@ enum RuntimeModel {
         "key",
         \.repository.key,
         .publicKey,
-        absent: "the key that is beside the packages; apt needs one here"
+        absent: "the key that is beside the packages; with `url`, apt needs one here"
       ) {
         "The public key that signs the packages. For an upgrade, it can be several, one after the "
           + "other: the CRI-O project signs with another one from CRI-O 1.32 on."

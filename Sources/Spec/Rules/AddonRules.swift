@@ -29,7 +29,7 @@ enum AddonRules {
 
   private static let metrics = Rule(
     "With the pod network "
-      + CNIType.withDaemon.map(\.0.rawValue).joined(separator: " or ")
+      + CNIType.withDaemon.map(\.rawValue).joined(separator: " or ")
       + ", metrics-server needs every control-plane host to be a worker too: the network runs on "
       + "workers only, and the API server has to reach a pod."
   ) { spec, reading in

@@ -5,10 +5,10 @@ import Values
 
 /// Rules for binaries that only the user can provide.
 enum SuppliedBinaryRules {
-  static let all = [docker, podNetwork, signingHelper]
+  static let all = [docker, signingHelper]
 
   private static let supply =
-    "copy the binaries to a folder as ARCH/NAME (386/flanneld, amd64/cri-dockerd) and add "
+    "copy the binaries to a folder as ARCH/NAME (amd64/cri-dockerd) and add "
     + "{folder: PATH} to spec.artifacts.sources"
 
   private static func hasFolder(_ spec: ClusterSpec, _ reading: Reading) -> Bool {
@@ -38,22 +38,6 @@ enum SuppliedBinaryRules {
           + "cannot download: \(supply)"
       )
     }
-  }
-
-  private static let podNetwork = Rule(
-    "These pod networks need binaries in a folder among `artifacts.sources`: "
-      + CNIType.withDaemon.map { type, programs in
-        "\(type.rawValue) (\(programs.map { "`\($0)`" }.joined(separator: ", ")))"
-      }.joined(separator: ", ") + "."
-  ) { spec, reading in
-    let path = SpecPath("spec", "network", "cni", "type")
-    let programs = spec.network.podNetwork?.binaries ?? []
-    guard reading.isSound(path), !programs.isEmpty, !hasFolder(spec, reading) else { return }
-    reading.error(
-      path,
-      "\(spec.network.cni.rawValue) needs \(programs.joined(separator: " and ")), which Kubewright "
-        + "cannot download: \(supply)"
-    )
   }
 
   private static let signingHelper = Rule(

@@ -43,14 +43,21 @@ package struct HostService: Sendable {
 }
 
 /// Ports of a host that others connect to.
-///
-/// Most accept connections from all addresses. If there are several networks between hosts, packets
-/// may come from an address that is not the node's, and each client must present a certificate.
 package struct OpenPort: Sendable, Hashable {
+  /// The sources for which a firewall opens a port.
+  package enum Clients: Sendable {
+    case anyone
+    /// The hosts with the role etcd or control-plane.
+    case servers
+    /// All hosts and pods: a pod reaches another node from the address of its own node.
+    case cluster
+    /// All hosts, and never anybody else, because clients do not authenticate.
+    case tunnelEnds
+  }
+
   package let ports: ClosedRange<Int>
   package var isUDP = false
-  /// Whether only the addresses of nodes may use it, because clients do not authenticate.
-  package var isForNodes = false
+  package var clients = Clients.anyone
   /// The service and its clients, for messages.
   package let use: String
 
@@ -63,12 +70,14 @@ package struct OpenPort: Sendable, Hashable {
 
   package static let etcd = Self(
     ports: 2379...2380,
+    clients: .servers,
     use: "etcd, from hosts of etcd and the control plane"
   )
 
   package static let kubelet = Self(
     ports: 10250...10250,
-    use: "the kubelet, from hosts of the control plane"
+    clients: .cluster,
+    use: "the kubelet, from hosts of the control plane, and from pods that collect metrics"
   )
 
   fileprivate static func api(_ port: Int) -> Self {

@@ -17,6 +17,8 @@ package struct NetworkSpec: Sendable, Equatable {
   /// Buckets of the kernel's connection tracking table, set when its module loads; nil: the
   /// kernel's default.
   package var conntrackBuckets: Int?
+  /// Networks outside the cluster for which firewalls open the ports of etcd and the kubelet.
+  package var trustedSources: [CIDR] = []
 
   package init(
     podCIDR: CIDR = CIDR(base: IPAddress(raw: 0x0AF4_0000), prefix: 16),

@@ -25,7 +25,7 @@ package struct PodNetwork: Sendable {
   package var interfaces: [String] = []
   package var chainPrefixes: [String] = []
 
-  /// Binaries that the user must provide in a folder.
+  /// The binaries that it needs besides the reference plugins.
   package var binaries: [String] { [daemon?.program].compactMap(\.self) + plugins }
 }
 
@@ -38,7 +38,7 @@ extension NetworkSpec {
       PodNetwork(summary: "A bridge on each node, and routes between the nodes; nothing else runs.")
     case .flannel:
       PodNetwork(
-        summary: "flannel on each node. You provide its binaries in a folder.",
+        summary: "flannel on each node; with VXLAN it works in clouds and across subnets.",
         daemon: HostService(
           role: .worker,
           program: "flanneld",
@@ -47,7 +47,7 @@ extension NetworkSpec {
               OpenPort(
                 ports: 8472...8472,
                 isUDP: true,
-                isForNodes: true,
+                clients: .tunnelEnds,
                 use: "VXLAN, from other workers"
               )
             ] : []
@@ -64,8 +64,6 @@ extension NetworkSpec {
 }
 
 extension CNIType {
-  /// The networks whose daemon connects only workers, with the binaries that the user must provide.
-  static let withDaemon = allCases.compactMap { type in
-    NetworkSpec(cni: type).podNetwork.flatMap { $0.daemon == nil ? nil : (type, $0.binaries) }
-  }
+  /// The networks whose daemon connects only workers.
+  static let withDaemon = allCases.filter { NetworkSpec(cni: $0).podNetwork?.daemon != nil }
 }

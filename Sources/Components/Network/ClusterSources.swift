@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Facts
+package import Spec
+import Values
+
+/// The addresses from which the hosts of a cluster connect to each other.
+///
+/// The routes of a host choose the source of its packets, so all of its addresses count. With IPv6
+/// their /64 networks count, because hosts take temporary addresses there.
+struct ClusterSources: Sendable {
+  /// Those of etcd's members and of API servers.
+  let servers: [CIDR]
+  /// Those of all hosts and other nodes.
+  let nodes: [CIDR]
+
+  /// `hosts` include those that have left the spec, which work until they are removed.
+  init(hosts: [HostSpec], facts: [String: HostFacts], others: [OtherNode], network: NetworkSpec) {
+    let inner = network.podCIDRs.all + network.serviceCIDRs.all
+    func addresses(_ host: HostSpec) -> [IPAddress] {
+      let found = facts[host.name]
+      return host.nodeIPs.all
+        + (found?.addresses ?? []).filter { address in
+          found?.subnets?.contains { $0.contains(address) } != false && !address.isLinkLocal
+            && !inner.contains { $0.contains(address) }
+        }
+    }
+    func sources(_ addresses: [IPAddress]) -> [CIDR] {
+      let families = network.podCIDRs.all.map(\.family)
+      let networks = addresses.filter { families.contains($0.family) }
+        .map { CIDR(base: $0, prefix: $0.family == .ipv6 ? 64 : 32) }
+      return Set(networks).sorted { $0.base < $1.base }
+    }
+    servers = sources(
+      hosts.filter { !$0.servedRoles(by: facts[$0.name]).isDisjoint(with: [.etcd, .controlPlane]) }
+        .flatMap(addresses)
+    )
+    nodes = sources(hosts.flatMap(addresses) + others.flatMap(\.address.all))
+  }
+}
+
+extension HostSpec {
+  /// Returns the host's roles, and those of a server that it still runs.
+  ///
+  /// Firewalls change in the first stage, long before another host has taken over.
+  package func servedRoles(by facts: HostFacts?) -> Set<Role> {
+    let units = facts?.serverUnits ?? []
+    return roles.union(HostService.all().filter { units.contains($0.unit) }.map(\.role))
+  }
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Facts
+import Spec
+import Values
+
+/// Limits the ports that Kubewright opens in a host's firewall to their clients.
+///
+/// The user's own rules decide about other sources. But firewalld opens these ports for all, as it
+/// would have to reload for each new node; there, our chain drops other sources. A packet must pass
+/// both.
+enum PortLimits {
+  /// Returns the rules that take the place of `rule`, for the one IP family of `context`.
+  static func rules(for rule: FilterRule, _ context: HostContext) -> [FilterRule] {
+    guard let port = rule.port, rule.verdict == .accept else { return [rule] }
+    let pods = context.cluster.network.podCIDR
+    let trusted = context.cluster.network.trustedSources
+    func accepting(_ sources: [CIDR]) -> [FilterRule] {
+      // The operator's port forwards arrive on the loopback interface.
+      [FilterRule(interface: "lo", port: port, verdict: .accept)]
+        + sources.filter { $0.family == pods.family }
+        .map { FilterRule(source: $0, port: port, verdict: .accept) }
+    }
+    let nodes = FilterRule(port: port, verdict: .acceptNodes)
+    let drop = FilterRule(port: port, verdict: .drop)
+    let others = context.facts.firewalld == nil ? [] : [drop]
+    switch context.clients(of: port) {
+    case .anyone: return [rule]
+    case .servers: return accepting(context.shared.sources.servers + trusted) + others
+    case .cluster: return accepting([pods] + trusted) + [nodes] + others
+    case .tunnelEnds: return [nodes, drop]
+    }
+  }
+}
+
+extension HostContext {
+  /// The ports that Kubewright opens on this host: none if it does not filter incoming traffic.
+  var portsToOpen: [OpenPort] {
+    guard facts.filtersInput else { return [] }
+    var serving = host
+    serving.roles = host.servedRoles(by: facts)
+    return cluster.openPorts(of: serving)
+  }
+
+  /// Whether the network script reads the addresses of all nodes.
+  var needsNodeList: Bool {
+    portsToOpen.contains { [.cluster, .tunnelEnds].contains(clients(of: $0)) }
+  }
+
+  /// Kubewright knows neither the addresses of EKS's control plane nor the pod addresses of a pod
+  /// network that the user installs.
+  fileprivate func clients(of port: OpenPort) -> OpenPort.Clients {
+    port.clients == .cluster && (cluster.isEKS || cluster.network.cni == .none)
+      ? .anyone : port.clients
+  }
+}
