@@ -153,10 +153,7 @@ package struct Surveyor: Sendable {
     }
     let objects = try objectPlanner(hosts, found, isLast: isLast)
     var plan = try await plan(hosts, objects, controlPlane)
-    plan.warnings += [
-      Preflight.containerdWarning(cluster: cluster, facts: facts),
-      Preflight.kernelWarning(cluster: cluster, facts: facts),
-    ].compactMap(\.self)
+    plan.warnings += Preflight.warnings(cluster: cluster, facts: facts)
     if controlPlane.release != cluster.kubernetes.version { plan.former = controlPlane.release }
     plan.skipped = cluster.hosts.compactMap { skipped[$0.name]?.description }
     return Survey(

@@ -89,6 +89,22 @@ extension Preflight {
       + "runtime.engine to crio"
   }
 
+  /// Returns a warning if workers have an older containerd than its project tests with the minor.
+  static func oldContainerdWarning(cluster: ClusterSpec, facts: [String: HostFacts]) -> String? {
+    let minor = cluster.kubernetes.version.minor
+    guard let oldest = Catalog.standard.testedContainerd(at: minor) else { return nil }
+    let hosts = cluster.hosts(with: .worker).compactMap { host -> String? in
+      guard host.runtime.engine == .containerd, let facts = facts[host.name],
+        let version = KubernetesVersion(facts.containerdVersion ?? facts.offeredContainerd ?? ""),
+        version.minor < oldest
+      else { return nil }
+      return "\(host.name) (\(version.minor))"
+    }
+    guard !hosts.isEmpty else { return nil }
+    return "Kubernetes \(minor) is tested with containerd \(oldest) or later, and some features of "
+      + "pods need that; install a newer one, such as Docker's containerd.io, on \(list(hosts))"
+  }
+
   /// Returns a warning if hosts have an older kernel than Kubernetes is tested with.
   package static func kernelWarning(
     cluster: ClusterSpec,

@@ -32,6 +32,12 @@ package enum Preflight {
     return faults
   }
 
+  /// Returns what users should know about their hosts before they agree to a plan.
+  package static func warnings(cluster: ClusterSpec, facts: [String: HostFacts]) -> [String] {
+    [podNetworkWarning, containerdWarning, oldContainerdWarning, kernelWarning]
+      .compactMap { $0(cluster, facts) }
+  }
+
   private static func faults(
     of host: HostSpec,
     in cluster: ClusterSpec,
