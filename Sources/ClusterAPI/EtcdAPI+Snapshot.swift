@@ -15,8 +15,7 @@ extension EtcdAPI {
       let answer = JSONValue.parse(Array(line))
       guard let blob = answer?["result"]?["blob"]?.string, let bytes = Data(base64Encoded: blob)
       else {
-        let error = answer?["error"]
-        problem = error?["message"]?.string ?? error?.string ?? problem
+        problem = Self.error(in: answer) ?? problem
         return
       }
       size += bytes.count

@@ -90,11 +90,14 @@ package struct EtcdAPI: Sendable {
   func call(_ method: String, _ body: [String: JSONValue]) async throws -> JSONValue {
     let bytes = JSONValue.object(body).encoded
     var reply = SecureClient.Reply(status: 404, body: [])
-    for gateway in Self.gateways where reply.status == 404 {
+    var problem: String?
+    // etcd also answers 404 for a member that it does not know, but then with a message.
+    for gateway in Self.gateways where reply.status == 404 && problem == nil {
       reply = try await client.send("POST", "\(gateway)/\(method)", body: bytes)
+      problem = reply.succeeded ? nil : Self.error(in: JSONValue.parse(reply.body))
     }
     guard reply.succeeded, let answer = JSONValue.parse(reply.body) else {
-      let message = JSONValue.parse(reply.body)?["error"]?.string ?? String(reply.text.prefix(300))
+      let message = problem ?? String(reply.text.prefix(300))
       throw Failure(
         .step,
         "etcd rejected \(method)",
@@ -102,5 +105,14 @@ package struct EtcdAPI: Sendable {
       )
     }
     return answer
+  }
+
+  /// Returns the message of an error, or of an error in a stream.
+  ///
+  /// Up to etcd 3.5, the gateway has it in `error`. From 3.6 on, it sends a google.rpc.Status, which
+  /// has only `message`. Source: runtime/errors.go and runtime/handler.go of grpc-gateway 2.26.3.
+  static func error(in answer: JSONValue?) -> String? {
+    let error = answer?["error"]
+    return error?.string ?? error?["message"]?.string ?? answer?["message"]?.string
   }
 }

@@ -44,6 +44,19 @@ import Values
     """
   }
 
+  /// The first form is that of etcd 3.3, the second that of 3.6.
+  @Test(arguments: [#"{"error": "no member", "code": 5}"#, #"{"code": 5, "message": "no member"}"#])
+  func errorsHaveEtcdsMessage(_ answer: String) async throws {
+    let client = SecureClient(base: "etcd") { _, path, _ in
+      let text = path.hasPrefix("/v3/") ? answer : "404 page not found"
+      return SecureClient.Reply(status: 404, body: Array(text.utf8))
+    }
+    let failure = await #expect(throws: Failure.self) {
+      try await EtcdAPI(client: client).remove("2")
+    }
+    #expect(failure?.why == "no member (HTTP 404)")
+  }
+
   @Test("members can be added and removed", arguments: ["/v3", "/v3beta", "/v3alpha"])
   func members(_ gateway: String) async throws {
     try await TLSServer.with(program: Self.program(gateway)) { server in
