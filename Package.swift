@@ -133,14 +133,16 @@ let package = Package(
         "Values", "Manifests", "Spec", "Facts", "PKI", "Resources", "Components", "Addons",
         "Planner", "Artifacts", "Transport", "TLS", "ClusterAPI", "AWS", "Catalog", "EKSJoin",
         "Platform", system,
-      ]
+      ],
+      resources: [.embedInCode("Shell")]
     ),
     // Assertions a person would make, against the running cluster.
     .target(
       name: "Verify",
       dependencies: [
-        "Values", "Spec", "Components", "PKI", "TLS", "ClusterAPI", "Engine", nioSSL,
-      ]
+        "Values", "Spec", "Components", "PKI", "TLS", "Transport", "ClusterAPI", "Engine", nioSSL,
+      ],
+      resources: [.embedInCode("Shell")]
     ),
     // What a user can do with a cluster, without the command line: apply, verify, reset.
     .target(
@@ -293,7 +295,8 @@ let package = Package(
     .testTarget(
       name: "VerifyTests",
       dependencies: [
-        "Values", "Spec", "PKI", "Transport", "ClusterAPI", "Engine", "Verify", "TestSupport",
+        "Values", "Spec", "PKI", "Components", "Transport", "ClusterAPI", "Engine", "Verify",
+        "TestSupport",
       ]
     ),
     .testTarget(
@@ -311,7 +314,8 @@ let package = Package(
     .testTarget(
       name: "CommandsTests",
       dependencies: [
-        "Values", "Spec", "Facts", "Commands", "TestSupport", "kubewright", subprocess, system,
+        "Values", "Spec", "Facts", "Verify", "Operations", "Commands", "TestSupport", "kubewright",
+        argumentParser, subprocess, system,
       ]
     ),
   ]

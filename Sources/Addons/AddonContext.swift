@@ -14,19 +14,23 @@ package struct AddonContext: Sendable {
   package var nodesWithoutDisk: Set<String>
   /// An image with busybox that every node has or can pull.
   package var shellImage: String
+  /// Workers that are no nodes yet, and that this run leaves out.
+  package var absent: Set<String>
 
   package init(
     cluster: ClusterSpec,
     pki: PKIBundle,
     hasNameServers: Bool,
     nodesWithoutDisk: Set<String>,
-    shellImage: String
+    shellImage: String,
+    absent: Set<String> = []
   ) {
     self.cluster = cluster
     self.pki = pki
     self.hasNameServers = hasNameServers
     self.nodesWithoutDisk = nodesWithoutDisk
     self.shellImage = shellImage
+    self.absent = absent
   }
 
   var minor: Minor { cluster.kubernetes.version.minor }

@@ -16,7 +16,12 @@ package enum Addons {
   ) throws -> [APIObject] {
     let dns =
       leftOut.contains(.dns)
-      ? [] : CoreDNS.objects(context.cluster, hasNameServers: context.hasNameServers)
+      ? []
+      : CoreDNS.objects(
+        context.cluster,
+        hasNameServers: context.hasNameServers,
+        absent: context.absent
+      )
     return dns + (try MetricsServer.objects(context)) + LocalPath.objects(context)
   }
 }

@@ -12,7 +12,10 @@ enum CoreDNS {
   private static let builder = AddonBuilder(name: "coredns")
   private static let selector: JSONValue = ["k8s-app": "kube-dns"]
 
-  static func objects(_ cluster: ClusterSpec, hasNameServers: Bool) -> [APIObject] {
+  /// The workers in `absent` take no pods.
+  static func objects(_ cluster: ClusterSpec, hasNameServers: Bool, absent: Set<String> = [])
+    -> [APIObject]
+  {
     // Without workers, there are no pods.
     guard cluster.addons.dns.type != DNSType.none, !cluster.hosts(with: .worker).isEmpty else {
       return []
@@ -20,14 +23,16 @@ enum CoreDNS {
     let minor = cluster.kubernetes.version.minor
     let corefile = Corefile.text(cluster, hasNameServers: hasNameServers)
     return access(minor) + [
-      configuration(corefile), service(cluster), deployment(cluster, corefile), budget(minor),
+      configuration(corefile), service(cluster), deployment(cluster, corefile, absent),
+      budget(minor),
     ]
   }
 
   /// Returns how many nodes can take its pods.
-  private static func nodes(in cluster: ClusterSpec) -> Int {
+  private static func nodes(in cluster: ClusterSpec, without absent: Set<String>) -> Int {
     cluster.hosts(with: .worker).count { host in
-      host.taints.allSatisfy { $0.effect == .preferNoSchedule || isTolerated($0) }
+      !absent.contains(host.name)
+        && host.taints.allSatisfy { $0.effect == .preferNoSchedule || isTolerated($0) }
     }
   }
 
@@ -39,9 +44,11 @@ enum CoreDNS {
 
   // MARK: Objects
 
-  private static func deployment(_ cluster: ClusterSpec, _ corefile: String) -> APIObject {
+  private static func deployment(_ cluster: ClusterSpec, _ corefile: String, _ absent: Set<String>)
+    -> APIObject
+  {
     let image = Catalog.standard.fact(.coreDNSImage, at: cluster.kubernetes.version.minor)
-    let nodes = nodes(in: cluster)
+    let nodes = nodes(in: cluster, without: absent)
     // One for every 16 nodes, but at least two if there are two nodes.
     let replicas = max(1, min(nodes, max(2, (nodes + 15) / 16)))
     let isAlone = replicas == 1

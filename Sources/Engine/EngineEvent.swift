@@ -9,9 +9,13 @@ package enum EngineEvent: Sendable {
   case hostDone(phase: String, host: String)
   /// `steps` is how many `stepDone` follow on hosts.
   case stageBegan(Stage, hosts: [String], steps: Int)
+  /// A removal begins on hosts, with this many steps.
+  case removalBegan(steps: Int)
   /// How many bytes of all programs for a host it has received.
   case uploading(host: String, sent: Int, total: Int)
   case uploadDone(host: String, name: String)
+  /// What a host does until its next `stepDone` or `stepFailed`: `installing iptables (apt)`.
+  case stepBegan(host: String, activity: String)
   case stepDone(host: String, step: String)
   case stepFailed(host: String, step: String, message: String)
   /// A gate waits until `what` is true; `detail` says why it is not yet.

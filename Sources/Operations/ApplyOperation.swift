@@ -21,10 +21,10 @@ package struct ApplyOperation: Sendable {
 
   package enum Outcome: Sendable {
     /// Everything matched the spec already.
-    case unchanged(ClusterPlan)
+    case unchanged(ClusterPlan, LeftOut)
     case declined
     /// `checks` is empty if they were not wanted, or if the cluster still waits for a pod network.
-    case applied(ClusterPlan, checks: [Check])
+    case applied(ClusterPlan, checks: [Check], LeftOut)
   }
 
   /// `patience` is the time limit for each health check, and `agrees` asks the user to confirm the plan.
@@ -62,8 +62,8 @@ package struct ApplyOperation: Sendable {
         try record(survey)
         try await awaitHealth(survey)
         try await endRestore(survey)
-        guard let applied else { return .unchanged(survey.plan) }
-        return .applied(applied, checks: try await verify(survey))
+        guard let applied else { return .unchanged(survey.plan, LeftOut(survey)) }
+        return .applied(applied, checks: try await verify(survey), LeftOut(survey))
       }
       var isKnown = isAgreed
       if isAgreed {
@@ -75,7 +75,7 @@ package struct ApplyOperation: Sendable {
         isKnown = survey.plan.replacedObjects.isSubset(of: replaced)
       }
       if !isKnown, try await !agrees(survey.plan) {
-        return applied.map { .applied($0, checks: []) } ?? .declined
+        return applied.map { .applied($0, checks: [], LeftOut(survey)) } ?? .declined
       }
       replaced.formUnion(survey.plan.replacedObjects)
 
@@ -99,7 +99,7 @@ package struct ApplyOperation: Sendable {
       if isAgreed || upgradesLeft > 0 { continue }
       // A second look is enough: the first plan repaired the cluster, or failed.
       guard isFirst, survey.isPartial else {
-        return .applied(applied ?? survey.plan, checks: try await verify(survey))
+        return .applied(applied ?? survey.plan, checks: try await verify(survey), LeftOut(survey))
       }
       await session.events(
         .note("the cluster works again, so all of it can be compared with the spec")
@@ -197,8 +197,7 @@ package struct ApplyOperation: Sendable {
   private func verify(_ survey: Survey) async throws -> [Check] {
     guard verifies, try await !applier(survey).gate.lacksNetwork(survey.workers) else { return [] }
     await session.events(.phase("verify"))
-    return try await VerifyOperation(session, patience: Verifier.defaultPatience)
-      .run(survey.controlPlane, without: survey.skipped)
+    return try await VerifyOperation(session).run(survey.controlPlane, without: survey.skipped)
   }
 
   private func applier(_ survey: Survey) -> Applier {

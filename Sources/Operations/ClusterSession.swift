@@ -4,6 +4,7 @@ package import Artifacts
 package import Engine
 import Planner
 package import Spec
+package import Transport
 import Values
 
 /// The spec, the state folder and the connections that every operation uses.
@@ -13,6 +14,8 @@ package struct ClusterSession: Sendable {
   package let fleet: Fleet
   package var surveyor: Surveyor
   package let events: EventSink
+  /// Raises the time limits of the checks, as it does those of the fleet's connections.
+  package let patience: Patience
 
   /// Runs `body` with a session, and closes its connections however `body` ends.
   ///
@@ -24,6 +27,7 @@ package struct ClusterSession: Sendable {
     state: StateFolder,
     artifacts: ArtifactStore,
     needsRelease: Bool = true,
+    patience: Patience = .standard,
     fleet: ([HostSpec]) -> Fleet,
     events: @escaping EventSink,
     artifactEvents: @escaping @Sendable (ArtifactEvent) async -> Void,
@@ -50,7 +54,8 @@ package struct ClusterSession: Sendable {
         artifactEvents: artifactEvents,
         inputs: inputs
       ),
-      events: events
+      events: events,
+      patience: patience
     )
     do {
       let result = try await body(session)

@@ -2,6 +2,7 @@
 
 import Engine
 import Spec
+import Transport
 import Values
 package import Verify
 
@@ -10,10 +11,11 @@ package struct VerifyOperation: Sendable {
   private let session: ClusterSession
   private let patience: Duration
 
-  /// `patience` is the total time to wait for services that are still starting.
-  package init(_ session: ClusterSession, patience: Duration) {
+  /// `patience` is the total time to wait for services that are still starting; nil for the
+  /// default, which the session may raise.
+  package init(_ session: ClusterSession, patience: Duration? = nil) {
     self.session = session
-    self.patience = patience
+    self.patience = patience ?? session.patience.limit(Verifier.defaultPatience)
   }
 
   /// Checks the cluster that the state folder describes.
@@ -40,12 +42,16 @@ package struct VerifyOperation: Sendable {
     let cluster = working.namedAsNodes(facts)
     var left = session.cluster
     left.hosts.removeAll { !skipped.contains($0.name) }
+    let hosts = Dictionary(zip(cluster.hosts.map(\.name), working.hosts.map(\.name))) { $1 }
     let checks = try await Verifier(
       cluster: cluster,
       clients: controlPlane.clients,
       patience: patience,
       others: Set(left.namedAsNodes(facts).hosts.map(\.name))
-    ).run()
+    ) { nodes in
+      let found = try await session.fleet.shellImages(on: nodes.compactMap { hosts[$0] })
+      return hosts.compactMapValues { found[$0] }
+    }.run()
     let failed = Set(checks.filter { $0.area == "node" && !$0.passed }.map(\.subject))
     var reasons: [Check] = []
     for (host, node) in zip(working.hosts, cluster.hosts) where failed.contains(node.name) {

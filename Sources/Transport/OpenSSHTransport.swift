@@ -11,6 +11,7 @@ package struct OpenSSHTransport: Transport {
   package let host: String
   private let connection: SSHConnection
   private let shell: RootShell
+  package var patience: Patience { shell.patience }
 
   /// Creates the transport, which connects at the first use.
   ///
@@ -18,13 +19,15 @@ package struct OpenSSHTransport: Transport {
   package init(
     host: String,
     destination: SSHDestination,
+    patience: Patience = .standard,
     askPassword: @escaping @Sendable (String) async throws -> Sensitive?
   ) {
     self.host = host
-    connection = SSHConnection(host: host, destination: destination)
+    connection = SSHConnection(host: host, destination: destination, limits: SSHLimits(patience))
     shell = RootShell(
       host: host,
       launcher: SSHLauncher(connection: connection),
+      patience: patience,
       askPassword: askPassword
     )
   }

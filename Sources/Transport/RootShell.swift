@@ -15,14 +15,17 @@ struct RootShell: Sendable {
   let host: String
   let sudo: SudoAccess
   let launcher: any Launcher
+  let patience: Patience
 
   init(
     host: String,
     launcher: any Launcher,
+    patience: Patience,
     askPassword: @escaping @Sendable (String) async throws -> Sensitive?
   ) {
     self.host = host
     self.launcher = launcher
+    self.patience = patience
     sudo = SudoAccess(host: host, askPassword: askPassword)
   }
 
@@ -55,6 +58,7 @@ struct RootShell: Sendable {
     deadline: Duration,
     onLine: (String) async -> Void
   ) async throws -> SessionOutcome {
+    let deadline = patience.limit(deadline)
     var password = try await sudo.password()
     while true {
       let token = Self.token()
@@ -77,7 +81,9 @@ struct RootShell: Sendable {
           host: host,
           "the script did not finish within \(deadline.inSeconds)",
           why: outcome.allOutput,
-          remedy: "find out on the host what it waits for, then run the command again"
+          remedy: "if the host is slow, run the command again with "
+            + "\(Patience.option(beyond: deadline)); otherwise find out on the host what the script "
+            + "waits for"
         )
       }
       guard outcome.usesSudo else { throw await launcher.failure(of: outcome) }

@@ -7,6 +7,7 @@ struct SSHArguments: Sendable {
   let destination: SSHDestination
   /// The private folder for the files below.
   let folder: String
+  var limits = SSHLimits()
 
   var configFile: String { folder + "/config" }
   var knownHostsFile: String { folder + "/known_hosts" }
@@ -37,9 +38,9 @@ struct SSHArguments: Sendable {
       PermitLocalCommand no
       \(own.map { "Include \"\($0)\"" }.joined(separator: "\n"))
       Match all
-      ConnectTimeout 10
-      ServerAliveInterval 10
-      ServerAliveCountMax 3
+      ConnectTimeout \(limits.connect)
+      ServerAliveInterval \(SSHLimits.aliveInterval)
+      ServerAliveCountMax \(limits.aliveCount)
       Ciphers aes128-gcm@openssh.com,chacha20-poly1305@openssh.com,aes256-gcm@openssh.com,\
       aes128-ctr,aes192-ctr,aes256-ctr
 

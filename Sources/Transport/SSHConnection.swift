@@ -19,18 +19,17 @@ actor SSHConnection {
 
   private let host: String
   private let destination: SSHDestination
+  private let limits: SSHLimits
   private var opening: Task<Live, any Error>?
   private var live: Live?
   private var forwards: [String: Int] = [:]
 
-  /// The time for TCP, key exchange and login; ssh's ConnectTimeout also limits the first two.
-  private static let patience = Duration.seconds(60)
-
   /// How often to try again if an sshd has too many logins at once.
   private static let retries = 5
 
-  init(host: String, destination: SSHDestination) {
+  init(host: String, destination: SSHDestination, limits: SSHLimits) {
     self.host = host
+    self.limits = limits
     self.destination = destination
   }
 
@@ -49,8 +48,8 @@ actor SSHConnection {
       forwards = [:]
       let task =
         opening
-        ?? Task { [host, destination] in
-          try await Self.open(destination, host: host)
+        ?? Task { [host, destination, limits] in
+          try await Self.open(destination, host: host, limits: limits)
         }
       opening = task
       let result = await withTaskCancellationHandler {
@@ -68,7 +67,11 @@ actor SSHConnection {
     }
   }
 
-  private static func open(_ destination: SSHDestination, host: String) async throws -> Live {
+  private static func open(
+    _ destination: SSHDestination,
+    host: String,
+    limits: SSHLimits
+  ) async throws -> Live {
     // ssh ignores included files that are missing.
     if let file = destination.configFile, !file.hasPrefix("~"), access(file, R_OK) != 0 {
       throw Failure(
@@ -79,7 +82,7 @@ actor SSHConnection {
       )
     }
     let folder = try PrivateFolder()
-    let arguments = SSHArguments(destination: destination, folder: folder.path)
+    let arguments = SSHArguments(destination: destination, folder: folder.path, limits: limits)
     let working = getcwd(nil, 0)
     defer { free(working) }
     try folder.write(
@@ -94,7 +97,7 @@ actor SSHConnection {
       let (status, diagnosis) = try await JumpHosts.shared.open(through: destination.jump) {
         try await login(arguments, folder, host: host)
       }
-      guard let status else { throw diagnosis.timedOut(after: patience) }
+      guard let status else { throw diagnosis.timedOut }
       if status.isSuccess, let hold = ControlSocket(path: arguments.socket) {
         // Without free descriptors, swift-subprocess ends this process.
         guard OpenFileLimit.hasRoom(above: hold.descriptor) else {
@@ -126,14 +129,15 @@ actor SSHConnection {
     let status = try await SSHClient.run(
       arguments.master,
       host: host,
-      patience: patience,
+      patience: arguments.limits.login,
       error: .fileDescriptor(log, closeAfterSpawningProcess: true)
     )
     let diagnosis = SSHDiagnosis(
       log: readLog(arguments.log),
       host: host,
       destination: arguments.display,
-      isPinned: arguments.destination.hostKey != nil
+      isPinned: arguments.destination.hostKey != nil,
+      limits: arguments.limits
     )
     return (status, diagnosis)
   }
@@ -200,7 +204,7 @@ actor SSHConnection {
   /// Explains why a session ended before its script.
   func failure(of outcome: SessionOutcome) -> Failure {
     let log = live.map { Self.readLog($0.arguments.log) } ?? ""
-    return SSHDiagnosis(log: log, host: host, destination: destination.address)
+    return SSHDiagnosis(log: log, host: host, destination: destination.address, limits: limits)
       .broken(outcome, connectionLost: !(live?.hold.isAlive ?? false))
   }
 

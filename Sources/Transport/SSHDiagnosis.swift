@@ -10,17 +10,19 @@ struct SSHDiagnosis: Sendable {
   let destination: String
   /// Whether the spec has the host's key.
   var isPinned = false
+  var limits = SSHLimits()
 
   /// The lines of the log without debugging messages.
   private var lines: [String] {
     log.split(whereSeparator: \.isNewline).map { String($0).trimmed }.filter { line in
-      !line.isEmpty
-        && !["debug", "OpenSSH_", "Authenticated to", "Transferred:", "Bytes per second:"].contains
-        {
-          line.hasPrefix($0)
-        }
+      !line.isEmpty && !Self.chatter.contains { line.hasPrefix($0) }
     }
   }
+
+  /// The beginnings of lines that say nothing about a failure.
+  private static let chatter = [
+    "debug", "OpenSSH_", "Authenticated to", "Transferred:", "Bytes per second:",
+  ]
 
   private var messages: String { lines.suffix(12).joined(separator: "\n") }
 
@@ -54,14 +56,19 @@ struct SSHDiagnosis: Sendable {
   }
 
   /// Explains a login that neither succeeded nor failed in time.
-  func timedOut(after patience: Duration) -> Failure {
+  var timedOut: Failure {
     Failure(
       .unreachable,
       host: host,
-      "the login to \(destination) took longer than \(patience.inSeconds)",
+      "the login to \(destination) took longer than \(limits.login.inSeconds)",
       why: messages,
       remedy: "check whether the host is overloaded, or its sshd waits for a directory service"
+        + Self.ifSlow(beyond: limits.login)
     )
+  }
+
+  private static func ifSlow(beyond limit: Duration) -> String {
+    "; if it is only slow, pass \(Patience.option(beyond: limit))"
   }
 
   /// The jump host whose key ssh rejected, as known_hosts names it; nil for the host's own key.
@@ -189,8 +196,10 @@ struct SSHDiagnosis: Sendable {
     }
     if says("timed out", "Timeout, server") {
       return failure(
-        "\(destination) does not answer",
+        "\(destination) does not answer within ssh's ConnectTimeout (\(limits.connect) s unless "
+          + "you set it)",
         "check that the host is up and that no firewall blocks the port"
+          + Self.ifSlow(beyond: limits.login)
       )
     }
     if says("No route to host", "Network is unreachable") {
@@ -243,13 +252,24 @@ struct SSHDiagnosis: Sendable {
         remedy: "raise MaxSessions in its sshd_config (10 is the default)"
       )
     }
+    if let timeout = lines.last(where: { $0.hasPrefix("Timeout, server") }) {
+      return Failure(
+        .unreachable,
+        host: host,
+        "the host did not answer ssh's keep-alive messages (\(limits.silence.inSeconds) unless you "
+          + "set ServerAliveInterval)",
+        why: timeout,
+        remedy: "check that the host is up, then run the command again"
+          + Self.ifSlow(beyond: limits.silence)
+      )
+    }
     if connectionLost || outcome.isReady {
       let end = lines.suffix(3).joined(separator: "\n")
       return Failure(
         .unreachable,
         host: host,
         outcome.isReady ? "the connection broke while the script ran" : "the connection broke",
-        why: [text, end].filter { !$0.isEmpty }.joined(separator: "\n"),
+        why: [end, text].filter { !$0.isEmpty }.joined(separator: "\n"),
         remedy: "check that the host is up, then run the command again"
       )
     }

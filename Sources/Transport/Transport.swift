@@ -9,6 +9,9 @@ package protocol Transport: Sendable {
   /// The host's name, for errors.
   var host: String { get }
 
+  /// Raises every deadline, and the limits of the connection.
+  var patience: Patience { get }
+
   /// Runs `script` as root with the POSIX shell.
   ///
   /// The script travels over standard input, never in arguments. `onLine` gets each line of output
@@ -43,6 +46,10 @@ package protocol Transport: Sendable {
 
   /// Ends the connection and its forwards.
   func close() async
+}
+
+extension Transport {
+  package var patience: Patience { .standard }
 }
 
 /// The result of a script.

@@ -20,6 +20,14 @@ package struct Check: Sendable, Equatable, Codable {
     self.detail = detail
   }
 
+  /// Returns a message of a pod or a kubelet as one line of a readable length.
+  ///
+  /// It keeps both ends, because programs put the subject first and the cause last.
+  static func brief(_ message: some StringProtocol) -> String {
+    let line = String(message).split(whereSeparator: \.isWhitespace).joined(separator: " ")
+    return TerminalText.escape(line.count <= 240 ? line : "\(line.prefix(80))…\(line.suffix(159))")
+  }
+
   /// Runs `body`, which returns what it found, or throws why the check failed.
   ///
   /// With `retries`, it repeats `body` after transient errors.
@@ -34,6 +42,8 @@ package struct Check: Sendable, Equatable, Codable {
       return Check(area: area, subject: subject, passed: true, detail: seen)
     } catch let failed as Unmet {
       return Check(area: area, subject: subject, passed: false, detail: failed.reason)
+    } catch let pull as PullFailure {
+      return Check(area: area, subject: subject, passed: false, detail: pull.description)
     } catch let failure as Failure {
       let why = failure.why.map { "\(failure.what): \($0)" } ?? failure.what
       return Check(area: area, subject: subject, passed: false, detail: why)

@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// The log of a test pod: a line for each result, then `end`.
+///
+/// A line has two words for the test, then `ok` or `failed`, then the answer or the error.
 struct PodReport {
   /// A test that the pod runs.
   enum Question: Equatable {
     /// Connects to the server pod on a node.
     case pod(node: String)
+    /// Asks the server pod on a node which address this pod has.
+    case source(node: String)
+    /// Lists the addresses of this pod.
+    case addresses
     /// Connects to the servers' service.
     case service
     /// Resolves a name with the cluster's DNS.
@@ -28,10 +34,12 @@ struct PodReport {
     }
 
     /// The first words of its line.
-    fileprivate var words: [String] {
+    var words: [String] {
       switch self {
       case .pod(let node): ["pod", node]
-      case .service: ["service"]
+      case .source(let node): ["source", node]
+      case .addresses: ["own", "addresses"]
+      case .service: ["service", "servers"]
       case .name(let query): ["dns", query.word]
       case .serviceName: ["http", "servers"]
       case .outside: ["outside", NameQuery.outside]
@@ -39,6 +47,15 @@ struct PodReport {
       case .etcd(let host): ["etcd", host]
       }
     }
+  }
+
+  /// The result of a test.
+  struct Answer: Equatable {
+    var succeeded: Bool
+    /// The words of its output, or of its error.
+    var words: [String]
+
+    var text: String { Check.brief(words.joined(separator: " ")) }
   }
 
   /// What lines begin with: nothing for the first IP family, and a word for the second.
@@ -63,79 +80,67 @@ struct PodReport {
   var lineCount: Int { lines.count }
 
   /// The last line.
-  var end: String { lines.last?.joined(separator: " ") ?? "nothing" }
+  var end: String { lines.last.map { Check.brief($0.joined(separator: " ")) } ?? "nothing" }
 
-  /// Whether the log reports success.
-  func affirms(_ question: Question) -> Bool {
-    lines.contains { $0.starts(with: question.words) && $0.last == "ok" }
+  /// Returns the result of a test; nil if the log has none.
+  func answer(to question: Question) -> Answer? {
+    lines.first {
+      $0.count >= 3 && $0.starts(with: question.words) && ["ok", "failed"].contains($0[2])
+    }
+    .map { Answer(succeeded: $0[2] == "ok", words: Array($0.dropFirst(3))) }
   }
 
   /// Returns a check for each question; a missing answer is a failure.
   func checks(of questions: [Question], from source: String) -> [Check] {
-    questions.map { question in
-      let line = lines.first { $0.count == 3 && $0.starts(with: question.words) }
-      switch question {
-      case .pod(let node):
-        return check("pod", "\(source) to pod on \(node)", line, wanted: "ok", good: "answered")
+    questions.compactMap { question in
+      let answer = answer(to: question)
+      func check(
+        _ area: String,
+        _ subject: String,
+        succeeds: Bool = true,
+        good: String = "answered",
+        bad: String = "no answer"
+      ) -> Check {
+        let passed = answer?.succeeded == succeeds
+        let error = answer.flatMap { $0.words.isEmpty ? nil : ": \($0.text)" } ?? ""
+        let detail =
+          answer == nil ? "not tried: the pod ended too early" : passed ? good : bad + error
+        return Check(area: area, subject: subject, passed: passed, detail: detail)
+      }
+      return switch question {
+      case .pod(let node): check("pod", "\(source) to pod on \(node)")
+      // `SourceAddressCheck` judges these together.
+      case .source, .addresses: nil
       case .service:
-        return check(
-          "service",
-          "ClusterIP from \(source)",
-          line,
-          wanted: "ok",
-          good: "answered by \(line?[1] ?? "")"
-        )
+        check("service", "ClusterIP from \(source)", good: "answered by \(answer?.text ?? "")")
       case .name(let query):
-        return check(
+        check(
           "dns",
-          "\(source) finds \(query.subject) over \(query.transport.rawValue.uppercased())",
-          line,
-          wanted: "ok",
-          good: "answered"
+          "\(source) finds \(query.subject) over \(query.transport.rawValue.uppercased())"
         )
-      case .serviceName:
-        return check("dns", "\(source) to http://servers/", line, wanted: "ok", good: "answered")
+      case .serviceName: check("dns", "\(source) to http://servers/")
       case .outside:
-        return check(
+        check(
           "dns",
           "\(source) finds \(NameQuery.outside)",
-          line,
-          wanted: "ok",
-          good: "answered",
           bad: "no answer, though its node gets one"
         )
       case .dial:
-        return check(
+        check(
           "isolation",
           "\(source) to an open port",
-          line,
-          wanted: "ok",
           good: "reachable",
           bad: "not reachable, so the checks of etcd prove nothing"
         )
       case .etcd(let host):
-        return check(
+        check(
           "isolation",
           "\(source) to etcd on \(host)",
-          line,
-          wanted: "closed",
+          succeeds: false,
           good: "not reachable",
           bad: "the port is open to pods"
         )
       }
     }
-  }
-
-  private func check(
-    _ area: String,
-    _ subject: String,
-    _ line: [String]?,
-    wanted: String,
-    good: String,
-    bad: String = "no answer"
-  ) -> Check {
-    let passed = line?.last == wanted
-    let detail = line == nil ? "not tried: the pod ended too early" : passed ? good : bad
-    return Check(area: area, subject: subject, passed: passed, detail: detail)
   }
 }

@@ -56,7 +56,10 @@ struct PolicyChecks: Sendable {
     for role in ["admitted", "other"] { _ = try await pods.running("policy-\(role)") }
     let before = try await report(awaiting: .ignored, patience: patience)
     guard before.isEverywhere(.ignored) else {
-      throw Unmet("not tried: test pods on \(node) get no answer, even without a policy")
+      throw Unmet(
+        "not tried: test pods on \(node) get no answer, even without a policy"
+          + (before.error.map { ": \($0)" } ?? "")
+      )
     }
     _ = try await pods.clients.withAnyAPI {
       try await $0.create(
@@ -85,18 +88,18 @@ struct PolicyChecks: Sendable {
   ///
   /// A result counts once it has occurred twice in a row, because a packet may get lost.
   private var script: String {
-    var script = """
-      ask() { /bin/busybox timeout 2 /bin/busybox wget -q -O - "http://$1:8080/" >/dev/null 2>&1; }
-      watch() {
-        while true; do
-          if ask "$2"; then now=open; else now=closed; fi
-          if [ $now = "$last" ] && [ $now != "$told" ]; then echo "$1 $now"; told=$now; fi
-          last=$now
-          /bin/busybox sleep 0.3
-        done
-      }
+    var script =
+      ClientScript.functions + """
+        watch() {
+          while true; do
+            if said=$(within 2 wget -q -O /dev/null "http://$2:8080/" 2>&1); then now=open; else now=closed; fi
+            if [ $now = "$last" ] && [ $now != "$told" ]; then echo "$1 $now" $said; told=$now; fi
+            last=$now
+            bb sleep 0.3
+          done
+        }
 
-      """
+        """
     for (name, address) in servers.sorted(by: { $0.key < $1.key }) {
       script += "watch \(Shell.quote(name)) \(IPAddress(address)?.host ?? address) &\n"
     }

@@ -19,18 +19,23 @@ struct PolicyReport: Sendable {
   /// The nodes whose servers answer the other client.
   private let other: Set<String>
 
-  /// Reads the clients' logs: `NODE open` or `NODE closed` for each change.
+  /// The last error of the client that the policy admits.
+  let error: String?
+
+  /// Reads the clients' logs: `NODE open` or `NODE closed ERROR` for each change.
   init(nodes: some Sequence<String>, admitted: String, other: String) {
     self.nodes = nodes.sorted()
     self.admitted = Self.answering(admitted)
     self.other = Self.answering(other)
+    error = admitted.split(separator: "\n").map { $0.split(separator: " ", maxSplits: 2) }
+      .last { $0.count == 3 && $0[1] == "closed" }.map { Check.brief($0[2]) }
   }
 
   private static func answering(_ log: String) -> Set<String> {
     var nodes: Set<String> = []
     for line in log.split(separator: "\n") {
       let words = line.split(separator: " ").map(String.init)
-      guard words.count == 2 else { continue }
+      guard words.count >= 2 else { continue }
       if words[1] == "open" { nodes.insert(words[0]) } else { nodes.remove(words[0]) }
     }
     return nodes

@@ -13,6 +13,10 @@ package struct Verifier: Sendable {
   private let clients: ClusterClients
   private let patience: Duration
   private let others: Set<String>
+  private let loadedImages: LoadedImages
+
+  /// Returns the images with busybox on those of the named nodes whose hosts answer.
+  package typealias LoadedImages = @Sendable ([String]) async throws -> [String: Set<String>]
 
   /// The default time for a cluster that has just started to become ready.
   package static let defaultPatience = Duration.seconds(30)
@@ -24,8 +28,10 @@ package struct Verifier: Sendable {
     cluster: ClusterSpec,
     clients: ClusterClients,
     patience: Duration = defaultPatience,
-    others: Set<String> = []
+    others: Set<String> = [],
+    loadedImages: @escaping LoadedImages
   ) {
+    self.loadedImages = loadedImages
     self.others = others
     self.cluster = cluster
     self.clients = clients
@@ -98,7 +104,7 @@ package struct Verifier: Sendable {
       let pods = TestPods(
         clients: clients,
         namespace: namespace,
-        image: try await image(),
+        images: try await images(on: ready),
         patience: patience
       )
       var workloads =
@@ -127,11 +133,10 @@ package struct Verifier: Sendable {
     }.value
   }
 
-  /// Returns the image for test pods: the one delivered with the cluster, or else the public one.
-  private func image() async throws -> String {
+  private func images(on ready: Set<String>) async throws -> TestImages {
+    let loaded = try await loadedImages(ready.sorted())
+    guard !ready.isSubset(of: loaded.keys) else { return TestImages(loaded: loaded) }
     let nodes = try await clients.withAnyAPI { try await $0.list("/api/v1/nodes") }
-    let names = nodes.flatMap { $0["status"]?["images"]?.array ?? [] }
-      .flatMap { $0["names"]?.array ?? [] }.compactMap(\.string)
-    return names.contains(ShellImage.delivered) ? ShellImage.delivered : ShellImage.published
+    return TestImages(loaded: loaded, nodes: nodes)
   }
 }

@@ -39,7 +39,7 @@ struct WorkloadChecks: Sendable {
   mutating func run() async throws -> [Check] {
     let hosts = cluster.hosts(with: .worker)
     guard !hosts.isEmpty else { return [] }
-    var problems: [String: Failure] = [:]
+    var problems: [String: any Error] = [:]
     let servers: [String: PerFamily<String>]
     do {
       servers = try await startServers(&problems)
@@ -48,16 +48,7 @@ struct WorkloadChecks: Sendable {
       return [Self.refused("on each node, with its services and names", failure)]
     }
     workers.removeAll { servers[$0.name] == nil }
-    var checks = hosts.map { host in
-      let problem = problems[host.name].map(Self.text) ?? "the node is not Ready"
-      return Check(
-        area: "pod",
-        subject: "on \(host.name)",
-        passed: servers[host.name] != nil,
-        detail: servers[host.name].map { "running, \($0)" }
-          ?? "\(problem); services and DNS were not tried from there"
-      )
-    }
+    var checks = Self.starts(on: hosts.map(\.name), servers: servers, problems: problems)
     checks.append(try await scheduling())
     for host in workers {
       checks.append(
@@ -88,11 +79,12 @@ struct WorkloadChecks: Sendable {
         [.service]
       )
       // If the node cannot resolve names outside the cluster, its pods cannot, either.
-      let isOutside = !names.isEmpty && report?.affirms(.outside) == true
+      let isOutside = !names.isEmpty && report?.answer(to: .outside)?.succeeded == true
       let (ofPod, whole) = try await results(
         of: "client-\(host.name)",
         from: "pod on \(host.name)",
-        questions(to: peers(of: index)) + (isOutside ? [.outside] : [])
+        questions(to: peers(of: index)) + (isOutside ? [.outside] : []),
+        others: peers(of: index).map(\.name).filter { $0 != host.name }
       )
       checks += whole.map { [log($0, on: host)] } ?? []
       checks += ofPod + ofHost
@@ -108,6 +100,28 @@ struct WorkloadChecks: Sendable {
     return checks
   }
 
+  /// Returns a check for the server of each node, but only one for all that cannot pull its image.
+  private static func starts(
+    on nodes: [String],
+    servers: [String: PerFamily<String>],
+    problems: [String: any Error]
+  ) -> [Check] {
+    let untried = "services and DNS were not tried from there"
+    let unpulled = nodes.filter { problems[$0] is PullFailure }
+    let checks = nodes.filter { !(problems[$0] is PullFailure) }.map { node in
+      let problem = (problems[node] as? Failure).map(text) ?? "the node is not Ready"
+      return Check(
+        area: "pod",
+        subject: "on \(node)",
+        passed: servers[node] != nil,
+        detail: servers[node].map { "running, \($0)" } ?? "\(problem); \(untried)"
+      )
+    }
+    guard let pull = unpulled.first.flatMap({ problems[$0] as? PullFailure }) else { return checks }
+    let subject = "on \(ShortList.of(unpulled))"
+    return checks + [Check(area: "pod", subject: subject, passed: false, detail: pull.description)]
+  }
+
   private static func refused(_ subject: String, _ failure: Failure) -> Check {
     Check(area: "pod", subject: subject, passed: false, detail: text(failure))
   }
@@ -120,12 +134,10 @@ struct WorkloadChecks: Sendable {
 
   /// Returns the addresses of a server on each worker that runs it, and why others do not.
   private func startServers(
-    _ problems: inout [String: Failure]
+    _ problems: inout [String: any Error]
   ) async throws -> [String: PerFamily<String>] {
     for host in workers {
-      let script =
-        "mkdir -p /tmp/www && echo \(Shell.quote(host.name)) > /tmp/www/index.html && "
-        + "exec /bin/busybox httpd -f -p 8080 -h /tmp/www"
+      let script = ClientScript.server(on: host.name)
       try await pods.create(
         TestPod(name: "server-\(host.name)", node: host.name, script: script, isServer: true)
       )
@@ -139,8 +151,8 @@ struct WorkloadChecks: Sendable {
           running["status"]?["podIP"],
           running["status"]?["podIPs"]?.array.map { $0["ip"] }
         )
-      } catch let failure as Failure {
-        problems[host.name] = failure
+      } catch let error where error is Failure || error is PullFailure {
+        problems[host.name] = error
       }
     }
     return addresses
@@ -162,53 +174,19 @@ struct WorkloadChecks: Sendable {
     service: PerFamily<String>,
     hostNetwork: Bool
   ) -> TestPod {
-    var script = """
-      fetch() { n=0; while [ $n -lt 20 ]; do \
-      r=$(/bin/busybox timeout 3 /bin/busybox wget -q -O - "http://$1/" 2>/dev/null) && [ -n "$r" ] && { echo "$r"; return 0; }; \
-      n=$((n+1)); /bin/busybox sleep 0.5; done; return 1; }
-
-      """
+    var script = ClientScript()
+    script.reachService(at: service)
+    if !names.isEmpty { script.resolveOutside() }
     if !hostNetwork {
-      for (name, addresses) in servers {
-        for (mark, address) in zip(PodReport.marks, addresses.all) {
-          script +=
-            "r=$(fetch \(IPAddress(address)?.host ?? address):8080) && [ \"$r\" = \(Shell.quote(name)) ] "
-            + "&& echo '\(mark)pod \(name) ok' || echo '\(mark)pod \(name) failed'\n"
-        }
-      }
-      if !guarded.isEmpty {
-        // A closed port proves something only if the same test finds an open one.
-        script += "dial() { /bin/busybox nc -w 3 $1 $2 </dev/null >/dev/null 2>&1; }\n"
-        let open = servers.first { $0.name == host.name }?.addresses.first ?? ""
-        script += "dial \(open) 8080 && echo 'dial itself ok' || echo 'dial itself failed'\n"
-      }
-      for member in guarded {
-        script +=
-          "dial \(member.nodeIP) 2379 && echo 'etcd \(member.name) open' "
-          + "|| echo 'etcd \(member.name) closed'\n"
-      }
+      script.listAddresses()
+      for (name, addresses) in servers { script.reach(name, at: addresses) }
+      script.dial(guarded, besides: servers.first { $0.name == host.name }?.addresses.first ?? "")
+      if !names.isEmpty { script.resolve(names, in: cluster.network) }
     }
-    for (mark, address) in zip(PodReport.marks, service.all) {
-      script +=
-        "r=$(fetch \(IPAddress(address)?.host ?? address):80) && echo \"\(mark)service $r ok\" "
-        + "|| echo '\(mark)service - failed'\n"
-    }
-    if !names.isEmpty {
-      script += NameQuery.functions(cluster.network)
-      let outside = NameQuery.outside
-      script +=
-        "( ask_udp '' \(outside) && echo 'outside \(outside) ok' || echo 'outside \(outside) failed' ) &\n"
-    }
-    if !hostNetwork, !names.isEmpty {
-      let server = cluster.network.dnsServiceAddress.description
-      for query in names { script += query.script(server: server) }
-      script += "r=$(fetch servers) && echo 'http servers ok' || echo 'http servers failed'\n"
-    }
-    script += "wait\necho 'end'\n"
     return TestPod(
       name: (hostNetwork ? "hostclient-" : "client-") + host.name,
       node: host.name,
-      script: script,
+      script: script.text,
       isHostNetwork: hostNetwork
     )
   }
@@ -247,21 +225,32 @@ struct WorkloadChecks: Sendable {
   // MARK: Results
 
   /// Returns the checks from the log of a client pod, and the report if there is a log.
+  ///
+  /// `others` are the other nodes whose servers it has tried.
   private func results(
     of name: String,
     from source: String,
-    _ questions: [PodReport.Question]
+    _ questions: [PodReport.Question],
+    others: [String] = []
   ) async throws -> ([Check], PodReport?) {
     do {
       _ = try await pods.ended(name)
       let report = PodReport(log: try await pods.log(of: name))
+      let address = SourceAddressCheck(cluster: cluster, own: report.answer(to: .addresses))
+      func checks(_ part: PodReport, _ asked: [PodReport.Question], _ source: String) -> [Check] {
+        part.checks(of: asked, from: source)
+          + [address.check(part, peers: others, from: source)].compactMap(\.self)
+      }
       let second = cluster.network.byFamily.dropFirst().flatMap { network in
-        report.ofSecondFamily.checks(
-          of: questions.filter(\.isOfFamily),
-          from: "\(source) over \(network.isIPv6 ? "IPv6" : "IPv4")"
+        checks(
+          report.ofSecondFamily,
+          questions.filter(\.isOfFamily),
+          "\(source) over \(network.isIPv6 ? "IPv6" : "IPv4")"
         )
       }
-      return (report.checks(of: questions, from: source) + second, report)
+      return (checks(report, questions, source) + second, report)
+    } catch let pull as PullFailure {
+      return ([Self.refused("log of \(name)", Failure(.step, pull.description))], nil)
     } catch let failure as Failure {
       return ([Self.refused("log of \(name)", failure)], nil)
     }

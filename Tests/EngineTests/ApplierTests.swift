@@ -443,6 +443,49 @@ import Values
     #expect(pod(readySince: time).awaitsProbe(since: pod(readySince: "1")) == waits)
   }
 
+  @Test(arguments: [(true, "0", true), (true, "1.7e+09", false), (false, "0", false)])
+  func nodesWaitForTheirOwnProxy(_ isOurs: Bool, _ time: String, _ stops: Bool) async throws {
+    try await with { state in
+      let answer = "answered\nkubeproxy_sync_proxy_rules_last_timestamp_seconds \(time)\n"
+      let host = ScriptedTransport(host: "a") { _ in
+        ScriptResult(exitCode: 0, standardOutput: answer, standardError: "")
+      }
+      let unit = Resource.unit(Unit(name: "kube-proxy.service", reason: "a test"))
+      let applier = applier([host], resources: isOurs ? [unit] : [], state: state, patience: .zero)
+      do {
+        try await applier.awaitProxies(on: ["a"])
+        #expect(!stops)
+      } catch let failure as Failure {
+        #expect(stops && failure.why?.hasPrefix("a: it has not synced yet") == true)
+        #expect(failure.what.hasSuffix("has written its rules (--patience 60 waits longer)"))
+      }
+    }
+  }
+
+  @Test func aStepThatBeginsNamesAllPackagesThatItInstalls() async throws {
+    try await with { state in
+      let packages = ["iptables", "containerd"].map {
+        Resource.package(Package(name: $0, manager: "apt", reason: "a test"))
+      }
+      let resources = [Self.first] + packages
+      let lines = resources.flatMap { step in
+        ["begin", "ok"].map { "kubewright-step \($0) \(step.id.token)\n" }
+      }
+      let host = ScriptedTransport(host: "a") { _ in
+        ScriptResult(exitCode: 0, standardOutput: lines.joined(), standardError: "")
+      }
+      let begun = Recording()
+      let events: EventSink = { if case .stepBegan(_, let text) = $0 { await begun.add(text) } }
+      try await applier([host], resources: resources, state: state, events: events).apply()
+      #expect(
+        await begun.entries == [
+          "installing file:/etc/first", "installing iptables, containerd (apt)",
+          "installing containerd (apt)",
+        ]
+      )
+    }
+  }
+
   @Test func otherHostsFinishTheStageAfterAFailure() async throws {
     try await with { state in
       let record = Recording()

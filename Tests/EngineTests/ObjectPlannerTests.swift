@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Components
 import Facts
 import Manifests
 import PKI
@@ -37,6 +38,56 @@ import Values
       facts: ["a": facts]
     )
     #expect(planner.hasOwnProxies == !isEKS)
+  }
+
+  /// Returns the add-ons of two workers that load these images; one without a list is skipped.
+  private func addons(images: [[String]], absent: Set<String> = []) throws -> [APIObject] {
+    var cluster = ClusterSpec(
+      name: "test",
+      kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 3)),
+      controlPlane: ControlPlaneSpec(endpoint: Endpoint(host: "127.0.0.1")),
+      hosts: ["a", "b"].map {
+        HostSpec(name: $0, ssh: nil, nodeIP: IPAddress(raw: 1), roles: [.worker])
+      }
+    )
+    cluster.addons.storage = .localPath
+    let hosts = zip(cluster.hosts, images).map { host, names in
+      let desired = names.map { ContainerImage(reference: $0, archive: "", engine: "", reason: "") }
+        .map { StagedResource(.workers, .image($0)) }
+      return HostState(host: host.name, desired: desired, observed: [:], changes: [])
+    }
+    let forwards = PortForwards(fleet: Fleet(members: []))
+    return try ObjectPlanner(
+      cluster: cluster,
+      podSubnets: [:],
+      clients: ClusterClients(cluster: cluster, pki: PKIBundle(), forwards: forwards),
+      hosts: hosts,
+      skipped: images.count == 2 ? [] : ["b"],
+      absent: absent
+    ).wanted(hasForeignDNS: false)[.addons] ?? []
+  }
+
+  @Test("a skipped worker counts for CoreDNS only if it is a node", arguments: [false, true])
+  func replicas(isAbsent: Bool) throws {
+    let deployment = try addons(images: [[]], absent: isAbsent ? ["b"] : [])
+      .first { $0.kind == "Deployment" && $0.title.contains("coredns") }
+    #expect(deployment?.content["spec"]?["replicas"]?.integer == (isAbsent ? 1 : 2))
+  }
+
+  private static let former = "registry.k8s.io/e2e-test-images/busybox:1.29-4"
+
+  @Test(
+    "volumes are made with an image that all nodes have, or else with the public one",
+    arguments: [
+      ([[ShellImage.delivered], [ShellImage.delivered]], ShellImage.delivered),
+      ([[ShellImage.delivered], []], ShellImage.published), ([[former], [former]], former),
+    ]
+  )
+  func shellImage(_ images: [[String]], _ chosen: String) throws {
+    let pods = try addons(images: images).compactMap {
+      $0.content["data"]?["helperPod.yaml"]?.string
+    }
+    #expect(pods.count == 1 && pods.allSatisfy { $0.contains(chosen) })
   }
 
   /// The API of 1.21 has neither the kind of `new` nor server-side apply that works.

@@ -3,6 +3,7 @@
 import Engine
 import Facts
 import Resources
+import Spec
 import Transport
 import Values
 
@@ -64,6 +65,10 @@ struct SimulatedAccess: HostAccess, Transport {
   func start(of service: String) async throws -> ServiceStart? {
     guard try await answering().runs(service) else { return nil }
     return ServiceStart(earliest: "1", latest: "1", age: .seconds(3600))
+  }
+
+  func proxySync(in network: NetworkSpec) async throws -> ProxySync {
+    try await answering().runs("kube-proxy") ? .synced : .silent
   }
 
   // MARK: Scripts

@@ -14,27 +14,39 @@ import Testing
   }
 
   @Test func allChecksPass() {
-    let log = "pod a ok\npod b ok\ndial itself ok\netcd a closed\nservice b ok\nend\n"
+    let log = "pod a ok\npod b ok\ndial itself ok\netcd a failed\nservice servers ok b\nend\n"
     #expect(verdicts(log) == [true, true, true, true, true])
     #expect(PodReport(log: log).isWhole)
   }
 
   @Test(arguments: [
-    ("pod a failed\npod b ok\ndial itself ok\netcd a closed\nservice b ok\nend", 0, "no answer"),
     (
-      "pod a ok\npod b ok\ndial itself failed\netcd a closed\nservice b ok\nend", 2,
+      "pod a failed\npod b ok\ndial itself ok\netcd a failed\nservice servers ok b\nend", 0,
+      "no answer"
+    ),
+    (
+      "pod a ok\npod b ok\ndial itself failed\netcd a failed\nservice servers ok b\nend", 2,
       "not reachable, so the checks of etcd prove nothing"
     ),
     (
-      "pod a ok\npod b ok\ndial itself ok\netcd a open\nservice b ok\nend", 3,
+      "pod a ok\npod b ok\ndial itself ok\netcd a ok\nservice servers ok b\nend", 3,
       "the port is open to pods"
     ),
-    ("pod a ok\npod b ok\ndial itself ok\netcd a closed\nservice - failed\nend", 4, "no answer"),
+    (
+      "pod a ok\npod b ok\ndial itself ok\netcd a failed\nservice servers failed\nend", 4,
+      "no answer"
+    ),
   ])
   func aBadAnswerFailsOnlyItsCheck(log: String, index: Int, detail: String) {
     let checks = PodReport(log: log).checks(of: questions, from: "pod on a")
     #expect(checks.indices.filter { !checks[$0].passed } == [index])
     #expect(checks[index].detail == detail)
+  }
+
+  @Test func aFailedCommandSaysWhy() {
+    let report = PodReport(log: "pod a failed timeout: can't execute '3'\nend\n")
+    let checks = report.checks(of: [.pod(node: "a")], from: "pod on a")
+    #expect(checks.map(\.detail) == ["no answer: timeout: can't execute '3'"])
   }
 
   @Test(arguments: ["", "end", "pod a", "\u{0}\u{1}", "wget: applet not found\n"])
@@ -44,7 +56,8 @@ import Testing
   }
 
   @Test func theSecondFamilyHasLinesOfItsOwn() {
-    let log = "pod a ok\nsecond pod a failed\nservice a failed\nsecond service b ok\nend\n"
+    let log =
+      "pod a ok\nsecond pod a failed\nservice servers failed\nsecond service servers ok b\nend\n"
     let report = PodReport(log: log)
     let asked = questions.filter(\.isOfFamily)
     #expect(asked == [.pod(node: "a"), .pod(node: "b"), .service])

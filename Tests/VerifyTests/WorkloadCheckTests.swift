@@ -26,7 +26,7 @@ import Values
     }
   )
 
-  private static func pods(dead: Set<String>) -> TestPods {
+  private static func pods(dead: Set<String>, offline: Set<String> = []) -> TestPods {
     let admin = Credential(certificate: "", key: Sensitive(""))
     let clients = ClusterClients(
       cluster: cluster,
@@ -44,12 +44,20 @@ import Values
       simulated: { _, _, _ in
         { method, path, body in
           let answer =
-            method == "POST" ? JSONValue.parse(body ?? []) : object(at: path, dead: dead)
+            method == "POST"
+            ? JSONValue.parse(body ?? []) : object(at: path, dead: dead, offline: offline)
           return SecureClient.Reply(status: 200, body: (answer ?? "ok").encoded)
         }
       }
     )
-    return TestPods(clients: clients, namespace: "n", image: "i", patience: .seconds(120))
+    var pods = TestPods(
+      clients: clients,
+      namespace: "n",
+      images: TestImages(loaded: [:]),
+      patience: .seconds(120)
+    )
+    pods.pullPatience = .zero
+    return pods
   }
 
   @Test(arguments: [3, 11, 250]) func checksGrowWithTheNumberOfNodes(_ count: Int) {
@@ -68,15 +76,28 @@ import Values
     #expect(names.allSatisfy { name in tried.count { $0 == name } == min(count, 10) })
   }
 
-  /// Servers run, except on dead nodes, and all other pods have succeeded.
-  private static func object(at path: String, dead: Set<String>) -> JSONValue {
+  /// Servers run, except on dead and offline nodes, and all other pods have succeeded.
+  private static func object(at path: String, dead: Set<String>, offline: Set<String>) -> JSONValue
+  {
     let name = path.split(separator: "/").last.map(String.init) ?? ""
     let node = name.split(separator: "-").last.map(String.init) ?? ""
     if path.hasPrefix("/api/v1/nodes/") {
       let ready: JSONValue = ["type": "Ready", "status": dead.contains(name) ? "Unknown" : "True"]
       return ["metadata": ["name": .string(name)], "status": ["conditions": [ready]]]
     }
+    if path.contains("/events?") {
+      let pull =
+        "Failed to pull image \"i\": rpc error: code = Unknown desc = failed to pull and unpack "
+        + "image \"i\": failed to do request: dial tcp: lookup for \(node): no such host"
+      let messages = [pull, "Error: ErrImagePull", pull, "Back-off pulling image \"i\""]
+      return ["items": .array(messages.map { ["message": .string($0)] })]
+    }
     guard path.hasPrefix("/api/v1/namespaces/n/pods/"), name != "log" else { return ["items": []] }
+    if offline.contains(node) {
+      let waiting: JSONValue = ["reason": "ImagePullBackOff", "message": "Back-off pulling image"]
+      let container: JSONValue = ["image": "i", "state": ["waiting": waiting]]
+      return ["status": ["phase": "Pending", "containerStatuses": [container]]]
+    }
     let running = dead.contains(node) ? "Pending" : "Running"
     return [
       "spec": ["nodeName": .string(node)],
@@ -88,13 +109,14 @@ import Values
 
   private func details(
     ready: Set<String>,
-    dead: Set<String> = []
+    dead: Set<String> = [],
+    offline: Set<String> = []
   ) async throws -> [String: String] {
-    let pods = Self.pods(dead: dead)
+    let pods = Self.pods(dead: dead, offline: offline)
     var workloads =
       WorkloadChecks(cluster: Self.cluster, pods: pods, ready: ready, patience: .zero)
     let checks = try await workloads.run()
-    #expect(Set(workloads.workers.map(\.name)) == ready.subtracting(dead))
+    #expect(Set(workloads.workers.map(\.name)) == ready.subtracting(dead).subtracting(offline))
     return Dictionary(
       checks.map { ("\($0.area) \($0.subject)", ($0.passed ? "ok: " : "FAILED: ") + $0.detail) },
       uniquingKeysWith: { first, _ in first }
@@ -115,6 +137,17 @@ import Values
     )
     #expect(details["scheduler places a pod"]?.hasPrefix("ok") == true)
     #expect(details["node containers on a"] != nil && details["node containers on b"] == nil)
+  }
+
+  @Test func anImageThatCannotBePulledIsReportedOnce() async throws {
+    let details = try await details(ready: ["a", "b", "c"], offline: ["b", "c"])
+    #expect(details["pod on a"] == "ok: running, 10.244.0.1")
+    #expect(details.filter { $0.value.contains("no such host") }.map(\.key) == ["pod on b, c"])
+    #expect(
+      details["pod on b, c"]?.hasPrefix(
+        "FAILED: cannot pull i: dial tcp: lookup for b: no such host; allow the nodes to reach"
+      ) == true
+    )
   }
 
   @Test func withoutAnyNodeEachCheckSaysWhy() async throws {

@@ -109,7 +109,8 @@ struct RestoreCommand: ConsoleCommand {
         "Replace all data in the API of \(session.cluster.name) on \(hosts)?",
         yes
       )
-      let checks = try await RestoreOperation(session, from: source, patience: .seconds(180)).run()
+      let checks = try await RestoreOperation(session, from: source, patience: spec.healthLimit)
+        .run()
       try await CheckReport(checks).print(console, .text)
     }
   }

@@ -22,14 +22,6 @@ struct UpCommand: ConsoleCommand {
   @Option(name: .shortAndLong, help: "Print text, or the applied plan as json.")
   var output: OutputFormat = .text
 
-  @Option(
-    help: ArgumentHelp(
-      "Wait this long after each stage for the cluster to become healthy.",
-      valueName: "seconds"
-    )
-  )
-  var patience: Int = 180
-
   @Flag(help: "Skip the checks of the running cluster at the end.")
   var noVerify = false
 
@@ -37,7 +29,7 @@ struct UpCommand: ConsoleCommand {
     try await arguments.spec.session(console, showsWarnings: true) { session in
       let operation = ApplyOperation(
         session,
-        patience: .seconds(patience),
+        patience: arguments.spec.healthLimit,
         verifies: !noVerify
       ) { plan in
         await console.show(plan: PlanText.render(plan, .brief))
@@ -46,7 +38,7 @@ struct UpCommand: ConsoleCommand {
       }
       let outcome = try await operation.run()
       try await outcome.report(output, console)
-      guard case .applied(let plan, _) = outcome, !plan.credentials.isEmpty,
+      guard case .applied(let plan, _, _) = outcome, !plan.credentials.isEmpty,
         let reminder = try await CertificatesOperation(session).reminder()
       else { return }
       await console.say(reminder)
@@ -61,22 +53,24 @@ extension ApplyOperation.Outcome {
     case .declined:
       await console.say("nothing was changed")
       throw ExitCode(1)
-    case .unchanged(let plan):
+    case .unchanged(let plan, let leftOut):
       await console.out(output == .json ? try jsonText(plan) : PlanText.render(plan, .brief))
-      guard plan.skipped.isEmpty else { throw ExitCode(1) }
-    case .applied(let plan, let checks):
+      guard let summary = leftOut.summary else { return }
+      await console.say("error: \(summary)")
+      throw ExitCode(1)
+    case .applied(let plan, let checks, let leftOut):
       if output == .json { await console.out(try jsonText(plan)) }
-      if !plan.skipped.isEmpty {
-        await console.say("left out:\n" + plan.skipped.joined(separator: "\n"))
-      }
-      if !checks.isEmpty {
-        try await CheckReport(checks).print(console, output == .json ? nil : .text)
-      }
+      let report = CheckReport(checks)
+      if !checks.isEmpty { try await report.show(console, output == .json ? nil : .text) }
       // kubectl needs the new certificate.
-      if plan.credentials.contains(where: { $0.hasPrefix("admin:") }) {
+      if report.hasPassed, plan.credentials.contains(where: { $0.hasPrefix("admin:") }) {
         await console.say("for kubectl, run `kubewright kubeconfig --merge`")
       }
-      guard plan.skipped.isEmpty else { throw ExitCode(1) }
+      if let summary = leftOut.summary {
+        await console.say((["left out:"] + leftOut.reasons).joined(separator: "\n"))
+        await console.say("error: \(summary)")
+      }
+      guard report.hasPassed, leftOut.summary == nil else { throw ExitCode(1) }
     }
   }
 }

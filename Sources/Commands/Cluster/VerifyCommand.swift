@@ -18,17 +18,9 @@ struct VerifyCommand: ConsoleCommand {
   @Flag(name: .shortAndLong, help: "List the checks that passed too.")
   var verbose = false
 
-  @Option(
-    help: ArgumentHelp(
-      "Wait this long for services that are starting and nodes that are not Ready.",
-      valueName: "seconds"
-    )
-  )
-  var patience: Int = 30
-
   func run(_ console: Console) async throws {
     try await arguments.spec.session(console) { session in
-      let operation = VerifyOperation(session, patience: .seconds(patience))
+      let operation = VerifyOperation(session, patience: arguments.spec.wait)
       try await CheckReport(try await operation.run(), isVerbose: verbose).print(console, output)
     }
   }
@@ -45,16 +37,23 @@ struct CheckReport {
     self.isVerbose = isVerbose
   }
 
-  /// Prints the results; without a format, only failed checks to standard error.
+  var hasPassed: Bool { checks.allSatisfy(\.passed) }
+
+  /// Shows the results.
   /// - Throws: `ExitCode(1)` if a check failed.
   func print(_ console: Console, _ format: OutputFormat?) async throws {
+    try await show(console, format)
+    guard hasPassed else { throw ExitCode(1) }
+  }
+
+  /// Prints the results; without a format, only failed checks to standard error.
+  func show(_ console: Console, _ format: OutputFormat?) async throws {
     let failed = checks.filter { !$0.passed }
     switch format {
     case .json: await console.out(try jsonText(checks))
     case .text: await console.out((isVerbose ? Self.table(of: checks) : areas) + summary)
     case nil: if !failed.isEmpty { await console.say(Self.table(of: failed) + summary) }
     }
-    guard failed.isEmpty else { throw ExitCode(1) }
   }
 
   /// A line for each area, and the checks that failed.
@@ -70,11 +69,16 @@ struct CheckReport {
     return Commands.table(rows) + (failed.isEmpty ? "" : "\n" + Self.table(of: failed))
   }
 
-  private static func table(of checks: [Check]) -> String {
-    Commands.table(
-      [["RESULT", "AREA", "CHECK", "SEEN"]]
-        + checks.map { [$0.passed ? "ok" : "FAILED", $0.area, $0.subject, $0.detail] }
-    )
+  /// Returns a row for each check; a long error appears only once.
+  static func table(of checks: [Check]) -> String {
+    var told: [String: String] = [:]
+    let rows = checks.map { check in
+      let first = told[check.detail]
+      if first == nil, !check.passed, check.detail.count > 80 { told[check.detail] = check.subject }
+      let seen = first.map { "the same as for \"\($0)\"" } ?? check.detail
+      return [check.passed ? "ok" : "FAILED", check.area, check.subject, seen]
+    }
+    return Commands.table([["RESULT", "AREA", "CHECK", "SEEN"]] + rows)
   }
 
   private var summary: String {

@@ -15,6 +15,8 @@ actor Console {
   private let live: Bool
   private var statusLine = ""
   private var lastLogged = ContinuousClock.now
+  /// What runs now, for a log file; the next permanent line ends it.
+  private var activity: String?
 
   /// If a log file gets no new line for longer, the run seems to hang.
   private static let longestSilence = Duration.seconds(30)
@@ -28,17 +30,27 @@ actor Console {
     clear()
     Self.write("[\(elapsed)] \(text)\n", to: STDERR_FILENO)
     lastLogged = .now
+    activity = nil
     redraw()
   }
 
-  /// Replaces the status line; without a terminal, writes a permanent line after a long silence.
-  func status(_ text: String, _ meter: Meter? = nil) {
-    guard live else {
-      if ContinuousClock.now - lastLogged >= Self.longestSilence {
-        log("  " + text + (meter.map { ": \($0.text)" } ?? ""))
-      }
-      return
+  /// Notes what runs now, for `breakSilence`.
+  func continues(_ text: String) {
+    if !live { activity = text }
+  }
+
+  /// Without a terminal, says what runs after each long silence, until the task is cancelled.
+  func breakSilence() async {
+    while !live, (try? await Task.sleep(for: .seconds(1))) != nil {
+      guard let text = activity, .now - lastLogged >= Self.longestSilence else { continue }
+      log("  " + text)
+      activity = text
     }
+  }
+
+  /// Replaces the status line; without a terminal, it appears only after a long silence.
+  func status(_ text: String, _ meter: Meter? = nil) {
+    guard live else { return continues(text + (meter.map { ": \($0.text)" } ?? "")) }
     clear()
     statusLine = (meter.map { "\($0.bar) \($0.text)  " } ?? "") + text
     redraw()
@@ -46,14 +58,14 @@ actor Console {
 
   /// Writes plain text to standard error.
   func say(_ text: String) {
-    clear()
-    statusLine = ""
+    finish()
     Self.write(text.hasSuffix("\n") ? text : text + "\n", to: STDERR_FILENO)
   }
 
   /// Writes a result to standard output; `replacing`: in place of what a terminal shows.
   func out(_ text: String, replacing: Bool = false) {
     clear()
+    activity = nil
     // Moves the cursor to the top, and clears what is below.
     if replacing, isatty(STDOUT_FILENO) == 1 { Self.control("\u{1B}[H\u{1B}[J", STDOUT_FILENO) }
     Self.write(text.hasSuffix("\n") ? text : text + "\n", to: STDOUT_FILENO)
@@ -71,6 +83,7 @@ actor Console {
 
   func finish() {
     clear()
+    activity = nil
     statusLine = ""
   }
 

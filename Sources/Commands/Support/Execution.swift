@@ -24,6 +24,8 @@ func execute<Result: Sendable>(
 ) async throws -> Result {
   let console = Console()
   let work = Task { try await body(console) }
+  let heartbeat = Task { await console.breakSilence() }
+  defer { heartbeat.cancel() }
   let sources = [SIGINT, SIGTERM, SIGHUP].map { number in
     signal(number, SIG_IGN)
     let source = DispatchSource.makeSignalSource(signal: number, queue: .global())

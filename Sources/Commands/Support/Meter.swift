@@ -7,11 +7,14 @@ struct Meter: Sendable {
   /// How long it has taken; nil if its parts take different times, so that nobody can say how long the
   /// rest takes.
   var elapsed: Duration?
+  /// What it counts, if a share would mislead: `steps`.
+  var unit: String?
 
   private var share: Double { total > 0 ? min(1, Double(done) / Double(total)) : 0 }
 
-  /// `48 %, 12 s left`.
+  /// `48 %, 12 s left`, or `3 of 60 steps done`.
   var text: String {
+    if let unit { return "\(done) of \(total) \(unit) done" }
     let percent = "\(Int(share * 100)) %"
     // The first moments tell too little.
     guard let elapsed, elapsed >= .seconds(2), share >= 0.02, share < 1 else { return percent }

@@ -17,7 +17,7 @@ actor Progress {
   private let console: Console
   private var done: [String: Int] = [:]
   /// The steps on hosts in the current stage.
-  private var steps = 0
+  private var steps = StepProgress()
   /// The bytes that each host has received, and all that it needs.
   private var uploads: [String: (sent: Int, total: Int)] = [:]
   /// When each transfer or build began.
@@ -31,15 +31,18 @@ actor Progress {
     switch event {
     case .phase(let name):
       await console.log(name)
+      await console.continues("\(name): still running")
     case .hostDone: return
     case .stageBegan(let stage, let hosts, let steps):
       done = [:]
-      self.steps = steps
+      self.steps = StepProgress(total: steps)
       uploads = [:]
       begins = [:]
       await console.log(
         "stage \(stage.rawValue)" + (hosts.isEmpty ? "" : ": \(hosts.joined(separator: ", "))")
       )
+    case .removalBegan(let steps):
+      self.steps = StepProgress(total: steps)
     case .uploading(let host, let sent, let total):
       uploads[host] = (sent, total)
       let bytes = uploads.values.reduce(into: (sent: 0, total: 0)) {
@@ -51,11 +54,14 @@ actor Progress {
       )
     case .uploadDone(let host, let name):
       await console.log("  \(host): uploaded \(name)")
+    case .stepBegan(let host, let activity):
+      steps.begin(activity, on: host)
     case .stepDone(let host, let step):
       done[host, default: 0] += 1
-      let all = done.values.reduce(0, +)
-      await console.status("\(host): \(step)", Meter(done: all, total: max(steps, all)))
+      steps.end(on: host)
+      if steps.text == nil { await console.status("\(host): done: \(step)", steps.meter) }
     case .stepFailed(let host, let step, let message):
+      steps.end(on: host)
       await console.log("  \(host): \(step) FAILED: \(message)")
     case .waiting(let what, let detail):
       await console.status("waiting until \(what): \(detail)")
@@ -67,6 +73,7 @@ actor Progress {
     case .note(let text):
       await console.log(text)
     }
+    if let text = steps.text { await console.status(text, steps.meter) }
   }
 
   private func meter(_ work: String, _ done: Int, of total: Int) -> Meter {

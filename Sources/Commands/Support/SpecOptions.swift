@@ -24,7 +24,26 @@ struct SpecOptions: ParsableArguments {
   )
   var sshConfig: String?
 
+  @Option(
+    name: .customLong("patience"),
+    help: ArgumentHelp(
+      "Wait this long for slow hosts and services.",
+      discussion: "Sets the wait for a healthy cluster (default: 180; for verify: 30), and raises "
+        + "every shorter limit for SSH, scripts on hosts and test pods.",
+      valueName: "seconds"
+    )
+  )
+  var seconds: Int?
+
   var path: String { file ?? "cluster.yaml" }
+
+  /// The value of --patience; more than a week would overflow ssh's settings.
+  var wait: Duration? { seconds.map { .seconds(min(max(0, $0), 7 * 86_400)) } }
+
+  /// How long a stage may take to become healthy.
+  var healthLimit: Duration { wait ?? Gate.defaultPatience }
+
+  private var patience: Patience { Patience(wait ?? .zero) }
 
   /// Reads and validates the spec, and prints its errors.
   ///
@@ -68,6 +87,7 @@ struct SpecOptions: ParsableArguments {
       state: StateFolder(besideSpec: path, cluster: spec.name),
       artifacts: ArtifactStore(cache: cacheFolder() + "/artifacts", own: ownProgram()),
       needsRelease: needsRelease,
+      patience: patience,
       fleet: { fleet($0, passwords) },
       events: { await progress.show($0) },
       artifactEvents: { await progress.show($0) },
@@ -81,7 +101,11 @@ struct SpecOptions: ParsableArguments {
         guard let ssh = host.ssh else {
           return Fleet.Member(
             spec: host,
-            transport: LocalTransport(host: host.name, askPassword: passwords.ask)
+            transport: LocalTransport(
+              host: host.name,
+              patience: patience,
+              askPassword: passwords.ask
+            )
           )
         }
         return Fleet.Member(
@@ -97,6 +121,7 @@ struct SpecOptions: ParsableArguments {
               jump: ssh.jump,
               configFile: sshConfig
             ),
+            patience: patience,
             askPassword: passwords.ask
           )
         )

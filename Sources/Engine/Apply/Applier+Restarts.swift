@@ -36,6 +36,8 @@ extension Applier {
     let others = survey.workers.filter {
       !changing.contains($0) && !patched.contains("node/\(gate.nodeName(of: $0))")
     }
+    let changed = await journal.unfinished(.workers)
+    try await awaitProxies(on: others.filter(changed.contains))
     let awaitsNetwork = gate.awaitsNetwork || objects.bringsNetwork
     func problems(_ nodes: [String: NodeStatus]) -> [String: String] {
       nodes.compactMapValues { node in
@@ -46,7 +48,6 @@ extension Applier {
     guard let unready = try? await problems(gate.nodes(of: others)), !unready.isEmpty else {
       return
     }
-    let changed = await journal.unfinished(.workers)
     let broken = unready.keys.filter(changed.contains).sorted()
     guard !broken.isEmpty else { return }
     let what =

@@ -81,6 +81,7 @@ package struct Applier: Sendable {
         try await etcd?.promote(batch.map(\.host), events)
         try await pass(stage.stage, hosts: part(of: batch, in: stage.stage))
         try await awaitReports(of: nodes)
+        try await awaitProxies(on: batch.filter { $0.proxyAction == .restart }.map(\.host))
         if stage.stage == .workers { try await confirmCredentials(of: batch) }
         try await open(drained)
         try await awaitReturn(of: pods)
@@ -186,6 +187,8 @@ package struct Applier: Sendable {
       )
       return
     }
+    // All workers may have been left out.
+    guard !survey.workers.isEmpty || survey.skipped.isEmpty else { return }
     let watch = RolloutWatch(clients: gate.clients, objects: try await objects.workloads())
     guard await !watch.isEmpty else { return }
     do {
@@ -220,6 +223,9 @@ package struct Applier: Sendable {
     let patched = stages.contains { $0.stage == .nodes }
     let nodes = survey.workers.filter { patched || touched.contains($0) }
     if !nodes.isEmpty { try await pass(.nodes, hosts: nodes) }
+    // A new kube-proxy holds up no other host, so it may start while the run goes on.
+    let started = stages.flatMap(\.hosts).filter { [.create, .start].contains($0.proxyAction) }
+    try await awaitProxies(on: started.map(\.host))
   }
 
   private func apply(_ plan: HostPlan, stage: Stage, on member: Fleet.Member) async throws {
@@ -236,7 +242,9 @@ package struct Applier: Sendable {
     let steps = StepRecord()
     let result = try await member.access.apply(request, events) { event in
       switch event.phase {
-      case .begin: return
+      case .begin:
+        let activity = StepActivity.of(event.id, in: request)
+        await events(.stepBegan(host: plan.host, activity: activity))
       case .ok:
         await steps.done(event.id)
         await journal.add(

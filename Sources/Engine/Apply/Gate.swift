@@ -3,6 +3,7 @@
 import ClusterAPI
 package import Components
 import Spec
+import Transport
 import Values
 
 /// Waits until the work of a stage is healthy, and reports meanwhile why it is not.
@@ -20,9 +21,12 @@ package struct Gate: Sendable {
   /// Whether the user installs the pod network after `up`, so that nodes need not be Ready.
   package let awaitsNetwork: Bool
 
+  /// The time limit of a gate unless the user sets one.
+  package static let defaultPatience = Duration.seconds(180)
+
   package init(
     clients: ClusterClients,
-    patience: Duration = .seconds(180),
+    patience: Duration = defaultPatience,
     grace: Duration = .seconds(10),
     watchInterval: Duration = .seconds(3),
     nodeNames: [String: String] = [:],
@@ -184,10 +188,13 @@ package struct Gate: Sendable {
         nextWatch = clock.now + watchInterval
       }
       guard lastingProblem == nil, clock.now < begin + patience else {
+        // Callers replace the remedy with their own.
+        let more =
+          lastingProblem == nil ? " (\(Patience.option(beyond: patience)) waits longer)" : ""
         throw Failure(
           .deadline,
           host: host,
-          "gave up after waiting \((clock.now - begin).components.seconds) s until \(what)",
+          "gave up after waiting \((clock.now - begin).components.seconds) s until \(what)\(more)",
           why: [lastingProblem, latest].compactMap(\.self).joined(separator: "\n"),
           remedy: Applier.continueRemedy
         )

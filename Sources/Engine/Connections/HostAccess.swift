@@ -3,6 +3,7 @@
 import EKSJoin
 package import Facts
 package import Resources
+package import Spec
 package import Transport
 package import Values
 
@@ -41,6 +42,9 @@ package protocol HostAccess: Sendable {
 
   /// When a service started; nil if it does not run.
   func start(of service: String) async throws -> ServiceStart?
+
+  /// Whether kube-proxy has written its rules for all IP families of `network`.
+  func proxySync(in network: NetworkSpec) async throws -> ProxySync
 }
 
 /// A host that runs scripts over its transport.
@@ -137,5 +141,9 @@ package struct ScriptedHost: HostAccess {
 
   package func start(of service: String) async throws -> ServiceStart? {
     ServiceStart(answer: try await read(ServiceStart.script(for: service)).standardOutput)
+  }
+
+  package func proxySync(in network: NetworkSpec) async throws -> ProxySync {
+    ProxySync(answer: try await read(ProxySync.script()).standardOutput, network: network)
   }
 }

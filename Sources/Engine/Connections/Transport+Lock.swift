@@ -9,11 +9,10 @@ extension Transport {
   /// How long to wait for the script of another run.
   ///
   /// A script whose connection broke ends at its next output, which may take a long step.
-  private static var patience: Duration { .seconds(120) }
+  private var lockLimit: Duration { patience.limit(.seconds(120)) }
 
   /// Runs a script that changes the host, after those of other runs have ended.
-  /// - Throws: `Failure` (`locked`) if another run takes longer than two minutes; the errors of
-  ///   `Transport.run`.
+  /// - Throws: `Failure` (`locked`) if another run takes too long; the errors of `Transport.run`.
   package func runLocked(
     _ script: String,
     deadline: Duration,
@@ -21,7 +20,7 @@ extension Transport {
     onLine: @Sendable (String) async -> Void
   ) async throws -> ScriptResult {
     let clock = ContinuousClock()
-    let end = clock.now + Self.patience
+    let end = clock.now + lockLimit
     while true {
       let result = try await run(script: script, deadline: deadline, onLine: onLine)
       guard result.exitCode == HostScript.busyExitCode else { return result }
@@ -31,7 +30,9 @@ extension Transport {
           host: host,
           "another run is changing this host",
           why: result.standardError,
-          remedy: "wait until it ends, or end that process on the host; then run the command again"
+          remedy: "wait until it ends, or end that process on the host; then run the command again "
+            + "(this run waited \(lockLimit.components.seconds) s; "
+            + "\(Patience.option(beyond: lockLimit)) waits longer)"
         )
       }
       await events(

@@ -24,6 +24,8 @@ package protocol ControlPlane: Sendable {
   var podSubnets: [String: PerFamily<CIDR>] { get }
   /// The nodes that are not hosts of the spec.
   var otherNodes: [OtherNode] { get }
+  /// The names of the nodes that have registered; nil if that is unknown.
+  var nodes: Set<String>? { get }
   /// The changes to etcd's members; nil if EKS runs etcd, or without a survey.
   var etcd: EtcdMembers? { get }
   /// The release that the cluster runs; nil if that is unknown.

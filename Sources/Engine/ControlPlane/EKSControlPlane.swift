@@ -27,6 +27,7 @@ struct EKSControlPlane: ControlPlane {
   var hasExpired: Bool { false }
   var hasHiddenMember: Bool { false }
   var podSubnets: [String: PerFamily<CIDR>] { [:] }
+  var nodes: Set<String>? { nil }
   var otherNodes: [OtherNode] { [] }
   var etcd: EtcdMembers? { nil }
   var release: KubernetesVersion? { nil }

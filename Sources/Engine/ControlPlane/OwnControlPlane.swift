@@ -22,6 +22,7 @@ struct OwnControlPlane: ControlPlane {
   let store: any CredentialStore
   var hasExpired = false
   var hasHiddenMember = false
+  var nodes: Set<String>?
 
   var authority: Digest? { credentials.bundle.owner }
   var newCredentials: [String] { credentials.changes.map(\.description) }
@@ -100,7 +101,8 @@ extension Surveyor {
       clients: clients,
       store: inputs.credentials,
       hasExpired: try !inputs.credentials.expiredAuthorities(isReplaced: true).isEmpty,
-      hasHiddenMember: hasHiddenMember(facts)
+      hasHiddenMember: hasHiddenMember(facts),
+      nodes: running?.nodes.map { Set($0.map(\.name)) }
     )
   }
 

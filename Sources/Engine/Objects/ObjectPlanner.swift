@@ -28,7 +28,7 @@ package struct ObjectPlanner: Sendable {
   /// `managed` has the labels and taints that earlier runs set, by host name.
   ///
   /// `hosts` tells which images the nodes have without a registry. Nodes of `skipped` hosts stay as
-  /// they are.
+  /// they are, and those of `absent` hosts do not exist.
   package init(
     cluster: ClusterSpec,
     manifests: [APIObject]? = [],
@@ -38,6 +38,7 @@ package struct ObjectPlanner: Sendable {
     facts: [String: HostFacts] = [:],
     hosts: [HostState] = [],
     skipped: Set<String> = [],
+    absent: Set<String> = [],
     keepsOthers: Bool = false
   ) {
     self.keepsOthers = keepsOthers
@@ -49,16 +50,17 @@ package struct ObjectPlanner: Sendable {
     self.manifests = manifests
     self.clients = clients
     let workers = cluster.hosts(with: .worker)
-    let image = ResourceID(kind: ContainerImage.kind, name: ShellImage.delivered)
-    let withImage = hosts.filter { $0.desired.contains { $0.resource.id == image } }.map(\.host)
+    let reached = Set(workers.map(\.name)).subtracting(skipped)
+    let shellImages = hosts.filter { reached.contains($0.host) }
+      .reduce(Set(ShellImage.usable)) { $0.intersection($1.preloadedImages) }
     addons = clients.pki.map { pki in
       AddonContext(
         cluster: cluster,
         pki: pki,
         hasNameServers: workers.allSatisfy { facts[$0.name]?.hasNameServer != false },
         nodesWithoutDisk: Set(workers.filter { $0.losesDisk(by: facts[$0.name]) }.map(\.name)),
-        shellImage: Set(workers.map(\.name)).subtracting(skipped).isSubset(of: withImage)
-          ? ShellImage.delivered : ShellImage.published
+        shellImage: ShellImage.best(of: shellImages),
+        absent: absent
       )
     }
     var working = cluster

@@ -3,6 +3,7 @@
 import ClusterAPI
 import Manifests
 import PKI
+import Transport
 import Values
 
 /// Replaces all pods that a controller made, as their own rollout strategy says.
@@ -112,7 +113,8 @@ package struct WorkloadRestart: Sendable {
             .deadline,
             "\(stuck.count) workloads have not restarted, so their pods do not \(purpose.rawValue) yet",
             why: Self.list(stuck.map(\.description), by: "\n"),
-            remedy: "repair them, then run the same command again"
+            remedy: "repair them, then run the same command again (none made progress for "
+              + "\(patience.components.seconds) s; \(Patience.option(beyond: patience)) waits longer)"
           )
         }
         return Dictionary(uniqueKeysWithValues: waiting.map { ($0.path, $0.description) })

@@ -31,6 +31,7 @@ package struct HostRemoval: Sendable {
   /// - Throws: `Failure` or `Failures`; running it again continues.
   package func run() async throws {
     for host in hosts { try await report(host.name, nodes.prepare(host.name)) }
+    await events(.removalBegan(steps: hosts.reduce(0) { $0 + $1.manifest.count }))
     _ = try await fleet.all(of: hosts.map(\.name)) { member in
       guard let host = hosts.first(where: { $0.name == member.spec.name }) else { return }
       try await reset(host, member.access)
@@ -51,7 +52,8 @@ package struct HostRemoval: Sendable {
         await report(host.name, event.message.isEmpty ? nil : event.message)
       case .fail:
         await events(.stepFailed(host: host.name, step: step, message: event.message))
-      case .begin: return
+      case .begin:
+        await events(.stepBegan(host: host.name, activity: StepActivity.of(event.id, .remove)))
       }
     }
     guard result.exitCode == 0 else {

@@ -17,6 +17,8 @@ package struct Survey: Sendable {
   package var plan: ClusterPlan
   /// Workers that this run leaves out, because they do not work.
   package var skipped: Set<String> = []
+  /// Those of `skipped` that are known to have no node.
+  package var absent: Set<String> = []
   /// Whether the cluster does not answer, so that a later survey may find more.
   package var isPartial = false
   /// The hosts that have left the spec, and leave the cluster after the plan; nil if there are none.

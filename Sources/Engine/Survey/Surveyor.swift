@@ -107,6 +107,9 @@ package struct Surveyor: Sendable {
     var registryFiles: RegistryFiles
     /// Workers that do not work, with the reason.
     var skipped: [String: Failure]
+
+    /// Those of them that are known to have no node.
+    var absent: Set<String> { controlPlane.nodes.map(Set(skipped.keys).subtracting) ?? [] }
   }
 
   /// The same surveyor for another step of an upgrade.
@@ -164,7 +167,8 @@ package struct Surveyor: Sendable {
       hosts: hosts,
       objects: objects,
       plan: plan,
-      skipped: Set(skipped.keys)
+      skipped: Set(skipped.keys),
+      absent: found.absent
     )
   }
 
@@ -179,6 +183,7 @@ package struct Surveyor: Sendable {
       facts: found.facts,
       hosts: hosts,
       skipped: Set(found.skipped.keys),
+      absent: found.absent,
       keepsOthers: keepsObjects
     )
   }

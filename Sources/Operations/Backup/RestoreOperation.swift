@@ -77,7 +77,7 @@ package struct RestoreOperation: Sendable {
     )
     guard verifies else { return [] }
     await session.events(.phase("verify"))
-    return try await VerifyOperation(session, patience: Verifier.defaultPatience).run()
+    return try await VerifyOperation(session).run()
   }
 
   /// Starts the cluster with the restored data; returns whether it had lost nodes.

@@ -3,6 +3,7 @@
 import ClusterAPI
 import Engine
 import PKI
+import Transport
 import Values
 
 /// The tokens of service accounts in secrets, which never expire.
@@ -43,7 +44,9 @@ struct StoredTokens: Sendable {
           .deadline,
           "\(old.count) secrets have no new token yet",
           why: old.prefix(10).map(\.title).joined(separator: "\n"),
-          remedy: "see whether the controller manager works, then run the same command again"
+          remedy: "see whether the controller manager works, then run the same command again "
+            + "(no secret got a token for \(patience.components.seconds) s; "
+            + "\(Patience.option(beyond: patience)) waits longer)"
         )
       }
       before = old.count

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Engine
+
+/// The steps that hosts run in one stage.
+struct StepProgress: Sendable {
+  /// Zero if the number is not known.
+  private let total: Int
+  private var done = 0
+  /// What each host does at the moment.
+  private var running: [String: String] = [:]
+
+  /// As many different activities fit into a line.
+  private static let mostActivities = 3
+
+  init(total: Int = 0) {
+    self.total = total
+  }
+
+  mutating func begin(_ activity: String, on host: String) { running[host] = activity }
+
+  /// Counts the step that `host` has begun, if there is one.
+  mutating func end(on host: String) {
+    if running.removeValue(forKey: host) != nil { done += 1 }
+  }
+
+  /// `a, b: installing iptables (apt); c: starting unit:etcd.service`; nil if no step runs.
+  var text: String? {
+    let groups = Dictionary(grouping: running.sorted { $0.key < $1.key }, by: \.value)
+      .map { "\(ShortList.of($0.value.map(\.key))): \($0.key)" }.sorted()
+    guard !groups.isEmpty else { return nil }
+    return groups.prefix(Self.mostActivities).joined(separator: "; ")
+      + (groups.count > Self.mostActivities ? "; …" : "")
+  }
+
+  var meter: Meter? { total > 0 ? Meter(done: done, total: max(total, done), unit: "steps") : nil }
+}

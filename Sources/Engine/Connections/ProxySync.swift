@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+import Values
+
+/// Whether kube-proxy on a host has written the rules for services since it started.
+///
+/// Its health port cannot tell. It answers 200 from the start, and gives the current time as
+/// `lastUpdated`. Source: pkg/proxy/healthcheck and pkg/proxy/metrics of Kubernetes.
+package enum ProxySync: Sendable, Equatable {
+  case synced
+  /// It answers, but has not written its rules yet.
+  case pending
+  /// It does not answer on its metrics port.
+  case silent
+  /// The host has no program that could ask it.
+  case unknown
+
+  /// Returns the script that asks kube-proxy for its metrics.
+  static func script(port: Int = 10249) -> String {
+    Shell.library(PackageResources.proxy_sync_sh) + "\nproxy_sync \(port)\n"
+  }
+
+  /// Reads the script's output, for a cluster with this network.
+  init(answer: String, network: NetworkSpec) {
+    let lines = answer.split(separator: "\n").map { $0.split(separator: " ") }
+    guard lines.first == ["answered"] else {
+      self = lines.first == ["unknown"] ? .unknown : .silent
+      return
+    }
+    func value(_ name: String) -> Double? {
+      lines.first { $0.count == 2 && $0[0] == "kubeproxy_sync_proxy_rules_\(name)" }
+        .flatMap { Double($0[1]) }
+    }
+    let isSynced = network.byFamily.allSatisfy { family in
+      // Newer releases have a time for each IP family, and none before the first success.
+      let label = "{ip_family=\"\(family.isIPv6 ? "IPv6" : "IPv4")\"}"
+      if let time = value("last_timestamp_seconds" + label) ?? value("last_timestamp_seconds") {
+        return time > 0
+      }
+      // The oldest only count attempts. The first gives up, with services or endpoints missing.
+      return (value("latency_microseconds_count") ?? 0) >= 2
+    }
+    // That mode has no such metrics.
+    self = isSynced || network.proxyMode == .userspace ? .synced : .pending
+  }
+}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// The user's wish to wait longer: no time limit is shorter than `least`.
+///
+/// Each limit has a default that suits ordinary machines. `--patience` raises all of them for slow
+/// ones.
+package struct Patience: Sendable, Equatable {
+  private let least: Duration
+
+  /// Leaves every limit at its default.
+  package static let standard = Self(.zero)
+
+  package init(_ least: Duration) {
+    self.least = least
+  }
+
+  /// Returns the limit whose default is `usual`.
+  package func limit(_ usual: Duration) -> Duration { max(usual, least) }
+
+  /// Returns the option that raises a limit which has run out: `--patience 120`.
+  package static func option(beyond limit: Duration) -> String {
+    "--patience \(max(60, 2 * limit.components.seconds))"
+  }
+}
+
+/// The time limits of an SSH connection.
+struct SSHLimits: Sendable {
+  /// For TCP, key exchange and login together.
+  let login: Duration
+  /// How long the host of an open connection may be silent.
+  private let leastSilence: Duration
+
+  /// The pause between two keep-alive messages, in seconds.
+  static let aliveInterval: Int64 = 10
+
+  init(_ patience: Patience = .standard) {
+    login = patience.limit(.seconds(60))
+    leastSilence = patience.limit(.seconds(30))
+  }
+
+  /// For TCP and key exchange, in seconds; it stays short, because every dead host costs it.
+  var connect: Int64 { login.components.seconds / 6 }
+
+  /// How many keep-alive messages may go unanswered.
+  var aliveCount: Int64 {
+    (leastSilence.components.seconds + Self.aliveInterval - 1) / Self.aliveInterval
+  }
+
+  /// How long keep-alive messages may go unanswered.
+  var silence: Duration { .seconds(aliveCount * Self.aliveInterval) }
+}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+import Values
+
+/// The script of a pod that runs its tests at the same time, and prints a line for each.
+///
+/// `PodReport` reads these lines.
+struct ClientScript {
+  /// The functions of client.sh.
+  static let functions = Shell.library(PackageResources.client_sh) + "\n"
+
+  /// How often a test is tried; services and their names are new, and need some seconds.
+  private let tries: Int
+  private var tests: [String] = []
+
+  init(tries: Int = 20) {
+    self.tries = tries
+  }
+
+  var text: String { Self.functions + tests.map { "{ \($0); } &\n" }.joined() + "wait\necho end\n" }
+
+  /// Returns the script of a server that answers with the name of its node.
+  static func server(on node: String, folder: String = "/tmp/www") -> String {
+    Shell.library(PackageResources.server_sh) + "\nserve \(Shell.command([folder, node]))\n"
+  }
+
+  private func report(
+    _ question: PodReport.Question,
+    mark: String = "",
+    tries: Int? = nil,
+    _ command: String...
+  ) -> String {
+    let label = mark + question.words.joined(separator: " ")
+    return Shell.command(["report", label, String(tries ?? self.tries)] + command)
+  }
+
+  private static func url(_ address: String, _ rest: String) -> String {
+    "http://\(IPAddress(address)?.host ?? address)\(rest)"
+  }
+
+  /// Connects to the server pod on `node`, and asks it for this pod's address.
+  mutating func reach(_ node: String, at addresses: PerFamily<String>) {
+    for (mark, address) in zip(PodReport.marks, addresses.all) {
+      let (page, peer) = (Self.url(address, ":8080/"), Self.url(address, ":8080/cgi-bin/peer"))
+      tests.append(
+        report(.pod(node: node), mark: mark, "fetch", page, node) + " && "
+          + report(.source(node: node), mark: mark, tries: min(tries, 5), "fetch", peer)
+      )
+    }
+  }
+
+  /// Prints the addresses of this pod.
+  mutating func listAddresses() { tests.append(report(.addresses, tries: 1, "addresses")) }
+
+  mutating func reachService(at addresses: PerFamily<String>) {
+    for (mark, address) in zip(PodReport.marks, addresses.all) {
+      tests.append(report(.service, mark: mark, "fetch", Self.url(address, ":80/")))
+    }
+  }
+
+  /// Connects to etcd on `members`.
+  ///
+  /// A closed port proves something only if the same test finds an open one, that of `server`.
+  mutating func dial(_ members: [HostSpec], besides server: String) {
+    guard !members.isEmpty else { return }
+    tests.append(report(.dial, "dial", server, "8080"))
+    tests += members.map {
+      report(.etcd(host: $0.name), tries: 1, "dial", $0.nodeIP.description, "2379")
+    }
+  }
+
+  /// Resolves a name outside the cluster, only once, because many clusters cannot.
+  mutating func resolveOutside() {
+    tests.append(report(.outside, tries: 1, "ask_udp", NameQuery.outside))
+  }
+
+  /// Asks the cluster's DNS, and connects to the servers by the name of their service.
+  mutating func resolve(_ queries: [NameQuery], in network: NetworkSpec) {
+    let server = network.dnsServiceAddress.description
+    // AAAA and A in octal (RFC 3596, 2.1).
+    let type = network.isIPv6 ? "034" : "001"
+    tests += queries.map { query in
+      switch query.transport {
+      case .udp: report(.name(query), "ask_udp", query.name, server)
+      case .tcp: report(.name(query), "ask_tcp", query.name, server, type)
+      }
+    }
+    tests.append(report(.serviceName, "fetch", "http://servers/"))
+  }
+}

@@ -1,0 +1,74 @@
+# shellcheck shell=sh
+# SPDX-License-Identifier: Apache-2.0
+# The tests of a client pod, in an image that has /bin/busybox.
+
+bb() { /bin/busybox "$@"; }
+
+# Up to BusyBox 1.29, timeout takes the seconds as an option.
+option=-t
+if bb timeout 60 /bin/busybox true 2>/dev/null; then option=''; fi
+
+# within SECONDS APPLET ARGUMENT...
+within() {
+  seconds=$1
+  shift
+  bb timeout $option "$seconds" /bin/busybox "$@" && return
+  [ $? -lt 128 ] || echo "timed out after $seconds s" >&2
+  return 1
+}
+
+# report LABEL TRIES COMMAND...: prints the label, `ok` or `failed`, and the command's last line.
+report() {
+  label=$1 tries=$2 verdict=ok
+  shift 2
+  until said=$("$@" 2>&1); do
+    tries=$((tries - 1))
+    [ "$tries" -gt 0 ] || { verdict=failed; break; }
+    bb sleep 0.5
+  done
+  echo "$label $verdict ${said##*
+}"
+  [ "$verdict" = ok ]
+}
+
+# fetch URL [TEXT]: prints a page, which must have this text or else any.
+fetch() {
+  page=$(within 3 wget -q -O - "$1") || return 1
+  [ -n "$page" ] || { echo 'the page is empty'; return 1; }
+  [ "$page" = "${2:-$page}" ] || { echo "another server answered: $page"; return 1; }
+  echo "$page"
+}
+
+# dial ADDRESS PORT
+dial() { bb nc -w 3 "$1" "$2" </dev/null >/dev/null; }
+
+# addresses: prints those of this pod in one line, with their prefix lengths.
+addresses() {
+  list=$(bb ip -o addr) || return 1
+  # shellcheck disable=SC2016 # a field of awk
+  echo "$list" | bb awk '{ printf "%s ", $4 }'
+}
+
+# ask_udp NAME [SERVER]: succeeds if the answer has an address.
+ask_udp() {
+  answer=$(within 3 nslookup "$@" 2>&1)
+  case $answer in
+    *Name:*Address*) ;;
+    *) echo "$answer"; return 1 ;;
+  esac
+}
+
+# ask_tcp NAME SERVER TYPE: nslookup has only UDP, so this sends the bytes of a query (RFC 1035, 4.1
+# and 4.2.2). The type has three octal digits. The tenth byte of the reply is the number of answers.
+# shellcheck disable=SC2016,SC2059 # a field of awk, and bytes in formats
+ask_tcp() {
+  count=$( {
+    printf "\\000\\$(printf %03o $((${#1} + 18)))"
+    printf '\022\064\001\000\000\001\000\000\000\000\000\000'
+    (IFS=.; for part in $1; do printf "\\$(printf %03o ${#part})%s" "$part"; done)
+    printf "\\000\\000\\$3\\000\\001"
+    bb sleep 1
+  } | within 3 nc "$2" 53 | bb dd bs=1 count=10 2>/dev/null | bb od -An -v -tu1 | bb awk '{ print $10 }')
+  [ "$count" != 0 ] || echo 'the answer has no address'
+  [ "${count:-0}" -gt 0 ]
+}

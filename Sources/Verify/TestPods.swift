@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Engine
+import Transport
+import Values
+
+/// Creates test pods in a namespace, waits for them, and reads their logs.
+struct TestPods: Sendable {
+  /// The start of the name of each verification's namespace.
+  static let namespacePrefix = "kubewright-verify-"
+
+  let clients: ClusterClients
+  let namespace: String
+  let images: TestImages
+  private let patience: Duration
+  /// How long a pull may fail; the kubelet tries again after 10 s.
+  var pullPatience = Duration.seconds(20)
+
+  /// Each pod gets at least `patience` to be created, to start and to end.
+  ///
+  /// After a reboot, the controller manager first waits for the old leader's lease, and then for its
+  /// own caches. Emulated machines need some seconds to boot.
+  init(clients: ClusterClients, namespace: String, images: TestImages, patience: Duration) {
+    self.clients = clients
+    self.namespace = namespace
+    self.images = images
+    self.patience = max(patience, .seconds(120))
+  }
+
+  private var collection: String { "/api/v1/namespaces/\(namespace)/pods" }
+
+  func create(_ pod: TestPod) async throws {
+    let (placed, image) = images.place(pod)
+    // The controller manager creates the namespace's service account after the namespace.
+    try await retried {
+      _ = try await clients.withAnyAPI {
+        try await $0.create(placed.object(image: image), in: collection)
+      }
+    }
+  }
+
+  /// Waits until the pod runs and has an address, and returns its object.
+  ///
+  /// The time for it starts at `created`, so that many pods that do not run cost it only once.
+  /// - Throws: `PullFailure` or `Failure`.
+  func running(
+    _ name: String,
+    since created: ContinuousClock.Instant = .now
+  ) async throws -> JSONValue {
+    try await wait(for: name, phases: ["Running"], since: created)
+  }
+
+  /// Waits until the pod has succeeded or failed, and returns its object.
+  func ended(_ name: String) async throws -> JSONValue {
+    try await wait(for: name, phases: ["Succeeded", "Failed"])
+  }
+
+  /// Returns the pod's log.
+  ///
+  /// An API server with a new certificate closes its connections to kubelets, so it may fail once.
+  func log(of name: String) async throws -> String {
+    func read() async throws -> String {
+      try await clients.withAnyAPI { try await $0.text("\(collection)/\(name)/log") }
+    }
+    do { return try await read() } catch is Failure {
+      try await Task.sleep(for: .seconds(1))
+      return try await read()
+    }
+  }
+
+  private func wait(
+    for name: String,
+    phases: Set<String>,
+    since created: ContinuousClock.Instant = .now
+  ) async throws -> JSONValue {
+    let clock = ContinuousClock()
+    let end = created + patience
+    var nextLook = clock.now + .seconds(5)
+    while true {
+      let pod = try await clients.withAnyAPI { try await $0.get("\(collection)/\(name)") }
+      let phase = pod?["status"]?["phase"]?.string ?? "missing"
+      let address = pod?["status"]?["podIP"]?.string
+      if let pod, phases.contains(phase), phase != "Running" || address != nil { return pod }
+      if let problem = pod.flatMap(PodProblem.init), case .image(let image) = problem.kind,
+        clock.now >= created + pullPatience
+      {
+        // While the kubelet backs off, only an event has the registry's answer.
+        let event = try await events(of: name).last { $0.hasPrefix("Failed to pull image") }
+        throw PullFailure(image: image, problem: event.map(problem.told) ?? problem)
+      }
+      guard clock.now < end else {
+        throw Failure(
+          .deadline,
+          "the pod \(name) is \(phase) after \(patience.components.seconds) s "
+            + "(\(Patience.option(beyond: patience)) waits longer)",
+          why: Self.reason(pod, events: try await events(of: name))
+        )
+      }
+      if clock.now > nextLook, let node = pod?["spec"]?["nodeName"]?.string {
+        nextLook = clock.now + .seconds(5)
+        // The API notices only after 40 s that a node is gone.
+        guard try await clients.withAnyAPI({ try await $0.node(node)?.ready }) == true else {
+          throw Failure(.step, "the pod \(name) is \(phase)", why: "\(node) is not Ready any more")
+        }
+      }
+      try await Task.sleep(for: .milliseconds(200))
+    }
+  }
+
+  /// Returns the messages of a pod's events, the latest last.
+  private func events(of name: String) async throws -> [String] {
+    let events = try await clients.withAnyAPI {
+      try await $0.get(
+        "/api/v1/namespaces/\(namespace)/events?fieldSelector=involvedObject.name%3D\(name)"
+      )
+    }
+    return (events?["items"]?.array ?? []).compactMap { $0["message"]?.string }
+  }
+
+  /// Returns why a pod does not run: its container's state, and its latest event.
+  ///
+  /// Earlier events mostly repeat the same error, each time with another ID.
+  static func reason(_ pod: JSONValue?, events: [String]) -> String {
+    let waiting = pod?["status"]?["containerStatuses"]?[0]?["state"]?["waiting"]
+    let message = waiting?["message"]?.string ?? events.last
+    let parts = [waiting?["reason"]?.string, message].compactMap { $0.map(Check.brief) }
+    return parts.isEmpty
+      ? "no reason reported: is its kubelet running?" : parts.joined(separator: ": ")
+  }
+
+  private func retried(_ body: () async throws -> Void) async throws {
+    let clock = ContinuousClock()
+    let end = clock.now + patience
+    while true {
+      do {
+        try await body()
+        return
+      } catch let failure as Failure
+        where (failure.kind == .step || failure.kind.isAccessDenied) && clock.now < end
+      {
+        try await Task.sleep(for: .milliseconds(200))
+      }
+    }
+  }
+}
+
+/// A node cannot pull the image of a test pod.
+struct PullFailure: Error, CustomStringConvertible {
+  let image: String
+  let problem: PodProblem
+
+  var description: String {
+    "cannot pull \(image): \(Check.brief(problem.message)); \(problem.remedy)"
+  }
+}
