@@ -45,6 +45,7 @@ import Verify
     arguments: [
       ["up"], ["plan"], ["status"], ["verify"], ["reset"], ["report"], ["certs", "renew"],
       ["restore", "--from", "a"], ["adopt", "--name", "a", "b"], ["etcd", "members"],
+      ["init", "a"],
     ]
   )
   func commandsThatReachHostsTakePatience(_ words: [String]) {

@@ -56,6 +56,9 @@ struct InitCommand: ConsoleCommand {
   )
   var sshConfig: String?
 
+  @Option(help: ArgumentHelp("Wait this long for slow hosts.", valueName: "seconds"))
+  var patience: Int?
+
   @Argument(help: HostArguments.help)
   var hosts: [String] = []
 
@@ -99,8 +102,10 @@ struct InitCommand: ConsoleCommand {
       return
     }
     // The commands that the user runs next need these options too.
-    let options =
-      (file.map { ["--file=\($0)"] } ?? []) + (sshConfig.map { ["--ssh-config=\($0)"] } ?? [])
+    let options = [
+      file.map { "--file=\($0)" }, sshConfig.map { "--ssh-config=\($0)" },
+      patience.map { "--patience=\($0)" },
+    ].compactMap(\.self)
     let spec = try SpecOptions.parse(options)
     var members = try HostArguments.parse(hosts)
     for index in members.indices {

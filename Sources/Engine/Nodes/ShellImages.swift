@@ -7,11 +7,7 @@ import Spec
 
 extension ShellImage {
   /// The images with busybox that Kubewright's pods work with, the best first.
-  ///
-  /// Earlier releases told users without a registry to provide the last one.
-  package static let usable = [
-    delivered, published, "registry.k8s.io/e2e-test-images/busybox:1.29-4",
-  ]
+  package static let usable = [delivered, published, former].compactMap(\.self)
 
   /// Returns the best of the images that are `present`, or else the one that nodes can pull.
   package static func best(of present: Set<String>) -> String {
