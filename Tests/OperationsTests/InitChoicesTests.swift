@@ -23,7 +23,8 @@ import Values
       + own.map { "address 2: \($0[0]) inet \($0[1]) scope global" }
       + routes.map { "route4 \($0) dev tun0" } + ["end"]
     let networks = try HostNetworks(lines.joined(separator: "\n"))
-    let facts = HostFacts(hostname: "ubuntu", machineID: "id-\(number)")
+    var facts = HostFacts(hostname: "ubuntu", machineID: "id-\(number)")
+    facts.subnets = networks.addresses.map(\.subnet)
     return NewCluster.Host(
       argument: "host-\(number)",
       ssh: SSHSpec(address: address ?? "host-\(number)", user: "ubuntu"),
@@ -116,6 +117,16 @@ import Values
     let cluster = try NewCluster(name: "mine", release: KubernetesVersion(1, 34, 3), hosts: hosts)
     #expect(cluster.spec.network.podCIDR == CIDR("10.246.0.0/16"))
     #expect(cluster.text.contains("because the hosts use addresses in 10.244.0.0/16"))
+  }
+
+  @Test(arguments: [
+    ("192.0.2.2/24", nil, CNIType.bridge), ("198.51.100.2/24", nil, .flannel),
+    ("192.0.2.2/24", Cloud.aws, .flannel),
+  ])
+  func flannelReplacesRoutesThatWouldNotWork(second: String, cloud: Cloud?, cni: CNIType) throws {
+    var hosts = try [Self.host(1), Self.host(2, ["eth0 \(second)"])]
+    hosts[1].facts.cloud = cloud
+    #expect(try Self.spec(hosts).network.cni == cni)
   }
 
   @Test func hostsThatCannotFormAClusterAreRejected() throws {

@@ -2,6 +2,7 @@
 
 import Engine
 import Facts
+import Planner
 package import Spec
 import Values
 
@@ -51,6 +52,11 @@ package struct NewCluster: Sendable {
       ("services", usual.serviceCIDR, spec.network.serviceCIDR),
     ].filter { $0.1 != $0.2 }.map { "\($0) get \($2), because the hosts use addresses in \($1)" }
 
+    let facts = Dictionary(uniqueKeysWithValues: zip(names, hosts.map(\.facts)))
+    if let obstacle = PodNetworkObstacle(cluster: spec, facts: facts) {
+      spec.network.cni = .flannel
+      notes.append("the pod network is flannel, because \(Self.reason(of: obstacle))")
+    }
     notes += spec.hosts.filter { $0.ssh?.hostKey == nil }.map {
       "\($0.name) has no ssh.hostKey, because ssh did not verify it by a key in known_hosts"
     }
@@ -64,6 +70,13 @@ package struct NewCluster: Sendable {
       ["Written by `kubewright init`. Without hosts, that command explains all other keys."]
       + notes.map { "Note: \($0)." }
     return comments.map { "# \($0)\n" }.joined() + spec.text
+  }
+
+  private static func reason(of obstacle: PodNetworkObstacle) -> String {
+    switch obstacle {
+    case .cloud(let cloud): "\(cloud.rawValue) usually drops packets with the addresses of pods"
+    case .subnets(let hosts): "\(hosts.joined(separator: " and ")) are in different subnets"
+    }
   }
 
   /// Returns why a host cannot join a new cluster with the `earlier` hosts, if it cannot.
