@@ -41,6 +41,11 @@ extract() {
   chmod +x "$4"
 }
 
+# etcd_release FOLDER prints the release of the etcd that collect_content has put there.
+etcd_release() {
+  "$1/etcd/programs/etcd" --version | sed -n 's/^etcd Version: //p'
+}
+
 # collect_content FOLDER VERSION... fills a new folder, with the programs of these Kubernetes releases.
 collect_content() (
   set -e
@@ -58,9 +63,16 @@ collect_content() (
   CGO_ENABLED=0 go build -o "$content/images/pause" Sources/Artifacts/Images/pause.go
 
   packages=$(download_packages debian trixie etcd-server etcd-client busybox-static)
-  extract "$packages" etcd-server etcd "$content/etcd/etcd"
-  extract "$packages" etcd-server etcdutl "$content/etcd/etcdutl"
-  extract "$packages" etcd-client etcdctl "$content/etcd/etcdctl"
+  programs=$content/etcd/programs
+  if [ -n "${KUBEWRIGHT_ETCD:-}" ]; then
+    ln -s "$KUBEWRIGHT_ETCD" "$programs"
+  else
+    mkdir "$programs"
+    extract "$packages" etcd-server etcd "$programs/etcd"
+    extract "$packages" etcd-server etcdutl "$programs/etcdutl"
+    extract "$packages" etcd-client etcdctl "$programs/etcdctl"
+  fi
+  ln -s programs "$content/etcd/v$(etcd_release "$content")"
   extract "$packages" busybox-static busybox "$content/images/busybox"
   packages=$(download_packages ubuntu bionic busybox-static)
   extract "$packages" busybox-static busybox "$content/images/busybox-old"

@@ -16,7 +16,8 @@ Body = Callable[[], bytes]
 Entries = Iterator[tuple[str, Body]]
 
 ARCHITECTURES = ("amd64", "arm64")
-KUBERNETES = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy", "kubectl")
+SERVERS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy")
+CLIENTS = ("kubectl", "kubeadm")
 PLUGINS = ("bridge", "host-local", "loopback", "portmap")
 PLACEHOLDER = b'#!/bin/sh\necho "$0 is published, but the stand-in internet has no build of it" >&2\nexit 1\n'
 
@@ -77,6 +78,7 @@ class Sites:
             "aws-iam-authenticator": self.authenticator,
             "flannel": self.flannel,
             "flannel-cni-plugin": self.flannel_plugin,
+            "cri-o": self.cri_o,
         }
         self.files: dict[str, Body] = {}
         for name, versions in published.read("files").items():
@@ -92,7 +94,7 @@ class Sites:
         algorithms = ["md5", "sha1"] * (release < (1, 18)) + ["sha512"] * (release >= (1, 12))
         algorithms += ["sha256"] * (release >= (1, 16))
         for architecture in ARCHITECTURES:
-            for name in KUBERNETES:
+            for name in SERVERS + CLIENTS:
                 body = functools.partial(read, self.build(architecture, f"kubernetes/{version}/{name}"))
                 for prefix in ("dl.k8s.io", "dl.k8s.io/release"):
                     url = f"{prefix}/{version}/bin/linux/{architecture}/{name}"
@@ -103,18 +105,15 @@ class Sites:
         yield "dl.k8s.io/release/stable.txt", constant(version)
 
     def etcd(self, version: str) -> Entries:
-        is_recent = numbers(version) >= (3, 5)
-        names = ["etcd", "etcdctl"] + ["etcdutl"] * is_recent
+        names = ["etcd", "etcdctl"] + ["etcdutl"] * (numbers(version) >= (3, 5))
         archives: dict[str, Body] = {}
         for architecture in ARCHITECTURES:
             stem = f"etcd-{version}-linux-{architecture}"
-            members = tuple(
-                (f"{stem}/{name}", self.build(architecture, f"etcd/{name}") if is_recent else None) for name in names
-            )
+            members = tuple((f"{stem}/{name}", self.build(architecture, f"etcd/{version}/{name}")) for name in names)
             archives[f"{stem}.tar.gz"] = functools.partial(pack, members)
         base = github("etcd-io/etcd", version)
         yield from ((f"{base}/{name}", body) for name, body in archives.items())
-        if numbers(version) >= (3, 4):
+        if numbers(version) >= (3, 4, 3):
             yield f"{base}/SHA256SUMS", digest_list(archives)
 
     def cni_plugins(self, version: str) -> Entries:
@@ -155,3 +154,8 @@ class Sites:
                 f"cni-plugin-flannel-linux-{architecture}-{short}.tgz",
                 functools.partial(pack, ((f"flannel-{architecture}", None),)),
             )
+
+    def cri_o(self, version: str) -> Entries:
+        """The repositories have nothing but an empty index."""
+        for index in ("deb/Release", "rpm/repodata/repomd.xml"):
+            yield f"download.opensuse.org/repositories/isv:/cri-o:/stable:/{version}/{index}", constant("\n")

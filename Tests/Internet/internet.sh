@@ -8,7 +8,8 @@
 internet=$work/internet
 internet_servers=
 sites='dl.k8s.io cdn.dl.k8s.io artifacts.k8s.io github.com release-assets.githubusercontent.com registry.k8s.io
-  us-west2-docker.pkg.dev registry-1.docker.io auth.docker.io packages.example'
+  k8s.gcr.io us-west2-docker.pkg.dev registry-1.docker.io auth.docker.io
+  download.opensuse.org packages.example'
 
 # in_background NAME COMMAND... starts a server in the lab's namespace.
 in_background() {

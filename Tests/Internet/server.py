@@ -75,6 +75,8 @@ class Site(Handler):
             self.answer(302, headers={"Location": f"https://{ASSETS}/{asset}?sp=r&sig=a%2Fb%3D"})
         elif host == ASSETS:
             self.download(ASSET_NAMES.get(path, ""))
+        elif host == "k8s.gcr.io":
+            self.answer(302, headers={"Location": f"https://registry.k8s.io{path}"})
         elif host == "registry.k8s.io" and path == "/v2/":
             self.answer(200, headers={"Docker-Distribution-Api-Version": "registry/2.0"})
         elif host == "registry.k8s.io":
