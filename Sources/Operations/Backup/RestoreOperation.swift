@@ -68,8 +68,11 @@ package struct RestoreOperation: Sendable {
     restored.surveyor.keepsObjects = true
     let settled = restored
     restored.surveyor.hasRestoredData = true
-    // The hosts forget the routes to lost nodes.
-    if try await start(restored) { _ = try await apply(settled).run() }
+    let hadLostNodes = try await start(restored)
+    let clients = try await session.surveyor.recordedControlPlane().clients
+    let restartsDNS = try await clients.restartDNS(cluster.addons.dns)
+    // The hosts forget the routes to lost nodes, and the new pods of the DNS become ready.
+    if hadLostNodes || restartsDNS { _ = try await apply(settled).run() }
     // Also on hosts that were members before: they must not continue with this old data some day.
     _ = try await session.fleet.each { try await run(EtcdRestore.end, on: $0) }
     await session.events(
