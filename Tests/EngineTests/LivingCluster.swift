@@ -146,7 +146,10 @@ extension ClusterClients {
     }
     return ClusterClients(
       cluster: cluster,
-      pki: PKIBundle(authorities: [.cluster: admin], leaves: [.admin: admin]),
+      pki: PKIBundle(
+        authorities: [.cluster: admin, .etcd: admin],
+        leaves: [.admin: admin, .etcdHealthcheckClient: admin]
+      ),
       forwards: PortForwards(fleet: Fleet(members: members)),
       simulated: { _, _, _ in answer }
     )

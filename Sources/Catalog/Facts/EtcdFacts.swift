@@ -59,6 +59,15 @@ extension Catalog {
     }
   }
 
+  /// Returns the minor whose members must save a checkpoint of their log before they run `wanted`.
+  ///
+  /// At its start, a member reads its log from the last checkpoint on. etcd 3.5 writes requests of
+  /// the v2 API there, 3.6 keeps them, and 3.7 panics at them. Source: publish in
+  /// etcdserver/server.go of etcd v3.5.33; Apply in etcdserver/apply/apply.go of v3.7.1.
+  package func etcdMinorToCheckpoint(before wanted: KubernetesVersion) -> Minor? {
+    wanted.minor == Minor(3, 7) ? Minor(3, 6) : nil
+  }
+
   /// Returns the release that members must run between `running` and `wanted`; nil if they can
   /// upgrade directly.
   ///

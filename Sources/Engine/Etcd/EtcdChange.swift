@@ -99,6 +99,9 @@ package struct EtcdChange: Sendable {
         }
     }
     try await awaitMajority(without: stopping.map(\.host))
+    for plan in stopping {
+      try await gate.clients.checkpoint(plan.host, before: Etcd.version(for: cluster), events)
+    }
   }
 
   private func add(_ hosts: [HostPlan], _ events: EventSink) async throws {
