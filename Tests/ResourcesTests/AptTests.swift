@@ -64,7 +64,7 @@ struct AptTests {
   func dependencies() async throws {
     let sandbox = try await Self.host([
       "engine": "Depends: runner, older, shared", "runner": "", "older": "", "shared": "",
-      "theirs": "Depends: shared",
+      "theirs": "Depends: shared\nSuggests: runner",
     ])
     try await Self.shell(
       "apt-get update; apt-get -y install older; apt-mark auto older",

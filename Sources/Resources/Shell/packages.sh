@@ -159,7 +159,9 @@ remove_deb() {
   apt_remove "$verb" "$2" || return 1
   # `autoremove` would also take what was there before us.
   [ -s "$state/prior/new-debs" ] || return 0
-  names=$(apt-get -s autoremove | sed -n 's/^Remv \([^ :]*\).*/\1/p' | grep -xF -f "$state/prior/new-debs")
+  # By default, apt keeps a package that another only suggests, as systemd does libip4tc2.
+  names=$(apt-get -s -o APT::AutoRemove::SuggestsImportant=false autoremove \
+    | sed -n 's/^Remv \([^ :]*\).*/\1/p' | grep -xF -f "$state/prior/new-debs")
   # shellcheck disable=SC2086 # a list of names
   [ -z "$names" ] || apt_remove "$verb" $names
 }
