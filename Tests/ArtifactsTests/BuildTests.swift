@@ -193,7 +193,9 @@ import Values
         progress: log.sink
       )
       #expect(found == KubernetesVersion(1, 20, 2))
-      #expect(log.notes == ["mirror http://127.0.0.1:1 cannot be reached"])
+      // The rest of the note is curl's, and differs between its releases.
+      let start = "cannot ask 127.0.0.1:1 for v1.36.2: curl: (7) "
+      #expect(log.notes.map { String($0.prefix(start.count)) } == [start])
       let failure = await #expect(throws: Failure.self) {
         try await store.newestAvailable(
           candidates: candidates,
