@@ -65,6 +65,9 @@ import Values
     #expect(Set(more.repository.packages).isSuperset(of: ["containerd", "iptables", "ufw"]))
     #expect(plain.rootFileSystem.key == more.rootFileSystem.key)
     #expect(plain.repository.key != more.repository.key)
+    var bare = plain.machine
+    bare.userland.packages = []
+    #expect(VirtualMachine(machine: bare).repository == plain.repository)
   }
 
   @Test(arguments: [
@@ -156,5 +159,6 @@ import Values
       }
     }
     #expect(["half", "whole", "again"].filter { TextFile.exists("\(path)/\($0)") } == ["whole"])
+    #expect(try await LocalCommand("ls", cache.folder).run("list") == "packages\npackages.lock\n")
   }
 }

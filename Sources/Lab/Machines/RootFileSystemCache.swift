@@ -42,8 +42,10 @@ struct RootFileSystemCache: Sendable {
     } body: {
       if TextFile.exists(path) { return }
       try await step(what, progress) {
-        let target = path + ".new"
-        try await LocalCommand("rm", "-rf", "--one-file-system", target).run("remove \(target)")
+        // The programs of a killed build may still be writing, so each build has its own folder.
+        _ = try await LocalCommand("sh", "-c", #"rm -rf --one-file-system "$0".new*"#, path)
+          .outcome()
+        let target = "\(path).new-\(UInt32.random(in: 0...UInt32.max))"
         try TextFile.makeDirectory(target)
         try await fill(target)
         // The files must be on the disk before the rename is.

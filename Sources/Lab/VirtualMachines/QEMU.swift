@@ -32,7 +32,8 @@ struct QEMU: Sendable, Equatable {
 
   /// The console goes to standard error, and QEMU's events to standard output.
   var words: [String] {
-    var kernel = ["root=/dev/vda", "rw", "net.ifnames=0", "systemd.show_status=1"]
+    // The console is a file, whose last lines are quoted in errors.
+    var kernel = ["root=/dev/vda", "rw", "net.ifnames=0", "systemd.show_status=1", "TERM=dumb"]
     if accelerator == .emulation {
       // An emulated processor cannot speculate, and its timers are late on a busy computer.
       kernel += ["mitigations=off", "no_timer_check", "tsc=reliable"]

@@ -46,8 +46,12 @@ struct VirtualMachine: MachineKind {
     )
   }
 
+  /// It always has what a node needs, because the machine has no other source of packages.
   var repository: PackageRepository {
-    PackageRepository(system: rootFileSystem, packages: machine.userland.packages + ["nftables"])
+    PackageRepository(
+      system: rootFileSystem,
+      packages: Userland.defaultPackages + ["nftables"] + machine.userland.packages
+    )
   }
 
   /// Under software emulation on a busy computer, a login takes several seconds, and uses
