@@ -7,7 +7,8 @@ import Values
 /// Checks that pods on other nodes see a pod's own address, as Kubernetes' network model demands.
 ///
 /// Behind source NAT, connections work, but allow lists, access logs and clustered databases get the
-/// address of a node.
+/// address of a node. That fails the check only with a pod network of ours: `up` cannot change another
+/// one, whose owner may have chosen it.
 struct SourceAddressCheck {
   let cluster: ClusterSpec
   /// The addresses of the client pod, or why they are not known.
@@ -22,7 +23,7 @@ struct SourceAddressCheck {
     let (passed, detail) = verdict(answers)
     return Check(
       area: "pod",
-      subject: "\(source) keeps its address",
+      subject: "source address of \(source)",
       passed: passed,
       detail: detail
     )
@@ -39,7 +40,8 @@ struct SourceAddressCheck {
         return (false, "not tried: the pod on \(node) does not tell the address: \(answer.text)")
       }
       guard addresses.contains(address) else {
-        return (false, "the pod on \(node) sees \(address) instead (source NAT); \(remedy)")
+        let isOurs = !cluster.isEKS && !cluster.needsPodNetwork
+        return (!isOurs, "the pod on \(node) sees \(address) instead (source NAT); \(remedy)")
       }
       seen = address
     }

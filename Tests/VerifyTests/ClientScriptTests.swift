@@ -74,6 +74,14 @@ import Values
       seen.map { "seen as \($0) on b" }
       ?? "the pod on b sees 127.0.0.9 instead (source NAT); run `kubewright up`"
     #expect(check?.detail.hasPrefix(detail) == true, "\(String(describing: check))")
+
+    // With the user's own pod network, source NAT is reported and passes.
+    var brought = Self.cluster
+    brought.network.cni = .none
+    let other = SourceAddressCheck(cluster: brought, own: report.answer(to: .addresses))
+      .check(report, peers: ["b"], from: "pod")
+    #expect(other?.passed == true)
+    #expect(other?.detail.contains("sees 127.0.0.9 instead") == (seen == nil))
   }
 
   @Test func failedConnectionsSayWhy() async throws {
