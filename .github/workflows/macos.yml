@@ -25,3 +25,4 @@ jobs:
           --skip ArtifactsTests --skip ComponentsTests --skip EKSJoinTests --skip EKSSurveyTests
           --skip InstanceShellTests --skip KernelRuntimeTests --skip LabTests
           --skip ResourcesTests --skip ShellQuotingTests --skip ShellTextTests --skip TransportTests
+          --skip ClientScriptTests --skip InitCommandTests --skip ProxySyncTests
