@@ -103,7 +103,12 @@ import Values
             to: "\(path).json"
           )
         case .recordGone: try LocalFile.remove("\(path).json")
-        case .changed: try LocalFile.write(binary("KUBELET"), to: path)
+        case .changed:
+          // The cache goes by size and time, and the kernel's clock for files ticks in milliseconds.
+          let cached = try #require(FileStatus(of: path))
+          repeat {
+            try LocalFile.write(binary("KUBELET"), to: path)
+          } while FileStatus(of: path) == cached
         case .truncated: try LocalFile.write(Array(kubelet.prefix(30)), to: path)
         case .gone: try LocalFile.remove(path)
         }
