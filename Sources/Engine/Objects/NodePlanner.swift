@@ -15,6 +15,8 @@ struct NodePlanner: Sendable {
   private let podSubnets: [String: PerFamily<CIDR>]
   /// The labels and taints that earlier runs set, by node name.
   private let managed: [String: ManagedNodeLabels]
+  /// The names of hosts that differ from their node's name, by node name.
+  private let hostNames: [String: String]
 
   init(
     cluster: ClusterSpec,
@@ -29,6 +31,7 @@ struct NodePlanner: Sendable {
     }
     self.cluster = cluster
     self.podSubnets = podSubnets
+    hostNames = Dictionary(nodeNames.map { ($0.value, $0.key) }) { first, _ in first }
     self.managed = Dictionary(
       managed.map { (nodeNames[$0.key] ?? $0.key, $0.value) },
       uniquingKeysWith: { first, _ in first }
@@ -44,7 +47,7 @@ struct NodePlanner: Sendable {
 
   /// The changes if no node has registered yet.
   var all: [ObjectChange] {
-    get throws { try changes(of: [:]) }
+    get throws { try changes(of: nil) }
   }
 
   func changes(_ api: KubernetesAPI) async throws -> [ObjectChange] {
@@ -92,18 +95,22 @@ struct NodePlanner: Sendable {
     )
   }
 
-  private func changes(of nodes: [String: JSONValue]) throws -> [ObjectChange] {
-    try hosts.compactMap { host in
-      try difference(host, nodes[host.name]).map {
-        ObjectChange(
-          action: .update,
-          name: host.patch.name,
-          summary: $0.summary,
-          reason: host.patch.reason
-        )
+  /// `nodes` is nil if the cluster was not asked.
+  private func changes(of nodes: [String: JSONValue]?) throws -> [ObjectChange] {
+    try hosts.compactMap { host -> ObjectChange? in
+      guard let difference = try difference(host, nodes?[host.name]) else { return nil }
+      var change = ObjectChange(
+        action: .update,
+        name: host.patch.name,
+        summary: difference.summary,
+        reason: host.patch.reason
+      )
+      if let nodes, nodes[host.name] == nil {
+        change.unregisteredHost = hostNames[host.name] ?? host.name
       }
+      return change
     }
-      + former.filter { nodes[$0] != nil }.map { name in
+      + former.filter { nodes?[$0] != nil }.map { name in
         ObjectChange(
           action: .remove,
           name: "node/\(name)",

@@ -12,6 +12,8 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
   package var version: String
   /// The release that the cluster has before an upgrade.
   package var former: KubernetesVersion?
+  /// Whether no host belongs to the cluster yet.
+  package var isFirst = false
   /// Keys and certificates that will be created or renewed on the operator's machine, one line
   /// each.
   package var credentials: [String]
@@ -173,6 +175,8 @@ package struct ObjectChange: Sendable, Equatable, Encodable {
   /// The difference as text, without secrets.
   package var diff: String?
   package var reason: String
+  /// The host whose node this is, if the cluster answers and does not have it.
+  package var unregisteredHost: String?
 
   package init(
     action: Change.Action,

@@ -55,6 +55,8 @@ package enum Planner {
     restartsTogether: Bool = false,
     workersAtOnce: Int? = nil
   ) -> ClusterPlan {
+    let unregistered = Set((objects[.nodes] ?? []).compactMap(\.unregisteredHost))
+    let hosts = hosts.map { unregistered.contains($0.host) ? $0.registeringAgain() : $0 }
     let changes = hosts.map(changesByStage)
     let stages = Stage.allCases.map { stage in
       var pending = zip(hosts, changes).compactMap { host, changes in
