@@ -109,7 +109,7 @@ extension Applier {
       failure.remedy = advice
     }
     var report: [String] = []
-    for name in hosts {
+    for name in await gate.suspects(among: hosts, in: stage) {
       guard let member = fleet[name] else { continue }
       let script = units(of: stage, on: name).map(\.name).map { unit in
         "printf '%s\\n' \(Shell.quote("--- \(name) \(unit)"))\n"
