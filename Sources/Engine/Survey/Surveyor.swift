@@ -158,6 +158,7 @@ package struct Surveyor: Sendable {
     var plan = try await plan(hosts, objects, controlPlane)
     plan.warnings += Preflight.warnings(cluster: cluster, facts: facts)
     if controlPlane.release != cluster.kubernetes.version { plan.former = controlPlane.release }
+    plan.isFirst = facts.values.allSatisfy { $0.manifestCluster == nil }
     plan.skipped = cluster.hosts.compactMap { skipped[$0.name]?.description }
     return Survey(
       cluster: cluster,

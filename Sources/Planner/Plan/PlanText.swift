@@ -30,21 +30,13 @@ package enum PlanText {
     _ detail: PlanDetail,
     reasons: Bool = false
   ) -> String {
-    let skipped =
-      plan.skipped.isEmpty
-      ? []
-      : ["Skipped, because they do not work; run `kubewright up` again when they do"]
-        + plan.skipped.map { $0.indented(by: 2) }
+    let skipped = skipped(plan)
     guard !plan.isEmpty else {
       let others = skipped.isEmpty ? "" : "the rest of "
-      return
-        (skipped + ["No changes: \(others)\(plan.cluster) (\(plan.version)) matches the spec."])
-        .joined(separator: "\n") + "\n"
+      let result = "No changes: \(others)\(plan.cluster) (\(plan.version)) matches the spec."
+      return (skipped + warnings(plan) + [result]).joined(separator: "\n") + "\n"
     }
-    let former = plan.former.map { "\($0) -> " } ?? ""
-    var lines = ["Plan for \(plan.cluster) (\(former)\(plan.version))", ""]
-    if !skipped.isEmpty { lines += skipped + [""] }
-    if !plan.warnings.isEmpty { lines += plan.warnings.map { "warning: \($0)" } + [""] }
+    var lines = heading(plan)
     if !plan.credentials.isEmpty {
       lines.append("Credentials (created on this machine, stored in the state folder)")
       lines += plan.credentials.map { "  + \($0)" }
@@ -67,6 +59,24 @@ package enum PlanText {
     return lines.joined(separator: "\n") + "\n"
   }
 
+  /// The title, the hosts that are left out, and the warnings.
+  static func heading(_ plan: ClusterPlan) -> [String] {
+    let former = plan.former.map { "\($0) -> " } ?? ""
+    let title = "Plan for \(plan.cluster) (\(former)\(plan.version))"
+    return [[title], skipped(plan), warnings(plan)]
+      .filter { !$0.isEmpty }.flatMap { $0 + [""] }
+  }
+
+  private static func warnings(_ plan: ClusterPlan) -> [String] {
+    plan.warnings.map { "warning: \($0)" }
+  }
+
+  private static func skipped(_ plan: ClusterPlan) -> [String] {
+    guard !plan.skipped.isEmpty else { return [] }
+    return ["Skipped, because they do not work; run `kubewright up` again when they do"]
+      + plan.skipped.map { $0.indented(by: 2) }
+  }
+
   /// `3 hosts: 210 to create, 2 to change, 9 units to start; 1 object`.
   package static func summary(_ plan: ClusterPlan) -> String {
     let changes = plan.stages.flatMap(\.hosts).flatMap(\.changes)
@@ -83,11 +93,11 @@ package enum PlanText {
       (count(.start), noun(count(.start), "unit", " to start")),
       (count(.restart), noun(count(.restart), "unit", " to restart")),
       (count(.reload), noun(count(.reload), "unit", " to reload")),
-      (objects, noun(objects, "API object")),
+      (objects, noun(objects, "API object", hosts == 0 ? " to apply" : "")),
     ].filter { $0.0 > 0 }.map(\.1)
     let later = plan.later.map(\.kubernetes.description).joined(separator: ", ")
     let clauses = [
-      parts.isEmpty ? "" : "\(noun(hosts, "host")): \(parts.joined(separator: ", "))",
+      (hosts == 0 ? "" : "\(noun(hosts, "host")): ") + parts.joined(separator: ", "),
       plan.leaving.isEmpty ? "" : noun(plan.leaving.count, "host", " to remove from the cluster"),
       later.isEmpty ? "" : "then the upgrades to \(later)",
     ].filter { !$0.isEmpty }
@@ -108,7 +118,7 @@ package enum PlanText {
       + ["  then wait until \(gate(stage.stage))", ""]
   }
 
-  private static func objectLines(
+  static func objectLines(
     _ objects: [ObjectChange],
     _ detail: PlanDetail,
     reasons: Bool
