@@ -314,7 +314,8 @@ let package = Package(
     .testTarget(
       name: "CommandsTests",
       dependencies: [
-        "Values", "Spec", "Facts", "Verify", "Operations", "Commands", "TestSupport", "kubewright",
+        "Values", "Platform", "Spec", "Facts", "Verify", "Operations", "Commands", "TestSupport",
+        "kubewright",
         argumentParser, subprocess, system,
       ]
     ),

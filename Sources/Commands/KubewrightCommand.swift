@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import ArgumentParser
+import Platform
 import Values
 
 /// The command line of Kubewright.
@@ -61,6 +62,12 @@ struct UnknownCommand: CustomStringConvertible {
     "get": "status", "ps": "status",
   ]
 
+  /// Commands of other tools that have no counterpart here.
+  private static let advice = [
+    "upgrade": "set spec.kubernetes.version and run `kubewright up`",
+    "completion": "run `kubewright --generate-completion-script bash`, or zsh, or fish",
+  ]
+
   private static var names: [String] {
     KubewrightCommand.configuration.subcommands.compactMap { $0.configuration.commandName }
   }
@@ -75,9 +82,7 @@ struct UnknownCommand: CustomStringConvertible {
   }
 
   var description: String {
-    if name == "upgrade" {
-      return "no command 'upgrade'; set spec.kubernetes.version and run `kubewright up`"
-    }
+    if let advice = Self.advice[name] { return "no command '\(name)'; \(advice)" }
     let meant = Self.synonyms[name] ?? NearestSpelling.of(name, among: Self.names)
     return "no command '\(name)'"
       + (meant.map { "; did you mean '\($0)'?" } ?? "; see `kubewright --help`")
@@ -87,8 +92,18 @@ struct UnknownCommand: CustomStringConvertible {
 extension KubewrightCommand {
   /// Runs the program with the arguments of this process.
   package static func run() async {
-    if let unknown = UnknownCommand(Array(CommandLine.arguments.dropFirst())) {
+    let arguments = Array(CommandLine.arguments.dropFirst())
+    if let unknown = UnknownCommand(arguments) {
       exit(withError: ValidationError(unknown.description))
+    }
+    if arguments.first == "up", arguments.contains(where: { $0.hasPrefix("--dry-run") }) {
+      exit(withError: ValidationError("for a dry run, use `kubewright plan`"))
+    }
+    // Help and completion scripts do not pass the console.
+    atexit {
+      guard fflush(nil) != 0 else { return }
+      perror("error: cannot write to standard output")
+      _exit(1)
     }
     await main()
   }

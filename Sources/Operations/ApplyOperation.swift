@@ -20,8 +20,8 @@ package struct ApplyOperation: Sendable {
   private let agrees: @Sendable (ClusterPlan) async throws -> Bool
 
   package enum Outcome: Sendable {
-    /// Everything matched the spec already.
-    case unchanged(ClusterPlan, LeftOut)
+    /// Everything matched the spec already; `checks` are those that an earlier run did not pass.
+    case unchanged(ClusterPlan, checks: [Check], LeftOut)
     case declined
     /// `checks` is empty if they were not wanted, or if the cluster still waits for a pod network.
     case applied(ClusterPlan, checks: [Check], LeftOut)
@@ -62,8 +62,9 @@ package struct ApplyOperation: Sendable {
         try record(survey)
         try await awaitHealth(survey)
         try await endRestore(survey)
-        guard let applied else { return .unchanged(survey.plan, LeftOut(survey)) }
-        return .applied(applied, checks: try await verify(survey), LeftOut(survey))
+        let checks = try await verify(survey)
+        guard let applied else { return .unchanged(survey.plan, checks: checks, LeftOut(survey)) }
+        return .applied(applied, checks: checks, LeftOut(survey))
       }
       var isKnown = isAgreed
       if isAgreed {
@@ -163,6 +164,7 @@ package struct ApplyOperation: Sendable {
     try state.create()
     for (host, facts) in survey.facts { try state.record(facts, of: host) }
     try survey.controlPlane.save(in: state)
+    if verifies, !survey.plan.isEmpty { try state.record(hasPendingChecks: true) }
     if !session.cluster.isEKS {
       try state.recordHosts(of: session.cluster, isDone: survey.plan.isEmpty)
     }
@@ -194,10 +196,16 @@ package struct ApplyOperation: Sendable {
     try await applier.awaitRollouts()
   }
 
+  /// Runs the checks, unless they have passed since the last change.
   private func verify(_ survey: Survey) async throws -> [Check] {
-    guard verifies, try await !applier(survey).gate.lacksNetwork(survey.workers) else { return [] }
+    guard verifies, try session.state.hasPendingChecks(),
+      try await !applier(survey).gate.lacksNetwork(survey.workers)
+    else { return [] }
     await session.events(.phase("verify"))
-    return try await VerifyOperation(session).run(survey.controlPlane, without: survey.skipped)
+    let checks = try await VerifyOperation(session)
+      .run(survey.controlPlane, without: survey.skipped)
+    try session.state.record(hasPendingChecks: !checks.allSatisfy(\.passed))
+    return checks
   }
 
   private func applier(_ survey: Survey) -> Applier {

@@ -26,6 +26,9 @@ package struct HostStatus: Codable, Sendable {
 
   package var isHealthy: Bool { problem == nil }
 
+  /// Whether any service of Kubernetes or etcd runs; a container runtime may serve others.
+  package var runsKubernetes: Bool { HostService.all().contains { units[$0.unit] == "active" } }
+
   /// What does not work there; nil if everything does.
   package var problem: String? {
     if let fault { return fault }
@@ -81,6 +84,19 @@ package struct StatusOperation: Sendable {
       }
       return status
     }
+  }
+
+  /// Says why nothing is known about the nodes, if this machine has no state of the cluster.
+  package func missingState(_ hosts: [HostStatus]) -> String? {
+    guard !session.state.exists else { return nil }
+    guard hosts.contains(where: \.runsKubernetes) else {
+      return hosts.allSatisfy { $0.fault == nil } ? "no cluster yet: run `kubewright up`" : nil
+    }
+    guard !session.cluster.isEKS else {
+      return "\(session.state.path) does not exist, so the nodes are unknown: run `kubewright up`"
+    }
+    return "the keys are not in \(session.state.path), so the nodes are unknown: "
+      + StateFolder.waysToGetKeys
   }
 
   /// The containers of every worker, in the order of the spec.

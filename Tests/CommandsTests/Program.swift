@@ -21,7 +21,7 @@ struct Program {
   }
 
   /// The program is beside the test bundle, which is a folder on macOS and an executable on Linux.
-  private static var path: String {
+  static var path: String {
     let own = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? ""
     let argument = CommandLine.arguments.first { $0.contains(".xctest") } ?? own
     let place = argument.split(separator: "/").dropLast().prefix { !$0.hasSuffix(".xctest") }

@@ -18,6 +18,8 @@ struct BackupCommand: ConsoleCommand {
       """
   )
 
+  static let runName: String? = "backup"
+
   @OptionGroup var arguments: SpecArguments
   @OptionGroup var passphrase: PassphraseOptions
 

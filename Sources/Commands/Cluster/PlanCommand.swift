@@ -11,7 +11,8 @@ struct PlanCommand: AsyncParsableCommand {
     abstract: "Show what up would change, without changing anything.",
     discussion: """
       Connects to every host and shows each file, unit, setting and package that would change, in \
-      this order. Hosts with the same changes appear together. Secrets appear as fingerprints.
+      this order. Hosts with the same changes appear together. Secrets appear as fingerprints. A new \
+      cluster gets an overview, unless you pass --verbose, --why or --host.
 
         + created   ~ changed   - removed   > started   ! restarted   ^ reloaded
       """
@@ -28,7 +29,7 @@ struct PlanCommand: AsyncParsableCommand {
   @Flag(help: "Leave out how files change.")
   var brief = false
 
-  @Flag(name: .shortAndLong, help: "Show the content of new files too.")
+  @Flag(name: .shortAndLong, help: "Show each change, and the content of new files too.")
   var verbose = false
 
   @Option(help: ArgumentHelp("Show only this host (repeat for more).", valueName: "name"))
@@ -68,6 +69,8 @@ struct PlanCommand: AsyncParsableCommand {
       let detail: PlanDetail = verbose ? .everything : brief ? .brief : .changes
       switch output {
       case .json: await console.out(try jsonText(plan))
+      case .text where plan.isFirst && !plan.isEmpty && !verbose && !why && host.isEmpty:
+        await console.show(plan: PlanOverview.render(plan), isResult: true)
       case .text:
         await console.show(plan: PlanText.render(plan, detail, reasons: why), isResult: true)
       }

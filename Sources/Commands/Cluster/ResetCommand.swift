@@ -18,6 +18,8 @@ struct ResetCommand: ConsoleCommand {
       """
   )
 
+  static let runName: String? = "reset"
+
   @OptionGroup var arguments: SpecArguments
 
   @Option(help: ArgumentHelp("Reset only this host (repeat for more).", valueName: "name"))
@@ -47,10 +49,7 @@ struct ResetCommand: ConsoleCommand {
         let operation = ResetOperation(session, hosts: host, losesKeys: forget) {
           try await agrees(to: $0, in: session.cluster, console)
         }
-        guard let hosts = try await operation.run() else {
-          await console.say("nothing was changed")
-          throw ExitCode(1)
-        }
+        guard let hosts = try await operation.run() else { throw Declined() }
         let name = session.cluster.name
         let kubeconfig = forget ? session.state.savedKubeconfig : nil
         if forget { try session.state.remove() }

@@ -27,6 +27,8 @@ struct RestoreCommand: ConsoleCommand {
       """
   )
 
+  static let runName: String? = "restore"
+
   @Argument(help: ArgumentHelp("The file that `kubewright backup` wrote.", valueName: "backup"))
   var backup: String?
 

@@ -48,6 +48,8 @@ struct StatusCommand: ConsoleCommand {
         let heading = "HOST ADDRESS ROLES NODE VERSION RUNTIME UNITS"
         let text = try listing(hosts, output, heading, row: Self.row)
         await console.out(text, replacing: watch)
+        try await console.requireOutput()
+        if let note = operation.missingState(hosts) { await console.say(note) }
         let certificates = try await certificates(session)
         let own = [CertificateStatus](ofHybridNodes: session.cluster)
         let renewal = "Save new ones there, and run `kubewright up`."
@@ -72,12 +74,16 @@ struct StatusCommand: ConsoleCommand {
     do { return try await CertificatesOperation(session).run() } catch is Failure { return [] }
   }
 
+  /// The states of units on a host that is not set up.
+  private static let usual: Set = ["active", "inactive", "unknown"]
+
   private static func row(_ host: HostStatus) -> [String] {
     let bad = host.units.filter { $0.value != "active" }.map { "\($0.key) \($0.value)" }.sorted()
     let units =
       host.fault.map { "no answer: \($0.split(separator: "\n").first ?? "")" }
-      ?? (bad.isEmpty
-        ? "\(host.units.count) of \(host.units.count) active" : bad.joined(separator: ", "))
+      ?? (bad.isEmpty || !host.runsKubernetes && host.units.values.allSatisfy(Self.usual.contains)
+        ? "\(host.units.count - bad.count) of \(host.units.count) active"
+        : bad.joined(separator: ", "))
     return [
       host.name, host.address, host.roles.joined(separator: ","),
       host.node.map { $0.ready ? "Ready" : "NotReady" } ?? "-", host.node?.kubeletVersion ?? "-",

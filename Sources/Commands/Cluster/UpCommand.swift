@@ -14,6 +14,8 @@ struct UpCommand: ConsoleCommand {
       """
   )
 
+  static let runName: String? = "up"
+
   @OptionGroup var arguments: SpecArguments
 
   @Flag(name: .shortAndLong, help: "Apply the plan without asking.")
@@ -25,6 +27,9 @@ struct UpCommand: ConsoleCommand {
   @Flag(help: "Skip the checks of the running cluster at the end.")
   var noVerify = false
 
+  @Flag(name: .shortAndLong, help: "List each change of a new cluster, and show how files change.")
+  var verbose = false
+
   func run(_ console: Console) async throws {
     try await arguments.spec.session(console, showsWarnings: true) { session in
       let operation = ApplyOperation(
@@ -32,7 +37,7 @@ struct UpCommand: ConsoleCommand {
         patience: arguments.spec.healthLimit,
         verifies: !noVerify
       ) { plan in
-        await console.show(plan: PlanText.render(plan, .brief))
+        await console.propose(plan, isVerbose: verbose)
         return try await yes
           ? true : console.confirm("Apply this plan?", flag: "--yes")
       }
@@ -47,30 +52,29 @@ struct UpCommand: ConsoleCommand {
 }
 
 extension ApplyOperation.Outcome {
-  /// - Throws: `ExitCode(1)` if the user declined, a check failed, or a host was left out.
+  /// - Throws: `Declined`; `ExitCode(1)` if a check failed, or a host was left out.
   func report(_ output: OutputFormat, _ console: Console) async throws {
+    let report: CheckReport
+    let leftOut: LeftOut
     switch self {
-    case .declined:
-      await console.say("nothing was changed")
-      throw ExitCode(1)
-    case .unchanged(let plan, let leftOut):
+    case .declined: throw Declined()
+    case .unchanged(let plan, let checks, let left):
+      (report, leftOut) = (CheckReport(checks), left)
       await console.out(output == .json ? try jsonText(plan) : PlanText.render(plan, .brief))
-      guard let summary = leftOut.summary else { return }
-      await console.say("error: \(summary)")
-      throw ExitCode(1)
-    case .applied(let plan, let checks, let leftOut):
+      if !checks.isEmpty { try await report.show(console, output == .json ? nil : .text) }
+    case .applied(let plan, let checks, let left):
+      (report, leftOut) = (CheckReport(checks), left)
       if output == .json { await console.out(try jsonText(plan)) }
-      let report = CheckReport(checks)
       if !checks.isEmpty { try await report.show(console, output == .json ? nil : .text) }
       // kubectl needs the new certificate.
       if report.hasPassed, plan.credentials.contains(where: { $0.hasPrefix("admin:") }) {
         await console.say("for kubectl, run `kubewright kubeconfig --merge`")
       }
-      if let summary = leftOut.summary {
-        await console.say((["left out:"] + leftOut.reasons).joined(separator: "\n"))
-        await console.say("error: \(summary)")
+      if left.summary != nil {
+        await console.say((["left out:"] + left.reasons).joined(separator: "\n"))
       }
-      guard report.hasPassed, leftOut.summary == nil else { throw ExitCode(1) }
     }
+    if let summary = leftOut.summary { await console.say("error: \(summary)") }
+    guard report.hasPassed, leftOut.summary == nil else { throw ExitCode(1) }
   }
 }

@@ -56,6 +56,8 @@ private struct RenewCommand: ConsoleCommand {
       """
   )
 
+  static let runName: String? = "certs renew"
+
   @Argument(help: "Names from `kubewright certs list` (default: all but the CAs).")
   var names: [String] = []
 
@@ -87,6 +89,8 @@ private struct RotateAuthorityCommand: ConsoleCommand {
       CAs that have expired are all replaced at once. If the command is interrupted, run it again.
       """
   )
+
+  static let runName: String? = "certs rotate-ca"
 
   @Argument(help: "Which one: cluster, etcd or front-proxy.")
   var name: AuthorityName

@@ -23,6 +23,8 @@ private struct RotateKeyCommand: ConsoleCommand {
       """
   )
 
+  static let runName: String? = "secrets rotate-key"
+
   @OptionGroup var arguments: SpecArguments
 
   @Flag(name: .shortAndLong, help: "Replace it without asking.")

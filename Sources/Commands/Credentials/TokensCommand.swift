@@ -25,6 +25,8 @@ private struct RotateTokenKeyCommand: ConsoleCommand {
       """
   )
 
+  static let runName: String? = "tokens rotate-key"
+
   @OptionGroup var arguments: SpecArguments
 
   @Flag(name: .shortAndLong, help: "Replace it without asking.")

@@ -4,7 +4,6 @@ import ArgumentParser
 import FoundationEssentials
 import Planner
 import Platform
-import SystemPackage
 import Values
 
 /// Writes results to standard output and everything else to standard error.
@@ -13,7 +12,9 @@ import Values
 actor Console {
   private let started = ContinuousClock.now
   private let live: Bool
-  private var statusLine = ""
+  private var statusLine: StatusLine?
+  /// Why a result could not be written.
+  private var outputError: (any Error)?
   private var lastLogged = ContinuousClock.now
   /// What runs now, for a log file; the next permanent line ends it.
   private var activity: String?
@@ -28,7 +29,7 @@ actor Console {
   /// Writes a permanent line with the time since the start: `[ 12.3s] host: step`.
   func log(_ text: String) {
     clear()
-    Self.write("[\(elapsed)] \(text)\n", to: STDERR_FILENO)
+    write("[\(elapsed)] \(text)\n", to: STDERR_FILENO)
     lastLogged = .now
     activity = nil
     redraw()
@@ -52,14 +53,14 @@ actor Console {
   func status(_ text: String, _ meter: Meter? = nil) {
     guard live else { return continues(text + (meter.map { ": \($0.text)" } ?? "")) }
     clear()
-    statusLine = (meter.map { "\($0.bar) \($0.text)  " } ?? "") + text
+    statusLine = StatusLine(text: text, meter: meter)
     redraw()
   }
 
   /// Writes plain text to standard error.
   func say(_ text: String) {
     finish()
-    Self.write(text.hasSuffix("\n") ? text : text + "\n", to: STDERR_FILENO)
+    write(text.hasSuffix("\n") ? text : text + "\n", to: STDERR_FILENO)
   }
 
   /// Writes a result to standard output; `replacing`: in place of what a terminal shows.
@@ -67,8 +68,8 @@ actor Console {
     clear()
     activity = nil
     // Moves the cursor to the top, and clears what is below.
-    if replacing, isatty(STDOUT_FILENO) == 1 { Self.control("\u{1B}[H\u{1B}[J", STDOUT_FILENO) }
-    Self.write(text.hasSuffix("\n") ? text : text + "\n", to: STDOUT_FILENO)
+    if replacing, isatty(STDOUT_FILENO) == 1 { control("\u{1B}[H\u{1B}[J", STDOUT_FILENO) }
+    write(text.hasSuffix("\n") ? text : text + "\n", to: STDOUT_FILENO)
   }
 
   /// Writes the text of a plan, in color on a terminal; `isResult`: to standard output.
@@ -76,15 +77,38 @@ actor Console {
     finish()
     let descriptor = isResult ? STDOUT_FILENO : STDERR_FILENO
     guard isatty(descriptor) == 1, PlanColors.areWanted(ProcessInfo.processInfo.environment) else {
-      return Self.write(text, to: descriptor)
+      return write(text, to: descriptor)
     }
-    Self.control(PlanColors.paint(text), descriptor)
+    control(PlanColors.paint(text), descriptor)
   }
 
-  func finish() {
+  /// Shows a plan that the user is about to confirm: an overview of a new cluster unless `isVerbose`.
+  func propose(_ plan: ClusterPlan, isVerbose: Bool = false) {
+    let isShort = plan.isFirst && !isVerbose
+    show(
+      plan: isShort
+        ? PlanOverview.render(plan) : PlanText.render(plan, isVerbose ? .changes : .brief)
+    )
+  }
+
+  /// Removes the status line, and writes a last permanent one.
+  func finish(_ last: String? = nil) {
     clear()
     activity = nil
-    statusLine = ""
+    statusLine = nil
+    if let last { log(last) }
+  }
+
+  /// Checks that all results have been written.
+  /// - Throws: `Failure`.
+  func requireOutput() throws {
+    guard let outputError else { return }
+    throw Failure(
+      .step,
+      "cannot write to standard output",
+      why: "\(outputError)",
+      remedy: "the output is incomplete: check the file or the program that takes it"
+    )
   }
 
   /// Asks the user to confirm; `flag` is the option that does so without a question.
@@ -98,24 +122,21 @@ actor Console {
       )
     }
     clear()
-    Self.write("\(question) [y/N] ", to: STDERR_FILENO)
+    write("\(question) [y/N] ", to: STDERR_FILENO)
     let answer = try Prompt.answer()?.lowercased() ?? ""
     return answer == "y" || answer == "yes"
   }
 
   /// Ends the command unless the user confirms, or has passed `--yes`.
-  /// - Throws: `ExitCode(1)` if the user declines.
+  /// - Throws: `Declined`.
   func require(_ question: String, _ yes: Bool) throws {
-    guard try yes || confirm(question, flag: "--yes") else {
-      say("nothing was changed")
-      throw ExitCode(1)
-    }
+    guard try yes || confirm(question, flag: "--yes") else { throw Declined() }
   }
 
   /// Shows a plan, and ends the command unless the user confirms it or has passed `--yes`.
-  /// - Throws: `ExitCode(1)` if the user declines.
+  /// - Throws: `Declined`.
   func require(_ plan: ClusterPlan, _ yes: Bool) throws {
-    show(plan: PlanText.render(plan, .brief))
+    propose(plan)
     try require("Apply this plan?", yes)
   }
 
@@ -127,23 +148,27 @@ actor Console {
   }
 
   private func clear() {
-    if live, !statusLine.isEmpty { Self.control("\r\u{1B}[K", STDERR_FILENO) }
+    if statusLine != nil { control("\r\u{1B}[K", STDERR_FILENO) }
   }
 
   private func redraw() {
-    if live, !statusLine.isEmpty {
-      Self.write("[\(elapsed)] \(String(statusLine.prefix(100)))", to: STDERR_FILENO)
-    }
+    guard let statusLine else { return }
+    let columns = Terminal.columns(of: STDERR_FILENO)
+    write(statusLine.rendered(after: "[\(elapsed)] ", columns: columns), to: STDERR_FILENO)
   }
 
   /// Everything that is shown passes here, also what hosts and APIs have said.
-  private static func write(_ text: String, to descriptor: Int32) {
+  private func write(_ text: String, to descriptor: Int32) {
     control(TerminalText.escape(text, keepingLines: true), descriptor)
   }
 
   /// Writes text that may control the terminal.
-  private static func control(_ text: String, _ descriptor: Int32) {
-    _ = try? FileDescriptor(rawValue: descriptor).writeAll(text.utf8)
+  ///
+  /// A log that cannot be written must not end a run in the middle of its changes.
+  private func control(_ text: String, _ descriptor: Int32) {
+    do { try Terminal.write(text, to: descriptor) } catch {
+      if descriptor == STDOUT_FILENO { outputError = error }
+    }
   }
 }
 

@@ -1,52 +1,59 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
-import Dispatch
 import Engine
-import Platform
 import Values
 
 /// A command that writes to the console, and stops on Ctrl-C.
 protocol ConsoleCommand: AsyncParsableCommand, Sendable {
+  /// The name of a command that changes a cluster: its last line says whether it succeeded.
+  static var runName: String? { get }
+
   func run(_ console: Console) async throws
 }
 
 extension ConsoleCommand {
+  static var runName: String? { nil }
+
   func run() async throws {
-    try await execute { try await run($0) }
+    try await execute(Self.runName) { try await run($0) }
   }
 }
+
+/// The user has answered no.
+struct Declined: Error {}
 
 /// Runs a command's body, prints its errors, and cancels it on Ctrl-C.
 /// - Throws: `ExitCode`.
 func execute<Result: Sendable>(
+  _ runName: String? = nil,
   _ body: @escaping @Sendable (Console) async throws -> Result
 ) async throws -> Result {
   let console = Console()
-  let work = Task { try await body(console) }
+  let work = Task {
+    let result = try await body(console)
+    try await console.requireOutput()
+    return result
+  }
   let heartbeat = Task { await console.breakSilence() }
   defer { heartbeat.cancel() }
-  let sources = [SIGINT, SIGTERM, SIGHUP].map { number in
-    signal(number, SIG_IGN)
-    let source = DispatchSource.makeSignalSource(signal: number, queue: .global())
-    source.setEventHandler { work.cancel() }
-    source.resume()
-    return source
-  }
-  defer { for source in sources { source.cancel() } }
   do {
-    let result = try await work.value
-    await console.finish()
+    let result = try await Interrupts.value(of: work)
+    await console.finish(runName.map { "\($0) succeeded" })
     return result
+  } catch is Declined {
+    await console.say("nothing was changed")
+    throw ExitCode(1)
   } catch let code as ExitCode {
-    await console.finish()
+    await console.finish(runName.map { "\($0) failed" })
     throw code
   } catch {
     if work.isCancelled || error is CancellationError {
-      await console.say("interrupted: completed steps are kept; run the command again to continue")
+      await console.say(interruptedMessage)
       throw ExitCode(130)
     }
     await console.say("error: \(error)")
+    await console.finish(runName.map { "\($0) failed" })
     throw ExitCode(exitCode(of: error))
   }
 }

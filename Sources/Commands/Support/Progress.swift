@@ -22,6 +22,7 @@ actor Progress {
   private var uploads: [String: (sent: Int, total: Int)] = [:]
   /// When each transfer or build began.
   private var begins: [String: ContinuousClock.Instant] = [:]
+  private var wait = Wait()
 
   init(console: Console) {
     self.console = console
@@ -38,8 +39,9 @@ actor Progress {
       self.steps = StepProgress(total: steps)
       uploads = [:]
       begins = [:]
+      wait = Wait()
       await console.log(
-        "stage \(stage.rawValue)" + (hosts.isEmpty ? "" : ": \(hosts.joined(separator: ", "))")
+        "stage \(stage.rawValue)" + (hosts.isEmpty ? "" : ": \(ShortList.of(hosts))")
       )
     case .removalBegan(let steps):
       self.steps = StepProgress(total: steps)
@@ -64,11 +66,12 @@ actor Progress {
       steps.end(on: host)
       await console.log("  \(host): \(step) FAILED: \(message)")
     case .waiting(let what, let detail):
-      await console.status("waiting until \(what): \(detail)")
+      await console.status(wait.status(what, reason: detail, at: .now))
     case .gatePassed(let name):
       let steps = done.values.reduce(0, +)
       // The next gate may have no steps of its own.
       done = [:]
+      wait = Wait()
       await console.log("  \(name): healthy" + (steps > 0 ? ", \(counted(steps, "step"))" : ""))
     case .note(let text):
       await console.log(text)

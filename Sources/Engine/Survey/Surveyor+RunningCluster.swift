@@ -21,9 +21,7 @@ extension Surveyor {
       host: host.name,
       "already belongs to \(cluster.name), but the keys of that cluster are not in \(state.pki)",
       remedy: facts.values.contains { $0.sharedState != nil }
-        ? "run `kubewright state pull`"
-        : "copy the state folder from the machine that created the cluster, or bring the keys back "
-          + "from a backup with `kubewright restore BACKUP --keys-only`"
+        ? "run `kubewright state pull`" : StateFolder.waysToGetKeys
     )
   }
 

@@ -135,7 +135,7 @@ package struct RotationSteps: Sendable {
     let operation = ApplyOperation(session, patience: patience, verifies: false, agrees: agrees)
     let skipped: [String] =
       switch try await operation.run() {
-      case .unchanged(let plan, _), .applied(let plan, _, _): plan.skipped
+      case .unchanged(let plan, _, _), .applied(let plan, _, _): plan.skipped
       case .declined: []
       }
     guard !needsAll || skipped.isEmpty else {

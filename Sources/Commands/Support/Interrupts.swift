@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Dispatch
+import Platform
+import Synchronization
+
+/// Handles Ctrl-C: the first one cancels the work, and the second one ends the program.
+final class Interrupts: Sendable {
+  private let first = Mutex<ContinuousClock.Instant?>(nil)
+  /// It has a thread of its own, which runs even if the work occupies all others.
+  private let queue = DispatchQueue(label: "interrupts")
+
+  /// `timeout` and sudo may deliver one signal twice.
+  private static let echo = Duration.milliseconds(100)
+
+  /// Waits for `work`, and cancels it if the user or the system interrupts the program.
+  static func value<Result>(of work: Task<Result, any Error>) async throws -> Result {
+    let interrupts = Interrupts()
+    let sources = [SIGINT, SIGTERM, SIGHUP].map { number in
+      signal(number, SIG_IGN)
+      let source = DispatchSource.makeSignalSource(signal: number, queue: interrupts.queue)
+      source.setEventHandler {
+        if number == SIGINT { interrupts.noteKey() }
+        // Cancelling runs handlers, which may take their time.
+        DispatchQueue(label: "cancel").async { work.cancel() }
+      }
+      source.resume()
+      return source
+    }
+    defer { for source in sources { source.cancel() } }
+    return try await work.value
+  }
+
+  private func noteKey() {
+    guard let since = first.withLock({ $0 }) else {
+      first.withLock { $0 = .now }
+      queue.asyncAfter(deadline: .now() + 1) { Self.say("stopping; Ctrl-C again ends at once") }
+      return
+    }
+    guard .now - since >= Self.echo else { return }
+    Self.say(interruptedMessage)
+    _exit(130)
+  }
+
+  /// Writes without the console, which may be waiting for a thread or a reader.
+  private static func say(_ text: String) {
+    var errors = pollfd(fd: STDERR_FILENO, events: Int16(POLLOUT), revents: 0)
+    guard poll(&errors, 1, 0) > 0 else { return }
+    _ = "\n\(text)\n".withCString { write(STDERR_FILENO, $0, strlen($0)) }
+  }
+}
+
+let interruptedMessage = "interrupted: completed steps are kept; run the command again to continue"
