@@ -148,6 +148,64 @@ import Values
     return sandbox
   }
 
+  @Test func routesOfOthersStay() async throws {
+    let sandbox = try await Self.sandbox()
+    let list = (1...3).map { "10.244.\($0).0/24 10.0.0.2\($0)\n" }
+    try sandbox.write(list.joined(), to: Self.routes)
+    let result = try await sandbox.run(
+      """
+      \(Self.iptables)
+      ip link add near type bridge
+      ip link set near up
+      ip addr add 10.0.0.13/24 dev near
+      ip route add 10.244.1.0/24 via 10.0.0.1
+      ip route add 10.244.2.0/24 via 10.0.0.1 metric 100
+      ip route add 10.244.3.0/24 via 10.0.0.99 proto 157
+      look() { sh /network "$1"; echo "$1 $?"; ip route show | sed 's, *$,,; /^10.0.0.0/d'; }
+      look start
+      ip route del 10.96.0.0/16
+      sh /network check
+      look stop
+
+      """
+    )
+    let others = """
+      10.244.1.0/24 via 10.0.0.1 dev near
+      10.244.2.0/24 via 10.0.0.1 dev near metric 100
+      """
+    #expect(
+      result.output == """
+        start 0
+        10.96.0.0/16 dev near proto 157 scope link
+        \(others)
+        10.244.3.0/24 via 10.0.0.23 dev near proto 157
+        no route to 10.96.0.0/16
+        stop 0
+        \(others)
+
+        """,
+      "\(result.error)"
+    )
+  }
+
+  @Test func kubeProxyRestartsOnlyIfItsRulesWereFlushed() async throws {
+    let sandbox = try await Self.sandbox()
+    let result = try await sandbox.run(
+      """
+      \(Self.iptables)
+      ip addr add 10.0.0.13/32 dev lo
+      sh /network start
+      : >/stub/active/kube-proxy.service
+      iptables -t nat -N KUBE-SERVICES
+      iptables -t nat -A OUTPUT -j KUBE-SERVICES
+      iptables -F; sh /network mend; echo filter >>/stub/log
+      iptables -t nat -F; sh /network mend
+
+      """
+    )
+    #expect(sandbox.unitCalls() == ["filter", "try-restart kube-proxy.service"], "\(result.error)")
+  }
+
   /// Another router knows the way to nodes that are no neighbours.
   @Test func nodesThatAreNeighboursGetRoutes() async throws {
     let sandbox = try await Self.sandbox()

@@ -18,7 +18,11 @@ struct NetworkScript {
 
   /// Whether it can say what of it is in force: rules and routes that somebody else may take away.
   static func checks(_ context: HostContext) -> Bool {
-    context.cluster.network.routesPods || !filters(context).isEmpty
+    checksRoutes(context) || !filters(context).isEmpty
+  }
+
+  private static func checksRoutes(_ context: HostContext) -> Bool {
+    context.cluster.network.routesPods || KubeProxy.runs(context)
   }
 
   init(_ context: HostContext) throws {
@@ -28,8 +32,9 @@ struct NetworkScript {
     let filtering = (context.needsNodeList ? ["nodes"] : []) + (filters.isEmpty ? [] : ["filters"])
     let checked =
       filtering.map { "check_\($0)" }
-      + (context.cluster.network.routesPods ? ["check_routes"] : [])
+      + (Self.checksRoutes(context) ? ["check_routes"] : [])
     let parts = (PodRoutes.forwardsAll(context) ? ["policy"] : []) + filtering + ["routes"]
+    let started = (Self.mendsProxy(families[0]) ? ["proxy"] : []) + parts
     let functions = families.map { Self.functions($0, isOnly: families.count == 1) }
     text = """
       #!/bin/sh
@@ -42,7 +47,7 @@ struct NetworkScript {
       \(functions.count == 1 ? functions[0] : Self.choice(functions))
       case ${1-} in
         start)
-      \(parts.map { "    start_\($0)" }.joined(separator: "\n"))
+      \(started.map { "    start_\($0)" }.joined(separator: "\n"))
           ;;
         stop)
       \(parts.reversed().map { "    stop_\($0)" }.joined(separator: "\n"))
@@ -71,9 +76,14 @@ struct NetworkScript {
     return
       ([programs(context) + "\n" + routes(context, isOnly: isOnly)]
       + (filters.isEmpty ? [] : [filterFunctions(filters)])
+      + (mendsProxy(context) ? [Shell.library(PackageResources.mend_proxy_sh) + "\n"] : [])
       + (context.needsNodeList ? [nodeFunctions(context)] : [])
       + (PodRoutes.forwardsAll(context) ? [policyFunctions + record] : []))
       .joined(separator: "\n")
+  }
+
+  private static func mendsProxy(_ context: HostContext) -> Bool {
+    KubeProxy.runs(context) && !filters(context).isEmpty
   }
 
   /// Runs the script once for each IP family, because the functions have the same names.
@@ -134,7 +144,10 @@ struct NetworkScript {
     let others =
       context.shared.podRoutes == nil
       ? ":" : (isOnly ? "\(own) \(list)" : "\(ofFamily) | \(own)") + " || test -r \(list)"
+    let services = KubeProxy.runs(context) ? context.cluster.network.serviceCIDR.description : "''"
     return """
+      node=\(context.host.nodeIP) services=\(services)
+
       # SUBNET NODE, a line for each other node.
       routes() { \(others); }
 

@@ -10,9 +10,11 @@ import Values
 package enum KubeProxy: Component {
   package static let name = "kube-proxy"
 
+  /// Whether Kubewright runs it on the host; EKS runs it as a DaemonSet.
+  static func runs(_ context: HostContext) -> Bool { context.isWorker && context.eks == nil }
+
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
-    // EKS runs kube-proxy as a DaemonSet.
-    guard context.isWorker, context.eks == nil else { return [] }
+    guard runs(context) else { return [] }
     let program = try context.binary(name, reason: "Makes services reachable.")
     let credentials = try context.access(
       at: Layout.proxyKubeconfig,

@@ -1,13 +1,31 @@
 # shellcheck shell=sh disable=SC2154 # other files set these variables
 # SPDX-License-Identifier: Apache-2.0
-# Fails if a pod route is missing. A route from other software is as good as ours.
+# Fails if a route is missing. A route from other software is as good as ours.
 
 check_routes() {
-  present=$(echo none; $ip route show | sed 's/\([^ ]*\).*/=\1 /')
-  missing=$(routes | sed 's/^/=/' | lines_with "$present" -v | sed 's/=//' | neighbours)
+  missing=$(missing_routes)
+  ! lacks_services || missing="$missing $services"
   [ -n "$missing" ] || return 0
+  missing=${missing# }
   echo "no route to ${missing%% *}"
   return 1
+}
+
+# missing_routes: prints the lines `SUBNET NODE` that need a route.
+missing_routes() {
+  present=$(echo none; $ip route show | sed 's/\([^ ]*\).*/=\1 /')
+  routes | sed 's/^/=/' | lines_with "$present" -v | sed 's/=//' | neighbours
+}
+
+# lacks_services: the kernel looks for a route before kube-proxy's rules replace the address of a
+# service. Any route will do, but a host without a default route has none.
+lacks_services() {
+  [ -n "$services" ] && ! $ip route get "${services%/*}" >/dev/null 2>&1 \
+    && [ -z "$($ip route show "$services")" ] && [ -n "$(node_interface)" ]
+}
+
+node_interface() {
+  $ip -o addr show up | grep -F " $node/" | { read -r _ name _ || :; echo "$name"; }
 }
 
 # neighbours: prints those lines `SUBNET NODE` whose node is on the same link. Behind a router, whoever

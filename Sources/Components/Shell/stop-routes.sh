@@ -3,7 +3,6 @@
 # Removes all pod routes.
 
 stop_routes() {
-  $ip route show proto 157 | while read -r subnet _; do
-    $ip route del "$subnet" proto 157
-  done
+  # The ip of BusyBox shows all routes, and the kernel refuses to delete the others.
+  $ip route show proto 157 | sed 's/\([^ ]*\).*/route del \1 proto 157/' | each_ip
 }
