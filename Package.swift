@@ -140,7 +140,8 @@ let package = Package(
     .target(
       name: "Verify",
       dependencies: [
-        "Values", "Spec", "Components", "PKI", "TLS", "Transport", "ClusterAPI", "Engine", nioSSL,
+        "Values", "Spec", "Facts", "Components", "PKI", "TLS", "Transport", "ClusterAPI", "Engine",
+        nioSSL,
       ],
       resources: [.embedInCode("Shell")]
     ),
@@ -296,7 +297,7 @@ let package = Package(
       name: "VerifyTests",
       dependencies: [
         "Values", "Spec", "PKI", "Components", "Transport", "ClusterAPI", "Engine", "Verify",
-        "TestSupport",
+        "Facts", "TestSupport",
       ]
     ),
     .testTarget(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
+import Facts
 import Spec
 import Transport
 import Values
@@ -49,6 +50,11 @@ package struct VerifyOperation: Sendable {
       patience: patience,
       others: Set(left.namedAsNodes(facts).hosts.map(\.name))
     ) { nodes in
+      let found = try await session.fleet.each(of: nodes.compactMap { hosts[$0] }) {
+        try await $0.access.probe().facts
+      }
+      return hosts.compactMapValues { try? found[$0]?.get() }
+    } loadedImages: { nodes in
       let found = try await session.fleet.shellImages(on: nodes.compactMap { hosts[$0] })
       return hosts.compactMapValues { found[$0] }
     }.run()

@@ -71,8 +71,11 @@ struct ClientScript {
   }
 
   /// Resolves a name outside the cluster, only once, because many clusters cannot.
-  mutating func resolveOutside() {
-    tests.append(report(.outside, tries: 1, "ask_udp", NameQuery.outside))
+  ///
+  /// Without a `server`, the pod asks its own.
+  mutating func resolveOutside(at server: IPAddress? = nil) {
+    let query = report(.outside, tries: 1, "ask_udp", NameQuery.outside)
+    tests.append(query + (server.map { " \($0)" } ?? ""))
   }
 
   /// Asks the cluster's DNS, and connects to the servers by the name of their service.

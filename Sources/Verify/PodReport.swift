@@ -123,7 +123,7 @@ struct PodReport {
         check(
           "dns",
           "\(source) finds \(NameQuery.outside)",
-          bad: "no answer, though its node gets one"
+          bad: "no answer, though its node gets one (see addons.dns.upstreams)"
         )
       case .dial:
         check(

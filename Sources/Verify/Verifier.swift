@@ -3,6 +3,7 @@
 import ClusterAPI
 import Components
 package import Engine
+package import Facts
 import PKI
 package import Spec
 import Values
@@ -13,7 +14,11 @@ package struct Verifier: Sendable {
   private let clients: ClusterClients
   private let patience: Duration
   private let others: Set<String>
+  private let probe: Probing
   private let loadedImages: LoadedImages
+
+  /// Returns the present facts of those of the named nodes whose hosts answer.
+  package typealias Probing = @Sendable ([String]) async throws -> [String: HostFacts]
 
   /// Returns the images with busybox on those of the named nodes whose hosts answer.
   package typealias LoadedImages = @Sendable ([String]) async throws -> [String: Set<String>]
@@ -29,8 +34,10 @@ package struct Verifier: Sendable {
     clients: ClusterClients,
     patience: Duration = defaultPatience,
     others: Set<String> = [],
+    probe: @escaping Probing,
     loadedImages: @escaping LoadedImages
   ) {
+    self.probe = probe
     self.loadedImages = loadedImages
     self.others = others
     self.cluster = cluster
@@ -107,9 +114,11 @@ package struct Verifier: Sendable {
         images: try await images(on: ready),
         patience: patience
       )
+      let facts = try await probe(ready.sorted())
       var workloads =
         WorkloadChecks(cluster: cluster, pods: pods, ready: ready, patience: patience)
-      checks += try await workloads.run()
+      workloads.hostResolvers = facts.compactMapValues { $0.setup?.hostResolvers.first }
+      checks += try await workloads.run() + hostFailures(facts)
       let ready = Set(workloads.workers.map(\.name))
       checks += try await HandlerChecks(cluster: cluster, pods: pods, ready: ready).run()
       checks +=
@@ -120,6 +129,22 @@ package struct Verifier: Sendable {
     }
     await remove(namespace)
     return checks
+  }
+
+  private func hostFailures(_ facts: [String: HostFacts]) async throws -> [Check] {
+    var corefile: String?
+    if !NameQuery.all(in: cluster, namespace: "").isEmpty {
+      let path = "/api/v1/namespaces/kube-system/configmaps/coredns"
+      do {
+        corefile = try await clients.withAnyAPI { try await $0.get(path) }?["data"]?["Corefile"]?
+          .string
+      } catch let failure as Failure {
+        return [Check(area: "dns", subject: "Corefile", passed: false, detail: failure.what)]
+      }
+    }
+    return cluster.hosts.flatMap { host in
+      facts[host.name].map { HostChecks(host: host, facts: $0).failures(corefile: corefile) } ?? []
+    }
   }
 
   /// Deletes the namespace; if that fails, the next verification reports why.

@@ -13,6 +13,9 @@ struct WorkloadChecks: Sendable {
   /// The workers that run pods: first those whose nodes are Ready, then those with a server.
   private(set) var workers: [HostSpec]
 
+  /// The name server that each host asks, which may not be the one that its pods get.
+  var hostResolvers: [String: IPAddress] = [:]
+
   /// The time in which the pod network must enforce a new policy.
   private let patience: Duration
 
@@ -176,7 +179,7 @@ struct WorkloadChecks: Sendable {
   ) -> TestPod {
     var script = ClientScript()
     script.reachService(at: service)
-    if !names.isEmpty { script.resolveOutside() }
+    if !names.isEmpty { script.resolveOutside(at: hostNetwork ? hostResolvers[host.name] : nil) }
     if !hostNetwork {
       script.listAddresses()
       for (name, addresses) in servers { script.reach(name, at: addresses) }

@@ -115,6 +115,15 @@ import Values
     #expect(text.contains("restrict_oom_score_adj = \(!mayLower)\n"))
   }
 
+  @Test func containerdKeepsTheFoldersOfTheHost() throws {
+    var fixture = Fixture()
+    fixture.facts.setup = HostSetup()
+    fixture.facts.setup?.containerdFolders = ["root": "/big disk", "state": "/run/containerd"]
+    let text = try fixture.resources("gamma").text("/etc/containerd/config.toml")
+    let settings = text.prefix { $0 != "[" }.split(separator: "\n").filter { $0.first != "#" }
+    #expect(settings == ["version = 2", #"root = "/big disk""#])
+  }
+
   /// Facts that change because of the first run must not change the desired state.
   @Test func theFirstRunDoesNotChangeTheDesiredState() throws {
     var fixture = Fixture()

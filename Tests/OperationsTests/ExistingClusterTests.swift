@@ -289,7 +289,7 @@ import Values
       ])
     },
     Obstacle(
-      #"settings that would be lost: root="/data" [plugins."cri".containerd.runtimes.nvidia]"#
+      #"settings that would be lost: [plugins."cri".containerd.runtimes.nvidia]"#
     ) {
       try cluster(worker: [
         "containerd": """

@@ -117,6 +117,16 @@ package enum Containerd: Component {
     ]
   }
 
+  /// Returns the lines for the host's own folders, which have its images and running containers.
+  ///
+  /// The next probe finds them in our file, so they stay.
+  private static func folders(_ facts: HostFacts) -> String {
+    [("root", "/var/lib/containerd"), ("state", "/run/containerd")].map { key, usual in
+      guard let folder = facts.setup?.containerdFolders[key], folder != usual else { return "" }
+      return "# Kept from this host's former file.\n\(key) = \(folder.jsonQuoted)\n"
+    }.joined()
+  }
+
   /// Version 2 of the file's format: containerd 1.3 to 1.7 read it, and 2.x migrates it when it
   /// starts.
   ///
@@ -129,7 +139,7 @@ package enum Containerd: Component {
     return """
       # Written by kubewright.
       version = 2
-
+      \(folders(context.facts))
       [plugins."io.containerd.grpc.v1.cri"]
         sandbox_image = "\(pause)"
         # Where nothing may lower an oom_score_adj, runc would die of trying.

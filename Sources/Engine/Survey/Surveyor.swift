@@ -156,7 +156,12 @@ package struct Surveyor: Sendable {
     }
     let objects = try objectPlanner(hosts, found, isLast: isLast)
     var plan = try await plan(hosts, objects, controlPlane)
-    plan.warnings += Preflight.warnings(cluster: cluster, facts: facts)
+    plan.warnings += Preflight.warnings(
+      cluster: cluster,
+      facts: facts,
+      hosts: hosts,
+      manifests: manifests
+    )
     if controlPlane.release != cluster.kubernetes.version { plan.former = controlPlane.release }
     plan.isFirst = facts.values.allSatisfy { $0.manifestCluster == nil }
     plan.skipped = cluster.hosts.compactMap { skipped[$0.name]?.description }

@@ -89,7 +89,7 @@ package struct HostFacts: Sendable, Equatable, Codable {
   /// Modes of kube-proxy that the kernel does not support, and `br_netfilter` if it lacks that
   /// module.
   package var lacksForProxy: [String]
-  /// The cgroup driver of a running Docker whose configuration file is not Kubewright's.
+  /// The cgroup driver of a Docker whose configuration file is not Kubewright's.
   package var foreignDockerDriver: String?
   /// Which EC2 instance the host is; nil where it is none, or was not asked.
   package var instance: InstanceIdentity?
@@ -122,6 +122,8 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var delaysShutdown: Bool?
   /// The units of etcd and the API server in the host's manifest; nil if it has neither.
   package var serverUnits: [String]?
+  /// What others have set up on the host; nil in facts that an earlier version recorded.
+  package var setup: HostSetup?
 
   package init(
     hostname: String,

@@ -101,6 +101,7 @@ package enum Probe {
       \(Shell.library(PackageResources.host_sh))
       \(Shell.library(PackageResources.filters_sh))
       \(storageFunctions)
+      \(Shell.library(PackageResources.setup_sh))
       \(Shell.library(PackageResources.probe_sh))
 
       """

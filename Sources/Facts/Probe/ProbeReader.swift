@@ -27,6 +27,7 @@ struct ProbeReader {
   private var runsSystemd = false
   private var dockerDriver: String?
   private var filters = FilterReader()
+  private var setup = HostSetup()
 
   private static let dockerConfiguration = "/etc/docker/daemon.json"
 
@@ -88,7 +89,6 @@ struct ProbeReader {
     case "systemd":
       runsSystemd = true
       found.systemdVersion = value.split(separator: " ").lazy.compactMap { Int($0) }.first ?? 0
-    case "name-server": found.hasNameServer = value == "yes"
     case "machine": found.kernelIs64Bit = value.contains("64") || value == "s390x"
     case "root-fs": found.rootFileSystem = value
     case "firewalld", "rule", "rule6", "chain": filters.read(String(key), value)
@@ -189,11 +189,11 @@ struct ProbeReader {
     case "static-pod":
       guard Probe.staticPods.contains(value) else { return }
       found.staticPods = (found.staticPods ?? []) + [value]
-    default: return
+    default: setup.read(key, value)
     }
   }
 
-  private static func append<Item: Equatable>(_ item: Item, to list: inout [Item]) {
+  static func append<Item: Equatable>(_ item: Item, to list: inout [Item]) {
     if list.count < listLimit, !list.contains(item) { list.append(item) }
   }
 
@@ -263,6 +263,8 @@ struct ProbeReader {
     }
     var facts = found
     facts.architecture = architecture
+    facts.setup = setup
+    facts.hasNameServer = !setup.podResolvers.allSatisfy(HostSetup.isLocal)
     if runsSystemd { facts.initSystem = "systemd" }
     // openSUSE may have dnf as well, but its repositories are zypper's.
     let managers: [(program: String, PackageManager)] = [

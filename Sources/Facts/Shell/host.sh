@@ -152,22 +152,6 @@ addresses() {
   done </proc/net/route
 }
 
-# The kubelet gives this file to pods, which cannot reach a server on the host's loopback
-# interface.
-name_server() {
-  file=/etc/resolv.conf found=no
-  [ ! -r /run/systemd/resolve/resolv.conf ] || file=/run/systemd/resolve/resolv.conf
-  if [ -r "$file" ]; then
-    while read -r key value _; do
-      case "$key $value" in
-        'nameserver 127.'* | 'nameserver ::1') ;;
-        'nameserver '?*) found=yes ;;
-      esac
-    done <"$file"
-  fi
-  printf 'name-server %s\n' "$found"
-}
-
 listening() {
   if command -v ss >/dev/null 2>&1; then
     ss -ltnp 2>/dev/null | while read -r state _ _ local _ users; do
@@ -196,6 +180,7 @@ firmware() {
   for name in sys_vendor product_name chassis_asset_tag; do
     first_line "firmware $name" "/sys/class/dmi/id/$name"
   done
+  first_line product-uuid /sys/class/dmi/id/product_uuid
 }
 
 # logind: prints whether logind is installed, if there is a bus by which to reach it.
@@ -258,9 +243,16 @@ managed_instance() {
   printf 'managed-instance %s %s\n' "$id" "$region"
 }
 
-# The socket would start a Docker that does not run.
+# docker_driver: prints the cgroup driver of a Docker that has settings. The socket would start a Docker
+# that does not run, so the file and Docker's default tell it then.
 docker_driver() {
-  [ -e /etc/docker/daemon.json ] && command -v docker >/dev/null 2>&1 || return 0
-  [ "$(systemctl is-active docker.service 2>/dev/null)" = active ] || return 0
-  printf 'docker-driver %s\n' "$(docker info -f '{{.CgroupDriver}}' 2>/dev/null)"
+  file=/etc/docker/daemon.json driver=''
+  [ -e "$file" ] || return 0
+  if [ "$(systemctl is-active docker.service 2>/dev/null)" = active ]; then
+    driver=$(docker info -f '{{.CgroupDriver}}' 2>/dev/null)
+  fi
+  [ -n "$driver" ] || grep -q : "$file" || return 0
+  [ -n "$driver" ] || driver=$(sed -n 's/.*native\.cgroupdriver=\([a-z]*\).*/\1/p' "$file")
+  [ -n "$driver" ] || [ ! -e /sys/fs/cgroup/cgroup.controllers ] || driver=systemd
+  printf 'docker-driver %s\n' "${driver:-cgroupfs}"
 }

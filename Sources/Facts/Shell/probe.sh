@@ -93,7 +93,7 @@ main() {
     [ ! -e "$path" ] || printf 'path %s\n' "$path"
   done
   for path in $foreign_paths; do
-    [ ! -e "$path" ] || printf 'foreign %s\n' "$path"
+    ! holds_files "$path" || printf 'foreign %s\n' "$path"
   done
   # One that is ending lies in our own folder.
   for name in $static_pods; do
@@ -105,7 +105,7 @@ main() {
     done
   done
   addresses
-  name_server
+  setup
   hosts_template
   listening
   if [ -d /run/systemd/system ]; then

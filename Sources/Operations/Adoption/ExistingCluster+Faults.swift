@@ -77,8 +77,7 @@ extension ExistingCluster {
   private func runtimeFaults(_ host: Host) -> [Failure] {
     let text = host.files["containerd"]?.revealText() ?? ""
     let lines = text.split(separator: "\n").map { $0.filter { !$0.isWhitespace && $0 != "'" } }
-    var lost = lines.prefix { !$0.hasPrefix("[") }
-      .filter { $0.hasPrefix("root=") && $0.filter { $0 != "\"" } != "root=/var/lib/containerd" }
+    var lost: [String] = []
     for line in lines where line.hasPrefix("[") {
       for part in [".runtimes.", "registry.mirrors.", "registry.configs."] {
         guard let start = line.firstRange(of: part)?.upperBound,

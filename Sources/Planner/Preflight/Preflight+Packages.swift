@@ -125,7 +125,7 @@ extension Preflight {
   }
 
   /// `a, b, c and 2 more`.
-  private static func list(_ hosts: [String]) -> String {
+  static func list(_ hosts: [String]) -> String {
     hosts.prefix(3).joined(separator: ", ")
       + (hosts.count > 3 ? " and \(hosts.count - 3) more" : "")
   }

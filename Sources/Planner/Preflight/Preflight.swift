@@ -2,6 +2,7 @@
 
 import Components
 package import Facts
+package import Resources
 package import Spec
 package import Values
 
@@ -28,14 +29,20 @@ package enum Preflight {
         problem: instanceProblems[host.name]
       )
     }
-    faults += duplicates(cluster: cluster, facts: facts) + storageFaults(of: cluster, facts: facts)
-    return faults
+    return faults + HostConflicts(cluster: cluster, facts: facts).faults
+      + storageFaults(of: cluster, facts: facts)
   }
 
   /// Returns what users should know about their hosts before they agree to a plan.
-  package static func warnings(cluster: ClusterSpec, facts: [String: HostFacts]) -> [String] {
+  package static func warnings(
+    cluster: ClusterSpec,
+    facts: [String: HostFacts],
+    hosts: [HostState] = [],
+    manifests: [String: [ManifestEntry]] = [:]
+  ) -> [String] {
     [podNetworkWarning, containerdWarning, oldContainerdWarning, kernelWarning]
-      .compactMap { $0(cluster, facts) }
+      .compactMap { $0(cluster, facts) } + HostConflicts(cluster: cluster, facts: facts).warnings
+      + DiscardedSettings.warnings(of: hosts, facts: facts, manifests: manifests)
   }
 
   private static func faults(
@@ -67,7 +74,7 @@ package enum Preflight {
         why: facts.foreign.joined(separator: ", "),
         remedy:
           "`kubewright adopt` takes over a cluster of kubeadm, or one made by hand; remove another one "
-          + "with its own tool first, or use another host"
+          + "with its own tool first, and delete these paths if they stay"
       )
     }
     for address in host.nodeIPs.all
@@ -128,33 +135,6 @@ package enum Preflight {
       "has too little space: \(facts.freeMiB) MiB free under /var/lib, \(needed) needed",
       remedy: "free some disk space"
     )
-  }
-
-  /// Returns an error for each host that is the same machine as another host of the spec.
-  private static func duplicates(
-    cluster: ClusterSpec,
-    facts: [String: HostFacts]
-  ) -> [Failure] {
-    var seen: [String: String] = [:]
-    var faults: [Failure] = []
-    for host in cluster.hosts {
-      guard let id = facts[host.name]?.machineID, !id.isEmpty else { continue }
-      if let other = seen[id] {
-        faults.append(
-          Failure(
-            .preflight,
-            host: host.name,
-            "is the same machine as \(other)",
-            why: "both have the machine id \(id)",
-            remedy: "use a different machine for each host of the spec (cloned machines need a new "
-              + "/etc/machine-id)"
-          )
-        )
-      } else {
-        seen[id] = host.name
-      }
-    }
-    return faults
   }
 
   /// Seconds that a host's clock may differ from the operator's.

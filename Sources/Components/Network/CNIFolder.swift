@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Spec
+
+/// The folder in which runtimes look for a pod network.
+package enum CNIFolder {
+  /// Returns the paths of the files that a runtime would prefer to the cluster's own.
+  ///
+  /// It takes the first in the order of names. Kubewright removes the examples of CRI-O itself.
+  package static func rivals(
+    among names: [String],
+    on host: HostSpec,
+    in cluster: ClusterSpec
+  ) -> [String] {
+    let removed = host.runtime.engine == .crio ? CRIOFiles.packagedNetworks : []
+    return names.filter { !removed.contains($0) }.map { "\(Layout.cniConfigurations)/\($0)" }
+      .filter { cluster.network.cni == .none || $0 < InstalledPodNetwork.configuration }.sorted()
+  }
+}

@@ -1,0 +1,160 @@
+# shellcheck shell=sh
+# SPDX-License-Identifier: Apache-2.0
+# Prints what the host's owner and other software have set up, as far as it can conflict with a cluster.
+
+# holds_files PATH: fails for a folder that has nothing but empty folders.
+holds_files() {
+  [ -d "$1" ] || { [ -e "$1" ]; return; }
+  for inside in "$1"/* "$1"/.[!.]*; do
+    if [ -L "$inside" ] || holds_files "$inside"; then return 0; fi
+  done
+  return 1
+}
+
+# used_networks: nodes have a route for each other node, and routers up to a million.
+used_networks() {
+  command -v ip >/dev/null 2>&1 || return 0
+  ip -o addr show | grep -v -e ' kube-ipvs0 ' -e ' scope link' -e ' scope host' | sed 's/^/uses address /'
+  [ ! -e /var/lib/kubewright/manifest ] || return 0
+  for family in 4 6; do
+    ip "-$family" -o route show table all | grep -v -e ' table local' -e '^fe80:' \
+      | head -n 2000 | sed 's/^/uses route /'
+  done
+} 2>/dev/null
+
+# name_servers KEY FILE
+name_servers() {
+  [ -r "$2" ] || return 0
+  while read -r key value _ || [ -n "$key" ]; do
+    [ "$key" != nameserver ] || printf '%s %s\n' "$1" "${value%\%*}"
+  done <"$2"
+}
+
+# resolvers: the kubelet gives pods the file of systemd-resolved, if there is one.
+resolvers() {
+  file=/run/systemd/resolve/resolv.conf
+  name_servers host-resolver /etc/resolv.conf
+  [ -r "$file" ] || file=/etc/resolv.conf
+  name_servers pod-resolver "$file"
+}
+
+# other_networks: plugins such as Multus have a file of their own that names Kubewright's network.
+other_networks() {
+  for file in /etc/cni/net.d/*.conf /etc/cni/net.d/*.conflist /etc/cni/net.d/*.json; do
+    [ ! -f "$file" ] || grep -q kubewright "$file" || printf 'cni-file %s\n' "${file##*/}"
+  done
+}
+
+# other_commands: prints drop-ins that replace the command of a service of Kubernetes.
+other_commands() {
+  for folder in /etc/systemd/system /usr/lib/systemd/system; do
+    grep -ls '^ExecStart=' "$folder"/kube*.service.d/*.conf "$folder"/etcd.service.d/*.conf
+  done | sed 's/^/drop-in /'
+}
+
+# compact: removes comments, blanks and quotes from TOML or sysctl.conf.
+compact() {
+  sed -e 's/^[[:space:]]*[#;].*//' -e 's/[[:space:]]#.*//' | tr -d " \t\r\"'"
+  echo
+}
+
+# toml_settings: prints `TABLE.KEY=VALUE` for each setting that is not empty.
+toml_settings() {
+  compact | {
+    table=''
+    while read -r line; do
+      case $line in
+        '['*) line=${line#'['} table=${line%']'}. ;;
+        *=\[*)
+          while [ "${line%']'}" = "$line" ] && read -r more; do line=$line$more; done
+          [ "${line#*=}" = '[]' ] || printf '%s\n' "$table$line"
+          ;;
+        *= | *'={}') ;;
+        *=*) printf '%s\n' "$table$line" ;;
+      esac
+    done
+  }
+}
+
+# containerd_settings: prints containerd's folders, and the keys that differ from its defaults. Their
+# values may be passwords.
+containerd_settings() {
+  file=/etc/containerd/config.toml
+  [ -f "$file" ] || return 0
+  settings=$(toml_settings <"$file")
+  case $settings in
+    *imports=*) containerd config dump 2>/dev/null || cat "$file" ;;
+    *) cat "$file" ;;
+  esac | sed -n -e '/^[[:space:]]*\[/q' -e "s/^[[:space:]]*\([a-z]*\)[[:space:]]*=[[:space:]]*[\"']\([^\"'\\]*\)[\"'].*/containerd-\1 \2/p" \
+    | grep -e '^containerd-root ' -e '^containerd-state '
+  ! grep -q '^# Written by kubewright' "$file" || return 0
+  # Tables have other names in other versions of the format, so only keys and values count.
+  defaults=" $(containerd config default 2>/dev/null | toml_settings | tr '\n' ' ')"
+  printf '%s\n' "$settings" | while read -r line; do
+    key=${line%%=*}
+    case $line in
+      '' | grpc.address=/run/containerd/containerd.sock | grpc.address=/var/run/containerd/containerd.sock) continue ;;
+      'disabled_plugins=[cri]') continue ;;
+    esac
+    case $defaults in
+      *[.\ ]"${key##*.}=${line#*=} "*) ;;
+      *) printf 'containerd-key %s\n' "$key" ;;
+    esac
+  done
+}
+
+# settings_in PATTERN FILE...: prints `FILE KEY=VALUE` for the keys that match, without our own files.
+settings_in() {
+  pattern=$1
+  shift
+  grep -Els "^[[:space:]]*($pattern)[[:space:]]*=" "$@" | grep -v kubewright | while read -r file; do
+    compact <"$file" | grep -E "^($pattern)=" | while read -r line; do
+      printf 'setting %s %s\n' "$line" "$file"
+    done
+  done
+}
+
+# overridden_settings: prints settings in files that stay, but that Kubewright's own files override.
+overridden_settings() {
+  settings_in 'vm\.(overcommit_memory|panic_on_oom)|kernel\.(panic|keys)[a-z_.]*|fs\.inotify[a-z_.]*|net\.[a-z0-9.]*(ip_forward|forwarding|bridge-nf-call-ip6?tables)' \
+    /etc/sysctl.conf /etc/sysctl.d/*.conf
+  settings_in 'storage_driver|driver|listen|cgroup_manager|pids_limit|pause_image|signature_policy|network_dir' \
+    /etc/crio/crio.conf /etc/crio/crio.conf.d/[0-4]* /etc/containers/storage.conf
+  ! grep -Eqs '"(reject|signedBy|sigstoreSigned)"' /etc/containers/policy.json \
+    || echo 'setting signature_policy=/etc/containers/policy.json /etc/containers/policy.json'
+}
+
+# closed_ports: prints the running pods whose hostPort has no rule. The plugin portmap writes the rules
+# only when a pod starts, with the ID of its sandbox. libcni records each pod in a file.
+closed_ports() {
+  files=$(grep -ils '"hostPort": *[1-9]' /var/lib/cni/results/kubewright-*)
+  [ -n "$files" ] || return 0
+  rules=$(
+    exec 2>/dev/null
+    for tool in iptables ip6tables; do "$tool" -w -t nat -S CNI-HOSTPORT-DNAT; done
+    for family in ip ip6; do nft list table "$family" cni_hostport; done
+  )
+  for file in $files; do
+    id=${file##*/kubewright-}
+    id=${id%%-*}
+    case $rules in *"$id"*) continue ;; esac
+    # Files outlast a reboot, and the mounts of a sandbox do not.
+    grep -qF "$id" /proc/self/mounts || continue
+    printf 'closed-port %s/%s\n' "$(cni_argument K8S_POD_NAMESPACE)" "$(cni_argument K8S_POD_NAME)"
+  done
+}
+
+cni_argument() {
+  sed -n "s/.*\[\"$1\", *\"\([^\"]*\)\"\].*/\1/p" "$file" 2>/dev/null
+}
+
+setup() {
+  used_networks
+  resolvers
+  other_networks
+  other_commands
+  containerd_settings
+  overridden_settings
+  ! iptables -S FORWARD 2>/dev/null | grep -qx -- '-P FORWARD DROP' || echo drops-forwarded
+  closed_ports
+}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Facts
+import Spec
+import Values
+
+/// Compares the addresses, routes and name servers of hosts with the pod and service networks.
+struct NetworkConflicts {
+  /// The cluster's networks, with their keys in the spec.
+  private let networks: [(key: String, network: CIDR)]
+  private let cluster: ClusterSpec
+  private let nodeAddresses: Set<IPAddress>
+  private let isRunning: Bool
+  /// Whether routers or other software may have to bring the routes to pods.
+  private let expectsRoutes: Bool
+
+  init(cluster: ClusterSpec, hosts: [ProbedHost]) {
+    let spec = cluster.network
+    self.cluster = cluster
+    // The networks of the spec are settings of the control plane.
+    networks =
+      cluster.hosts(with: .controlPlane).isEmpty
+      ? []
+      : spec.podCIDRs.all.map { ("network.podCIDR", $0) }
+        + spec.serviceCIDRs.all.map { ("network.serviceCIDR", $0) }
+    nodeAddresses = Set(cluster.hosts.flatMap(\.nodeIPs.all))
+    isRunning = hosts.contains { !$0.isNew }
+    let subnets = hosts.first?.facts.subnets ?? []
+    let isOneLink = hosts.allSatisfy { host in subnets.contains { $0.contains(host.spec.nodeIP) } }
+    expectsRoutes = isRunning || spec.cni == .none || spec.routesPods && !isOneLink
+  }
+
+  func conflicts(on host: ProbedHost) -> [Conflict] {
+    // A pod network that the user installs may have any interface.
+    guard host.isNew || cluster.network.cni != .none else { return [] }
+    let uses = host.setup.networks.filter { !Leftovers.isOfPodNetwork($0.interface) }
+    return networks.flatMap { key, network in
+      let overlapping = uses.filter { $0.network.overlaps(network) }
+      return [
+        overlap(overlapping, with: network, key, on: host), server(in: network, key, on: host),
+      ]
+      .compactMap(\.self)
+    }
+  }
+
+  private func overlap(
+    _ uses: [NetworkUse],
+    with network: CIDR,
+    _ key: String,
+    on host: ProbedHost
+  ) -> Conflict? {
+    let fatal = uses.filter { collides($0, with: network, on: host) }
+    guard let use = fatal.first ?? (host.isNew ? uses.first : nil) else { return nil }
+    let more = uses.count > 1 ? " (and \(uses.count - 1) more)" : ""
+    let what = "its \(use)\(more) overlaps \(key) \(network)"
+    let remedy = remedy(key, or: "remove it from the host")
+    if !fatal.isEmpty {
+      let why = "the host cannot tell these addresses from the cluster's"
+      return Conflict(.fatal, what, why: why, remedy: remedy)
+    }
+    guard use.network.prefix < network.prefix else {
+      let why = "Kubewright keeps the route, and adds none of its own for that subnet"
+      return Conflict(.doubtful, what, why: why, remedy: "if that is not intended, \(remedy)")
+    }
+    guard !isRunning else { return nil }
+    let why = "the cluster cannot reach other machines in \(network)"
+    return Conflict(
+      .doubtful,
+      what,
+      why: why,
+      remedy: "if there are any, set \(key) to other addresses"
+    )
+  }
+
+  /// Whether the overlap cannot be intended.
+  ///
+  /// A wider network may have the cluster's as an unused part, and a route may be meant for pods.
+  private func collides(_ use: NetworkUse, with network: CIDR, on host: ProbedHost) -> Bool {
+    switch use.kind {
+    case .address(let address):
+      return network.contains(address)
+    case .route(let gateway):
+      guard use.network.prefix > network.prefix, !expectsRoutes else { return false }
+      if let gateway { return !nodeAddresses.contains(gateway) }
+      // WireGuard has such routes to the pods of its peers.
+      return !host.setup.networks.contains {
+        $0.kind == .address(host.spec.nodeIP) && $0.interface == use.interface
+      }
+    }
+  }
+
+  private func server(in network: CIDR, _ key: String, on host: ProbedHost) -> Conflict? {
+    let servers = (host.setup.hostResolvers + host.setup.podResolvers)
+      .filter { $0 != cluster.network.dnsServiceAddress }
+    guard host.isNew, let server = servers.first(where: network.contains) else { return nil }
+    return Conflict(
+      .fatal,
+      "its name server \(server) is in \(key) \(network)",
+      why: "queries would go to the cluster instead",
+      remedy: remedy(key, or: "give the host another name server")
+    )
+  }
+
+  /// The networks of a running cluster cannot change.
+  private func remedy(_ key: String, or other: String) -> String {
+    isRunning ? other : "set \(key) to a network that no host uses, or \(other)"
+  }
+}
