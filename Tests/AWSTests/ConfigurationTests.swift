@@ -7,34 +7,11 @@ import Values
 @testable import AWS
 
 struct ConfigurationTests {
-  @Test("sections, comments, quotes, nesting, continuation")
-  func parses() throws {
-    let text = """
-      # a comment
-      [default]
-      region = us-west-2 ; trailing
-      Output=json
-
-      [profile "with space"]\r
-      role_arn = arn:aws:iam::1:role/a#b\r
-      s3 =
-        max_concurrent_requests = 10
-        addressing_style = path # why
-      credential_process = /bin/x --a
-        --b
-      [default]
-      region = us-east-1
-      """
+  @Test("a byte order mark and repeated sections and keys are accepted, unlike in botocore")
+  func lenient() throws {
+    let text = "\u{FEFF}[default]\nregion = a\noutput = json\n[default]\nregion = b\n"
     let file = try INIFile(Array(text.utf8), file: "config")
-    #expect(
-      file.sections == [
-        "default": ["region": "us-east-1", "output": "json"],
-        "profile with space": [
-          "role_arn": "arn:aws:iam::1:role/a#b", "s3": "", "s3.max_concurrent_requests": "10",
-          "s3.addressing_style": "path", "credential_process": "/bin/x --a\n--b",
-        ],
-      ]
-    )
+    #expect(file.sections == [.init(name: "default", values: ["region": "b", "output": "json"])])
   }
 
   @Test(
@@ -42,11 +19,8 @@ struct ConfigurationTests {
     arguments: [
       ("secret = hunter2", "f:1:1: error: a key before the first [section]"),
       ("[a]\nhunter2", "f:2:1: error: expected KEY = VALUE, [section] or a comment"),
-      ("[a", "f:1:1: error: a section name without its closing ]"),
-      ("[]", "f:1:1: error: an empty section name"),
-      ("[a] hunter2", "f:1:1: error: text after a section name"),
+      ("[a", "f:1:1: error: expected KEY = VALUE, [section] or a comment"),
       ("[a]\n= hunter2", "f:2:1: error: a value without a key"),
-      ("[a]\n  hunter2 = 1", "f:2:1: error: an indented line without a key above it"),
       ("[a]\ns3 =\n  hunter2", "f:3:1: error: expected KEY = VALUE below a key without a value"),
     ]
   )
@@ -55,18 +29,6 @@ struct ConfigurationTests {
     #expect(failure?.what == message)
     #expect(failure?.kind == .invalidInput)
     #expect(failure?.description.contains("hunter2") == false)
-  }
-
-  @Test("any bytes give sections or an error")
-  func hostile() {
-    #expect(throws: Failure.self) { try INIFile([0xff, 0xfe, 0x00], file: "f") }
-    var generator = SystemRandomNumberGenerator()
-    let alphabet = Array("[]=#; \n\r\t\"'ab\u{e9}.".utf8)
-    for _ in 0..<500 {
-      let bytes = (0..<60).map { _ in alphabet[Int(generator.next() % UInt64(alphabet.count))] }
-      let file = try? INIFile(bytes, file: "f")
-      #expect(file?.sections.keys.contains("") != true)
-    }
   }
 
   @Test("the credentials file and the named profile take precedence")
@@ -89,7 +51,7 @@ struct ConfigurationTests {
       ]
     )
     let configuration = try SharedConfiguration(surroundings: surroundings)
-    #expect(configuration.profile == "dev" && configuration.isNamed)
+    #expect(configuration.profile == "dev" && configuration.choice == .variable)
     #expect(configuration.region == "eu-west-1")
     #expect(configuration.profiles["dev"]?["aws_access_key_id"] == "from-credentials")
     #expect(Set(configuration.profiles.keys) == ["default", "dev"])

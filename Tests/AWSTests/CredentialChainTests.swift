@@ -36,9 +36,9 @@ struct CredentialChainTests {
       failure: "AWS_SECRET_ACCESS_KEY is not"
     ),
     Case(
-      name: "environment without its id",
-      environment: ["AWS_SECRET_ACCESS_KEY": "hunter2"],
-      failure: "AWS_ACCESS_KEY_ID is not"
+      name: "expired keys in the environment",
+      environment: keys.merging(["AWS_CREDENTIAL_EXPIRATION": "2015-08-30T12:00:00Z"]) { $1 },
+      failure: "(AWS_ACCESS_KEY_ID) expired at 2015-08-30T12:00:00Z"
     ),
     Case(
       name: "a line end in a key",
@@ -70,15 +70,6 @@ struct CredentialChainTests {
       failure: "no aws_secret_access_key"
     ),
     Case(
-      name: "files before web identity",
-      environment: [
-        "AWS_WEB_IDENTITY_TOKEN_FILE": "/token", "AWS_ROLE_ARN": "arn:aws:iam::1:role/web",
-      ],
-      credentials: "[default]\naws_access_key_id = AKFILE\naws_secret_access_key = s",
-      key: "AKFILE",
-      origin: "the profile default"
-    ),
-    Case(
       name: "web identity",
       environment: [
         "AWS_WEB_IDENTITY_TOKEN_FILE": "/token", "AWS_ROLE_ARN": "arn:aws:iam::1:role/web",
@@ -89,7 +80,7 @@ struct CredentialChainTests {
     Case(
       name: "web identity without a role",
       environment: ["AWS_WEB_IDENTITY_TOKEN_FILE": "/token"],
-      failure: "AWS_ROLE_ARN is not"
+      failure: "set AWS_ROLE_ARN"
     ),
     Case(
       name: "web identity without its file",
@@ -121,7 +112,7 @@ struct CredentialChainTests {
     Case(
       name: "its own source without keys",
       config: "[default]\nrole_arn = R1\nsource_profile = default",
-      failure: "has no credentials"
+      failure: "default -> default"
     ),
     Case(
       name: "a loop",
@@ -165,12 +156,30 @@ struct CredentialChainTests {
     Case(
       name: "one-time codes",
       config: "[default]\nrole_arn = R1\nsource_profile = a\nmfa_serial = m",
-      failure: "mfa_serial"
+      failure: "enter it in a terminal"
     ),
     Case(
       name: "single sign-on",
       config: "[default]\nsso_session = s\nsso_account_id = 1",
       failure: "aws sso login --profile default"
+    ),
+    Case(
+      name: "a source that needs a sign-in",
+      config: "[default]\nrole_arn = R1\nsource_profile = a b\n[profile 'a b']\nsso_role_name = r",
+      failure: "run `aws sso login --profile 'a b'`"
+    ),
+    Case(
+      name: "a session of aws login",
+      environment: ["AWS_PROFILE": "in"],
+      config: "[profile in]\nlogin_session = u\ncredential_process = /bin/other",
+      key: "AKPROC",
+      origin: "the profile in (AWS CLI)"
+    ),
+    Case(
+      name: "a comment after a key",
+      credentials: "[default]\naws_access_key_id = AKFILE # old\naws_secret_access_key = s ; too",
+      key: "AKFILE",
+      origin: "the profile default"
     ),
     Case(
       name: "a profile of aws login",
@@ -197,7 +206,7 @@ struct CredentialChainTests {
       name: "a role's web identity",
       config: "[default]\nrole_arn = R1\nweb_identity_token_file = /token",
       key: "ASIA-R1-by-web",
-      origin: "the profile default (web identity) as R1"
+      origin: "web identity (/token) as R1"
     ),
     Case(
       name: "container, relative",
@@ -274,7 +283,11 @@ struct CredentialChainTests {
     )
     surroundings.run = { words in
       switch words {
-      case ["/bin/give", "a b"]:
+      case ["/bin/give", "a b"],
+        [
+          "aws", "configure", "export-credentials", "--format=process", "--profile=in",
+          "--region=us-east-1",
+        ]:
         Array(
           #"{"Version": 1, "AccessKeyId": "AKPROC", "SecretAccessKey": "s", "SessionToken": "t"}"#
             .utf8
@@ -370,16 +383,35 @@ struct CredentialChainTests {
   func process() async throws {
     let scratch = try Scratch()
     let good = try scratch.write("#!/bin/sh\necho \"$1\"\n", to: "give it", mode: 0o700)
-    #expect(try await ProcessOutput.of([good, "a b"]) == Array("a b\n".utf8))
+    #expect(try await ProcessOutput.of([good, "a b"], environment: [:]) == Array("a b\n".utf8))
     let bad = try scratch.write(
       "#!/bin/sh\necho hunter2\necho sign in first >&2\nexit 3\n",
       to: "bad",
       mode: 0o700
     )
-    let failure = await #expect(throws: Failure.self) { try await ProcessOutput.of([bad]) }
+    let failure = await #expect(throws: Failure.self) {
+      try await ProcessOutput.of([bad], environment: [:])
+    }
     #expect(failure?.why?.contains("sign in first") == true)
     #expect(failure?.description.contains("hunter2") == false)
-    await #expect(throws: Failure.self) { try await ProcessOutput.of(["\(scratch.path)/none"]) }
+    await #expect(throws: Failure.self) {
+      try await ProcessOutput.of(["\(scratch.path)/none"], environment: [:])
+    }
+  }
+
+  @Test("a credential process that calls Kubewright again and again is stopped")
+  func loop() async throws {
+    let name = "KUBEWRIGHT_CREDENTIAL_DEPTH"
+    let words = ["/bin/sh", "-c", "printf %s \"$\(name)\""]
+    var environment: [String: String] = [:]
+    for _ in 1...3 {
+      let inherited = try await ProcessOutput.of(words, environment: environment)
+      environment[name] = String(decoding: inherited, as: UTF8.self)
+    }
+    let failure = await #expect(throws: Failure.self) {
+      try await ProcessOutput.of(words, environment: environment)
+    }
+    #expect(failure?.what == "the credential process /bin/sh calls Kubewright in a loop")
   }
 }
 

@@ -97,6 +97,16 @@ struct TokenTests {
     #expect(renamed.trimmingSuffix == result.output.trimmingSuffix)
   }
 
+  @Test("a token names STS itself, because EKS rejects the name of a VPC endpoint")
+  func privateEndpoint() async throws {
+    let endpoint = "https://vpce-0123456789abcdef0-abcdefgh.sts.us-west-2.vpce.amazonaws.com"
+    let example = Case(cluster: "prod", region: "us-west-2", endpoint: endpoint)
+    let context = try AWSContext(surroundings: .test(example.environment))
+    let token = try await context.token(cluster: example.cluster).token
+    let url = try #require(Self.url(of: token.revealText()))
+    #expect(url.hasPrefix("https://sts.us-west-2.amazonaws.com/?"))
+  }
+
   @Test("the token meets the rules of aws-iam-authenticator")
   func rules() throws {
     let token = EKSToken(

@@ -34,10 +34,12 @@ extension AWSContext {
       } else {
         try await credentials.current()
       }
+    // The control plane sends the token's request itself, and accepts only STS's own names.
+    let own = Service.sts.ownEndpoint(in: region, surroundings.environment)
     return EKSToken(
       cluster: cluster,
       region: region,
-      endpoint: client.endpoint,
+      endpoint: client.endpoint.host.contains(".vpce.") ? own : client.endpoint,
       credentials: signer,
       at: surroundings.timing.now()
     )

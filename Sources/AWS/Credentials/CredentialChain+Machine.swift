@@ -1,30 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import FoundationEssentials
 import Values
 
 extension CredentialChain {
   /// Asks the container agent for credentials (ECS, EKS Pod Identity).
   func container() async throws -> Outcome {
-    let endpoint: Endpoint
-    if let path = surroundings.variable("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI") {
-      guard path.hasPrefix("/"), let url = Endpoint("http://169.254.170.2\(path)") else {
-        throw Failure(.invalidInput, "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI is not a path")
-      }
-      endpoint = url
-    } else if let text = surroundings.variable("AWS_CONTAINER_CREDENTIALS_FULL_URI") {
-      guard let url = Endpoint(text), Self.mayHoldCredentials(url) else {
-        throw Failure(
-          .invalidInput,
-          "AWS_CONTAINER_CREDENTIALS_FULL_URI is neither an https URL nor the address of this machine"
-            + " or a container agent"
-        )
-      }
-      endpoint = url
-    } else {
+    guard var request = try containerRequest() else {
       return .absent("AWS_CONTAINER_CREDENTIALS_FULL_URI is not set")
     }
-    let headers = try containerToken().map { [HTTPRequest.Field("Authorization", $0)] } ?? []
-    let origin = "the container agent at \(endpoint.host)"
+    request.headers = try containerToken().map { [HTTPRequest.Field("Authorization", $0)] } ?? []
+    let origin = "the container agent at \(request.endpoint.host)"
     let start = surroundings.timing.elapsed()
     let policy = RetryPolicy(attempts: 4, cap: .seconds(2), patience: .seconds(10))
     var attempt = 1
@@ -32,7 +18,7 @@ extension CredentialChain {
       var why: String
       do {
         let reply = try await surroundings.exchange.send(
-          HTTPRequest("GET", endpoint, path: "", headers: headers),
+          request,
           timeout: .seconds(5),
           limit: 64 << 10
         )
@@ -54,6 +40,32 @@ extension CredentialChain {
       try await surroundings.timing.sleep(wait)
       attempt += 1
     }
+  }
+
+  private func containerRequest() throws -> HTTPRequest? {
+    let path = surroundings.variable("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI")
+    guard path?.hasPrefix("/") != false else {
+      throw Failure(.invalidInput, "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI is not a path")
+    }
+    guard
+      let url = path.map({ "http://169.254.170.2\($0)" })
+        ?? surroundings.variable("AWS_CONTAINER_CREDENTIALS_FULL_URI")
+    else { return nil }
+    let base = String(url.prefix { $0 != "?" })
+    guard let endpoint = Endpoint(base), Self.mayHoldCredentials(endpoint) else {
+      throw Failure(
+        .invalidInput,
+        "AWS_CONTAINER_CREDENTIALS_FULL_URI is neither an https URL nor the address of this machine"
+          + " or a container agent"
+      )
+    }
+    let query = URLComponents(string: url)?.queryItems ?? []
+    return HTTPRequest(
+      "GET",
+      endpoint,
+      path: base.hasSuffix("/") ? "/" : "",
+      query: query.map { HTTPRequest.Field($0.name, $0.value ?? "") }
+    )
   }
 
   private func containerToken() throws -> String? {

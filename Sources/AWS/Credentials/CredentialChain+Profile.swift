@@ -1,135 +1,143 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import FoundationEssentials
 import Values
 
 extension CredentialChain {
-  /// Gets credentials by the chosen profile: its keys, a role or the output of a command.
-  func profile() async throws -> Outcome {
-    let name = configuration.profile
-    guard configuration.profiles[name] != nil else {
-      let places = configuration.paths.joined(separator: " or ")
-      guard configuration.isNamed else { return .absent("no profile \(name) in \(places)") }
-      throw Failure(
-        .invalidInput,
-        "there is no profile \(name) in \(places)",
-        remedy: NearestSpelling.of(name, among: configuration.profiles.keys)
-          .map { "did you mean \($0)?" }
-      )
-    }
-    guard let credentials = try await credentials(ofProfile: name, through: []) else {
-      return .absent("the profile \(name) has no credentials")
-    }
-    return .found(credentials)
-  }
-
-  // `through` lists the profiles whose `source_profile` led here.
-  private func credentials(
-    ofProfile name: String,
-    through: [String]
-  ) async throws -> Credentials? {
-    guard let keys = configuration.profiles[name] else {
-      throw Failure(
-        .invalidInput,
-        "the profile \(through.last ?? name) has source_profile = \(name), which does not exist"
-      )
-    }
+  /// Returns the credentials of a profile, or nil if it has none.
+  ///
+  /// `through` lists the profiles whose `source_profile` led here.
+  ///
+  /// - Throws: `SignIn` if only the AWS CLI can get them; `Failure`, `ServiceError`.
+  func credentials(ofProfile name: String, through: [String] = []) async throws -> Credentials? {
+    let keys = configuration.profiles[name] ?? [:]
     let origin = "the profile \(name)"
-    // A profile may be its own source: its keys then assume its role.
-    if let arn = keys["role_arn"], through.last != name {
-      return try await role(arn, keys, profile: name, through: through)
+    // The keys of a source take precedence over its role, so a profile can be its own source.
+    if let arn = keys["role_arn"], keys["web_identity_token_file"] == nil,
+      through.isEmpty || !Self.hasKeys(keys)
+    {
+      return try await role(arn, keys, profile: name, chain: through + [name])
     }
-    if let id = keys["aws_access_key_id"] {
-      guard let secret = keys["aws_secret_access_key"] else {
+    let variables = through.isEmpty && configuration.choice != .option
+    if let found = try await webIdentity(keys, variables ? surroundings.environment : [:]) {
+      return found
+    }
+    if keys["sso_account_id"] != nil || keys["sso_role_name"] != nil {
+      throw SignIn(way: .identityCenter, profile: name)
+    }
+    if let found = try Self.keys(in: configuration.inCredentialsFile[name], origin: origin) {
+      return found
+    }
+    if keys["login_session"] != nil { throw SignIn(way: .console, profile: name) }
+    if let command = keys["credential_process"] {
+      guard let words = CommandLineWords.split(command), !words.isEmpty else {
         throw Failure(
           .invalidInput,
-          "\(origin) has aws_access_key_id, but no aws_secret_access_key"
+          "the credential_process of \(origin) is empty or has an open quote"
         )
       }
-      return try Self.checked(
-        Credentials(
-          accessKeyID: id,
-          secretAccessKey: Sensitive(secret),
-          sessionToken: keys["aws_session_token"].map { Sensitive($0) },
-          origin: origin
-        )
-      )
+      return try await output(of: words, origin: "\(origin) (credential_process)")
     }
-    if let command = keys["credential_process"] {
-      return try await output(of: command, origin: "\(origin) (credential_process)")
-    }
-    let logins = [
-      ("sso_", "IAM Identity Center (sso)", "aws sso login"),
-      ("login_session", "AWS's console (aws login)", "aws login"),
-    ]
-    for (prefix, way, command) in logins where keys.keys.contains(where: { $0.hasPrefix(prefix) }) {
-      throw Failure(
-        .preflight,
-        "\(origin) signs in through \(way), which needs a browser",
-        remedy: "run `\(command) --profile \(name)` and then"
-          + " `eval $(aws configure export-credentials --profile \(name) --format env)`"
-      )
-    }
-    return nil
+    return try Self.keys(in: configuration.inConfigFile[name], origin: origin)
   }
 
+  private static func hasKeys(_ keys: [String: String]) -> Bool {
+    keys["aws_access_key_id"] != nil || keys["aws_secret_access_key"] != nil
+  }
+
+  /// Returns the access key in a section of one file.
+  static func keys(in section: [String: String]?, origin: String) throws -> Credentials? {
+    guard let section, let id = section["aws_access_key_id"] else { return nil }
+    guard let secret = section["aws_secret_access_key"] else {
+      throw Failure(.invalidInput, "\(origin) has aws_access_key_id, but no aws_secret_access_key")
+    }
+    let token = section["aws_security_token"] ?? section["aws_session_token"]
+    return try Credentials(checking: id, secret: secret, token: token, origin: origin)
+  }
+
+  /// Assumes a role with a token file; each variable takes precedence over the profile's key.
+  private func webIdentity(
+    _ keys: [String: String],
+    _ variables: [String: String]
+  ) async throws -> Credentials? {
+    guard let file = variables["AWS_WEB_IDENTITY_TOKEN_FILE"] ?? keys["web_identity_token_file"],
+      !file.isEmpty
+    else { return nil }
+    guard let arn = variables["AWS_ROLE_ARN"] ?? keys["role_arn"], !arn.isEmpty else {
+      throw Failure(
+        .invalidInput,
+        "the web identity token file \(file) has no role",
+        remedy: "set AWS_ROLE_ARN, or role_arn in the profile"
+      )
+    }
+    guard let bytes = try surroundings.readFile(file) else {
+      throw Failure(.invalidInput, "the web identity token file \(file) does not exist")
+    }
+    let token = String(decoding: bytes, as: UTF8.self).filter { !$0.isWhitespace }
+    guard !token.isEmpty else {
+      throw Failure(.invalidInput, "the web identity token file \(file) is empty")
+    }
+    let name = variables["AWS_ROLE_SESSION_NAME"] ?? keys["role_session_name"]
+    return try await sts(nil).assume(
+      STS.Role(arn: arn, sessionName: name ?? defaultSessionName),
+      webIdentity: Sensitive(token),
+      origin: "web identity (\(file)) as \(arn)"
+    )
+  }
+
+  /// `chain` ends with the profile itself.
   private func role(
     _ arn: String,
     _ keys: [String: String],
     profile name: String,
-    through: [String]
+    chain: [String]
   ) async throws -> Credentials {
-    let chain = through + [name]
-    guard !through.contains(name) else {
-      throw Failure(
-        .invalidInput,
-        "the source_profile settings form a loop",
-        why: chain.joined(separator: " -> "),
-        remedy: "set keys or credential_source in one of them"
-      )
-    }
-    guard keys["mfa_serial"] == nil else {
-      throw Failure(
-        .preflight,
-        "the profile \(name) needs a one-time code (mfa_serial), which Kubewright cannot enter",
-        remedy: "use a role that needs no code"
-      )
-    }
+    if keys["mfa_serial"] != nil { throw SignIn(way: .oneTimeCode, profile: name) }
+    let source =
+      switch (keys["source_profile"], keys["credential_source"]) {
+      case (let profile?, nil): try await credentials(ofSource: profile, of: name, chain: chain)
+      case (nil, let kind?): try await credentials(ofKind: kind, profile: name)
+      default:
+        throw Failure(
+          .invalidInput,
+          "the profile \(name) has role_arn, and needs either source_profile or credential_source"
+        )
+      }
     let role = STS.Role(
       arn: arn,
       sessionName: keys["role_session_name"] ?? defaultSessionName,
       externalID: keys["external_id"],
       duration: keys["duration_seconds"].flatMap { Int($0) }
     )
-    if let file = keys["web_identity_token_file"] {
-      return try await assume(
-        role,
-        tokenFile: file,
-        origin: "the profile \(name) (web identity) as \(arn)"
-      )
-    }
-    let source: Credentials
-    switch (keys["source_profile"], keys["credential_source"]) {
-    case (let profile?, nil):
-      guard let found = try await credentials(ofProfile: profile, through: chain) else {
-        throw Failure(.invalidInput, "the source_profile \(profile) has no credentials")
-      }
-      source = found
-    case (nil, let kind?): source = try await credentials(ofSource: kind, profile: name)
-    default:
-      throw Failure(
-        .invalidInput,
-        "the profile \(name) has role_arn, and needs either source_profile or credential_source"
-      )
-    }
     let origin = "the profile \(name) (role \(arn), from \(source.origin))"
     return try await sts(source).assume(role, origin: origin)
   }
 
   private func credentials(
-    ofSource kind: String,
-    profile name: String
+    ofSource source: String,
+    of name: String,
+    chain: [String]
   ) async throws -> Credentials {
+    guard let keys = configuration.profiles[source] else {
+      throw Failure(
+        .invalidInput,
+        "the profile \(name) has source_profile = \(source), which does not exist"
+      )
+    }
+    guard !chain.contains(source) || source == name && Self.hasKeys(keys) else {
+      throw Failure(
+        .invalidInput,
+        "the source_profile settings form a loop",
+        why: (chain + [source]).joined(separator: " -> "),
+        remedy: "set keys or credential_source in one of them"
+      )
+    }
+    guard let found = try await credentials(ofProfile: source, through: chain) else {
+      throw Failure(.invalidInput, "the source_profile \(source) has no credentials")
+    }
+    return found
+  }
+
+  private func credentials(ofKind kind: String, profile name: String) async throws -> Credentials {
     let outcome =
       switch kind {
       case "Environment": try environment()
@@ -153,21 +161,17 @@ extension CredentialChain {
     }
   }
 
-  private func output(of command: String, origin: String) async throws -> Credentials {
-    guard let words = CommandLineWords.split(command), !words.isEmpty else {
-      throw Failure(.invalidInput, "\(origin): the command is empty or has an open quote")
-    }
-    let bytes = try await surroundings.run(words)
-    struct Version: Decodable {
-      let number: Int
-
-      enum CodingKeys: String, CodingKey {
-        case number = "Version"
-      }
-    }
-    guard (try? JSONDecoder().decode(Version.self, from: Data(bytes)))?.number == 1 else {
-      throw Failure(.artifact, "the output of \(origin) is not JSON with Version 1")
-    }
-    return try Self.decode(bytes, origin: origin, tokenKey: "SessionToken")
+  private func sts(_ credentials: Credentials?) async throws -> STS {
+    STS(
+      client: try ServiceClient(
+        .sts,
+        in: try await region(),
+        credentials: credentials.map { CredentialProvider(fixed: $0) },
+        surroundings: surroundings
+      )
+    )
   }
+
+  /// The name of role sessions, which CloudTrail shows.
+  private var defaultSessionName: String { "kubewright-\(surroundings.timing.now().seconds)" }
 }

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import FoundationEssentials
 import Values
 
-/// Looks for credentials in the same places and order as the AWS SDKs.
+/// Looks for credentials in the same places and order as botocore, the library of the AWS CLI.
 ///
-/// Environment, shared files, web identity, container, instance role:
-/// <https://docs.aws.amazon.com/sdkref/latest/guide/standardized-credentials.html>.
+/// Source: botocore 1.43.11, credentials.py, `create_credential_resolver`.
 package struct CredentialChain: Sendable {
   let surroundings: Surroundings
   let configuration: SharedConfiguration
@@ -25,10 +23,11 @@ package struct CredentialChain: Sendable {
   /// - Throws: `Failure` (`preflight`) that lists all places; `Failure` for a place with wrong
   ///   settings.
   package func credentials() async throws -> Credentials {
+    try configuration.requireProfile()
+    let isIgnored = configuration.choice == .option
     let places: [(String, () async throws -> Outcome)] = [
-      ("environment", { try environment() }),
+      ("environment", { isIgnored ? .absent("ignored with --profile") : try environment() }),
       ("shared files", { try await profile() }),
-      ("web identity", { try await webIdentity() }),
       ("container", { try await container() }),
       ("instance role", { try await instanceRole() }),
     ]
@@ -49,85 +48,73 @@ package struct CredentialChain: Sendable {
 
   func environment() throws -> Outcome {
     let names = ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY")
-    guard let id = surroundings.variable(names.0) else {
-      if surroundings.variable(names.1) != nil {
-        throw Failure(.invalidInput, "\(names.1) is set, but \(names.0) is not")
-      }
-      return .absent("\(names.0) is not set")
-    }
+    guard let id = surroundings.variable(names.0) else { return .absent("\(names.0) is not set") }
     guard let secret = surroundings.variable(names.1) else {
       throw Failure(.invalidInput, "\(names.0) is set, but \(names.1) is not")
     }
-    return .found(
-      try Self.checked(
-        Credentials(
-          accessKeyID: id,
-          secretAccessKey: Sensitive(secret),
-          sessionToken: surroundings.variable("AWS_SESSION_TOKEN").map { Sensitive($0) },
-          expiration: surroundings.variable("AWS_CREDENTIAL_EXPIRATION")
-            .flatMap { Timestamp(rfc3339: $0) },
-          origin: "the environment (\(names.0))"
-        )
-      )
+    let credentials = try Credentials(
+      checking: id,
+      secret: secret,
+      token: surroundings.variable("AWS_SECURITY_TOKEN")
+        ?? surroundings.variable("AWS_SESSION_TOKEN"),
+      expiration: surroundings.variable("AWS_CREDENTIAL_EXPIRATION"),
+      origin: "the environment (\(names.0))"
     )
+    return .found(try unexpired(credentials))
   }
 
-  func webIdentity() async throws -> Outcome {
-    guard let file = surroundings.variable("AWS_WEB_IDENTITY_TOKEN_FILE") else {
-      return .absent("AWS_WEB_IDENTITY_TOKEN_FILE is not set")
+  private func profile() async throws -> Outcome {
+    let name = configuration.profile
+    do {
+      if let found = try await credentials(ofProfile: name) ?? olderFiles() { return .found(found) }
+    } catch let signIn as SignIn {
+      let words = SignIn.export(name, region: try await region())
+      do {
+        return .found(try await output(of: words, origin: "the profile \(name) (AWS CLI)"))
+      } catch let failure as Failure {
+        throw signIn.failure(failure)
+      }
     }
-    guard let arn = surroundings.variable("AWS_ROLE_ARN") else {
-      throw Failure(.invalidInput, "AWS_WEB_IDENTITY_TOKEN_FILE is set, but AWS_ROLE_ARN is not")
-    }
-    let role = STS.Role(
-      arn: arn,
-      sessionName: surroundings.variable("AWS_ROLE_SESSION_NAME") ?? defaultSessionName
-    )
-    return .found(
-      try await assume(role, tokenFile: file, origin: "web identity (\(file)) as \(arn)")
-    )
+    let places = configuration.paths.joined(separator: " or ")
+    return .absent("the profile \(name) has no credentials in \(places)")
   }
 
-  func assume(_ role: STS.Role, tokenFile: String, origin: String) async throws -> Credentials {
-    guard let bytes = try surroundings.readFile(tokenFile) else {
-      throw Failure(.invalidInput, "the web identity token file \(tokenFile) does not exist")
+  /// Reads the files of the EC2 API tools and of boto 2.
+  private func olderFiles() throws -> Credentials? {
+    let path = surroundings.path(in: "AWS_CREDENTIAL_FILE", or: "")
+    if let bytes = try surroundings.readFile(path),
+      let keys = try INIFile(Array("[keys]\n".utf8) + bytes, file: path).sections.first?.values,
+      let id = keys["awsaccesskeyid"]
+    {
+      return try Credentials(checking: id, secret: keys["awssecretkey"] ?? "", origin: path)
     }
-    let token = String(decoding: bytes, as: UTF8.self).filter { !$0.isWhitespace }
-    guard !token.isEmpty else {
-      throw Failure(.invalidInput, "the web identity token file \(tokenFile) is empty")
+    for path in ["/etc/boto.cfg", "~/.boto"].map({ surroundings.path(in: "BOTO_CONFIG", or: $0) }) {
+      // Other programs own these files, so a damaged one must not hide the instance's role.
+      let keys = try? surroundings.sections(of: path).first { $0.name == "Credentials" }?.values
+      if let found = try Self.keys(in: keys, origin: path) { return found }
     }
-    return try await sts(nil).assume(role, webIdentity: Sensitive(token), origin: origin)
+    return nil
   }
 
-  func sts(_ credentials: Credentials?) async throws -> STS {
-    STS(
-      client: try ServiceClient(
-        .sts,
-        in: try await region(),
-        credentials: credentials.map { CredentialProvider(fixed: $0) },
-        surroundings: surroundings
-      )
+  /// Runs a command that prints credentials in the format of `credential_process`.
+  func output(of words: [String], origin: String) async throws -> Credentials {
+    let bytes = try await surroundings.run(words)
+    guard JSONValue.parse(bytes)?["Version"]?.integer == 1 else {
+      throw Failure(.artifact, "the output of \(origin) is not JSON with Version 1")
+    }
+    return try unexpired(try Self.decode(bytes, origin: origin, tokenKey: "SessionToken"))
+  }
+
+  /// A cluster would reject a token from expired credentials without a reason.
+  private func unexpired(_ credentials: Credentials) throws -> Credentials {
+    guard let end = credentials.expiration, end <= surroundings.timing.now() else {
+      return credentials
+    }
+    throw Failure(
+      .preflight,
+      "the AWS credentials from \(credentials.origin) expired at \(end)",
+      remedy: "get new ones, or correct this machine's clock"
     )
-  }
-
-  /// The name of role sessions, which CloudTrail shows.
-  var defaultSessionName: String { "kubewright-\(surroundings.timing.now().seconds)" }
-
-  /// Rejects keys that would break an HTTP header.
-  static func checked(_ credentials: Credentials) throws -> Credentials {
-    let texts = [
-      credentials.accessKeyID, credentials.secretAccessKey.revealText(),
-      credentials.sessionToken?.revealText() ?? "x",
-    ]
-    guard texts.allSatisfy({ !$0.isEmpty && $0.utf8.allSatisfy { (0x21...0x7e).contains($0) } })
-    else {
-      throw Failure(
-        .invalidInput,
-        "the keys from \(credentials.origin) have white space or other invalid characters",
-        remedy: "copy them again"
-      )
-    }
-    return credentials
   }
 
   /// Decodes the JSON of container agents, instance metadata and credential processes.
@@ -136,33 +123,49 @@ package struct CredentialChain: Sendable {
     origin: String,
     tokenKey: String = "Token"
   ) throws -> Credentials {
-    guard let object = try? JSONDecoder().decode([String: LooseText].self, from: Data(bytes)),
-      let id = object["AccessKeyId"]?.text, let secret = object["SecretAccessKey"]?.text
+    guard let object = JSONValue.parse(bytes), let id = object["AccessKeyId"]?.string,
+      let secret = object["SecretAccessKey"]?.string
     else {
       throw Failure(.step, "\(origin) returned no credentials")
     }
-    let text = object["Expiration"]?.text
-    let expiration = text.flatMap { Timestamp(rfc3339: $0) }
-    guard text == nil || expiration != nil else {
-      throw Failure(.step, "\(origin) returned credentials with an invalid expiration")
-    }
-    return try checked(
-      Credentials(
-        accessKeyID: id,
-        secretAccessKey: Sensitive(secret),
-        sessionToken: object[tokenKey]?.text.map { Sensitive($0) },
-        expiration: expiration,
-        origin: origin
-      )
+    return try Credentials(
+      checking: id,
+      secret: secret,
+      token: object[tokenKey]?.string,
+      expiration: object["Expiration"]?.string,
+      origin: origin
     )
   }
 }
 
-/// A JSON value: its text, or nil for any other type.
-private struct LooseText: Decodable {
-  let text: String?
-
-  init(from decoder: any Decoder) throws {
-    text = try? decoder.singleValueContainer().decode(String.self)
+extension Credentials {
+  /// Rejects keys that would break an HTTP header; an empty token counts as none.
+  init(
+    checking id: String,
+    secret: String,
+    token: String? = nil,
+    expiration: String? = nil,
+    origin: String
+  ) throws {
+    guard !id.isEmpty, !secret.isEmpty,
+      (id + secret + (token ?? "")).utf8.allSatisfy({ (0x21...0x7e).contains($0) })
+    else {
+      throw Failure(
+        .invalidInput,
+        "the keys from \(origin) are empty, or have white space or other invalid characters",
+        remedy: "copy them again"
+      )
+    }
+    let end = expiration.flatMap { Timestamp(rfc3339: $0) }
+    guard expiration == nil || end != nil else {
+      throw Failure(.step, "the credentials from \(origin) have an invalid expiration")
+    }
+    self.init(
+      accessKeyID: id,
+      secretAccessKey: Sensitive(secret),
+      sessionToken: token.flatMap { $0.isEmpty ? nil : Sensitive($0) },
+      expiration: end,
+      origin: origin
+    )
   }
 }

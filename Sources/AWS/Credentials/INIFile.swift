@@ -2,107 +2,136 @@
 
 import Values
 
-/// A file in the format of ~/.aws/config and ~/.aws/credentials, read as the SDKs do.
-package struct INIFile: Sendable, Equatable {
-  /// The keys of each section, by the text between its brackets with single spaces.
-  ///
-  /// Keys are lower-case. A key below one without a value gets its name as a prefix:
-  /// `eks.endpoint_url`. Sections with the same name are merged, and the later key wins.
-  package private(set) var sections: [String: [String: String]] = [:]
+/// A file in the format of ~/.aws/config and ~/.aws/credentials, read as botocore does.
+///
+/// botocore uses Python's `configparser`. Unlike that, this type also accepts a byte order mark,
+/// and a section or key that appears twice; the later key wins.
+struct INIFile: Sendable, Equatable {
+  struct Section: Sendable, Equatable {
+    /// The text between the brackets.
+    let name: String
+    /// The values by their lower-case keys; a comment after a value is a part of it.
+    var values: [String: String] = [:]
+    /// The indented settings below each key without a value.
+    var groups: [String: [String: String]] = [:]
+  }
 
-  package init() {}
+  /// In the order of the file.
+  let sections: [Section]
+
+  private typealias Scalars = ArraySlice<Unicode.Scalar>
+  /// The lines of each key's value, with their numbers.
+  private typealias Entries = [String: [(number: Int, text: Scalars)]]
+
+  /// All other sections inherit the keys of this one.
+  private static let inherited = "DEFAULT"
+  /// Limits the copies of inherited keys.
+  private static let mostValues = 1_000_000
 
   /// Parses a file.
   ///
   /// Errors never quote a line, because it may hold a secret.
   ///
   /// - Throws: `Failure` (`invalidInput`) that starts with `file:line:column`.
-  package init(_ bytes: [UInt8], file: String) throws {
+  init(_ bytes: [UInt8], file: String) throws {
     guard let text = String(validating: bytes, as: UTF8.self) else {
-      throw Failure(.invalidInput, "\(file) is not UTF-8 text")
+      throw Failure(.invalidInput, "\(file) is not UTF-8 text", remedy: "save it as UTF-8")
     }
-    var section: String?
-    var key: String?
-    for (index, line) in text.lines.enumerated() {
-      func wrong(_ message: String) -> Failure {
-        let position = SourcePosition(file: file, line: index + 1, column: 1)
-        return Failure(.invalidInput, Diagnostic(.error, at: position, message).description)
-      }
-      let body = Self.trimmed(line)
-      if body.isEmpty || body.hasPrefix("#") || body.hasPrefix(";") { continue }
-      if line.first?.isWhitespace == true {
-        guard let section, let key else { throw wrong("an indented line without a key above it") }
-        try continueValue(of: key, in: section, with: body) { wrong($0) }
-      } else if body.hasPrefix("[") {
-        section = try Self.sectionName(body) { wrong($0) }
-        key = nil
-        sections[section ?? "", default: [:]].merge([:]) { old, _ in old }
-      } else {
-        guard let section else { throw wrong("a key before the first [section]") }
-        guard let equals = body.firstIndex(of: "=") else {
-          throw wrong("expected KEY = VALUE, [section] or a comment")
+    let (names, entries) = try Self.entries(in: text, file: file)
+    let common = entries[Self.inherited] ?? [:]
+    guard
+      names.count * common.values.joined().reduce(0, { $0 + $1.text.count + 1 }) <= Self.mostValues
+    else { throw Failure(.invalidInput, "the section [\(Self.inherited)] of \(file) is too long") }
+    sections = try names.filter { $0 != Self.inherited }.map { name in
+      var section = Section(name: name)
+      for (key, lines) in common.merging(entries[name] ?? [:], uniquingKeysWith: { $1 }) {
+        let value = Scalars(lines.map(\.text).joined(separator: ["\n"]))
+        guard value.first == "\n", !Self.trimmed(value).isEmpty else {
+          section.values[key] = Self.string(value)
+          continue
         }
-        let name = Self.trimmed(body[..<equals]).lowercased()
-        guard !name.isEmpty else { throw wrong("a value without a key") }
-        key = name
-        sections[section, default: [:]][name] = Self.value(body[body.index(after: equals)...])
+        for (number, text) in lines {
+          for line in text.split(whereSeparator: Self.endsLine) where !Self.trimmed(line).isEmpty {
+            guard let equals = line.firstIndex(of: "=") else {
+              throw Self.fault("expected KEY = VALUE below a key without a value", file, number)
+            }
+            section.groups[key, default: [:]][Self.string(line[..<equals])] =
+              Self.string(line[(equals + 1)...])
+          }
+        }
+      }
+      return section
+    }
+  }
+
+  private static func entries(
+    in text: String,
+    file: String
+  ) throws -> (names: [String], entries: [String: Entries]) {
+    var names: [String] = []
+    var entries: [String: Entries] = [:]
+    var section: String?
+    var last: (key: String, indentation: Int)?
+    for (number, line) in zip(1..., lines(of: text)) {
+      let body = trimmed(line)
+      if body.first == "#" || body.first == ";" { continue }
+      let indentation = line.prefix(while: isSpace).count
+      if let section, let last, body.isEmpty || indentation > last.indentation {
+        entries[section]?[last.key]?.append((number, body))
+      } else if body.isEmpty {
+        continue
+      } else if body.first == "[", let end = body.lastIndex(of: "]"), end > body.startIndex + 1 {
+        let name = String(String.UnicodeScalarView(body[(body.startIndex + 1)..<end]))
+        if entries[name] == nil {
+          names.append(name)
+          entries[name] = [:]
+        }
+        (section, last) = (name, nil)
+      } else {
+        guard let sign = body.firstIndex(where: { $0 == "=" || $0 == ":" }) else {
+          throw fault("expected KEY = VALUE, [section] or a comment", file, number)
+        }
+        guard let section else { throw fault("a key before the first [section]", file, number) }
+        let key = string(body[..<sign]).lowercased()
+        guard !key.isEmpty else { throw fault("a value without a key", file, number) }
+        entries[section]?[key] = [(number, trimmed(body[(sign + 1)...]))]
+        last = (key, indentation)
       }
     }
+    return (names, entries)
   }
 
-  private mutating func continueValue(
-    of key: String,
-    in section: String,
-    with body: Substring,
-    wrong: (String) -> Failure
-  ) throws {
-    let parent = sections[section]?[key] ?? ""
-    guard parent.isEmpty else {
-      sections[section]?[key] = parent + "\n" + Self.value(body)
-      return
-    }
-    guard let equals = body.firstIndex(of: "=") else {
-      throw wrong("expected KEY = VALUE below a key without a value")
-    }
-    let name = Self.trimmed(body[..<equals]).lowercased()
-    sections[section]?["\(key).\(name)"] = Self.value(body[body.index(after: equals)...])
+  /// Splits at LF, CR LF and CR.
+  private static func lines(of text: String) -> [Scalars] {
+    let lines = text.split(omittingEmptySubsequences: false) { ["\n", "\r\n", "\r"].contains($0) }
+    var scalars = lines.map { Scalars($0.unicodeScalars) }
+    if scalars.first?.first == "\u{FEFF}" { scalars[0].removeFirst() }
+    return scalars
   }
 
-  private static func sectionName(
-    _ body: Substring,
-    wrong: (String) -> Failure
-  ) throws -> String {
-    guard let end = body.firstIndex(of: "]") else {
-      throw wrong("a section name without its closing ]")
-    }
-    let rest = trimmed(body[body.index(after: end)...])
-    guard rest.isEmpty || rest.hasPrefix("#") || rest.hasPrefix(";") else {
-      throw wrong("text after a section name")
-    }
-    let words = body[body.index(after: body.startIndex)..<end].split(whereSeparator: \.isWhitespace)
-      .map { $0.filter { $0 != "\"" && $0 != "'" } }
-    guard !words.isEmpty else { throw wrong("an empty section name") }
-    return words.joined(separator: " ")
+  private static func fault(_ message: String, _ file: String, _ line: Int) -> Failure {
+    let position = SourcePosition(file: file, line: line, column: 1)
+    return Failure(.invalidInput, Diagnostic(.error, at: position, message).description)
   }
 
-  /// Removes white space and a comment, which starts with white space and `#` or `;`.
-  private static func value(_ text: Substring) -> String {
-    var end = text.endIndex
-    var previous: Character = " "
-    for index in text.indices {
-      if previous.isWhitespace, text[index] == "#" || text[index] == ";" {
-        end = index
-        break
-      }
-      previous = text[index]
-    }
-    return String(trimmed(text[..<end]))
+  /// Python's `str.isspace`.
+  private static func isSpace(_ scalar: Unicode.Scalar) -> Bool {
+    scalar.properties.isWhitespace || (0x1c...0x1f).contains(scalar.value)
   }
 
-  private static func trimmed(_ text: Substring) -> Substring {
-    let front = text.drop(while: \.isWhitespace)
-    guard let last = front.lastIndex(where: { !$0.isWhitespace }) else { return front.prefix(0) }
-    return front[...last]
+  /// The other characters at which Python's `str.splitlines` splits.
+  private static func endsLine(_ scalar: Unicode.Scalar) -> Bool {
+    [0x0b, 0x0c, 0x1c, 0x1d, 0x1e, 0x85, 0x2028, 0x2029].contains(scalar.value)
+  }
+
+  private static func trimmed(_ text: Scalars) -> Scalars {
+    var rest = text.drop(while: isSpace)
+    while let last = rest.last, isSpace(last) { rest.removeLast() }
+    return rest
+  }
+
+  private static func string(_ text: Scalars) -> String {
+    String(String.UnicodeScalarView(trimmed(text)))
   }
 }
 

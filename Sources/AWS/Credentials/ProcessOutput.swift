@@ -1,20 +1,44 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import FoundationEssentials
 import Platform
 import Values
 
-/// Runs a `credential_process`.
+/// Runs a `credential_process`, or the AWS CLI.
 enum ProcessOutput {
+  /// Counts the credential processes above this program, which may call it again through kubectl.
+  private static let depthVariable = "KUBEWRIGHT_CREDENTIAL_DEPTH"
+  private static let deepest = 3
+  /// Enough for a person to sign in or to enter a code.
+  private static let minutes = 5
+
   /// Runs a command and returns its standard output; standard error appears only in a failure.
-  /// - Throws: `Failure` (`artifact`) if the command is missing or fails, `deadline` after a
-  ///   minute.
-  static func of(_ words: [String]) async throws -> [UInt8] {
+  /// - Throws: `Failure`: `artifact` if the command is missing or fails, `deadline` if it does not
+  ///   end, `invalidInput` if it calls Kubewright in a loop.
+  static func of(_ words: [String], environment: [String: String]) async throws -> [UInt8] {
     guard let program = words.first else {
       throw Failure(.invalidInput, "credential_process is empty")
     }
-    let outcome = try await withDeadline(.seconds(60)) { try await LocalCommand(words).outcome() }
+    let depth = environment[depthVariable].flatMap { Int($0) } ?? 0
+    guard depth < deepest else {
+      throw Failure(
+        .invalidInput,
+        "the credential process \(program) calls Kubewright in a loop",
+        remedy: "set AWS_PROFILE to another profile in that process"
+      )
+    }
+    // The process gets the user's locale, because it reads the user's files.
+    var changes: [String: String?] = ["LC_ALL": nil]
+    for name in ProcessInfo.processInfo.environment.keys { changes.updateValue(nil, forKey: name) }
+    for (name, value) in environment { changes[name] = value }
+    changes[depthVariable] = String(depth + 1)
+    let command = LocalCommand(words, environment: changes)
+    let outcome = try await withDeadline(.seconds(60 * minutes)) { try await command.outcome() }
     guard let outcome else {
-      throw Failure(.deadline, "the credential process \(program) did not end within 60 s")
+      throw Failure(
+        .deadline,
+        "the credential process \(program) did not end in \(minutes) minutes"
+      )
     }
     guard outcome.exitCode == 0 else {
       throw Failure(
@@ -27,7 +51,7 @@ enum ProcessOutput {
   }
 }
 
-/// Splits the command line of a `credential_process` as a POSIX shell does, without expansions.
+/// Splits a `credential_process` or a section's name as Python's `shlex` does.
 enum CommandLineWords {
   /// Returns nil if a quote is not closed.
   static func split(_ text: String) -> [String]? {
@@ -53,7 +77,7 @@ enum CommandLineWords {
       } else if scalar == "\\" {
         guard let next = scalars.popFirst() else { return nil }
         word = (word ?? "") + String(next)
-      } else if scalar.properties.isWhitespace {
+      } else if " \t\r\n".unicodeScalars.contains(scalar) {
         if let done = word { words.append(done) }
         word = nil
       } else {

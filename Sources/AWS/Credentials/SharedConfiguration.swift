@@ -4,58 +4,79 @@ import Values
 
 /// The profiles in ~/.aws/config and ~/.aws/credentials.
 package struct SharedConfiguration: Sendable, Equatable {
+  /// The keys of each profile in one file; an access key cannot be spread over both.
+  private(set) var inConfigFile: [String: [String: String]] = [:]
+  private(set) var inCredentialsFile: [String: [String: String]] = [:]
   /// The keys of each profile; the credentials file takes precedence.
-  package let profiles: [String: [String: String]]
-  /// The keys of each `services` section, which profiles refer to.
-  package let services: [String: [String: String]]
+  package private(set) var profiles: [String: [String: String]] = [:]
+  /// The settings by service in each `services` section, which profiles refer to.
+  private var services: [String: [String: [String: String]]] = [:]
   /// The profile in use: the option, AWS_PROFILE or `default`.
   package let profile: String
-  /// Whether the user named the profile, so that it must exist.
-  package let isNamed: Bool
+  let choice: Choice
   /// The paths of both files, for messages.
   package let paths: [String]
+  private let home: String
+
+  /// How the user chose the profile.
+  enum Choice: Sendable {
+    /// The profile must exist, and credentials in the environment do not count.
+    case option
+    /// The profile must exist.
+    case variable
+    case unnamed
+  }
 
   /// Reads the files that exist.
   /// - Throws: `Failure` (`invalidInput`) with the position of an error.
-  package init(profile: String? = nil, surroundings: Surroundings) throws {
-    let home = surroundings.variable("HOME") ?? ""
-    let named =
-      profile ?? surroundings.variable("AWS_PROFILE")
-      ?? surroundings.variable("AWS_DEFAULT_PROFILE")
-    let config = Self.expanded(
-      surroundings.variable("AWS_CONFIG_FILE") ?? "~/.aws/config",
-      home: home
-    )
-    let credentials = Self.expanded(
-      surroundings.variable("AWS_SHARED_CREDENTIALS_FILE") ?? "~/.aws/credentials",
-      home: home
-    )
-    var profiles: [String: [String: String]] = [:]
-    var services: [String: [String: String]] = [:]
-    if let bytes = try surroundings.readFile(config) {
-      for (name, keys) in try INIFile(bytes, file: config).sections {
-        if name == "default" || name.hasPrefix("profile ") {
-          let profile = name == "default" ? name : String(name.dropFirst("profile ".count))
-          profiles[profile, default: [:]].merge(keys) { _, new in new }
-        } else if name.hasPrefix("services ") {
-          services[String(name.dropFirst("services ".count))] = keys
-        }
-      }
-    }
-    if let bytes = try surroundings.readFile(credentials) {
-      for (name, keys) in try INIFile(bytes, file: credentials).sections {
-        profiles[name, default: [:]].merge(keys) { _, new in new }
-      }
-    }
-    self.profiles = profiles
-    self.services = services
-    self.home = home
-    self.profile = named ?? "default"
-    isNamed = named != nil
+  package init(profile option: String? = nil, surroundings: Surroundings) throws {
+    let variable =
+      surroundings.variable("AWS_PROFILE") ?? surroundings.variable("AWS_DEFAULT_PROFILE")
+    profile = option ?? variable ?? "default"
+    choice = option != nil ? .option : variable != nil ? .variable : .unnamed
+    home = surroundings.variable("HOME") ?? ""
+    let config = surroundings.path(in: "AWS_CONFIG_FILE", or: "~/.aws/config")
+    let credentials = surroundings.path(in: "AWS_SHARED_CREDENTIALS_FILE", or: "~/.aws/credentials")
     paths = [credentials, config]
+    for section in try surroundings.sections(of: config) {
+      if section.name == "default" { inConfigFile["default"] = Self.keys(of: section) }
+      guard let words = CommandLineWords.split(section.name), words.count == 2 else { continue }
+      if section.name.hasPrefix("profile") { inConfigFile[words[1]] = Self.keys(of: section) }
+      if section.name.hasPrefix("services") { services[words[1]] = section.groups }
+    }
+    for section in try surroundings.sections(of: credentials) {
+      inCredentialsFile[section.name] = Self.keys(of: section)
+    }
+    profiles = inConfigFile.merging(inCredentialsFile) { config, own in config.merging(own) { $1 } }
   }
 
-  private let home: String
+  /// - Throws: `Failure` (`invalidInput`) if the user named a profile that does not exist.
+  func requireProfile() throws {
+    guard choice != .unnamed, profiles[profile] == nil else { return }
+    throw Failure(
+      .invalidInput,
+      "there is no profile \(profile) in \(paths.joined(separator: " or "))",
+      remedy: NearestSpelling.of(profile, among: profiles.keys).map { "did you mean \($0)?" }
+    )
+  }
+
+  /// The keys whose values may have spaces.
+  private static let freeText: Set = [
+    "ca_bundle", "credential_process", "services", "source_profile", "web_identity_token_file",
+  ]
+
+  /// Removes comments after values, which botocore keeps and AWS then rejects.
+  private static func keys(of section: INIFile.Section) -> [String: String] {
+    var keys = section.values
+    for (key, value) in keys where !freeText.contains(key) { keys[key] = withoutComment(value) }
+    return keys
+  }
+
+  private static func withoutComment(_ value: String) -> String {
+    let words = value.split(whereSeparator: \.isWhitespace)
+    let isCommented = words.count > 1 && ["#", ";"].contains(words[1].first)
+    return isCommented ? String(words[0]) : value
+  }
 
   /// Settings that exist in profiles and as environment variables.
   ///
@@ -83,7 +104,10 @@ package struct SharedConfiguration: Sendable, Equatable {
     if environment["AWS_ENDPOINT_URL"]?.isEmpty ?? true {
       let own = keys["services"].flatMap { services[$0] } ?? [:]
       for service in Service.allCases {
-        fill(service.endpointVariable, own["\(service.rawValue).endpoint_url"])
+        fill(
+          service.endpointVariable,
+          own[service.rawValue]?["endpoint_url"].map(Self.withoutComment)
+        )
       }
     }
     for (key, variable) in Self.variables {
@@ -92,12 +116,25 @@ package struct SharedConfiguration: Sendable, Equatable {
     return merged
   }
 
-  private func expanded(_ path: String) -> String { Self.expanded(path, home: home) }
+  private func expanded(_ path: String) -> String {
+    path.hasPrefix("~/") ? home + path.dropFirst() : path
+  }
 
   /// The region of the chosen profile.
   package var region: String? { profiles[profile]?["region"] }
+}
 
-  private static func expanded(_ path: String, home: String) -> String {
-    path.hasPrefix("~/") ? home + path.dropFirst() : path
+extension Surroundings {
+  /// Returns the path in a variable or else `fallback`, with `~` and `$NAME` expanded.
+  func path(in name: String, or fallback: String) -> String {
+    let path = (environment[name] ?? fallback).replacing(/\$(?:(\w+)|\{([^}]*)\})/) { match in
+      environment[String(match.1 ?? match.2 ?? "")] ?? String(match.0)
+    }
+    return path.hasPrefix("~/") ? (variable("HOME") ?? "") + path.dropFirst() : path
+  }
+
+  /// Returns the sections of a file; none if it does not exist.
+  func sections(of path: String) throws -> [INIFile.Section] {
+    try readFile(path).map { try INIFile($0, file: path).sections } ?? []
   }
 }

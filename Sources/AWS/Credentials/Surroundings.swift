@@ -10,7 +10,7 @@ package struct Surroundings: Sendable {
   package var timing: Timing
   /// Reads a file; nil if it does not exist.
   package var readFile: @Sendable (String) throws -> [UInt8]?
-  /// Runs a command for `credential_process` and returns its standard output.
+  /// Runs a `credential_process` or the AWS CLI, and returns its standard output.
   package var run: @Sendable ([String]) async throws -> [UInt8]
 
   package init(
@@ -22,7 +22,7 @@ package struct Surroundings: Sendable {
     self.exchange = exchange
     self.timing = timing
     readFile = { try BoundedFile.read($0) }
-    run = { try await ProcessOutput.of($0) }
+    run = { try await ProcessOutput.of($0, environment: environment) }
   }
 
   /// Returns a copy with another environment.

@@ -18,12 +18,17 @@ package enum Service: String, Sendable, CaseIterable {
   /// AWS_USE_DUALSTACK_ENDPOINT select among the region's endpoints. Returns nil if the
   /// environment's value is not a URL.
   package func endpoint(in region: Region, environment: [String: String]) -> Endpoint? {
-    func isOn(_ name: String) -> Bool { environment[name]?.lowercased() == "true" }
-    if !isOn("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS") {
+    if environment["AWS_IGNORE_CONFIGURED_ENDPOINT_URLS"]?.lowercased() != "true" {
       for name in [endpointVariable, "AWS_ENDPOINT_URL"] {
         if let text = environment[name], !text.isEmpty { return Endpoint(text) }
       }
     }
+    return ownEndpoint(in: region, environment)
+  }
+
+  /// Returns the service's endpoint in a region, whatever URL the environment sets.
+  func ownEndpoint(in region: Region, _ environment: [String: String]) -> Endpoint {
+    func isOn(_ name: String) -> Bool { environment[name]?.lowercased() == "true" }
     return Endpoint(
       host: hostName(
         in: region,

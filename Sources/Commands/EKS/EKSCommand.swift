@@ -17,7 +17,7 @@ struct AWSOptions: ParsableArguments {
   @Option(help: "The region (default: AWS_REGION, the profile's or the instance's).")
   var region: String?
 
-  @Option(help: "The profile in ~/.aws (default: AWS_PROFILE).")
+  @Option(help: "The profile in ~/.aws, instead of AWS_PROFILE and keys in the environment.")
   var profile: String?
 
   @Flag(
