@@ -36,12 +36,12 @@ struct AgeHeader {
     let lines = bytes.split(separator: 10, maxSplits: 4, omittingEmptySubsequences: false)
       .map { String(decoding: $0, as: UTF8.self) }
     guard lines.count == 5, lines[0] == Self.version, lines[3].hasPrefix("--- ") else { return nil }
-    let words = lines[1].split(separator: " ")
+    let words = lines[1].split(separator: " ", omittingEmptySubsequences: false)
     guard words.count == 4, words[0] == "->", words[1] == "scrypt",
       let salt = Data(unpadded: String(words[2])), salt.count == 16,
-      let work = Int(words[3]), (1...Self.mostWork).contains(work),
+      let work = Int(words[3]), (1...Self.mostWork).contains(work), words[3] == "\(work)",
       let wrapped = Data(unpadded: lines[2]), wrapped.count == 32,
-      let mac = Data(unpadded: String(lines[3].dropFirst(4)))
+      let mac = Data(unpadded: String(lines[3].dropFirst(4))), mac.count == 32
     else { return nil }
     self.salt = salt
     self.work = work
@@ -126,10 +126,10 @@ struct AgeHeader {
 }
 
 extension Data {
-  /// Decodes Base64 without `=` at the end.
+  /// Decodes Base64 without `=` at the end; age allows only one spelling of the same bytes.
   fileprivate init?(unpadded text: String) {
-    guard !text.contains("=") else { return nil }
     self.init(base64Encoded: text + String(repeating: "=", count: (4 - text.utf8.count % 4) % 4))
+    guard unpaddedBase64 == text else { return nil }
   }
 
   fileprivate var unpaddedBase64: String {

@@ -37,8 +37,10 @@ struct TarReader {
         guard isHeader(header), let size = number(header[124..<136]), size <= end - offset else {
           throw Fault(description: "it is not a tar archive, or damaged at byte \(offset)")
         }
-        let name = text(header[0..<100])
+        let name = Self.name(in: header)
         offset += blockSize
+        // Links, devices, folders and pipes have no content, whatever their size says.
+        if (0x31...0x36).contains(header[156]) { continue }
         if let wanted = names.first(where: { $0 == name || "./" + $0 == name }),
           [0, 0x30].contains(header[156])
         {
@@ -68,6 +70,12 @@ struct TarReader {
     }
   }
 
+  /// GNU tar has another magic, and uses the place of the prefix for times.
+  private static func name(in header: [UInt8]) -> String {
+    let prefix = text(header[257..<263]) == "ustar" ? text(header[345..<500]) : ""
+    return (prefix.isEmpty ? "" : prefix + "/") + text(header[0..<100])
+  }
+
   /// Whether the checksum is right; its own bytes count as spaces.
   private static func isHeader(_ block: [UInt8]) -> Bool {
     let sum = block.indices.reduce(0) { $0 + ((148..<156).contains($1) ? 0x20 : Int(block[$1])) }
@@ -81,6 +89,8 @@ struct TarReader {
       return field.suffix(7).reduce(0) { $0 << 8 | Int($1) }
     }
     let digits = text(field).drop { $0 == " " }.prefix { $0 != " " }
+    // `Int` also accepts a sign.
+    guard digits.utf8.allSatisfy({ (0x30...0x37).contains($0) }) else { return nil }
     return digits.isEmpty ? 0 : Int(digits, radix: 8)
   }
 

@@ -65,7 +65,7 @@ struct ProbeReader {
     guard let key = parts.first else { return }
     let value = parts.count > 1 ? Self.printable(String(parts[1])) : ""
     switch key {
-    case "time": found.clockSkewSeconds = Int(value).map(skew) ?? 0
+    case "time": found.clockSkewSeconds = Int(value).map { skew(of: min(max($0, 0), 1 << 40)) } ?? 0
     case "hostname": found.hostname = value
     case "kernel": found.kernel = value
     case "machine-id": found.machineID = value
@@ -75,7 +75,7 @@ struct ProbeReader {
     case "cgroup": found.cgroup = CgroupLayout(rawValue: value) ?? .v1
     case "may-lower-oom-score": found.mayLowerOOMScore = value == "yes"
     case "memory-kib": found.memoryMiB = (Int(value) ?? 0) / 1024
-    case "cpus": found.cpus = max(1, Int(value) ?? 1)
+    case "cpus": found.cpus = min(max(1, Int(value) ?? 1), 1 << 16)
     case "virtualization": found.virtualization = ["vmx", "svm"].first { $0 == value }
     case "free-kib": found.freeMiB = (Int(value) ?? 0) / 1024
     case "cluster-ca": found.clusterCA = Digest(hex: String(value.prefix(64)))
