@@ -280,11 +280,20 @@ let package = Package(
     ),
     .testTarget(
       name: "AWSTests",
-      dependencies: ["Values", "Platform", "Facts", "TLS", "AWS", "TestSupport"]
+      dependencies: ["Values", "Platform", "Facts", "EKSJoin", "TLS", "AWS", "TestSupport"],
+      exclude: ["aws_commands.py"]
     ),
     .testTarget(
       name: "BackupTests",
       dependencies: ["Values", "Platform", "Backup", "TestSupport"]
+    ),
+    .testTarget(
+      name: "FuzzTests",
+      dependencies: [
+        "Values", "Platform", "YAML", "Facts", "EKSJoin", "Resources", "Artifacts", "AWS", "Backup",
+        "TestSupport",
+      ],
+      resources: [.embedInCode("references.py")]
     ),
     .testTarget(
       name: "EngineTests",
