@@ -227,7 +227,7 @@ let package = Package(
     .testTarget(name: "ValuesTests", dependencies: ["Values", "Platform", "TestSupport"]),
     .testTarget(name: "PlatformTests", dependencies: ["Values", "Platform", "TestSupport"]),
     .testTarget(name: "YAMLTests", dependencies: ["Values", "YAML", "TestSupport"]),
-    .testTarget(name: "ManifestsTests", dependencies: ["Values", "Manifests"]),
+    .testTarget(name: "ManifestsTests", dependencies: ["Values", "Manifests", "TestSupport"]),
     .testTarget(
       name: "AddonsTests",
       dependencies: ["Values", "Catalog", "Manifests", "Spec", "PKI", "Addons"]

@@ -83,8 +83,15 @@ package struct EncryptedFile: Sendable {
           why: "it does not begin like a file that age encrypted with a passphrase"
         )
       }
-      guard let fileKey = try header.fileKey(passphrase: passphrase) else {
-        throw Failure(.invalidInput, "the passphrase is wrong")
+      var forms = Self.forms(of: passphrase)[...]
+      var opened: SymmetricKey?
+      while opened == nil, let form = forms.popFirst() {
+        opened = try header.fileKey(passphrase: form)
+      }
+      guard let fileKey = opened else {
+        let hint =
+          passphrase.reveal().last == UInt8(ascii: " ") ? "it ends with a space, which counts" : nil
+        throw Failure(.invalidInput, "the passphrase is wrong", why: hint)
       }
       try input.seek(offset: Int64(header.size), from: .start)
       let nonce = Data(try input.read(upTo: Self.nonceSize))
@@ -107,6 +114,21 @@ package struct EncryptedFile: Sendable {
       }
       return Key(header: header.text, fileKey)
     }
+  }
+
+  /// Returns the passphrase, and what former releases read from files with a byte order mark.
+  ///
+  /// They took every file for UTF-8, so the mark and the encoding became part of the passphrase.
+  private static func forms(of passphrase: Sensitive) -> [Sensitive] {
+    let text = "\u{FEFF}" + passphrase.revealText()
+    let littleEndian = text.utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }
+    let bigEndian = text.utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 0xFF)] }
+    // In big-endian order, the first byte of the line's end belonged to the line.
+    let files = [Array(text.utf8), littleEndian, bigEndian + [0], bigEndian]
+    return [passphrase]
+      + files.map {
+        Sensitive(String(String(decoding: $0, as: UTF8.self).prefix { !$0.isNewline }))
+      }
   }
 
   /// Passes the rest of `input` through `change`, in chunks that know their position.

@@ -82,22 +82,3 @@ package struct GroupKind: Sendable, Hashable, Comparable, CustomStringConvertibl
     left.description < right.description
   }
 }
-
-/// The lines of an object and its fields in a manifest.
-package struct ManifestText: Sendable, Equatable {
-  package let file: String
-  /// The object's first line, counted from 1.
-  package let line: Int
-  /// The line of each field, by its path.
-  let fields: [String: Int]
-
-  /// Returns `FILE:LINE` of a field, or of the closest parent that has a line.
-  package func position(of field: String?) -> String {
-    var path = field ?? ""
-    while !path.isEmpty {
-      if let line = fields[path] { return "\(file):\(line)" }
-      path = String(path[..<(path.lastIndex { $0 == "." || $0 == "[" } ?? path.startIndex)])
-    }
-    return "\(file):\(line)"
-  }
-}

@@ -1,42 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import FoundationEssentials
 import Values
 import YAML
 
-/// Converts YAML nodes to JSON, and records the line of each field.
-struct ManifestComposer {
-  /// The line of each field, by its path.
-  private(set) var lines: [String: Int] = [:]
+/// Converts YAML nodes to JSON, as kubectl does.
+enum ManifestComposer {
+  private static let tagPrefix = "tag:yaml.org,2002:"
 
-  mutating func compose(_ node: YAMLNode, at path: String) -> JSONValue {
-    lines[path] = node.position.line
+  static func compose(_ node: YAMLNode) -> JSONValue {
     switch node.content {
-    case .scalar(let scalar):
-      return scalar.style != .plain || scalar.isTaggedAsText
-        ? .string(scalar.text) : PlainScalar.value(scalar.text)
-    case .sequence(let items):
-      return .array(items.enumerated().map { compose($0.element, at: "\(path)[\($0.offset)]") })
+    case .scalar(let scalar): return value(of: scalar)
+    case .sequence(let items): return .array(items.map(compose))
     case .mapping(let entries):
-      var members: [String: JSONValue] = [:]
-      var merged: [String: JSONValue] = [:]
-      for entry in entries {
-        if entry.key == "<<" {
-          merged = inherited(entry.value, at: path)
-        } else {
-          members[entry.key] = compose(
-            entry.value,
-            at: path.isEmpty ? entry.key : "\(path).\(entry.key)"
-          )
-        }
-      }
-      return .object(members.merging(merged) { own, _ in own })
+      var members = [String: JSONValue](minimumCapacity: entries.count)
+      for entry in entries { members[entry.key] = compose(entry.value) }
+      return .object(members)
     }
   }
 
-  /// Returns the members that `<<: *base` or `<<: [*one, *two]` adds; earlier ones win.
-  private mutating func inherited(_ node: YAMLNode, at path: String) -> [String: JSONValue] {
-    let value = compose(node, at: path)
-    guard case .array(let items) = value else { return value.object }
-    return items.reduce(into: [:]) { $0.merge($1.object) { first, _ in first } }
+  private static func value(of scalar: YAMLScalar) -> JSONValue {
+    guard let tag = scalar.tag else {
+      return scalar.style == .plain ? PlainScalar.value(scalar.text) : .string(scalar.text)
+    }
+    switch tag.trimmingPrefix(tagPrefix) {
+    case "int", "float", "bool", "null": return PlainScalar.value(scalar.text)
+    case "binary":
+      let bytes = Data(base64Encoded: scalar.text.filter { !$0.isWhitespace })
+      return .string(bytes.map { String(decoding: $0, as: UTF8.self) } ?? scalar.text)
+    default: return .string(scalar.text)
+    }
   }
 }

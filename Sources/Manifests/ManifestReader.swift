@@ -5,26 +5,32 @@ import YAML
 
 /// Reads manifests: YAML or JSON text with any number of Kubernetes objects.
 package enum ManifestReader {
+  /// Reading stops after this many errors: such a file has something else than manifests.
+  private static let mostFaults = 100
+
   /// Returns the objects of a text and its errors, whose positions name `file`.
   ///
-  /// It skips empty documents, and returns the items of a `List`.
+  /// It reads what kubectl reads, skips empty documents, and returns the items of lists.
   package static func read(text: String, file: String) -> (
     objects: [APIObject], faults: [Diagnostic]
   ) {
     var objects: [APIObject] = []
     var faults: [Diagnostic] = []
+    let reason = "From \(file)."
     do throws(YAMLFault) {
-      var reader = try YAMLReader(text, file: file)
+      var reader = try YAMLReader(manifest: text, file: file)
       while let root = try reader.next() {
-        var composer = ManifestComposer()
-        let content = composer.compose(root, at: "")
-        guard content != .null else { continue }
-        let text = ManifestText(file: file, line: root.position.line, fields: composer.lines)
-        for (path, item) in items(of: content) {
-          let place = text.moved(to: path)
+        if root.isNull { continue }
+        for node in items(of: root) {
+          let item = withoutEmptyNamespace(ManifestComposer.compose(node))
+          let place = ManifestText(file: file, object: node)
           let found = faultsOf(item, place)
-          faults += found
-          if found.isEmpty { objects.append(APIObject(item, reason: "From \(file).", text: place)) }
+          if found.isEmpty {
+            objects.append(APIObject(item, reason: reason, text: place))
+            continue
+          }
+          faults += (node.strayCharacter.map { [$0.diagnostic] } ?? []) + found
+          guard faults.count < mostFaults else { return (objects, faults) }
         }
       }
     } catch {
@@ -35,20 +41,44 @@ package enum ManifestReader {
 
   /// Returns the first document of a YAML text, such as a configuration file; nil if it is none.
   package static func document(_ text: String) -> JSONValue? {
-    var composer = ManifestComposer()
     do throws(YAMLFault) {
-      var reader = try YAMLReader(text, file: "")
-      return try reader.next().map { composer.compose($0, at: "") }
+      var reader = try YAMLReader(manifest: text, file: "")
+      return try reader.next().map(ManifestComposer.compose)
     } catch {
       return nil
     }
   }
 
-  private static func items(of content: JSONValue) -> [(path: String, item: JSONValue)] {
-    guard content["kind"]?.string == "List", case .array(let items)? = content["items"] else {
-      return [("", content)]
+  /// Returns the items of a list, or else the object itself.
+  private static func items(of node: YAMLNode) -> [YAMLNode] {
+    guard let list = node["items"], let kind = node["kind"]?.text else { return [node] }
+    // A custom resource can have `items` of its own, but it also has a name.
+    let isList = kind == "List" || kind.hasSuffix("List") && node["metadata"]?["name"] == nil
+    guard case .sequence(let members) = list.content else {
+      return isList && list.isNull ? [] : [node]
     }
-    return items.enumerated().map { ("items[\($0.offset)]", $0.element) }
+    guard
+      isList
+        || !members.isEmpty
+          && members.allSatisfy({ $0["apiVersion"] != nil && $0["metadata"] != nil })
+    else { return [node] }
+    return members.flatMap { member -> [YAMLNode] in
+      // The API server leaves the kind out in a `ConfigMapList`.
+      guard kind != "List", !member.entries.isEmpty, member["kind"] == nil,
+        member["apiVersion"] == nil
+      else { return items(of: member) }
+      var member = member
+      member["kind"] = .text(String(kind.dropLast("List".count)))
+      member["apiVersion"] = node["apiVersion"]
+      return [member]
+    }
+  }
+
+  /// Templates often leave `namespace:` without a value.
+  private static func withoutEmptyNamespace(_ item: JSONValue) -> JSONValue {
+    let namespace = item["metadata"]?["namespace"]
+    guard namespace == .null || namespace == "" else { return item }
+    return item.merging(["metadata": ["namespace": .null]])
   }
 
   /// Returns the errors that make a request impossible; the API server checks the rest.
@@ -58,6 +88,10 @@ package enum ManifestReader {
     }
     guard case .object = item else {
       return [fault("", "is not a Kubernetes object: it needs apiVersion, kind, metadata.name")]
+    }
+    if isKustomization(item, file: text.file) {
+      let advice = "save the output of `kubectl kustomize FOLDER`, and name that in spec.manifests"
+      return [fault("", "Kubewright does not run kustomize: \(advice)")]
     }
     var faults: [Diagnostic] = []
     for field in ["apiVersion", "kind"] where !isWord(item[field]?.string ?? "") {
@@ -82,16 +116,25 @@ package enum ManifestReader {
     return faults
   }
 
+  /// Flux has objects of the same kind, in another group.
+  private static func isKustomization(_ item: JSONValue, file: String) -> Bool {
+    if let version = item["apiVersion"]?.string {
+      return version.hasPrefix("kustomize.config.k8s.io/")
+    }
+    let name = file.split(separator: "/").last ?? ""
+    return ["kustomization.yaml", "kustomization.yml", "Kustomization"].contains(name)
+  }
+
   /// `apps/v1`, `Deployment`.
   private static func isWord(_ text: String) -> Bool {
     !text.isEmpty && text.utf8.allSatisfy { $0.isNameByte || $0 == UInt8(ascii: "/") }
       && !text.hasPrefix("/") && !text.hasSuffix("/") && !text.contains("..")
   }
 
-  /// Whether a name is valid in an API path; roles have names such as `system:node`.
+  /// Whether a name is valid in an API path; roles and their bindings have `:` and `@`.
   private static func isPathSegment(_ text: String) -> Bool {
     !text.isEmpty && text.utf8.count <= 253 && text != "." && text != ".."
-      && text.utf8.allSatisfy { $0.isNameByte || $0 == UInt8(ascii: ":") }
+      && text.utf8.allSatisfy { $0.isNameByte || ":@+=,~".utf8.contains($0) }
   }
 
   private static func diagnostic(
@@ -105,23 +148,6 @@ package enum ManifestReader {
       at: SourcePosition(file: file, line: line, column: 1),
       keyPath: keyPath,
       message
-    )
-  }
-}
-
-extension ManifestText {
-  func line(of field: String) -> Int { fields[field] ?? line }
-
-  /// Returns the lines of a list's item, with paths relative to the item.
-  fileprivate func moved(to path: String) -> Self {
-    guard !path.isEmpty else { return self }
-    let inner = fields.compactMap { key, line in
-      key.hasPrefix(path + ".") ? (String(key.dropFirst(path.count + 1)), line) : nil
-    }
-    return Self(
-      file: file,
-      line: fields[path] ?? line,
-      fields: Dictionary(inner, uniquingKeysWith: { first, _ in first })
     )
   }
 }

@@ -13,8 +13,7 @@ package enum AuthorityBundle {
     func fault(_ why: String, _ remedy: String) -> Failure {
       Failure(.invalidInput, "\(path) is not a file of CA certificates", why: why, remedy: remedy)
     }
-    let documents =
-      (try? PEMDocument.parseMultiple(pemString: String(decoding: bytes, as: UTF8.self))) ?? []
+    let documents = (try? PEMDocument.parseMultiple(pemString: PEMText.cleaned(bytes))) ?? []
     guard !documents.isEmpty else {
       throw fault(
         "it contains no certificate in PEM",

@@ -17,7 +17,7 @@ struct ParsedCertificate: Sendable {
   /// Reads exactly one PEM block.
   /// - Throws: the parser's error, or `ASN1Error` if there is more than one block.
   init(pem text: [UInt8]) throws {
-    let document = try PEMDocument(pemString: String(decoding: text, as: UTF8.self))
+    let document = try PEMDocument(pemString: PEMText.cleaned(text))
     certificate = try Certificate(pemDocument: document)
     pem = document.pemString + "\n"
   }

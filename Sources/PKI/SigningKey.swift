@@ -54,9 +54,7 @@ struct SigningKey: Sendable {
   /// else, such as encrypted keys, because a parser's error could quote the key.
   init?(pem text: [UInt8]) {
     guard
-      let documents = try? PEMDocument.parseMultiple(
-        pemString: String(decoding: text, as: UTF8.self)
-      )
+      let documents = try? PEMDocument.parseMultiple(pemString: PEMText.cleaned(text))
     else { return nil }
     let keys = documents.filter { $0.discriminator.hasSuffix("PRIVATE KEY") }
     guard keys.count == 1, let document = keys.first,

@@ -80,3 +80,13 @@ struct UserAuthorities: Sendable {
     )
   }
 }
+
+extension PKIStore {
+  /// Reads the user's own CAs in `folder`, without a state folder.
+  /// - Throws: `Failure` (`state`) if there is none, or a file is damaged or missing.
+  package static func check(userAuthorities folder: String) throws {
+    let authorities = UserAuthorities(folder: folder)
+    _ = try authorities.read(present: [:])
+    for name in AuthorityName.allCases { _ = try authorities.next(name) }
+  }
+}

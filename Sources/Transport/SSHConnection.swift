@@ -137,7 +137,9 @@ actor SSHConnection {
       host: host,
       destination: arguments.display,
       isPinned: arguments.destination.hostKey != nil,
-      limits: arguments.limits
+      limits: arguments.limits,
+      identity: status?.isSuccess == true
+        ? nil : arguments.destination.identityFile.map(IdentityFile.init)
     )
     return (status, diagnosis)
   }

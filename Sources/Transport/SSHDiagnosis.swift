@@ -11,6 +11,7 @@ struct SSHDiagnosis: Sendable {
   /// Whether the spec has the host's key.
   var isPinned = false
   var limits = SSHLimits()
+  var identity: IdentityFile?
 
   /// The lines of the log without debugging messages.
   private var lines: [String] {
@@ -147,6 +148,9 @@ struct SSHDiagnosis: Sendable {
         why: line,
         remedy: "correct ssh.identityFile in the spec"
       )
+    }
+    if says("Permission denied ("), let fault = identity?.fault(log: lines, host: host) {
+      return fault
     }
     if says("Too many authentication failures") {
       return Failure(

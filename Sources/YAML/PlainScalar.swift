@@ -6,28 +6,57 @@ package import Values
 ///
 /// Like kubectl, it follows YAML 1.1 for `yes` and `0644`. Source: resolve.go of sigs.k8s.io/yaml.
 package enum PlainScalar {
+  private static let words: [String: JSONValue] = {
+    let spellings: [(JSONValue, [String])] = [
+      (.null, ["", "~", "null", "Null", "NULL"]),
+      (true, ["true", "True", "TRUE", "yes", "Yes", "YES", "on", "On", "ON", "y", "Y"]),
+      (false, ["false", "False", "FALSE", "no", "No", "NO", "off", "Off", "OFF", "n", "N"]),
+    ]
+    return Dictionary(spellings.flatMap { value, words in words.map { ($0, value) } }) { $1 }
+  }()
+
   package static func value(_ text: String) -> JSONValue {
-    switch text {
-    case "", "~", "null", "Null", "NULL": .null
-    case "true", "True", "TRUE", "yes", "Yes", "YES", "on", "On", "ON", "y", "Y": true
-    case "false", "False", "FALSE", "no", "No", "NO", "off", "Off", "OFF", "n", "N": false
-    default: number(text).map { .number($0) } ?? .string(text)
-    }
+    if let word = words[text] { return word }
+    guard let digits = digits(text) else { return .string(text) }
+    return (integer(digits).map { Double($0) } ?? fraction(digits)).map { .number($0) }
+      ?? .string(text)
   }
 
-  private static func number(_ text: String) -> Double? {
-    guard let first = text.utf8.first, "0123456789+-.".utf8.contains(first) else { return nil }
-    let isNegative = first == UInt8(ascii: "-")
-    let digits = text.replacing("_", with: "").drop { $0 == "-" || $0 == "+" }
-    for (prefix, radix) in [("0x", 16), ("0b", 2), ("0o", 8), ("0", 8)]
-    where digits.hasPrefix(prefix) && digits.count > prefix.count {
-      guard let value = Int(digits.dropFirst(prefix.count), radix: radix) else { continue }
-      return Double(isNegative ? -value : value)
-    }
-    // The only letter is an exponent's: `1e3` is a number, `1Gi` and `inf` are not.
-    guard digits.utf8.allSatisfy({ "0123456789.eE+-".utf8.contains($0) }),
-      let value = Double(digits), value.isFinite
+  /// Returns the name that an unquoted key has in JSON.
+  static func key(_ text: String) -> String {
+    if case .bool(let value)? = words[text] { return "\(value)" }
+    guard let digits = digits(text) else { return text }
+    if let integer = integer(digits) { return "\(integer)" }
+    guard let fraction = fraction(digits) else { return text }
+    let name = "\(Float(fraction))"
+    return name.hasSuffix(".0") ? String(name.dropLast(2)) : name
+  }
+
+  /// Returns the text without underscores, if it begins like a number.
+  private static func digits(_ text: String) -> String? {
+    guard let first = text.utf8.first, first <= 0x39, first.isDigit || "+-.".utf8.contains(first),
+      !text.hasPrefix("._")
     else { return nil }
-    return isNegative ? -value : value
+    return text.filter { $0 != "_" }
+  }
+
+  private static func integer(_ text: String) -> Int128? {
+    let isNegative = text.hasPrefix("-")
+    let digits = (isNegative || text.hasPrefix("+") ? text.dropFirst() : text[...]).lowercased()
+    let bases = [("0x", 16), ("0b", 2), ("0o", 8), ("0", 8)]
+    let (prefix, radix) = bases.first { digits.hasPrefix($0.0) && digits != "0" } ?? ("", 10)
+    let rest = digits.dropFirst(prefix.count)
+    guard rest.utf8.allSatisfy(\.isHexDigit), let value = UInt64(rest, radix: radix) else {
+      return nil
+    }
+    return isNegative ? -Int128(value) : Int128(value)
+  }
+
+  /// The only letter is an exponent's: `1e3` is a number, `1Gi` and `inf` are not.
+  private static func fraction(_ text: String) -> Double? {
+    guard text.utf8.allSatisfy({ $0.isDigit || ".eE+-".utf8.contains($0) }),
+      let value = Double(text), value.isFinite
+    else { return nil }
+    return value
   }
 }

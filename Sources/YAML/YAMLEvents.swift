@@ -22,34 +22,56 @@ final class YAMLEvents {
   }
 
   private let text: YAMLText
-  private let input: UnsafeMutableBufferPointer<UInt8>
+  /// How many bytes of the text the parser has got.
+  private var offset = 0
   private let parser: UnsafeMutablePointer<yaml_parser_t>
 
   init(_ text: YAMLText) throws(YAMLFault) {
     self.text = text
-    input = .allocate(capacity: text.text.utf8.count)
-    _ = input.initialize(from: text.text.utf8)
     parser = .allocate(capacity: 1)
     parser.initialize(to: yaml_parser_t())
     guard yaml_parser_initialize(parser) == 1 else {
       throw YAMLFault(at: text.start, "there is no memory to read it")
     }
     yaml_parser_set_encoding(parser, YAML_UTF8_ENCODING)
-    yaml_parser_set_input_string(parser, input.baseAddress, input.count)
+    yaml_parser_set_input(
+      parser,
+      { events, buffer, size, length in
+        guard let events else { return 0 }
+        length?.pointee = Unmanaged<YAMLEvents>.fromOpaque(events).takeUnretainedValue()
+          .fill(UnsafeMutableRawBufferPointer(start: buffer, count: size))
+        return 1
+      },
+      Unmanaged.passUnretained(self).toOpaque()
+    )
   }
 
   deinit {
     yaml_parser_delete(parser)
     parser.deallocate()
-    input.deallocate()
+  }
+
+  /// Copies the next bytes of the text, and returns their number.
+  private func fill(_ buffer: UnsafeMutableRawBufferPointer) -> Int {
+    let length = min(buffer.count, text.bytes.count - offset)
+    text.bytes[offset..<offset + length].withUnsafeBytes { buffer.copyMemory(from: $0) }
+    offset += length
+    return length
+  }
+
+  /// Returns the next event as libyaml has it, which the caller must delete.
+  /// - Throws: `YAMLFault` if the text is not YAML.
+  func parse() throws(YAMLFault) -> yaml_event_t {
+    var event = yaml_event_t()
+    guard yaml_parser_parse(parser, &event) == 1 else { throw fault }
+    return event
   }
 
   /// - Throws: `YAMLFault` if the text is not YAML.
   func next() throws(YAMLFault) -> (event: Event, position: SourcePosition) {
-    var event = yaml_event_t()
-    guard yaml_parser_parse(parser, &event) == 1 else { throw fault }
+    var event = try parse()
     defer { yaml_event_delete(&event) }
-    return (Self.event(event), position(event.start_mark))
+    return (Self.event(event), text.position(event.start_mark))
   }
 
   private static func event(_ event: yaml_event_t) -> Event {
@@ -92,30 +114,29 @@ final class YAMLEvents {
     text.map { String(cString: $0) }
   }
 
-  private func position(_ mark: yaml_mark_t) -> SourcePosition {
-    text.position(line: mark.line, column: mark.column)
-  }
-
   /// What stopped the parser.
   private var fault: YAMLFault {
     let failed = parser.pointee
     guard let problem = failed.problem.map({ String(cString: $0) }) else {
       return YAMLFault(at: text.start, "there is no memory to read it")
     }
-    let mark = failed.problem_mark
-    var before = mark.index
-    while before > 0, let character = text.character(at: before - 1),
-      [" ", "-"].contains(character)
-    {
-      before -= 1
+    if failed.error == YAML_READER_ERROR {
+      let character = StrayCharacter.name(UInt32(truncatingIfNeeded: failed.problem_value))
+      return YAMLFault(
+        at: text.position(offset: failed.problem_offset),
+        "the character \(character) is not allowed in YAML"
+          + (failed.problem_value == 0 ? ": \(UserText.nulAdvice)" : "")
+      )
     }
     return YAMLFault(
       problem,
-      at: position(mark),
-      character: text.character(at: mark.index),
-      beginsLine: before == 0 || text.character(at: before - 1) == "\n",
+      at: text.position(ofFault: failed.problem_mark),
+      in: text,
       context: failed.context.map {
-        YAMLFault.Context(text: String(cString: $0), position: position(failed.context_mark))
+        YAMLFault.Context(
+          text: String(cString: $0),
+          position: text.position(ofFault: failed.context_mark)
+        )
       }
     )
   }

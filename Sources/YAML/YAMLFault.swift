@@ -19,16 +19,35 @@ package struct YAMLFault: Error {
     let position: SourcePosition
   }
 
+  init(exceeding limit: Limit, at position: SourcePosition) {
+    let message =
+      switch limit {
+      case .nesting: "is nested more than \(limit.text) deep"
+      case .aliasedValues, .aliasedBytes: "the aliases up to here repeat more than \(limit.text)"
+      default: "the file has more than \(limit.text)"
+      }
+    self.init(at: position, message + " (docs/limits.md)")
+  }
+
   /// Turns a problem of the parser into a message that helps to mend the file.
-  ///
-  /// `character` is the one at `position`; `beginsLine`: whether only spaces and dashes precede it.
-  init(
-    _ problem: String,
-    at position: SourcePosition,
-    character: Unicode.Scalar?,
-    beginsLine: Bool,
-    context: Context?
-  ) {
+  init(_ problem: String, at position: SourcePosition, in text: YAMLText, context: Context?) {
+    // libyaml looks ahead, and can meet its own limit first.
+    if problem.hasPrefix("Maximum nesting level") {
+      self.init(exceeding: .nesting, at: position)
+      return
+    }
+    // The parser notices a false space on its line, or on the next.
+    for number in max(1, position.line - 1)...position.line {
+      let start = SourcePosition(file: position.file, line: number, column: 1)
+      let code = text.line(number).prefix { !"#'\"\r".unicodeScalars.contains($0) }
+      if let fault = StrayCharacter.misplaced(in: Array(code), at: start) {
+        self = fault
+        return
+      }
+    }
+    let line = text.line(position.line)
+    let character = line.dropFirst(position.column - 1).first
+    let beginsLine = line.prefix(position.column - 1).allSatisfy { $0 == " " || $0 == "-" }
     // If something is not closed, its start is a better position than the end of the file.
     let isUnended = problem.contains("end of stream")
     let place = isUnended ? context?.position ?? position : position
@@ -36,6 +55,9 @@ package struct YAMLFault: Error {
     case ("found character that cannot start any token", "\t"),
       ("found a tab character that violates indentation", _):
       self.init(at: place, "the indentation contains a tab: YAML allows only spaces")
+    case ("found character that cannot start any token", "`")
+    where line.starts(with: "```".unicodeScalars):
+      self.init(at: place, "'```' is Markdown, not YAML: remove the line")
     case ("found character that cannot start any token", let found?):
       self.init(
         at: place,

@@ -28,7 +28,7 @@ package struct YAMLNode: Sendable {
 
   /// A text, with quotes if other programs would take it for something else.
   package static func text(_ text: String) -> Self {
-    let isSafe = PlainScalar.value(text) == .string(text)
+    let isSafe = PlainScalar.value(text) == .string(text) && text != "<<"
     return Self(content: .scalar(YAMLScalar(text, isSafe ? .plain : .doubleQuoted)))
   }
 

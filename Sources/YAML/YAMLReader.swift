@@ -2,68 +2,82 @@
 
 import Values
 
-/// Reads the documents of a YAML text, one after the other.
+/// Reads the documents of a YAML or JSON text, one after the other.
+///
+/// It resolves aliases and merge keys. Its initializers check the syntax and the limits of the
+/// whole text, before any value takes memory.
 package struct YAMLReader: ~Copyable {
-  /// The limits for texts that would take all memory or the whole stack.
-  private static let mostValues = 1_000_000
-  private static let mostLevels = 64
-
-  /// A part that an alias can repeat.
-  private struct Anchor {
-    let node: YAMLNode
-    /// How many values it has, itself included.
-    let size: Int
-    let levels: Int
+  private enum Rules {
+    /// A key that is given twice is an error.
+    case strict
+    case keepingDuplicates
+    /// Of two equal keys the later one counts, even if it is merged. `yes` and `0x10` are the keys
+    /// `true` and `16`.
+    case kubectl
   }
 
   private let events: YAMLEvents
-  private let keepsDuplicates: Bool
-  private var anchors: [String: Anchor] = [:]
-  private var count = 0
-  private var level = 0
-  /// The deepest level since the last part with an anchor began.
-  private var deepest = 0
+  private let rules: Rules
+  private var anchors: [String: YAMLNode] = [:]
 
   /// Messages call the text `file`.
   ///
   /// A key that is given twice is an error, unless the caller looks for that itself.
   package init(_ text: String, file: String, keepsDuplicates: Bool = false) throws(YAMLFault) {
-    let events = try YAMLEvents(try YAMLText(text, file: file))
-    _ = try events.next()
-    self.events = events
-    self.keepsDuplicates = keepsDuplicates
+    try self.init(text, file, keepsDuplicates ? .keepingDuplicates : .strict, values: .values)
   }
 
-  /// Returns the only document of a text; nil if it has none.
+  /// Reads keys as kubectl does.
+  package init(manifest text: String, file: String) throws(YAMLFault) {
+    try self.init(text, file, .kubectl, values: .manifestValues)
+  }
+
+  private init(_ text: String, _ file: String, _ rules: Rules, values: Limit) throws(YAMLFault) {
+    let text = try YAMLText(text, file: file)
+    try YAMLBudget.check(text, values: values)
+    let events = try YAMLEvents(text)
+    _ = try events.next()
+    self.events = events
+    self.rules = rules
+  }
+
+  /// Returns the only document of a text that is not empty; nil if it has none.
+  /// - Throws: `YAMLFault`, also for characters that got into the text by accident.
   package static func document(
     _ text: String,
     file: String,
     keepsDuplicates: Bool = false
   ) throws(YAMLFault) -> YAMLNode? {
     var reader = try Self(text, file: file, keepsDuplicates: keepsDuplicates)
-    guard let root = try reader.next() else { return nil }
-    let (event, position) = try reader.events.next()
-    guard case .streamEnd = event else {
-      throw YAMLFault(at: position, "a second document begins here, but there can be only one")
+    var found: YAMLNode?
+    while let (root, start) = try reader.nextWithStart() {
+      if root.isNull { continue }
+      guard found == nil else {
+        throw YAMLFault(at: start, "a second document begins here, but there can be only one")
+      }
+      found = root
     }
-    return root
+    if let fault = found?.strayCharacter { throw fault }
+    return found
   }
 
   /// Returns the next document; nil at the end of the text.
   package mutating func next() throws(YAMLFault) -> YAMLNode? {
-    guard case .documentStart = try events.next().event else { return nil }
+    try nextWithStart()?.root
+  }
+
+  private mutating func nextWithStart() throws(YAMLFault) -> (root: YAMLNode, SourcePosition)? {
+    guard case (.documentStart, let start) = try events.next() else { return nil }
     anchors = [:]
     let root = try node(from: try events.next())
     _ = try events.next()
-    return root
+    return (root, start)
   }
 
   private mutating func node(
     from next: (event: YAMLEvents.Event, position: SourcePosition)
   ) throws(YAMLFault) -> YAMLNode {
     let position = next.position
-    let before = (count: count, deepest: deepest)
-    deepest = level
     var anchor: String?
     var node: YAMLNode
     switch next.event {
@@ -72,11 +86,11 @@ package struct YAMLReader: ~Copyable {
       node = YAMLNode(position: position, content: .scalar(scalar))
     case .sequenceStart(let name, let isFlow):
       anchor = name
-      node = YAMLNode(position: position, content: .sequence(try items(at: position)))
+      node = YAMLNode(position: position, content: .sequence(try items()))
       node.isFlow = isFlow
     case .mappingStart(let name, let isFlow):
       anchor = name
-      node = YAMLNode(position: position, content: .mapping(try entries(at: position)))
+      node = YAMLNode(position: position, content: .mapping(try entries()))
       node.isFlow = isFlow
     case .alias(let name):
       guard let target = anchors[name] else {
@@ -85,28 +99,16 @@ package struct YAMLReader: ~Copyable {
           "there is no anchor \(Excerpt.quoted(name)) (a value that begins with '*' needs quotes)"
         )
       }
-      node = YAMLNode(position: position, content: target.node.content)
-      node.isFlow = target.node.isFlow
-      count += target.size - 1
-      deepest = level + target.levels
-      try checkDepth(deepest, at: position)
+      node = YAMLNode(position: position, content: target.content)
+      node.isFlow = target.isFlow
     default:
       throw YAMLFault(at: position, "is not YAML")
     }
-    count += 1
-    guard count <= Self.mostValues else {
-      throw YAMLFault(at: position, "holds more than \(Self.mostValues) values")
-    }
-    if let anchor {
-      anchors[anchor] = Anchor(node: node, size: count - before.count, levels: deepest - level)
-    }
-    deepest = max(deepest, before.deepest)
+    if let anchor { anchors[anchor] = node }
     return node
   }
 
-  private mutating func items(at position: SourcePosition) throws(YAMLFault) -> [YAMLNode] {
-    try enter(position)
-    defer { level -= 1 }
+  private mutating func items() throws(YAMLFault) -> [YAMLNode] {
     var items: [YAMLNode] = []
     while true {
       let next = try events.next()
@@ -115,41 +117,62 @@ package struct YAMLReader: ~Copyable {
     }
   }
 
-  private mutating func entries(at position: SourcePosition) throws(YAMLFault) -> [YAMLEntry] {
-    try enter(position)
-    defer { level -= 1 }
+  private mutating func entries() throws(YAMLFault) -> [YAMLEntry] {
     var entries: [YAMLEntry] = []
-    var keys: Set<String> = []
+    var merged: [YAMLEntry] = []
+    var places: [String: Int] = [:]
+    func add(_ entry: YAMLEntry, _ rules: Rules) throws(YAMLFault) {
+      guard let place = places[entry.key] else {
+        places[entry.key] = entries.count
+        return entries.append(entry)
+      }
+      switch rules {
+      case .strict:
+        throw YAMLFault(
+          at: entry.keyPosition,
+          "the key \(Excerpt.quoted(entry.key)) is given twice"
+        )
+      case .keepingDuplicates: entries.append(entry)
+      case .kubectl: entries[place] = entry
+      }
+    }
     while true {
       let next = try events.next()
-      if case .end = next.event { return entries }
-      guard case .scalar(let key, let anchor) = next.event else {
-        throw YAMLFault(at: next.position, "a key must be plain text")
+      if case .end = next.event { break }
+      let key = try key(from: next)
+      let value = try node(from: try events.next())
+      if key.text != "<<" || !key.isPlain {
+        let name = rules == .kubectl && key.isPlain ? PlainScalar.key(key.text) : key.text
+        try add(YAMLEntry(key: name, keyPosition: next.position, value: value), rules)
+      } else if rules == .kubectl {
+        for entry in try Self.merged(value).reversed().joined() { try add(entry, rules) }
+      } else {
+        merged += try Self.merged(value).joined()
       }
-      if let anchor {
-        let node = YAMLNode(position: next.position, content: .scalar(key))
-        anchors[anchor] = Anchor(node: node, size: 1, levels: 0)
-      }
-      if !keepsDuplicates, !keys.insert(key.text).inserted {
-        throw YAMLFault(at: next.position, "the key \(Excerpt.quoted(key.text)) is given twice")
-      }
-      entries.append(
-        YAMLEntry(
-          key: key.text,
-          keyPosition: next.position,
-          value: try node(from: try events.next())
-        )
+    }
+    for entry in merged where places[entry.key] == nil { try add(entry, rules) }
+    return entries
+  }
+
+  private mutating func key(
+    from next: (event: YAMLEvents.Event, position: SourcePosition)
+  ) throws(YAMLFault) -> YAMLScalar {
+    let key = try node(from: next)
+    if case .scalar(let scalar) = key.content { return scalar }
+    let hint = key.isFlow && key.items.isEmpty ? ": if '{{' begins a template, render it first" : ""
+    throw YAMLFault(at: next.position, "a key must be plain text" + hint)
+  }
+
+  /// Returns the mappings of `<<: *base` or `<<: [*one, *two]`, of which earlier ones win.
+  private static func merged(_ value: YAMLNode) throws(YAMLFault) -> [[YAMLEntry]] {
+    var mappings = [value]
+    if case .sequence(let items) = value.content { mappings = items }
+    return try mappings.map { (node) throws(YAMLFault) in
+      if case .mapping(let entries) = node.content { return entries }
+      throw YAMLFault(
+        at: node.position,
+        "'<<' merges mappings, as in '<<: *base', not \(node.kindName)"
       )
     }
-  }
-
-  private mutating func enter(_ position: SourcePosition) throws(YAMLFault) {
-    level += 1
-    deepest = max(deepest, level)
-    try checkDepth(level, at: position)
-  }
-
-  private func checkDepth(_ level: Int, at position: SourcePosition) throws(YAMLFault) {
-    if level > Self.mostLevels { throw YAMLFault(at: position, "is nested too deeply") }
   }
 }

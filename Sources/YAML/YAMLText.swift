@@ -1,60 +1,123 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import CYaml
 import Values
 
-/// The text of a file, in which every character may stand in YAML.
+/// The text of a file, prepared for libyaml.
 struct YAMLText {
   let file: String
-  let text: String
-  private var lineCount = 1
-  /// The characters of the last line.
-  private var lastLength = 0
+  /// The text in UTF-8.
+  let bytes: [UInt8]
+  /// Whether the file itself lacks the last line break.
+  private let isUnended: Bool
 
-  /// - Throws: `YAMLFault` for a character that YAML does not allow, and for bytes that were not
-  ///   text.
+  /// - Throws: `YAMLFault` for a tag directive.
   init(_ text: String, file: String) throws(YAMLFault) {
     self.file = file
-    self.text = text.hasPrefix("\u{FEFF}") ? String(text.unicodeScalars.dropFirst()) : text
-    var last: Unicode.Scalar = " "
-    for scalar in self.text.unicodeScalars {
-      switch scalar {
-      case "\n" where last == "\r": break
-      case "\n", "\r", "\u{85}", "\u{2028}", "\u{2029}":
-        lineCount += 1
-        lastLength = 0
-      case "\u{FFFD}": throw YAMLFault(at: end, "a byte here is not UTF-8")
-      case _ where Self.isForbidden(scalar):
-        let code = String(scalar.value, radix: 16, uppercase: true)
-        throw YAMLFault(at: end, "the character U+\(code) is not allowed in YAML")
-      default: lastLength += 1
-      }
-      last = scalar
+    isUnended = text.utf8.last != 0x0A
+    var text = text
+    var directive: Int?
+    bytes = text.withUTF8 { JSONStream.yaml($0) ?? Self.cleaned($0, directive: &directive) }
+    if let directive {
+      // Each tag would repeat the directive's prefix without a limit. kubectl refuses them too.
+      let position = SourcePosition(file: file, line: directive, column: 1)
+      throw YAMLFault(at: position, "tag directives are not supported: remove this line")
     }
+  }
+
+  /// Returns the text without the byte order marks of joined files, and finds a line with `%TAG`.
+  ///
+  /// Like kubectl, it takes `---#` for a separator, and ends the last line, which matters after `|`.
+  private static func cleaned(
+    _ text: UnsafeBufferPointer<UInt8>,
+    directive: inout Int?
+  ) -> [UInt8] {
+    guard let base = text.baseAddress else { return [] }
+    var copy = EditedCopy(of: text)
+    let count = text.count
+    var (start, line) = (0, 1)
+    func has(_ prefix: StaticString) -> Bool {
+      let length = prefix.utf8CodeUnitCount
+      return count - start >= length && memcmp(base + start, prefix.utf8Start, length) == 0
+    }
+    while start < count {
+      while has("\u{FEFF}") {
+        copy.replace(start..<start + 3, with: "")
+        start += 3
+      }
+      if has("---#") { copy.replace(start..<start + 3, with: "--- ") }
+      if has("%TAG"), directive == nil { directive = line }
+      guard let end = memchr(base + start, 0x0A, count - start) else { break }
+      start = UnsafeRawPointer(end) - UnsafeRawPointer(base) + 1
+      line += 1
+    }
+    if text.last != 0x0A { copy.replace(count..<count, with: "\n") }
+    return copy.finished()
   }
 
   var start: SourcePosition { SourcePosition(file: file, line: 1, column: 1) }
 
-  private var end: SourcePosition {
-    SourcePosition(file: file, line: lineCount, column: lastLength + 1)
-  }
-
   /// Returns the position in the file for a mark of the parser, which counts from 0.
-  func position(line: Int, column: Int) -> SourcePosition {
-    // The parser adds a line break to the last line if it has none.
-    line < lineCount ? SourcePosition(file: file, line: line + 1, column: column + 1) : end
+  func position(_ mark: yaml_mark_t) -> SourcePosition {
+    SourcePosition(file: file, line: mark.line + 1, column: mark.column + 1)
   }
 
-  /// Returns the character with this number, counted from 0.
-  func character(at index: Int) -> Unicode.Scalar? {
-    text.unicodeScalars.dropFirst(index).first
+  /// Returns the position for the mark of a fault, which can be on a line after the file's end.
+  func position(ofFault mark: yaml_mark_t) -> SourcePosition {
+    guard isUnended, mark.line > 0, mark.column == 0,
+      mark.index >= bytes.count(where: { $0 & 0xC0 != 0x80 })
+    else { return position(mark) }
+    return SourcePosition(file: file, line: mark.line, column: line(mark.line).count + 1)
   }
 
-  /// YAML 1.2.2, section 5.1.
-  private static func isForbidden(_ scalar: Unicode.Scalar) -> Bool {
-    switch scalar.value {
-    case 0x09, 0x0A, 0x0D, 0x85: false
-    case 0..<0x20, 0x7F..<0xA0, 0xFEFF, 0xFFFE, 0xFFFF: true
-    default: false
+  /// Returns the position of the byte with this offset.
+  func position(offset: Int) -> SourcePosition {
+    let (line, start) = lineStart { _, next in next > offset }
+    let before = String(decoding: bytes[start..<min(offset, bytes.count)], as: UTF8.self)
+    return SourcePosition(file: file, line: line, column: before.unicodeScalars.count + 1)
+  }
+
+  /// Returns the characters of a line, or the beginning of a very long one.
+  func line(_ number: Int) -> [Unicode.Scalar] {
+    let start = lineStart { line, _ in line == number }.offset
+    let line = bytes[start...].prefix(4096).prefix { $0 != 0x0A }
+    return Array(String(decoding: line, as: UTF8.self).unicodeScalars)
+  }
+
+  /// Returns the first line that `isWanted`, which gets its number and the next line's offset.
+  private func lineStart(_ isWanted: (Int, Int) -> Bool) -> (line: Int, offset: Int) {
+    bytes.withUnsafeBytes { text in
+      var (line, start) = (1, 0)
+      while let base = text.baseAddress, let end = memchr(base + start, 0x0A, text.count - start) {
+        let next = UnsafeRawPointer(end) - base + 1
+        if isWanted(line, next) { break }
+        (line, start) = (line + 1, next)
+      }
+      return (line, start)
     }
+  }
+}
+
+/// A copy of a large text with a few replacements, which come in the order of the text.
+struct EditedCopy {
+  private let text: UnsafeBufferPointer<UInt8>
+  private var bytes: [UInt8] = []
+  private var copied = 0
+
+  init(of text: UnsafeBufferPointer<UInt8>) {
+    self.text = text
+    // Growing by the last line break would copy everything once more.
+    bytes.reserveCapacity(text.count + 1)
+  }
+
+  mutating func replace(_ range: Range<Int>, with new: String) {
+    bytes += UnsafeBufferPointer(rebasing: text[copied..<range.lowerBound])
+    bytes += new.utf8
+    copied = range.upperBound
+  }
+
+  mutating func finished() -> [UInt8] {
+    replace(text.count..<text.count, with: "")
+    return bytes
   }
 }

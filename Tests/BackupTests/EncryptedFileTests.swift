@@ -27,6 +27,24 @@ import Values
     #expect(try Data(contentsOf: URL(filePath: "\(scratch.path)/out")) == content)
   }
 
+  /// What former releases read from "horse" with a byte order mark, and in UTF-16.
+  @Test(arguments: [
+    "\u{FEFF}horse", "\u{FFFD}\u{FFFD}h\0o\0r\0s\0e\0", "\u{FFFD}\u{FFFD}\0h\0o\0r\0s\0e\0",
+    "\u{FFFD}\u{FFFD}\0h\0o\0r\0s\0e",
+  ])
+  func aPassphraseThatIncludedTheMarkStillOpens(former: String) throws {
+    let scratch = try Scratch()
+    let file = EncryptedFile("\(scratch.path)/encrypted")
+    let key = try EncryptedFile.Key(passphrase: Sensitive(former), work: 8)
+    try file.write(try scratch.write("content", to: "in"), key: key)
+    try file.read(to: "\(scratch.path)/out", passphrase: Sensitive("horse"))
+    #expect(try scratch.text(of: "out") == "content")
+    let failure = #expect(throws: Failure.self) {
+      try file.read(to: "\(scratch.path)/out", passphrase: Sensitive("horse "))
+    }
+    #expect(failure?.why?.contains("ends with a space") == true)
+  }
+
   @Test func aWrongPassphraseOrADamagedFileIsRefused() throws {
     let scratch = try Scratch()
     try Data(repeating: 7, count: 100_000).write(to: URL(filePath: "\(scratch.path)/in"))

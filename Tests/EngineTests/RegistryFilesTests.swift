@@ -68,6 +68,7 @@ struct RegistryFilesTests {
 
   @Test(arguments: [
     ("secret\n", "secret"), ("secret", "secret"), ("a b\r\n", "a b"), ("{\n}\n", "{\n}"),
+    ("\u{FEFF}secret\r\n", "secret"),
   ])
   func finalLineBreaksAreNotPartOfThePassword(_ text: String, _ password: String) throws {
     let folder = try Scratch()

@@ -232,7 +232,5 @@ import Values
     let (_, diagnostics) = SwitchConfigurationParser.parse(text, file: "f")
     #expect(diagnostics.count == 50)
     #expect(diagnostics.last?.message.contains("not listed") == true)
-    let huge = String(repeating: "x", count: SwitchConfigurationParser.largest + 1)
-    #expect(SwitchConfigurationParser.parse(huge, file: "f").1.map(\.severity) == [.error])
   }
 }

@@ -43,6 +43,43 @@ import Values
     #expect(objects[1].text?.position(of: "nothing") == "a.yaml:11")
   }
 
+  @Test func findsTheLinesOfKeysWithDotsAndOfJSON() {
+    let head = #"{"apiVersion": "v1", "kind": "A","#
+    let (objects, _) = read(
+      """
+      \(head) "metadata": {"name": "a"}}\(head)
+      "metadata": {"name": "b"}}
+        \(head) "metadata": {"name": "c"},
+      "a": {"b": 1},
+      "a.b": [1,
+      {"c": 2}]}
+      """
+    )
+    #expect(
+      objects.map { $0.text?.position(of: "metadata") } == ["a.yaml:1", "a.yaml:2", "a.yaml:3"]
+    )
+    #expect(objects.last?.text?.position(of: "a.b[1].c") == "a.yaml:6")
+  }
+
+  @Test(arguments: [
+    ("kustomization.yaml", "resources: [a.yaml]", true),
+    ("a.yaml", "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization", true),
+    (
+      "kustomization.yaml",
+      "{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: a}}",
+      false
+    ),
+  ])
+  func saysThatKustomizeIsNotRun(file: String, text: String, isRefused: Bool) {
+    let faults = ManifestReader.read(text: text, file: "apps/\(file)").faults
+    #expect(faults.map { $0.message.contains("`kubectl kustomize") } == (isRefused ? [true] : []))
+  }
+
+  @Test func aCustomResourceKeepsItsOwnItems() {
+    let text = "{apiVersion: a.example/v1, kind: AllowList, metadata: {name: a}, items: [1]}"
+    #expect(read(text).objects.map { $0.content["items"] } == [[1]])
+  }
+
   @Test func readsJSON() {
     let text =
       #"{"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "a"}, "data": {"b": "Yw=="}}"#
@@ -58,7 +95,7 @@ import Values
     (
       "apiVersion: v1\nkind: A\nmetadata: {generateName: a-}",
       [
-        "a.yaml:1:1: error: metadata.name: is missing; generateName is not supported"
+        "a.yaml:3:1: error: metadata.name: is missing; generateName is not supported"
       ]
     ),
     (
@@ -77,7 +114,13 @@ import Values
         "a.yaml:3:1: error: is not YAML: did not find expected node content, while parsing a flow node that begins at line 3"
       ]
     ),
-    ("a: 1\na: 2", ["a.yaml:2:1: error: the key 'a' is given twice"]),
+    (
+      "apiVersion: v1\nkind: A\nmetadata:\n\u{A0}\u{A0}name: a",
+      [
+        "a.yaml:4:1: error: U+00A0 is a no-break space: replace it with a normal space",
+        "a.yaml:3:1: error: metadata.name: is missing",
+      ]
+    ),
   ])
   func reportsErrorsWithTheirLine(text: String, expected: [String]) {
     #expect(read(text).faults == expected)
@@ -127,6 +170,6 @@ import Values
     }
     let (objects, faults) = read(text)
     #expect(objects.isEmpty)
-    #expect(faults.first?.contains("holds more than") == true)
+    #expect(faults.first?.contains("repeat more than") == true)
   }
 }

@@ -136,7 +136,7 @@ extension BadFile {
         ("      roles: [worker]", "      roles: worker")
       ],
       expected: [
-        "c.yaml:27:14: error: spec.hosts[1].roles: must be a list, not text"
+        "c.yaml:27:14: error: spec.hosts[1].roles: must be a list, not text: write [worker]"
       ]
     ),
     Self(
@@ -145,7 +145,7 @@ extension BadFile {
         ("    podCIDR: 10.244.0.0/16", "    podCIDR: {v4: 10.244.0.0/16}")
       ],
       expected: [
-        "c.yaml:11:14: error: spec.network.podCIDR: must be an IP network, not a mapping"
+        "c.yaml:11:14: error: spec.network.podCIDR: must be an IP network, not a mapping: write it like 10.244.0.0/16"
       ]
     ),
     Self(

@@ -110,7 +110,7 @@ extension BadFile {
         ("v1.30.4", "1.30")
       ],
       expected: [
-        "c.yaml:7:14: error: spec.kubernetes.version: '1.30' lacks the patch, as in \(Catalog.standard.newest)"
+        "c.yaml:7:14: error: spec.kubernetes.version: '1.30' lacks the patch number, as in v1.30.N"
       ]
     ),
     Self(

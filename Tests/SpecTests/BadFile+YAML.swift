@@ -138,12 +138,12 @@ extension BadFile {
       ]
     ),
     Self(
-      "merge key",
+      "unknown key that is merged",
       edits: [
-        ("metadata:\n  name: demo", "metadata: &m\n  name: demo\nother:\n  <<: *m")
+        ("metadata:\n  name: demo", "metadata:\n  <<: {name: demo, other: 1}")
       ],
       expected: [
-        "c.yaml:6:3: error: merge keys are not supported: write the keys out"
+        "c.yaml:4:20: error: metadata.other: is unknown (allowed: name)"
       ]
     ),
     Self(
@@ -170,42 +170,42 @@ extension BadFile {
         ("name: demo", "&n name: demo\n  *n : demo")
       ],
       expected: [
-        "c.yaml:5:3: error: a key must be plain text"
+        "c.yaml:5:3: error: metadata.name: is given twice, first at c.yaml:4:3"
       ]
     ),
     Self(
       "not UTF-8",
       text: "apiVersion: \u{FFFD}x\n",
       expected: [
-        "c.yaml:1:13: error: a byte here is not UTF-8"
+        "c.yaml:1:13: error: a byte here is not UTF-8: save the file as UTF-8"
       ]
     ),
     Self(
       "control character",
       text: "apiVersion: a\n  b\u{7}: c\n",
       expected: [
-        "c.yaml:2:4: error: the character U+7 is not allowed in YAML"
+        "c.yaml:2:4: error: the character U+0007 is not allowed in YAML"
       ]
     ),
     Self(
       "NUL",
       text: "apiVersion: a\u{0}\n",
       expected: [
-        "c.yaml:1:14: error: the character U+0 is not allowed in YAML"
+        "c.yaml:1:14: error: the character U+0000 is not allowed in YAML: if the file is UTF-16 or UTF-32, save it as UTF-8"
       ]
     ),
     Self(
       "deep brackets",
       text: "a: " + String(repeating: "[", count: 200),
       expected: [
-        "c.yaml:1:67: error: is nested too deeply"
+        "c.yaml:1:103: error: is nested more than 100 levels deep (docs/limits.md)"
       ]
     ),
     Self(
       "deep dashes",
       text: String(repeating: "- ", count: 200),
       expected: [
-        "c.yaml:1:129: error: is nested too deeply"
+        "c.yaml:1:201: error: is nested more than 100 levels deep (docs/limits.md)"
       ]
     ),
   ]

@@ -14,7 +14,7 @@ struct BadFileTests {
   @Test(
     arguments:
       BadFile.structure + BadFile.values + BadFile.hosts + BadFile.rules + BadFile.yaml
-      + BadFile.eks
+      + BadFile.eks + BadFile.habits
   )
   func isDiagnosedExactly(file: BadFile) {
     let result = SpecFixture.read(file.text)

@@ -158,6 +158,9 @@ struct DecodingTests {
     SpecFixture.text.replacing("\n", with: "\r\n"),
     SpecFixture.text.replacing("\n", with: "\r"),
     "\u{FEFF}" + SpecFixture.text,
+    "---\n" + SpecFixture.text + "---\n",
+    SpecFixture.text.replacing("address: 192.0.2.2", with: "<<: *login\n        address: 192.0.2.2")
+      .replacing("ssh:\n        address", with: "ssh: &login\n        address"),
     "%YAML 1.2\n---\n" + SpecFixture.text + "...\n",
     SpecFixture.text.replacing("name: demo", with: "\"name\": !!str 'demo' # *the* best [[["),
     SpecFixture.text.replacing("name: demo", with: "name: &n demo").replacing(
@@ -195,12 +198,24 @@ struct DecodingTests {
     #expect(right.spec?.hosts.map(\.roles.count) == [3, 3])
   }
 
-  @Test func rejectsHugeFiles() {
-    #expect(
-      SpecFixture.read(String(repeating: "# 89\n", count: 300_000)).diagnostics.map(\.message) == [
-        "is larger than 1 MiB: this cannot be a spec"
-      ]
-    )
+  @Test func readsFiveThousandHostsWithKeysAndLabels() {
+    let key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAINdamAGCsQq31Uv+08lkBzoO4XLz2qYjJa8CGmj3B1Ea"
+    let hosts = (0..<4998).map { index in
+      let address = "172.16.\(index / 250).\(index % 250 + 1)"
+      return """
+            - name: worker-\(index)
+              ssh: {address: \(address), hostKey: \(key)}
+              nodeIP: \(address)
+              roles: [worker]
+              labels: {example.com/rack: rack-\(index / 40), example.com/tier: storage}
+
+        """
+    }
+    let text = SpecFixture.text.replacing("10.244.0.0/16", with: "10.128.0.0/10") + hosts.joined()
+    let result = SpecFixture.read(text)
+    #expect(text.utf8.count > 1 << 20)
+    #expect(result.diagnostics.map(\.description) == [])
+    #expect(result.spec?.hosts.count == 5000)
   }
 
   @Test func limitsReportedErrors() {

@@ -1,20 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Engine
+import Operations
 import Spec
 import Values
 
 struct ValidateCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
     commandName: "validate",
-    abstract: "Check a cluster.yaml; exit 2 with file, line and column of every error."
+    abstract: "Check a cluster.yaml and the files that it names; exit 2 with every error.",
+    discussion: "It connects to no host, and downloads nothing."
   )
 
   @OptionGroup var arguments: SpecArguments
 
+  @Flag(help: "Only warn of missing keys, passwords and binaries, as in a pull request.")
+  var allowMissing = false
+
   func run(_ console: Console) async throws {
     let spec = arguments.spec
     let cluster = try await spec.read(console, showsWarnings: true)
+    let files = try await SpecFiles(of: cluster, allowsMissing: allowMissing)
+    for warning in files.warnings { await console.say("warning: \(warning)") }
+    guard files.faults.isEmpty else { throw Failures(files.faults) }
     let version = cluster.kubernetes.version
     await console.say(
       "\(spec.path): \(cluster.name), "

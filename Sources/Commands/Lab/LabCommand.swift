@@ -6,6 +6,7 @@ import Catalog
 import Engine
 import FoundationEssentials
 import Lab
+import Platform
 import Spec
 import Values
 
@@ -31,8 +32,9 @@ struct TopologyOptions: ParsableArguments {
   /// - Throws: `ExitCode(2)` after it has printed all errors.
   func read(_ console: Console, notes: Bool = false) async throws -> Topology {
     let (topology, diagnostics) = Topology.read(
-      text: try readText(
+      text: try UserFile.text(
         file,
+        limit: .topology,
         what: "topology",
         remedy: "write one as in `kubewright lab up --help`, or pass its path with -f"
       ),

@@ -23,6 +23,10 @@ struct PassphraseOptions: ParsableArguments {
     guard passphrase.reveal().count >= Self.shortest else {
       throw Failure(.invalidInput, "the passphrase has fewer than \(Self.shortest) characters")
     }
+    // Nobody could type it later.
+    guard !passphrase.reveal().contains(0) else {
+      throw Failure(.invalidInput, "the passphrase has a NUL character", remedy: UserText.nulAdvice)
+    }
     guard try passphraseFile != nil || read("the same again: ") == passphrase else {
       throw Failure(.invalidInput, "the two passphrases differ")
     }
@@ -34,8 +38,22 @@ struct PassphraseOptions: ParsableArguments {
 
   private func read(_ prompt: String) throws -> Sensitive {
     if let passphraseFile {
-      let text = try readText(passphraseFile, what: "passphrase", remedy: "check the path")
-      return Sensitive(String(text.prefix { !$0.isNewline }))
+      // Existing backups can have any bytes in their passphrase.
+      let bytes = try UserFile.bytes(
+        passphraseFile,
+        limit: .smallFile,
+        what: "passphrase",
+        remedy: "check the path"
+      )
+      let line = UserText.string(bytes).prefix { !$0.isNewline }
+      guard !line.isEmpty else {
+        throw Failure(
+          .invalidInput,
+          "the first line of \(passphraseFile) is empty",
+          remedy: "write the passphrase on that line"
+        )
+      }
+      return Sensitive(String(line))
     }
     guard let passphrase = try Prompt.secret(prompt) else {
       throw Failure(

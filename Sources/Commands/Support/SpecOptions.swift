@@ -51,8 +51,9 @@ struct SpecOptions: ParsableArguments {
   ///
   /// - Throws: `ExitCode(2)` if there are errors.
   func read(_ console: Console, showsWarnings: Bool = false) async throws -> ClusterSpec {
-    let text = try readText(
+    let text = try UserFile.text(
       path,
+      limit: .spec,
       what: "spec",
       remedy: "create one with `kubewright init > cluster.yaml`, or name yours with -f FILE"
     )
@@ -150,21 +151,6 @@ struct SpecArguments: ParsableArguments {
   }
 }
 
-/// Returns the text of a file.
-/// - Throws: `Failure` (`invalidInput`) with `remedy` if it cannot be read.
-func readText(_ path: String, what: String, remedy: String) throws -> String {
-  do {
-    return String(decoding: try Data(contentsOf: URL(filePath: path)), as: UTF8.self)
-  } catch {
-    throw Failure(
-      .invalidInput,
-      "cannot read the \(what) \(path)",
-      why: Failure.reason(of: error),
-      remedy: remedy
-    )
-  }
-}
-
 /// The folder for binaries and root file systems: `${XDG_CACHE_HOME:-~/.cache}/kubewright`.
 func cacheFolder() -> String {
   let environment = ProcessInfo.processInfo.environment
@@ -234,7 +220,7 @@ struct FactsOption: ParsableArguments {
   func read() throws -> HostFacts? {
     guard let facts else { return nil }
     let remedy = "copy one from a state folder: .kubewright/NAME/facts/HOST.json"
-    let text = try readText(facts, what: "facts", remedy: remedy)
+    let text = try UserFile.text(facts, limit: .spec, what: "facts", remedy: remedy)
     do {
       return try JSONDecoder().decode(HostFacts.self, from: Data(text.utf8))
     } catch {

@@ -17,10 +17,21 @@ package enum ManifestFiles {
     _ sources: [ManifestSource],
     artifacts: ArtifactStore
   ) async throws -> [APIObject] {
+    try await read(sources) { try await artifacts.pinnedFile($0, digest: $1) }
+  }
+
+  /// Reads the files and folders among `sources`, and leaves the URLs out.
+  package static func readLocal(_ sources: [ManifestSource]) async throws -> [APIObject] {
+    try await read(sources) { _, _ in nil }
+  }
+
+  private static func read(
+    _ sources: [ManifestSource],
+    download: (String, Digest) async throws -> [UInt8]?
+  ) async throws -> [APIObject] {
     var objects: [APIObject] = []
     var faults: [Failure] = []
-    func add(_ bytes: some Sequence<UInt8>, file: String) {
-      let text = String(decoding: Array(bytes), as: UTF8.self)
+    func add(_ text: String, file: String) {
       let found = ManifestReader.read(text: text, file: file)
       objects += found.objects
       faults += found.faults.map { Failure(.invalidInput, $0.description) }
@@ -31,10 +42,20 @@ package enum ManifestFiles {
       switch source {
       case .url(let url, let digest):
         name = url
-        add(try await artifacts.pinnedFile(url, digest: digest), file: url)
+        guard let bytes = try await download(url, digest) else { continue }
+        guard bytes.count <= Limit.manifest.most else {
+          throw Failure(.invalidInput, "\(url) is larger than \(Limit.manifest.text)")
+        }
+        add(UserText.string(bytes), file: url)
       case .path(let path):
         name = path
-        for file in try files(at: path) { add(try content(of: file), file: file) }
+        do throws(Failure) {
+          for file in try files(at: path) {
+            add(try content(of: file), file: file)
+          }
+        } catch {
+          faults.append(error)
+        }
       }
       // An unmounted disk or a wrong branch must not delete everything that was there.
       if objects.count + faults.count == before {
@@ -53,7 +74,7 @@ package enum ManifestFiles {
   }
 
   /// Returns the file itself, or the manifests in a folder.
-  private static func files(at path: String) throws -> [String] {
+  private static func files(at path: String) throws(Failure) -> [String] {
     let manager = FileManager.default
     var isFolder = false
     guard manager.fileExists(atPath: path, isDirectory: &isFolder) else {
@@ -73,14 +94,12 @@ package enum ManifestFiles {
     let folder = path.hasSuffix("/") ? String(path.dropLast()) : path
     return names.filter { name in suffixes.contains { name.hasSuffix($0) } && !name.hasPrefix(".") }
       .sorted().map { "\(folder)/\($0)" }
+      .filter { !(manager.fileExists(atPath: $0, isDirectory: &isFolder) && isFolder) }
   }
 
-  private static func content(of file: String) throws -> Data {
-    do {
-      return try Data(contentsOf: URL(filePath: file))
-    } catch {
-      throw Failure(.invalidInput, "cannot read \(file)", why: Failure.reason(of: error))
-    }
+  private static func content(of file: String) throws(Failure) -> String {
+    let remedy = "make it readable, or remove it from spec.manifests"
+    return try UserFile.text(file, limit: .manifest, what: "manifest", remedy: remedy)
   }
 
   /// Returns an error for each object that appears a second time.

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Components
-import FoundationEssentials
 import PKI
 import Platform
 package import Spec
@@ -47,16 +46,13 @@ extension RegistryFiles {
     _ what: String,
     of registry: RegistrySpec
   ) throws -> [UInt8] {
-    do {
-      return Array(try Data(contentsOf: URL(filePath: path)))
-    } catch {
-      throw Failure(
-        .invalidInput,
-        "cannot read the \(what) of the registry \(registry.name)",
-        why: "\(path): \(Failure.reason(of: error))",
-        remedy: "create the file, or correct its path in spec.registries"
-      )
-    }
+    let bytes = try UserFile.bytes(
+      path,
+      limit: .smallFile,
+      what: "\(what) of the registry \(registry.name) in",
+      remedy: "create the file, or correct its path in spec.registries"
+    )
+    return UserText.utf8(bytes)
   }
 
   /// Returns the file's contents without the line breaks that editors add at the end.
@@ -69,6 +65,9 @@ extension RegistryFiles {
         "\(path) is empty",
         remedy: "write the registry's password to this file"
       )
+    }
+    guard !bytes.contains(0) else {
+      throw Failure(.invalidInput, "\(path) has a NUL character", remedy: UserText.nulAdvice)
     }
     return Sensitive(Array(bytes[..<end]))
   }

@@ -61,9 +61,16 @@ extension DockerTopologyReader {
     for index in devices.indices {
       let device = devices[index]
       let candidates = ["\(prefix)_\(device.spelling)", device.spelling].map { "\(folder)/\($0)" }
-      guard let file = candidates.first(where: { files.read($0) != nil }),
-        let text = files.read(file)
-      else {
+      var found: (file: String, text: String)?
+      do {
+        for file in candidates where found == nil {
+          found = try files.read(file).map { (file, $0) }
+        }
+      } catch {
+        document.error(at: device.entry, "\(error)")
+        continue
+      }
+      guard let (file, text) = found else {
         if given != nil, device.settings.system == .eos {
           document.error(
             at: device.entry,

@@ -15,8 +15,6 @@ struct SwitchConfigurationParser {
     case ignored
   }
 
-  /// In bytes; larger files are rejected, and no switch needs so much.
-  static let largest = 1 << 20
   private static let mostNotes = 50
 
   let file: String
@@ -36,13 +34,6 @@ struct SwitchConfigurationParser {
   }
 
   private mutating func read(_ text: String) {
-    guard text.utf8.count <= Self.largest else {
-      let start = SourcePosition(file: file, line: 1, column: 1)
-      diagnostics.append(
-        Diagnostic(.error, at: start, "the file is larger than \(Self.largest >> 10) KiB")
-      )
-      return
-    }
     let lines = ConfigurationLine.lines(of: text)
     for (index, line) in lines.enumerated() {
       if line.isComment {

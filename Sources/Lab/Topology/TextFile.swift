@@ -34,7 +34,7 @@ enum TextFile {
 /// Access to the files that a topology file names.
 package struct TopologyFiles: Sendable {
   /// Returns the text of a file; nil if there is none.
-  var read: @Sendable (_ path: String) -> String?
+  var read: @Sendable (_ path: String) throws -> String?
   var isDirectory: @Sendable (_ path: String) -> Bool
 
   /// The files on this computer.
@@ -43,7 +43,8 @@ package struct TopologyFiles: Sendable {
       var isDirectory = false
       guard FileManager.default.fileExists(atPath: path, isDirectory: &isDirectory), !isDirectory
       else { return nil }
-      return TextFile.read(path)
+      let remedy = "correct its permissions"
+      return try UserFile.text(path, limit: .smallFile, what: "configuration", remedy: remedy)
     },
     isDirectory: { path in
       var isDirectory = false

@@ -16,9 +16,6 @@ struct TopologyDocument {
     }
   }
 
-  /// In bytes; larger files are rejected before they are parsed, and no topology needs so much.
-  static let largest = 256 * 1024
-
   let file: String
   private(set) var diagnostics: [Diagnostic] = []
 
@@ -29,12 +26,6 @@ struct TopologyDocument {
   /// Returns the document's root; nil after an error.
   mutating func parse(_ text: String) -> Entry? {
     let start = SourcePosition(file: file, line: 1, column: 1)
-    guard text.utf8.count <= Self.largest else {
-      diagnostics.append(
-        Diagnostic(.error, at: start, "the file is larger than \(Self.largest / 1024) KiB")
-      )
-      return nil
-    }
     do throws(YAMLFault) {
       guard let node = try YAMLReader.document(text, file: file) else {
         diagnostics.append(Diagnostic(.error, at: start, "the file is empty"))

@@ -12,14 +12,17 @@ extension Form where Value == String {
       pattern: "^[A-Za-z0-9_:][A-Za-z0-9_.:-]*$"
     ) { (text) throws(Misfit) in
       if SSHSyntax.isHost(text) { return text }
-      let parts = text.split(separator: "@", maxSplits: 1, omittingEmptySubsequences: false)
-      if parts.count == 2, SSHSyntax.isHost(String(parts[1])) {
-        throw Misfit("set the user in ssh.user", suggestion: String(parts[1]))
+      var (host, advice) = (text, [String]())
+      if let at = host.lastIndex(of: "@") {
+        host = String(host[host.index(after: at)...])
+        advice.append("the user in ssh.user")
       }
-      if let colon = text.lastIndex(of: ":"), SSHSyntax.isHost(String(text[..<colon])) {
-        throw Misfit("set the port in ssh.port", suggestion: String(text[..<colon]))
+      if !SSHSyntax.isHost(host), let colon = host.lastIndex(of: ":") {
+        host = String(host[..<colon])
+        advice.append("the port in ssh.port")
       }
-      return nil
+      guard SSHSyntax.isHost(host) else { return nil }
+      throw Misfit("set " + advice.joined(separator: " and "), suggestion: host)
     }
   }
 

@@ -157,6 +157,9 @@ extension Reading {
     _ fields: [Field<Root>],
     into root: inout Root
   ) {
+    if let text = node.text, let key = OtherNames.gluedKey(text, among: fields.map(\.key)) {
+      return reject(path, at: node.position, "put a space after the colon of '\(key):'")
+    }
     guard let entries = entries(of: node, path) else { return }
     var missing = Set(fields.filter(\.isRequired).map(\.key))
     for entry in entries {
@@ -172,6 +175,10 @@ extension Reading {
       }
       missing.remove(entry.key)
       note(path[entry.key], at: entry.value.position)
+      if field.isRequired, entry.value.isNull {
+        reject(path[entry.key], at: entry.value.position, field.shape(root).shape.empty)
+        continue
+      }
       field.read(entry.value, path[entry.key], &root, &self)
     }
     for field in fields where missing.contains(field.key) {
@@ -206,26 +213,45 @@ extension Reading {
   /// - Returns: the key that was probably meant.
   @discardableResult
   mutating func unknown(_ entry: YAMLEntry, _ path: SpecPath, among keys: [String]) -> String? {
-    let near = NearestSpelling.of(entry.key, among: keys)
+    func report(_ message: String, suggestion: String? = nil) {
+      error(path[entry.key], at: entry.keyPosition, message, allowed: keys, suggestion: suggestion)
+    }
+    // Hints take time, and nobody sees those of a file with countless errors.
+    guard diagnostics.count <= SpecReader.maximumDiagnostics else {
+      report("is unknown")
+      return nil
+    }
+    if let key = OtherNames.gluedKey(entry.key, among: keys) {
+      error(path, at: entry.keyPosition, "put a space after the colon of '\(key):'")
+      return key
+    }
+    if OtherNames.setsFlags(entry.key) {
+      error(path[entry.key], at: entry.keyPosition, "flags cannot be set; see docs/spec.md")
+      return nil
+    }
+    let near = OtherNames.key(entry.key, among: keys) ?? NearestSpelling.of(entry.key, among: keys)
     let home = near == nil ? ClusterModel.home(of: entry.key) : nil
-    error(
-      path[entry.key],
-      at: entry.keyPosition,
-      home.map { "is unknown here: it belongs in \($0)" } ?? "is unknown",
-      allowed: keys,
-      suggestion: near
-    )
+    report(home.map { "is unknown here: it belongs in \($0)" } ?? "is unknown", suggestion: near)
     return near
   }
 }
 
 extension Shape {
+  var isRecord: Bool {
+    if case .record = self { true } else { false }
+  }
+
   /// What is said of a key that had to be there.
-  var missing: String {
+  var missing: String { "is missing" + wanted }
+
+  /// What is said of a key that had to have a value.
+  var empty: String { "is empty" + (isRecord ? ": give its keys below it, indented" : wanted) }
+
+  private var wanted: String {
     switch self {
-    case .text(let format): "is missing: it is \(format.noun), such as \(format.example)"
-    case .choice(let choices) where choices.count == 1: "is missing: it is \(choices[0].word)"
-    default: "is missing"
+    case .text(let format): ": it is \(format.noun), such as \(format.example)"
+    case .choice(let choices) where choices.count == 1: ": it is \(choices[0].word)"
+    default: ""
     }
   }
 }

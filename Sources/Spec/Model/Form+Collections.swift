@@ -14,7 +14,11 @@ extension Form {
       shape: .list(item.shape, minimum: minimum),
       read: { node, path, reading in
         guard case .sequence(let nodes) = node.content else {
-          reading.reject(path, at: node.position, "must be a list, not \(node.kindName)")
+          var message = "must be a list, not \(node.kindName)"
+          if let text = node.text, !node.isNull, !item.shape.isRecord {
+            message += ": write [\(Excerpt.quoted(text).dropFirst().dropLast())]"
+          }
+          reading.reject(path, at: node.position, message)
           return nil
         }
         if nodes.count < minimum {

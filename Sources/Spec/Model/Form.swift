@@ -59,7 +59,9 @@ extension Form where Value: CustomStringConvertible {
     return Self(
       shape: .text(format),
       read: { node, path, reading in
-        guard let scalar = reading.scalar(node, path, expected: noun) else { return nil }
+        guard let scalar = reading.scalar(node, path, expected: noun, example: example) else {
+          return nil
+        }
         do throws(Misfit) {
           guard scalar.text.utf8.count <= maximumLength else {
             throw Misfit("is longer than \(maximumLength) characters")
@@ -153,9 +155,15 @@ extension Form where Value == Int {
 
 extension Reading {
   /// The single value of a node; nil, and a fault, for anything else or nothing.
-  mutating func scalar(_ node: YAMLNode, _ path: SpecPath, expected noun: String) -> YAMLScalar? {
+  mutating func scalar(
+    _ node: YAMLNode,
+    _ path: SpecPath,
+    expected noun: String,
+    example: String? = nil
+  ) -> YAMLScalar? {
     guard case .scalar(let scalar) = node.content else {
-      reject(path, at: node.position, "must be \(noun), not \(node.kindName)")
+      let hint = example.map { ": write it like \($0)" } ?? ""
+      reject(path, at: node.position, "must be \(noun), not \(node.kindName)" + hint)
       return nil
     }
     guard !node.isNull else {
@@ -179,7 +187,7 @@ extension Reading {
       at: position,
       "\(Excerpt.quoted(word)) is not \(noun)",
       allowed: words,
-      suggestion: NearestSpelling.of(word, among: words)
+      suggestion: NearestSpelling.of(word, among: words) ?? OtherNames.value(word, among: words)
     )
   }
 }

@@ -39,10 +39,10 @@ extension Form where Value == KubernetesVersion {
       maximumLength: 30
     ) { (text) throws(Misfit) in
       if let version = KubernetesVersion(text) { return version }
-      guard Minor(text.hasPrefix("v") ? String(text.dropFirst()) : text) != nil else {
+      guard let minor = Minor(text.hasPrefix("v") ? String(text.dropFirst()) : text) else {
         return nil
       }
-      throw Misfit("\(Excerpt.quoted(text)) lacks the patch, as in \(example)")
+      throw Misfit("\(Excerpt.quoted(text)) lacks the patch number, as in v\(minor).N")
     }
   }
 }

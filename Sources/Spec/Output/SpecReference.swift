@@ -13,7 +13,10 @@ package enum SpecReference {
 
       One YAML file describes a cluster. `kubewright init` prints an example, `kubewright validate` \
       reports all errors at once, and `kubewright schema` prints the JSON Schema for editors. Unknown \
-      keys are errors.
+      keys are errors. Anchors, aliases and merge keys (`<<: *name`) work, within [the limits](limits.md).
+
+      No key passes flags or feature gates to the programs of Kubernetes: Kubewright derives them \
+      from the keys below and the release. `kubewright explain HOST FLAG` names the key that sets a flag.
       """
     )
     page.section("The file", path: "", ClusterModel.shapes)

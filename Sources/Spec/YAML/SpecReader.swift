@@ -14,7 +14,7 @@ package struct SpecResult: Sendable, Equatable {
 /// Reads and validates a cluster.yaml, and reports all errors at once.
 package enum SpecReader {
   /// The limit of reported errors; a file with more is probably not a spec.
-  private static let maximumDiagnostics = 100
+  static let maximumDiagnostics = 100
 
   /// Reads the text of a file, which may be invalid in any way.
   ///

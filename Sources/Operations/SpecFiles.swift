@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Engine
+import PKI
+import Platform
+package import Spec
+import Transport
+package import Values
+
+/// What is wrong with the files that a spec names, as far as it shows without hosts and downloads.
+package struct SpecFiles {
+  package private(set) var faults: [Failure] = []
+  package private(set) var warnings: [String] = []
+  private let allowsMissing: Bool
+
+  /// Reads the files as `up` does.
+  ///
+  /// With `allowsMissing`, secrets and binaries may be absent, as they are in a repository.
+  package init(of cluster: ClusterSpec, allowsMissing: Bool) async throws {
+    self.allowsMissing = allowsMissing
+    do {
+      _ = try await ManifestFiles.readLocal(cluster.manifests)
+    } catch { try add(error) }
+    for case .url(let url, _) in cluster.manifests {
+      warnings.append("\(url) is not checked: only `plan` and `up` download it")
+    }
+    var registries = cluster.registries
+    for (index, registry) in registries.enumerated() {
+      if let login = registry.login, skips(login.passwordFile) { registries[index].login = nil }
+    }
+    do {
+      // `echo secret > file` in cmd.exe writes the space too.
+      for (name, password) in try RegistryFiles(readFor: registries).passwords.sorted(by: {
+        $0.key < $1.key
+      })
+      where password.reveal().last == UInt8(ascii: " ") {
+        warnings.append("the password of the registry \(name) ends with a space, which counts")
+      }
+    } catch { try add(error) }
+    for path in Set(cluster.hosts.compactMap { $0.ssh?.identityFile }).sorted() where !skips(path) {
+      if let fault = IdentityFile(path).fault { try add(fault) }
+    }
+    if let folder = cluster.pki.userAuthorities, !skips(folder) {
+      try check { try PKIStore.check(userAuthorities: folder) }
+    }
+    if let folder = cluster.controlPlane.eks?.hybrid?.certificates {
+      for host in cluster.hosts where !skips("\(folder)/\(host.name).key") {
+        try check { _ = try HostCertificate(of: host.name, in: folder) }
+      }
+    }
+    for source in cluster.artifacts.sources {
+      switch source {
+      case .folder(let path): checkSource(path, isFolder: true)
+      case .bundle(let path): checkSource(path, isFolder: false)
+      case .published, .mirror, .build: break
+      }
+    }
+  }
+
+  /// Returns whether a file is absent and may be, and then warns of it.
+  private mutating func skips(_ path: String) -> Bool {
+    guard allowsMissing, access(path, F_OK) != 0, errno == ENOENT else { return false }
+    warnings.append("\(path) is not checked: it does not exist")
+    return true
+  }
+
+  /// Opens a source of binaries; which of them it must have depends on the hosts.
+  private mutating func checkSource(_ path: String, isFolder: Bool) {
+    if skips(path) { return }
+    var status = stat()
+    let why: String
+    if access(path, R_OK) != 0 || stat(path, &status) != 0 {
+      why = String(cString: strerror(errno))
+    } else if (status.st_mode & S_IFMT == S_IFDIR) != isFolder {
+      why = isFolder ? "it is not a folder" : "it is a folder"
+    } else {
+      return
+    }
+    faults.append(
+      Failure(
+        .invalidInput,
+        "cannot read the \(isFolder ? "folder" : "bundle") \(path)",
+        why: why,
+        remedy: "correct its path in spec.artifacts.sources"
+      )
+    )
+  }
+
+  private mutating func check(_ body: () throws -> Void) throws {
+    do { try body() } catch { try add(error) }
+  }
+
+  /// Adds the failures of `error` as faults of the input, and throws any other error.
+  private mutating func add(_ error: any Error) throws {
+    guard let found = (error as? Failures)?.failures ?? (error as? Failure).map({ [$0] }) else {
+      throw error
+    }
+    for var failure in found {
+      failure.kind = .invalidInput
+      faults.append(failure)
+    }
+  }
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Decodes text as editors and shells save it.
+///
+/// Notepad can put a byte order mark before UTF-8, and `>` in Windows PowerShell writes UTF-16.
+package enum UserText {
+  /// Why a text has NUL characters, and the remedy.
+  package static let nulAdvice = "if the file is UTF-16 or UTF-32, save it as UTF-8"
+
+  /// Returns the text in UTF-8, without a byte order mark.
+  ///
+  /// Bytes without the mark of UTF-8 or UTF-16 stay as they are.
+  package static func utf8(_ bytes: [UInt8]) -> [UInt8] {
+    if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { return Array(bytes[3...]) }
+    // The mark of UTF-32 begins like that of UTF-16.
+    let isLittleEndian =
+      bytes.starts(with: [0xFF, 0xFE]) && !bytes.starts(with: [0xFF, 0xFE, 0, 0])
+    guard isLittleEndian || bytes.starts(with: [0xFE, 0xFF]) else { return bytes }
+    let (low, high) = isLittleEndian ? (0, 1) : (1, 0)
+    let units = (1..<bytes.count / 2).lazy.map {
+      UInt16(bytes[2 * $0 + high]) << 8 | UInt16(bytes[2 * $0 + low])
+    }
+    var text: [UInt8] = []
+    text.reserveCapacity(bytes.count / 2)
+    _ = transcode(units.makeIterator(), from: UTF16.self, to: UTF8.self, stoppingOnError: false) {
+      text.append($0)
+    }
+    // Half a character at the end is damage, like any other invalid sequence.
+    if !bytes.count.isMultiple(of: 2) { text += "\u{FFFD}".utf8 }
+    return text
+  }
+
+  /// Returns the text, with U+FFFD in the place of invalid bytes.
+  package static func string(_ bytes: [UInt8]) -> String {
+    String(decoding: utf8(bytes), as: UTF8.self)
+  }
+}

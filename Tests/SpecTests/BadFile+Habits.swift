@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+
+extension BadFile {
+  /// What people write who know other installers, or paste from a web page.
+  static let habits: [Self] = [
+    Self(
+      "the role of another installer",
+      edits: [("roles: [worker]", "roles: [master]")],
+      expected: [
+        "c.yaml:27:15: error: spec.hosts[1].roles[0]: 'master' is not a role (allowed: etcd, control-plane, worker); did you mean '[etcd, control-plane]'?"
+      ]
+    ),
+    Self(
+      "user and port in the address",
+      edits: [("address: 192.0.2.2", "address: ubuntu@192.0.2.2:22")],
+      expected: [
+        "c.yaml:25:18: error: spec.hosts[1].ssh.address: set the user in ssh.user and the port in ssh.port; did you mean '192.0.2.2'?"
+      ]
+    ),
+    Self(
+      "flags",
+      edits: [("  controlPlane:\n", "  controlPlane:\n    extraArgs: {v: 2}\n")],
+      expected: [
+        "c.yaml:9:5: error: spec.controlPlane.extraArgs: flags cannot be set; see docs/spec.md"
+      ]
+    ),
+    Self(
+      "the keys of another installer",
+      edits: [("address: 192.0.2.2", "{address: 192.0.2.2, keyPath: a, bastion: b}")],
+      expected: [
+        "c.yaml:25:30: error: spec.hosts[1].ssh.keyPath: is unknown (allowed: address, port, user, identityFile, hostKey, jump); did you mean 'identityFile'?",
+        "c.yaml:25:42: error: spec.hosts[1].ssh.bastion: is unknown (allowed: address, port, user, identityFile, hostKey, jump); did you mean 'jump'?",
+      ]
+    ),
+    Self(
+      "a taint as in the API",
+      edits: [("roles: [worker]", "roles: [worker]\n      taints: [{key: a, effect: NoSchedule}]")],
+      expected: [
+        "c.yaml:28:16: error: spec.hosts[1].taints[0]: must be a taint, not a mapping: write it like dedicated=storage:NoSchedule"
+      ]
+    ),
+    Self(
+      "no-break spaces as indentation",
+      edits: [("  name: demo", "\u{A0}\u{A0}name: demo")],
+      expected: ["c.yaml:4:1: error: U+00A0 is a no-break space: replace it with a normal space"]
+    ),
+    Self(
+      "an invisible character after a value",
+      edits: [("name: demo", "name: demo\u{200B}")],
+      expected: ["c.yaml:4:13: error: U+200B is an invisible character: remove it"]
+    ),
+    Self(
+      "no space after the only key",
+      edits: [("name: demo", "name:demo")],
+      expected: ["c.yaml:4:3: error: metadata: put a space after the colon of 'name:'"]
+    ),
+    Self(
+      "no space after a key in braces",
+      edits: [("name: demo", "{name:demo}")],
+      expected: ["c.yaml:4:4: error: metadata: put a space after the colon of 'name:'"]
+    ),
+    Self(
+      "an empty mapping that is required",
+      edits: [("  name: demo\n", "")],
+      expected: ["c.yaml:3:10: error: metadata: is empty: give its keys below it, indented"]
+    ),
+  ]
+}
