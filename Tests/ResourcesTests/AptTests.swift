@@ -78,6 +78,55 @@ struct AptTests {
     #expect(try await Self.installed(in: sandbox) == "older shared theirs ")
   }
 
+  /// The installer's disc, which is no longer there.
+  private static let deadSource = "echo 'deb file:/cdrom noble main' >>/etc/apt/sources.list"
+
+  @Test("a dead source does not keep the packages of other sources from a host")
+  func otherSourceIsDead() async throws {
+    let sandbox = try await Self.host(["engine": ""])
+    try await Self.shell(Self.deadSource, in: sandbox)
+    try await sandbox.converge([Self.package("engine")])
+    #expect(try await Self.installed(in: sandbox) == "engine ")
+  }
+
+  @Test("the error for a missing package names the dead source")
+  func ownSourceIsDead() async throws {
+    let sandbox = try await Self.host(["engine": ""])
+    try await Self.shell(Self.deadSource, in: sandbox)
+    let error = await #expect(throws: Unexpected.self) {
+      try await sandbox.converge([Self.package("other")])
+    }
+    let text = try #require(error).description
+    #expect(text.contains("file:/cdrom") && text.contains("Unable to locate package other"))
+  }
+
+  @Test("an installation that was interrupted is finished first", arguments: [true, false])
+  func interrupted(_ isReset: Bool) async throws {
+    let sandbox = try await Self.host(["engine": "", "theirs": ""])
+    if isReset { try await sandbox.converge([Self.package("engine")]) }
+    try await Self.shell(
+      """
+      dpkg --unpack /repo/theirs.deb
+      printf '#!/bin/sh\nrm "$0"\nkill -9 "$PPID"\n' >/var/lib/dpkg/info/theirs.postinst
+      chmod +x /var/lib/dpkg/info/theirs.postinst
+      dpkg --configure theirs || :
+      apt-get -y install theirs 2>&1 | grep 'dpkg was interrupted'
+      """,
+      in: sandbox
+    )
+    if isReset {
+      let result = try await sandbox.reset()
+      #expect(result.exitCode == 0, "\(Unexpected(result))")
+    } else {
+      try await sandbox.converge([Self.package("engine")])
+    }
+    #expect(try await Self.installed(in: sandbox) == (isReset ? "theirs " : "engine theirs "))
+    #expect(
+      try await Self.shell("dpkg-query -W -f '${Status}' theirs", in: sandbox)
+        == "install ok installed"
+    )
+  }
+
   @Test(
     "a client's package is installed only where the engine's lacks it",
     arguments: [true, false]

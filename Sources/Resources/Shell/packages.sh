@@ -36,12 +36,20 @@ run_apt() {
       return 1
     fi
     updated=1
+    finish_dpkg
+    # One dead source fails the update, but apt still gets the lists of the others.
     until apt-get -q update >"$state/tmp/packages" 2>&1; do
-      apt_waited || { printf '%s\n' "$said"; return 1; }
+      apt_waited || break
     done
-    # Its warnings tell why a package may still be missing.
+    # Its errors and warnings tell why a package may still be missing.
     cat "$state/tmp/packages"
   done
+}
+
+# finish_dpkg: apt refuses to work while dpkg has the journal of a run that was interrupted.
+finish_dpkg() {
+  set -- /var/lib/dpkg/updates/[0-9]*
+  [ ! -e "$1" ] || DEBIAN_FRONTEND=noninteractive dpkg --force-confdef --force-confold --configure -a
 }
 
 # apt_waited: waits if another apt-get has kept the last one from its work, but not for ever. Old releases
@@ -168,6 +176,7 @@ remove_deb() {
 
 # apt_remove VERB NAME...
 apt_remove() {
+  finish_dpkg
   DEBIAN_FRONTEND=noninteractive apt-get -q -y -o DPkg::Lock::Timeout=120 "$@"
 }
 
