@@ -23,7 +23,7 @@ leave_directory() {
   if [ "$2" = ours ] && [ "$3" != D ]; then
     unmount_below "$1" || return 1
     for inside in "$1"/* "$1"/.[!.]* "$1"/..?*; do
-      if [ -e "$inside" ] || [ -L "$inside" ]; then rm -rf "$inside" || return 1; fi
+      if is_content "$inside"; then remove_tree "$inside" || return 1; fi
     done
   elif [ "$2" = ours ] && [ -d "$1/member/wal" ]; then
     # This may be the last copy of etcd's data. In its place, the host could never join again.
@@ -36,4 +36,11 @@ leave_directory() {
   if [ -L "$1" ]; then return 0; fi
   rmdir "$1" 2>/dev/null || return 0
   leave "$1" "$4"
+}
+
+# remove_tree PATH: some storage drivers make the mount points of their volumes immutable.
+remove_tree() {
+  rm -rf "$1" 2>/dev/null && return
+  [ -L "$1" ] || chattr -R -i -a "$1" 2>/dev/null
+  rm -rf "$1"
 }

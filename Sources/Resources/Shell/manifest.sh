@@ -74,6 +74,11 @@ missing() {
   done
 }
 
+# is_content PATH: fails if nothing is there, and for the folder that each new ext4 file system has.
+is_content() {
+  [ "${1##*/}" != lost+found ] && { [ -e "$1" ] || [ -L "$1" ]; }
+}
+
 # entry_directory ID FIELDS PATH
 entry_directory() {
   ! listed "$1" || return 0
@@ -81,7 +86,7 @@ entry_directory() {
   if [ -d "$3" ]; then
     prior=E was=$(stat -c %a:%u:%g "$3/.") || return 1
     for inside in "$3"/* "$3"/.[!.]* "$3"/..?*; do
-      if [ -e "$inside" ] || [ -L "$inside" ]; then prior=D; fi
+      if is_content "$inside"; then prior=D; fi
     done
   fi
   missing "$3"

@@ -221,6 +221,11 @@ missing() {
   done
 }
 
+# is_content PATH: fails if nothing is there, and for the folder that each new ext4 file system has.
+is_content() {
+  [ "${1##*/}" != lost+found ] && { [ -e "$1" ] || [ -L "$1" ]; }
+}
+
 # entry_directory ID FIELDS PATH
 entry_directory() {
   ! listed "$1" || return 0
@@ -228,7 +233,7 @@ entry_directory() {
   if [ -d "$3" ]; then
     prior=E was=$(stat -c %a:%u:%g "$3/.") || return 1
     for inside in "$3"/* "$3"/.[!.]* "$3"/..?*; do
-      if [ -e "$inside" ] || [ -L "$inside" ]; then prior=D; fi
+      if is_content "$inside"; then prior=D; fi
     done
   fi
   missing "$3"
@@ -535,7 +540,7 @@ leave_directory() {
   if [ "$2" = ours ] && [ "$3" != D ]; then
     unmount_below "$1" || return 1
     for inside in "$1"/* "$1"/.[!.]* "$1"/..?*; do
-      if [ -e "$inside" ] || [ -L "$inside" ]; then rm -rf "$inside" || return 1; fi
+      if is_content "$inside"; then remove_tree "$inside" || return 1; fi
     done
   elif [ "$2" = ours ] && [ -d "$1/member/wal" ]; then
     # This may be the last copy of etcd's data. In its place, the host could never join again.
@@ -548,6 +553,13 @@ leave_directory() {
   if [ -L "$1" ]; then return 0; fi
   rmdir "$1" 2>/dev/null || return 0
   leave "$1" "$4"
+}
+
+# remove_tree PATH: some storage drivers make the mount points of their volumes immutable.
+remove_tree() {
+  rm -rf "$1" 2>/dev/null && return
+  [ -L "$1" ] || chattr -R -i -a "$1" 2>/dev/null
+  rm -rf "$1"
 }
 
 step_1() {
