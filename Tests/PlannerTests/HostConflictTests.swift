@@ -32,7 +32,7 @@ import Values
     return try Probe.parse(answer).facts
   }
 
-  private static func expect(
+  static func expect(
     _ verdict: Verdict,
     _ lines: String,
     other: String = "",

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Facts
-import Resources
-import Spec
+package import Resources
+package import Spec
 import Values
 
 /// Prepares the operating system of a host for Kubernetes.
@@ -17,7 +17,7 @@ package enum SystemPreparation: Component {
       resources.append(
         .swap(SwapOff(reason: "The kubelet's memory limits hold only without swap."))
       )
-      resources += modules(context) + sysctls(context)
+      resources += modules(context) + sysctls(for: context.cluster.network).map(Resource.sysctl)
     }
     return resources.staged(.prepare)
   }
@@ -135,8 +135,9 @@ package enum SystemPreparation: Component {
     ]
   }
 
-  private static func sysctls(_ context: HostContext) -> [Resource] {
-    let ofFamilies = context.cluster.network.byFamily.flatMap {
+  /// Returns the kernel settings of a worker.
+  package static func sysctls(for network: NetworkSpec) -> [Sysctl] {
+    let ofFamilies = network.byFamily.flatMap {
       network -> [(String, String, Bool, String)] in
       [
         (
@@ -171,7 +172,7 @@ package enum SystemPreparation: Component {
         ("fs.inotify.max_user_watches", "524288", true, "The kubelet and many pods watch files."),
       ]
     return settings.map { key, value, optional, reason in
-      .sysctl(Sysctl(key: key, value: value, optional: optional, reason: reason))
+      Sysctl(key: key, value: value, optional: optional, reason: reason)
     }
   }
 }

@@ -124,6 +124,8 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var serverUnits: [String]?
   /// What others have set up on the host; nil in facts that an earlier version recorded.
   package var setup: HostSetup?
+  /// Settings for all programs of the host; nil in facts that an earlier version recorded.
+  package var system: SystemSettings?
 
   package init(
     hostname: String,

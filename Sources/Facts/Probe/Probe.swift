@@ -102,6 +102,7 @@ package enum Probe {
       \(Shell.library(PackageResources.filters_sh))
       \(storageFunctions)
       \(Shell.library(PackageResources.setup_sh))
+      \(Shell.library(PackageResources.system_sh))
       \(Shell.library(PackageResources.probe_sh))
 
       """

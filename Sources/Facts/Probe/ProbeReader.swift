@@ -28,6 +28,7 @@ struct ProbeReader {
   private var dockerDriver: String?
   private var filters = FilterReader()
   private var setup = HostSetup()
+  private var system = SystemSettings()
 
   private static let dockerConfiguration = "/etc/docker/daemon.json"
 
@@ -189,7 +190,9 @@ struct ProbeReader {
     case "static-pod":
       guard Probe.staticPods.contains(value) else { return }
       found.staticPods = (found.staticPods ?? []) + [value]
-    default: setup.read(key, value)
+    default:
+      setup.read(key, value)
+      system.read(key, value)
     }
   }
 
@@ -264,6 +267,7 @@ struct ProbeReader {
     var facts = found
     facts.architecture = architecture
     facts.setup = setup
+    facts.system = system
     facts.hasNameServer = !setup.podResolvers.allSatisfy(HostSetup.isLocal)
     if runsSystemd { facts.initSystem = "systemd" }
     // openSUSE may have dnf as well, but its repositories are zypper's.

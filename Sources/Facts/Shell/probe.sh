@@ -106,6 +106,7 @@ main() {
   done
   addresses
   setup
+  system_settings
   hosts_template
   listening
   if [ -d /run/systemd/system ]; then

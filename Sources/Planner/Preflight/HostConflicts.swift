@@ -59,6 +59,7 @@ struct HostConflicts {
       let conflicts =
         networks.conflicts(on: host) + resolvers.conflicts(on: host)
         + Leftovers(cluster: cluster, host: host).conflicts + Self.closedPorts(of: host)
+        + SystemConflicts(cluster: cluster, host: host).conflicts
         + Self.sharedUUID(of: host, with: uuids[host.setup.productUUID] ?? [])
       for conflict in conflicts {
         let (name, what, why) = (host.spec.name, conflict.what, conflict.why)

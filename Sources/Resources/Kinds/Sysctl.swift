@@ -42,6 +42,8 @@ extension Sysctl: HostResource {
     ManagedPath("/etc/sysctl.d/99-zz-kubewright-\(Token.encode(key.replacingSlashes)).conf")
   }
 
+  package var dropInPath: String { Self.dropIn(of: key).path }
+
   private var dropInBytes: [UInt8] {
     Array("# Made by kubewright: \(reason)\n\(key) = \(value)\n".utf8)
   }

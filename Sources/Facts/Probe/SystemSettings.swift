@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+/// Settings of a host that apply to all programs, and so to those of a cluster too.
+package struct SystemSettings: Sendable, Equatable, Codable {
+  /// The entries of NO_PROXY if systemd gives all services a proxy for HTTPS; nil if it does not.
+  package var proxyExceptions: [String]?
+  /// The mount points of the folders for programs that are mounted with noexec, by folder.
+  package var noexecMounts: [String: String] = [:]
+  /// The chains that drop by default in the iptables backend that the command `iptables` does not
+  /// use, by the program for that backend.
+  package var droppingChains: [String: [String]] = [:]
+  /// The sources that rules of that backend accept.
+  package var acceptedSources: [CIDR] = []
+
+  package init() {}
+
+  /// The folders that system.sh checks for noexec.
+  package static let programs = "/usr/local/bin"
+  package static let plugins = "/opt/cni/bin"
+
+  private static let backends = [
+    "iptables-legacy", "iptables-nft", "ip6tables-legacy", "ip6tables-nft",
+  ]
+
+  /// Reads a line of system.sh, and ignores other lines.
+  mutating func read(_ key: String, _ value: String) {
+    let words = value.split(separator: " ", maxSplits: 1).map(String.init)
+    switch key {
+    case "default-proxy": proxyExceptions = []
+    case "no-proxy":
+      guard var entries = proxyExceptions, !value.isEmpty else { return }
+      ProbeReader.append(value.lowercased(), to: &entries)
+      proxyExceptions = entries
+    case "noexec":
+      guard words.count == 2, [Self.programs, Self.plugins].contains(words[0]) else { return }
+      noexecMounts[words[0]] = words[1]
+    case "other-drops":
+      guard words.count == 2, Self.backends.contains(words[0]) else { return }
+      ProbeReader.append(words[1], to: &droppingChains[words[0], default: []])
+    case "other-accepts":
+      if let source = CIDR(value) { ProbeReader.append(source, to: &acceptedSources) }
+    default: return
+    }
+  }
+}

@@ -1,0 +1,50 @@
+# shellcheck shell=sh
+# SPDX-License-Identifier: Apache-2.0
+# Prints settings of the system that apply to all programs, and so to those of a cluster too.
+
+# default_proxy: prints whether systemd gives all services a proxy, and the exceptions. The proxy's URL may
+# have a password. Go reads the names in upper case first.
+default_proxy() {
+  variables=$(systemctl show-environment | tr -d "\$'\" ")
+  printf '%s\n' "$variables" | grep -Eq '^(HTTPS_PROXY|https_proxy)=.' || return 0
+  echo 'default-proxy yes'
+  list=$(printf '%s\n' "$variables" | sed -n 's/^NO_PROXY=//p')
+  [ -n "$list" ] || list=$(printf '%s\n' "$variables" | sed -n 's/^no_proxy=//p')
+  printf '%s\n' "$list" | tr , '\n' | sed 's/^/no-proxy /'
+} 2>/dev/null
+
+# noexec FOLDER...: prints the folders where no program can start, with their mount points.
+noexec() {
+  for folder; do
+    place=$folder
+    while [ ! -e "$place/" ]; do place=${place%/*}; done
+    point=$(df -P "$place/" | { read -r _; read -r _ _ _ _ _ point; printf '%s' "$point"; })
+    case $(grep -F " $point " /proc/self/mounts | tail -n 1) in
+      *,noexec[,\ ]*) printf 'noexec %s %s\n' "$folder" "$point" ;;
+    esac
+  done
+} 2>/dev/null
+
+# other_backend: prints the policies and the accepting rules of the iptables backend that the command
+# `iptables` does not use. The kernel applies the rules of both.
+other_backend() {
+  for tool in iptables ip6tables; do
+    case $("$tool" -V) in
+      *nf_tables*)
+        # To list a table would create it.
+        grep -qx filter "/proc/net/${tool%tables}_tables_names" || continue
+        other=$tool-legacy
+        ;;
+      *legacy*) other=$tool-nft ;;
+      *) continue ;;
+    esac
+    "$other" -w -S | sed -n -e "s/^-P \([A-Z]*\) DROP$/other-drops $other \1/p" \
+      -e "s/^-A .*-s \([^ ]*\) .*-j ACCEPT$/other-accepts \1/p"
+  done
+} 2>/dev/null
+
+system_settings() {
+  default_proxy
+  noexec /usr/local/bin /opt/cni/bin
+  other_backend
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Facts
+import Resources
+import Spec
+import Values
+
+/// Finds settings for all programs of a host that break those of the cluster.
+struct SystemConflicts {
+  let cluster: ClusterSpec
+  let host: ProbedHost
+
+  var conflicts: [Conflict] {
+    [proxy].compactMap(\.self) + noexecMounts + otherBackends + laterSysctls
+  }
+
+  private var system: SystemSettings { host.facts.system ?? SystemSettings() }
+
+  // MARK: Proxy
+
+  private var proxy: Conflict? {
+    guard let exceptions = system.proxyExceptions.map(NoProxy.init) else { return nil }
+    let machines = peers.filter { !exceptions.covers(host: $0) }
+    // API servers call webhooks and metrics-server.
+    let networks =
+      host.spec.roles.contains(.controlPlane)
+      ? (cluster.network.podCIDRs.all + cluster.network.serviceCIDRs.all).filter {
+        !exceptions.covers($0)
+      } : []
+    guard !machines.isEmpty || !networks.isEmpty else { return nil }
+    var seen: Set<String> = []
+    let entries = (machines.map(subnet(of:)) + networks.map(\.description)).filter {
+      seen.insert($0).inserted
+    }
+    return Conflict(
+      machines.isEmpty ? .doubtful : .fatal,
+      "its services would send traffic inside the cluster to a proxy",
+      why: "systemd sets HTTPS_PROXY for all services (`systemctl show-environment`)",
+      remedy: "add \(entries.joined(separator: ",")) to NO_PROXY in DefaultEnvironment of "
+        + "/etc/systemd/system.conf or its drop-in, and run `systemctl daemon-reload`"
+    )
+  }
+
+  /// The addresses and names of the cluster's hosts to which this host's services connect.
+  ///
+  /// A proxy may be the only way to a control plane that somebody else runs.
+  private var peers: [String] {
+    let roles = host.spec.roles
+    if roles.contains(.controlPlane) { return cluster.hosts.map(\.nodeIP.description) }
+    let members = roles.contains(.etcd) ? cluster.hosts(with: .etcd).map(\.nodeIP.description) : []
+    let asksEndpoint =
+      host.isWorker && !cluster.balancesLocally && !cluster.hosts(with: .controlPlane).isEmpty
+    return members + (asksEndpoint ? [cluster.apiAddress.host] : [])
+  }
+
+  /// Returns the host's own subnet for a neighbour, so that the remedy is short and fits later hosts.
+  private func subnet(of peer: String) -> String {
+    guard let address = IPAddress(peer) else { return peer }
+    return host.facts.subnets?.first { $0.contains(address) }?.description ?? peer
+  }
+
+  // MARK: Mounts
+
+  private var noexecMounts: [Conflict] {
+    let folders = [SystemSettings.programs] + (host.isWorker ? [SystemSettings.plugins] : [])
+    return folders.compactMap { folder in
+      system.noexecMounts[folder].map { point in
+        Conflict(
+          .fatal,
+          "cannot run programs in \(folder)",
+          why: "\(point) is mounted with noexec",
+          remedy: "run `\(Shell.command(["mount", "-o", "remount,exec", point]))`, and remove the "
+            + "option from /etc/fstab"
+        )
+      }
+    }
+  }
+
+  // MARK: Packet filters
+
+  private var otherBackends: [Conflict] {
+    // Kubewright does not know the pod addresses of a pod network that the user installs.
+    guard cluster.network.cni != .none else { return [] }
+    return system.droppingChains.sorted { $0.key < $1.key }.compactMap { program, chains in
+      let family: IPAddress.Family = program.hasPrefix("ip6") ? .ipv6 : .ipv4
+      guard let pods = cluster.network.podCIDRs.all.first(where: { $0.family == family }),
+        !system.acceptedSources.contains(where: { $0.includes(pods) })
+      else { return nil }
+      let blocksPods = host.isWorker && chains.contains("FORWARD")
+      // Rules that Kubewright does not read may open the ports of a new host.
+      let blocksPorts = host.isNew && chains.contains("INPUT")
+      guard blocksPods || blocksPorts else { return nil }
+      let rules = ["-s", "-d"].map { "`\(program) -I FORWARD \($0) \(pods) -j ACCEPT`" }
+      let steps =
+        (blocksPods ? ["run " + rules.joined(separator: " and ")] : [])
+        + (blocksPorts ? ["open the cluster's ports with \(program)"] : [])
+      return Conflict(
+        blocksPods ? .fatal : .doubtful,
+        "the rules of \(program) drop traffic of the cluster",
+        why: "the host's iptables uses the other backend, whose rules cannot accept it",
+        remedy: steps.joined(separator: ", and ") + ", now and at each boot"
+      )
+    }
+  }
+
+  // MARK: Kernel settings
+
+  /// Files that win over Kubewright's drop-ins at boot, or when somebody loads them again.
+  ///
+  /// Source: sysctl.d(5); sysctl(8) reads /etc/sysctl.conf last.
+  private var laterSysctls: [Conflict] {
+    guard host.isWorker else { return [] }
+    // Other limits for watches break nothing.
+    let needed = SystemPreparation.sysctls(for: cluster.network).filter { !$0.key.hasPrefix("fs.") }
+    return host.setup.settings.compactMap { found in
+      guard let wanted = needed.first(where: { $0.key == found.key }), wanted.value != found.value
+      else { return nil }
+      let isReadAtBoot = found.file.hasPrefix("/etc/sysctl.d/") && found.file > wanted.dropInPath
+      guard isReadAtBoot || found.file == "/etc/sysctl.conf" else { return nil }
+      return Conflict(
+        .doubtful,
+        "\(found.file) sets \(found.key) to \(found.value), and a node needs \(wanted.value)",
+        why: "the node breaks "
+          + (isReadAtBoot
+            ? "at its next boot" : "when somebody runs `sysctl -p` or `sysctl --system`"),
+        remedy: "remove that line"
+      )
+    }
+  }
+}

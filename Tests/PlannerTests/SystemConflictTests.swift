@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+import Testing
+
+/// Settings for all programs of a host.
+extension HostConflictTests {
+  private static func proxy(_ exceptions: String...) -> String {
+    (["default-proxy yes"] + exceptions.map { "no-proxy \($0)" }).joined(separator: "\n")
+  }
+
+  private static let dropping = "other-drops iptables-legacy FORWARD"
+
+  static let workerSettings: [(String, Verdict)] = [
+    (proxy("localhost"), .refuses("add 192.0.2.0/24 to NO_PROXY")),
+    (proxy("192.0.2.*", "192.0.2.0/33"), .refuses("NO_PROXY")),
+    (proxy("192.0.2.1"), .nothing), (proxy("192.0.2.9/24"), .nothing), (proxy("*"), .nothing),
+    ("noexec /opt/cni/bin /opt", .refuses("`mount -o remount,exec /opt`")),
+    ("noexec /usr/local/bin /usr/local", .refuses("cannot run programs in /usr/local/bin")),
+    (dropping, .refuses("`iptables-legacy -I FORWARD -s 10.244.0.0/16 -j ACCEPT`")),
+    (dropping + "\nother-accepts 10.244.0.0/24", .refuses("iptables-legacy")),
+    (dropping + "\nother-accepts 10.0.0.0/8", .nothing),
+    ("other-drops ip6tables-legacy FORWARD", .nothing),
+    ("other-drops iptables-nft INPUT", .warns("open the cluster's ports with iptables-nft")),
+    ("setting net.ipv4.ip_forward=0 /etc/sysctl.conf", .warns("`sysctl -p`")),
+    ("setting kernel.panic=0 /etc/sysctl.d/hardening.conf", .warns("at its next boot")),
+    ("setting net.ipv4.ip_forward=0 /etc/sysctl.d/99-sysctl.conf", .nothing),
+    ("setting net.ipv4.ip_forward=1 /etc/sysctl.conf", .nothing),
+    ("setting fs.inotify.max_user_watches=1048576 /etc/sysctl.conf", .nothing),
+  ]
+
+  @Test(arguments: workerSettings) func settingOfNewWorker(lines: String, verdict: Verdict) throws {
+    try Self.expect(verdict, lines)
+  }
+
+  @Test(arguments: [proxy(), dropping, "noexec /opt/cni/bin /opt"])
+  func settingNeverLocksOutAMember(lines: String) throws {
+    try Self.expect(.warns("a: "), lines, members: ["a", "b"])
+  }
+
+  static let controlPlaneProxies: [(String, Verdict)] = [
+    (proxy("192.0.2.2"), .refuses("add 192.0.2.0/24,10.244.0.0/16,10.96.0.0/16 to")),
+    (proxy("192.0.2.0/24", "10.244.0.0/16"), .warns("add 10.96.0.0/16 to")),
+    (proxy("192.0.2.0/24", "10.0.0.0/8"), .nothing),
+  ]
+
+  @Test(arguments: controlPlaneProxies) func proxyOfControlPlane(lines: String, verdict: Verdict)
+    throws
+  {
+    try Self.expect(verdict, "", other: lines)
+  }
+
+  @Test(arguments: [
+    ("api.example.com", true), ("example.com", true), (".example.com", true),
+    ("*.Example.com", true),
+    (".api.example.com", false), ("ample.com", false),
+  ])
+  func proxyAndNamedEndpoint(exception: String, isDirect: Bool) throws {
+    try Self.expect(isDirect ? .nothing : .refuses("add api.example.com to"), Self.proxy(exception))
+    {
+      $0.controlPlane.endpoint = Endpoint(host: "api.example.com")
+    }
+  }
+}

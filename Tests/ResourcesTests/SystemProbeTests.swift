@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Facts
+import TestSupport
+import Testing
+import Values
+
+/// What the probe finds of settings for all programs of a host.
+struct SystemProbeTests {
+  private static func probe(_ sandbox: Sandbox, after commands: String = "") async throws
+    -> SystemSettings
+  {
+    let result = try await sandbox.run(commands + "\n" + Probe.program())
+    #expect(result.error.isEmpty && !result.output.contains("hunter2"), "\(result.error)")
+    return try #require(Probe.parse(result.output).facts.system)
+  }
+
+  /// The output of `systemctl show-environment`, which quotes values with blanks or stars.
+  static let environments: [(String, [String]?)] = [
+    ("LANG=C.UTF-8\nHTTP_PROXY=http://proxy:3128\nHTTPS_PROXY=\nNO_PROXY=a", nil),
+    ("HTTPS_PROXY=http://me:hunter2@proxy:3128", []),
+    (
+      "https_proxy=proxy:3128\nno_proxy=$'10.0.0.0/8, *.Example.com'",
+      ["10.0.0.0/8", "*.example.com"]
+    ),
+    ("HTTPS_PROXY=proxy:3128\nNO_PROXY=upper\nno_proxy=lower", ["upper"]),
+  ]
+
+  @Test("systemd's proxy is found, and its URL stays on the host", arguments: Userland.allCases)
+  func proxy(_ userland: Userland) async throws {
+    let sandbox = try await Sandbox(userland)
+    try sandbox.write(
+      "#!/bin/sh\n[ \"$1\" != show-environment ] || cat /stub/environment\n",
+      to: "/stub/systemctl",
+      mode: 0o755
+    )
+    for (environment, exceptions) in Self.environments {
+      try sandbox.write(environment + "\n", to: "/stub/environment")
+      #expect(try await Self.probe(sandbox).proxyExceptions == exceptions, "\(environment)")
+    }
+  }
+
+  @Test("noexec counts only on the mount that holds a folder", arguments: Userland.allCases)
+  func noexec(_ userland: Userland) async throws {
+    let sandbox = try await Sandbox(userland)
+    let closed = "mount -t tmpfs -o noexec disk /opt"
+    #expect(try await Self.probe(sandbox, after: closed).noexecMounts == ["/opt/cni/bin": "/opt"])
+    let opened = closed + "; mkdir /opt/cni; mount -t tmpfs disk /opt/cni"
+    #expect(try await Self.probe(sandbox, after: opened).noexecMounts == [:])
+  }
+
+  @Test(
+    "only the backend that iptables does not use counts",
+    arguments: ["nft", "legacy"],
+    ["nft", "legacy"]
+  )
+  func backends(used: String, dropping: String) async throws {
+    let found = try await Self.probe(
+      Sandbox(),
+      after: """
+        ln -s /usr/sbin/xtables-\(used)-multi /stub/iptables
+        iptables-\(dropping) -P FORWARD DROP
+        iptables-\(dropping) -A FORWARD -s 10.1.0.0/16 -j ACCEPT
+        """
+    )
+    #expect(
+      found.droppingChains == (used == dropping ? [:] : ["iptables-\(dropping)": ["FORWARD"]])
+    )
+    #expect(found.acceptedSources.map(\.description) == (used == dropping ? [] : ["10.1.0.0/16"]))
+  }
+}
