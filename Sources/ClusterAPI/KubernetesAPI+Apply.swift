@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Manifests
+package import Manifests
 package import Values
 
 /// How objects are applied, which depends on the version of the API server.
@@ -16,30 +16,6 @@ package enum ApplyResult: Sendable, Equatable {
   /// The object after the change; in a dry run, as it would be.
   case applied(JSONValue)
   case refused(Refusal)
-
-  /// Why the API server rejected an object.
-  package struct Refusal: Sendable, Equatable {
-    package var status: Int
-    package var message: String
-    /// The invalid field, if the API server names one: `spec.replicas`.
-    package var field: String?
-
-    /// Whether the object's namespace or kind does not exist (yet).
-    package var isMissingGround: Bool { status == 404 }
-    /// Whether a webhook does not support dry runs.
-    package var isUntriable: Bool {
-      status == 400 && (message.contains("dry run") || message.contains("dryRun"))
-    }
-    /// Whether a retry may succeed, because the server of a webhook or an API is not ready yet.
-    package var mayPass: Bool { status == 404 || status == 429 || status >= 500 }
-  }
-}
-
-extension ApplyResult.Refusal {
-  /// Why the API server could not even read the object.
-  package init(_ failure: Failure) {
-    self.init(status: failure.status ?? 0, message: failure.why ?? failure.what)
-  }
 }
 
 extension KubernetesAPI {
@@ -50,14 +26,16 @@ extension KubernetesAPI {
   ///
   /// `present` is the current object, or nil if there is none.
   ///
-  /// - Throws: `Failure` if the server cannot be reached or denies access.
+  /// - Throws: `Failure` if the server cannot be reached, or denies access to an object that does
+  ///   not come from a manifest.
   package func apply(
-    _ object: JSONValue,
+    _ wanted: APIObject,
     at path: String,
     present: JSONValue?,
     by method: ApplyMethod,
     isTrial: Bool = false
   ) async throws -> ApplyResult {
+    let object = wanted.content
     let trial = isTrial ? "&dryRun=All" : ""
     // Older API servers ignore fieldValidation.
     let query = "?fieldManager=\(Self.manager)&fieldValidation=Strict\(trial)"
@@ -89,29 +67,11 @@ extension KubernetesAPI {
         body: LastApplied.annotated(object).encoded
       )
     }
-    let answer = JSONValue.parse(reply.body)
-    if reply.succeeded, let answer { return .applied(answer) }
-    if reply.status == 401 || reply.status == 403 { throw refused("PATCH", path, reply) }
-    return .refused(
-      ApplyResult.Refusal(
-        status: reply.status,
-        message: Self.reason(in: answer?["message"]?.string ?? reply.text),
-        field: answer?["details"]?["causes"]?[0]?["field"]?.string
-      )
-    )
-  }
-
-  /// Removes the object from a message, because it may contain secrets.
-  private static func reason(in message: String) -> String {
-    var text = message[...]
-    if let begin = text.firstRange(of: "Invalid value: \"{"),
-      let end = text.ranges(of: "}\": ").last, begin.upperBound < end.lowerBound
-    {
-      text = text[end.upperBound...]
+    if reply.succeeded, let answer = JSONValue.parse(reply.body) { return .applied(answer) }
+    // Quotas and policies also answer with 403.
+    if reply.status == 401 || reply.status == 403 && wanted.text == nil {
+      throw refused("PATCH", path, reply)
     }
-    if let context = text.firstRange(of: ", error found in #") {
-      text = text[..<context.lowerBound]
-    }
-    return String(TerminalText.escape(String(text.prefix(400))))
+    return .refused(ApplyResult.Refusal(reply, to: object))
   }
 }

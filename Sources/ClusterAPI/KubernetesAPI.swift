@@ -21,6 +21,11 @@ package struct KubernetesAPI: Sendable {
     return (reply.status == 200, reply.status == 200 ? "ok" : "HTTP \(reply.status) \(detail)")
   }
 
+  /// Returns the server's release; nil if it reports none.
+  package func release() async throws -> KubernetesVersion? {
+    try await get("/version")?["gitVersion"]?.string.flatMap(KubernetesVersion.reported)
+  }
+
   /// Reads the object at `path`; returns nil if it does not exist.
   /// - Throws: `Failure` for any other error than 404.
   package func get(_ path: String) async throws -> JSONValue? {

@@ -12,6 +12,9 @@ package enum ApplySet {
   package static let name = "kubewright"
   package static let namespace = "kube-system"
 
+  /// The ConfigMap's path in the API.
+  package static let path = "/api/v1/namespaces/\(namespace)/configmaps/\(name)"
+
   /// The label of each member.
   package static let memberLabel = "applyset.kubernetes.io/part-of"
   private static let kindsKey = "applyset.kubernetes.io/contains-group-kinds"
@@ -50,6 +53,11 @@ package enum ApplySet {
     )
   }
 
+  /// Whether `object` is the ConfigMap that represents the set.
+  package static func isParent(_ object: APIObject) -> Bool {
+    object.kind == "ConfigMap" && object.name == name && object.namespace == namespace
+  }
+
   /// Returns the kinds that members of the set may have.
   package static func kinds(of parent: JSONValue?) -> [GroupKind] {
     list(kindsKey, of: parent).map { GroupKind($0) }
@@ -57,5 +65,15 @@ package enum ApplySet {
 
   private static func list(_ key: String, of parent: JSONValue?) -> [String] {
     (parent?["metadata"]?["annotations"]?[key]?.string ?? "").split(separator: ",").map(String.init)
+  }
+}
+
+extension GroupKind {
+  /// Whether deleting an object of this kind also deletes what others put into it.
+  package var holdsOthersData: Bool {
+    [
+      "Namespace", "CustomResourceDefinition.apiextensions.k8s.io", "PersistentVolume",
+      "PersistentVolumeClaim",
+    ].contains(description)
   }
 }

@@ -188,6 +188,20 @@ import Values
     #expect(try await read() == 1)
   }
 
+  /// Charts give one name to the hooks of several events.
+  @Test func hooksForDeletingAreLeftOut() async throws {
+    let scratch = try Scratch()
+    for event in ["pre-delete", "pre-install"] {
+      let metadata = "{name: a, annotations: {helm.sh/hook: \(event)}}"
+      try scratch.write("{apiVersion: batch/v1, kind: Job, metadata: \(metadata)}", to: event)
+    }
+    let objects = try await ManifestFiles.read(
+      [.path("\(scratch.path)/pre-delete"), .path("\(scratch.path)/pre-install")],
+      artifacts: ArtifactStore(cache: scratch.path + "/cache")
+    )
+    #expect(objects.map { $0.text?.file } == ["\(scratch.path)/pre-install"])
+  }
+
   @Test func podsOfAnEarlierVersionDoNotCount() {
     func pod(_ version: String, _ time: String) -> JSONValue {
       [

@@ -121,9 +121,7 @@ extension ClusterClients {
 extension KubernetesAPI {
   /// Whether the server accepts requests that change nothing.
   func acceptsTrials() async throws -> Bool {
-    let version = try await get("/version")?["gitVersion"]?.string
-    let release = version.flatMap(KubernetesVersion.reported)
-    return release.map { Catalog.standard.has(.trialRequests, at: $0.minor) } ?? true
+    try await release().map { Catalog.standard.has(.trialRequests, at: $0.minor) } ?? true
   }
 
   /// The namespaces in which a disruption budget allows no eviction now.

@@ -68,6 +68,7 @@ package enum ManifestFiles {
         )
       }
     }
+    objects.removeAll(where: \.isUnusedHook)
     faults += duplicates(objects)
     guard faults.isEmpty else { throw Failures(faults) }
     return objects

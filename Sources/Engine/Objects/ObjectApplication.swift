@@ -14,9 +14,17 @@ struct ObjectApplication: Sendable {
   /// How long to retry while a webhook's pod starts, or until the API server serves a new kind.
   static let patience = Duration.seconds(90)
 
+  /// How long admission may need to see a new account, class or schema of the same run.
+  private static let cacheDelay = Duration.seconds(10)
+
   func apply(_ stage: Stage, _ api: KubernetesAPI) async throws {
     for pending in comparison.pending[stage] ?? [] {
-      try await apply(pending, api)
+      if pending.step == .replace { try await delete(pending, api) }
+      if pending.step != .record { try await apply(pending, api) }
+      // After an interruption between the two, a Job runs twice rather than never.
+      if let record = JobRuns.patch(recording: pending.object) {
+        _ = try await api.merge(record, into: ApplySet.path)
+      }
       await events(.stepDone(host: "api", step: pending.change.name))
     }
   }
@@ -27,9 +35,8 @@ struct ObjectApplication: Sendable {
     where agreed.contains(where: {
       $0.name == removal.change.name && $0.action == removal.change.action
     }) {
-      if removal.isReleased {
-        let label: JSONValue = .object([ApplySet.memberLabel: .null])
-        _ = try await api.merge(["metadata": ["labels": label]], into: removal.path)
+      if let patch = removal.patch {
+        _ = try await api.merge(patch, into: removal.path)
       } else {
         try await api.delete(removal.path)
       }
@@ -37,14 +44,28 @@ struct ObjectApplication: Sendable {
     }
   }
 
-  private func apply(_ pending: ObjectComparison.Pending, _ api: KubernetesAPI) async throws {
+  /// Deletes the object, and waits for its finalizers.
+  private func delete(_ pending: ObjectComparison.Pending, _ api: KubernetesAPI) async throws {
     let object = pending.object
     let end = ContinuousClock.now + Self.patience
+    try await api.delete(pending.path)
+    while let present = try await api.get(pending.path) {
+      let finalizers = (present["metadata"]?["finalizers"]?.array ?? []).compactMap(\.string)
+      let why = TerminalText.escape("it has the finalizers \(finalizers.joined(separator: ", "))")
+      guard ContinuousClock.now < end else { throw object.failure("cannot replace it", why: why) }
+      await events(.waiting(what: "\(object.title) is deleted", detail: why))
+      try await Task.sleep(for: .milliseconds(500))
+    }
+  }
+
+  private func apply(_ pending: ObjectComparison.Pending, _ api: KubernetesAPI) async throws {
+    let object = pending.object
+    let start = ContinuousClock.now
     while true {
       let result: ApplyResult
       do {
         result = try await api.apply(
-          object.content,
+          object,
           at: pending.path,
           present: try await api.get(pending.path),
           by: comparison.method
@@ -53,13 +74,9 @@ struct ObjectApplication: Sendable {
         result = .refused(ApplyResult.Refusal(failure))
       }
       guard case .refused(let refusal) = result else { return }
-      guard refusal.mayPass, ContinuousClock.now < end else {
-        throw object.failure(
-          "the API server rejects it",
-          why: refusal.message,
-          field: refusal.field
-        )
-      }
+      let mayBeStale = comparison.prerequisites.mayAccept(object, isForbidden: refusal.isForbidden)
+      let limit = refusal.mayPass ? Self.patience : mayBeStale ? Self.cacheDelay : .zero
+      guard ContinuousClock.now - start < limit else { throw object.failure(refusal) }
       await events(
         .waiting(what: "the API server accepts \(object.title)", detail: refusal.message)
       )

@@ -11,18 +11,26 @@ import Values
 struct ObjectComparison: Sendable {
   /// An object to create or update.
   struct Pending: Sendable {
+    enum Step: Sendable {
+      case apply
+      /// Deletes the object first, because a Job cannot change.
+      case replace
+      /// Only records a Job that has run.
+      case record
+    }
+
     var object: APIObject
     var path: String
     var change: ObjectChange
+    var step = Step.apply
   }
 
   /// An object that an earlier run applied, and that the spec no longer has.
   struct Removal: Sendable {
     var path: String
     var change: ObjectChange
-    /// Whether the object stays and only loses our label, because deleting it could delete other
-    /// people's data.
-    var isReleased: Bool
+    /// The merge patch that takes the place of a deletion, for an object that stays.
+    var patch: JSONValue?
   }
 
   private(set) var pending: [Stage: [Pending]] = [:]
@@ -30,6 +38,7 @@ struct ObjectComparison: Sendable {
   private(set) var faults: [Failure] = []
   /// Whether all faults are kinds that the cluster does not have yet.
   private(set) var lacksKinds = true
+  private(set) var prerequisites = Prerequisites(changing: [])
   let method: ApplyMethod
 
   var changes: [Stage: [ObjectChange]] {
@@ -50,131 +59,96 @@ struct ObjectComparison: Sendable {
 
   /// Compares the objects of `wanted` up to the stage `last`, and finds those to remove.
   ///
-  /// Objects that the API server cannot read now count as different.
+  /// `minor` is that of the spec: an older API server may not know all fields yet.
   /// - Throws: `Failure` if the API does not answer.
   init(
     wanted: [Stage: [APIObject]],
     upTo last: Stage = .addons,
     pruning: Pruning,
     method: ApplyMethod,
+    minor: Minor? = nil,
     _ api: KubernetesAPI
   ) async throws {
     self.method = method
     var wanted = wanted
     var kinds: [GroupKind] = []
+    var present: JSONValue?
     if case .none = pruning {
     } else {
-      let path = "/api/v1/namespaces/\(ApplySet.namespace)/configmaps/\(ApplySet.name)"
-      let present = try await api.get(path)
+      present = try await api.get(ApplySet.path)
       if case .now = pruning { kinds = ApplySet.kinds(of: present) }
       let parent = ApplySet.parent(of: wanted.values.flatMap(\.self), present: present)
       wanted[.objects, default: []].insert(parent, at: 0)
     }
     wanted = wanted.filter { $0.key <= last }
-    let objects = wanted.values.flatMap(\.self)
+    let staged = wanted.sorted { $0.key < $1.key }
+    let objects = staged.flatMap(\.value)
     var resources = try await api.resources(
       of: Set(objects.map(\.apiVersion)),
       kinds: kinds
     )
     resources.expect(objects)
     let known = resources
-    let mayTry = try await api.acceptsTrials()
-    for (stage, objects) in wanted {
-      let found = try await objects.concurrentMap { object in
-        try await Self.compare(object, known[object], mayTry ? method : nil, api)
-      }
-      pending[stage] = found.compactMap(\.pending)
-      faults += found.compactMap(\.fault)
-      if found.contains(where: { $0.fault != nil && !$0.lacksKind }) { lacksKinds = false }
-    }
-    if case .now(let others) = pruning {
-      removals = try await Self.removals(kinds, known, wanted: objects + others, api)
-    }
-  }
-
-  private struct Outcome: Sendable {
-    var pending: Pending?
-    var fault: Failure?
-    var lacksKind = false
-  }
-
-  /// `method` is nil if the API server cannot tell what would happen.
-  private static func compare(
-    _ object: APIObject,
-    _ resource: APIResources.Entry?,
-    _ method: ApplyMethod?,
-    _ api: KubernetesAPI
-  ) async throws -> Outcome {
-    guard let resource else {
-      return Outcome(
-        fault: object.failure(
-          "the cluster does not have this kind",
-          why: "there is no \(object.kind) in \(object.apiVersion)",
-          field: "kind"
-        ),
-        lacksKind: true
-      )
-    }
-    let path = resource.path(name: object.name, namespace: object.namespace)
-    let present: JSONValue?
-    do { present = try await api.get(path) } catch let failure as Failure
-      where failure.isServerError
-    {
-      // The pod of a conversion webhook may run again after this run has repaired its node.
-      var change = ObjectChange.creation(object)
-      change.summary =
-        "if it differs: the API server cannot read it now, "
-        + TerminalText.escape(failure.why ?? failure.what)
-      return Outcome(pending: Pending(object: object, path: path, change: change))
-    }
-    var result: ApplyResult?
-    if let method {
-      result = try await api.apply(
-        object.content,
-        at: path,
-        present: present,
-        by: method,
-        isTrial: true
-      )
-    }
-    let after: JSONValue
-    switch result {
-    case .applied(let object): after = object
-    case .refused(let refusal) where !refusal.mayPass && !refusal.isUntriable:
-      return Outcome(
-        fault: object.failure(
-          "the API server rejects it",
-          why: refusal.message,
-          field: refusal.field
+    let runs = JobRuns(parent: present)
+    let trialMethod = try await api.acceptsTrials() ? method : nil
+    let found = try await objects.concurrentMap { object -> ObjectTrial.Outcome in
+      guard let resource = known[object] else {
+        let why = "there is no \(object.kind) in \(object.apiVersion)"
+        return .unknownKind(
+          object.failure("the cluster does not have this kind", why: why, field: "kind")
         )
-      )
-    case .refused, nil:
-      // The namespace or kind does not exist yet, or a webhook is down or supports no dry runs.
-      if let present, present.satisfies(object.content) { return Outcome() }
-      after = (present ?? .object([:])).merging(object.content)
+      }
+      let run = runs.state(of: object)
+      return try await ObjectTrial(
+        object: object,
+        resource: resource,
+        method: trialMethod,
+        run: run,
+        api: api
+      ).outcome()
     }
-    guard let present else {
-      return Outcome(pending: Pending(object: object, path: path, change: .creation(object)))
+    let stages = staged.flatMap { stage, objects in objects.map { _ in stage } }
+    try await add(Array(zip(stages, found)), minor: minor, api)
+    if case .now(let others) = pruning {
+      removals =
+        try await Self.removals(kinds, known, wanted: objects + others, api)
+        + runs.stale(besides: objects).map { Self.forgetting($0.title, by: $0.patch) }
     }
-    guard ObjectText.essence(of: present) != ObjectText.essence(of: after) else { return Outcome() }
-    let diff = ObjectChange.diff(of: object.title, from: present, to: after)
-    let change = ObjectChange(
-      action: .update,
-      name: object.title,
-      summary: diff == "" ? "add the label by which Kubewright finds its objects" : "differs",
-      diff: diff,
-      reason: object.reason
+  }
+
+  /// Adds the changes, and the refusals whose cause this run does not remove first.
+  private mutating func add(
+    _ outcomes: [(Stage, ObjectTrial.Outcome)],
+    minor: Minor?,
+    _ api: KubernetesAPI
+  ) async throws {
+    prerequisites = Prerequisites(
+      changing: outcomes.compactMap { _, outcome in
+        if case .pending(let found) = outcome { found.object } else { nil }
+      }
     )
-    return Outcome(pending: Pending(object: object, path: path, change: change))
+    for (stage, outcome) in outcomes {
+      if pending[stage] == nil { pending[stage] = [] }
+      switch outcome {
+      case .unchanged: break
+      case .pending(let found): pending[stage]?.append(found)
+      case .unknownKind(let fault): faults.append(fault)
+      case .refused(let refusal, let fault, let found):
+        var isEarly = prerequisites.mayAccept(found.object, isForbidden: refusal.isForbidden)
+        if !isEarly, refusal.breaksSchema, let minor, let running = try await api.release() {
+          isEarly = running.minor < minor
+        }
+        if isEarly {
+          pending[stage]?.append(found)
+        } else {
+          faults.append(fault)
+          lacksKinds = false
+        }
+      }
+    }
   }
 
   // MARK: Removals
-
-  /// Kinds whose deletion also deletes what others put into them.
-  private static let keepers: Set<String> = [
-    "Namespace", "CustomResourceDefinition.apiextensions.k8s.io", "PersistentVolume",
-    "PersistentVolumeClaim",
-  ]
 
   private static func removals(
     _ kinds: [GroupKind],
@@ -225,7 +199,7 @@ struct ObjectComparison: Sendable {
       summary: "becomes a service of each host",
       reason: "kubeadm runs kube-proxy in pods, and both would change the same rules."
     )
-    removals.append(Removal(path: path, change: change, isReleased: false))
+    removals.append(Removal(path: path, change: change))
   }
 
   /// Whether an object with our label comes from us.
@@ -248,7 +222,7 @@ struct ObjectComparison: Sendable {
     let title = TerminalText.escape(
       APIObject.title(kind: kind.kind, name: name, namespace: namespace)
     )
-    let isReleased = keepers.contains(kind.description)
+    let isReleased = kind.holdsOthersData
     let change = ObjectChange(
       action: isReleased ? .update : .remove,
       name: title,
@@ -257,6 +231,17 @@ struct ObjectComparison: Sendable {
         : "no longer in the spec",
       reason: "An earlier run applied it, and the spec no longer has it."
     )
-    return Removal(path: path, change: change, isReleased: isReleased)
+    let release: JSONValue = ["metadata": ["labels": .object([ApplySet.memberLabel: .null])]]
+    return Removal(path: path, change: change, patch: isReleased ? release : nil)
+  }
+
+  private static func forgetting(_ job: String, by patch: JSONValue) -> Removal {
+    let change = ObjectChange(
+      action: .update,
+      name: APIObject.title(kind: "ConfigMap", name: ApplySet.name, namespace: ApplySet.namespace),
+      summary: "forget that \(TerminalText.escape(job)) has run",
+      reason: "The spec no longer has this Job."
+    )
+    return Removal(path: ApplySet.path, change: change, patch: patch)
   }
 }

@@ -191,6 +191,7 @@ package struct ObjectPlanner: Sendable {
       pruning: addons == nil || manifests == nil
         ? .none : keepsOthers || last < .addons ? .later : .now(except: others),
       method: method ?? self.method(at: cluster.kubernetes.version.minor),
+      minor: cluster.kubernetes.version.minor,
       api
     )
     if hasOwnProxies, manifests != nil, last == .addons {

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Manifests
+package import Values
+
+extension ApplyResult {
+  /// Why the API server rejected an object.
+  package struct Refusal: Sendable, Equatable {
+    package var status: Int
+    package var message: String
+    /// The invalid field, if the API server names one: `spec.replicas`.
+    package var field: String?
+    /// Whether the object does not fit the schema of its kind, for example by an unknown field.
+    package var breaksSchema = false
+
+    /// Whether the object's namespace or kind does not exist (yet).
+    package var isMissingGround: Bool { status == 404 }
+    /// Whether admission or authorization denies the request.
+    package var isForbidden: Bool { status == 403 }
+    /// Whether validation rejects the value of a field.
+    package var isInvalid: Bool { status == 422 && field != nil }
+    /// Whether a webhook does not support dry runs.
+    package var isUntriable: Bool {
+      status == 400 && (message.contains("dry run") || message.contains("dryRun"))
+    }
+    /// Whether a retry may succeed, because the server of a webhook or an API is not ready yet.
+    package var mayPass: Bool { !breaksSchema && (status == 404 || status == 429 || status >= 500) }
+  }
+}
+
+extension ApplyResult.Refusal {
+  /// Why the API server could not even read the object.
+  package init(_ failure: Failure) {
+    self.init(status: failure.status ?? 0, message: Self.shortened(failure.why ?? failure.what))
+  }
+
+  /// The mistakes that server-side apply reports with HTTP 500 and without a reason.
+  ///
+  /// It reports a lost etcd in the same way, so only the message tells them apart.
+  private static let schemaErrors = [
+    "failed to create typed patch object", "unable to convert unstructured object",
+  ]
+
+  /// Reads the answer to a request that sent `object`.
+  init(_ reply: SecureClient.Reply, to object: JSONValue) {
+    let answer = JSONValue.parse(reply.body)
+    let message = answer?["message"]?.string ?? reply.text
+    let causes = (answer?["details"]?["causes"]?.array ?? []).compactMap { cause in
+      cause["field"]?.string.map { (field: $0, text: cause["message"]?.string ?? "") }
+    }
+    let isUntyped = answer?["reason"] == nil && Self.schemaErrors.contains { message.contains($0) }
+    let unknown = message.firstRange(of: "unknown field \"").map {
+      String(message[$0.upperBound...].prefix { $0 != "\"" })
+    }
+    var lines = message.split(separator: "\n").map { $0.drop(while: \.isWhitespace) }
+    var field = causes.first?.field ?? unknown
+    if !causes.isEmpty {
+      // The other lines of a cause are a diff.
+      lines = causes.map { "\($0.field): \($0.text.prefix { $0 != "\n" })"[...] }
+    } else if isUntyped, case let errors = lines.compactMap(Self.fromPath), !errors.isEmpty {
+      lines = errors.map { $0.dropFirst() }
+      field = SchemaPath.field(at: errors[0], in: object)
+    }
+    self.init(
+      status: reply.status,
+      message: Self.shortened(lines.map(Self.withoutValues).joined(separator: "; ")),
+      field: field,
+      breaksSchema: isUntyped || reply.status == 400 && unknown != nil
+    )
+  }
+
+  /// Returns a line from its path on: `.data.key: expected string`.
+  private static func fromPath(_ line: Substring) -> Substring? {
+    if line.first == "." { return line }
+    return line.firstRange(of: ": .").map { line[line.index(before: $0.upperBound)...] }
+  }
+
+  /// Removes what the server quotes of the object: it may be secret, and hides the reason.
+  private static func withoutValues(_ line: Substring) -> String {
+    var text = String(line)
+    for quote in [", error found in #", ", got &"] {
+      if let found = text.firstRange(of: quote) { text.removeSubrange(found.lowerBound...) }
+    }
+    // JSON, JSON in quotes, or a struct of Go with the name of its type.
+    if let start = text.firstRange(of: "Invalid value: "),
+      text[start.upperBound...].prefix(while: { $0 != " " }).contains("{"),
+      let end = (text.ranges(of: "}: ") + text.ranges(of: "}\": ")).map(\.upperBound).max(),
+      start.upperBound < end
+    {
+      text.removeSubrange(start.lowerBound..<end)
+    }
+    return text
+  }
+
+  /// Keeps the end of a long message too, because the reason is often there.
+  private static func shortened(_ text: String) -> String {
+    TerminalText.escape(text.count <= 400 ? text : "\(text.prefix(250)) … \(text.suffix(150))")
+  }
+}
