@@ -43,6 +43,16 @@ import Values
     #expect(newest == Self.release)
   }
 
+  @Test func aCutBundleIsCalledIncomplete() async throws {
+    let scratch = try Scratch()
+    let path = try await Self.bundle(in: scratch.path)
+    try LocalFile.write(Array(try LocalFile.read(path).prefix(520)), to: path)
+    let failure = await #expect(throws: Failure.self) {
+      _ = try await ArtifactStore(cache: scratch.path).opened([.bundle(path)], for: Self.release)
+    }
+    #expect(failure?.what.contains("is incomplete") == true && failure?.remedy == "copy it again")
+  }
+
   @Test func aChangedBundleIsRefused() async throws {
     let scratch = try Scratch()
     let path = try await Self.bundle(in: scratch.path)

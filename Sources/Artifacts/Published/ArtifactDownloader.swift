@@ -2,20 +2,6 @@
 
 import Values
 
-/// The artifacts from a source, and why others are missing.
-struct SourceResult: Sendable {
-  var stored: [ArtifactName: StoredArtifact] = [:]
-  var reasons: [String] = []
-  /// Whether a download site says that it does not have this release of Kubernetes.
-  var lacksRelease = false
-
-  mutating func merge(_ other: SourceResult) {
-    stored.merge(other.stored) { first, _ in first }
-    reasons += other.reasons.filter { !reasons.contains($0) }
-    lacksRelease = lacksRelease || other.lacksRelease
-  }
-}
-
 /// Fetches artifacts from a download site, and checks each before it is cached.
 struct ArtifactDownloader: Sendable {
   let site: DownloadSite

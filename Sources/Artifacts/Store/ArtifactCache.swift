@@ -14,22 +14,26 @@ struct ArtifactCache: Sendable {
   let folder: String
 
   /// The description of a file, and its status at that time.
-  private struct Record: Codable {
+  struct Record: Codable {
     var artifact: StoredArtifact
     var status: FileStatus
+    /// The releases that the user's binary of Kubernetes names; nil if nobody has looked.
+    var releases: [KubernetesVersion]?
   }
 
   /// Returns the artifact from `source`; nil if it is missing or damaged.
   ///
   /// The content is read only if the file's size or time differ from the record. A file that does
   /// not match its record is removed. The time of the record tells when the file was last used.
+  /// A file of the user gets a record, and so counts as used, unless `records` is false.
   func find(
     _ name: ArtifactName,
     _ request: ArtifactRequest,
-    from source: ArtifactSource
+    from source: ArtifactSource,
+    records: Bool = true
   ) -> StoredArtifact? {
-    if let candidates = candidates(name, request, source) {
-      return inPlace(name, request, candidates, source)
+    if candidates(name, request, source) != nil {
+      return inPlace(name, request, source, records: records)
     }
     let path = cachedPath(name, request, source)
     guard var record = record(at: path), let status = FileStatus(of: path) else { return nil }
@@ -46,7 +50,7 @@ struct ArtifactCache: Sendable {
       try? LocalFile.remove(path + ".json")
       return nil
     }
-    try? write(record.artifact, status: status, beside: path)
+    try? write(Record(artifact: record.artifact, status: status), beside: path)
     return record.artifact
   }
 
@@ -86,7 +90,7 @@ struct ArtifactCache: Sendable {
       url: url,
       published: published
     )
-    try write(artifact, status: status, beside: path)
+    try write(Record(artifact: artifact, status: status), beside: path)
     return artifact
   }
 
@@ -126,75 +130,7 @@ struct ArtifactCache: Sendable {
     while place != folder, rmdir(place) == 0 { place = place.parentFolder }
   }
 
-  /// Returns the paths at which the user's files may be; nil for sources whose files are cached.
-  private func candidates(
-    _ name: ArtifactName,
-    _ request: ArtifactRequest,
-    _ source: ArtifactSource
-  ) -> [String]? {
-    switch source {
-    case .folder(let folder):
-      [
-        "\(folder)/\(request.architecture.rawValue)/\(name.rawValue)", "\(folder)/\(name.rawValue)",
-      ]
-    case .own(let path): name == .kubewright ? [path] : []
-    case .published, .mirror, .build, .bundle: nil
-    }
-  }
-
-  /// Returns why the user's files of that name cannot be used.
-  func faults(
-    of name: ArtifactName,
-    _ request: ArtifactRequest,
-    in source: ArtifactSource
-  ) -> [Failure] {
-    guard name.family != .image else { return [] }
-    return (candidates(name, request, source) ?? []).compactMap { path in
-      guard FileStatus(of: path) != nil else { return nil }
-      do {
-        try ELFHeader.check(path, is: request.architecture, name: name)
-        return nil
-      } catch {
-        return error as? Failure
-      }
-    }
-  }
-
-  /// Returns the user's own file, which is used in place; only its record is cached.
-  private func inPlace(
-    _ name: ArtifactName,
-    _ request: ArtifactRequest,
-    _ candidates: [String],
-    _ source: ArtifactSource
-  ) -> StoredArtifact? {
-    for path in candidates {
-      guard let status = FileStatus(of: path),
-        name.family == .image
-          || (try? ELFHeader.check(path, is: request.architecture, name: name)) != nil
-      else { continue }
-      let cached = cachedPath(name, request, source)
-      if let record = record(at: cached), record.artifact.path == path, record.status == status {
-        return record.artifact
-      }
-      guard let bytes = try? LocalFile.read(path) else { continue }
-      let artifact = StoredArtifact(
-        name: name,
-        version: request.version(of: name),
-        architecture: request.architecture,
-        digest: Digest(of: bytes),
-        size: bytes.count,
-        path: path,
-        source: source.label
-      )
-      // Without a record, the next run reads the file again.
-      try? LocalFile.makeFolder(cached.parentFolder)
-      try? write(artifact, status: status, beside: cached)
-      return artifact
-    }
-    return nil
-  }
-
-  private func cachedPath(
+  func cachedPath(
     _ name: ArtifactName,
     _ request: ArtifactRequest,
     _ source: ArtifactSource
@@ -216,17 +152,17 @@ struct ArtifactCache: Sendable {
       "\(folder)/\(release)/\(request.architecture.rawValue)/\(source.folderName)/\(name.rawValue)"
   }
 
-  private func record(at path: String) -> Record? {
+  func record(at path: String) -> Record? {
     guard let bytes = try? LocalFile.read(path + ".json") else { return nil }
     return try? JSONDecoder().decode(Record.self, from: Data(bytes))
   }
 
-  private func write(_ artifact: StoredArtifact, status: FileStatus, beside path: String) throws {
+  func write(_ record: Record, beside path: String) throws {
     let encoder = JSONEncoder()
     encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
     let data: Data
     do {
-      data = try encoder.encode(Record(artifact: artifact, status: status))
+      data = try encoder.encode(record)
     } catch {
       throw Failure(.internalError, "cannot encode the record of \(path)", why: "\(error)")
     }

@@ -50,7 +50,7 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   /// Whether it must be linked statically, because hosts do not have its libraries.
   var mustBeStatic: Bool { self == .kubewright }
 
-  /// Whether clusters work without it: nodes pull images, and members of etcd make no snapshots.
+  /// Whether clusters work without it: nodes pull images, and etcd is not saved or restored.
   var isOptional: Bool { family == .image || self == .etcdctl || self == .etcdutl }
 
   /// Whether a file in a folder of the user wins over a download, wherever the folder stands.

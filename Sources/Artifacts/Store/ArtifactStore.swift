@@ -85,23 +85,30 @@ package struct ArtifactStore: Sendable {
     asked: [ArtifactSource],
     progress: @escaping ArtifactEventSink
   ) async throws -> [ArtifactName: StoredArtifact] {
+    let order = SourceOrder(sources: cached, cache: artifactCache)
     func gather(_ request: ArtifactRequest, from asked: [ArtifactSource]) async throws
       -> SourceResult
     {
-      var result = SourceResult(stored: ready(request, cached))
+      var result = SourceResult(stored: order.settled(request))
       for source in asked {
+        for name in missing(request, result.stored, [source]) {
+          result.stored[name] = artifactCache.find(name, request, from: source)
+        }
         let wanted = missing(request, result.stored, [source])
         if wanted.isEmpty { continue }
         result.merge(try await obtain(wanted, request, from: source, progress: progress))
       }
       return result
     }
-    let found = ready(request, cached)
+    let found = order.settled(request)
     let absent = missing(request, found, cached)
     // If a mirror had no images the first time, later runs do not ask it again.
     let isPatient = !found.isEmpty && !asked.contains(.build)
-    if absent.allSatisfy({ isPatient && $0.family == .image }) { return found }
-    return try await CacheLock.hold(cache, progress: progress) {
+    let isComplete = absent.allSatisfy { name in
+      isPatient && name.family == .image
+        && !cached.contains { artifactCache.hasNew(name, request, in: $0) }
+    }
+    func complete() async throws -> [ArtifactName: StoredArtifact] {
       var result = try await gather(request, from: asked)
       // A cache or a mirror without internet access has only the releases that it was filled with.
       let former = request.former(request.needed.filter { result.stored[$0] == nil })
@@ -118,6 +125,9 @@ package struct ArtifactStore: Sendable {
       result.merge(SourceResult(stored: older))
       return try await checked(result, request, progress: progress)
     }
+    let stored = isComplete ? found : try await CacheLock.hold(cache, progress: progress, complete)
+    for note in order.notes(on: stored, request) { await progress(.note(note)) }
+    return stored
   }
 
   /// Builds the artifacts of `request` on this computer.
@@ -149,11 +159,12 @@ package struct ArtifactStore: Sendable {
     _ request: ArtifactRequest,
     _ sources: [ArtifactSource]
   ) -> [ArtifactName: StoredArtifact] {
+    let order = SourceOrder(sources: sources, cache: artifactCache)
     var found: [ArtifactName: StoredArtifact] = [:]
     for name in request.needed {
-      let folders = sources.filter { if case .folder = $0 { name.prefersFolders } else { false } }
-      found[name] =
-        (folders + sources).lazy.compactMap { artifactCache.find(name, request, from: $0) }.first
+      for source in order.ordered(for: name) where found[name] == nil {
+        found[name] = artifactCache.find(name, request, from: source, records: false)
+      }
     }
     return found
   }
@@ -179,12 +190,15 @@ package struct ArtifactStore: Sendable {
       return try await downloader(for: source, progress: progress)?.fetch(names, request)
         ?? SourceResult()
     case .folder, .own, .bundle:
-      // `ready` has found every usable file already.
+      // Every usable file has been found already.
       let faults = names.map { artifactCache.faults(of: $0, request, in: source) }
       let absent = zip(names, faults).filter(\.1.isEmpty).map(\.0.rawValue)
       return SourceResult(
         reasons: faults.joined().map { $0.what + ($0.remedy.map { ": \($0)" } ?? "") }
-          + (absent.isEmpty ? [] : ["\(source.label) has no \(absent.joined(separator: ", "))"])
+          + (absent.isEmpty ? [] : ["\(source.label) has no \(absent.joined(separator: ", "))"]),
+        hasOtherRelease: names.contains {
+          artifactCache.otherRelease(of: $0, request, in: source) != nil
+        }
       )
     case .build:
       return try await builder(progress: progress).build(names, request)
@@ -231,41 +245,8 @@ package struct ArtifactStore: Sendable {
     _ request: ArtifactRequest,
     progress: ArtifactEventSink
   ) async throws -> [ArtifactName: StoredArtifact] {
-    let missing = request.needed.filter { result.stored[$0] == nil }
-    guard missing.allSatisfy(\.isOptional) else {
-      let names = missing.filter { !$0.isOptional }.map(\.rawValue)
-      let supplied = missing.filter { $0.family == .supplied }.map {
-        "\(request.architecture.rawValue)/\($0.rawValue)"
-      }
-      let remedy =
-        if result.lacksRelease, missing.contains(where: { $0.family == .kubernetes }) {
-          "choose a release that https://kubernetes.io/releases lists"
-        } else if supplied.isEmpty {
-          "if this machine needs a proxy, set HTTPS_PROXY, and have the proxy allow these sites; "
-            + "otherwise add a mirror or a folder that has them to spec.artifacts.sources"
-        } else {
-          "put \(supplied.joined(separator: " and ")) into a folder, and add {folder: PATH} to "
-            + "spec.artifacts.sources; Kubewright cannot download them"
-            + (missing.contains(.kubewright)
-              ? "; or run the kubewright that scripts/static builds: hosts get a copy of it" : "")
-        }
-      throw Failure(
-        .artifact,
-        "no source has \(names.joined(separator: ", ")) for Kubernetes \(request.version) on "
-          + request.architecture.rawValue,
-        why: result.reasons.joined(separator: "\n"),
-        remedy: remedy
-      )
-    }
-    let images = missing.filter { $0.family == .image }.map(\.rawValue)
-    if !images.isEmpty, !result.reasons.isEmpty {
-      await progress(
-        .note("nodes will pull images: no source has \(images.joined(separator: ", "))")
-      )
-    }
-    if let tool = missing.first(where: { $0.family == .etcd }) {
-      await progress(.note("etcd will make no snapshots: no source has \(tool.rawValue)"))
-    }
+    if let failure = result.failure(request) { throw failure }
+    for note in result.notes(request) { await progress(.note(note)) }
     return result.stored
   }
 }

@@ -54,11 +54,24 @@ struct Bundle: Sendable {
     try LocalFile.remove(place)
     let part = "\(place)/part"
     try LocalFile.makeFolder(part)
-    _ = try await Tool.output(
-      "tar",
-      ["-xf", path, "-C", part, "--no-same-owner"],
-      purpose: "unpacking \(path)"
-    )
+    do {
+      _ = try await Tool.output(
+        "tar",
+        ["-xf", path, "-C", part, "--no-same-owner"],
+        purpose: "unpacking \(path)"
+      )
+    } catch let failure as Failure {
+      try LocalFile.remove(place)
+      // A full disk fails too.
+      do { _ = try TarReader.read([], of: path, limit: 0) } catch is TarReader.Fault {
+        throw Failure(
+          .artifact,
+          "the bundle \(path) is incomplete or damaged",
+          remedy: "copy it again"
+        )
+      }
+      throw failure
+    }
     try check(part)
     try LocalFile.move(part, to: folder)
     return folder

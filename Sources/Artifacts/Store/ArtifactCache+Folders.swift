@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// The user's own binaries and images, which are used in place; only their records are cached.
+extension ArtifactCache {
+  /// Returns the paths at which the user's files may be; nil for sources whose files are cached.
+  func candidates(
+    _ name: ArtifactName,
+    _ request: ArtifactRequest,
+    _ source: ArtifactSource
+  ) -> [String]? {
+    switch source {
+    case .folder(let folder):
+      [
+        "\(folder)/\(request.architecture.rawValue)/\(name.rawValue)", "\(folder)/\(name.rawValue)",
+      ]
+    case .own(let path): name == .kubewright ? [path] : []
+    case .published, .mirror, .build, .bundle: nil
+    }
+  }
+
+  /// Returns the user's file, unless it is for another architecture or release of Kubernetes.
+  func inPlace(
+    _ name: ArtifactName,
+    _ request: ArtifactRequest,
+    _ source: ArtifactSource,
+    records: Bool
+  ) -> StoredArtifact? {
+    guard let record = described(name, request, source, records: records),
+      record.otherRelease(than: request) == nil
+    else { return nil }
+    return record.artifact
+  }
+
+  /// Whether `source` has a file of the user that no run has used for this release.
+  func hasNew(_ name: ArtifactName, _ request: ArtifactRequest, in source: ArtifactSource) -> Bool {
+    guard let file = file(name, request, source) else { return false }
+    return record(at: cachedPath(name, request, source))?.artifact.path != file.path
+  }
+
+  /// Returns the path and release of the user's file, if it is of another release of Kubernetes.
+  func otherRelease(
+    of name: ArtifactName,
+    _ request: ArtifactRequest,
+    in source: ArtifactSource
+  ) -> String? {
+    guard name.family == .kubernetes, let record = described(name, request, source, records: true)
+    else { return nil }
+    return record.otherRelease(than: request).map {
+      "\(record.artifact.path) is \($0), not \(request.version)"
+    }
+  }
+
+  /// Returns why the user's files of that name cannot be used.
+  func faults(
+    of name: ArtifactName,
+    _ request: ArtifactRequest,
+    in source: ArtifactSource
+  ) -> [Failure] {
+    guard name.family != .image else { return [] }
+    if let other = otherRelease(of: name, request, in: source) {
+      return [Failure(.artifact, other)]
+    }
+    return (candidates(name, request, source) ?? []).compactMap { path in
+      guard FileStatus(of: path) != nil else { return nil }
+      do {
+        try ELFHeader.check(path, is: request.architecture, name: name)
+        return nil
+      } catch {
+        return error as? Failure
+      }
+    }
+  }
+
+  /// Returns the first of the candidates that hosts of the architecture can run.
+  private func file(
+    _ name: ArtifactName,
+    _ request: ArtifactRequest,
+    _ source: ArtifactSource
+  ) -> (path: String, status: FileStatus)? {
+    for path in candidates(name, request, source) ?? [] {
+      guard let status = FileStatus(of: path),
+        name.family == .image
+          || (try? ELFHeader.check(path, is: request.architecture, name: name)) != nil
+      else { continue }
+      return (path, status)
+    }
+    return nil
+  }
+
+  /// Returns the record of the user's file; it reads the file only if that has changed.
+  private func described(
+    _ name: ArtifactName,
+    _ request: ArtifactRequest,
+    _ source: ArtifactSource,
+    records: Bool
+  ) -> Record? {
+    guard let file = file(name, request, source) else { return nil }
+    let cached = cachedPath(name, request, source)
+    let hasRelease = name.family == .kubernetes
+    if let record = record(at: cached), record.artifact.path == file.path,
+      record.status == file.status, record.releases != nil || !hasRelease
+    {
+      return record
+    }
+    guard let bytes = try? LocalFile.read(file.path) else { return nil }
+    var record = Record(
+      artifact: StoredArtifact(
+        name: name,
+        version: request.version(of: name),
+        architecture: request.architecture,
+        digest: Digest(of: bytes),
+        size: bytes.count,
+        path: file.path,
+        source: source.label
+      ),
+      status: file.status,
+      releases: hasRelease ? StampedRelease.all(in: bytes) : nil
+    )
+    if let other = record.otherRelease(than: request) { record.artifact.version = "\(other)" }
+    guard records else { return record }
+    // Without a record, the next run reads the file again.
+    try? LocalFile.makeFolder(cached.parentFolder)
+    try? write(record, beside: cached)
+    return record
+  }
+}
+
+extension ArtifactCache.Record {
+  /// A binary that names no release is trusted to be the requested one.
+  fileprivate func otherRelease(than request: ArtifactRequest) -> KubernetesVersion? {
+    releases?.contains(request.version) == true ? nil : releases?.last
+  }
+}

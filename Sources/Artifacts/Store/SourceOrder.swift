@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Decides what the sources already provide, so that no site is asked and nothing is built.
+///
+/// A file that is in use stays so: otherwise an outage of a mirror would swap the hosts' binaries,
+/// and each run without a network would wait for the sites.
+struct SourceOrder: Sendable {
+  let sources: [ArtifactSource]
+  let cache: ArtifactCache
+
+  /// Returns the artifacts that are settled, each from the first source that has it.
+  ///
+  /// A new file in a folder is not settled until the sites and builds before it have been asked.
+  func settled(_ request: ArtifactRequest) -> [ArtifactName: StoredArtifact] {
+    var found: [ArtifactName: StoredArtifact] = [:]
+    for name in request.needed {
+      var isFirst = true
+      for source in ordered(for: name) where found[name] == nil {
+        if !isFirst, cache.hasNew(name, request, in: source) { break }
+        found[name] = cache.find(name, request, from: source)
+        if source.offers(name), cache.candidates(name, request, source) == nil { isFirst = false }
+      }
+    }
+    return found
+  }
+
+  /// Returns a note for each folder whose binaries are passed over, because of their release.
+  func notes(on stored: [ArtifactName: StoredArtifact], _ request: ArtifactRequest) -> [String] {
+    sources.indices.compactMap { index in
+      let later = Set(sources[index...].dropFirst().map(\.label))
+      let others = request.needed.filter { stored[$0].map { later.contains($0.source) } == true }
+        .compactMap { cache.otherRelease(of: $0, request, in: sources[index]) }
+      return others.first.map { "\($0), so a later source is used" }
+    }
+  }
+
+  func ordered(for name: ArtifactName) -> [ArtifactSource] {
+    sources.filter { if case .folder = $0 { name.prefersFolders } else { false } } + sources
+  }
+}

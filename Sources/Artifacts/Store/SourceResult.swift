@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// The artifacts from a source, and why others are missing.
+struct SourceResult: Sendable {
+  var stored: [ArtifactName: StoredArtifact] = [:]
+  var reasons: [String] = []
+  /// Whether a download site says that it does not have this release of Kubernetes.
+  var lacksRelease = false
+  /// Whether a folder has binaries of another release of Kubernetes.
+  var hasOtherRelease = false
+
+  mutating func merge(_ other: SourceResult) {
+    stored.merge(other.stored) { first, _ in first }
+    reasons += other.reasons.filter { !reasons.contains($0) }
+    lacksRelease = lacksRelease || other.lacksRelease
+    hasOtherRelease = hasOtherRelease || other.hasOtherRelease
+  }
+
+  /// Returns the failure for missing artifacts that clusters cannot work without.
+  func failure(_ request: ArtifactRequest) -> Failure? {
+    let missing = request.needed.filter { stored[$0] == nil && !$0.isOptional }
+    guard !missing.isEmpty else { return nil }
+    let lacksKubernetes = missing.contains { $0.family == .kubernetes }
+    let supplied = missing.filter { $0.family == .supplied }.map {
+      "\(request.architecture.rawValue)/\($0.rawValue)"
+    }
+    let remedy =
+      if lacksRelease, lacksKubernetes {
+        "choose a release that https://kubernetes.io/releases lists"
+      } else if hasOtherRelease, lacksKubernetes {
+        "add a source that has \(request.version) to spec.artifacts.sources, or correct "
+          + "kubernetes.version"
+      } else if supplied.isEmpty {
+        "if this machine needs a proxy, set HTTPS_PROXY, and have the proxy allow these sites; "
+          + "otherwise add a mirror or a folder that has them to spec.artifacts.sources"
+      } else {
+        "put \(supplied.joined(separator: " and ")) into a folder, and add {folder: PATH} to "
+          + "spec.artifacts.sources; Kubewright cannot download them"
+          + (missing.contains(.kubewright)
+            ? "; or run the kubewright that scripts/static builds: hosts get a copy of it" : "")
+      }
+    return Failure(
+      .artifact,
+      "no source has \(missing.map(\.rawValue).joined(separator: ", ")) for Kubernetes "
+        + "\(request.version) on \(request.architecture.rawValue)",
+      why: reasons.joined(separator: "\n"),
+      remedy: remedy
+    )
+  }
+
+  /// Returns what a cluster loses by the optional artifacts that are missing.
+  func notes(_ request: ArtifactRequest) -> [String] {
+    let missing = request.needed.filter { stored[$0] == nil }
+    let images = missing.filter { $0.family == .image }.map(\.rawValue)
+    var notes: [String] = []
+    if !images.isEmpty, !reasons.isEmpty {
+      notes.append("nodes will pull images: no source has \(images.joined(separator: ", "))")
+    }
+    if missing.contains(.etcdctl) {
+      notes.append("etcd will make no snapshots: no source has etcdctl")
+    } else if missing.contains(.etcdutl) {
+      notes.append("etcd will make snapshots, but `restore` needs etcdutl, which no source has")
+    }
+    return notes
+  }
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Platform
+import Testing
+import Values
+
+@testable import Artifacts
+
+/// Folders among other sources of v1.20.2.
+@Suite struct SourceOrderTests {
+  private static func kubelet(_ release: String) -> [UInt8] { binary("archive\0\(release)\0") }
+
+  private static func ensure(
+    _ sources: [ArtifactSource],
+    _ upstream: FakeUpstream,
+    _ log: EventLog = EventLog()
+  ) async throws -> String? {
+    try await upstream.store().ensure(request(.kubelet), sources: sources, progress: log.sink)[
+      .kubelet
+    ]?.source
+  }
+
+  @Test(arguments: [true, false])
+  func anEarlierMirrorIsAskedOnce(hasIt: Bool) async throws {
+    try await FakeUpstream.with { upstream in
+      if hasIt { try upstream.put(binary("of the mirror"), as: "kubelet") }
+      try upstream.put(Self.kubelet("v1.20.2"), at: "own/kubelet")
+      let sources: [ArtifactSource] = [.mirror(upstream.base), .folder("\(upstream.root)/own")]
+      // `artifacts check` does not choose.
+      #expect(try upstream.store().ready(request(.kubelet), [sources[1]]).count == 1)
+      #expect(try await Self.ensure(sources, upstream) == sources[hasIt ? 0 : 1].label)
+      let asked = upstream.requests.count
+      #expect(try await Self.ensure(sources, upstream) == sources[hasIt ? 0 : 1].label)
+      #expect(asked > 0 && upstream.requests.count == asked)
+    }
+  }
+
+  /// Earlier versions recorded a folder's file for every release that they were asked for.
+  @Test(arguments: ["v1.19.4", "v1.20.1"], [true, false])
+  func anotherReleaseIsNeverUsed(release: String, isRecorded: Bool) async throws {
+    try await FakeUpstream.with { upstream in
+      try upstream.put(Self.kubelet(release), at: "own/kubelet")
+      let (path, folder) = ("\(upstream.root)/own/kubelet", "\(upstream.root)/own")
+      if isRecorded {
+        let cache = try upstream.store().artifactCache
+        let place = cache.cachedPath(.kubelet, request(.kubelet), .folder(folder))
+        let artifact = StoredArtifact(
+          name: .kubelet,
+          version: "v1.20.2",
+          architecture: .amd64,
+          digest: Digest(of: Self.kubelet(release)),
+          size: Self.kubelet(release).count,
+          path: path,
+          source: "folder \(folder)"
+        )
+        try LocalFile.makeFolder(place.parentFolder)
+        let status = try #require(FileStatus(of: path))
+        try cache.write(ArtifactCache.Record(artifact: artifact, status: status), beside: place)
+      }
+      let mirror = ArtifactSource.mirror(upstream.base)
+      let failure = await #expect(throws: Failure.self) {
+        try await Self.ensure([mirror, .folder(folder)], upstream)
+      }
+      #expect(failure?.why?.contains("\(path) is \(release), not v1.20.2") == true)
+      #expect(failure?.remedy?.contains("correct kubernetes.version") == true)
+      #expect(try upstream.store().list().map(\.version) == [release])
+
+      try upstream.put(binary("of the mirror"), as: "kubelet")
+      let log = EventLog()
+      #expect(try await Self.ensure([.folder(folder), mirror], upstream, log) == mirror.label)
+      #expect(log.notes == ["\(path) is \(release), not v1.20.2, so a later source is used"])
+    }
+  }
+
+  @Test(arguments: [
+    ("\0v1.33.5-eks-113cf36\0", ["v1.33.5"]), ("\0v1.20.2\0v1.20.2\0", ["v1.20.2"]),
+    ("\0v1.20.0.go\0/v1.20.0\0 v1.2.3 ", []), ("\0v0.0.0-master\0", []), ("\0v1.20.2", []),
+    ("", []),
+  ])
+  func readsTheReleaseOfABinary(text: String, releases: [String]) {
+    #expect(StampedRelease.all(in: Array(text.utf8)).map(\.description) == releases)
+  }
+
+  @Test(arguments: [(false, "no snapshots"), (true, "`restore` needs etcdutl")])
+  func saysWhatMissingToolsOfEtcdCost(hasEtcdctl: Bool, note: String) async throws {
+    try await withScratchFolder { folder in
+      if hasEtcdctl { try LocalFile.write(binary(""), to: "\(folder)/etcdctl") }
+      let log = EventLog()
+      _ = try await ArtifactStore(cache: "\(folder)/cache")
+        .ensure(request(.etcdctl, .etcdutl), sources: [.folder(folder)], progress: log.sink)
+      #expect(log.notes.count == 1 && log.notes.allSatisfy { $0.contains(note) })
+    }
+  }
+}
+
+@Suite(.enabled(if: getenv("KUBEWRIGHT_PROGRAMS") != nil, "KUBEWRIGHT_PROGRAMS names no folder"))
+struct StampedReleaseRealProgramTests {
+  @Test(arguments: ["kubelet", "kube-apiserver", "kube-proxy"])
+  func readsWhatTheProgramReports(name: String) async throws {
+    let path = String(cString: try #require(getenv("KUBEWRIGHT_PROGRAMS"))) + "/\(name)"
+    let words = try await Tool.output(path, ["--version"], purpose: "asking \(name)")
+      .split(whereSeparator: \.isWhitespace)
+    let reported = try #require(words.last.flatMap { KubernetesVersion.reported(String($0)) })
+    #expect(StampedRelease.all(in: try LocalFile.read(path)) == [reported])
+  }
+}
