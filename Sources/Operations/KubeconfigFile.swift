@@ -8,21 +8,37 @@ import YAML
 /// The file in which kubectl looks for clusters.
 package struct KubeconfigFile: Sendable {
   package let path: String
+  /// The other files of `KUBECONFIG`, whose entries those of the first would hide.
+  private let others: [String]
+  /// The absolute path of the cluster's state folder.
+  private let state: String
 
   /// The file that kubectl writes to: the first of `KUBECONFIG`, or else `~/.kube/config`.
-  package init(environment: [String: String]) {
-    let first = environment["KUBECONFIG"]?.split(separator: ":").first.map(String.init)
-    path = first ?? "\(environment["HOME"] ?? "/root")/.kube/config"
+  ///
+  /// `state` is the state folder of the cluster to add or remove.
+  package init(environment: [String: String], state: String) {
+    let files = (environment["KUBECONFIG"] ?? "").split(separator: ":").map(String.init)
+    path = files.first ?? "\(environment["HOME"] ?? "/root")/.kube/config"
+    others = Array(files.dropFirst())
+    self.state = Self.resolved(state)
   }
 
-  /// Adds a cluster, its user and a context, all called `name`, and makes the context current.
+  /// Adds a cluster, its user and a context, all with one name, and makes the context current.
   ///
-  /// Entries of the same name are replaced, and all others stay.
+  /// The cluster's own entries are replaced, and all others stay.
   ///
+  /// - Returns: the name: `name`, or `name-2` and so on if another cluster uses that.
   /// - Throws: `Failure` if the file cannot be understood or written. It is unchanged then.
-  package func add(_ kubeconfig: Sensitive, as name: String) throws {
-    let file = target
-    let text = try Self.merged(try present(file), kubeconfig.revealText(), name: name, path: file)
+  package func add(_ kubeconfig: Sensitive, as name: String) throws -> String {
+    let file = Self.resolved(path)
+    let remedy =
+      "correct the file, or write the kubeconfig to a file of its own: kubewright kubeconfig > "
+      + "\(name).conf"
+    let all = try Self.read(try present(file), path: file, remedy: remedy)
+    let own = try Self.read(kubeconfig.revealText(), path: file, remedy: remedy)
+    let entries = entries(all, own)
+    let name = entries.present(name) ?? entries.free(name)
+    let text = try Self.text(of: merged(all, own, name: name), path: file, remedy: remedy)
     do {
       try FileManager.default.createDirectory(
         atPath: folder(of: file),
@@ -37,43 +53,43 @@ package struct KubeconfigFile: Sendable {
       )
     }
     try AtomicFile.write(Array(text.utf8), to: file)
+    return name
   }
 
   /// Removes the cluster, the user and the context that `add` made of `kubeconfig`.
   ///
-  /// A cluster with the same name and another certificate authority stays.
-  ///
-  /// - Returns: whether the cluster was there.
+  /// - Returns: their name; nil if the cluster was not there.
   /// - Throws: `Failure` if the file cannot be understood or written. It is unchanged then.
-  package func remove(_ kubeconfig: Sensitive, as name: String) throws -> Bool {
-    let file = target
+  package func remove(_ kubeconfig: Sensitive, as name: String) throws -> String? {
+    let file = Self.resolved(path)
     let remedy = "run `kubectl config delete-context \(name)`"
     var all = try Self.read(try present(file), path: file, remedy: remedy)
     let own = try Self.read(kubeconfig.revealText(), path: file, remedy: remedy)
-    func isNamed(_ entry: YAMLNode) -> Bool { entry["name"]?.text == name }
-    let cluster = all["clusters"]?.items.first(where: isNamed)?["cluster"]
-    let authority = "certificate-authority-data"
-    guard let found = cluster?[authority]?.text,
-      found == own["clusters"]?.items.first?["cluster"]?[authority]?.text
-    else { return false }
-    // People may have given the name to a context of another cluster.
-    func isOurs(_ entry: YAMLNode) -> Bool {
-      isNamed(entry) && (entry["context"]?["cluster"]?.text ?? name) == name
-    }
-    if all["current-context"]?.text == name, all["contexts"]?.items.contains(where: isOurs) == true
-    {
-      all["current-context"] = nil
-    }
+    guard let name = entries(all, own).present(name),
+      all["clusters"]?.items.contains(where: { $0["name"]?.text == name }) == true
+    else { return nil }
+    if all["current-context"]?.text == name { all["current-context"] = nil }
     for list in ["clusters", "users", "contexts"] {
       guard let items = all[list]?.items else { continue }
-      all[list]?.content = .sequence(items.filter { !isOurs($0) })
+      all[list]?.content = .sequence(items.filter { $0["name"]?.text != name })
     }
     try AtomicFile.write(Array(try Self.text(of: all, path: file, remedy: remedy).utf8), to: file)
-    return true
+    return name
   }
 
-  /// The file itself, or the target of a symbolic link, which stays a link.
-  private var target: String {
+  private func entries(_ all: YAMLNode, _ own: YAMLNode) -> KubeconfigEntries {
+    // A file that kubectl cannot read has no clusters to hide.
+    let rest = others.compactMap { try? Self.read(try present($0), path: $0, remedy: "") }
+    return KubeconfigEntries(files: [all] + rest, cluster: cluster(of: own))
+  }
+
+  private func cluster(of own: YAMLNode) -> YAMLNode {
+    let cluster = own["clusters"]?.items.first?["cluster"] ?? YAMLNode(content: .mapping([]))
+    return KubeconfigEntries.marked(cluster, state: state)
+  }
+
+  /// The path without symbolic links, so that a link stays one; unchanged if it does not exist.
+  private static func resolved(_ path: String) -> String {
     let target = realpath(path, nil)
     defer { free(target) }
     return target.map { String(cString: $0) } ?? path
@@ -100,22 +116,13 @@ package struct KubeconfigFile: Sendable {
   }
 
   /// Returns the kubeconfig `present` with the cluster of `new` added.
-  static func merged(
-    _ present: String,
-    _ new: String,
-    name: String,
-    path: String
-  ) throws -> String {
-    let remedy =
-      "correct the file, or write the kubeconfig to a file of its own: kubewright kubeconfig > "
-      + "\(name).conf"
-    var all = try read(present, path: path, remedy: remedy)
-    let added = try read(new, path: path, remedy: remedy)
+  private func merged(_ present: YAMLNode, _ new: YAMLNode, name: String) -> YAMLNode {
+    var all = present
     if all["apiVersion"] == nil { all["apiVersion"] = .text("v1") }
     if all["kind"] == nil { all["kind"] = .text("Config") }
-    for (list, key) in [("clusters", "cluster"), ("users", "user")] {
-      guard let value = added[list]?.items.first?[key] else { continue }
-      all[list] = all[list].replacing(name, key: key, value)
+    all["clusters"] = all["clusters"].replacing(name, key: "cluster", cluster(of: new))
+    if let user = new["users"]?.items.first?["user"] {
+      all["users"] = all["users"].replacing(name, key: "user", user)
     }
     // People set the namespace of a context.
     var context =
@@ -125,7 +132,7 @@ package struct KubeconfigFile: Sendable {
     context["user"] = .text(name)
     all["contexts"] = all["contexts"].replacing(name, key: "context", context)
     all["current-context"] = .text(name)
-    return try text(of: all, path: path, remedy: remedy)
+    return all
   }
 
   private static func read(_ text: String, path: String, remedy: String) throws -> YAMLNode {

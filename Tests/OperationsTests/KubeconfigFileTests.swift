@@ -40,17 +40,20 @@ import Values
       atPath: folder.path + "/config",
       withDestinationPath: "real"
     )
-    let file = KubeconfigFile(environment: ["KUBECONFIG": "\(folder.path)/config:/elsewhere"])
-    try file.add(Self.kubeconfig("first"), as: "new")
-    try file.add(Self.kubeconfig("second"), as: "new")
+    let file = KubeconfigFile(
+      environment: ["KUBECONFIG": "\(folder.path)/config:/elsewhere"],
+      state: "/state"
+    )
+    #expect(try file.add(Self.kubeconfig("first"), as: "new") == "new-2")
+    #expect(try file.add(Self.kubeconfig("second"), as: "new") == "new-2")
     let text = try folder.text(of: "real")
     for kept in [
       "https://old:6443", "keep-me", "namespace: shop", "https://second:6443",
-      "current-context: new",
+      "current-context: new-2", "cluster: renamed",
     ] {
       #expect(text.contains(kept), "\(kept)")
     }
-    #expect(!text.contains("https://first:6443") && !text.contains("renamed"))
+    #expect(!text.contains("https://first:6443"))
   }
 
   @Test(arguments: [true, false])
@@ -58,25 +61,82 @@ import Values
     let folder = try Scratch()
     defer { folder.remove() }
     try folder.write(Self.other, to: "config")
-    let file = KubeconfigFile(environment: ["KUBECONFIG": "\(folder.path)/config"])
-    #expect(try file.remove(Self.kubeconfig("a"), as: "new") == false)
+    let file = KubeconfigFile(environment: ["KUBECONFIG": "\(folder.path)/config"], state: "/state")
+    #expect(try file.remove(Self.kubeconfig("a"), as: "new") == nil)
     #expect(try folder.text(of: "config") == Self.other)
-    try file.add(Self.kubeconfig("a", authority: isOurs ? "CA" : "THEIRS"), as: "new")
+    _ = try file.add(Self.kubeconfig("a", authority: isOurs ? "CA" : "THEIRS"), as: "new")
     let before = try folder.text(of: "config")
-    #expect(try file.remove(Self.kubeconfig("b"), as: "new") == isOurs)
+    #expect(try file.remove(Self.kubeconfig("b"), as: "new") == (isOurs ? "new-2" : nil))
     let text = try folder.text(of: "config")
     if isOurs {
-      #expect(!text.contains("new") && !text.contains("current-context"))
+      #expect(!text.contains("new-2") && !text.contains("current-context"))
       #expect(text.contains("https://old:6443") && text.contains("keep-me"))
     } else {
       #expect(text == before)
     }
   }
 
+  /// Each file uses the name `new` for something of another cluster.
+  @Test(
+    arguments: [
+      "clusters: [{name: new, cluster: {server: 'https://a:6443'}}]",
+      "users: [{name: new, user: {token: theirs}}]",
+      "contexts: [{name: new, context: {cluster: old, user: old}}]",
+      "contexts: [{name: old, context: {cluster: new, user: old}}]",
+      "contexts: [{name: old, context: {cluster: old, user: new}}]",
+    ],
+    ["first", "second"]
+  )
+  func aNamesakeStays(content: String, place: String) throws {
+    let folder = try Scratch()
+    try folder.write(content, to: place)
+    let paths = "\(folder.path)/first:\(folder.path)/second"
+    let file = KubeconfigFile(environment: ["KUBECONFIG": paths], state: "/state")
+    for _ in 1...2 { #expect(try file.add(Self.kubeconfig("a"), as: "new") == "new-2") }
+    #expect(try file.remove(Self.kubeconfig("a"), as: "new") == "new-2")
+    // The first file is written again, in another style.
+    #expect(try folder.text(of: place).filter(\.isLetter).contains(content.filter(\.isLetter)))
+  }
+
+  /// The first cluster has the address a, the CA A and the state folder /a.
+  @Test(arguments: [
+    ("b", "A", "/a", "new"), ("a", "B", "/a", "new"), ("a", "A", "/b", "new"),
+    ("b", "A-----END CERTIFICATE-----\nB", "/a", "new"), ("b", "A", "/b", "new-2"),
+    ("a", "B", "/b", "new-2"), ("b", "B", "/a", "new-2"),
+  ])
+  func aClusterIsRecognizedAfterOneChange(server: String, ca: String, state: String, name: String)
+    throws
+  {
+    let folder = try Scratch()
+    _ = try KubeconfigFile(environment: ["HOME": folder.path], state: "/a")
+      .add(Self.kubeconfig("a", authority: "A"), as: "new")
+    let file = KubeconfigFile(environment: ["HOME": folder.path], state: state)
+    #expect(try file.add(Self.kubeconfig(server, authority: ca), as: "new") == name)
+  }
+
+  @Test func anEntryOfAnEarlierVersionIsReplacedAndKeepsItsNamespace() throws {
+    let folder = try Scratch()
+    try folder.write(
+      """
+      clusters: [{name: new, cluster: {server: "https://a:6443", certificate-authority-data: Q0E=}}]
+      contexts: [{name: new, context: {cluster: new, user: new, namespace: shop}}]
+      users: [{name: new, user: {token: former}}]
+      """,
+      to: ".kube/config"
+    )
+    let file = KubeconfigFile(environment: ["HOME": folder.path], state: "/state")
+    #expect(try file.add(Self.kubeconfig("b"), as: "new") == "new")
+    let text = try folder.text(of: ".kube/config")
+    #expect(text.contains("namespace: shop") && !text.contains("former"))
+  }
+
   @Test func aMissingFileIsCreatedForItsOwner() throws {
     let folder = try Scratch()
     defer { folder.remove() }
-    try KubeconfigFile(environment: ["HOME": folder.path]).add(Self.kubeconfig("a"), as: "new")
+    _ = try KubeconfigFile(environment: ["HOME": folder.path], state: "/state").add(
+      Self.kubeconfig("a"),
+      as: "new"
+    )
     let attributes = try FileManager.default.attributesOfItem(atPath: folder.path + "/.kube/config")
     #expect(attributes[.posixPermissions] as? Int == 0o600)
   }
@@ -86,7 +146,7 @@ import Values
     let folder = try Scratch()
     defer { folder.remove() }
     try folder.write(content, to: "config")
-    let file = KubeconfigFile(environment: ["KUBECONFIG": "\(folder.path)/config"])
+    let file = KubeconfigFile(environment: ["KUBECONFIG": "\(folder.path)/config"], state: "/state")
     #expect(throws: Failure.self) { try file.add(Self.kubeconfig("a"), as: "new") }
     #expect(try folder.text(of: "config") == content)
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Engine
 import FoundationEssentials
 import Operations
 import Spec
@@ -24,7 +25,7 @@ struct KubeconfigCommand: ConsoleCommand {
   @Flag(
     help: """
       Add the cluster to the file that kubectl uses ($KUBECONFIG or ~/.kube/config), and make it \
-      the current context. Other clusters stay.
+      the current context. Other clusters stay: if one has the same name, this one becomes NAME-2.
       """
   )
   var merge = false
@@ -33,9 +34,11 @@ struct KubeconfigCommand: ConsoleCommand {
     try await arguments.spec.session(console, needsRelease: false) { session in
       let kubeconfig = try await KubeconfigOperation(session).run()
       guard merge else { return await console.out(kubeconfig.revealText()) }
-      let file = KubeconfigFile(environment: ProcessInfo.processInfo.environment)
-      try file.add(kubeconfig, as: session.cluster.name)
-      await console.say("\(file.path): the current context is \(session.cluster.name)")
+      let environment = ProcessInfo.processInfo.environment
+      let file = KubeconfigFile(environment: environment, state: session.state.path)
+      let name = try file.add(kubeconfig, as: session.cluster.name)
+      let why = name == session.cluster.name ? "" : ", because \(session.cluster.name) was taken"
+      await console.say("\(file.path): the current context is \(name)\(why)")
     }
   }
 }

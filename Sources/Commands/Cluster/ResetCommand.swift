@@ -52,15 +52,16 @@ struct ResetCommand: ConsoleCommand {
         guard let hosts = try await operation.run() else { throw Declined() }
         let name = session.cluster.name
         let kubeconfig = forget ? session.state.savedKubeconfig : nil
+        let environment = ProcessInfo.processInfo.environment
+        let file = KubeconfigFile(environment: environment, state: session.state.path)
         if forget { try session.state.remove() }
         await console.out(
           hosts.isEmpty
             ? "Nothing to remove: \(name) is not on these hosts."
             : "Removed \(name) from \(hosts.joined(separator: ", "))."
         )
-        let file = KubeconfigFile(environment: ProcessInfo.processInfo.environment)
-        if let kubeconfig, try file.remove(kubeconfig, as: name) {
-          await console.say("\(file.path): removed the context \(name)")
+        if let kubeconfig, let context = try file.remove(kubeconfig, as: name) {
+          await console.say("\(file.path): removed the context \(context)")
         }
       }
     }

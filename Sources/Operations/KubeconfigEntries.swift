@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import FoundationEssentials
+import YAML
+
+/// Tells which entries of kubectl's files belong to one cluster, and which name it can have there.
+struct KubeconfigEntries {
+  /// The name of the extension in which a cluster's entry records its state folder.
+  private static let mark = "kubewright"
+
+  private let files: [YAMLNode]
+  /// The names that stand for this cluster in all files.
+  private let own: Set<String>
+
+  /// `cluster` is the entry that the cluster gets, with `marked`.
+  init(files: [YAMLNode], cluster: YAMLNode) {
+    self.files = files
+    let entries = files.flatMap { $0["clusters"]?.items ?? [] }
+    let others = entries.filter { !Self.isSame($0["cluster"], as: cluster) }
+    own = Set(entries.compactMap { $0["name"]?.text })
+      .subtracting(others.compactMap { $0["name"]?.text })
+  }
+
+  /// Returns the entry of a cluster with the path of its state folder.
+  static func marked(_ cluster: YAMLNode, state: String) -> YAMLNode {
+    let details = YAMLNode(content: .mapping([YAMLEntry("state", .text(state))]))
+    let entry = [YAMLEntry("name", .text(mark)), YAMLEntry("extension", details)]
+    var cluster = cluster
+    cluster["extensions"] = YAMLNode(content: .sequence([YAMLNode(content: .mapping(entry))]))
+    return cluster
+  }
+
+  /// Returns the name that the cluster has already: `name`, `name-2`, `name-3`, and so on.
+  func present(_ name: String) -> String? {
+    own.filter {
+      $0 == name || $0.hasPrefix("\(name)-") && Int($0.dropFirst(name.count + 1)) != nil
+    }
+    .filter { !isUsedByOthers($0) }.min()
+  }
+
+  /// Returns the first of these names that no entry has or refers to.
+  func free(_ name: String) -> String {
+    let taken = Set(["clusters", "users"].flatMap(entries).compactMap { $0["name"]?.text })
+    var (candidate, number) = (name, 1)
+    while taken.contains(candidate) || isUsedByOthers(candidate) {
+      number += 1
+      candidate = "\(name)-\(number)"
+    }
+    return candidate
+  }
+
+  /// Whether a context of another cluster has this name, or refers to it.
+  private func isUsedByOthers(_ name: String) -> Bool {
+    entries("contexts").contains { entry in
+      let cluster = entry["context"]?["cluster"]?.text
+      return !own.contains(cluster ?? "")
+        && [entry["name"]?.text, cluster, entry["context"]?["user"]?.text].contains(name)
+    }
+  }
+
+  private func entries(_ list: String) -> [YAMLNode] { files.flatMap { $0[list]?.items ?? [] } }
+
+  /// Two of the CA, the address and the state folder must agree, because each can change or be
+  /// shared: a restored copy has the same CA, and two sites may have the same private address.
+  ///
+  /// For an entry without a state folder, the CA decides.
+  private static func isSame(_ found: YAMLNode?, as cluster: YAMLNode) -> Bool {
+    guard let found else { return false }
+    let sharesCA = !authorities(of: found).isDisjoint(with: authorities(of: cluster))
+    guard let folder = state(of: found) else { return sharesCA }
+    let sameServer = found["server"]?.text == cluster["server"]?.text
+    return [sharesCA, sameServer, folder == state(of: cluster)].count { $0 } >= 2
+  }
+
+  private static func state(of cluster: YAMLNode) -> String? {
+    cluster["extensions"]?.items.first { $0["name"]?.text == mark }?["extension"]?["state"]?.text
+  }
+
+  /// There are two while a CA is being replaced.
+  private static func authorities(of cluster: YAMLNode) -> Set<Substring> {
+    let data = Data(base64Encoded: cluster["certificate-authority-data"]?.text ?? "") ?? Data()
+    let text = String(decoding: data, as: UTF8.self).filter { !$0.isWhitespace }
+    return Set(text.split(separator: "-----ENDCERTIFICATE-----"))
+  }
+}
