@@ -22,16 +22,19 @@ package struct RenderOperation: Sendable {
   /// Writes the script that changes each host, and its files unless `isScriptOnly`.
   ///
   /// `facts` are used for hosts whose facts are not recorded; without them these hosts are contacted.
-  /// New keys are kept in the state folder, so that `up` uses the same.
+  /// If the state folder has the cluster's keys, it also keeps new ones for `up`.
   ///
-  /// - Returns: the number of hosts.
+  /// - Returns: the number of hosts, and whether the CAs were made for this output only.
   /// - Throws: `Failure` if something cannot be rendered or written.
-  package func run(facts: HostFacts?, isScriptOnly: Bool) async throws -> Int {
+  package func run(facts: HostFacts?, isScriptOnly: Bool) async throws -> (
+    hosts: Int, hasSampleKeys: Bool
+  ) {
     let (controlPlane, contexts) = try await session.surveyor.draft(given: facts)
     _ = try await contexts.concurrentMap { try render($0, isScriptOnly: isScriptOnly) }
-    // A failed run leaves no keys of a cluster that does not exist.
-    try controlPlane.save(in: session.state)
-    return contexts.count
+    // The cluster may exist, with its keys on another machine.
+    let hasSampleKeys = controlPlane.authority != nil && !session.state.hasAuthorities
+    if !hasSampleKeys { try controlPlane.save(in: session.state) }
+    return (contexts.count, hasSampleKeys)
   }
 
   private func render(_ context: HostContext, isScriptOnly: Bool) throws {

@@ -12,7 +12,8 @@ struct RenderCommand: ConsoleCommand {
     discussion: """
       DIR/hosts/NAME/rootfs has the files as on the host, and DIR/hosts/NAME/apply.sh is the script \
       that up would send. Facts about the hosts come from the state folder, where up records them, \
-      from --facts, or else from the hosts.
+      from --facts, or else from the hosts. The output holds secrets. If the state folder has no \
+      keys yet, those in the output are samples, and are not kept.
 
       With --format cloud-init, DIR/hosts/NAME/user-data makes EC2 instances workers of an EKS \
       cluster: at every boot, they run `kubewright up` for themselves. They fetch the static program \
@@ -63,8 +64,14 @@ struct RenderCommand: ConsoleCommand {
   private func render(_ session: ClusterSession, _ console: Console) async throws {
     let operation = RenderOperation(session, to: output)
     guard format == .cloudInit else {
-      let hosts = try await operation.run(facts: facts.read(), isScriptOnly: format == .script)
-      return await console.out("\(output)/hosts: \(counted(hosts, "host"))")
+      let result = try await operation.run(facts: facts.read(), isScriptOnly: format == .script)
+      await console.say("warning: \(output)/hosts holds secrets: do not commit or publish it")
+      if result.hasSampleKeys {
+        await console.say(
+          "\(session.state.path) has no keys, so those in the output are samples: `up` uses others"
+        )
+      }
+      return await console.out("\(output)/hosts: \(counted(result.hosts, "host"))")
     }
     for (host, text) in try await UserDataOperation(session).run(program, facts: facts.read()) {
       let path = try operation.write(Array(text.utf8), "user-data", of: host, mode: 0o600)

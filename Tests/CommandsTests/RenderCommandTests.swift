@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Facts
+import FoundationEssentials
+import TestSupport
+import Testing
+
+@Suite struct RenderCommandTests {
+  /// The folder has etcd 3.6 without etcdutl, which only restores need.
+  @Test func aFreshCheckoutGetsNoKeys() async throws {
+    let kubewright = try Program()
+    let place = kubewright.folder
+    try place.write(
+      """
+      apiVersion: kubewright/v1alpha1
+      kind: Cluster
+      metadata: {name: one}
+      spec:
+        kubernetes: {version: v1.34.3}
+        artifacts: {sources: [{folder: programs}]}
+        hosts: [{name: a, nodeIP: 10.0.0.1, roles: [etcd, control-plane, worker]}]
+
+      """,
+      to: "cluster.yaml"
+    )
+    // The header of a binary for amd64.
+    let header: [UInt8] =
+      [0x7f, 0x45, 0x4c, 0x46, 2, 1] + Array(repeating: 0, count: 12) + [62, 0]
+    let programs = [
+      "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy",
+      "etcd", "etcdctl", "bridge", "host-local", "loopback", "portmap",
+    ]
+    for name in programs { try place.write(header, to: "programs/\(name)") }
+    try place.write(Array(try JSONEncoder().encode(HostFacts(hostname: "a"))), to: "facts.json")
+    let outcome = try await kubewright(
+      "render",
+      "--facts",
+      "facts.json",
+      "-o",
+      "out",
+      environment: ["XDG_CACHE_HOME": "\(place.path)/cache"]
+    )
+    try #require(outcome.code == 0, "\(outcome.errors)")
+    #expect(outcome.errors.contains("holds secrets") && outcome.errors.contains("are samples"))
+    let kept = try FileManager.default.subpathsOfDirectory(atPath: "\(place.path)/.kubewright/one")
+    #expect(Set(kept).isSubset(of: ["facts", "lock"]), "\(kept)")
+    #expect(outcome.errors.contains("`restore` needs etcdutl"))
+    #expect(try place.text(of: "out/hosts/a/apply.sh").contains("kubewright-etcd-snapshot"))
+  }
+}
