@@ -16,6 +16,15 @@ package struct EtcdSnapshotFile: Sendable {
   private static let digestSize = 32
   private static let pieceSize = 1 << 20
 
+  /// Whether the file begins like a database of etcd, complete or not.
+  ///
+  /// Source: bbolt's `magic`, which follows the 16 bytes of the first page's header.
+  /// - Throws: `Errno` if it cannot be read.
+  package func isDatabase() throws -> Bool {
+    let file = try FileDescriptor.open(path, .readOnly, options: [.closeOnExec, .nonBlocking])
+    return try file.closeAfter { try Self.read(4, at: 16, of: file) == [0xED, 0xDA, 0x0C, 0xED] }
+  }
+
   /// Returns the digest of the whole file; nil if the snapshot is not complete.
   /// - Throws: `Errno` if it cannot be read.
   package func digest() throws -> Digest? {

@@ -81,11 +81,25 @@ package struct EtcdOperation: Sendable {
     return lists.values.flatMap(\.self).sorted { ($0.path, $1.host) > ($1.path, $0.host) }
   }
 
-  /// Makes a snapshot on every member's host.
+  /// Makes a snapshot on every member's host, and copies it as the spec says.
   package func save() async throws {
-    let command = Shell.command(EtcdSnapshots.command(session.cluster.etcd.snapshots))
+    let spec = session.cluster.etcd.snapshots
+    let command = Shell.command([EtcdSnapshots.script, "\(max(1, spec.keep))"])
     _ = try await session.fleet.all(of: hosts) { member in
-      try await run("\(command)\n", on: member)
+      let output = try await run("\(command)\n", on: member)
+      guard spec.copy != nil else { return }
+      let path = String(output.prefix { !$0.isNewline })
+      let what = "saved etcd in \(TerminalText.escape(path)), but did not copy it"
+      _ = try await member.run(
+        "[ -x \(EtcdSnapshots.copyScript) ]\n",
+        or: what,
+        remedy: "the host does not have etcd.snapshots.copy yet: run `kubewright up`"
+      )
+      _ = try await member.run(
+        Shell.command([EtcdSnapshots.copyScript, path]) + "\n",
+        or: what,
+        remedy: "correct etcd.snapshots.copy, then run `kubewright up`"
+      )
     }
   }
 

@@ -9,8 +9,10 @@ package final class FileLock: Sendable {
   private let descriptor: Int32
 
   /// Returns nil if another process holds the lock.
+  ///
+  /// With `isReadOnly` the file must exist, and may be on a read-only file system.
   /// - Throws: `Failure` (`state`) if the file cannot be opened or locked.
-  package init?(_ path: String) throws(Failure) {
+  package init?(_ path: String, isReadOnly: Bool = false) throws(Failure) {
     func failure() -> Failure {
       Failure(
         .state,
@@ -19,7 +21,7 @@ package final class FileLock: Sendable {
         remedy: "correct the permissions of its folder"
       )
     }
-    descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
+    descriptor = open(path, (isReadOnly ? O_RDONLY : O_RDWR | O_CREAT) | O_CLOEXEC, 0o600)
     guard descriptor >= 0 else { throw failure() }
     guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
       guard errno == EWOULDBLOCK || errno == EINTR else { throw failure() }

@@ -9,49 +9,10 @@ import PKI
 import Spec
 import TestSupport
 import Testing
-import Transport
 import Values
 
 /// The state that operators share, on a control plane that may be hostile.
 @Suite struct SharedStateTests {
-  /// A host whose folder /var/lib/kubewright is another one.
-  private struct Host: Transport {
-    let host = "one"
-    let folder: String
-
-    private func here(_ text: String) -> String {
-      text.replacing("/var/lib/kubewright", with: folder)
-    }
-
-    func run(
-      script: String,
-      deadline: Duration,
-      onLine: @Sendable (String) async -> Void
-    ) async throws -> ScriptResult {
-      let result = try await Command.run("sh", "-c", here(script))
-      return ScriptResult(
-        exitCode: result.exitCode,
-        standardOutput: result.output,
-        standardError: result.error
-      )
-    }
-
-    func upload(
-      file: String,
-      to path: String,
-      digest: Digest,
-      mode: FileMode,
-      onProgress: @Sendable (Int) async -> Void
-    ) async throws {
-      try FileManager.default.copyItem(atPath: file, toPath: here(path))
-    }
-
-    func forward(to address: String, port: Int) async throws -> Int { port }
-    func privateForward(to address: String, port: Int) async throws -> String? { nil }
-
-    func close() async {}
-  }
-
   private static let passphrase = Sensitive("correct horse")
 
   private let scratch: Scratch
@@ -85,7 +46,7 @@ import Values
     _ body: (ClusterSession) async throws -> Result
   ) async throws -> Result {
     try scratch.write("", to: "\(person)/cluster.yaml")
-    let host = Host(folder: "\(scratch.path)/host")
+    let host = FolderHost(moved: ["/var/lib/kubewright"], folder: "\(scratch.path)/host")
     return try await ClusterSession.with(
       cluster,
       state: state(of: person),

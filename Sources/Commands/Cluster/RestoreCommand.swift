@@ -6,7 +6,6 @@ import FoundationEssentials
 import Operations
 import Platform
 import Spec
-import Values
 
 struct RestoreCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
@@ -70,14 +69,7 @@ struct RestoreCommand: ConsoleCommand {
     guard let backup else {
       return try await restore(.host(from ?? "", snapshot: snapshot), console)
     }
-    guard access(backup, R_OK) == 0 else {
-      throw Failure(
-        .invalidInput,
-        "cannot read the backup \(backup)",
-        why: String(cString: strerror(errno)),
-        remedy: "name the file that `kubewright backup` wrote"
-      )
-    }
+    try ClusterBackup(backup).requireFile()
     let secret = try passphrase.existing()
     try await SecretFolder.with(besideSpec: spec.path) { folder in
       try await ClusterBackup(backup).unpack(into: folder, passphrase: secret)

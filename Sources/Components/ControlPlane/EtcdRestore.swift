@@ -26,6 +26,11 @@ package enum EtcdRestore {
   /// A script for each member after a restore: the next one begins anew.
   package static let end = "rm -f \(aside)\n"
 
+  /// The path of the program that makes a member's data from a snapshot.
+  package static func tool(of cluster: ClusterSpec) -> String {
+    "\(Layout.binaries)/\(EtcdSnapshots.restoringTool(of: cluster))"
+  }
+
   /// The database of a host's own member, after `setAside`.
   package static func database(stamp: String) -> String {
     "\(Layout.etcdData)/replaced-\(stamp)/snap/db"
@@ -39,8 +44,7 @@ package enum EtcdRestore {
     stamp: String
   ) -> String {
     let words = [
-      "restore_etcd", "\(Layout.binaries)/\(EtcdSnapshots.restoringTool(of: cluster))", snapshot,
-      host.name,
+      "restore_etcd", tool(of: cluster), snapshot, host.name,
       Etcd.peerURL(of: host), "\(cluster.name)-\(stamp)",
     ]
     return Shell.library(PackageResources.etcd_restore_sh) + "\n" + Shell.command(words) + "\n"

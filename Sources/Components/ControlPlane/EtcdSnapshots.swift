@@ -12,12 +12,13 @@ package enum EtcdSnapshots: Component {
   package static let script = "/usr/local/libexec/kubewright-etcd-snapshot"
   /// Runs `script` at intervals.
   package static let service = "kubewright-etcd-snapshot.service"
-  private static let copyScript = "/etc/etcd/copy-snapshot"
+  /// Runs `etcd.snapshots.copy` of the spec.
+  package static let copyScript = "/etc/etcd/copy-snapshot"
 
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
     // Folders of binaries from before this feature do not have etcdctl.
     guard context.isEtcd, context.binaries["etcdctl"] != nil else { return [] }
-    let programs = try tools(of: context.cluster).map {
+    let programs = try tools(of: context.cluster).filter { context.binaries[$0] != nil }.map {
       try context.binary($0, reason: "Saves and restores snapshots of etcd.")
     }
     let spec = context.cluster.etcd.snapshots
@@ -66,7 +67,7 @@ package enum EtcdSnapshots: Component {
   }
 
   /// The command that makes a snapshot now, and copies it as the spec says.
-  package static func command(_ spec: SnapshotSpec) -> [String] {
+  private static func command(_ spec: SnapshotSpec) -> [String] {
     [script, String(max(1, spec.keep))] + (spec.copy == nil ? [] : [copyScript])
   }
 

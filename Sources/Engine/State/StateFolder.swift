@@ -143,9 +143,9 @@ package struct StateFolder: Sendable {
 
   /// Locks the cluster against other runs until the lock is released.
   /// - Throws: `Failure` (`locked`) immediately if another run holds the lock.
-  package func lock() throws -> FileLock {
-    try create()
-    guard let lock = try FileLock(path + "/lock") else {
+  package func lock(isReadOnly: Bool = false) throws -> FileLock {
+    if !isReadOnly { try create() }
+    guard let lock = try FileLock(path + "/lock", isReadOnly: isReadOnly) else {
       throw Failure(
         .locked,
         "another run is changing this cluster",
@@ -157,11 +157,17 @@ package struct StateFolder: Sendable {
   }
 
   /// Runs `body` with the cluster locked.
+  ///
+  /// If `body` only reads the folder, the folder may be read-only.
   /// - Throws: the errors of `lock` and `body`.
   package func locked<Result: Sendable>(
+    onlyReads: Bool = false,
     _ body: () async throws -> Result
   ) async throws -> Result {
-    let lock = try lock()
+    let isReadOnly = onlyReads && exists && access(path, W_OK) != 0
+    // Every run that can write here creates the file first.
+    if isReadOnly, access(path + "/lock", F_OK) != 0 { return try await body() }
+    let lock = try lock(isReadOnly: isReadOnly)
     defer { withExtendedLifetime(lock) {} }
     return try await body()
   }

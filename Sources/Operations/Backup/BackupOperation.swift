@@ -28,7 +28,7 @@ package struct BackupOperation: Sendable {
     // Old keys cannot read the secrets in the new data.
     try await SharedState(session).requireNewest()
     try await session.surveyor.requireUsedKeys()
-    try await session.state.locked {
+    try await session.state.locked(onlyReads: true) {
       try await SecretFolder.with(besideSpec: spec) { folder in
         try FileManager.default.copyItem(
           atPath: spec,

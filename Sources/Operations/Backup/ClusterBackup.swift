@@ -34,6 +34,27 @@ package struct ClusterBackup: Sendable {
     try file.write(archive, passphrase: passphrase)
   }
 
+  /// Checks for what people name by mistake, before they are asked for a passphrase.
+  /// - Throws: `Failure` (`invalidInput`) if it cannot be read, is a folder or is a snapshot.
+  package func requireFile() throws {
+    let path = file.path
+    let remedy = "name the file that `kubewright backup` wrote"
+    var isFolder = false
+    guard access(path, R_OK) == 0 else {
+      let why = String(cString: strerror(errno))
+      throw Failure(.invalidInput, "cannot read the backup \(path)", why: why, remedy: remedy)
+    }
+    if FileManager.default.fileExists(atPath: path, isDirectory: &isFolder), isFolder {
+      throw Failure(.invalidInput, "'\(path)' is a folder", remedy: remedy)
+    }
+    guard (try? EtcdSnapshotFile(path).isDatabase()) == true else { return }
+    throw Failure(
+      .invalidInput,
+      "\(path) is a snapshot of etcd, not a backup",
+      remedy: "put it on a host of etcd, and run `kubewright restore --from HOST --snapshot PATH`"
+    )
+  }
+
   /// Unpacks it into the new folder `folder`.
   /// - Throws: `Failure` (`invalidInput`) if the passphrase is wrong, or the file is damaged.
   package func unpack(into folder: String, passphrase: Sensitive) async throws {
@@ -137,41 +158,5 @@ package struct ClusterBackup: Sendable {
     guard outcome.exitCode == 0 else {
       throw Failure(.state, "tar failed", why: outcome.error, remedy: "free some disk space")
     }
-  }
-}
-
-/// A folder that only this user can read, for secrets on their way.
-package enum SecretFolder {
-  /// Runs `body` with the absolute path of an empty folder beside the state of the spec's cluster, and
-  /// removes it.
-  package static func with<Result>(
-    besideSpec spec: String,
-    _ body: (String) async throws -> Result
-  ) async throws -> Result {
-    try await with(beside: StateFolder(besideSpec: spec, cluster: "any"), body)
-  }
-
-  static func with<Result>(
-    beside state: StateFolder,
-    _ body: (String) async throws -> Result
-  ) async throws -> Result {
-    var parent = String(state.path[..<(state.path.lastIndex(of: "/") ?? state.path.startIndex)])
-    if !parent.hasPrefix("/") {
-      parent = "\(FileManager.default.currentDirectoryPath)/\(parent)"
-    }
-    let folder = "\(parent)/.work-\(getpid())"
-    try? FileManager.default.removeItem(atPath: folder)
-    for path in [parent, folder] where mkdir(path, 0o700) != 0 {
-      guard errno == EEXIST, path == parent else {
-        throw Failure(
-          .state,
-          "cannot create \(path)",
-          why: String(cString: strerror(errno)),
-          remedy: "make the spec's folder writable"
-        )
-      }
-    }
-    defer { try? FileManager.default.removeItem(atPath: folder) }
-    return try await body(folder)
   }
 }

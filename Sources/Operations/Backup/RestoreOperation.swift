@@ -55,7 +55,7 @@ package struct RestoreOperation: Sendable {
     try await session.state.locked {
       try await prepareState()
       let first = try firstMember()
-      try await requireOwnHosts()
+      try await requireTool(on: first, try await requireOwnHosts())
       try await requireSnapshot(on: first)
       // The data names hosts of the past, which may run the original cluster.
       try session.state.record(knownHosts: cluster.hosts.compactMap(KnownHost.init))
@@ -135,8 +135,8 @@ package struct RestoreOperation: Sendable {
   // MARK: The hosts
 
   /// Checks that no host belongs to another cluster, and all else that could end the restore after the
-  /// cluster has stopped.
-  private func requireOwnHosts() async throws {
+  /// cluster has stopped; returns their facts.
+  private func requireOwnHosts() async throws -> [String: HostFacts] {
     let facts = try await session.surveyor.probeAvailable().found.mapValues(\.facts)
     let foreign = cluster.hosts.filter { host in
       facts[host.name]?.manifestCluster.map { $0 != cluster.name } == true
@@ -149,13 +149,29 @@ package struct RestoreOperation: Sendable {
       )
     }
     try session.surveyor.requireNewestState(facts)
-    _ = try RegistryFiles(readFor: cluster.registries)
     let faults = Preflight.faults(cluster: cluster, facts: facts, instanceProblems: [:])
     guard faults.isEmpty else { throw Failures(faults) }
     let keys = try await session.surveyor.recordedControlPlane()
     if let ca = keys.authority, let fault = Preflight.foreignCA(cluster, facts: facts, ca: ca) {
       throw fault
     }
+    return facts
+  }
+
+  /// Checks that a source or the host has the program that restores a snapshot.
+  private func requireTool(on host: HostSpec, _ facts: [String: HostFacts]) async throws {
+    let tool = EtcdSnapshots.restoringTool(of: cluster)
+    let contexts = try await session.surveyor.contexts(
+      try await session.surveyor.recordedControlPlane(),
+      facts: facts.filter { $0.key == host.name },
+      registryFiles: try RegistryFiles(readFor: cluster.registries)
+    )
+    guard contexts.contains(where: { $0.binaries[tool] == nil }) else { return }
+    _ = try await session.fleet[host.name]?.run(
+      "[ -x \(EtcdRestore.tool(of: cluster)) ]\n",
+      or: "cannot restore etcd without \(tool), so nothing was changed",
+      remedy: "add a source that has \(tool) to spec.artifacts.sources"
+    )
   }
 
   private func requireSnapshot(on host: HostSpec) async throws {

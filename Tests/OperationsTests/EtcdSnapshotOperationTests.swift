@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Artifacts
+import Engine
+import Operations
+import Spec
+import TestSupport
+import Testing
+import Values
+
+@Suite struct EtcdSnapshotOperationTests {
+  @Test(
+    arguments: [
+      (nil, "yet: run `kubewright up`"),
+      ("echo the bucket is full >&2; exit 1", "the bucket is full"),
+      ("[ \"$1\" = /snapshots/new.db ]", nil),
+    ] as [(String?, String?)]
+  )
+  func aSnapshotThatIsNotCopiedIsStillSaved(copy: String?, error: String?) async throws {
+    let scratch = try Scratch()
+    let save = "#!/bin/sh\necho '{\"level\":\"info\"}' >&2\necho /snapshots/new.db\n"
+    try scratch.write(save, to: "kubewright-etcd-snapshot", mode: 0o755)
+    if let copy { try scratch.write("#!/bin/sh\n\(copy)\n", to: "copy-snapshot", mode: 0o700) }
+    var cluster = ClusterSpec(
+      name: "demo",
+      kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 3)),
+      controlPlane: ControlPlaneSpec(),
+      hosts: [HostSpec(name: "one", ssh: nil, nodeIP: IPAddress(raw: 1), roles: [.etcd])]
+    )
+    cluster.etcd.snapshots.copy = "true"
+    let host = FolderHost(moved: ["/usr/local/libexec", "/etc/etcd"], folder: scratch.path)
+    do {
+      try await ClusterSession.with(
+        cluster,
+        state: StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "demo"),
+        artifacts: ArtifactStore(cache: scratch.path),
+        needsRelease: false,
+        fleet: { Fleet(members: $0.map { Fleet.Member(spec: $0, transport: host) }) },
+        events: { _ in },
+        artifactEvents: { _ in },
+        { try await EtcdOperation($0).save() }
+      )
+      #expect(error == nil)
+    } catch let failure {
+      let text = "\(failure)"
+      #expect(text.contains("saved etcd in /snapshots/new.db") && !text.contains("level"))
+      #expect(error.map { text.contains($0) } == true, "\(text)")
+    }
+  }
+}
