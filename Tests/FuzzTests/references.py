@@ -180,7 +180,7 @@ def read_yaml(data: bytes) -> str:
         raise Undecided
     try:
         return listed(content(root, 0) for root in yaml.compose_all(data.decode(), yaml.CBaseLoader))
-    except yaml.YAMLError:
+    except (yaml.YAMLError, UnicodeDecodeError):
         raise Undecided from None
 
 
