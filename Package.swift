@@ -290,8 +290,8 @@ let package = Package(
     .testTarget(
       name: "FuzzTests",
       dependencies: [
-        "Values", "Platform", "YAML", "Facts", "EKSJoin", "Resources", "Artifacts", "AWS", "Backup",
-        "TestSupport",
+        "Values", "Platform", "YAML", "Manifests", "Facts", "EKSJoin", "Resources", "Artifacts",
+        "AWS", "Backup", "TestSupport",
       ],
       resources: [.embedInCode("references.py")]
     ),

@@ -40,6 +40,11 @@ enum HostAnswers {
     hosts-template /etc/cloud/templates/hosts.debian.tmpl
     flash-mode 770 88
     managed-instance mi-0123456789abcdef0 eu-west-1
+    uses address 2: eth0 inet 192.0.2.11/24 brd 192.0.2.255 scope global eth0
+    uses route 10.8.0.0/16 via 192.0.2.1 dev eth0
+    pod-resolver 127.0.0.53
+    containerd-root /data/containerd
+    setting net.ipv4.ip_forward=0 /etc/sysctl.conf
     manifest
     kubewright-manifest 1 prod
     unit:etcd.service

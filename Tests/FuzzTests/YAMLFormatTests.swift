@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Manifests
 import Testing
 import Values
 import YAML
@@ -29,15 +30,17 @@ struct YAMLFormatTests {
     "base: &base {a: 1, b: 2}\nmore:\n  <<: [*base, {c: 3}]\n  b: 4\n",
   ]
 
+  private static let words = [
+    "- ", ": ", "? ", "[", "]", "{", "}", ",", "&a ", "*a", "*b", "<<: ", "!", "!!str ", "|",
+    ">", "|+2", "\"", "'", "\\", "\\0", "\\x85", "#", "---\n", "...\n", "\n  ", "null", "0x-",
+  ]
+
   @Test("YAML has the nodes that PyYAML finds, and survives a round trip")
   func yaml() async throws {
     let fuzzer = Fuzzer(
       name: "yaml",
       corpus: Self.corpus.map(\.bytes),
-      words: [
-        "- ", ": ", "? ", "[", "]", "{", "}", ",", "&a ", "*a", "*b", "<<: ", "!", "!!str ", "|",
-        ">", "|+2", "\"", "'", "\\", "\\0", "\\x85", "#", "---\n", "...\n", "\n  ", "null", "0x-",
-      ],
+      words: Self.words,
       hasReference: true
     )
     try await fuzzer.run { input in
@@ -59,6 +62,38 @@ struct YAMLFormatTests {
         )
       }
       return true
+    }
+  }
+
+  @Test("the objects of a manifest are the same when they are read again as JSON")
+  func objects() async throws {
+    let corpus = [
+      """
+      apiVersion: v1
+      kind: ConfigMap
+      metadata: &meta {name: a, namespace: b}
+      data: {<<: *meta, yes: "\\u00e9", 0x10: !!binary YQ==, n: [0644, 1e3, -1_000, on, ~]}
+      ---
+      apiVersion: v1
+      kind: List
+      items:
+      - {apiVersion: apps/v1, kind: Deployment, metadata: {name: c}}
+
+      """,
+      #"""
+      {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "a"}, "b": "\ud83d\ude00\/"}
+      {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "c"}, "d": [1.5e3, null, true]}
+      """#,
+    ]
+    try await Fuzzer(name: "objects", corpus: corpus.map(\.bytes), words: Self.words).run { input in
+      let (objects, faults) = ManifestReader.read(text: input.text, file: "file")
+      try demand(faults.allSatisfy(\.description.isPrintable), "an error has no control characters")
+      for object in objects {
+        let json = String(decoding: object.content.encoded, as: UTF8.self)
+        let again = ManifestReader.read(text: TerminalText.escape(json), file: "file").objects
+        try demand(again.map(\.content) == [object.content], "its JSON has the same content")
+      }
+      return faults.isEmpty && !objects.isEmpty
     }
   }
 
