@@ -191,7 +191,7 @@ extension JoinDiagnosis {
           ? "the node's role needs AmazonEC2ContainerRegistryReadOnly, and the host must reach the"
             + " registry and S3 (by NAT, or by the VPC endpoints ecr.api, ecr.dkr and s3)"
           : "check the image's name, and that the host reaches the registry, its proxy or its mirror"
-            + (isPause ? "; or set another pause image in the runtime's configuration" : "")
+            + (isPause ? "; or run `kubewright up`, which loads this image from an archive" : "")
       )
     }
   }

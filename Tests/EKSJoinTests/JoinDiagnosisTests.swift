@@ -74,7 +74,7 @@ struct JoinDiagnosisTests {
           + " desc = failed to get sandbox image \\\"registry.k8s.io/pause:3.5\\\": unable to pull image"
           + " \\\"registry.k8s.io/pause:3.5\\\": dial tcp: i/o timeout\"",
         "from registry.k8s.io: registry.k8s.io/pause:3.5, which every pod needs",
-        "another pause image"
+        "loads this image from an archive"
       ),
       (
         "E0102 1 remote_image.go:236] \"PullImage from image service failed\" err=\"rpc error: 403 Forbidden\""

@@ -66,7 +66,10 @@ extension Surveyor {
     for architecture in Set(facts.values.map(\.architecture)) {
       let request = cluster.artifactRequest(for: architecture)
       let sources = cluster.artifacts.sources.map(ArtifactSource.init)
-      let stored = try await artifacts.ensure(request, sources: sources, progress: artifactEvents)
+      var stored = try await artifacts.ensure(request, sources: sources, progress: artifactEvents)
+      if stored[.pause] == nil, cluster.takesBuiltInPauseImage(facts) {
+        stored[.pause] = try artifacts.builtInPauseImage(for: request)
+      }
       let images = try await artifacts.images(
         for: architecture,
         release: cluster.kubernetes.version,
