@@ -113,8 +113,9 @@ extension JoinDiagnosis {
   private var agentRemedy: String {
     let file = probe.credentialEnvironment["AWS_SHARED_CREDENTIALS_FILE"] ?? "~/.aws/credentials"
     return
-      "run `systemctl restart amazon-ssm-agent` on the host: while this agent runs, it renews the"
-      + " credentials in \(file). If it does not, see /var/log/amazon/ssm/amazon-ssm-agent.log"
+      "run `systemctl restart amazon-ssm-agent` on the host, or `snap restart amazon-ssm-agent` on"
+      + " Ubuntu: while this agent runs, it renews the credentials in \(file). If it does not, see"
+      + " /var/log/amazon/ssm/amazon-ssm-agent.log"
   }
 
   /// Why a hybrid node does not reach the service that gives it credentials.
@@ -140,6 +141,7 @@ extension JoinDiagnosis {
     if isAuthenticated { return nil }
     if let identity = evidence.identity, !identity.code.isEmpty { return refused(identity) }
     guard evidence.node?.status == 401 else { return otherAnswer }
+    if let otherSTS { return otherSTS }
     if let caller = evidence.identity?.arn { return unmapped(caller) }
     return finding(
       "the cluster does not accept the host's token",
@@ -150,6 +152,18 @@ extension JoinDiagnosis {
       remedy:
         "run `aws sts get-caller-identity` on the host, and map that role in aws-auth or by an access"
         + " entry"
+    )
+  }
+
+  /// Source: kubernetes-sigs/aws-iam-authenticator, pkg/token/token.go, verifySTSHostnameFormat.
+  private var otherSTS: Failure? {
+    guard probe.credentialEnvironment["AWS_ENDPOINT_URL_STS"] != nil, !evidence.stsHost.isEmpty,
+      !["sts.", "sts-fips."].contains(where: evidence.stsHost.hasPrefix)
+    else { return nil }
+    return finding(
+      "the host's token is signed for \(evidence.stsHost), which EKS does not accept",
+      why: "HTTP 401: EKS accepts tokens only for the host names of STS itself",
+      remedy: "remove spec.controlPlane.eks.endpoints.sts"
     )
   }
 

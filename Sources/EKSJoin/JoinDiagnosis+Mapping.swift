@@ -100,7 +100,11 @@ extension JoinDiagnosis {
   }
 
   private func renaming(to name: String) -> String {
-    probe.usesSystemsManager
+    guard probe.credentialService != nil else {
+      return "run `kubewright up` with AWS credentials that allow ec2:DescribeInstances, which"
+        + " returns the name \(name); by user data, the instance's role needs this permission"
+    }
+    return probe.usesSystemsManager
       ? "restart amazon-ssm-agent on the host, and run `kubewright up` again: the node is named after"
         + " the host's registration in AWS Systems Manager, which has changed"
       : "name the host \(name) in the spec, which sets the kubelet's --hostname-override"

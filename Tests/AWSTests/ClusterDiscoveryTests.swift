@@ -52,8 +52,8 @@ struct ClusterDiscoveryTests {
   struct World: Sendable, CustomTestStringConvertible {
     var name: String
     var known = ClusterDiscovery.Known()
-    /// Nil if instance metadata does not include tags.
-    var metadataTags: [String: String]?
+    /// The name in the metadata, if the VPC has its own DHCP domain.
+    var hostname: String?
     var ec2Tags: [String: String] = [:]
     var isInstance = true
     var metadataSwitchedOff = false
@@ -78,10 +78,7 @@ struct ClusterDiscoveryTests {
         if request.method == "PUT" { return .ok("tok") }
         let path = String(request.path.dropFirst("/latest/meta-data/".count))
         var values = InstanceMetadataTests.values.filter { !$0.key.hasPrefix("tags/") }
-        if let metadataTags {
-          values["tags/instance"] = metadataTags.keys.sorted().joined(separator: "\n")
-          for (key, value) in metadataTags { values["tags/instance/\(key)"] = value }
-        }
+        if let hostname { values["local-hostname"] = hostname }
         return values[path].map { .ok($0) } ?? .status(404)
       case "eks.us-west-2.amazonaws.com":
         if request.path == "/clusters" { return .ok(#"{"clusters": ["dev", "prod"]}"#) }
@@ -146,13 +143,16 @@ struct ClusterDiscoveryTests {
       asks: ["eks", "ec2"]
     ),
     World(
-      name: "by a tag in metadata",
-      metadataTags: ["Name": "x", "kubernetes.io/cluster/prod": "owned"],
-      findings: ["cluster=prod from the instance's tags in metadata"],
-      asks: ["eks", "ec2"]
+      name: "all values are known, but the VPC has its own domain",
+      known: inline,
+      hostname: "ip-10-0-1-5.corp.example",
+      findings: [
+        "nodeName=ip-10-0-1-5.us-west-2.compute.internal from ec2:DescribeInstances (privateDnsName)"
+      ],
+      asks: ["ec2"]
     ),
     World(
-      name: "by a tag that only EC2 returns",
+      name: "by a tag",
       ec2Tags: ["kubernetes.io/cluster/prod": "shared", "a": "b"],
       findings: ["cluster=prod from the instance's tags (ec2:DescribeInstances)"],
       asks: ["eks", "ec2"]

@@ -18,14 +18,14 @@ struct InstanceIdentityTests {
     return try await InstanceIdentity(InstanceMetadata(surroundings: .test(exchange: exchange)))
   }
 
-  @Test("names, networks and tags are read")
+  @Test("names and networks are read")
   func reads() async throws {
     let found = try await Self.identity()
     #expect(found.id == "i-0abc" && found.type == "m5.large" && found.region == "us-west-2")
     #expect(found.nodeName == "ip-10-0-1-5.us-west-2.compute.internal")
     #expect(found.address.description == "10.0.1.5" && found.vpcNetworks.count == 2)
     #expect(found.ipv6Address?.description == "2001:db8::5")
-    #expect(found.tags?["kubernetes.io/cluster/prod"] == "owned")
+    #expect(found.showsTags == true && found.tags == nil)
     #expect(found.profile == .absent)
   }
 

@@ -22,6 +22,11 @@ extension JoinDiagnosisTests {
       "get-role --role-name worker",
       change: unauthorized()
     ),
+    .init("a proxy for STS", "is signed for proxy.example", "endpoints.sts") { found, expected in
+      unauthorized()(&found, &expected)
+      found.stsHost = "proxy.example"
+      expected.probe.credentialEnvironment["AWS_ENDPOINT_URL_STS"] = "https://proxy.example"
+    },
     .init(
       "another partition",
       "rolearn: arn:aws-cn:iam::123456789012:role/worker",
@@ -59,7 +64,7 @@ extension JoinDiagnosisTests {
       "name, by the authorizer",
       "the cluster knows the host as b, and the kubelet registers \(name)",
       "HTTP 403",
-      "--hostname-override"
+      "ec2:DescribeInstances"
     ) { found, _ in
       found.whoami = nil
       found.node = .init(
@@ -82,8 +87,11 @@ extension JoinDiagnosisTests {
           + " \"worker-1\" is forbidden: node \"\(name)\" cannot modify node \"worker-1\"",
       ]
     },
-    .init("name of the spec", "registers b, and the spec calls the node \(name)", "name the host b")
-    {
+    .init(
+      "name of the spec",
+      "registers b, and the spec calls the node \(name)",
+      "returns the name b"
+    ) {
       found,
       _ in
       found.node = .init(exitCode: 0, status: 404)

@@ -18,7 +18,7 @@ struct JoinProbeTests {
     ("xml", "does not know the host's role", "rolearn: arn:aws:iam::123456789012:role/worker\n"),
     ("expired", "credentials have expired", "the instance's role renews itself"),
     ("canonical", "the host's signature is wrong", "secret key"),
-    ("other-name", "knows the host as b, and the kubelet registers node-a", "name the host b"),
+    ("other-name", "knows the host as b, and the kubelet registers node-a", "returns the name b"),
     ("absent", "has not registered the node node-a", "journalctl -u kubelet.service"),
     ("no-network", "the pod network is not set up", "does not accept this configuration"),
   ]

@@ -108,6 +108,52 @@ import Values
     #expect(facts.nodeNames == ["a": "ip-1.ec2.internal", "b": "b.corp", "c": "c.corp"])
   }
 
+  /// The spec's endpoint for EC2 is not a URL, so each request fails before it is sent.
+  @Test(
+    "a spec that describes the cluster needs EC2 only for names with another domain",
+    arguments: [
+      ("ip-1.eu-west-1.compute.internal", false), ("ip-1.corp.example", true),
+      ("ip-1.ec2.internal", true),
+    ]
+  )
+  func ownDomain(_ name: String, _ isAsked: Bool) async throws {
+    var facts = ["a": HostFacts(hostname: "a")]
+    facts["a"]?.instance = InstanceIdentity(
+      id: "i-1",
+      type: "m5.large",
+      zone: "eu-west-1a",
+      region: "eu-west-1",
+      address: IPAddress(raw: 1),
+      hostname: name
+    )
+    let spec = EKSSpec(
+      endpoint: "https://127.0.0.1:1",
+      certificateAuthority: "",
+      endpoints: EKSSpec.ServiceEndpoints(ec2: "no URL", sts: "no URL")
+    )
+    let identities = try await AWSIdentities(spec, completing: &facts, recorded: [:])
+    #expect((identities.unchecked != nil) == isAsked)
+    #expect(identities.nameWarning?.what == (isAsked ? "EKS may reject the node names of: a" : nil))
+    #expect(facts.nodeNames == ["a": name])
+  }
+
+  @Test(
+    "hosts get the built-in pause image if they can load it",
+    arguments: [
+      (RuntimeEngine.containerd, "amzn", true), (.crio, "rhel", true), (.crio, "amzn", false),
+    ]
+  )
+  func pauseImage(_ engine: RuntimeEngine, _ system: String, _ isTaken: Bool) {
+    var cluster = EKSWorkers().cluster
+    cluster.hosts = [HostSpec(name: "a", ssh: nil, nodeIP: .unspecified, roles: [.worker])]
+    cluster.hosts[0].runtime.engine = engine
+    var facts = HostFacts(hostname: "a")
+    facts.osID = system
+    #expect(cluster.takesBuiltInPauseImage(["a": facts]) == isTaken)
+    cluster.controlPlane.eks = nil
+    #expect(!cluster.takesBuiltInPauseImage(["a": facts]))
+  }
+
   @Test(
     "a spec that describes the cluster keeps the service network that EKS told",
     arguments: [("prod", "10.9.0.0/16"), ("other", nil)] as [(String, String?)]

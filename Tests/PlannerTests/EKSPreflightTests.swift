@@ -234,6 +234,11 @@ private let key: String = "kubernetes.io/cluster/prod"
       "aws ssm create-activation --iam-role service-role/nodes --registration-limit 4 --region eu-west-1",
       "amazon-ssm-agent -register -code CODE -id ID -region eu-west-1",
     ] { #expect(remedy.contains("\n\(command)\n"), "\(remedy)") }
+    facts["w3"]?.osID = "ubuntu"
+    #expect(
+      faults(cluster).last?.remedy?.hasSuffix("restart snap.amazon-ssm-agent.amazon-ssm-agent")
+        == true
+    )
     var certified = cluster
     certified.controlPlane.eks?.hybrid?.trustAnchorARN = "arn"
     #expect(faults(certified) == [])
@@ -312,7 +317,7 @@ private let key: String = "kubernetes.io/cluster/prod"
       tags: nil,
       says: [
         "the tag \(key) could not be checked: w1: EC2 said no",
-        "--instance-metadata-tags enabled",
+        "aws ec2 describe-tags --filters 'Name=key,Values=\(key)' 'Name=resource-id,Values=i-01'",
       ]
     ),
   ]
@@ -329,6 +334,26 @@ private let key: String = "kubernetes.io/cluster/prod"
     #expect(report.warnings.count == (example.isFault || example.says.isEmpty ? 0 : 1))
     let text = (report.faults + report.warnings).map(\.description).joined()
     for part in example.says { #expect(text.contains(part), "\(text)") }
+  }
+
+  @Test("tags in the metadata exclude the cluster's, and are turned off before it is added")
+  func shownTags() throws {
+    var shown = facts(tags: nil)
+    shown.instance?.showsTags = true
+    let report = Preflight.tags(
+      cluster: cluster(2),
+      facts: ["w1": shown, "w2": facts(2, tags: nil)],
+      membership: membership(.external),
+      unchecked: nil
+    )
+    // Nobody asked EC2 about w2, so there is nothing to report.
+    #expect(report.warnings.map(\.what) == ["the tag \(key) is missing on: w1"])
+    #expect(
+      report.warnings.first?.remedy?.hasPrefix(
+        "aws ec2 modify-instance-metadata-options --instance-id i-01 --instance-metadata-tags"
+          + " disabled --region eu-west-1\naws ec2 create-tags --resources i-01 "
+      ) == true
+    )
   }
 
   @Test("instances without the tag cause one warning with one command")

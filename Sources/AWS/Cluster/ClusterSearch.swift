@@ -124,13 +124,8 @@ struct ClusterSearch {
         remedy: "name the cluster: --cluster NAME, or spec.controlPlane.eks.cluster"
       )
     }
-    var source = "the instance's tags in metadata"
-    var names = ClusterTag.clusters(in: instance.tags ?? [:])
-    if names.isEmpty {
-      source = "the instance's tags (ec2:DescribeInstances)"
-      let tags = try await context.ec2(region).instance(instance.instanceID)?.tags ?? [:]
-      names = ClusterTag.clusters(in: tags)
-    }
+    let tags = try await context.ec2(region).instance(instance.instanceID)?.tags ?? [:]
+    let names = ClusterTag.clusters(in: tags)
     guard let name = names.first, names.count == 1 else {
       throw Failure(
         .preflight,
@@ -141,7 +136,7 @@ struct ClusterSearch {
         remedy: "name the cluster, or give the instance one tag: kubernetes.io/cluster/NAME=owned"
       )
     }
-    return Found(name, source)
+    return Found(name, "the instance's tags (ec2:DescribeInstances)")
   }
 
   private func missing(_ name: String, _ region: Region, _ error: ServiceError) async -> Failure {
@@ -174,9 +169,10 @@ struct ClusterSearch {
     guard let instance else { return }
     let hostname = instance.localHostname.map(Self.firstName)
     let source = "instance metadata (local-hostname)"
-    // A spec with all values avoids a request for each node. The host name differs only if DHCP
-    // options change it.
-    if known.endpoint != nil, known.certificateAuthority != nil, hostname != nil {
+    // A spec with all values avoids a request for each node.
+    if known.endpoint != nil, known.certificateAuthority != nil, let hostname,
+      PrivateDNSName.isDefault(hostname, in: region.name)
+    {
       return note("nodeName", hostname, source)
     }
     do {

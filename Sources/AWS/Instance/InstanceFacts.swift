@@ -16,8 +16,8 @@ package struct InstanceFacts: Sendable, Equatable {
   package var mac: String?
   /// The IPv4 networks of the VPC of the first interface.
   package var vpcNetworks: [CIDR]
-  /// Nil if instance metadata does not include tags.
-  package var tags: [String: String]?
+  /// Whether the metadata shows tags; it never shows that of a cluster, whose key has slashes.
+  package var showsTags: Bool
 
   /// The external cloud provider's ID of the node, such as aws:///us-west-2a/i-0abc.
   package var providerID: String? { zone.map { "aws:///\($0)/\(instanceID)" } }
@@ -53,7 +53,7 @@ package struct InstanceFacts: Sendable, Equatable {
       vpcNetworks = try await list("vpc-ipv4-cidr-blocks").compactMap { CIDR($0) }
       ipv6Address = try await list("ipv6s").first.flatMap { IPAddress($0) }
     }
-    tags = try await Self.tags(metadata)
+    showsTags = try await metadata.bytes("/latest/meta-data/tags/instance") != nil
   }
 
   private struct IdentityDocument: Decodable {
@@ -69,20 +69,6 @@ package struct InstanceFacts: Sendable, Equatable {
       return nil
     }
     return try? JSONDecoder().decode(IdentityDocument.self, from: Data(bytes))
-  }
-
-  /// Reads the tags; EC2 allows 50 for each resource.
-  private static func tags(_ metadata: InstanceMetadata) async throws -> [String: String]? {
-    let folder = "/latest/meta-data/tags/instance"
-    guard let list = try await metadata.bytes(folder) else { return nil }
-    var tags: [String: String] = [:]
-    for key in String(decoding: list, as: UTF8.self).split(whereSeparator: \.isNewline).prefix(50) {
-      let value = try await metadata.bytes(
-        "\(folder)/\(URIEncoding.encode(String(key), keeping: "/"))"
-      )
-      tags[String(key)] = String(decoding: value ?? [], as: UTF8.self)
-    }
-    return tags
   }
 
   /// Checks the form of the address, because it becomes part of a path.

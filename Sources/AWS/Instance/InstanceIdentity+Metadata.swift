@@ -32,12 +32,7 @@ extension InstanceIdentity {
         "local-hostname"
       ),
       vpcNetworks: found.vpcNetworks,
-      tags: found.tags.map { tags in
-        Dictionary(
-          tags.map { (TerminalText.escape($0.key), TerminalText.escape($0.value)) },
-          uniquingKeysWith: { first, _ in first }
-        )
-      },
+      showsTags: found.showsTags ? true : nil,
       profile: try? await metadata.profile()
     )
   }

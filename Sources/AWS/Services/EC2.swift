@@ -38,6 +38,21 @@ package struct EC2: Sendable {
     return found
   }
 
+  /// Returns the same, but waits up to a minute until EC2 has a name for each of `awaited`.
+  ///
+  /// Shortly after its launch, an instance may be unknown or have an empty name.
+  /// - Throws: `ServiceError`, `Failure`.
+  package func instances(_ ids: [String], naming awaited: Set<String>) async throws -> [Instance] {
+    for _ in 0..<20 {
+      let found = try await instances(ids)
+      if awaited.isSubset(of: found.filter { !$0.privateDNSName.isEmpty }.map(\.id)) {
+        return found
+      }
+      try await client.surroundings.timing.sleep(.seconds(3))
+    }
+    return try await instances(ids)
+  }
+
   private func instances(_ parameters: [HTTPRequest.Field]) async throws -> [Instance] {
     try await client.query("DescribeInstances", parameters).items(of: "reservationSet")
       .flatMap { $0.items(of: "instancesSet") }.map(Instance.init)

@@ -28,7 +28,10 @@ package enum EKSKubeconfig {
 
   /// Returns the environment of the program that gets a kubelet's tokens.
   package static func environment(of eks: EKSMembership) -> [String: String] {
-    settings(of: eks).merging(eks.hybrid?.environment ?? [:]) { $1 }
+    var eks = eks
+    // Programs sign tokens for this host name without a request, and EKS rejects a VPC endpoint's.
+    if eks.stsEndpoint?.contains(".vpce.") == true { eks.stsEndpoint = nil }
+    return settings(of: eks).merging(eks.hybrid?.environment ?? [:]) { $1 }
   }
 
   /// Returns the settings with which everybody gets tokens for the cluster.

@@ -83,7 +83,11 @@ struct EKSControlPlane: ControlPlane {
 extension Surveyor {
   /// Finds the EKS cluster, and reports the AWS identities of the operator and the hosts.
   func eksControlPlane(_ facts: inout [String: HostFacts]) async throws -> EKSControlPlane {
-    let identities = try await awsIdentities(completing: &facts)
+    let identities = try await AWSIdentities(
+      cluster.controlPlane.eks ?? EKSSpec(),
+      completing: &facts,
+      recorded: (try? state.facts()) ?? [:]
+    )
     let membership = try await eksMembership(facts)
     facts.takeNodeAddresses(in: membership)
     let hosts = try await eksMemberships(in: membership, of: facts)

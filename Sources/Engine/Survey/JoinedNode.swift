@@ -48,9 +48,7 @@ struct JoinedNode {
       "its node \(name.old) would become \(name.new), which EKS does not accept",
       why:
         "this name is from the instance metadata, because EC2 did not return its private DNS name",
-      remedy:
-        "use AWS credentials with the permission ec2:DescribeInstances, and remove endpoint and "
-        + "certificateAuthority from controlPlane.eks"
+      remedy: "use AWS credentials with the permission ec2:DescribeInstances"
     )
   }
 

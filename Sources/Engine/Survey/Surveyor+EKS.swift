@@ -28,48 +28,6 @@ extension Surveyor {
     )
   }
 
-  /// Adds the instances' names and tags from EC2 to `facts`, and returns the operator's identity.
-  ///
-  /// EKS names a node after EC2's private DNS name. The name in the instance metadata differs if
-  /// the VPC has its own domain. EC2 is not asked if the spec describes the whole cluster, and may
-  /// refuse the operator. Then the name is that of an earlier run, or else the one in the metadata.
-  ///
-  /// - Throws: `Failure`, except for missing permission.
-  func awsIdentities(completing facts: inout [String: HostFacts]) async throws -> AWSIdentities {
-    facts.keepNodeNames(of: (try? state.facts()) ?? [:])
-    guard let spec = cluster.controlPlane.eks,
-      spec.endpoint == nil || spec.certificateAuthority == nil
-    else {
-      return AWSIdentities(
-        unchecked:
-          "the instance metadata does not show it, and EC2 is not asked if the spec describes the cluster"
-      )
-    }
-    let instances = facts.compactMapValues(\.instance)
-    let region = spec.region ?? instances.values.map(\.region).sorted().first
-    let ids = instances.values.map(\.id).sorted()
-    let (known, identities) = try await spec.withAWS(region: region) { aws in
-      async let caller = try? aws.caller()
-      do {
-        let known = try await aws.ec2(try await aws.region().value).instances(ids)
-        let unchecked = "the instance metadata does not show it, and EC2 does not know the instance"
-        return (known, AWSIdentities(caller: await caller, unchecked: unchecked))
-      } catch let error as ServiceError where error.reason == .accessDenied {
-        let failure = await aws.named(error).failure
-        return ([], AWSIdentities(caller: await caller, unchecked: failure.description))
-      }
-    }
-    let found = Dictionary(known.map { ($0.id, $0) }, uniquingKeysWith: { first, _ in first })
-    for (host, instance) in instances {
-      guard let described = found[instance.id] else { continue }
-      if InstanceIdentity.isHostname(described.privateDNSName) {
-        facts[host]?.instance?.hostname = described.privateDNSName
-      }
-      facts[host]?.instance?.tags = instance.tags ?? described.tags
-    }
-    return identities
-  }
-
   /// Reports the AWS identities, and warns of problems with roles and tags.
   /// - Throws: `Failures` with the problems that would keep nodes from joining.
   func report(
@@ -90,7 +48,8 @@ extension Surveyor {
       + Preflight.registrationFaults(cluster: cluster, facts: facts, membership: membership)
     guard faults.isEmpty else { throw Failures(faults) }
     let release = Preflight.releaseWarning(membership).map { [$0] } ?? []
-    for warning in Preflight.eksWarnings(cluster: cluster, facts: facts) + tags.warnings + release {
+    let warnings = Preflight.eksWarnings(cluster: cluster, facts: facts) + tags.warnings + release
+    for warning in warnings + [identities.nameWarning].compactMap(\.self) {
       await events(.note("warning: \(warning)"))
     }
   }
@@ -199,7 +158,7 @@ extension Surveyor {
     )
   }
 
-  /// Returns the cluster that the instances' tags name, from their metadata or else from EC2.
+  /// Returns the cluster that the instances' tags name.
   /// - Throws: `Failure` (`preflight`) if they name more than one.
   private func tagged(
     _ spec: EKSSpec,

@@ -19,8 +19,10 @@ package struct InstanceIdentity: Sendable, Equatable, Codable {
   package var hostname: String
   /// The IPv4 networks of the VPC that the first interface is in.
   package var vpcNetworks: [CIDR]
-  /// nil if neither its metadata nor EC2 provides them.
+  /// nil if EC2 did not provide them.
   package var tags: [String: String]?
+  /// True if its metadata shows tags: EC2 then accepts no key with a slash, such as the cluster's.
+  package var showsTags: Bool?
   /// nil if it was not requested.
   package var profile: InstanceProfile?
 
@@ -34,6 +36,7 @@ package struct InstanceIdentity: Sendable, Equatable, Codable {
     hostname: String,
     vpcNetworks: [CIDR] = [],
     tags: [String: String]? = nil,
+    showsTags: Bool? = nil,
     profile: InstanceProfile? = nil
   ) {
     self.id = id
@@ -45,6 +48,7 @@ package struct InstanceIdentity: Sendable, Equatable, Codable {
     self.hostname = hostname
     self.vpcNetworks = vpcNetworks
     self.tags = tags
+    self.showsTags = showsTags
     self.profile = profile
   }
 

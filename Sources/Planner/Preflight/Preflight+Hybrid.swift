@@ -49,18 +49,26 @@ extension Preflight {
     }
     let region = membership.region
     let role = hybrid.roleARN.split(separator: "/", maxSplits: 1).last.map(String.init) ?? ""
-    let commands = [
-      [
-        "aws", "ssm", "create-activation", "--iam-role", role, "--registration-limit",
-        "\(cluster.hosts.count)", "--region", region,
-      ],
-      ["amazon-ssm-agent", "-register", "-code", "CODE", "-id", "ID", "-region", region],
-      ["systemctl", "restart", "amazon-ssm-agent"],
+    let activation = [
+      "aws", "ssm", "create-activation", "--iam-role", role, "--registration-limit",
+      "\(cluster.hosts.count)", "--region", region,
     ]
     return cluster.hosts.compactMap { host in
       guard let found = facts[host.name], found.managedInstance?.region != region else {
         return nil
       }
+      // On Ubuntu, AWS installs the agent as a snap.
+      let (agent, unit) =
+        found.osID == "ubuntu"
+        ? (
+          "/snap/amazon-ssm-agent/current/amazon-ssm-agent",
+          "snap.amazon-ssm-agent.amazon-ssm-agent"
+        )
+        : ("amazon-ssm-agent", "amazon-ssm-agent")
+      let commands = [
+        activation, [agent, "-register", "-code", "CODE", "-id", "ID", "-region", region],
+        ["systemctl", "restart", unit],
+      ]
       return Failure(
         .preflight,
         host: host.name,

@@ -18,26 +18,29 @@ extension Preflight {
   ///
   /// - Parameters:
   ///   - cluster: the spec.
-  ///   - facts: the facts by host, with the tags from metadata or EC2.
+  ///   - facts: the facts by host, with the tags from EC2.
   ///   - membership: the cluster that the hosts are to join.
-  ///   - unchecked: why EC2 did not provide tags that metadata does not show.
+  ///   - unchecked: why EC2 did not provide the tags of some instances; nil if it was not asked.
   /// - Returns: faults and warnings, in the order of the spec.
   package static func tags(
     cluster: ClusterSpec,
     facts: [String: HostFacts],
     membership: EKSMembership,
-    unchecked: String
+    unchecked: String?
   ) -> TagReport {
     let examiner = TagCheck(
       membership: membership,
-      isInTree: membership.cloudProvider(at: cluster.kubernetes.version.minor) == .inTree
+      isInTree: membership.cloudProvider(at: cluster.kubernetes.version.minor) == .inTree,
+      showingTags: Set(
+        facts.values.compactMap(\.instance).filter { $0.showsTags == true }.map(\.id)
+      )
     )
     var report = TagReport()
     var missing: [(host: String, id: String)] = []
     var unknown: [(host: String, id: String)] = []
     for host in cluster.hosts {
       guard let instance = facts[host.name]?.instance else { continue }
-      guard let tags = instance.tags else {
+      guard let tags = instance.tags ?? (instance.showsTags == true ? [:] : nil) else {
         unknown.append((host.name, instance.id))
         continue
       }
@@ -50,7 +53,9 @@ extension Preflight {
       }
     }
     if !missing.isEmpty { report.warnings.append(examiner.missing(missing)) }
-    if !unknown.isEmpty { report.warnings.append(examiner.unknown(unknown, why: unchecked)) }
+    if let unchecked, !unknown.isEmpty {
+      report.warnings.append(examiner.unknown(unknown, why: unchecked))
+    }
     return report
   }
 }
@@ -60,6 +65,8 @@ private struct TagCheck {
   let membership: EKSMembership
   /// Whether kubelets use the in-tree cloud provider.
   let isInTree: Bool
+  /// The IDs of the instances whose metadata shows tags.
+  let showingTags: Set<String>
 
   private var cluster: String { membership.cluster }
   private var key: String { ClusterTag.key(of: cluster) }
@@ -116,11 +123,12 @@ private struct TagCheck {
       .preflight,
       "the tag \(key) could not be checked: \(instances.map(\.host).joined(separator: ", "))",
       why: why,
-      remedy: "allow metadata to show tags, for each instance: "
-        + Shell.command(
-          ["aws", "ec2", "modify-instance-metadata-options", "--instance-id", instances[0].id]
-            + ["--instance-metadata-tags", "enabled", "--region", membership.region]
-        )
+      remedy: "somebody with permission can check it:\n"
+        + Shell.command([
+          "aws", "ec2", "describe-tags", "--filters", "Name=key,Values=\(key)",
+          "Name=resource-id,Values=\(instances.map(\.id).joined(separator: ","))",
+          "--region", membership.region,
+        ])
     )
   }
 
@@ -130,11 +138,16 @@ private struct TagCheck {
       : "load balancers and security groups use it; the node joins without it"
   }
 
+  /// EC2 refuses keys with a slash while the instance's metadata shows tags.
   private func create(_ ids: [String]) -> String {
-    Shell.command(
-      ["aws", "ec2", "create-tags", "--resources"] + ids
-        + ["--tags", "Key=\(key),Value=owned", "--region", membership.region]
-    )
+    let hide = ids.filter(showingTags.contains).map {
+      ["aws", "ec2", "modify-instance-metadata-options", "--instance-id", $0]
+        + ["--instance-metadata-tags", "disabled"]
+    }
+    let add =
+      ["aws", "ec2", "create-tags", "--resources"] + ids + ["--tags", "Key=\(key),Value=owned"]
+    return (hide + [add]).map { Shell.command($0 + ["--region", membership.region]) }
+      .joined(separator: "\n")
   }
 
   private func delete(_ other: String, from id: String) -> String {

@@ -74,7 +74,7 @@ enum EKSModel {
         \.endpoints.sts,
         .url(example: "https://sts.example"),
         absent: "the region's"
-      ) { "STS, for which tokens are signed. The control plane must accept them." }
+      ) { "STS. Tokens name it too, unless it is a VPC endpoint; EKS accepts only names of STS." }
     ),
     .optional(
       "hybrid",

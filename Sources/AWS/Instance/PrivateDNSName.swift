@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// The name by which EKS knows an instance.
+package enum PrivateDNSName {
+  /// Whether a host name has the region's default domain, and so is EC2's name for the instance.
+  ///
+  /// The name in the instance metadata has the domain of the VPC's DHCP options. That may be any
+  /// domain, also that of another region.
+  package static func isDefault(_ hostname: String, in region: String) -> Bool {
+    let domain = region == "us-east-1" ? "ec2.internal" : "\(region).compute.internal"
+    return hostname.lowercased().drop { $0 != "." } == ".\(domain)"
+  }
+}
