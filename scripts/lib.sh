@@ -67,7 +67,7 @@ install_ubuntu_keyring() {
 preset_kernel() {
   sysctl -q -w vm.overcommit_memory=1 vm.panic_on_oom=0 kernel.panic=10 kernel.panic_on_oops=1 \
     kernel.keys.root_maxkeys=1000000 kernel.keys.root_maxbytes=25000000 fs.inotify.max_user_instances=8192 \
-    fs.inotify.max_user_watches=524288
+    fs.inotify.max_user_watches=524288 vm.max_map_count=1048576
 }
 
 # python_with MODULE... makes sure that python3 has the modules. If it does not, the function puts a

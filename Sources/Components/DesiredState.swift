@@ -13,6 +13,7 @@ package enum DesiredState {
   static let components: [any Component.Type] = [
     SystemPreparation.self, TimeService.self, Etcd.self, EtcdSnapshots.self, APIServer.self,
     ControllerManager.self, Scheduler.self, LocalLoadBalancer.self, PodFootprint.self,
+    VPCNetwork.self, EKSPodSettings.self,
     Handlers.self, Containerd.self,
     CRIO.self, Docker.self, InstalledPodNetwork.self, Firewalld.self, Kubelet.self,
     PreloadedImages.self, PodRoutes.self, KubeProxy.self,

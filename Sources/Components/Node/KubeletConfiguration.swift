@@ -52,12 +52,7 @@ enum KubeletConfiguration {
   ]
 
   private static func certificate(_ context: HostContext) -> [(key: String, value: Document)] {
-    if context.eks != nil {
-      let gate: [(key: String, value: Document)] =
-        Catalog.standard.has(.serverTLSBootstrap, at: context.minor)
-        ? [] : [("featureGates", ["RotateKubeletServerCertificate": true])]
-      return [("serverTLSBootstrap", true)] + gate
-    }
+    if context.eks != nil { return EKSPodSettings.kubeletFields(at: context.minor) }
     return [
       ("tlsCertFile", .text("\(Layout.kubeletPKI)/kubelet.crt")),
       ("tlsPrivateKeyFile", .text("\(Layout.kubeletPKI)/kubelet.key")),
@@ -90,9 +85,10 @@ enum KubeletConfiguration {
     _ context: HostContext,
     _ node: EKSNode?
   ) -> [(key: String, value: Document)] {
-    [
-      ("maxPods", .number(node?.maxPods ?? maximumPods(context.cluster.network))),
-      ("podPidsLimit", 4096),
+    let pods = node?.maxPods ?? maximumPods(context.cluster.network)
+    // Pods of AWS's own nodes have no such limit, and no seccomp profile by default.
+    let processes: [(key: String, value: Document)] = node == nil ? [("podPidsLimit", 4096)] : []
+    let others: [(key: String, value: Document)] = [
       ("eventRecordQPS", 50),
       (
         "evictionHard",
@@ -102,6 +98,7 @@ enum KubeletConfiguration {
         ]
       ),
     ]
+    return [("maxPods", .number(pods))] + processes + others
   }
 
   /// Returns Kubernetes' default, or the number of pod addresses in the node's subnet: all but the
@@ -150,7 +147,9 @@ enum KubeletConfiguration {
     }
     // CRI-O recommends it, because it answers some requests only after it has pulled an image.
     if context.host.runtime.engine == .crio { add("runtimeRequestTimeout", "10m0s") }
-    if Catalog.standard.has(.seccompDefault, at: context.minor) { add("seccompDefault", true) }
+    if node == nil, Catalog.standard.has(.seccompDefault, at: context.minor) {
+      add("seccompDefault", true)
+    }
     // From 1.35 on, the kubelet does not start with cgroup version 1 by default.
     if context.facts.cgroup != .v2 { add("failCgroupV1", false) }
     if let node {

@@ -21,7 +21,7 @@ package enum Containerd: Component {
         reason: "Makes containerd agree with the kubelet: cgroup driver, CNI, pause image."
       )
     )
-    let files = [configuration] + place(context)
+    let files = [configuration] + place(context) + EKSPodSettings.containerdFiles(context)
     let delivered = try PreloadedImages(context, engine: name)
     return
       (directories + package + client(context, for: delivered) + delivered.archives)
@@ -141,7 +141,7 @@ package enum Containerd: Component {
       version = 2
       \(folders(context.facts))
       [plugins."io.containerd.grpc.v1.cri"]
-        sandbox_image = "\(pause)"
+        sandbox_image = "\(pause)"\(EKSPodSettings.containerdLines(context))
         # Where nothing may lower an oom_score_adj, runc would die of trying.
         restrict_oom_score_adj = \(restricted)
 
@@ -165,6 +165,6 @@ package enum Containerd: Component {
         path = "/var/lib/containerd"
 
       """ + ContainerdHandlers.containerd(context.host.runtime.handlers)
-        + ContainerdRegistries.table(context.cluster.registries)
+        + ContainerdRegistries.table(context)
   }
 }

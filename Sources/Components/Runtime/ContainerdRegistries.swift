@@ -17,8 +17,10 @@ enum ContainerdRegistries {
   /// Returns the table of config.toml that names the folder; empty if the folder is not needed.
   ///
   /// One folder only: with several, the transfer service of 2.1 to 2.3 finds none of them.
-  static func table(_ registries: [RegistrySpec]) -> String {
-    guard registries.contains(where: { $0.caFile != nil || hasHosts($0) }) else { return "" }
+  /// AWS's own nodes always name it, and some DaemonSets write their mirrors there.
+  static func table(_ context: HostContext) -> String {
+    let isUsed = context.cluster.registries.contains { $0.caFile != nil || hasHosts($0) }
+    guard isUsed || context.eks != nil else { return "" }
     return """
 
       # Registries' settings, which are read at each pull.

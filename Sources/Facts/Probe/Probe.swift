@@ -34,7 +34,7 @@ package enum Probe {
       "/etc/etcd/founded",
       "/var/lib/kubewright",
       "/var/run/docker.sock", "/etc/Eos-release", "/etc/arista-release", mountedPrograms,
-    ] + kubeadmSettings
+    ] + kubeadmSettings + InterfaceManager.allCases.map(\.path)
 
   /// The folder that Kubewright mounts at /usr/local where /usr is read-only.
   package static let mountedPrograms = "/opt/kubewright-usr-local"

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+import Resources
+import Values
+
+/// The settings of AWS's own nodes on which pods may depend.
+///
+/// docs/eks-images.md lists those that differ. Source: awslabs/amazon-eks-ami, nodeadm/internal/kubelet,
+/// nodeadm/internal/containerd and templates/al2023/runtime/rootfs/etc/sysctl.conf.
+enum EKSPodSettings: Component {
+  static func resources(_ context: HostContext) throws -> [StagedResource] {
+    guard context.eks != nil else { return [] }
+    // AWS has half of this value, which would lower the default of Ubuntu.
+    let maps = Sysctl(
+      key: "vm.max_map_count",
+      value: "1048576",
+      reason: "Pods such as OpenSearch need more memory maps than the kernel's default."
+    )
+    return [StagedResource(.prepare, .sysctl(maps))]
+  }
+
+  /// Returns the fields of the kubelet's configuration that only EKS workers have.
+  static func kubeletFields(at minor: Minor) -> [(key: String, value: Document)] {
+    let catalog = Catalog.standard
+    let gates =
+      (catalog.has(.serverTLSBootstrap, at: minor) ? [] : ["RotateKubeletServerCertificate"])
+      + catalog.eksFeatureGates(at: minor)
+    var fields: [(key: String, value: Document)] = [("serverTLSBootstrap", true)]
+    if !gates.isEmpty { fields.append(("featureGates", .map(gates.map { ($0, .flag(true)) }))) }
+    return fields + [("serializeImagePulls", false)]
+  }
+
+  /// Returns the lines for the table of containerd's CRI plugin.
+  static func containerdLines(_ context: HostContext) -> String {
+    context.eks == nil ? "" : "\n  # The default from containerd 2.0 on.\n  enable_cdi = true"
+  }
+
+  /// Returns the limit of open files, which containers inherit from containerd.
+  ///
+  /// The unit of containerd 2 leaves it at 1024. AWS's soft limit of 65536 would lower that of
+  /// older units, so both are AWS's hard limit.
+  static func containerdFiles(_ context: HostContext) -> [Resource] {
+    guard context.eks != nil else { return [] }
+    return [
+      .file(
+        File(
+          path: "\(UnitFile.directory)/containerd.service.d/81-kubewright-eks.conf",
+          text: "# Written by kubewright.\n[Service]\nLimitNOFILE=1048576\n",
+          reason: "Containers may open as many files as on AWS's own nodes."
+        )
+      )
+    ]
+  }
+}

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Facts
+import Resources
+import Values
+
+/// Leaves the network interfaces and addresses of an EC2 worker's pods to the VPC CNI.
+///
+/// The CNI attaches interfaces to the instance, and gives their secondary addresses to pods. Stock
+/// images configure both as the host's own.
+///
+/// Source: awslabs/amazon-eks-ami, templates/al2023 and al2 install-worker.sh; kubernetes/kops,
+/// nodeup/pkg/model/networking/eni_networking.go.
+enum VPCNetwork: Component {
+  private static let unit = "kubewright-vpc-network.service"
+  private static let script = "/usr/local/libexec/kubewright-vpc-network"
+
+  static func resources(_ context: HostContext) throws -> [StagedResource] {
+    guard let eks = context.eks, eks.hybrid == nil, let instance = context.facts.instance else {
+      return []
+    }
+    let installed = InterfaceManager.allCases.filter { context.facts.paths.contains($0.path) }
+    let files =
+      installed.flatMap(turningOff) + [
+        macAddresses,
+        .file(
+          File(
+            path: script,
+            text: "#!/bin/sh\n# Written by kubewright.\n"
+              + Shell.library(PackageResources.vpc_network_sh) + "\n",
+            mode: 0o755,
+            reason: "Makes the running system release the interfaces and addresses of pods."
+          )
+        ),
+        unitFile(address: instance.address),
+      ]
+    let running = Unit(
+      name: unit,
+      dependsOn: files.dependencies,
+      reloads: true,
+      check: script,
+      reason: "Only the VPC CNI configures the interfaces that it attaches."
+    )
+    return (files + [.unit(running)]).staged(.workers)
+  }
+
+  private static func turningOff(_ manager: InterfaceManager) -> [Resource] {
+    switch manager {
+    case .ec2NetUtils:
+      skipping(
+        [manager.rawValue, "refresh-policy-routes@.service"],
+        reason: "amazon-ec2-net-utils would give the addresses of pods to the host."
+      )
+    case .ec2NetScripts:
+      skipping(
+        [manager.rawValue, "ec2net-scan.service"],
+        reason: "ec2-net-utils would configure the interfaces of the VPC CNI."
+      ) + [
+        .absence(
+          Absence(
+            path: "/etc/dhcp/dhclient.d/ec2dhcp.sh",
+            reason: "It would give the addresses of pods to the host with each DHCP lease."
+          )
+        )
+      ]
+    case .nmCloudSetup:
+      skipping(
+        [manager.rawValue],
+        reason: "nm-cloud-setup would add routing rules for the addresses of pods."
+      )
+    case .cloudInit:
+      [
+        file(
+          "/etc/cloud/cloud.cfg.d/99-kubewright-hotplug.cfg",
+          "updates:\n  network:\n    when: [boot-new-instance]",
+          reason: "cloud-init would configure the network again for each interface of the VPC CNI."
+        )
+      ]
+    case .cloudNetconfig:
+      // Source: SUSE-Enceladus/cloud-netconfig, README.md.
+      [
+        file(
+          "/etc/default/cloud-netconfig",
+          "CLOUD_NETCONFIG_MANAGE=\"no\"",
+          reason: "cloud-netconfig would give the addresses of pods to the host."
+        )
+      ]
+    }
+  }
+
+  /// Returns drop-ins with which systemd skips these services.
+  ///
+  /// Their timers keep running, so the services work again as soon as `reset` removes the drop-ins.
+  /// A mask would also fail the scripts of their packages, which start them at each update.
+  private static func skipping(_ services: [String], reason: String) -> [Resource] {
+    services.map { service in
+      let path = "\(UnitFile.directory)/\(service).d/80-kubewright.conf"
+      return file(path, "[Unit]\nConditionPathExists=!\(path)", reason: reason)
+    }
+  }
+
+  /// Before release 1.20.1, the CNI gives each pod a fixed ARP entry for an address that udev may
+  /// still replace.
+  private static let macAddresses = file(
+    "/etc/systemd/network/70-kubewright-pods.link",
+    "[Match]\nDriver=veth\n\n[Link]\nMACAddressPolicy=none",
+    reason: "udev would change the MAC addresses by which pods reach the host."
+  )
+
+  private static func unitFile(address: IPAddress) -> Resource {
+    file(
+      "\(UnitFile.directory)/\(unit)",
+      """
+      [Unit]
+      Description=Network interfaces of the VPC CNI
+      After=network.target
+      Before=kubelet.service
+
+      [Service]
+      Type=oneshot
+      RemainAfterExit=yes
+      ExecStart=\(script) start \(address)
+      ExecReload=\(script) start \(address)
+      ExecStop=\(script) stop
+
+      [Install]
+      WantedBy=multi-user.target
+      """,
+      reason: "Runs the script for the VPC CNI at boot, before the kubelet."
+    )
+  }
+
+  private static func file(_ path: String, _ text: String, reason: String) -> Resource {
+    .file(File(path: path, text: "# Written by kubewright.\n\(text)\n", reason: reason))
+  }
+}
