@@ -15,11 +15,12 @@ import email.utils
 import io
 import json
 import os
+import re
 import signal
 import sys
 import threading
 import time
-from urllib.parse import parse_qs
+from urllib.parse import parse_qs, parse_qsl
 
 import boto3
 from moto.core import DEFAULT_ACCOUNT_ID as ACCOUNT
@@ -33,6 +34,7 @@ from werkzeug.serving import WSGIRequestHandler, make_server
 from faults import Faults
 from rolesanywhere import TrustAnchor
 from sigv4 import Refused, Signed
+from tags import MetadataTags
 
 NODE_ROLE, ADMIN_ROLE, STRANGER_ROLE = "eks-worker-node", "eks-admin", "eks-stranger"
 HYBRID_ROLE = "eks-hybrid-node"
@@ -41,8 +43,8 @@ HYBRID_ROLE = "eks-hybrid-node"
 class Front:
     """What stands before moto: signatures, faults, and a line of log for each request."""
 
-    def __init__(self, faults, anchor):
-        self.faults, self.anchor = faults, anchor
+    def __init__(self, faults, anchor, tags):
+        self.faults, self.anchor, self.tags = faults, anchor, tags
         self.moto = DomainDispatcherApplication(create_backend_app)
 
     def now(self):
@@ -72,6 +74,7 @@ class Front:
                 if request.presigned:
                     environ["HTTP_AUTHORIZATION"] = request.authorization()
             self.fail(service, client)
+            self.tags.apply(action, dict(parse_qsl(query)))
         except Refused as refused:
             self.log(client, service, action, refused.status, key, str(refused))
             return refusal(service, refused, date, start_response)
@@ -80,6 +83,10 @@ class Front:
             self.log(client, service, action, status.split()[0], key)
             return start_response(status, [h for h in headers if h[0].lower() != "date"] + [date], *rest)
 
+        if action == "DescribeInstances" and self.faults.lasts("ec2-unnamed", client):
+            text = b"".join(self.moto(environ, lambda *_: None)).decode()
+            text = re.sub("<privateDnsName>[^<]*", "<privateDnsName>", text)
+            return reply("200 OK", "text/xml", text, [], answer)
         return self.moto(environ, answer)
 
     def session(self, request):
@@ -248,6 +255,8 @@ def real_cluster(options, faults):
 
 def metadata(options, name, instance, mac, ipv6, zone, vpc, subnet, credentials):
     address, host = instance["PrivateIpAddress"], instance["PrivateDnsName"]
+    if options.domain:
+        host = f"{host.partition('.')[0]}.{options.domain}"
     lan = f"network/interfaces/macs/{mac}"
     document = {
         "accountId": ACCOUNT, "architecture": "x86_64", "availabilityZone": zone, "imageId": instance["ImageId"],
@@ -265,16 +274,17 @@ def metadata(options, name, instance, mac, ipv6, zone, vpc, subnet, credentials)
         "services/domain": "amazonaws.com", "services/partition": "aws",
         "iam/info": json.dumps({"Code": "Success", "InstanceProfileArn": instance["IamInstanceProfile"]["Arn"]}),
         f"iam/security-credentials/{NODE_ROLE}": json.dumps(secret),
+        f"{lan}/interface-id": instance["NetworkInterfaces"][0]["NetworkInterfaceId"],
         f"{lan}/device-number": "0", f"{lan}/local-hostname": host, f"{lan}/local-ipv4s": address,
         f"{lan}/ipv6s": ipv6, f"{lan}/mac": mac, f"{lan}/owner-id": ACCOUNT, f"{lan}/subnet-id": subnet,
         f"{lan}/subnet-ipv4-cidr-block": options.subnet, f"{lan}/vpc-id": vpc,
         f"{lan}/vpc-ipv4-cidr-block": options.vpc, f"{lan}/vpc-ipv4-cidr-blocks": options.vpc}  # fmt: skip
     return {
         "name": name,
+        "dns": instance["PrivateDnsName"],
         "node": ipv6 if ":" in options.service_cidr else address,
         "tree": {f"meta-data/{path}": text for path, text in values.items()}
         | {"dynamic/instance-identity/document": json.dumps(document)},
-        "tags": {tag["Key"]: tag["Value"] for tag in instance["Tags"]},
     }
 
 
@@ -300,6 +310,7 @@ def main():
     parser.add_argument("--service-cidr", default="10.100.0.0/16")
     parser.add_argument("--vpc", default="172.30.0.0/16")
     parser.add_argument("--subnet", default="172.30.80.0/24")
+    parser.add_argument("--domain", help="of the VPC's DHCP options, if it is not the region's")
     parser.add_argument("--instance-type", default="m5.large")
     parser.add_argument("--worker", action="append", default=[], metavar="NAME=ADDRESS=MAC=IPV6")
     options = parser.parse_args()
@@ -307,7 +318,8 @@ def main():
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
     faults = Faults(os.path.join(options.state, "faults"))
     role = f"arn:aws:iam::{ACCOUNT}:role/{HYBRID_ROLE}"
-    front = Front(faults, TrustAnchor(options.anchor, f"arn:aws:rolesanywhere:{options.region}:{ACCOUNT}", role))
+    anchor = TrustAnchor(options.anchor, f"arn:aws:rolesanywhere:{options.region}:{ACCOUNT}", role)
+    front = Front(faults, anchor, MetadataTags(faults.folder, options.region))
     servers = [make_server(options.listen, options.port, front, threaded=True, request_handler=Quiet)]
     if options.tls:
         pair = tuple(options.tls.split(":"))

@@ -10,8 +10,7 @@ imds-no-tokens          version 2 is unknown: 404 for a token request
 imds-hop-limit N        the hop limit of the token's answer, 1 if off; 0: it is never answered
 imds-no-role            the instance has no role
 imds-slow-token S       the answer to a token request takes S seconds
-imds-tags               the instance shows its tags
-imds-tags-of-another    the instance shows tags, and they are of another cluster
+imds-tags               the instance shows its tags; cloud.py sets it, and refuses keys with a slash then
 imds-disabled           403 for everything
 """
 
@@ -119,16 +118,8 @@ class Handler(BaseHTTPRequestHandler):
         tree = dict(instance["tree"])
         if self.is_on("imds-no-role"):
             tree = {path: text for path, text in tree.items() if not path.startswith("meta-data/iam/")}
-        tags = instance["tags"] if self.is_on("imds-tags") else None
-        if self.is_on("imds-tags-of-another"):
-            tags = {"kubernetes.io/cluster/another": "owned"}
-        if tags is not None:
-            # Keys may hold slashes: they are no folders.
-            folder = "meta-data/tags/instance"
-            if path.rstrip("/") == folder:
-                return "\n".join(sorted(tags))
-            if path.startswith(folder + "/"):
-                return tags.get(path[len(folder) + 1 :])
+        if self.is_on("imds-tags"):
+            tree["meta-data/tags/instance/Name"] = instance["name"]
         if path in tree:
             return tree[path]
         below = path.rstrip("/") + "/" if path else ""

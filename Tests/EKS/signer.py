@@ -104,7 +104,7 @@ class Controllers:
         """The address and metadata of the instance whose private DNS name is `node`."""
         with open(os.path.join(self.state, "instances.json"), encoding="utf-8") as file:
             for instance in json.load(file).values():
-                if instance["tree"]["meta-data/local-hostname"] == node:
+                if instance["dns"] == node:
                     return instance["node"], instance["tree"]
         return None
 
@@ -153,7 +153,8 @@ class Controllers:
         user, prefix = spec["username"], "system:node:"
         if not user.startswith(prefix) or "system:nodes" not in spec.get("groups", []):
             raise ValueError("the requestor is no node")
-        if set(spec["usages"]) != {"key encipherment", "digital signature", "server auth"}:
+        # Newer kubelets ask for key encipherment only with RSA keys.
+        if set(spec["usages"]) - {"key encipherment"} != {"digital signature", "server auth"}:
             raise ValueError(f"usages {spec['usages']}")
         csr = x509.load_pem_x509_csr(base64.b64decode(spec["request"]))
         if not csr.is_signature_valid:

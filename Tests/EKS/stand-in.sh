@@ -1,20 +1,47 @@
 # SPDX-License-Identifier: Apache-2.0
-# EKS and EC2 for the lab of examples/eks-worker: started, stopped, and what a test asks of them.
-# Sourced by Tests/EndToEnd/eks; see README.md beside this file.
+# EKS and EC2 for a lab: started, stopped, and what a test asks of them.
+# Sourced by the scenarios eks and eks-current; see README.md beside this file.
 # shellcheck shell=sh disable=SC2154,SC2100 # kubewright, topology, work and on() are the sourcing script's
 
 eks=Tests/EKS
 # What the cloud tells of: EKS's cluster has the name that tokens are for.
 cluster=eks-worker
 region=us-west-2
-control_plane=172.30.80.11
-operator=172.30.80.1
-workers='worker-1=172.30.80.12=10.244.101.0/24 worker-2=172.30.80.13=10.244.102.0/24'
+control_plane=$network.11
+operator=$network.1
+workers="worker-1=$network.12=10.244.101.0/24 worker-2=$network.13=10.244.102.0/24"
 cloud_url=http://$operator:4566
 service_network=10.100.0.0/16
 services='sts eks ec2 iam rolesanywhere ssm'
 state=$work/eks
 servers=
+
+# KEEP_LOGS=FOLDER: what the servers said, and the answers, stay there.
+keep_logs() {
+  [ -z "${KEEP_LOGS:-}" ] || cp -r "$work" "$KEEP_LOGS"
+}
+
+finish() {
+  stand_in_down
+  "$kubewright" lab down -f "$topology" >/dev/null 2>&1 || :
+  keep_logs
+  rm -rf "$work"
+}
+
+# The lab's first host alone, as etcd and control plane, with EKS's own service network.
+control_plane_spec() {
+  "$kubewright" lab spec -f "$topology" --kubernetes "$kubernetes" "$@" | awk -v services="$service_network" '
+    /^metadata:/ {print "metadata: {name: eks}"; next}
+    /^  hosts:/ {print "  network: {serviceCIDR: \"" services "\", cni: {type: none}}"}
+    /^    - name:/ {hosts++}
+    hosts > 1 {next}
+    /roles:/ {print "      roles: [etcd, control-plane]"; next}
+    {print}'
+}
+
+kubectl() {
+  "$programs/kubectl" --kubeconfig "$state/admin.kubeconfig" "$@"
+}
 
 # start NAME COMMAND... starts a server and waits until it says that it is ready; its output is $state/NAME.log.
 start() {
@@ -110,7 +137,8 @@ cloud_up() {
   done
   start cloud python3 $eks/cloud.py --listen $operator --port "${cloud_url##*:}" --state "$state" --region $region \
     --tls "$state/server.crt:$state/server.key" --cluster $cluster --endpoint "https://$control_plane:6443" \
-    --service-cidr "$service_network" --ca-file "$ca.crt" --anchor "$state/anchor.crt" "$@"
+    --service-cidr "$service_network" --ca-file "$ca.crt" --anchor "$state/anchor.crt" \
+    --version "$(echo "${kubernetes#v}" | cut -d . -f 1,2)" --subnet "$network.0/24" --domain "${domain:-}" "$@"
   # In the lab's own network alone: this computer's 169.254.169.254, if it has one, stays as it is.
   lab=$(fabric)
   ip -n "$lab" address replace 169.254.169.254/32 dev management
@@ -236,10 +264,14 @@ kube_proxy() {
     kubectl -n kube-system create serviceaccount kube-proxy
     kubectl create clusterrolebinding eks:kube-proxy --clusterrole=system:node-proxier \
       --serviceaccount=kube-system:kube-proxy
+    kubectl -n kube-system create -f - <<END
+{"apiVersion": "v1", "kind": "Secret", "type": "kubernetes.io/service-account-token",
+ "metadata": {"name": "kube-proxy", "annotations": {"kubernetes.io/service-account.name": "kube-proxy"}}}
+END
   } >/dev/null
   secret=
   until [ -n "$secret" ]; do
-    secret=$(kubectl -n kube-system get serviceaccount kube-proxy -o jsonpath='{.secrets[0].name}')
+    secret=$(kubectl -n kube-system get secret kube-proxy -o jsonpath='{.data.token}')
   done
   put "$1" /var/lib/kube-proxy/kubeconfig 600 <<END
 apiVersion: v1
@@ -247,7 +279,7 @@ kind: Config
 clusters: [{name: eks, cluster: {server: "https://$control_plane:6443", certificate-authority-data: $(base64 -w 0 <"$ca.crt")}}]
 contexts: [{name: eks, context: {cluster: eks, user: kube-proxy}}]
 current-context: eks
-users: [{name: kube-proxy, user: {token: $(kubectl -n kube-system get secret "$secret" -o jsonpath='{.data.token}' | base64 -d)}}]
+users: [{name: kube-proxy, user: {token: $(echo "$secret" | base64 -d)}}]
 END
   put "$1" /opt/kube-proxy/kube-proxy 755 <"$programs/kube-proxy"
   put "$1" /etc/systemd/system/kube-proxy-addon.service 644 <<END

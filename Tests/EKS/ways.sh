@@ -1,7 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 # The ways in which a host becomes a worker: over SSH, on the host itself, by user data, and from outside AWS.
-# Sourced by Tests/EndToEnd/eks after stand-in.sh.
+# Source it after stand-in.sh.
 # shellcheck shell=sh disable=SC2034,SC2154 # those of the sourcing script
+
+# ssh_of HOST prints the keys of a spec by which the lab's host is reached; none for `here`.
+ssh_of() {
+  [ "$1" = here ] || "$kubewright" lab spec -f "$topology" --kubernetes "$kubernetes" | awk -v host="\"$1\"" '
+    /^    - name:/ {on = $3 == host}
+    on && /^      ssh:/ {ssh = 1; print; next}
+    on && ssh && /^        / {print; next}
+    {ssh = 0}'
+}
 
 # worker_spec HOST SOURCES EKS [RUNTIME]: the host as a worker; reached over ssh, unless HOST is `here`.
 worker_spec() {
@@ -10,19 +19,14 @@ apiVersion: kubewright/v1alpha1
 kind: Cluster
 metadata: {name: workers}
 spec:
-  kubernetes: {version: v1.20.2}
+  kubernetes: {version: $kubernetes}
   controlPlane:
     eks: {cloudProvider: external, authenticator: {program: /usr/local/bin/eks-token}${3:+, $3}}
   artifacts: {sources: [$2]}
   hosts:
     - name: $1
 END
-  # The keys by which the lab's host is reached.
-  [ "$1" = here ] || "$kubewright" lab spec -f "$topology" --kubernetes v1.20.2 | awk -v host="\"$1\"" '
-    /^    - name:/ {on = $3 == host}
-    on && /^      ssh:/ {ssh = 1; print; next}
-    on && ssh && /^        / {print; next}
-    {ssh = 0}'
+  ssh_of "$1"
   cat <<END
       runtime: ${4:-"{engine: containerd}"}
       labels: {runtime: worker}
@@ -53,6 +57,12 @@ END
 # signing_helper FILE builds the program that stands for aws_signing_helper.
 signing_helper() {
   GO111MODULE=off GOFLAGS='' CGO_ENABLED=0 go build -o "$1" "$eks/signing-helper.go"
+}
+
+# node_programs FOLDER builds the programs that stand for aws-iam-authenticator and ecr-credential-provider.
+node_programs() {
+  GO111MODULE=off GOFLAGS='' CGO_ENABLED=0 go build -o "$1/aws-iam-authenticator" "$eks/node-programs.go"
+  ln "$1/aws-iam-authenticator" "$1/ecr-credential-provider"
 }
 
 # authenticator HOST: a program of the user's own that gets tokens.
@@ -103,7 +113,7 @@ gone() {
 mirror() {
   edition=$(cd "$programs" && cat kubelet bridge host-local loopback portmap pause.tar busybox.tar | sha256sum | cut -c 1-12)
   site=$work/site/$edition
-  version=v1.20.2
+  version=$kubernetes
   mkdir -p "$site/$version/bin/linux/amd64" "$site/release"
   cp -L "$programs/kubelet" "$site/$version/bin/linux/amd64/kubelet"
   plugins=$site/containernetworking/plugins/releases/download/v0.8.7
@@ -121,12 +131,15 @@ mirror() {
 
 # seed HOST FILE: user data for cloud-init, as an instance has them from its first boot on.
 seed() {
-  # The lab's keys and login stay as they are.
+  # The lab's keys, login, network and packages stay as they are.
   put "$1" /etc/cloud/cloud.cfg.d/99-lab.cfg 644 <<END
 ssh_deletekeys: false
 disable_root: false
 users: []
 preserve_hostname: true
+network: {config: disabled}
+datasource_list: [NoCloud]
+apt: {preserve_sources_list: true}
 END
   put "$1" /var/lib/cloud/seed/nocloud/user-data 600 <"$2"
   put "$1" /var/lib/cloud/seed/nocloud/meta-data 644 <<END

@@ -89,6 +89,10 @@ class Sites:
         file = self.content / path
         return file if architecture == "amd64" and file.exists() else None
 
+    def aws_program(self, architecture: str, name: str) -> Body:
+        """A scenario may add its stand-in to the content while the server runs."""
+        return lambda: read(self.build(architecture, f"aws/{name}"))
+
     def kubernetes(self, version: str) -> Entries:
         release = numbers(version)
         algorithms = ["md5", "sha1"] * (release < (1, 18)) + ["sha512"] * (release >= (1, 12))
@@ -129,13 +133,14 @@ class Sites:
         for architecture in ARCHITECTURES:
             url = f"artifacts.k8s.io/binaries/cloud-provider-aws/{version}/linux/{architecture}"
             url += f"/ecr-credential-provider-linux-{architecture}"
-            body = functools.partial(read, None)
+            body = self.aws_program(architecture, "ecr-credential-provider")
             yield url, body
             yield f"{url}.sha256", bare_digest(body, "sha256", "\n")
 
     def authenticator(self, version: str) -> Entries:
-        programs: dict[str, Body] = {
-            f"aws-iam-authenticator_{version[1:]}_linux_{architecture}": functools.partial(read, None)
+        name = "aws-iam-authenticator"
+        programs = {
+            f"{name}_{version[1:]}_linux_{architecture}": self.aws_program(architecture, name)
             for architecture in ARCHITECTURES
         }
         base = github("kubernetes-sigs/aws-iam-authenticator", version)

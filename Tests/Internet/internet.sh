@@ -7,9 +7,11 @@
 
 internet=$work/internet
 internet_servers=
-sites='dl.k8s.io cdn.dl.k8s.io artifacts.k8s.io github.com release-assets.githubusercontent.com registry.k8s.io
+# A private registry in ECR, with copies of the images of registry.k8s.io.
+ecr=123456789012.dkr.ecr.us-west-2.amazonaws.com
+sites="dl.k8s.io cdn.dl.k8s.io artifacts.k8s.io github.com release-assets.githubusercontent.com registry.k8s.io
   k8s.gcr.io us-west2-docker.pkg.dev registry-1.docker.io auth.docker.io
-  download.opensuse.org packages.example'
+  download.opensuse.org packages.example $ecr"
 
 # in_background NAME COMMAND... starts a server in the lab's namespace.
 in_background() {
@@ -71,6 +73,23 @@ connect() {
     echo "nameserver $0" >/etc/resolv.conf
     rm -f /etc/apt/sources.list.d/*
     echo "deb [trusted=yes] https://packages.example/ ./" >/etc/apt/sources.list' "$internet_address" <"$internet/ca.crt"
+}
+
+# offer_packages PACKAGE... adds more of Ubuntu's packages to the repository.
+offer_packages() {
+  more=$(download_packages ubuntu 'noble noble-updates' "$@")
+  usual=$(readlink "$internet/content/packages")
+  mkdir "$internet/packages"
+  ln -sf "$usual"/*.deb "$internet/packages"
+  ln -sf "$more"/*.deb "$internet/packages"
+  cat "$usual/Packages" "$more/Packages" >"$internet/packages/Packages"
+  ln -sfn "$internet/packages" "$internet/content/packages"
+}
+
+# install_on HOST 'PACKAGE...': a connected host installs packages.
+install_on() {
+  on "$1" sh -ec "apt-get update -qq
+    DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends -o Dpkg::Options::=--force-unsafe-io $2" >/dev/null
 }
 
 # internet_fault NAME NUMBER sets a fault; 0 ends it.

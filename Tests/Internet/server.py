@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Answers as the download sites and registries do, and as a proxy. Usage: server.py FOLDER ADDRESS REGISTRY"""
 
+import base64
 import hashlib
 import http.client
 import http.server
@@ -24,6 +25,8 @@ ASSETS = "release-assets.githubusercontent.com"
 ASSET_NAMES = {"/" + hashlib.sha1(url.encode()).hexdigest(): url for url in SITES.files}
 TOKEN = "anonymous"
 CHALLENGE = 'Bearer realm="https://auth.docker.io/token",service="registry.docker.io"'
+ECR = "123456789012.dkr.ecr.us-west-2.amazonaws.com"
+ECR_LOGIN = "Basic " + base64.b64encode(b"AWS:of-the-lab").decode()
 faults = threading.Lock()
 
 
@@ -90,6 +93,10 @@ class Site(Handler):
             self.answer(401, headers={"WWW-Authenticate": CHALLENGE})
         elif host == "registry-1.docker.io":
             self.registry(path if path == "/v2/" else path.replace("/v2/", "/v2/docker.io/", 1))
+        elif host == ECR and self.headers["Authorization"] != ECR_LOGIN:
+            self.answer(401, headers={"WWW-Authenticate": f'Basic realm="https://{ECR}/",service="ecr.amazonaws.com"'})
+        elif host == ECR:
+            self.registry(path if path == "/v2/" else path.replace("/v2/", "/v2/registry.k8s.io/", 1))
         elif host == "packages.example":
             file = FOLDER / "content" / "packages" / Path(urllib.parse.unquote(path)).name
             self.answer(*((200, file.read_bytes()) if file.is_file() else (404, b"")))
