@@ -28,6 +28,7 @@ struct HandlerChecks: Sendable {
     let kernels = try await kernels()
     for host in hosts {
       let handlers: [HandlerSpec?] = [nil] + host.runtime.handlers
+      var usual = Kernel(release: kernels[host.name] ?? "", bootID: nil)
       for handler in handlers {
         let name = Self.podName(handler, on: host)
         checks.append(
@@ -39,7 +40,11 @@ struct HandlerChecks: Sendable {
             guard ended["status"]?["phase"]?.string == "Succeeded" else {
               throw Unmet("the pod failed: \(log.suffix(200))")
             }
-            return try KernelComparison(log: log, host: kernels[host.name] ?? "").check(handler)
+            let kernel = Kernel(log: log)
+            let detail = try KernelComparison(pod: kernel, host: usual).check(handler)
+            // A host that is a container reports another boot ID than its pods see.
+            if handler == nil { usual.bootID = kernel.bootID }
+            return detail
           }
         )
       }
@@ -88,7 +93,7 @@ struct HandlerChecks: Sendable {
       return TestPod(
         name: podName(handler, on: host),
         node: host.name,
-        script: "/bin/busybox uname -r",
+        script: Kernel.script,
         annotations: request.annotations,
         runtimeClass: request.runtimeClass
       )
@@ -97,45 +102,5 @@ struct HandlerChecks: Sendable {
 
   private static func podName(_ handler: HandlerSpec?, on host: HostSpec) -> String {
     handler.map { "handler-\($0.name)-\(host.name)" } ?? "trusted-\(host.name)"
-  }
-}
-
-/// The kernels of a pod and its host.
-struct KernelComparison {
-  /// The version: `6.1.0-50-cloud-amd64`.
-  let pod: String
-  let host: String
-
-  /// - Parameters:
-  ///   - log: the output of `uname -r` in the pod.
-  ///   - host: the host's version; empty if unknown.
-  init(log: String, host: String) {
-    pod = log.split(whereSeparator: \.isNewline).map(String.init).last ?? ""
-    self.host = host
-  }
-
-  /// Checks that the pod has the kernel that its handler provides.
-  /// - Parameter handler: the pod's handler; nil for the default runtime.
-  /// - Returns: what was found.
-  /// - Throws: `Unmet` if it is the wrong kernel.
-  func check(_ handler: HandlerSpec?) throws -> String {
-    guard !pod.isEmpty else { throw Unmet("the pod did not report its kernel") }
-    guard !host.isEmpty else { throw Unmet("the node does not report its kernel") }
-    guard let handler else {
-      guard pod == host else {
-        throw Unmet("trusted pod on the kernel \(pod), the host's is \(host)")
-      }
-      return "on the host's kernel \(host)"
-    }
-    switch handler.kernel {
-    case .own:
-      guard pod != host else { throw Unmet("untrusted pod on the host's kernel \(host)") }
-      return "on a kernel of its own, \(pod); the host's is \(host)"
-    case .host:
-      guard pod == host else {
-        throw Unmet("on the kernel \(pod), the host's is \(host): the spec says kernel: host")
-      }
-      return "on the host's kernel \(host), as the spec says"
-    }
   }
 }

@@ -24,31 +24,39 @@ import Values
     handler: HandlerSpec?
   ) throws -> (passed: Bool, detail: String) {
     do {
-      return (true, try KernelComparison(log: log, host: host).check(handler))
+      let usual = Kernel(release: host, bootID: "boot")
+      return (true, try KernelComparison(pod: Kernel(log: log), host: usual).check(handler))
     } catch let unmet as Unmet {
       return (false, unmet.reason)
     }
   }
 
   @Test(arguments: [
-    (HandlerSpec?.none, "\(host)\n", true, "on the host's kernel \(host)"),
-    (nil, "4.4.0\n", false, "trusted pod on the kernel 4.4.0, the host's is \(host)"),
-    (own, "4.4.0\n", true, "on a kernel of its own, 4.4.0; the host's is \(host)"),
-    (own, "\(host)\n", false, "untrusted pod on the host's kernel \(host)"),
-    // The whole versions are compared.
-    (own, "\(host)x\n", true, "on a kernel of its own, \(host)x; the host's is \(host)"),
-    (shared, host, true, "on the host's kernel \(host), as the spec says"),
+    (HandlerSpec?.none, "kernel: \(host) boot\n", true, "on the host's kernel \(host)"),
+    (nil, "kernel: 4.4.0\n", false, "trusted pod on the kernel 4.4.0; the host's is \(host)"),
+    (own, "kernel: \(host) boot\n", false, "untrusted pod on the host's kernel \(host)"),
+    // Kata of Fedora and RHEL boots the host's own kernel file.
     (
-      shared, "4.4.0", false,
-      "on the kernel 4.4.0, the host's is \(host): the spec says kernel: host"
+      own, "kernel: \(host) other\n", true,
+      "on a kernel of its own, \(host) with another boot ID than the host's"
     ),
-    // The machine's boot messages come first.
+    // A process can choose what uname tells it.
+    (own, "kernel: 2.6.61 boot\n", false, "untrusted pod on the host's kernel \(host)"),
+    // Without a boot ID, the releases are compared.
+    (own, "kernel: 4.4.0\n", true, "on a kernel of its own, 4.4.0; the host's is \(host)"),
+    (own, "kernel: \(host)\n", false, "untrusted pod on the host's kernel \(host)"),
+    (shared, "kernel: \(host) boot", true, "on the host's kernel \(host), as the spec says"),
     (
-      own, "[    1.0] booting\r\n6.1.62\r\n", true,
+      shared, "kernel: 4.4.0 other", false,
+      "the spec says kernel: host, but it is on the kernel 4.4.0; the host's is \(host)"
+    ),
+    // The machine prints messages of its own.
+    (
+      own, "[    1.0] booting\r\nkernel: 6.1.62 other\r\npower down\r\n", true,
       "on a kernel of its own, 6.1.62; the host's is \(host)"
     ),
     (nil, "", false, "the pod did not report its kernel"),
-    (own, "\n\n", false, "the pod did not report its kernel"),
+    (own, "sh: uname: not found\n", false, "the pod did not report its kernel"),
   ])
   func comparesKernels(_ handler: HandlerSpec?, _ log: String, _ passed: Bool, _ detail: String)
     throws
@@ -60,7 +68,7 @@ import Values
 
   @Test(arguments: [HandlerSpec?.none, own, shared])
   func failsIfTheHostsKernelIsUnknown(_ handler: HandlerSpec?) throws {
-    let verdict = try Self.verdict("4.4.0", host: "", handler: handler)
+    let verdict = try Self.verdict("kernel: 4.4.0", host: "", handler: handler)
     #expect(!verdict.passed)
     #expect(verdict.detail == "the node does not report its kernel")
   }
@@ -96,7 +104,7 @@ import Values
     }
     #expect(
       commands
-        == Array(repeating: ["/bin/busybox", "sh", "-c", "/bin/busybox uname -r"], count: 2)
+        == Array(repeating: ["/bin/busybox", "sh", "-c", Kernel.script], count: 2)
     )
   }
 
