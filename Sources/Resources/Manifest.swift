@@ -97,7 +97,7 @@ package struct ManifestEntry: Sendable, Equatable {
   }
 
   private static let pathKinds: Set = [
-    File.kind, Directory.kind, Link.kind, ManagedBlock.kind, Binary.kind,
+    File.kind, Directory.kind, Link.kind, ManagedBlock.kind, Binary.kind, UnpackedArchive.kind,
   ]
 
   package var line: String { ([id.token] + fields.map(Token.encode)).joined(separator: " ") }

@@ -14,6 +14,8 @@ package indirect enum Resource: Sendable, Equatable {
   case keptPackages(KeptPackages)
   case aptKey(AptKey)
   case binary(Binary)
+  case unpacked(UnpackedArchive)
+  case program(RequiredProgram)
   case user(SystemUser)
   case swap(SwapOff)
   case image(ContainerImage)
@@ -38,6 +40,8 @@ package indirect enum Resource: Sendable, Equatable {
     case .keptPackages(let value): value
     case .aptKey(let value): value
     case .binary(let value): value
+    case .unpacked(let value): value
+    case .program(let value): value
     case .user(let value): value
     case .swap(let value): value
     case .image(let value): value

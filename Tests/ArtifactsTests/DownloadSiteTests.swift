@@ -59,11 +59,11 @@ import Values
   func everyDownloadOfTheCatalogHasEvidence(architecture: Architecture) {
     let releases = DownloadSite.official.releasesOfCatalog(for: architecture)
       .filter { $0.names[0].family != .kubernetes }
-    #expect(Set(releases.map { $0.names[0].family }).count == 6)
+    #expect(Set(releases.map { $0.names[0].family }).count == 8)
     for release in releases {
       #expect(Catalog.standard.publication(of: release.url) != nil, "\(release.url)")
       // Their publishers serve no checksums.
-      if release.url.contains(/flanneld-|etcd-v3\.[23]\./) {
+      if release.url.contains(/flanneld-|kata-|etcd-v3\.[23]\./) {
         #expect(release.pinned != nil, "\(release.url)")
       }
     }

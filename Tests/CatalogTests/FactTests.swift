@@ -23,7 +23,7 @@ struct FactTests {
     let late: [FactKey: Int] = [
       .localPathProvisionerImage: 12, .runtimeClassAPIVersion: 14,
       .credentialProviderConfigAPIVersion: 20, .podSecurityAPIVersion: 23,
-      .ecrCredentialProviderVersion: 27,
+      .kataVersion: 22, .ecrCredentialProviderVersion: 27,
       .crioRepository: 28, .crioSigner: 28, .authenticationConfigAPIVersion: 29,
     ]
     for minor in catalog.minors {

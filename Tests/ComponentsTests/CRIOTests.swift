@@ -79,7 +79,7 @@ import Values
 
   @Test(arguments: minors)
   func theKubeletFindsCRIO(_ minor: Minor) throws {
-    let resources = try Fixture.crio(minor).resources("gamma")
+    let resources = try Fixture.crio(minor, handlers: []).resources("gamma")
     let socket = "unix:///var/run/crio/crio.sock"
     let flag = resources.value(of: "container-runtime-endpoint", of: "kubelet")
     let hasField = resources.text("/var/lib/kubelet/config.yaml")
@@ -107,7 +107,8 @@ import Values
       #expect(runtime["default_workload_trust"]?.string == "trusted")
     } else {
       #expect(byAnnotation == nil && runtime["default_workload_trust"] == nil)
-      #expect(table?["runtime_path"]?.string == "/usr/bin/containerd-shim-kata-v2")
+      let folder = minor < Minor(1, 22) ? "/usr/bin" : "/opt/kata/runtime-rs/bin"
+      #expect(table?["runtime_path"]?.string == "\(folder)/containerd-shim-kata-v2")
       #expect(table?["runtime_type"]?.string == "vm")
     }
   }

@@ -25,9 +25,8 @@ import Values
     #expect(runtimes["runc"]?.table?["runtime_type"]?.string == "io.containerd.runc.v2")
 
     let kata = try #require(runtimes["untrusted"]?.table)
-    #expect(kata["runtime_type"]?.string == "io.containerd.kata.v2")
     #expect(kata["privileged_without_host_devices"]?.bool == true)
-    #expect(kata["runtime_path"] == nil && kata["options"] == nil)
+    #expect(kata["options"] == nil)
 
     let machine = try #require(runtimes["machine"]?.table)
     #expect(machine["runtime_path"]?.string == "/opt/kata/bin/containerd-shim-kata-v2")
@@ -67,7 +66,7 @@ import Values
       object.json.contains("\"handler.kubewright.io/untrusted\": \"true\"")
         == (minor >= Minor(1, 16))
     )
-    #expect(object.json.contains("\"memory\": \"160Mi\"") == (minor >= Minor(1, 18)))
+    #expect(object.json.contains("\"memory\": \"320Mi\"") == (minor >= Minor(1, 18)))
   }
 
   @Test func overheadIsTheSpecsOrTheTypes() {

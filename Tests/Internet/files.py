@@ -78,6 +78,8 @@ class Sites:
             "aws-iam-authenticator": self.authenticator,
             "flannel": self.flannel,
             "flannel-cni-plugin": self.flannel_plugin,
+            "kata": self.kata,
+            "gvisor": self.gvisor,
             "cri-o": self.cri_o,
         }
         self.files: dict[str, Body] = {}
@@ -159,6 +161,19 @@ class Sites:
                 f"cni-plugin-flannel-linux-{architecture}-{short}.tgz",
                 functools.partial(pack, ((f"flannel-{architecture}", None),)),
             )
+
+    def kata(self, version: str) -> Entries:
+        base = github("kata-containers/kata-containers", version)
+        for architecture in ARCHITECTURES:
+            yield f"{base}/kata-static-{version}-{architecture}.tar.zst", functools.partial(read, None)
+
+    def gvisor(self, version: str) -> Entries:
+        body = functools.partial(read, None)
+        for machine in ("x86_64", "aarch64"):
+            for name in ("gvisor.tar.bz2", "gvisor.tar.zstd"):
+                url = f"storage.googleapis.com/gvisor/releases/release/{version}/{machine}/{name}"
+                yield url, body
+                yield f"{url}.sha512", digest_list({name: body}, "sha512")
 
     def cri_o(self, version: str) -> Entries:
         """The repositories have nothing but an empty index."""

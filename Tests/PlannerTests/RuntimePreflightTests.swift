@@ -58,7 +58,9 @@ import Values
   }
 
   @Test(arguments: sandboxed) func missingExtensionsAreNamed(_ runtime: RuntimeSpec) {
-    let found = Self.faults(runtime) { $0.virtualization = nil }
+    // Some drivers provide the device without them.
+    #expect(Self.faults(runtime) { $0.virtualization = nil } == [])
+    let found = Self.faults(runtime) { ($0.virtualization, $0.paths) = (nil, []) }
     #expect(
       found.map(\.what) == [
         "its CPU has no virtualization extensions, which the handler untrusted needs"
@@ -71,6 +73,34 @@ import Values
     let found = Self.faults(runtime) { $0.paths = [] }
     #expect(found.map(\.what) == ["has no /dev/kvm, which the handler untrusted needs"])
     #expect(found.first?.remedy?.contains("kvm_intel") == true)
+  }
+
+  private static let gvisor = [HandlerSpec(name: "a", type: .gvisor)]
+
+  @Test func gVisorNeedsANewKernelButNoVirtualization() {
+    func reasons(_ spoil: (inout HostFacts) -> Void) -> [String?] {
+      Self.faults(RuntimeSpec(handlers: Self.gvisor), at: 24, spoil: spoil).map(\.why)
+    }
+    #expect(reasons { ($0.virtualization, $0.paths) = (nil, []) } == [])
+    #expect(reasons { $0.kernel = "5.14.0-503.el9.x86_64" } == [])
+    #expect(
+      reasons { $0.kernel = "4.18.0-553.el8" } == [
+        "it needs Linux 5.6 or later, not 4.18.0-553.el8"
+      ]
+    )
+    #expect(reasons { $0.architecture = .arm }.contains("it is not published for arm"))
+    #expect(
+      reasons { $0.containerdVersion = "1.6.20" } == ["it needs containerd 1.7 or later, not 1.6"]
+    )
+  }
+
+  @Test(arguments: [
+    (36, "/dev/kvm", ["that shim needs CRI-O 1.37 or later, not 1.36"]), (37, "/dev/kvm", []),
+    (37, "/sys/fs/selinux", ["CRI-O gives each container an SELinux label, which gVisor rejects"]),
+  ])
+  func crioRunsGVisorOnlySometimes(minor: Int, path: String, reasons: [String]) {
+    let runtime = RuntimeSpec(engine: .crio, crio: CRIOSpec(source: .host), handlers: Self.gvisor)
+    #expect(Self.faults(runtime, at: minor) { $0.paths = [path] }.compactMap(\.why) == reasons)
   }
 
   /// A kubelet from 1.26 on speaks CRI v1 only.

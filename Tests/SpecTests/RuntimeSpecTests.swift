@@ -113,6 +113,8 @@ struct RuntimeSpecTests {
     ("{handlers: [{name: a, type: kata}, {name: a, type: kata}]}", "v1.30.4", "stands here twice"),
     ("{handlers: [{name: a, type: custom}]}", "v1.30.4", "needs the path of its runtime"),
     ("{handlers: [{name: a, type: custom, runtime: own}]}", "v1.30.4", "is not an absolute path"),
+    ("{handlers: [{name: a, type: gvisor, kernel: host}]}", "v1.30.4", "have their own kernel"),
+    ("{handlers: [{name: a, type: gvisor, runtime: /usr/bin/runsc}]}", "v1.30.4", "is not a shim"),
     ("{handlers: [{name: a, type: kata, kernel: host}]}", "v1.30.4", "have their own kernel"),
     (
       "{handlers: [{name: a, type: custom, runtime: /a, kernel: shared}]}", "v1.30.4",

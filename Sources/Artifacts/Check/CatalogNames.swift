@@ -19,7 +19,7 @@ extension DownloadSite {
         version: version,
         architecture: architecture,
         needed: ArtifactName.hostPrograms.filter { $0.family != .image }
-          + [.kubectl, .kubeadm, .flanneld, .flannelPlugin, .iamAuthenticator]
+          + [.kubectl, .kubeadm, .flanneld, .flannelPlugin, .iamAuthenticator, .kata, .gvisor]
       )
       if !request.cloudProviderVersion.isEmpty { request.needed.append(.ecrCredentialProvider) }
       return releases(of: request.needed, request)

@@ -38,7 +38,7 @@ extension ArtifactDownloader {
         let own =
           published.algorithm == .sha256
           ? Checksum(fetched)
-          : Checksum(published.algorithm, of: try LocalFile.read(artifacts[0].path))
+          : try Checksum(published.algorithm, ofFile: artifacts[0].path)
         guard own != published else { continue }
         changes.append(
           Change(url: release.url, fetched: own, published: published, paths: artifacts.map(\.path))

@@ -100,8 +100,7 @@ struct ArtifactDownloader: Sendable {
     if let why = outcome.reason {
       return failed(outcome, outcome == .absent ? absence : "\(release.url): \(why)")
     }
-    let bytes = try LocalFile.read(path)
-    let found = Checksum(expected.algorithm, of: bytes)
+    let found = try Checksum(expected.algorithm, ofFile: path)
     guard found == expected else {
       try LocalFile.remove(path)
       throw Failure(
@@ -112,7 +111,8 @@ struct ArtifactDownloader: Sendable {
       )
     }
     let digest = found.algorithm == .sha256 ? Digest(hex: found.description) : nil
-    let stored = try await store(release, path, request, published: digest ?? Digest(of: bytes))
+    let published = try digest ?? LocalFile.digest(of: path)
+    let stored = try await store(release, path, request, published: published)
     return (.done, SourceResult(stored: stored))
   }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Crypto
+import FoundationEssentials
+import SystemPackage
 import Values
 
 /// The digest that a download must have.
@@ -29,14 +31,33 @@ struct Checksum: Sendable, Equatable, CustomStringConvertible {
     description = digest.hex
   }
 
-  init(_ algorithm: Algorithm, of bytes: [UInt8]) {
+  /// Reads the file at `path`, which may be larger than memory.
+  init(_ algorithm: Algorithm, ofFile path: String) throws {
     self.algorithm = algorithm
     description =
       switch algorithm {
-      case .sha256: Values.Digest(of: bytes).hex
-      case .sha512: SHA512.hash(data: bytes).withUnsafeBytes { Hex.encode($0) }
-      case .sha1: Insecure.SHA1.hash(data: bytes).withUnsafeBytes { Hex.encode($0) }
+      case .sha256: try LocalFile.digest(of: path).hex
+      case .sha512: try Self.hex(SHA512(), ofFile: path)
+      case .sha1: try Self.hex(Insecure.SHA1(), ofFile: path)
       }
+  }
+
+  private static func hex(_ start: some HashFunction, ofFile path: String) throws -> String {
+    var hash = start
+    var piece = [UInt8](repeating: 0, count: 1 << 20)
+    do {
+      let file = try FileDescriptor.open(path, .readOnly)
+      try file.closeAfter {
+        while case let count = try piece.withUnsafeMutableBytes({ try file.read(into: $0) }),
+          count > 0
+        {
+          hash.update(data: piece[..<count])
+        }
+      }
+    } catch {
+      throw Failure(.state, "cannot read \(path)", why: "\(error)")
+    }
+    return hash.finalize().withUnsafeBytes { Hex.encode($0) }
   }
 
   /// Reads a published checksum: a bare digest, or the line of `sha256sum` or its kin for `file`.

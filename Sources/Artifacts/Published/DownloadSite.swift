@@ -20,6 +20,7 @@ struct DownloadSite: Sendable {
   private static let kubernetes = "https://dl.k8s.io"
   private static let github = "https://github.com"
   private static let binaries = "https://artifacts.k8s.io"
+  private static let google = "https://storage.googleapis.com"
 
   /// The URL of a mirror; nil for the projects' own sites.
   private let base: String?
@@ -124,6 +125,21 @@ struct DownloadSite: Sendable {
         "binaries/cloud-provider-aws/\(version)/linux/\(architecture)",
         "ecr-credential-provider-linux-\(architecture)"
       )
+    case .kata:
+      guard !version.isEmpty else { return nil }
+      return asset(
+        "kata-containers/kata-containers",
+        "kata-static-\(version)-\(architecture).tar.zst"
+      )
+    case .gvisor:
+      let machine = ["amd64": "x86_64", "arm64": "aarch64"][architecture] ?? architecture
+      var release = file(
+        Self.google,
+        "gvisor/releases/release/\(version)/\(machine)",
+        name.rawValue
+      )
+      release.checksums = [(.sha512, "\(release.url).sha512")]
+      return release
     case .image:
       // Only mirrors have image archives.
       return base.map { file($0, "images/\(architecture)/\(version.fileNameSafe)", name.rawValue) }

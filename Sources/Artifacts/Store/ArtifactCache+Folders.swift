@@ -58,7 +58,7 @@ extension ArtifactCache {
     _ request: ArtifactRequest,
     in source: ArtifactSource
   ) -> [Failure] {
-    guard name.family != .image else { return [] }
+    guard !name.isArchive else { return [] }
     if let other = otherRelease(of: name, request, in: source) {
       return [Failure(.artifact, other)]
     }
@@ -81,7 +81,7 @@ extension ArtifactCache {
   ) -> (path: String, status: FileStatus)? {
     for path in candidates(name, request, source) ?? [] {
       guard let status = FileStatus(of: path),
-        name.family == .image
+        name.isArchive
           || (try? ELFHeader.check(path, is: request.architecture, name: name)) != nil
       else { continue }
       return (path, status)

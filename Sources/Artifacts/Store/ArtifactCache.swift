@@ -43,8 +43,8 @@ struct ArtifactCache: Sendable {
       utimes(path + ".json", nil)
       return record.artifact
     }
-    guard status.size == record.artifact.size, let bytes = try? LocalFile.read(path),
-      Digest(of: bytes) == record.artifact.digest
+    guard status.size == record.artifact.size,
+      (try? LocalFile.digest(of: path)) == record.artifact.digest
     else {
       try? LocalFile.remove(path)
       try? LocalFile.remove(path + ".json")
@@ -65,14 +65,13 @@ struct ArtifactCache: Sendable {
     url: String? = nil,
     published: Digest? = nil
   ) throws -> StoredArtifact {
-    let isImage = name.family == .image
-    if !isImage { try ELFHeader.check(temporary, is: request.architecture, name: name) }
+    if !name.isArchive { try ELFHeader.check(temporary, is: request.architecture, name: name) }
     let path = cachedPath(name, request, source)
     try LocalFile.makeFolder(path.parentFolder)
-    guard chmod(temporary, isImage ? 0o644 : 0o755) == 0 else {
+    guard chmod(temporary, name.isArchive ? 0o644 : 0o755) == 0 else {
       throw Failure(.state, "cannot set the mode of \(temporary)")
     }
-    let bytes = try LocalFile.read(temporary)
+    let digest = try LocalFile.digest(of: temporary)
     // A file without a record counts as missing, so a run may be killed between these steps.
     try LocalFile.remove(path + ".json")
     try LocalFile.settle(temporary, at: path)
@@ -83,8 +82,8 @@ struct ArtifactCache: Sendable {
       name: name,
       version: version,
       architecture: request.architecture,
-      digest: Digest(of: bytes),
-      size: bytes.count,
+      digest: digest,
+      size: status.size,
       path: path,
       source: source.label,
       url: url,
@@ -146,6 +145,8 @@ struct ArtifactCache: Sendable {
       case .image: version.fileNameSafe
       case .authenticator: "aws-iam-authenticator-\(version)"
       case .cloudProvider: "cloud-provider-aws-\(version)"
+      case .kata: "kata-\(version)"
+      case .gvisor: "gvisor-\(version)"
       case .supplied: version
       }
     return

@@ -40,12 +40,18 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   package static let signingHelper = Self("aws_signing_helper")
   /// Gets ECR passwords for kubelets from 1.27 on.
   package static let ecrCredentialProvider = Self("ecr-credential-provider")
+  /// The archives of sandboxes, which hosts unpack.
+  package static let kata = Self("kata-static.tar.zst")
+  package static let gvisor = Self("gvisor.tar.zstd")
 
   /// The artifacts that all hosts need; the clients and hyperkube are for people.
   package static let hostPrograms: [Self] = [
     .apiServer, .controllerManager, .scheduler, .kubelet, .proxy, .etcd, .bridge, .hostLocal,
     .loopback, .portmap, .pause, .busybox,
   ]
+
+  /// Whether it is an archive, not a binary.
+  var isArchive: Bool { [.image, .kata, .gvisor].contains(family) }
 
   /// Whether it must be linked statically, because hosts do not have its libraries.
   var mustBeStatic: Bool { self == .kubewright }
@@ -55,8 +61,8 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
 
   /// Whether a file in a folder of the user wins over a download, wherever the folder stands.
   ///
-  /// The spec has no key for the release of flannel, so a folder is how users choose one.
-  var prefersFolders: Bool { family == .flannel || family == .flannelPlugin }
+  /// The spec has no key for the releases of these, so a folder is how users choose one.
+  var prefersFolders: Bool { [.flannel, .flannelPlugin, .kata, .gvisor].contains(family) }
 
   /// Artifacts that are released together, under one version.
   enum Family: Sendable {
@@ -72,6 +78,8 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
     case authenticator
     /// kubernetes/cloud-provider-aws.
     case cloudProvider
+    case kata
+    case gvisor
     /// Only the user can supply it, in a folder.
     case supplied
   }
@@ -88,6 +96,8 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
     case .pause, .busybox: .image
     case .iamAuthenticator: .authenticator
     case .ecrCredentialProvider: .cloudProvider
+    case .kata: .kata
+    case .gvisor: .gvisor
     default: .supplied
     }
   }

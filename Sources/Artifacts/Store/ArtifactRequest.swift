@@ -87,6 +87,8 @@ package struct ArtifactRequest: Sendable, Equatable {
     case .image: name == .pause ? pauseReference : BusyboxImage.reference
     case .authenticator: "v" + authenticatorVersion
     case .cloudProvider: "v" + cloudProviderVersion
+    case .kata: Catalog.standard.fact(.kataVersion, at: version.minor)
+    case .gvisor: Catalog.standard.fact(.gvisorVersion, at: version.minor)
     case .supplied: "supplied"
     }
   }

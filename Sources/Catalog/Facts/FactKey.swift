@@ -68,6 +68,10 @@ package enum FactKey: String, Sendable, CaseIterable {
   case ecrCredentialProviderVersion
   /// The default runtime of CRI-O: `runc` or `crun`.
   case crioDefaultRuntime
+  /// The Kata Containers that Kubewright installs: `4.2.0`; empty where none works.
+  case kataVersion
+  /// The gVisor that Kubewright installs: `20261012.0`.
+  case gvisorVersion
 }
 
 /// A value that holds from one minor of Kubernetes 1 until the next step.

@@ -61,6 +61,8 @@ package enum Feature: String, Sendable, CaseIterable {
   /// Their project ended in 2018, and they do not support the runtime specification of later CRI-O
   /// packages.
   case crioClearContainers
+  /// CRI-O accepts shims whose name does not end in `-v2`, such as gVisor's.
+  case crioAnyShim
   /// CRI-O supports the annotation io.kubernetes.cri-o.TrustedSandbox.
   case crioTrustedSandbox
   /// RuntimeClass supports `scheduling` without a feature gate.

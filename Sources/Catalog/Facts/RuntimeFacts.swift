@@ -9,6 +9,21 @@ extension Catalog {
   /// Source: kubernetes.io, Node Shutdowns; kubernetes/kubernetes PR #99735.
   package static let firstWithGracefulShutdown = Minor(1, 21)
 
+  /// The first containerd that starts shims outside its PATH.
+  ///
+  /// Source: containerd runtime/v2/manager.go of 1.5.18 and 1.6.0.
+  package static let firstContainerdWithShimPaths = Minor(1, 6)
+
+  /// The oldest containerd that understands how the shim of current gVisor tells its address.
+  ///
+  /// Source: gvisor pkg/shim/v1/manager.go since May 2026; containerd runtime/v2/shim.go of 1.7.0.
+  package static let oldestContainerdForGVisor = Minor(1, 7)
+
+  /// The oldest Linux for the gVisor that Kubewright installs.
+  ///
+  /// Source: gvisor g3doc/user_guide/install.md.
+  package static let oldestKernelForGVisor = Minor(5, 6)
+
   /// Returns the oldest minor of containerd that its project tests with a minor of Kubernetes; nil
   /// if that is no newer than the oldest that works.
   ///

@@ -27,6 +27,7 @@ enum SpecKeys {
     ("/boot/restore", "spec.hosts[].profile"),
     ("\(Layout.binaries)/etcd", "spec.etcd.version"),
     ("\(Layout.binaries)/cri-dockerd", "spec.hosts[].runtime.engine"),
+    ("\(Layout.binaries)/runsc", "spec.hosts[].runtime.handlers"),
     (Layout.binaries, "spec.kubernetes.version"),
     ("\(Layout.cniConfigurations)", "spec.network.cni.type"),
     (Layout.cniPlugins, "spec.network.cni.type"),

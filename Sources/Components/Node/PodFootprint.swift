@@ -20,7 +20,8 @@ package enum PodFootprint: Component {
     let footprint = Footprint(
       name: name,
       interfaces: interfaces,
-      mountsBelow: [Layout.kubelet, isCRIO ? "/run/containers" : "/run/containerd"],
+      mountsBelow: [Layout.kubelet, isCRIO ? "/run/containers" : "/run/containerd"]
+        + Handlers.mountFolders(context),
       chainPrefixes: ["KUBE-", "CNI-", "KUBEWRIGHT-"]
         + (podNetwork?.chainPrefixes ?? []),
       networkNamespacePrefixes: ["cni-"],

@@ -36,7 +36,7 @@ struct CRIOHandlers {
       )
     }
     if handlers.contains(where: { $0.type == .kata }), isVirtualMachine { try namespaces(&keys) }
-    for handler in handlers { try table(handler, &keys) }
+    for program in context.handlerPrograms { try table(program, &keys) }
   }
 
   /// Whether Kata is a shim in this minor, not an OCI runtime.
@@ -81,8 +81,8 @@ struct CRIOHandlers {
 
   // MARK: Handlers
 
-  private func table(_ handler: HandlerSpec, _ keys: inout CRIOKeys) throws {
-    let path = HandlerPaths.crioPath(handler, isShim: isVirtualMachine)
+  private func table(_ program: HandlerProgram, _ keys: inout CRIOKeys) throws {
+    let (handler, path) = (program.handler, program.path)
     let reason = "Runs pods of the handler \(handler.name): \(handler.type.rawValue)."
     if HandlerRequest.isByTrust(handler.name, crio: minor) {
       try keys.set("runtime.runtime_untrusted_workload", .text(path), reason)
@@ -90,7 +90,7 @@ struct CRIOHandlers {
     }
     let table = "runtime.runtimes.\(handler.name)"
     try keys.set("\(table).runtime_path", .text(path), reason)
-    let isMachine = HandlerPaths.isShim(path)
+    let isMachine = program.shim != nil
     try keys.setIfKnown(
       "\(table).runtime_type",
       .text(isMachine ? "vm" : "oci"),
@@ -98,9 +98,12 @@ struct CRIOHandlers {
     )
     try keys.setIfKnown(
       "\(table).runtime_root",
-      .text(isMachine ? "/run/vc" : "/run/\(handler.name)"),
+      .text(program.isGVisor ? "/run/runsc" : isMachine ? "/run/vc" : "/run/\(handler.name)"),
       "Where it keeps its state."
     )
+    if !isMachine, let monitor {
+      try keys.setIfKnown("\(table).monitor_path", .text(monitor), "It is not in PATH.")
+    }
     if handler.type == .kata {
       try keys.setIfKnown(
         "\(table).privileged_without_host_devices",
@@ -108,13 +111,25 @@ struct CRIOHandlers {
         "A privileged pod is so within its machine only."
       )
     }
-    if isMachine, let configuration = handler.configuration {
+    if isMachine, let configuration = program.configuration {
       try keys.setIfKnown(
         "\(table).runtime_config_path",
         .text(configuration),
         "The program's own settings."
       )
     }
+  }
+
+  /// The conmon of the CRI-O project's packages; nil if CRI-O finds one in PATH.
+  ///
+  /// CRI-O does not start if an OCI runtime has no conmon.
+  ///
+  /// Source: cri-o/packaging templates/latest/cri-o/bundle/10-crio.conf.
+  private var monitor: String? {
+    guard context.crio.source == .repository, context.facts.tools["conmon"] == nil,
+      !Catalog.standard.fact(.crioRepository, at: minor).isEmpty
+    else { return nil }
+    return "/usr/libexec/crio/conmon"
   }
 
   /// Creates namespaces before a virtual machine starts, which needs its network.

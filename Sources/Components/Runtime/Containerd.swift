@@ -164,7 +164,7 @@ package enum Containerd: Component {
       [plugins."io.containerd.internal.v1.opt"]
         path = "/var/lib/containerd"
 
-      """ + ContainerdHandlers.containerd(context.host.runtime.handlers)
+      """ + ContainerdHandlers.containerd(context)
         + ContainerdRegistries.table(context)
   }
 }

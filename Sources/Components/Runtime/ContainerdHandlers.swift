@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
+import Facts
 import Spec
 import Values
 
@@ -8,38 +10,59 @@ enum ContainerdHandlers {
   /// Returns the tables, indented like the rest of the file; empty if there are no handlers.
   ///
   /// Source: containerd docs/cri/config.md of 1.6 and 2.0; kata-containers
-  /// docs/how-to/containerd-kata.md.
-  static func containerd(_ handlers: [HandlerSpec]) -> String {
-    handlers.map(table).joined()
+  /// docs/how-to/containerd-kata.md; gvisor g3doc/user_guide/containerd/configuration.md.
+  static func containerd(_ context: HostContext) -> String {
+    context.handlerPrograms.map { table($0, context.facts) }.joined()
   }
 
-  private static func table(_ handler: HandlerSpec) -> String {
+  private static func table(_ program: HandlerProgram, _ facts: HostFacts) -> String {
+    let handler = program.handler
     let name = "[plugins.\"io.containerd.grpc.v1.cri\".containerd.runtimes.\(handler.name)"
-    let path = handler.runtime
-    let isShim = handler.type == .kata || path.map(HandlerPaths.isShim) ?? false
+    // Kata's program is a shim under any name.
+    let isShim = program.shim != nil || handler.type == .kata
+    let type = isShim ? shimType(program, facts) : "io.containerd.runc.v2"
     var lines = ["", "      \(name)]"]
     lines.append("        # Runs pods of the handler \(handler.name): \(handler.type.rawValue).")
-    lines.append("        runtime_type = \(type(handler, isShim: isShim).jsonQuoted)")
-    if isShim, let path { lines.append("        runtime_path = \(path.jsonQuoted)") }
+    lines.append("        runtime_type = \(type.jsonQuoted)")
+    if isShim, program.path.hasPrefix("/") {
+      lines.append("        runtime_path = \(program.path.jsonQuoted)")
+    }
     if handler.type == .kata {
       lines.append("        # A privileged pod is so within its machine only.")
       lines.append("        privileged_without_host_devices = true")
       lines.append("        pod_annotations = [\"io.katacontainers.*\"]")
     }
-    let options =
-      isShim
-      ? handler.configuration.map { "ConfigPath = \($0.jsonQuoted)" }
-      : path.map { "BinaryName = \($0.jsonQuoted)" }
-    if let options { lines += ["", "        \(name).options]", "          \(options)"] }
+    let options = isShim ? shimOptions(program) : runcOptions(program, facts)
+    if !options.isEmpty {
+      lines += ["", "        \(name).options]"] + options.map { "          \($0)" }
+    }
     return lines.joined(separator: "\n") + "\n"
   }
 
-  /// Returns the type: `io.containerd.NAME.v2` for `containerd-shim-NAME-v2`, and runc's shim for
-  /// OCI runtimes.
-  private static func type(_ handler: HandlerSpec, isShim: Bool) -> String {
-    guard isShim else { return "io.containerd.runc.v2" }
-    let path = handler.runtime ?? HandlerPaths.kataShim
-    let name = path.split(separator: "/").last ?? ""
-    return "io.containerd." + name.dropFirst("containerd-shim-".count).dropLast("-v2".count) + ".v2"
+  /// Returns `io.containerd.NAME.VERSION` for a shim in PATH, and the path of any other.
+  ///
+  /// containerd up to 1.6.20, which Debian 12 has, and 1.7.0 ignore `runtime_path`. Later ones use
+  /// it also for pods that started under another type.
+  ///
+  /// Source: containerd container.go of these releases; runtime/v2/README.md.
+  private static func shimType(_ program: HandlerProgram, _ facts: HostFacts) -> String {
+    let takesPaths = facts.containerdVersion.flatMap { KubernetesVersion($0) }
+      .map { $0.minor >= Catalog.firstContainerdWithShimPaths }
+    guard let shim = program.shim, program.isInPATH || takesPaths == false else {
+      return program.path
+    }
+    return "io.containerd.\(shim.name).\(shim.version)"
+  }
+
+  /// runc's shim starts OCI runtimes, and each handler has options of its own.
+  private static func runcOptions(_ program: HandlerProgram, _ facts: HostFacts) -> [String] {
+    ["BinaryName = \(program.path.jsonQuoted)"]
+      + (CgroupDriver(facts) == .systemd ? ["SystemdCgroup = true"] : [])
+  }
+
+  private static func shimOptions(_ program: HandlerProgram) -> [String] {
+    guard let path = program.configuration else { return [] }
+    return (program.isGVisor ? ["TypeUrl = \"io.containerd.runsc.v1.options\""] : [])
+      + ["ConfigPath = \(path.jsonQuoted)"]
   }
 }

@@ -5,16 +5,57 @@ import Resources
 import Spec
 import Values
 
-/// The packages and configuration files of handlers.
+/// The programs and configuration files of handlers.
 package enum Handlers: Component {
   /// Returns the label of hosts with a handler, which its RuntimeClass selects.
   static func label(_ name: String) -> String { "handler.kubewright.io/\(name)" }
 
+  /// Returns the folders below which sandboxes mount the volumes of their pods.
+  static func mountFolders(_ context: HostContext) -> [String] {
+    let hasKata = context.handlerPrograms.contains {
+      $0.handler.type == .kata || $0.shim?.name == "kata"
+    }
+    return hasKata ? ["/run/kata-containers"] : []
+  }
+
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
     guard context.isWorker else { return [] }
     let handlers = context.host.runtime.handlers
-    return try packages(handlers, context).staged(.prepare)
-      + settings(handlers, context).staged(.workers)
+    let archives = HandlerArchive.all(on: context.host, in: context.cluster, facts: context.facts)
+    let programs =
+      try packages(handlers, context) + (archives.isEmpty ? [] : unpacker(context))
+      + archives.flatMap { try $0.resources(context) } + required(context)
+    return programs.staged(.prepare)
+      + (clearContainers(handlers) + gvisor(handlers, context)).staged(.workers)
+  }
+
+  /// Systems without a package manager, such as Flatcar, come with zstd.
+  private static func unpacker(_ context: HostContext) -> [Resource] {
+    guard let manager = context.packageManager,
+      !context.host.runtime.handlers.contains(where: { $0.packages.contains("zstd") })
+    else { return [] }
+    let reason = "Unpacks the archives of sandboxes."
+    return [
+      .package(Package(name: "zstd", manager: manager.rawValue, program: "zstd", reason: reason))
+    ]
+  }
+
+  /// Returns the programs that the user provides, each once.
+  private static func required(_ context: HostContext) -> [Resource] {
+    let runtime = context.host.runtime
+    var seen: Set<String> = []
+    return context.handlerPrograms.filter { $0.archive == nil && seen.insert($0.path).inserted }
+      .map { program in
+        .program(
+          RequiredProgram(
+            path: program.path,
+            packages: runtime.handlers.flatMap(\.packages),
+            configuration: runtime.engine == .crio
+              ? CRIOConfiguration.path(at: context.crioMinor) : Layout.containerdConfig,
+            reason: "Runs pods of the handler \(program.handler.name)."
+          )
+        )
+      }
   }
 
   private static func packages(
@@ -45,7 +86,7 @@ package enum Handlers: Component {
     }
   }
 
-  private static func settings(_ handlers: [HandlerSpec], _ context: HostContext) -> [Resource] {
+  private static func clearContainers(_ handlers: [HandlerSpec]) -> [Resource] {
     guard handlers.contains(where: { $0.type == .clearContainers && $0.configuration == nil })
     else { return [] }
     return [
@@ -60,31 +101,24 @@ package enum Handlers: Component {
       )
     ]
   }
-}
 
-enum HandlerPaths {
-  static let kataShim = "/usr/bin/containerd-shim-kata-v2"
+  /// Source: gvisor g3doc/user_guide/containerd/configuration.md and crio.md.
+  private static func gvisor(_ handlers: [HandlerSpec], _ context: HostContext) -> [Resource] {
+    guard handlers.contains(where: { $0.type == .gvisor && $0.configuration == nil })
+    else { return [] }
+    // runsc uses systemd only with cgroup version 2.
+    let systemd = CgroupDriver(context.facts) == .systemd && context.facts.cgroup == .v2
+    let text = """
+      # Written by kubewright.
+      # One shim for all containers of a pod, which CRI-O needs.
+      grouping = \(context.host.runtime.engine == .crio)
 
-  /// Returns the binary that CRI-O calls.
-  ///
-  /// For Kata, it is the shim, or the OCI runtime of Kata 1 if CRI-O does not support shims.
-  ///
-  /// Source: kata-containers docs/how-to/how-to-use-k8s-with-crio-and-kata.md; the how-to of Kata 1.
-  static func crioPath(_ handler: HandlerSpec, isShim: Bool) -> String {
-    if let path = handler.runtime { return path }
-    return switch handler.type {
-    case .kata: isShim ? kataShim : "/usr/bin/kata-runtime"
-    case .clearContainers: "/usr/bin/cc-runtime"
-    // The rules of the spec require its path.
-    case .custom: "/usr/bin/\(handler.name)"
-    }
-  }
+      [runsc_config]
+        # As the kubelet's cgroupDriver.
+        systemd-cgroup = "\(systemd)"
 
-  /// Whether the path has the name of a shim.
-  ///
-  /// CRI-O from 1.21 on checks that too.
-  static func isShim(_ path: String) -> Bool {
-    let name = path.split(separator: "/").last ?? ""
-    return name.hasPrefix("containerd-shim-") && name.hasSuffix("-v2")
+      """
+    let reason = "Makes gVisor agree with the kubelet and the runtime."
+    return [.file(File(path: HandlerProgram.gvisorConfiguration, text: text, reason: reason))]
   }
 }

@@ -60,10 +60,15 @@ enum RuntimeClasses {
 
   /// Returns the resources that a virtual machine uses.
   ///
-  /// Source: kata-containers tools/packaging/kata-deploy/runtimeclasses, kata-qemu.
+  /// Source: kata-containers tools/packaging/kata-deploy, templates/runtimeclasses.yaml.
   private static func overhead(of handler: HandlerSpec) -> [(key: String, value: Document)] {
-    let usual = OverheadSpec(cpu: "250m", memory: "160Mi")
-    let cost = handler.overhead ?? (handler.type.needsVirtualization ? usual : OverheadSpec())
+    let usual =
+      switch handler.type {
+      case .kata: OverheadSpec(cpu: "250m", memory: "320Mi")
+      case .clearContainers: OverheadSpec(cpu: "250m", memory: "160Mi")
+      case .gvisor, .custom: OverheadSpec()
+      }
+    let cost = handler.overhead ?? usual
     return [("cpu", cost.cpu), ("memory", cost.memory)].compactMap { key, value in
       value.map { (key: key, value: .text($0)) }
     }

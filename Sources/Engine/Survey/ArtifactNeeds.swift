@@ -3,19 +3,33 @@
 package import Artifacts
 import Catalog
 import Components
+package import Facts
 package import Spec
 package import Values
 
 extension ClusterSpec {
-  /// The binaries that hosts of `architecture` need.
-  package func artifactRequest(for architecture: Architecture) -> ArtifactRequest {
+  /// The binaries that hosts of `architecture` need; without their `facts`, all that they may need.
+  package func artifactRequest(
+    for architecture: Architecture,
+    facts: [String: HostFacts]? = nil
+  ) -> ArtifactRequest {
     ArtifactRequest(
       version: kubernetes.version,
       architecture: architecture,
       etcd: etcd.version,
       needed: (controlPlane.eks == nil ? ArtifactName.hostPrograms + etcdTools : workerPrograms)
-        + chosenPrograms
+        + chosenPrograms + sandboxes(for: architecture, facts: facts)
     )
+  }
+
+  private func sandboxes(
+    for architecture: Architecture,
+    facts: [String: HostFacts]?
+  ) -> [ArtifactName] {
+    guard Catalog.publishedArchitectures.contains(architecture) else { return [] }
+    let used = hosts.filter { facts == nil || facts?[$0.name]?.architecture == architecture }
+      .flatMap { HandlerArchive.all(on: $0, in: self, facts: facts?[$0.name]) }
+    return HandlerArchive.allCases.filter(used.contains).map { ArtifactName(rawValue: $0.rawValue) }
   }
 
   private var etcdTools: [ArtifactName] {

@@ -64,7 +64,7 @@ extension Surveyor {
     if let binaries = inputs.binaries { return binaries(cluster) }
     var programs: [Architecture: [String: BinaryFile]] = [:]
     for architecture in Set(facts.values.map(\.architecture)) {
-      let request = cluster.artifactRequest(for: architecture)
+      let request = cluster.artifactRequest(for: architecture, facts: facts)
       let sources = cluster.artifacts.sources.map(ArtifactSource.init)
       var stored = try await artifacts.ensure(request, sources: sources, progress: artifactEvents)
       if stored[.pause] == nil, cluster.takesBuiltInPauseImage(facts) {

@@ -147,11 +147,13 @@ package struct Surveyor: Sendable {
     let faults =
       Preflight.readOnlyFaults(of: hosts, facts: facts) + Preflight.expiredKeyFaults(of: hosts)
     guard faults.isEmpty else { throw Failures(faults) }
+    let handlers = HandlerFiles(hosts)
     // A restore has stopped the cluster already, so that refusing would not help.
     if !acceptsLostData, !hasRestoredData {
       if !cluster.isEKS, let fault = TrustedAuthority.fault(of: hosts, manifests) { throw fault }
       let faults =
         establishedFaults(hosts, manifests, controlPlane) + hosts.flatMap(Preflight.folderFaults)
+        + handlers.faults
       guard faults.isEmpty else { throw Failures(faults) }
     }
     let objects = try objectPlanner(hosts, found, isLast: isLast)
@@ -163,6 +165,7 @@ package struct Surveyor: Sendable {
       manifests: manifests
     )
     if controlPlane.release != cluster.kubernetes.version { plan.former = controlPlane.release }
+    plan.warnings += handlers.warnings
     plan.isFirst = facts.values.allSatisfy { $0.manifestCluster == nil }
     plan.skipped = cluster.hosts.compactMap { skipped[$0.name]?.description }
     return Survey(

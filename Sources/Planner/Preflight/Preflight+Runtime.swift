@@ -14,7 +14,7 @@ extension Preflight {
   ) -> [Failure] {
     guard host.roles.contains(.worker) else { return [] }
     return kubeletFaults(of: host, at: cluster.kubernetes.version.minor, facts: facts)
-      + crioFaults(of: host, facts: facts) + virtualizationFaults(of: host, facts: facts)
+      + crioFaults(of: host, facts: facts) + HandlerNeeds(host, in: cluster, facts: facts).faults
       + storageFaults(of: host, facts: facts)
   }
 
@@ -116,33 +116,5 @@ extension Preflight {
         remedy: "install it on the host, or set runtime.crio.source to repository or distribution"
       )
     ]
-  }
-
-  private static func virtualizationFaults(of host: HostSpec, facts: HostFacts) -> [Failure] {
-    let names = host.runtime.handlers.filter(\.type.needsVirtualization).map(\.name)
-    guard let first = names.first else { return [] }
-    var faults: [Failure] = []
-    func fault(_ what: String, why: String, remedy: String) {
-      faults.append(Failure(.preflight, host: host.name, what, why: why, remedy: remedy))
-    }
-    let isIntel = facts.architecture == .amd64 || facts.architecture == .x86
-    if isIntel, facts.virtualization == nil {
-      fault(
-        "its CPU has no virtualization extensions, which the handler \(first) needs",
-        why: "neither vmx nor svm is among the flags of /proc/cpuinfo",
-        remedy:
-          "enable virtualization in the firmware, allow nested virtualization, or use a metal "
-          + "instance"
-      )
-    }
-    if !facts.paths.contains("/dev/kvm") {
-      fault(
-        "has no /dev/kvm, which the handler \(first) needs",
-        why: "the kernel has no KVM driver loaded",
-        remedy:
-          "load the module kvm_intel or kvm_amd (on arm64 a kernel with KVM that starts at EL2)"
-      )
-    }
-    return faults
   }
 }

@@ -52,6 +52,9 @@ extension Resource {
     case .package, .keptPackages: true
     // It exists only in the manifest.
     case .footprint: true
+    // Kubewright does not install it.
+    case .program: true
+    case .unpacked: false
     // The data has its owner since the service was taken over.
     case .etcdData: true
     case .link(let link): link.path.hasPrefix(folder + "/") || id == StateLocation.linkID

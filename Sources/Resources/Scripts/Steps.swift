@@ -45,7 +45,7 @@ extension ManifestEntry {
     File.self, Directory.self, Link.self, ManagedBlock.self, Sysctl.self, KernelModule.self,
     Package.self, KeptPackages.self, Binary.self, SystemUser.self, SwapOff.self,
     ContainerImage.self, Unit.self, Footprint.self, Absence.self, FirewalldPolicies.self,
-    FirewalldDirect.self, StaticPod.self, EtcdData.self,
+    FirewalldDirect.self, StaticPod.self, EtcdData.self, UnpackedArchive.self,
   ]
 
   /// Shell statements that remove the resource.

@@ -170,8 +170,9 @@ enum Choices {
   static let handlerType = Form.choice(of: "a kind of runtime") { (type: HandlerType) in
     switch type {
     case .kata: "Kata Containers: each pod is a small virtual machine."
+    case .gvisor: "gVisor: each pod has a kernel in user space. It needs no virtualization."
     case .clearContainers: "Clear Containers 3, Kata's predecessor: CRI-O up to 1.16."
-    case .custom: "A program of your own: an OCI runtime, or a shim named containerd-shim-*-v2."
+    case .custom: "Another OCI runtime, such as NVIDIA's, or a containerd-shim-*-v1 or -v2."
     }
   }
 

@@ -68,7 +68,7 @@ enum RuntimeModel {
       "runtime",
       \.runtime,
       .hostPath(example: "/usr/bin/containerd-shim-kata-v2"),
-      absent: "the path in the type's packages"
+      absent: "the one in `packages`; without them, Kubewright installs kata and gvisor"
     ) { "The program that runs the pods." },
     .optional(
       "configuration",
@@ -81,7 +81,7 @@ enum RuntimeModel {
       "overhead",
       \.overhead,
       .record(start: OverheadSpec(), overhead),
-      absent: "250m and 160Mi for kata and clear-containers"
+      absent: "250m and 320Mi for kata, 250m and 160Mi for clear-containers"
     ) { "The resources that each pod needs in addition to its containers." },
     .defaulted("kernel", \.kernel, Choices.handlerKernel) {
       "The kernel of its pods. `verify` compares it with the host's."

@@ -38,13 +38,16 @@ enum HandlerRules {
   }
 
   private static let type = Rule(
-    "A handler of the type custom names its runtime. One of the type clear-containers needs "
-      + "CRI-O \(lastForClearContainers) or older."
+    "A handler of the type custom names its runtime, and the runtime of gvisor is a shim. One of "
+      + "the type clear-containers needs CRI-O \(lastForClearContainers) or older."
   ) { spec, reading in
     for (path, host, handler) in handlers(spec, reading) where reading.isSound(path["type"]) {
       switch handler.type {
       case .custom where handler.runtime == nil && reading.isSound(path["runtime"]):
         reading.error(path["runtime"], "is missing: a custom handler needs the path of its runtime")
+      case .gvisor:
+        guard let runtime = handler.runtime, ShimName(path: runtime) == nil else { continue }
+        reading.error(path["runtime"], "is not a shim: name containerd-shim-runsc-v1, not runsc")
       case .clearContainers where host.runtime.engine != .crio:
         reading.error(path["type"], "Clear Containers work with CRI-O only: use kata")
       case .clearContainers:
@@ -62,7 +65,7 @@ enum HandlerRules {
   private static let kernel = Rule("Only a handler of the type custom can share the host's kernel.")
   { spec, reading in
     for (path, _, handler) in handlers(spec, reading)
-    where handler.kernel == .host && handler.type.needsVirtualization {
+    where handler.kernel == .host && handler.type != .custom {
       guard reading.isSound(path["type"]), reading.isSound(path["kernel"]) else { continue }
       reading.error(
         path["kernel"],

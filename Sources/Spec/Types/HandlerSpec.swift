@@ -6,7 +6,7 @@ package struct HandlerSpec: Sendable, Equatable {
   /// The name that pods use in `runtimeClassName`.
   package var name: String
   package var type: HandlerType
-  /// The path of the runtime binary; nil: where the packages of the type install it.
+  /// The path of the runtime binary; nil: that of the packages, or the one that Kubewright installs.
   package var runtime: String?
   /// The configuration file of that binary; nil: its default.
   package var configuration: String?
@@ -42,11 +42,31 @@ package enum HandlerKernel: String, Sendable, CaseIterable, Codable {
 
 package enum HandlerType: String, Sendable, CaseIterable, Codable {
   case kata
+  case gvisor
   case clearContainers = "clear-containers"
   case custom
 
   /// Whether pods run in virtual machines, which need hardware virtualization.
-  package var needsVirtualization: Bool { self != .custom }
+  package var needsVirtualization: Bool { self == .kata || self == .clearContainers }
+}
+
+/// The parts of the name of a shim: `containerd-shim-NAME-VERSION`.
+package struct ShimName: Sendable, Equatable {
+  /// `runsc`.
+  package let name: String
+  /// The shim's own version, `v1` or `v2`; both use the same interface.
+  package let version: String
+
+  /// Returns nil if the file at `path` is not named like a shim.
+  package init?(path: String) {
+    let prefix = "containerd-shim-"
+    guard let file = path.split(separator: "/").last, file.hasPrefix(prefix),
+      file.hasSuffix("-v1") || file.hasSuffix("-v2")
+    else { return nil }
+    name = String(file.dropFirst(prefix.count).dropLast("-v1".count))
+    version = String(file.suffix(2))
+    if name.isEmpty { return nil }
+  }
 }
 
 /// Quantities as Kubernetes writes them: `250m`, `160Mi`.

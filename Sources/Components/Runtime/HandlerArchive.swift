@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+package import Facts
+import Resources
+package import Spec
+import Values
+
+/// A sandbox that Kubewright installs from the archive that its project publishes.
+///
+/// Source: kata-containers docs/installation.md; gvisor g3doc/user_guide/install.md.
+package enum HandlerArchive: String, Sendable, CaseIterable {
+  case kata = "kata-static.tar.zst"
+  case gvisor = "gvisor.tar.zstd"
+
+  /// Returns the archives that the handlers of a host need; without `facts`, all that they may need.
+  package static func all(on host: HostSpec, in cluster: ClusterSpec, facts: HostFacts?) -> [Self] {
+    guard host.roles.contains(.worker) else { return [] }
+    let used = host.runtime.handlers.compactMap { Self($0, on: host, in: cluster, facts: facts) }
+    return allCases.filter(used.contains)
+  }
+
+  /// Returns nil if the handler's program comes from elsewhere.
+  init?(_ handler: HandlerSpec, on host: HostSpec, in cluster: ClusterSpec, facts: HostFacts?) {
+    // The packages of one handler serve all of its type.
+    guard handler.runtime == nil,
+      host.runtime.handlers.allSatisfy({ $0.type != handler.type || $0.packages.isEmpty })
+    else { return nil }
+    switch handler.type {
+    case .gvisor: self = .gvisor
+    case .kata:
+      let minor = cluster.kubernetes.version.minor
+      let oldest = min(minor, host.runtime.version ?? minor)
+      // A Kata that the host's owner has installed stays in use.
+      guard facts?.tools["containerd-shim-kata-v2"] == nil,
+        !Catalog.standard.fact(.kataVersion, at: oldest).isEmpty
+      else { return nil }
+      self = .kata
+    case .clearContainers, .custom: return nil
+    }
+  }
+
+  package var title: String { self == .kata ? "Kata Containers" : "gVisor" }
+
+  /// The path of its shim on hosts.
+  var shim: String { "\(layout.folder)/\(layout.programs[0])" }
+
+  /// The first program is the shim; the configuration files of Kata expect its folder.
+  private var layout: (folder: String, top: String, programs: [String]) {
+    switch self {
+    case .kata: ("/opt/kata", "opt/kata", ["runtime-rs/bin/containerd-shim-kata-v2"])
+    case .gvisor: ("/opt/gvisor", ".", ["containerd-shim-runsc-v1", "runsc"])
+    }
+  }
+
+  /// The archive stays there, so that `up` can repair the folder.
+  private static let store = "/var/lib/kubewright/archives"
+
+  /// Returns the archive, its folder, and what its programs need.
+  /// - Throws: `Failure` (`artifact`) if the store does not have it.
+  func resources(_ context: HostContext) throws -> [Resource] {
+    let file = try context.binary(
+      rawValue,
+      in: Self.store,
+      mode: 0o644,
+      reason: "\(title), packed."
+    )
+    guard case .binary(let archive) = file else { return [] }
+    let unpacked = UnpackedArchive(
+      folder: layout.folder,
+      archive: archive.path,
+      digest: archive.digest,
+      top: layout.top,
+      programs: layout.programs,
+      reason: "\(title) runs pods in sandboxes."
+    )
+    let store = Directory(path: Self.store, ownsContents: true, reason: "Archives of sandboxes.")
+    return needs + [.directory(store), file, .unpacked(unpacked)] + links
+  }
+
+  private var needs: [Resource] {
+    guard self == .kata else { return [] }
+    return ["vhost_vsock", "vhost_net"].map { name in
+      .kernelModule(
+        KernelModule(
+          name: name,
+          shownBy: "/dev/" + name.replacing("_", with: "-"),
+          reason: "Connects Kata's virtual machines to the host."
+        )
+      )
+    }
+  }
+
+  private var links: [Resource] {
+    guard self == .gvisor else { return [] }
+    let reason = "gVisor's shim looks for runsc in PATH."
+    return [
+      .link(
+        Link(path: "\(Layout.binaries)/runsc", target: "\(layout.folder)/runsc", reason: reason)
+      )
+    ]
+  }
+}

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Resources
+package import Values
+
+/// The programs of handlers that hosts lack, and folders that are in the way of an archive.
+package struct HandlerFiles {
+  package private(set) var faults: [Failure] = []
+  /// Programs that are missing on hosts whose runtime does not change: all else goes on there.
+  package private(set) var warnings: [String] = []
+
+  package init(_ hosts: [HostState]) {
+    for host in hosts {
+      for item in host.desired {
+        switch item.resource {
+        case .program(let program): check(program, on: host)
+        case .unpacked(let archive): check(archive, on: host)
+        default: continue
+        }
+      }
+    }
+  }
+
+  private mutating func check(_ program: RequiredProgram, on host: HostState) {
+    func changes(_ kind: String, _ name: String) -> Bool {
+      host.changes.contains { $0.id == ResourceID(kind: kind, name: name) }
+    }
+    guard host.observed[program.id]?.exists == false,
+      !program.packages.contains(where: { changes(Package.kind, $0) })
+    else { return }
+    let what = "has no program \(program.path)" + (program.path.hasPrefix("/") ? "" : " in PATH")
+    let remedy = "install it on the host, correct the handler's runtime, or remove the handler"
+    if changes(File.kind, program.configuration) {
+      faults.append(Failure(.preflight, host: host.host, what, why: program.reason, remedy: remedy))
+    } else {
+      warnings.append("\(host.host) \(what), so the pods of a handler cannot start: \(remedy)")
+    }
+  }
+
+  private mutating func check(_ archive: UnpackedArchive, on host: HostState) {
+    guard let observed = host.observed[archive.id], UnpackedArchive.isForeign(observed) else {
+      return
+    }
+    faults.append(
+      Failure(
+        .preflight,
+        host: host.host,
+        "\(archive.folder) exists, and Kubewright did not create it",
+        why: "a handler without runtime and packages would be installed there",
+        remedy: "name the shim in that folder as the handler's runtime, or remove the folder"
+      )
+    )
+  }
+}

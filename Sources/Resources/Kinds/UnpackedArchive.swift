@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+/// A folder with the files of a tar archive that is compressed with zstd.
+///
+/// It is replaced as a whole. A file in it names the archive; Kubewright neither replaces nor
+/// removes a folder without that file.
+package struct UnpackedArchive: Sendable, Equatable {
+  package var folder: String
+  /// The archive's path on the host; a `Binary` installs it.
+  package var archive: String
+  package var digest: Digest
+  /// The folder in the archive that has the files: `opt/kata`, or `.` for all.
+  package var top: String
+  /// The programs that it must have, relative to `folder`.
+  package var programs: [String]
+  package var reason: String
+
+  package init(
+    folder: String,
+    archive: String,
+    digest: Digest,
+    top: String,
+    programs: [String],
+    reason: String
+  ) {
+    self.folder = folder
+    self.archive = archive
+    self.digest = digest
+    self.top = top
+    self.programs = programs
+    self.reason = reason
+  }
+
+  /// Whether somebody else has put something at the folder's path.
+  package static func isForeign(_ observed: Observation) -> Bool {
+    observed.exists && observed["stamp"] == nil
+  }
+}
+
+extension UnpackedArchive: HostResource {
+  package static let kind = "unpacked"
+  package static let functions = [
+    ManagedPath.functions, Shell.library(PackageResources.archives_sh),
+  ]
+
+  package var id: ResourceID { ResourceID(kind: Self.kind, name: folder) }
+  package var fingerprint: Digest { Digest(of: "\(folder)\0\(digest)") }
+
+  package func observe(as label: String, in script: inout ObservationScript) {
+    for program in programs {
+      script.add([label, folder, program], to: "unpacked", definedBy: Self.observing)
+    }
+  }
+
+  package func change(from observed: Observation, in context: PlanContext) -> Change? {
+    guard let stamp = observed["stamp"] else { return change(.create, "unpack \(archive)") }
+    guard stamp == digest.hex else { return change(.update, "another release") }
+    return observed["value"] == nil ? nil : change(.update, "unpack again: a program is missing")
+  }
+
+  package func converge(_ change: Change, in context: ApplyContext) -> String {
+    "unpack \(Shell.command([folder, archive, digest.hex, top] + programs)) || return 1\n"
+  }
+
+  package static func removal(of entry: ManifestEntry) -> String {
+    "remove_unpacked \(Shell.quote(entry.id.name)) || return 1\n"
+  }
+
+  private static let observing = Shell.library(PackageResources.observe_archives_sh)
+}

@@ -1,0 +1,48 @@
+# shellcheck shell=sh disable=SC2154 # other files set these variables
+# SPDX-License-Identifier: Apache-2.0
+# Unpacks archives into folders of their own, and removes such folders.
+
+# unpack FOLDER ARCHIVE DIGEST TOP PROGRAM...: FOLDER has all of one archive, or does not exist.
+unpack() {
+  target=$1 aside=${1%/*}/.kubewright-${1##*/}
+  [ -L "$target" ] || rmdir "$target" 2>/dev/null
+  if { [ -e "$target" ] || [ -L "$target" ]; } && ! is_unpacked "$target"; then
+    refuse "$target exists, and Kubewright did not create it"
+    return 1
+  fi
+  rm -rf "$aside" && folder "$aside/new" || return 1
+  shift
+  extract "$@" || { rm -rf "$aside"; return 1; }
+  [ ! -d "$target" ] || mv "$target" "$aside/old" || return 1
+  mv "$tree" "$target" && rm -rf "$aside" && label "$target" || return 1
+  [ "$labels" = no ] || restorecon -R "$target" || return 0
+}
+
+# extract ARCHIVE DIGEST TOP PROGRAM...: sets $tree to the complete folder, below $aside.
+extract() {
+  tree=$aside/new
+  [ "$3" = . ] || tree=$tree/$3
+  # Sandboxes run their programs as other users.
+  umask 022
+  { zstd -dcq "$1" || : >"$aside/failed"; } | tar -xof - -C "$aside/new" || return 1
+  [ ! -e "$aside/failed" ] || return 1
+  packed=$1 sum=$2
+  shift 3
+  for program; do
+    [ -x "$tree/$program" ] || { refuse "$packed has no program $program"; return 1; }
+  done
+  chmod 0755 "$tree" && printf '%s\n' "$sum" >"$tree/.kubewright-archive" || return 1
+  sync -f "$tree" 2>/dev/null || sync
+}
+
+is_unpacked() {
+  [ ! -L "$1" ] && [ -f "$1/.kubewright-archive" ]
+}
+
+# remove_unpacked FOLDER: renames it first, so that no part of it stays without its mark.
+remove_unpacked() {
+  aside=${1%/*}/.kubewright-${1##*/}
+  rm -rf "$aside" || return 1
+  is_unpacked "$1" || return 0
+  mv "$1" "$aside" && rm -rf "$aside"
+}
