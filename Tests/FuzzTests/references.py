@@ -178,9 +178,17 @@ def read_yaml(data: bytes) -> str:
     # The composer does not resolve merge keys, and would expand many aliases without a limit.
     if b"<<" in data or data.count(b"*") > 8:
         raise Undecided
+    # Like kubectl, Kubewright accepts joined files, JSON's strings and invalid bytes, and ends the last line.
+    if "\ufeff".encode() in data or b"---#" in data:
+        raise Undecided
+    if data.lstrip().startswith(b"{") and not data.isascii():
+        raise Undecided
+    if not data.endswith(b"\n"):
+        data += b"\n"
     try:
-        return listed(content(root, 0) for root in yaml.compose_all(data.decode(), yaml.CBaseLoader))
-    except (yaml.YAMLError, UnicodeDecodeError):
+        documents = yaml.compose_all(data.decode(errors="replace"), yaml.CBaseLoader)
+        return listed(content(root, 0) for root in documents)
+    except yaml.YAMLError:
         raise Undecided from None
 
 
