@@ -104,19 +104,22 @@ extension ArtifactCache {
     {
       return record
     }
-    guard let bytes = try? LocalFile.read(file.path) else { return nil }
+    // Archives may be larger than memory.
+    let bytes = hasRelease ? try? LocalFile.read(file.path) : nil
+    guard let digest = bytes.map({ Digest(of: $0) }) ?? (try? LocalFile.digest(of: file.path))
+    else { return nil }
     var record = Record(
       artifact: StoredArtifact(
         name: name,
         version: request.version(of: name),
         architecture: request.architecture,
-        digest: Digest(of: bytes),
-        size: bytes.count,
+        digest: digest,
+        size: file.status.size,
         path: file.path,
         source: source.label
       ),
       status: file.status,
-      releases: hasRelease ? StampedRelease.all(in: bytes) : nil
+      releases: bytes.map { StampedRelease.all(in: $0) }
     )
     if let other = record.otherRelease(than: request) { record.artifact.version = "\(other)" }
     guard records else { return record }
