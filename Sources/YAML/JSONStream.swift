@@ -3,8 +3,8 @@
 /// Turns JSON into YAML with the same values on the same lines.
 ///
 /// Most JSON is YAML. These parts are not, and kubectl reads them: objects that follow each other
-/// (`jq '.items[]'`), surrogate pairs (Python's `json.dump`), tabs outside of objects, and some
-/// characters in strings that YAML forbids or takes for line breaks.
+/// (`jq '.items[]'`), surrogate pairs (Python's `json.dump`), tabs outside of objects, long keys,
+/// and some characters in strings that YAML forbids or takes for line breaks.
 struct JSONStream {
   private let text: UnsafePointer<UInt8>
   private let count: Int
@@ -44,6 +44,7 @@ struct JSONStream {
     while index < count {
       let byte = text[index]
       if byte == 0x22 {
+        if isComplexKey { copy.replace(index..<index, with: "? ") }
         guard string() else { return false }
       } else if byte == 0x7B {
         depth += 1
@@ -60,6 +61,22 @@ struct JSONStream {
       index += 1
     }
     return false
+  }
+
+  /// Whether the string that begins here is a key that YAML takes only after `?`.
+  ///
+  /// Other keys have their colon on the same line, within 1,024 characters. Escaping can make a
+  /// key four times as long.
+  private var isComplexKey: Bool {
+    var end = index + 1
+    while end < count, text[end] != 0x22 { end += text[end] == 0x5C ? 2 : 1 }
+    end += 1
+    var isBroken = false
+    while end < count, text[end] <= 0x20 {
+      isBroken = isBroken || text[end] == 0x0A || text[end] == 0x0D
+      end += 1
+    }
+    return end < count && text[end] == 0x3A && (isBroken || end - index > 250)
   }
 
   /// Moves to the quote that closes a string.

@@ -70,12 +70,15 @@ import Values
     ]
   }()
 
+  private static let longKey = String(repeating: "k", count: 1100)
+
   private static let jsonAndLists: [Case] = [
     Case("\t\(json("1"))\(json("2"))\r\n \(json("3"))\n".utf8, 1, 2, 3),
     Case("\(json("1"))\n---\n\(yaml("2"))".utf8, 1, 2),
     Case(json(#""\ud83d\ude00\/\ud83d \\ud83d}""#).utf8, "😀/\u{FFFD} \\ud83d}"),
     Case(json("\"a\u{7F}\u{2028} b\"").utf8, "a\u{7F}\u{2028} b"),
     Case(json(#"{"<<": {"a": 1}, "b": 1, "b": 1E2}"#).utf8, ["<<": ["a": 1], "b": 100]),
+    Case(json("{\"\(longKey)\": 1, \"a\"\n: 2}").utf8, .object([longKey: 1, "a": 2])),
     Case("kind: List\nitems: [\(json("1")), \(json("2"))]".utf8, 1, 2),
     Case("apiVersion: v1\nkind: AList\nitems: [{metadata: {name: a}, v: 1}]".utf8, 1),
     Case("\(head)items: [\(json("1"))]".utf8, 1),
