@@ -119,6 +119,16 @@ release() {
   printf '%s\n' "$folder/bin"
 }
 
+# reference_programs VERSION prints a folder with kubectl, the API server and etcd.
+reference_programs() (
+  links=$KUBEWRIGHT_CACHE/releases/reference-$1
+  programs=$(release "$1")
+  conda_forge "$KUBEWRIGHT_CACHE/releases/etcd" etcd
+  mkdir -p "$links"
+  ln -sf "$programs/kubectl" "$programs/kube-apiserver" "$KUBEWRIGHT_CACHE/releases/etcd/bin/etcd" "$links"
+  printf '%s\n' "$links"
+)
+
 # newest_release prints the newest release that `release` can get, or nothing.
 newest_release() {
   command -v micromamba >/dev/null || return 0

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Every end-to-end scenario, each on a runner of its own.
+# Every end-to-end scenario, each on a runner of its own, and the fuzzers with new seeds.
 name: Scenarios
 on:
   schedule:
@@ -33,3 +33,10 @@ jobs:
       - run: sudo env "PATH=$PATH" scripts/end-to-end "$NAME"
         env:
           NAME: ${{ matrix.name }}
+
+  fuzz:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+      - run: sudo env "PATH=$PATH" KUBEWRIGHT_FUZZ_SECONDS=600 scripts/test --filter FuzzTests
