@@ -58,7 +58,7 @@ import Values
           + 1 program, 5 files, 1 sysctl, 3 API objects
           + 3 keys and certificates, made on this machine
 
-        Changes to what is there
+        Changes to existing files and services
           w1, w2
             + block:/etc/hosts  summary
             ~ file:/etc/containerd/config.toml  summary

@@ -27,7 +27,7 @@ package enum PlanOverview {
       + PlanText.objectLines(objects.filter { !$0.isNew }.map(\.object), .brief, reasons: false)
     let lines =
       PlanText.heading(plan) + ["New"] + new + [""]
-      + (existing.isEmpty ? [] : ["Changes to what is there"] + existing + [""])
+      + (existing.isEmpty ? [] : ["Changes to existing files and services"] + existing + [""])
       + [PlanText.summary(plan), "`kubewright plan --verbose` shows each change."]
     return lines.joined(separator: "\n") + "\n"
   }
