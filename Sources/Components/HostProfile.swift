@@ -35,6 +35,7 @@ extension HostSpec {
     case .ipvs:
       programs += [("iptables", "kube-proxy calls it"), ("ipset", "its mode ipvs calls it")]
     case .nftables: programs.append(("nft", "kube-proxy's mode nftables calls it"))
+    case .none: break
     }
     if runtime.engine == .docker { programs.append(("docker", "it runs the containers")) }
     return programs

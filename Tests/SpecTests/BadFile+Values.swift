@@ -223,7 +223,7 @@ extension BadFile {
         ("mode: iptables", "mode: ipvss\n    cni: {type: calico}")
       ],
       expected: [
-        "c.yaml:16:13: error: spec.network.proxy.mode: 'ipvss' is not a mode of kube-proxy (allowed: userspace, iptables, ipvs, nftables); did you mean 'ipvs'?",
+        "c.yaml:16:13: error: spec.network.proxy.mode: 'ipvss' is not a mode of kube-proxy (allowed: userspace, iptables, ipvs, nftables, none); did you mean 'ipvs'?",
         "c.yaml:17:17: error: spec.network.cni.type: 'calico' is not a kind of pod network (allowed: bridge, none, flannel)",
       ]
     ),

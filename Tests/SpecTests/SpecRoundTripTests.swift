@@ -90,6 +90,17 @@ struct SpecRoundTripTests {
         .path(pick(["apps/", "a: b.yaml", "~/x"])),
         .url("https://example.com/a.yaml", Digest(of: "a")),
       ]
+      spec.charts = [
+        ChartSpec(name: "a", chart: pick(["charts/a", "a: b.tgz"]), values: pick([nil, "#v"])),
+        ChartSpec(
+          name: "a",
+          namespace: "b",
+          repository: pick(["https://example.com", "oci://example.com:5000/charts"]),
+          chart: "c",
+          version: pick(["1.2.3", "v1.0.0-rc.1+b"]),
+          digest: pick([nil, Digest(of: "c")])
+        ),
+      ]
     }
     if flip() {
       spec.registries = [

@@ -11,7 +11,9 @@ package enum KubeProxy: Component {
   package static let name = "kube-proxy"
 
   /// Whether Kubewright runs it on the host; EKS runs it as a DaemonSet.
-  static func runs(_ context: HostContext) -> Bool { context.isWorker && context.eks == nil }
+  static func runs(_ context: HostContext) -> Bool {
+    context.isWorker && context.eks == nil && context.cluster.network.proxyMode != .none
+  }
 
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
     guard runs(context) else { return [] }

@@ -123,7 +123,7 @@ extension Preflight {
     }
     guard let why else { return [] }
     let others = ProxyMode.allCases.filter {
-      $0 != mode && $0 != .userspace && !facts.lacksForProxy.contains($0.rawValue)
+      ![mode, .userspace, .none].contains($0) && !facts.lacksForProxy.contains($0.rawValue)
     }
     return [
       fault(

@@ -30,6 +30,7 @@ enum Choices {
     case .iptables: "iptables rules; in every version."
     case .ipvs: "The kernel's load balancer; needs its modules on every node."
     case .nftables: "nftables rules; needs Kubernetes 1.29 and kernel 5.13 or newer."
+    case .none: "No kube-proxy, for a pod network that replaces it, such as Cilium."
     }
   }
 

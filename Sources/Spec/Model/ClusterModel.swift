@@ -46,6 +46,7 @@ enum ClusterModel {
       RegistryModel.registries,
       AddonsModel.addons,
       AddonsModel.manifests,
+      ChartModel.charts,
       HostModel.hosts
     ),
   ]

@@ -15,7 +15,7 @@ enum ControlPlaneRules {
 
   /// The keys that have an effect only on our own control plane.
   static let ownKeys =
-    ["pki", "secretsEncryption", "audit", "etcd", "addons", "manifests"].map {
+    ["pki", "secretsEncryption", "audit", "etcd", "addons", "manifests", "charts"].map {
       SpecPath("spec", $0)
     }
     + [

@@ -17,7 +17,7 @@ struct Rule: Sendable {
   static let all: [Self] =
     ControlPlaneRules.all + VersionRules.all + NetworkRules.all + PortRules.all + EndpointRules.all
     + HostRules.all + RoleRules.all + CRIORules.all + HandlerRules.all + AdmissionRules.all
-    + SuppliedBinaryRules.all + RegistryRules.all + AddonRules.all
+    + SuppliedBinaryRules.all + RegistryRules.all + AddonRules.all + ChartRules.all
 }
 
 extension ClusterSpec {

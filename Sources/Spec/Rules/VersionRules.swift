@@ -40,7 +40,9 @@ enum VersionRules {
     guard reading.isSound(version), reading.isSound(path) else { return }
     let minor = spec.kubernetes.version.minor
     let modes = Catalog.standard.proxyModes(at: minor)
-    guard !modes.contains(spec.network.proxyMode.rawValue) else { return }
+    guard spec.network.proxyMode != .none, !modes.contains(spec.network.proxyMode.rawValue) else {
+      return
+    }
     reading.error(
       path,
       "kube-proxy of Kubernetes \(minor) has no mode '\(spec.network.proxyMode.rawValue)'",

@@ -20,6 +20,8 @@ package struct ClusterSpec: Sendable, Equatable {
   package var addons: AddonsSpec
   /// Objects to apply, in this order.
   package var manifests: [ManifestSource]
+  /// Charts to install, in this order.
+  package var charts: [ChartSpec] = []
   /// In the order of the file.
   package var hosts: [HostSpec]
 
@@ -297,6 +299,7 @@ extension ClusterSpec {
     spec.manifests = manifests.map { source in
       if case .path(let path) = source { .path(resolved(path)) } else { source }
     }
+    spec.charts = charts.map { $0.resolvingPaths(resolved) }
     for index in registries.indices {
       spec.registries[index].caFile = registries[index].caFile.map(resolved)
       if let login = registries[index].login {

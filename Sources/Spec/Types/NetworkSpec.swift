@@ -106,4 +106,6 @@ package enum ProxyMode: String, Sendable, CaseIterable, Codable {
   case iptables
   case ipvs
   case nftables
+  /// No kube-proxy runs, because the pod network implements services.
+  case none
 }

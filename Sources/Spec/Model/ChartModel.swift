@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// The key `spec.charts`.
+enum ChartModel {
+  static let charts: Field<ClusterSpec> = .defaulted(
+    "charts",
+    \.charts,
+    .list(of: .record(start: ChartSpec(), fields), identity: \.release)
+  ) {
+    "Helm charts to install, in this order. The objects of a chart that you remove here are "
+      + "deleted from the cluster."
+  }
+
+  private static let fields: [Field<ChartSpec>] = [
+    .required("name", \.name, .releaseName) {
+      "The release name, which most charts put into the names of their objects."
+    },
+    .defaulted("namespace", \.namespace, .label) {
+      "The release's namespace. It is created if it is missing."
+    },
+    .optional("repository", \.repository, .chartRepository, absent: "`chart` is a path") {
+      "The https URL of a chart repository, or the `oci://` URL of a registry's folder."
+    },
+    .required("chart", \.chart, .path("a chart's name or path", example: "cilium")) {
+      "The chart's name in the repository, or else its folder or archive, relative to this file."
+    },
+    .optional("version", \.version, .chartVersion, absent: "required with `repository`") {
+      "The chart's exact version in the repository."
+    },
+    .optional("digest", \.digest, .archiveDigest, absent: "the repository is trusted") {
+      "The SHA-256 digest that the chart's archive in the repository must have."
+    },
+    .optional(
+      "values",
+      \.values,
+      .path("a file", example: "values.yaml"),
+      absent: "the chart's defaults"
+    ) { "A file with the chart's values, relative to this file." },
+  ]
+}
+
+extension Form where Value == String {
+  /// Helm allows 53 characters, which leaves room for the suffixes of charts.
+  fileprivate static var releaseName: Self {
+    word(
+      "a name of lower-case letters, digits and dashes",
+      example: "cilium",
+      pattern: "^\(TextFormat.labelPattern)$",
+      maximumLength: 53
+    )
+  }
+
+  fileprivate static var chartVersion: Self {
+    word(
+      "an exact version",
+      example: "1.20.0",
+      pattern: "^v?[0-9]+\\.[0-9]+\\.[0-9]+([-+][0-9A-Za-z.+-]+)?$"
+    )
+  }
+
+  fileprivate static var chartRepository: Self {
+    text(
+      "an https or oci URL",
+      example: "https://helm.cilium.io",
+      pattern: "^(https?|oci)://[^\\s/@]+(/[^\\s]*)?$",
+      maximumLength: 2048
+    ) { (text) throws(Misfit) in
+      guard let scheme = ["https://", "oci://", "http://"].first(where: text.hasPrefix) else {
+        return nil
+      }
+      let authority = text.dropFirst(scheme.count).prefix { $0 != "/" }
+      guard !authority.contains("@") else {
+        throw Misfit("a URL with a password in it would be shown in plans: leave it out")
+      }
+      return !authority.isEmpty && text.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F } ? text : nil
+    }
+  }
+}
+
+extension Form where Value == Digest {
+  fileprivate static var archiveDigest: Self {
+    text(
+      "a digest",
+      example: "sha256:\(Digest(of: "test"))",
+      pattern: "^sha256:[0-9a-f]{64}$",
+      parse: { $0.hasPrefix("sha256:") ? Digest(hex: String($0.dropFirst(7))) : nil },
+      write: { "sha256:\($0)" }
+    )
+  }
+}

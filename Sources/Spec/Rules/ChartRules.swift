@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+enum ChartRules {
+  static let all = [origin, replacedProxy]
+
+  private static let origin = Rule(
+    "A chart from a repository has a name and a `version`, and over http also a `digest`. A chart "
+      + "without `repository` is a path, and has neither."
+  ) { spec, reading in
+    for (index, chart) in spec.charts.enumerated() {
+      let path = SpecPath("spec", "charts")[index]
+      guard reading.isSound(path["repository"]), reading.isSound(path["chart"]) else { continue }
+      if chart.chart.contains("://") {
+        reading.error(
+          path["chart"],
+          "must be a name or a path: put the URL up to the chart's name into `repository`"
+        )
+      } else if let repository = chart.repository {
+        check(chart, from: repository, path, &reading)
+      } else {
+        for key in ["version", "digest"] where reading.isWritten(path[key]) {
+          reading.error(path[key], "needs `repository`: without one, `chart` is a path")
+        }
+      }
+    }
+  }
+
+  private static func check(
+    _ chart: ChartSpec,
+    from repository: String,
+    _ path: SpecPath,
+    _ reading: inout Reading
+  ) {
+    if !NameSyntax.isLabelValue(chart.chart) {
+      reading.error(
+        path["chart"],
+        "\(Excerpt.quoted(chart.chart)) is not the name of a chart in a repository",
+        suggestion: chart.chart.split(separator: "/").dropFirst().last.map(String.init)
+      )
+    }
+    if !reading.isWritten(path["version"]), reading.isSound(path["version"]) {
+      reading.error(path["version"], "is missing: a chart from a repository needs its version")
+    }
+    if repository.hasPrefix("http://"), !reading.isWritten(path["digest"]) {
+      reading.error(path["repository"], "is not encrypted: use https, or add the chart's `digest`")
+    }
+  }
+
+  private static let replacedProxy = Rule(
+    "`proxy.mode: none` needs `cni.type: none`, and a pod network that replaces kube-proxy."
+  ) { spec, reading in
+    let path = SpecPath("spec", "network", "proxy", "mode")
+    guard spec.network.proxyMode == .none, spec.network.cni != .none,
+      reading.isSound(SpecPath("spec", "network", "cni", "type"))
+    else { return }
+    reading.error(
+      path,
+      "the pod network \(spec.network.cni.rawValue) needs kube-proxy: set network.cni.type to "
+        + "none, and install a pod network that replaces kube-proxy, such as Cilium"
+    )
+  }
+}

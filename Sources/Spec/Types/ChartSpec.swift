@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+/// A Helm chart to install, with its release name and its values.
+package struct ChartSpec: Sendable, Equatable {
+  /// The release name.
+  package var name: String
+  package var namespace: String
+  /// An `https://` or `oci://` URL; nil if `chart` is a path.
+  package var repository: String?
+  /// The chart's name in the repository, or else the path of its folder or archive.
+  package var chart: String
+  /// The chart's version in the repository.
+  package var version: String?
+  /// The digest of the archive in the repository.
+  package var digest: Digest?
+  /// The path of a values file.
+  package var values: String?
+
+  package init(
+    name: String = "",
+    namespace: String = "default",
+    repository: String? = nil,
+    chart: String = "",
+    version: String? = nil,
+    digest: Digest? = nil,
+    values: String? = nil
+  ) {
+    self.name = name
+    self.namespace = namespace
+    self.repository = repository
+    self.chart = chart
+    self.version = version
+    self.digest = digest
+    self.values = values
+  }
+
+  /// The namespace and the release name, which no two charts share: `kube-system/cilium`.
+  package var release: String { "\(namespace)/\(name)" }
+
+  /// Returns the entry after `resolved` has replaced each of its paths.
+  func resolvingPaths(_ resolved: (String) -> String) -> Self {
+    var entry = self
+    if repository == nil { entry.chart = resolved(chart) }
+    entry.values = values.map(resolved)
+    return entry
+  }
+}
