@@ -82,15 +82,15 @@ extension EtcdAPI {
   private static let settling = Duration.seconds(30)
 
   private func change(_ method: String, _ body: [String: JSONValue]) async throws {
-    let end = ContinuousClock.now + Self.settling
+    let end = Time.now + Self.settling
     while true {
       do {
         _ = try await call(method, body)
         return
       } catch let failure as Failure
-        where failure.why?.contains("unhealthy cluster") == true && ContinuousClock.now < end
+        where failure.why?.contains("unhealthy cluster") == true && Time.now < end
       {
-        try await Task.sleep(for: .seconds(1))
+        try await Time.sleep(for: .seconds(1))
       }
     }
   }

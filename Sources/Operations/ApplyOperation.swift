@@ -15,7 +15,7 @@ package import Verify
 /// It writes nothing before that.
 package struct ApplyOperation: Sendable {
   private let session: ClusterSession
-  private let patience: Duration
+  private let timeout: Duration
   private let verifies: Bool
   private let agrees: @Sendable (ClusterPlan) async throws -> Bool
 
@@ -27,15 +27,15 @@ package struct ApplyOperation: Sendable {
     case applied(ClusterPlan, checks: [Check], LeftOut)
   }
 
-  /// `patience` is the time limit for each health check, and `agrees` asks the user to confirm the plan.
+  /// `timeout` is the time limit for each health check, and `agrees` asks the user to confirm the plan.
   package init(
     _ session: ClusterSession,
-    patience: Duration,
+    timeout: Duration,
     verifies: Bool,
     agrees: @escaping @Sendable (ClusterPlan) async throws -> Bool
   ) {
     self.session = session
-    self.patience = patience
+    self.timeout = timeout
     self.verifies = verifies
     self.agrees = agrees
   }
@@ -214,7 +214,7 @@ package struct ApplyOperation: Sendable {
       fleet: session.fleet,
       gate: Gate(
         clients: survey.controlPlane.clients,
-        patience: patience,
+        timeout: timeout,
         nodeNames: survey.facts.nodeNames,
         awaitsNetwork: survey.objects.awaitsNetwork,
         events: session.events

@@ -65,7 +65,7 @@ package struct CertificatesOperation: Sendable {
   /// - Throws: `Failure` (`invalidInput`) for an unknown name, and the errors of `up`.
   package func renew(
     _ names: [String],
-    patience: Duration
+    timeout: Duration
   ) async throws -> ApplyOperation.Outcome {
     let leaves = PKIProfile.leaves(for: session.cluster).map(\.name)
     if let unknown = names.first(where: { name in !leaves.contains { "\($0)" == name } }) {
@@ -82,7 +82,7 @@ package struct CertificatesOperation: Sendable {
       try await session.state.locked {
         try PKIStore(directory: session.state.pki).removeCertificates(chosen)
       }
-      return try await ApplyOperation(session, patience: patience, verifies: true) { _ in true }
+      return try await ApplyOperation(session, timeout: timeout, verifies: true) { _ in true }
         .run()
     }
   }

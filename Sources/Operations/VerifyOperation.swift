@@ -10,13 +10,13 @@ package import Verify
 /// Checks that the running cluster works.
 package struct VerifyOperation: Sendable {
   private let session: ClusterSession
-  private let patience: Duration
+  private let timeout: Duration
 
-  /// `patience` is the total time to wait for services that are still starting; nil for the
+  /// `timeout` is the total time to wait for services that are still starting; nil for the
   /// default, which the session may raise.
-  package init(_ session: ClusterSession, patience: Duration? = nil) {
+  package init(_ session: ClusterSession, timeout: Duration? = nil) {
     self.session = session
-    self.patience = patience ?? session.patience.limit(Verifier.defaultPatience)
+    self.timeout = timeout ?? session.patience.limit(Verifier.defaultPatience)
   }
 
   /// Checks the cluster that the state folder describes.
@@ -47,7 +47,7 @@ package struct VerifyOperation: Sendable {
     let checks = try await Verifier(
       cluster: cluster,
       clients: controlPlane.clients,
-      patience: patience,
+      patience: timeout,
       others: Set(left.namedAsNodes(facts).hosts.map(\.name))
     ) { nodes in
       let found = try await session.fleet.each(of: nodes.compactMap { hosts[$0] }) {

@@ -2,7 +2,7 @@
 
 /// The user's wish to wait longer: no time limit is shorter than `least`.
 ///
-/// Each limit has a default that suits ordinary machines. `--patience` raises all of them for slow
+/// Each limit has a default that suits ordinary machines. `--timeout` raises all of them for slow
 /// ones.
 package struct Patience: Sendable, Equatable {
   private let least: Duration
@@ -17,9 +17,9 @@ package struct Patience: Sendable, Equatable {
   /// Returns the limit whose default is `usual`.
   package func limit(_ usual: Duration) -> Duration { max(usual, least) }
 
-  /// Returns the option that raises a limit which has run out: `--patience 120`.
+  /// Returns the option that raises a limit which has run out: `--timeout 120`.
   package static func option(beyond limit: Duration) -> String {
-    "--patience \(max(60, 2 * limit.components.seconds))"
+    "--timeout \(max(60, 2 * limit.components.seconds))"
   }
 }
 

@@ -48,9 +48,11 @@ import Verify
       ["init", "a"],
     ]
   )
-  func commandsThatReachHostsTakePatience(_ words: [String]) {
+  func commandsThatReachHostsTakeATimeout(_ words: [String]) {
     #expect(throws: Never.self) {
-      try KubewrightCommand.parseAsRoot(words + ["--patience", "600"])
+      for name in ["--timeout", "--patience"] {
+        _ = try KubewrightCommand.parseAsRoot(words + [name, "600"])
+      }
     }
   }
 }

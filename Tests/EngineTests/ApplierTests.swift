@@ -34,7 +34,7 @@ import Values
     state: StateFolder,
     port: Int = 6443,
     pki: PKIBundle = PKIBundle(),
-    patience: Duration = .seconds(180),
+    timeout: Duration = .seconds(180),
     roles: Set<Role> = [.worker],
     servers: ClusterClients.SimulatedServers? = nil,
     events: @escaping EventSink = { _ in }
@@ -99,7 +99,7 @@ import Values
         plan: plan
       ),
       fleet: fleet,
-      gate: Gate(clients: clients, patience: patience, events: { _ in }),
+      gate: Gate(clients: clients, timeout: timeout, events: { _ in }),
       journal: Journal(folder: state, run: "1"),
       events: events
     )
@@ -125,7 +125,7 @@ import Values
       resources: [],
       state: state,
       pki: PKIBundle(authorities: [.cluster: admin], leaves: [.admin: admin]),
-      patience: .zero,
+      timeout: .zero,
       roles: [.controlPlane, .worker],
       servers: api
     )
@@ -195,7 +195,7 @@ import Values
           pki: PKIBundle(
             leaves: [.apiServer(host: "a"): Credential(certificate: certificate, key: nil)]
           ),
-          patience: .zero
+          timeout: .zero
         )
         // The stand-in never becomes ready.
         do {
@@ -451,13 +451,13 @@ import Values
         ScriptResult(exitCode: 0, standardOutput: answer, standardError: "")
       }
       let unit = Resource.unit(Unit(name: "kube-proxy.service", reason: "a test"))
-      let applier = applier([host], resources: isOurs ? [unit] : [], state: state, patience: .zero)
+      let applier = applier([host], resources: isOurs ? [unit] : [], state: state, timeout: .zero)
       do {
         try await applier.awaitProxies(on: ["a"])
         #expect(!stops)
       } catch let failure as Failure {
         #expect(stops && failure.why?.hasPrefix("a: it has not synced yet") == true)
-        #expect(failure.what.hasSuffix("has written its rules (--patience 60 waits longer)"))
+        #expect(failure.what.hasSuffix("has written its rules (--timeout 60 waits longer)"))
       }
     }
   }

@@ -64,7 +64,7 @@ import Values
     )
     return Gate(
       clients: clients,
-      patience: .seconds(600),
+      timeout: .seconds(600),
       grace: grace,
       watchInterval: .zero,
       awaitsNetwork: awaitsNetwork,

@@ -96,10 +96,10 @@ import Values
     }
   }
 
-  private func drain(_ server: Server, patience: Duration = .zero) -> NodeDrain {
+  private func drain(_ server: Server, timeout: Duration = .zero) -> NodeDrain {
     NodeDrain(
       clients: .simulated { method, path, body in server.answer(method, path, body) },
-      patience: patience,
+      timeout: timeout,
       events: { _ in }
     )
   }
@@ -185,7 +185,7 @@ import Values
   func volumes(stays: Bool) async throws {
     let server = Server(pods: [])
     server.contents.withLock { $0.volumeReports = 1 }
-    try await drain(server, patience: .seconds(60)).empty(node, stays: stays)
+    try await drain(server, timeout: .seconds(60)).empty(node, stays: stays)
     #expect(server.state.volumeReports == (stays ? 1 : -1))
   }
 

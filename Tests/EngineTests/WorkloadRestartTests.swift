@@ -84,7 +84,7 @@ import Values
   private func restart(_ server: Server) async throws -> [String] {
     let notes = Recording()
     let clients = ClusterClients.simulated { server.answer($0, $1, $2) }
-    try await WorkloadRestart(clients, so: .newTokens, patience: .zero) { event in
+    try await WorkloadRestart(clients, so: .newTokens, timeout: .zero) { event in
       if case .note(let text) = event { await notes.add(text) }
     }.run()
     return await notes.entries

@@ -40,7 +40,7 @@ struct SimulatedAccess: HostAccess, Transport {
 
   func apply(
     _ request: ApplyRequest,
-    _ events: EventSink,
+    _ events: @escaping EventSink,
     onStep: @Sendable (StepEvent) async -> Void
   ) async throws -> ScriptResult {
     let steps = try await world.apply(request, to: host)
@@ -55,7 +55,7 @@ struct SimulatedAccess: HostAccess, Transport {
   func reset(
     _ manifest: [ManifestEntry],
     of cluster: String,
-    _ events: EventSink,
+    _ events: @escaping EventSink,
     onStep: @Sendable (StepEvent) async -> Void
   ) async throws -> ScriptResult {
     try await world.removeCluster(from: host)

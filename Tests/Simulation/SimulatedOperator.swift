@@ -123,7 +123,7 @@ struct SimulatedOperator {
 
   /// A restore moves files out of the folder with the unpacked backup.
   private func restore(_ session: ClusterSession, _ source: RestoreOperation.Source) async throws {
-    _ = try await RestoreOperation(session, from: source, patience: .zero, verifies: false).run()
+    _ = try await RestoreOperation(session, from: source, timeout: .zero, verifies: false).run()
   }
 
   private func unpacked() throws -> String {
@@ -202,10 +202,10 @@ struct SimulatedOperator {
     _ session: ClusterSession,
     _ onAgreement: @escaping @Sendable () -> Void
   ) async throws -> Outcome {
-    let steps = RotationSteps(session, patience: .zero) { _ in }
+    let steps = RotationSteps(session, timeout: .zero) { _ in }
     switch command {
     case .up:
-      let operation = ApplyOperation(session, patience: .zero, verifies: false) { plan in
+      let operation = ApplyOperation(session, timeout: .zero, verifies: false) { plan in
         if Self.isShown { print(PlanText.render(plan, .changes)) }
         onAgreement()
         return true

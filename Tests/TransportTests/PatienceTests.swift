@@ -38,7 +38,7 @@ import Values
       try await transport.run(script: "sleep 30", deadline: .seconds(1)) { _ in }
     }
     #expect(failure?.what == "the script did not finish within 1 s")
-    #expect(failure?.remedy?.contains("--patience 60") == true)
+    #expect(failure?.remedy?.contains("--timeout 60") == true)
   }
 
   @Test func aSilentHostIsReportedWithoutTheInternalsOfSSH() {
@@ -49,7 +49,7 @@ import Values
     outcome.take(errors)
     let failure = SSHDiagnosis(log: log, host: "h1", destination: "192.0.2.1")
       .broken(outcome, connectionLost: true)
-    #expect(failure.what.contains("30 s") && failure.remedy?.contains("--patience 60") == true)
+    #expect(failure.what.contains("30 s") && failure.remedy?.contains("--timeout 60") == true)
     #expect(failure.why == "Timeout, server 192.0.2.1 not responding.")
   }
 }

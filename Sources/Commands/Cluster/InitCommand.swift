@@ -57,6 +57,10 @@ struct InitCommand: ConsoleCommand {
   var sshConfig: String?
 
   @Option(help: ArgumentHelp("Wait this long for slow hosts.", valueName: "seconds"))
+  var timeout: Int?
+
+  /// The former name of --timeout.
+  @Option(help: .hidden)
   var patience: Int?
 
   @Argument(help: HostArguments.help)
@@ -104,7 +108,7 @@ struct InitCommand: ConsoleCommand {
     // The commands that the user runs next need these options too.
     let options = [
       file.map { "--file=\($0)" }, sshConfig.map { "--ssh-config=\($0)" },
-      patience.map { "--patience=\($0)" },
+      (timeout ?? patience).map { "--timeout=\($0)" },
     ].compactMap(\.self)
     let spec = try SpecOptions.parse(options)
     var members = try HostArguments.parse(hosts)

@@ -103,7 +103,7 @@ struct RestoreCommand: ConsoleCommand {
         "Replace all data in the API of \(session.cluster.name) on \(hosts)?",
         yes
       )
-      let checks = try await RestoreOperation(session, from: source, patience: spec.healthLimit)
+      let checks = try await RestoreOperation(session, from: source, timeout: spec.healthLimit)
         .run()
       try await CheckReport(checks).print(console, .text)
     }

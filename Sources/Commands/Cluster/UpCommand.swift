@@ -34,7 +34,7 @@ struct UpCommand: ConsoleCommand {
     try await arguments.spec.session(console, showsWarnings: true) { session in
       let operation = ApplyOperation(
         session,
-        patience: arguments.spec.healthLimit,
+        timeout: arguments.spec.healthLimit,
         verifies: !noVerify
       ) { plan in
         await console.propose(plan, isVerbose: verbose)

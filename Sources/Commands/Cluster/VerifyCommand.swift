@@ -20,7 +20,7 @@ struct VerifyCommand: ConsoleCommand {
 
   func run(_ console: Console) async throws {
     try await arguments.spec.session(console) { session in
-      let operation = VerifyOperation(session, patience: arguments.spec.wait)
+      let operation = VerifyOperation(session, timeout: arguments.spec.wait)
       try await CheckReport(try await operation.run(), isVerbose: verbose).print(console, output)
     }
   }

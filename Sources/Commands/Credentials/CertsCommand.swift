@@ -70,7 +70,7 @@ private struct RenewCommand: ConsoleCommand {
     try await spec.session(console) { session in
       let what = names.isEmpty ? "all certificates" : names.joined(separator: ", ")
       try await console.require("Renew \(what) of \(session.cluster.name)?", yes)
-      try await CertificatesOperation(session).renew(names, patience: spec.healthLimit)
+      try await CertificatesOperation(session).renew(names, timeout: spec.healthLimit)
         .report(.text, console)
       await console.say("renewed \(what)")
     }
@@ -103,7 +103,7 @@ private struct RotateAuthorityCommand: ConsoleCommand {
   func run(_ console: Console) async throws {
     try await spec.session(console) { session in
       try await console.require("Replace the \(name.rawValue) CA of \(session.cluster.name)?", yes)
-      let steps = RotationSteps(session, patience: spec.healthLimit) { plan in
+      let steps = RotationSteps(session, timeout: spec.healthLimit) { plan in
         try await console.require(plan, yes)
       }
       try await AuthorityReplacement(steps, of: name).run()

@@ -36,7 +36,7 @@ private struct RotateKeyCommand: ConsoleCommand {
         "Replace the key that encrypts the secrets of \(session.cluster.name)?",
         yes
       )
-      let steps = RotationSteps(session, patience: arguments.spec.healthLimit) { plan in
+      let steps = RotationSteps(session, timeout: arguments.spec.healthLimit) { plan in
         try await console.require(plan, yes)
       }
       let count = try await SecretsRotation(steps).run()

@@ -38,7 +38,7 @@ private struct RotateTokenKeyCommand: ConsoleCommand {
         "Replace all tokens of service accounts of \(session.cluster.name)?",
         yes
       )
-      let steps = RotationSteps(session, patience: arguments.spec.healthLimit) { plan in
+      let steps = RotationSteps(session, timeout: arguments.spec.healthLimit) { plan in
         try await console.require(plan, yes)
       }
       try await TokenKeyReplacement(steps).run()

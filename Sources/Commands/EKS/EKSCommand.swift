@@ -88,7 +88,11 @@ struct EKSDiscoverCommand: ConsoleCommand {
   var certificateAuthority: String?
 
   @Option(help: ArgumentHelp("How long to wait for instance metadata.", valueName: "seconds"))
-  var patience: Int = 30
+  var timeout: Int = 30
+
+  /// The former name of --timeout.
+  @Option(help: .hidden)
+  var patience: Int?
 
   @Option(name: .shortAndLong, help: "The output format: text or json.")
   var output: OutputFormat = .text
@@ -99,7 +103,7 @@ struct EKSDiscoverCommand: ConsoleCommand {
       endpoint: endpoint,
       certificateAuthority: certificateAuthority
     )
-    let found = try await aws.with(patience: .seconds(max(0, patience))) {
+    let found = try await aws.with(patience: .seconds(max(0, patience ?? timeout))) {
       try await ClusterDiscovery(known, context: $0).findings + $0.identity()
     }
     let text = try listing(found, output, "NAME VALUE SOURCE") {

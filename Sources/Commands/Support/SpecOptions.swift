@@ -25,7 +25,7 @@ struct SpecOptions: ParsableArguments {
   var sshConfig: String?
 
   @Option(
-    name: .customLong("patience"),
+    name: .customLong("timeout"),
     help: ArgumentHelp(
       "Wait this long for slow hosts and services.",
       discussion: "Sets the wait for a healthy cluster (default: 180; for verify: 30), and raises "
@@ -35,13 +35,17 @@ struct SpecOptions: ParsableArguments {
   )
   var seconds: Int?
 
+  /// The former name of --timeout.
+  @Option(name: .customLong("patience"), help: .hidden)
+  var formerSeconds: Int?
+
   var path: String { file ?? "cluster.yaml" }
 
-  /// The value of --patience; more than a week would overflow ssh's settings.
-  var wait: Duration? { seconds.map { .seconds(min(max(0, $0), 7 * 86_400)) } }
+  /// The value of --timeout; more than a week would overflow ssh's settings.
+  var wait: Duration? { (seconds ?? formerSeconds).map { .seconds(min(max(0, $0), 7 * 86_400)) } }
 
   /// How long a stage may take to become healthy.
-  var healthLimit: Duration { wait ?? Gate.defaultPatience }
+  var healthLimit: Duration { wait ?? Gate.defaultTimeout }
 
   private var patience: Patience { Patience(wait ?? .zero) }
 

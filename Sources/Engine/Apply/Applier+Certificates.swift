@@ -15,7 +15,7 @@ extension Applier {
   /// restarts those that do not, one at a time.
   func confirmCertificates(of hosts: [String]) async throws {
     guard !survey.cluster.isEKS else { return }
-    let end = ContinuousClock.now + min(gate.patience, Self.rereading)
+    let end = Time.now + min(gate.timeout, Self.rereading)
     for host in hosts where try await !serves(host, until: end) {
       await events(.note("the API server on \(host) restarts for its new certificate"))
       let unit = "\(APIServer.name).service"
@@ -30,7 +30,7 @@ extension Applier {
     }
   }
 
-  private func serves(_ host: String, until end: ContinuousClock.Instant) async throws -> Bool {
+  private func serves(_ host: String, until end: Duration) async throws -> Bool {
     let port = survey.cluster.controlPlane.port
     while true {
       do {
@@ -40,14 +40,14 @@ extension Applier {
       } catch let failure as Failure where failure.kind == .unreachable {
         // The gate has just passed, so this ends soon.
       }
-      guard ContinuousClock.now < end else { return false }
+      guard Time.now < end else { return false }
       await events(
         .waiting(
           what: "the API server on \(host) serves its new certificate",
           detail: "it still serves the former one"
         )
       )
-      try await Task.sleep(for: .seconds(1))
+      try await Time.sleep(for: .seconds(1))
     }
   }
 }

@@ -92,10 +92,10 @@ extension Applier {
     let servers = survey.cluster.hosts(with: .controlPlane).map(\.name)
     let starts = try await fleet.each(of: servers) { try await $0.access.start(of: APIServer.name) }
     let youngest = starts.values.compactMap { try? $0.get()?.age }.min()
-    let rest = min(.seconds(60), gate.patience) - (youngest ?? .seconds(60))
+    let rest = min(.seconds(60), gate.timeout) - (youngest ?? .seconds(60))
     guard rest > .zero else { return }
     await events(.waiting(what: "all nodes follow the new API servers", detail: "up to 60 s"))
-    try await Task.sleep(for: rest)
+    try await Time.sleep(for: rest)
   }
 
   func open(_ nodes: [String]) async throws {
@@ -105,7 +105,7 @@ extension Applier {
   private var drain: NodeDrain {
     NodeDrain(
       clients: gate.clients,
-      patience: .seconds(survey.cluster.upgrade.drainTimeout),
+      timeout: .seconds(survey.cluster.upgrade.drainTimeout),
       events: events
     )
   }

@@ -11,7 +11,7 @@ extension Applier {
   /// Waits until `hosts` pass the health checks of `stage`, and finds out why if they do not.
   /// - Throws: `Failure` or `Failures` with the hosts' own reports.
   func pass(_ stage: Stage, hosts: [String]) async throws {
-    let end = ContinuousClock.now + gate.patience
+    let end = Time.now + gate.timeout
     let watch = watch(stage, hosts: hosts)
     do {
       try await gate.pass(stage, hosts: hosts) { try await watch.check() }
@@ -35,7 +35,7 @@ extension Applier {
   private func checkJoins(
     after failure: Failure,
     hosts: [String],
-    until end: ContinuousClock.Instant = .now
+    until end: Duration = Time.now
   ) async throws {
     while true {
       let found = try await joinProblems(after: failure, hosts: hosts)
@@ -45,11 +45,11 @@ extension Applier {
         )
         return
       }
-      guard ContinuousClock.now < end else { throw Failures(found) }
+      guard Time.now < end else { throw Failures(found) }
       await events(
         .waiting(what: "the hosts report that they are Ready", detail: found.first?.what ?? "")
       )
-      try await Task.sleep(for: .seconds(3))
+      try await Time.sleep(for: .seconds(3))
     }
   }
 
@@ -80,14 +80,14 @@ extension Applier {
     let hosts = batch.filter(\.renewsCredentials).map(\.host)
     guard !hosts.isEmpty else { return }
     let controlPlane = survey.controlPlane
-    let end = ContinuousClock.now + gate.grace
+    let end = Time.now + gate.grace
     while true {
       let answers = try await fleet.all(of: hosts) { member in
         try await controlPlane.joinCheck(on: member)?.rejections ?? []
       }
       let faults = hosts.flatMap { answers[$0] ?? [] }
       guard let first = faults.first else { return }
-      guard ContinuousClock.now < end else {
+      guard Time.now < end else {
         await events(
           .note(
             "warning: \(hosts.joined(separator: ", ")) can work for 15 minutes at most without valid "
@@ -98,7 +98,7 @@ extension Applier {
         throw Failures(faults)
       }
       await events(.waiting(what: "EKS accepts the new AWS credentials", detail: first.what))
-      try await Task.sleep(for: .seconds(3))
+      try await Time.sleep(for: .seconds(3))
     }
   }
 

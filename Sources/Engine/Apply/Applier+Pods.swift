@@ -34,8 +34,8 @@ extension Applier {
   /// - Throws: `Failure` (`deadline`) with the pods that are not ready.
   func awaitReturn(of ready: [NodePod]) async throws {
     guard !ready.isEmpty else { return }
-    let end = ContinuousClock.now + min(Self.lastReports, gate.patience / 2)
-    try await Task.sleep(for: min(Self.firstReports, gate.patience))
+    let end = Time.now + min(Self.lastReports, gate.timeout / 2)
+    try await Time.sleep(for: min(Self.firstReports, gate.timeout))
     let known = Dictionary(ready.map { ($0.uid, $0) }, uniquingKeysWith: { first, _ in first })
     var nodes = Set(ready.map(\.node))
     do {
@@ -43,7 +43,7 @@ extension Applier {
         let waiting = try await pods(on: nodes.sorted()).filter { pod in
           guard let former = known[pod.uid], !(pod.isLeaving || pod.isFinished || pod.isCrashing)
           else { return false }
-          return !pod.isReady || pod.awaitsProbe(since: former) && ContinuousClock.now < end
+          return !pod.isReady || pod.awaitsProbe(since: former) && Time.now < end
         }
         nodes = Set(waiting.map(\.node))
         let names = waiting.prefix(10).map { "\($0.title) on \(TerminalText.escape($0.node))" }

@@ -87,7 +87,7 @@ extension Applier {
       try await gate.until(what, nodesOf: hosts, watch.check, problem)
       if !doubtful.isEmpty {
         try await gate.until(what, host: nil, watch.check) { try await leaseProblem(doubtful) }
-        try await Task.sleep(for: min(Self.firstReport, gate.patience))
+        try await Time.sleep(for: min(Self.firstReport, gate.timeout))
         try await gate.until(what, nodesOf: hosts, watch.check, problem)
       }
     } catch let failure as Failure where failure.kind == .deadline {

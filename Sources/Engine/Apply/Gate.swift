@@ -11,7 +11,7 @@ package struct Gate: Sendable {
   package let clients: ClusterClients
   package let events: EventSink
   /// The time limit of one gate.
-  package let patience: Duration
+  package let timeout: Duration
   /// How long EKS may reject the operator: a new access entry takes effect after some seconds.
   package let grace: Duration
   /// The pause before each call of a watch.
@@ -22,11 +22,11 @@ package struct Gate: Sendable {
   package let awaitsNetwork: Bool
 
   /// The time limit of a gate unless the user sets one.
-  package static let defaultPatience = Duration.seconds(180)
+  package static let defaultTimeout = Duration.seconds(180)
 
   package init(
     clients: ClusterClients,
-    patience: Duration = defaultPatience,
+    timeout: Duration = defaultTimeout,
     grace: Duration = .seconds(10),
     watchInterval: Duration = .seconds(3),
     nodeNames: [String: String] = [:],
@@ -34,7 +34,7 @@ package struct Gate: Sendable {
     events: @escaping EventSink
   ) {
     self.clients = clients
-    self.patience = patience
+    self.timeout = timeout
     self.grace = grace
     self.watchInterval = watchInterval
     self.nodeNames = nodeNames
@@ -77,7 +77,7 @@ package struct Gate: Sendable {
         waited = true
         return "not registered yet: " + missing.joined(separator: ", ")
       }
-      if waited { try await Task.sleep(for: Self.settling) }
+      if waited { try await Time.sleep(for: Self.settling) }
     case .nodes:
       try await until("the nodes are Ready", nodesOf: hosts, watch) { nodes in
         let waiting = hosts.compactMap { host -> String? in
@@ -164,13 +164,12 @@ package struct Gate: Sendable {
     _ watch: () async throws -> String? = { nil },
     _ check: () async throws -> String?
   ) async throws {
-    let clock = ContinuousClock()
-    let begin = clock.now
-    var nextWatch = begin + watchInterval
+    let poll = Poll(until: what, timeout: timeout, events)
+    var nextWatch = watchInterval
     var latest = ""
     var rejections = 0
     while true {
-      let start = clock.now
+      let start = poll.elapsed
       do {
         guard let reason = try await check() else { return }
         latest = reason
@@ -187,26 +186,25 @@ package struct Gate: Sendable {
         }
         latest = failure.why ?? failure.what
       }
-      let pause = Self.pause(after: backsOff ? clock.now - start : .zero)
-      await events(.waiting(what: what, detail: latest))
+      let pause = Self.pause(after: backsOff ? poll.elapsed - start : .zero)
       var lastingProblem: String?
-      if clock.now >= nextWatch {
+      if poll.elapsed >= nextWatch {
         lastingProblem = try await watch()
-        nextWatch = clock.now + watchInterval
+        nextWatch = poll.elapsed + watchInterval
       }
-      guard lastingProblem == nil, clock.now < begin + patience else {
+      let least = Duration.seconds(rejections > 0 ? 1 : 0)
+      guard lastingProblem == nil, try await poll.again(latest, after: max(pause, least)) else {
         // Callers replace the remedy with their own.
         let more =
-          lastingProblem == nil ? " (\(Patience.option(beyond: patience)) waits longer)" : ""
+          lastingProblem == nil ? " (\(Patience.option(beyond: timeout)) waits longer)" : ""
         throw Failure(
           .deadline,
           host: host,
-          "gave up after waiting \((clock.now - begin).components.seconds) s until \(what)\(more)",
+          "gave up after waiting \(poll.elapsed.components.seconds) s until \(what)\(more)",
           why: [lastingProblem, latest].compactMap(\.self).joined(separator: "\n"),
           remedy: Applier.continueRemedy
         )
       }
-      try await Task.sleep(for: rejections > 0 ? max(pause, .seconds(1)) : pause)
     }
   }
 }

@@ -105,9 +105,9 @@ package struct EKSCredentials: Sendable {
 private actor TokenCache {
   private let make: @Sendable () async throws -> Sensitive
   private let ask: @Sendable () async throws -> CallerARN
-  private var latest: (token: Sensitive, since: ContinuousClock.Instant)?
+  private var latest: (token: Sensitive, since: Duration)?
   private var known: Result<CallerARN, Failure>?
-  private var rejectedSince: ContinuousClock.Instant?
+  private var rejectedSince: Duration?
   private var isReported = false
 
   /// API servers accept a token for 15 minutes.
@@ -124,7 +124,7 @@ private actor TokenCache {
   }
 
   func token() async throws -> Sensitive {
-    let now = ContinuousClock.now
+    let now = Time.now
     let lifetime = rejectedSince == nil ? Self.lifetime : Self.lifetimeAfterRejection
     if let latest, now - latest.since < lifetime { return latest.token }
     let token = try await make()
@@ -146,9 +146,9 @@ private actor TokenCache {
     return answer
   }
 
-  var rejectionTime: Duration { rejectedSince.map { ContinuousClock.now - $0 } ?? .zero }
+  var rejectionTime: Duration { rejectedSince.map { Time.now - $0 } ?? .zero }
 
-  func wasRejected() { rejectedSince = rejectedSince ?? .now }
+  func wasRejected() { rejectedSince = rejectedSince ?? Time.now }
 
   func wasAccepted() { rejectedSince = nil }
 
@@ -179,7 +179,7 @@ extension EKSSpec {
     var options = AWSContext.Options(region: self.region ?? region)
     options.metadata.allowsVersion1 = instanceMetadata == .any
     // If this machine is an instance, its metadata service has been up for a long time.
-    options.metadata.patience = .seconds(2)
+    options.metadata.timeout = .seconds(2)
     return try await AWSContext.with(options, environment: environment, body)
   }
 }

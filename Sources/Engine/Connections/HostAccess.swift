@@ -28,7 +28,7 @@ package protocol HostAccess: Sendable {
   /// Changes the host, and reports each step.
   func apply(
     _ request: ApplyRequest,
-    _ events: EventSink,
+    _ events: @escaping EventSink,
     onStep: @Sendable (StepEvent) async -> Void
   ) async throws -> ScriptResult
 
@@ -36,7 +36,7 @@ package protocol HostAccess: Sendable {
   func reset(
     _ manifest: [ManifestEntry],
     of cluster: String,
-    _ events: EventSink,
+    _ events: @escaping EventSink,
     onStep: @Sendable (StepEvent) async -> Void
   ) async throws -> ScriptResult
 
@@ -112,7 +112,7 @@ package struct ScriptedHost: HostAccess {
 
   package func apply(
     _ request: ApplyRequest,
-    _ events: EventSink,
+    _ events: @escaping EventSink,
     onStep: @Sendable (StepEvent) async -> Void
   ) async throws -> ScriptResult {
     try await transport.runLocked(
@@ -127,7 +127,7 @@ package struct ScriptedHost: HostAccess {
   package func reset(
     _ manifest: [ManifestEntry],
     of cluster: String,
-    _ events: EventSink,
+    _ events: @escaping EventSink,
     onStep: @Sendable (StepEvent) async -> Void
   ) async throws -> ScriptResult {
     try await transport.runLocked(

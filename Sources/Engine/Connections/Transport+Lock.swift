@@ -16,15 +16,14 @@ extension Transport {
   package func runLocked(
     _ script: String,
     deadline: Duration,
-    events: EventSink,
+    events: @escaping EventSink,
     onLine: @Sendable (String) async -> Void
   ) async throws -> ScriptResult {
-    let clock = ContinuousClock()
-    let end = clock.now + lockLimit
+    let poll = Poll(until: "another run on \(host) ends", timeout: lockLimit, events)
     while true {
       let result = try await run(script: script, deadline: deadline, onLine: onLine)
       guard result.exitCode == HostScript.busyExitCode else { return result }
-      guard clock.now < end else {
+      guard try await poll.again(result.standardError) else {
         throw Failure(
           .locked,
           host: host,
@@ -35,10 +34,6 @@ extension Transport {
             + "\(Patience.option(beyond: lockLimit)) waits longer)"
         )
       }
-      await events(
-        .waiting(what: "another run on \(host) ends", detail: result.standardError)
-      )
-      try await Task.sleep(for: .seconds(1))
     }
   }
 }

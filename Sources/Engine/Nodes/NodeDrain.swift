@@ -10,7 +10,7 @@ import Values
 struct NodeDrain: Sendable {
   let clients: ClusterClients
   /// How long the pods of one node may take.
-  let patience: Duration
+  let timeout: Duration
   let events: EventSink
 
   /// Closes `node` for new pods, and waits until its pods have left.
@@ -37,7 +37,7 @@ struct NodeDrain: Sendable {
   }
 
   private func awaitDeparture(from node: String, stays: Bool) async throws {
-    let end = ContinuousClock.now + patience
+    let poll = Poll(until: "the pods of \(node) have left", timeout: timeout, events)
     // Some pods may run on closed nodes, so that their successors come back.
     var first: Set<String>?
     while true {
@@ -54,9 +54,7 @@ struct NodeDrain: Sendable {
         // API servers restart during an upgrade.
         kept = [failure.why ?? failure.what]
       }
-      guard ContinuousClock.now < end else { throw Self.stuck(node, kept, after: patience) }
-      await events(.waiting(what: "the pods of \(node) have left", detail: kept[0]))
-      try await Task.sleep(for: .seconds(1))
+      guard try await poll.again(kept[0]) else { throw Self.stuck(node, kept, after: timeout) }
     }
   }
 
@@ -70,13 +68,12 @@ struct NodeDrain: Sendable {
   /// It reports every 10 s. If it stops before, other nodes get the volumes only after 6 minutes.
   /// Source: maxWaitForUnmountDuration of the attach-detach controller.
   private func awaitVolumes(of node: String) async throws {
-    let end = ContinuousClock.now + min(patience, .seconds(60))
+    let limit = min(timeout, .seconds(60))
+    let poll = Poll(until: "\(node) has released its volumes", timeout: limit, events)
     while true {
       // After an error, nobody knows whether there are any.
       let volumes = try? await clients.withAnyAPI { try await $0.volumesInUse(on: node) }
-      guard volumes != [], ContinuousClock.now < end else { return }
-      await events(.waiting(what: "\(node) has released its volumes", detail: volumes?.first ?? ""))
-      try await Task.sleep(for: .seconds(1))
+      guard volumes != [], try await poll.again(volumes?.first ?? "") else { return }
     }
   }
 
@@ -122,11 +119,11 @@ struct NodeDrain: Sendable {
     await events(.stepDone(host: node, step: "takes pods again"))
   }
 
-  private static func stuck(_ node: String, _ kept: [String], after patience: Duration) -> Failure {
+  private static func stuck(_ node: String, _ kept: [String], after timeout: Duration) -> Failure {
     Failure(
       .deadline,
       host: node,
-      "its pods did not leave within \(patience.components.seconds) s, so it stays as it is",
+      "its pods did not leave within \(timeout.components.seconds) s, so it stays as it is",
       why: kept.prefix(10).joined(separator: "\n"),
       remedy: areEnding(kept)
         ? "set upgrade.drainTimeout to more seconds, then run the same command again"

@@ -12,7 +12,7 @@ struct ObjectApplication: Sendable {
   let events: EventSink
 
   /// How long to retry while a webhook's pod starts, or until the API server serves a new kind.
-  static let patience = Duration.seconds(90)
+  static let timeout = Duration.seconds(90)
 
   /// How long admission may need to see a new account, class or schema of the same run.
   private static let cacheDelay = Duration.seconds(10)
@@ -47,20 +47,21 @@ struct ObjectApplication: Sendable {
   /// Deletes the object, and waits for its finalizers.
   private func delete(_ pending: ObjectComparison.Pending, _ api: KubernetesAPI) async throws {
     let object = pending.object
-    let end = ContinuousClock.now + Self.patience
+    let poll = Poll(until: "\(object.title) is deleted", timeout: Self.timeout, events)
     try await api.delete(pending.path)
     while let present = try await api.get(pending.path) {
       let finalizers = (present["metadata"]?["finalizers"]?.array ?? []).compactMap(\.string)
       let why = TerminalText.escape("it has the finalizers \(finalizers.joined(separator: ", "))")
-      guard ContinuousClock.now < end else { throw object.failure("cannot replace it", why: why) }
-      await events(.waiting(what: "\(object.title) is deleted", detail: why))
-      try await Task.sleep(for: .milliseconds(500))
+      guard try await poll.again(why, after: .milliseconds(500)) else {
+        throw object.failure("cannot replace it", why: why)
+      }
     }
   }
 
   private func apply(_ pending: ObjectComparison.Pending, _ api: KubernetesAPI) async throws {
     let object = pending.object
-    let start = ContinuousClock.now
+    let what = "the API server accepts \(object.title)"
+    let poll = Poll(until: what, timeout: Self.timeout, events)
     while true {
       let result: ApplyResult
       do {
@@ -75,12 +76,9 @@ struct ObjectApplication: Sendable {
       }
       guard case .refused(let refusal) = result else { return }
       let mayBeStale = comparison.prerequisites.mayAccept(object, isForbidden: refusal.isForbidden)
-      let limit = refusal.mayPass ? Self.patience : mayBeStale ? Self.cacheDelay : .zero
-      guard ContinuousClock.now - start < limit else { throw object.failure(refusal) }
-      await events(
-        .waiting(what: "the API server accepts \(object.title)", detail: refusal.message)
-      )
-      try await Task.sleep(for: .milliseconds(500))
+      let limit = refusal.mayPass ? Self.timeout : mayBeStale ? Self.cacheDelay : .zero
+      guard poll.elapsed < limit, try await poll.again(refusal.message, after: .milliseconds(500))
+      else { throw object.failure(refusal) }
     }
   }
 }

@@ -148,7 +148,8 @@ package struct ObjectPlanner: Sendable {
     _ api: KubernetesAPI,
     _ events: @escaping EventSink
   ) async throws {
-    let end = ContinuousClock.now + ObjectApplication.patience
+    let what = "the cluster has the kinds of all objects"
+    let poll = Poll(until: what, timeout: ObjectApplication.timeout, events)
     while true {
       let comparison = try await comparison(api, upTo: stage)
       let application = ObjectApplication(comparison: comparison, events: events)
@@ -158,11 +159,9 @@ package struct ObjectPlanner: Sendable {
         return try await application.remove(agreed, api)
       }
       // A workload among the manifests may still have to define the kinds of others.
-      guard comparison.lacksKinds, ContinuousClock.now < end else {
+      guard comparison.lacksKinds, try await poll.again(fault.what, after: .seconds(2)) else {
         throw Failures(comparison.faults)
       }
-      await events(.waiting(what: "the cluster has the kinds of all objects", detail: fault.what))
-      try await Task.sleep(for: .seconds(2))
     }
   }
 

@@ -9,14 +9,14 @@ actor RolloutWatch {
   private let clients: ClusterClients
   private let workloads: [APIObject]
   /// When each pod first had a lasting problem.
-  private var firstSeen: [String: ContinuousClock.Instant] = [:]
+  private var firstSeen: [String: Duration] = [:]
   /// The unfinished rollouts of the last check.
   private var waiting: [String] = []
   /// The problems of the last check, lasting ones first.
   private var problems: [PodProblem] = []
 
   /// How long a lasting problem may exist before it counts: a registry may fail once.
-  private static let patience = Duration.seconds(10)
+  private static let timeout = Duration.seconds(10)
 
   init(clients: ClusterClients, objects: [APIObject]) {
     self.clients = clients
@@ -62,7 +62,7 @@ actor RolloutWatch {
   }
 
   private func note(_ problems: [PodProblem]) {
-    let now = ContinuousClock.now
+    let now = Time.now
     firstSeen = firstSeen.filter { pod, _ in problems.contains { $0.pod == pod } }
     for problem in problems where problem.isLasting && firstSeen[problem.pod] == nil {
       firstSeen[problem.pod] = now
@@ -77,7 +77,7 @@ actor RolloutWatch {
   /// Returns a problem that waiting does not solve, if there is one.
   func problem() async throws -> String? {
     guard let worst = problems.first, worst.isLasting, let since = firstSeen[worst.pod],
-      ContinuousClock.now - since >= Self.patience
+      Time.now - since >= Self.timeout
     else { return nil }
     return worst.description
   }

@@ -19,22 +19,22 @@ package struct WorkloadRestart: Sendable {
 
   private let clients: ClusterClients
   private let purpose: Purpose
-  private let patience: Duration
+  private let timeout: Duration
   private let events: EventSink
 
   /// The annotation of restarted pods: when the restart began, and the CA or key that they get.
   fileprivate static let mark = "kubewright/restarted"
 
-  /// `patience` is how long the rollouts may make no progress.
+  /// `timeout` is how long the rollouts may make no progress.
   package init(
     _ clients: ClusterClients,
     so purpose: Purpose,
-    patience: Duration,
+    timeout: Duration,
     events: @escaping EventSink
   ) {
     self.clients = clients
     self.purpose = purpose
-    self.patience = patience
+    self.timeout = timeout
     self.events = events
   }
 
@@ -98,15 +98,18 @@ package struct WorkloadRestart: Sendable {
     broken: Set<String>
   ) async throws -> [String: String] {
     var most = -1
-    var end = ContinuousClock.now
+    var poll = Poll(until: "all workloads have restarted", timeout: timeout, events)
     while true {
       let found = try await workloads().filter { restarted.contains($0.path) }
       let waiting = found.filter { $0.missing != nil }
       guard let first = waiting.first else { return [:] }
       // Crash loops come and go, so only the best result so far counts.
       let progress = found.reduce(found.count - waiting.count) { $0 + $1.updated }
-      if progress > most { (most, end) = (progress, ContinuousClock.now + patience) }
-      guard ContinuousClock.now < end else {
+      if progress > most {
+        most = progress
+        poll.extend()
+      }
+      guard try await poll.again(first.description, after: .seconds(2)) else {
         let stuck = waiting.filter { !broken.contains($0.path) }
         guard stuck.isEmpty else {
           throw Failure(
@@ -114,13 +117,11 @@ package struct WorkloadRestart: Sendable {
             "\(stuck.count) workloads have not restarted, so their pods do not \(purpose.rawValue) yet",
             why: Self.list(stuck.map(\.description), by: "\n"),
             remedy: "repair them, then run the same command again (none made progress for "
-              + "\(patience.components.seconds) s; \(Patience.option(beyond: patience)) waits longer)"
+              + "\(timeout.components.seconds) s; \(Patience.option(beyond: timeout)) waits longer)"
           )
         }
         return Dictionary(uniqueKeysWithValues: waiting.map { ($0.path, $0.description) })
       }
-      await events(.waiting(what: "all workloads have restarted", detail: first.description))
-      try await Task.sleep(for: .seconds(2))
     }
   }
 

@@ -47,7 +47,7 @@ extension Surveyor {
         ? nil
         : NodeDrain(
           clients: clients,
-          patience: .seconds(cluster.upgrade.drainTimeout),
+          timeout: .seconds(cluster.upgrade.drainTimeout),
           events: events
         )
     }

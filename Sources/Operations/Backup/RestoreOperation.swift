@@ -25,20 +25,20 @@ package struct RestoreOperation: Sendable {
 
   private let session: ClusterSession
   private let source: Source
-  private let patience: Duration
+  private let timeout: Duration
   private let verifies: Bool
   private let stamp: String
 
-  /// Without patience, as in simulations, nothing happens at the same time.
+  /// Without timeout, as in simulations, nothing happens at the same time.
   package init(
     _ session: ClusterSession,
     from source: Source,
-    patience: Duration,
+    timeout: Duration,
     verifies: Bool = true
   ) {
     self.session = session
     self.source = source
-    self.patience = patience
+    self.timeout = timeout
     self.verifies = verifies
     stamp = Timestamp.now().basic
   }
@@ -85,7 +85,7 @@ package struct RestoreOperation: Sendable {
 
   /// Starts the cluster with the restored data; returns whether it had lost nodes.
   private func start(_ restored: ClusterSession) async throws -> Bool {
-    guard patience > .zero else {
+    guard timeout > .zero else {
       _ = try await apply(restored).run()
       return try await removeLostNodes()
     }
@@ -96,7 +96,7 @@ package struct RestoreOperation: Sendable {
   }
 
   private func apply(_ session: ClusterSession) -> ApplyOperation {
-    ApplyOperation(session, patience: patience, verifies: false) { _ in true }
+    ApplyOperation(session, timeout: timeout, verifies: false) { _ in true }
   }
 
   // MARK: The state folder
@@ -241,16 +241,16 @@ package struct RestoreOperation: Sendable {
   // MARK: Nodes that are gone
 
   /// How long the controller manager needs to find out that a node is gone, and some more.
-  private static let nodePatience = Duration.seconds(90)
+  private static let nodeTimeout = Duration.seconds(90)
 
   /// Deletes nodes that are no hosts of the spec, and that no kubelet serves any more; returns whether
   /// there were any.
   private func removeLostNodes() async throws -> Bool {
     let clients = try await session.surveyor.recordedControlPlane().clients
     let hosts = Set(cluster.hosts.map(\.name))
-    var end: ContinuousClock.Instant?
+    var end: Duration?
     var isAny = false
-    while end.map({ ContinuousClock.now < $0 }) != false {
+    while end.map({ Time.now < $0 }) != false {
       do {
         let others = try await clients.withAnyAPI { api in
           let others = try await api.nodes().filter { !hosts.contains($0.name) }
@@ -264,12 +264,12 @@ package struct RestoreOperation: Sendable {
           await session.events(.stepDone(host: "api", step: "deleted the lost node \(node.name)"))
         }
         guard others.contains(where: \.ready) else { break }
-        guard patience > .zero else { break }
-        end = end ?? ContinuousClock.now + min(patience, Self.nodePatience)
+        guard timeout > .zero else { break }
+        end = end ?? Time.now + min(timeout, Self.nodeTimeout)
       } catch is Failure {
         // The API servers have not started yet, or restart.
       }
-      try await Task.sleep(for: .seconds(2))
+      try await Time.sleep(for: .seconds(2))
     }
     return isAny
   }

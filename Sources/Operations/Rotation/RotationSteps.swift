@@ -10,20 +10,20 @@ import Values
 /// What the commands that replace credentials do between their steps: bring each to the hosts.
 package struct RotationSteps: Sendable {
   let session: ClusterSession
-  let patience: Duration
+  let timeout: Duration
   private let agrees: RotationConsent
 
   var store: any CredentialStore { session.surveyor.store }
 
-  /// `patience` is the time limit for each health check, and `agrees` asks the user to confirm the plan
+  /// `timeout` is the time limit for each health check, and `agrees` asks the user to confirm the plan
   /// if the command continues an interrupted run.
   package init(
     _ session: ClusterSession,
-    patience: Duration,
+    timeout: Duration,
     agrees: @escaping RotationConsent
   ) {
     self.session = session
-    self.patience = patience
+    self.timeout = timeout
     self.agrees = agrees
   }
 
@@ -68,11 +68,12 @@ package struct RotationSteps: Sendable {
     let clients = try await session.surveyor.recordedControlPlane().clients
     let own = Set(session.cluster.hosts.flatMap(\.nodeIPs.all))
     // One that has just stopped stays in the list until its lease ends.
-    let end = ContinuousClock.now + min(patience, .seconds(45))
+    let limit = min(timeout, .seconds(45))
+    let poll = Poll(until: "all API servers are in the spec", timeout: limit, session.events)
     while true {
       let servers = try await clients.withAnyAPI { try await $0.serverAddresses() }
       guard let other = servers.first(where: { !own.contains($0) }) else { return }
-      guard ContinuousClock.now < end else {
+      guard try await poll.again("\(other) is not") else {
         throw Failure(
           .state,
           "the API server on \(other) would keep the old keys, because its host is not in the spec",
@@ -80,7 +81,6 @@ package struct RotationSteps: Sendable {
           remedy: "run `systemctl disable --now kube-apiserver` there, then the same command again"
         )
       }
-      try await Task.sleep(for: .seconds(1))
     }
   }
 
@@ -122,7 +122,7 @@ package struct RotationSteps: Sendable {
   /// - Throws: the errors of `WorkloadRestart`.
   func restartWorkloads(so purpose: WorkloadRestart.Purpose) async throws {
     let clients = try await session.surveyor.recordedControlPlane().clients
-    try await WorkloadRestart(clients, so: purpose, patience: patience, events: session.events)
+    try await WorkloadRestart(clients, so: purpose, timeout: timeout, events: session.events)
       .run()
   }
 
@@ -132,7 +132,7 @@ package struct RotationSteps: Sendable {
     needsAll: Bool = false,
     agrees: @escaping @Sendable (ClusterPlan) async throws -> Bool = { _ in true }
   ) async throws {
-    let operation = ApplyOperation(session, patience: patience, verifies: false, agrees: agrees)
+    let operation = ApplyOperation(session, timeout: timeout, verifies: false, agrees: agrees)
     let skipped: [String] =
       switch try await operation.run() {
       case .unchanged(let plan, _, _), .applied(let plan, _, _): plan.skipped

@@ -11,13 +11,13 @@ import Values
 /// API servers refuse such a token as soon as its secret has another one.
 struct StoredTokens: Sendable {
   private let session: ClusterSession
-  private let patience: Duration
+  private let timeout: Duration
 
   private static let mark = "kubewright/token-key"
 
-  init(_ session: ClusterSession, patience: Duration) {
+  init(_ session: ClusterSession, timeout: Duration) {
     self.session = session
-    self.patience = patience
+    self.timeout = timeout
   }
 
   /// Gives all of them tokens that the present key has signed.
@@ -29,7 +29,7 @@ struct StoredTokens: Sendable {
     let clients = try await session.surveyor.recordedControlPlane().clients
     let key = clients.pki.map { Digest(of: $0.serviceAccountPublicKey).hex } ?? ""
     var before: Int?
-    var end = ContinuousClock.now
+    var poll = Poll(until: "all secrets have new tokens", timeout: timeout, session.events)
     while true {
       let secrets = try await clients.withAnyAPI { api in
         try await api.list("/api/v1/secrets") { StoredToken($0, mark: Self.mark) }
@@ -38,23 +38,21 @@ struct StoredTokens: Sendable {
       let old = secrets.filter { !$0.isImmutable && ($0.key != key || !$0.hasToken) }
       guard let first = old.first else { return }
       // Large clusters have thousands.
-      if before.map({ old.count < $0 }) ?? true { end = ContinuousClock.now + patience }
-      guard ContinuousClock.now < end else {
+      if before.map({ old.count < $0 }) ?? true { poll.extend() }
+      before = old.count
+      for secret in old where secret.key != key {
+        try await clients.withAnyAPI { try await replace(secret, key, $0) }
+      }
+      guard try await poll.again(first.title) else {
         throw Failure(
           .deadline,
           "\(old.count) secrets have no new token yet",
           why: old.prefix(10).map(\.title).joined(separator: "\n"),
           remedy: "see whether the controller manager works, then run the same command again "
-            + "(no secret got a token for \(patience.components.seconds) s; "
-            + "\(Patience.option(beyond: patience)) waits longer)"
+            + "(no secret got a token for \(timeout.components.seconds) s; "
+            + "\(Patience.option(beyond: timeout)) waits longer)"
         )
       }
-      before = old.count
-      for secret in old where secret.key != key {
-        try await clients.withAnyAPI { try await replace(secret, key, $0) }
-      }
-      await session.events(.waiting(what: "all secrets have new tokens", detail: first.title))
-      try await Task.sleep(for: .seconds(1))
     }
   }
 

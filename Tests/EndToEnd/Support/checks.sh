@@ -118,7 +118,7 @@ changes_nothing() {
 
 # all_checks_pass COUNT: `verify` passes with at least COUNT checks.
 all_checks_pass() {
-  "$kubewright" verify -f "$spec" --patience 120 -o json >"$work/verify.json" \
+  "$kubewright" verify -f "$spec" --timeout 120 -o json >"$work/verify.json" \
     || { jq -r '.[] | select(.passed | not)' "$work/verify.json"; return 1; }
   jq -e "length >= $1 and all(.passed)" "$work/verify.json"
 }

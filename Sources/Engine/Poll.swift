@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// Paces a loop that waits for something, and reports why it still waits.
+///
+///     let poll = Poll(until: "the pods have left", timeout: timeout, events)
+///     while let reason = try await check() {
+///       guard try await poll.again(reason) else { throw Failure(…) }
+///     }
+package struct Poll: Sendable {
+  private let what: String
+  private let timeout: Duration
+  private let events: EventSink
+  private var begin = Time.now
+
+  package init(until what: String, timeout: Duration, _ events: @escaping EventSink) {
+    self.what = what
+    self.timeout = timeout
+    self.events = events
+  }
+
+  package var elapsed: Duration { Time.now - begin }
+
+  /// Begins the timeout again, because there was progress.
+  package mutating func extend() { begin = Time.now }
+
+  /// Reports `reason` and pauses; returns false at once if the time is up.
+  /// - Throws: only cancellation.
+  package func again(_ reason: String, after pause: Duration = .seconds(1)) async throws -> Bool {
+    guard elapsed < timeout else { return false }
+    await events(.waiting(what: what, detail: reason))
+    try await Time.sleep(for: pause)
+    return true
+  }
+}
