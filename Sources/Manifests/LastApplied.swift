@@ -50,7 +50,7 @@ package enum LastApplied {
     present: JSONValue?,
     isItem: Bool = false
   ) -> JSONValue {
-    if case .object(let wanted) = new, case .object(let found)? = present {
+    if case .object(let wanted, _) = new, case .object(let found, _)? = present {
       var members = wanted
       for (key, value) in wanted {
         members[key] = complete(value, last: last?[key], present: found[key], isItem: isItem)
@@ -78,7 +78,7 @@ package enum LastApplied {
 
   /// Returns null for each member of `old` that `new` lacks.
   private static func removals(from old: JSONValue, to new: JSONValue) -> JSONValue {
-    guard case .object(let members) = old, case .object(let wanted) = new else { return [:] }
+    guard case .object(let members, _) = old, case .object(let wanted, _) = new else { return [:] }
     var result: [String: JSONValue] = [:]
     for (key, value) in members {
       guard let kept = wanted[key] else {
@@ -95,7 +95,7 @@ package enum LastApplied {
 extension JSONValue {
   /// Returns both patches in one; members of `other` win.
   fileprivate func merged(with other: JSONValue) -> JSONValue {
-    guard case .object(let own) = self, case .object(let more) = other else { return other }
+    guard case .object(let own, _) = self, case .object(let more, _) = other else { return other }
     return .object(own.merging(more) { $0.merged(with: $1) })
   }
 }

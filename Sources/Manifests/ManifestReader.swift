@@ -22,7 +22,7 @@ package enum ManifestReader {
       while let root = try reader.next() {
         if root.isNull { continue }
         for node in items(of: root) {
-          let item = withoutEmptyNamespace(ManifestComposer.compose(node))
+          let item = withoutEmptyNamespace(node.value)
           let place = ManifestText(file: file, object: node)
           let found = faultsOf(item, place)
           if found.isEmpty {
@@ -43,7 +43,7 @@ package enum ManifestReader {
   package static func document(_ text: String) -> JSONValue? {
     do throws(YAMLFault) {
       var reader = try YAMLReader(manifest: text, file: "")
-      return try reader.next().map(ManifestComposer.compose)
+      return try reader.next()?.value
     } catch {
       return nil
     }

@@ -51,28 +51,6 @@ package enum ObjectText {
   /// Returns the object as YAML with sorted keys.
   package static func yaml(_ object: JSONValue) -> String {
     // Without memory for YAML, Swift's description can still be compared.
-    YAMLWriter.text(of: node(object)) ?? String(describing: object)
-  }
-
-  private static func node(_ value: JSONValue) -> YAMLNode {
-    switch value {
-    case .null: plain("null")
-    case .bool(let flag): plain(flag ? "true" : "false")
-    case .number(let number): plain(Int(exactly: number).map(String.init) ?? String(number))
-    case .string(let text) where text.contains("\n"):
-      YAMLNode(content: .scalar(YAMLScalar(text, .literal)))
-    case .string(let text): .text(text)
-    case .array(let items): YAMLNode(content: .sequence(items.map(node)))
-    case .object(let members):
-      YAMLNode(
-        content: .mapping(
-          members.sorted { $0.key < $1.key }.map { YAMLEntry($0.key, node($0.value)) }
-        )
-      )
-    }
-  }
-
-  private static func plain(_ text: String) -> YAMLNode {
-    YAMLNode(content: .scalar(YAMLScalar(text, .plain)))
+    YAMLWriter.text(of: YAMLNode(object)) ?? String(describing: object)
   }
 }

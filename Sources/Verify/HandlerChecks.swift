@@ -61,7 +61,7 @@ struct HandlerChecks: Sendable {
           let found = try await pods.clients.withAnyAPI { try await $0.get(wanted.path) }
           guard let found else { throw Unmet("is missing: run `kubewright up`") }
           let handler = found["handler"]?.string ?? ""
-          guard handler == JSONValue.parse(Array(wanted.json.utf8))?["handler"]?.string else {
+          guard handler == wanted.content["handler"]?.string else {
             throw Unmet("leads to the handler '\(handler)'")
           }
           return "leads to \(handler)"

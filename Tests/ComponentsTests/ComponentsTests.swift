@@ -318,8 +318,8 @@ import Values
     #expect(resources.value(of: "node-labels", of: "kubelet") == "tier=edge")
     let patch = ClusterObjects.nodePatches(fixture.cluster, podSubnets: fixture.podSubnets)[0]
     #expect(patch.path == "/api/v1/nodes/alpha")
-    #expect(patch.json.contains("\"kubernetes.io/role\": \"edge\""))
-    #expect(patch.json.contains("\"podCIDR\": \"10.244.0.0/24\""))
+    #expect(patch.content.json.contains("\"kubernetes.io/role\": \"edge\""))
+    #expect(patch.content.json.contains("\"podCIDR\": \"10.244.0.0/24\""))
   }
 
   /// A worker that left the spec still runs pods.

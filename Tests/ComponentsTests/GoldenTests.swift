@@ -26,8 +26,10 @@ import Values
       ClusterObjects.all(fixture.cluster)
       + ClusterObjects.nodePatches(fixture.cluster, podSubnets: fixture.podSubnets)
     try Self.compare(
-      objects.map { "\($0.name)\n  # \($0.reason)\n  # \($0.summary)\n  \($0.path)\n\($0.json)" }
-        .joined(separator: "\n"),
+      objects.map {
+        "\($0.name)\n  # \($0.reason)\n  # \($0.summary)\n  \($0.path)\n\($0.content.json)"
+      }
+      .joined(separator: "\n"),
       "\(name)-objects.txt"
     )
   }
@@ -42,7 +44,8 @@ import Values
     }
     try Self.compare(
       runtime.map(Self.describe).joined(separator: "\n")
-        + classes.map { "\n\($0.name)\n  # \($0.reason)\n  \($0.path)\n\($0.json)" }.joined(),
+        + classes.map { "\n\($0.name)\n  # \($0.reason)\n  \($0.path)\n\($0.content.json)" }
+        .joined(),
       "crio-\(minor).txt"
     )
   }
@@ -89,7 +92,8 @@ import Values
     let objects = ClusterObjects.all(fixture.cluster).filter { $0.name.contains("flannel") }
     try Self.compare(
       resources.map(Self.describe).joined(separator: "\n")
-        + objects.map { "\n\($0.name)\n  # \($0.reason)\n  \($0.path)\n\($0.json)" }.joined(),
+        + objects.map { "\n\($0.name)\n  # \($0.reason)\n  \($0.path)\n\($0.content.json)" }
+        .joined(),
       "flannel.txt"
     )
   }

@@ -60,13 +60,13 @@ import Values
     #expect(classes.count == 1)
     #expect(object.path == "/apis/\(version)/runtimeclasses/untrusted")
     #expect(object.collection == "/apis/\(version)/runtimeclasses")
-    #expect(object.json.contains("\"apiVersion\": \"\(version)\""))
-    #expect(object.json.contains("\"handler\": \"untrusted\""))
+    #expect(object.content.json.contains("\"apiVersion\": \"\(version)\""))
+    #expect(object.content.json.contains("\"handler\": \"untrusted\""))
     #expect(
-      object.json.contains("\"handler.kubewright.io/untrusted\": \"true\"")
+      object.content.json.contains("\"handler.kubewright.io/untrusted\": \"true\"")
         == (minor >= Minor(1, 16))
     )
-    #expect(object.json.contains("\"memory\": \"320Mi\"") == (minor >= Minor(1, 18)))
+    #expect(object.content.json.contains("\"memory\": \"320Mi\"") == (minor >= Minor(1, 18)))
   }
 
   @Test func overheadIsTheSpecsOrTheTypes() {
@@ -76,17 +76,17 @@ import Values
       type: .kata,
       overhead: OverheadSpec(cpu: "1", memory: "2Gi")
     )
-    let json = Self.classes(minor, [own]).map(\.json).joined()
+    let json = Self.classes(minor, [own]).map(\.content.json).joined()
     #expect(json.contains("\"cpu\": \"1\"") && json.contains("\"memory\": \"2Gi\""))
     let custom = HandlerSpec(name: "a", type: .custom, runtime: "/usr/bin/a")
-    #expect(!Self.classes(minor, [custom]).map(\.json).joined().contains("overhead"))
+    #expect(!Self.classes(minor, [custom]).map(\.content.json).joined().contains("overhead"))
   }
 
   @Test func onlyHostsWithTheHandlerCarryItsLabel() {
     var fixture = Fixture.crio(Minor(1, 36))
     fixture.cluster.hosts[1].runtime.handlers = [HandlerSpec(name: "ghost", type: .kata)]
     let patches = ClusterObjects.nodePatches(fixture.cluster, podSubnets: [:])
-    let labelled = patches.filter { $0.json.contains("handler.kubewright.io/untrusted") }
+    let labelled = patches.filter { $0.content.json.contains("handler.kubewright.io/untrusted") }
     #expect(labelled.map(\.name) == ["node/gamma"])
     // beta is no worker, so no pod could ever be there.
     let names = ClusterObjects.all(fixture.cluster).map(\.name)

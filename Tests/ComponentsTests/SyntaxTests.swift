@@ -27,7 +27,7 @@ import Values
           }
           for object in ClusterObjects.all(Fixture(minor).cluster) where host == "alpha" {
             count += 1
-            try Tool.write(object.json, to: "\(folder)/\(count).conflist")
+            try Tool.write(object.content.json, to: "\(folder)/\(count).conflist")
           }
         }
       }
@@ -130,7 +130,7 @@ import Values
     ("null", "\"null\""), ("*", "\"*\""),
   ])
   func textsOfYAMLAreQuotedWhereNeeded(_ text: String, _ written: String) {
-    #expect(Document.text(text).yaml == written + "\n")
+    #expect(JSONValue.string(text).yaml == written + "\n")
   }
 
   @Test func unitsTellTheirCommand() throws {

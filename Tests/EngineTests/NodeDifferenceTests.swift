@@ -205,7 +205,7 @@ import Values
 
   /// Merges like the API server (RFC 7396).
   private static func merge(_ patch: JSONValue, into target: JSONValue) -> JSONValue {
-    guard case .object(let changes) = patch else { return patch }
+    guard case .object(let changes, _) = patch else { return patch }
     var members = target.object
     for (key, value) in changes {
       members[key] = value == .null ? nil : merge(value, into: members[key] ?? .object([:]))

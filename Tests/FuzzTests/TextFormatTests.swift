@@ -38,7 +38,7 @@ struct TextFormatTests {
     case .number(let value): "#\(value.bitPattern)"
     case .string(let text): "'\(text.hex)"
     case .array(let items): Reference.list(items.map(content))
-    case .object(let members): Reference.table(members.mapValues(content))
+    case .object(let members, _): Reference.table(members.mapValues(content))
     }
   }
 

@@ -38,7 +38,7 @@ import Values
       case .number(let value): try container.encode(value)
       case .string(let value): try container.encode(value)
       case .array(let items): try container.encode(items.map(Reference.init))
-      case .object(let members): try container.encode(members.mapValues(Reference.init))
+      case .object(let members, _): try container.encode(members.mapValues(Reference.init))
       }
     }
 

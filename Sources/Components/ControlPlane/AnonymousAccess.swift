@@ -22,8 +22,8 @@ enum AnonymousAccess {
   static func files(_ context: HostContext) -> [Resource] {
     guard isLimited(context) else { return [] }
     let version = Catalog.standard.fact(.authenticationConfigAPIVersion, at: context.minor)
-    let document: Document = [
-      "apiVersion": .text(version), "kind": "AuthenticationConfiguration",
+    let document: JSONValue = [
+      "apiVersion": .string(version), "kind": "AuthenticationConfiguration",
       "anonymous": [
         "enabled": true,
         "conditions": [["path": "/livez"], ["path": "/readyz"], ["path": "/healthz"]],

@@ -20,17 +20,17 @@ enum AuditPolicy {
     )
   }
 
-  static func document(_ context: HostContext) -> Document {
+  static func document(_ context: HostContext) -> JSONValue {
     [
-      "apiVersion": .text(Catalog.standard.fact(.auditPolicyAPIVersion, at: context.minor)),
+      "apiVersion": .string(Catalog.standard.fact(.auditPolicyAPIVersion, at: context.minor)),
       "kind": "Policy",
       "omitStages": ["RequestReceived"],
-      "rules": .list(quiet + detailed + [["level": "Metadata"]]),
+      "rules": .array(quiet + detailed + [["level": "Metadata"]]),
     ]
   }
 
   /// Frequent requests of the cluster's own components.
-  private static let quiet: [Document] = [
+  private static let quiet: [JSONValue] = [
     [
       "level": "None", "users": ["system:kube-proxy"], "verbs": ["watch"],
       "resources": [
@@ -66,7 +66,7 @@ enum AuditPolicy {
   /// Only access rules are logged with request bodies.
   ///
   /// Objects that may contain secrets come first, without bodies.
-  private static let detailed: [Document] = [
+  private static let detailed: [JSONValue] = [
     [
       "level": "Metadata",
       "resources": [

@@ -13,7 +13,7 @@ package struct ClusterObject: Sendable, Equatable {
   package var path: String
   /// Where it is created: the path without its name.
   package var collection: String
-  package var json: String
+  package var content: JSONValue
   /// A summary for the plan: `pod subnet 10.16.0.0/24, 2 labels`.
   package var summary: String
   package var reason: String
@@ -67,12 +67,12 @@ package enum ClusterObjects {
   ) -> [ClusterObject] {
     cluster.hosts(with: .worker).map { host in
       let labels = labels(of: host, in: cluster)
-      var members: [(key: String, value: Document)] = [
+      var members: [JSONValue.Entry] = [
         (
           "metadata",
           [
-            "labels": .map(
-              labels.sorted { $0.key < $1.key }.map { (key: $0.key, value: .text($0.value)) }
+            "labels": .ordered(
+              labels.sorted { $0.key < $1.key }.map { (key: $0.key, value: .string($0.value)) }
             )
           ]
         )
@@ -80,16 +80,16 @@ package enum ClusterObjects {
       var summary = labels.count.counting("label")
       if let subnet = podSubnets[host.name] {
         // The API server derives podCIDRs from one podCIDR.
-        let first = ("podCIDR", Document.text(subnet.first.description))
-        let both = ("podCIDRs", Document.texts(subnet.all.map(\.description)))
-        members.append(("spec", .map(subnet.second == nil ? [first] : [first, both])))
+        let first = ("podCIDR", JSONValue.string(subnet.first.description))
+        let both = ("podCIDRs", JSONValue.strings(subnet.all.map(\.description)))
+        members.append(("spec", .ordered(subnet.second == nil ? [first] : [first, both])))
         summary = "pod subnet \(subnet), " + summary
       }
       return ClusterObject(
         name: "node/\(host.name)",
         path: "/api/v1/nodes/\(host.name)",
         collection: "/api/v1/nodes",
-        json: Document.map(members).json,
+        content: .ordered(members),
         summary: summary,
         reason: "The node's pod subnet, and labels for its roles and from the spec."
       )
@@ -118,32 +118,32 @@ struct RBACObject {
   var namespace: String?
 
   func object(
-    _ members: [(key: String, value: Document)],
+    _ members: [JSONValue.Entry],
     reason: String
   ) -> ClusterObject {
     let version = Catalog.standard.fact(.rbacAPIVersion, at: minor)
     let scope = namespace.map { "/namespaces/\($0)" } ?? ""
     let collection = "/apis/\(version)\(scope)/\(kind.lowercased())s"
-    let metadata: Document =
-      namespace.map { ["name": .text(name), "namespace": .text($0)] } ?? ["name": .text(name)]
-    let document = Document.map(
-      [("apiVersion", .text(version)), ("kind", .text(kind)), ("metadata", metadata)] + members
+    let metadata: JSONValue =
+      namespace.map { ["name": .string(name), "namespace": .string($0)] } ?? ["name": .string(name)]
+    let document = JSONValue.ordered(
+      [("apiVersion", .string(version)), ("kind", .string(kind)), ("metadata", metadata)] + members
     )
     return ClusterObject(
       name: "\(kind.lowercased())/\(name)",
       path: "\(collection)/\(name)",
       collection: collection,
-      json: document.json,
+      content: document,
       summary: "new",
       reason: reason
     )
   }
 
-  static func clusterRole(_ name: String) -> Document {
-    ["apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": .text(name)]
+  static func clusterRole(_ name: String) -> JSONValue {
+    ["apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": .string(name)]
   }
 
-  static func subject(_ kind: String, _ name: String) -> Document {
-    ["apiGroup": "rbac.authorization.k8s.io", "kind": .text(kind), "name": .text(name)]
+  static func subject(_ kind: String, _ name: String) -> JSONValue {
+    ["apiGroup": "rbac.authorization.k8s.io", "kind": .string(kind), "name": .string(name)]
   }
 }

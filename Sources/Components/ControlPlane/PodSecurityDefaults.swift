@@ -21,13 +21,13 @@ enum PodSecurityDefaults {
 
   static func files(_ context: HostContext) -> [Resource] {
     guard areSet(context.cluster) else { return [] }
-    let document: Document = [
+    let document: JSONValue = [
       "apiVersion": "apiserver.config.k8s.io/v1", "kind": "AdmissionConfiguration",
       "plugins": [
         [
           "name": "PodSecurity",
           "configuration": [
-            "apiVersion": .text(version(context.cluster)), "kind": "PodSecurityConfiguration",
+            "apiVersion": .string(version(context.cluster)), "kind": "PodSecurityConfiguration",
             // The warnings are for those who create Deployments, which are not refused.
             "defaults": ["enforce": "baseline", "warn": "baseline"],
             "exemptions": ["namespaces": ["kube-system"]],

@@ -56,14 +56,14 @@ enum PodSecurityPolicies {
 
   private static func policy(
     _ name: String,
-    _ spec: Document,
+    _ spec: JSONValue,
     reason: String
   ) -> ClusterObject {
     let collection = "/apis/policy/v1beta1/podsecuritypolicies"
-    let document: Document = [
+    let document: JSONValue = [
       "apiVersion": "policy/v1beta1", "kind": "PodSecurityPolicy",
       "metadata": [
-        "name": .text(name),
+        "name": .string(name),
         "annotations": ["seccomp.security.alpha.kubernetes.io/allowedProfileNames": "*"],
       ],
       "spec": spec,
@@ -72,16 +72,16 @@ enum PodSecurityPolicies {
       name: "podsecuritypolicy/\(name)",
       path: "\(collection)/\(name)",
       collection: collection,
-      json: document.json,
+      content: document,
       summary: "new",
       reason: reason
     )
   }
 
   private static func role(_ policy: String, _ minor: Minor) -> ClusterObject {
-    let rule: Document = [
+    let rule: JSONValue = [
       "apiGroups": ["policy"], "resources": ["podsecuritypolicies"], "verbs": ["use"],
-      "resourceNames": [.text(policy)],
+      "resourceNames": [.string(policy)],
     ]
     return RBACObject(minor: minor, kind: "ClusterRole", name: "kubewright:psp:\(policy)").object(
       [("rules", [rule])],
@@ -89,7 +89,7 @@ enum PodSecurityPolicies {
     )
   }
 
-  private static let baseline: Document = [
+  private static let baseline: JSONValue = [
     // Only the kinds that every minor with this API supports, because it rejects others.
     "volumes": [
       "configMap", "downwardAPI", "emptyDir", "persistentVolumeClaim", "projected", "secret",
@@ -98,7 +98,7 @@ enum PodSecurityPolicies {
     "supplementalGroups": ["rule": "RunAsAny"], "fsGroup": ["rule": "RunAsAny"],
   ]
 
-  private static let privileged: Document = [
+  private static let privileged: JSONValue = [
     "privileged": true, "allowedCapabilities": ["*"], "volumes": ["*"],
     "hostNetwork": true, "hostPID": true, "hostIPC": true,
     "hostPorts": [["min": 0, "max": 65535]],

@@ -19,11 +19,11 @@ enum SecretsEncryption {
     )
   }
 
-  static func document(_ context: HostContext) -> Document {
+  static func document(_ context: HostContext) -> JSONValue {
     [
-      "apiVersion": .text(Catalog.standard.fact(.encryptionAPIVersion, at: context.minor)),
-      "kind": .text(Catalog.standard.fact(.encryptionKind, at: context.minor)),
-      "resources": [["resources": ["secrets"], "providers": .list(providers(context))]],
+      "apiVersion": .string(Catalog.standard.fact(.encryptionAPIVersion, at: context.minor)),
+      "kind": .string(Catalog.standard.fact(.encryptionKind, at: context.minor)),
+      "resources": [["resources": ["secrets"], "providers": .array(providers(context))]],
     ]
   }
 
@@ -31,17 +31,17 @@ enum SecretsEncryption {
   ///
   /// The other ciphers follow the chosen one, so that secrets stay readable if the spec changes the
   /// provider. `identity` reads secrets from before encryption.
-  private static func providers(_ context: HostContext) -> [Document] {
+  private static func providers(_ context: HostContext) -> [JSONValue] {
     let chosen = context.cluster.secretsEncryption.provider
     let others: [EncryptionProvider] = [.secretbox, .aescbc, .aesgcm, .identity]
-    let keys = context.pki.encryptionKeys.map { key -> Document in
-      ["name": .text(key.name), "secret": .text(key.secret.revealText())]
+    let keys = context.pki.encryptionKeys.map { key -> JSONValue in
+      ["name": .string(key.name), "secret": .string(key.secret.revealText())]
     }
-    return ([chosen] + others.filter { $0 != chosen }).compactMap { provider -> Document? in
+    return ([chosen] + others.filter { $0 != chosen }).compactMap { provider -> JSONValue? in
       if provider == .identity { return ["identity": [:]] }
       guard !keys.isEmpty else { return nil }
-      let settings: Document = ["keys": .list(keys)]
-      return .map([(key: provider.rawValue, value: settings)])
+      let settings: JSONValue = ["keys": .array(keys)]
+      return .ordered([(key: provider.rawValue, value: settings)])
     }
   }
 }

@@ -100,7 +100,7 @@ enum EKSAccess {
   private static func imageCredentialConfiguration(
     _ eks: EKSMembership,
     at minor: Minor
-  ) -> Document {
+  ) -> JSONValue {
     let api = Catalog.standard.fact(.credentialProviderConfigAPIVersion, at: minor)
     var suffixes: [String] = []
     for partition in AWSPartition.all where !suffixes.contains(partition.suffix) {
@@ -111,19 +111,20 @@ enum EKSAccess {
         "*.dkr.ecr-fips.*.amazonaws.com", "*.dkr-ecr.*.on.aws", "*.dkr-ecr-fips.*.on.aws",
         "*.dkr-ecr.*.on.amazonwebservices.com.cn", "public.ecr.aws",
       ]
-    var provider: [(key: String, value: Document)] = [
-      ("name", .text(imageCredentialProgram)), ("matchImages", .texts(images)),
+    var provider: [JSONValue.Entry] = [
+      ("name", .string(imageCredentialProgram)), ("matchImages", .strings(images)),
       ("defaultCacheDuration", "12h0m0s"),
       (
         "apiVersion",
-        .text(api.replacing("kubelet.config", with: "credentialprovider.kubelet"))
+        .string(api.replacing("kubelet.config", with: "credentialprovider.kubelet"))
       ),
     ]
     if let hybrid = eks.hybrid {
       provider.append(("env", EKSKubeconfig.variables(hybrid.environment)))
     }
     return [
-      "apiVersion": .text(api), "kind": "CredentialProviderConfig", "providers": [.map(provider)],
+      "apiVersion": .string(api), "kind": "CredentialProviderConfig",
+      "providers": [.ordered(provider)],
     ]
   }
 }

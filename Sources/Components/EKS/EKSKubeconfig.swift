@@ -14,7 +14,7 @@ package enum EKSKubeconfig {
     let authority = Data(eks.authority.utf8).base64EncodedString()
     return document(
       eks,
-      authority: ("certificate-authority-data", .text(authority)),
+      authority: ("certificate-authority-data", .string(authority)),
       user: "aws",
       // Every client from 1.11 on reads this version.
       apiVersion: "client.authentication.k8s.io/v1beta1",
@@ -43,10 +43,10 @@ package enum EKSKubeconfig {
   }
 
   /// Returns the kubelet's kubeconfig, which gets tokens for the instance's role.
-  static func ofKubelet(_ eks: EKSMembership, at minor: Minor) -> Document {
+  static func ofKubelet(_ eks: EKSMembership, at minor: Minor) -> JSONValue {
     document(
       eks,
-      authority: ("certificate-authority", .text(authorityPath)),
+      authority: ("certificate-authority", .string(authorityPath)),
       user: "kubelet",
       apiVersion: Catalog.standard.fact(.execCredentialAPIVersion, at: minor),
       command: eks.authenticator.command(cluster: eks.cluster),
@@ -55,37 +55,37 @@ package enum EKSKubeconfig {
   }
 
   /// Returns environment variables as Kubernetes' configuration files have them.
-  static func variables(_ environment: [String: String]) -> Document {
-    .list(
+  static func variables(_ environment: [String: String]) -> JSONValue {
+    .array(
       environment.sorted { $0.key < $1.key }
-        .map { ["name": .text($0.key), "value": .text($0.value)] }
+        .map { ["name": .string($0.key), "value": .string($0.value)] }
     )
   }
 
   private static func document(
     _ eks: EKSMembership,
-    authority: (key: String, value: Document),
+    authority: JSONValue.Entry,
     user: String,
     apiVersion: String,
     command: (command: String, arguments: [String]),
     environment: [String: String]
-  ) -> Document {
-    let exec: Document = [
-      "apiVersion": .text(apiVersion), "command": .text(command.command),
-      "args": .texts(command.arguments), "env": variables(environment),
+  ) -> JSONValue {
+    let exec: JSONValue = [
+      "apiVersion": .string(apiVersion), "command": .string(command.command),
+      "args": .strings(command.arguments), "env": variables(environment),
     ]
-    let context: Document = ["cluster": .text(eks.cluster), "user": .text(user)]
+    let context: JSONValue = ["cluster": .string(eks.cluster), "user": .string(user)]
     return [
       "apiVersion": "v1", "kind": "Config",
       "clusters": [
         [
-          "name": .text(eks.cluster),
-          "cluster": .map([("server", .text(eks.endpoint)), authority]),
+          "name": .string(eks.cluster),
+          "cluster": .ordered([("server", .string(eks.endpoint)), authority]),
         ]
       ],
-      "contexts": [["name": .text(user), "context": context]],
-      "current-context": .text(user),
-      "users": [["name": .text(user), "user": ["exec": exec]]],
+      "contexts": [["name": .string(user), "context": context]],
+      "current-context": .string(user),
+      "users": [["name": .string(user), "user": ["exec": exec]]],
     ]
   }
 }

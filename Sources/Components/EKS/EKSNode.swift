@@ -16,7 +16,7 @@ struct EKSNode {
   var maxPods: Int
   var clusterDNS: String
   /// The resources that are not available to pods.
-  var reserved: Document
+  var reserved: JSONValue
 }
 
 extension HostContext {
@@ -61,7 +61,7 @@ extension HostContext {
 
 extension ReservedResources {
   /// The field kubeReserved of the kubelet's configuration.
-  var document: Document {
-    ["cpu": .exact(cpu), "ephemeral-storage": "1Gi", "memory": .exact(memory)]
+  var document: JSONValue {
+    ["cpu": .string(cpu), "ephemeral-storage": "1Gi", "memory": .string(memory)]
   }
 }

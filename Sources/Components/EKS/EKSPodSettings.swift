@@ -21,13 +21,13 @@ enum EKSPodSettings: Component {
   }
 
   /// Returns the fields of the kubelet's configuration that only EKS workers have.
-  static func kubeletFields(at minor: Minor) -> [(key: String, value: Document)] {
+  static func kubeletFields(at minor: Minor) -> [JSONValue.Entry] {
     let catalog = Catalog.standard
     let gates =
       (catalog.has(.serverTLSBootstrap, at: minor) ? [] : ["RotateKubeletServerCertificate"])
       + catalog.eksFeatureGates(at: minor)
-    var fields: [(key: String, value: Document)] = [("serverTLSBootstrap", true)]
-    if !gates.isEmpty { fields.append(("featureGates", .map(gates.map { ($0, .flag(true)) }))) }
+    var fields: [JSONValue.Entry] = [("serverTLSBootstrap", true)]
+    if !gates.isEmpty { fields.append(("featureGates", .ordered(gates.map { ($0, .bool(true)) }))) }
     return fields + [("serializeImagePulls", false)]
   }
 

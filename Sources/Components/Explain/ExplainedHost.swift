@@ -177,7 +177,7 @@ struct ExplainedHost {
     }
   }
 
-  /// Returns the fields of a document that `Document` wrote, with a dot for each level.
+  /// Returns the fields of a document that `JSONValue` wrote, with a dot for each level.
   private static func fields(in yaml: String) -> [(name: String, value: String)] {
     var path: [(indent: Int, key: String)] = []
     return yaml.split(separator: "\n").compactMap { line in

@@ -9,12 +9,12 @@ import Values
 /// `PodRoutes` connects the subnets.
 enum CNIBridge: PodNetworkFiles {
   /// - Throws: `Failure` (`internalError`) if the host has no subnet.
-  static func plugin(_ network: PodNetwork, _ context: HostContext) throws -> Document {
+  static func plugin(_ network: PodNetwork, _ context: HostContext) throws -> JSONValue {
     guard let subnets = context.podSubnets[context.host.name] else {
       throw Failure(.internalError, host: context.host.name, "no pod subnet was allocated")
     }
-    var members: [(key: String, value: Document)] = [
-      ("type", "bridge"), ("bridge", .text(network.bridge)), ("isGateway", true),
+    var members: [JSONValue.Entry] = [
+      ("type", "bridge"), ("bridge", .string(network.bridge)), ("isGateway", true),
       ("isDefaultGateway", true), ("hairpinMode", true),
       // The plugin would masquerade even traffic to pods of other nodes. The rule for traffic that
       // leaves the pod network is in the network script.
@@ -23,14 +23,14 @@ enum CNIBridge: PodNetworkFiles {
         "ipam",
         [
           "type": "host-local",
-          "ranges": .list(subnets.all.map { [["subnet": .text($0.description)]] }),
+          "ranges": .array(subnets.all.map { [["subnet": .string($0.description)]] }),
         ]
       ),
     ]
     // Without this, pods send packets of 1500 bytes, which are too large for the host's network.
     if let mtu = context.facts.smallMTUs?[context.host.nodeIP.description] {
-      members.append(("mtu", .number(mtu)))
+      members.append(("mtu", .integer(mtu)))
     }
-    return .map(members)
+    return .ordered(members)
   }
 }

@@ -30,7 +30,7 @@ enum Conntrack {
   /// Zeros leave the size and the timeouts unchanged.
   ///
   /// kube-proxy would write the defaults of missing fields.
-  static let untouched: Document = [
+  static let untouched: JSONValue = [
     "maxPerCore": 0, "min": 0, "tcpEstablishedTimeout": "0s", "tcpCloseWaitTimeout": "0s",
   ]
 }

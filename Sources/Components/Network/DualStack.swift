@@ -2,6 +2,7 @@
 
 import Catalog
 import Spec
+import Values
 
 /// The feature gate for clusters with IPv4 and IPv6, where the version needs it.
 enum DualStack {
@@ -17,7 +18,7 @@ enum DualStack {
   }
 
   /// The same for programs with a configuration file.
-  static func fields(_ context: HostContext) -> [(key: String, value: Document)] {
-    needsGate(context) ? [("featureGates", .map([(gate, .flag(true))]))] : []
+  static func fields(_ context: HostContext) -> [JSONValue.Entry] {
+    needsGate(context) ? [("featureGates", .ordered([(gate, .bool(true))]))] : []
   }
 }

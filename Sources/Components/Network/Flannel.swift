@@ -11,11 +11,11 @@ import Values
 enum Flannel: PodNetworkFiles {
   static let settings = "/etc/kube-flannel/net-conf.json"
 
-  static func plugin(_ network: PodNetwork, _ context: HostContext) -> Document {
+  static func plugin(_ network: PodNetwork, _ context: HostContext) -> JSONValue {
     [
       "type": "flannel",
       "delegate": [
-        "bridge": .text(network.bridge), "hairpinMode": true, "isDefaultGateway": true,
+        "bridge": .string(network.bridge), "hairpinMode": true, "isDefaultGateway": true,
         // Otherwise the plugin has the bridge masquerade even traffic to pods of other nodes.
         // Source: flannel_linux.go of flannel-io/cni-plugin.
         "ipMasq": false,
@@ -25,22 +25,25 @@ enum Flannel: PodNetworkFiles {
 
   static func files(_ context: HostContext) -> [StagedResource] {
     let network = context.cluster.network
-    var fields: [(key: String, value: Document)] = network.podCIDRs.all.map {
-      ($0.family == .ipv6 ? "IPv6Network" : "Network", .text($0.description))
+    var fields: [JSONValue.Entry] = network.podCIDRs.all.map {
+      ($0.family == .ipv6 ? "IPv6Network" : "Network", .string($0.description))
     }
     if network.hasIPv6 {
       fields += [
-        ("EnableIPv4", .flag(!network.isIPv6 || network.isDualStack)), ("EnableIPv6", true),
+        ("EnableIPv4", .bool(!network.isIPv6 || network.isDualStack)), ("EnableIPv6", true),
       ]
     }
-    fields.append(("Backend", ["Type": .text(network.flannelBackend.rawValue)]))
+    fields.append(("Backend", ["Type": .string(network.flannelBackend.rawValue)]))
     let reason = "The pod network, and flannel's backend for it."
     return [
       .init(
         .prepare,
         .directory(Directory(path: "/etc/kube-flannel", reason: "flannel's settings."))
       ),
-      .init(.workers, .file(File(path: settings, text: Document.map(fields).json, reason: reason))),
+      .init(
+        .workers,
+        .file(File(path: settings, text: JSONValue.ordered(fields).json, reason: reason))
+      ),
     ]
   }
 
@@ -56,7 +59,7 @@ enum Flannel: PodNetworkFiles {
       + ["--iptables-forward-rules=false"]
   }
 
-  static let rules: [Document] = [
+  static let rules: [JSONValue] = [
     ["apiGroups": [""], "resources": ["nodes"], "verbs": ["get", "list", "watch"]],
     // It records in its own node how others reach it.
     ["apiGroups": [""], "resources": ["nodes/status"], "verbs": ["patch"]],

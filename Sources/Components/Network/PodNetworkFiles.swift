@@ -10,19 +10,19 @@ import Values
 /// `PodNetwork` has its binaries, ports and interfaces.
 protocol PodNetworkFiles {
   /// The CNI plugin that connects a pod.
-  static func plugin(_ network: PodNetwork, _ context: HostContext) throws -> Document
+  static func plugin(_ network: PodNetwork, _ context: HostContext) throws -> JSONValue
   /// The files that its daemon reads.
   static func files(_ context: HostContext) -> [StagedResource]
   static func arguments(_ context: HostContext, kubeconfig: String) -> [String]
   /// The RBAC rules of its daemon.
-  static var rules: [Document] { get }
+  static var rules: [JSONValue] { get }
 }
 
 /// Defaults for a network without a daemon.
 extension PodNetworkFiles {
   static func files(_ context: HostContext) -> [StagedResource] { [] }
   static func arguments(_ context: HostContext, kubeconfig: String) -> [String] { [] }
-  static var rules: [Document] { [] }
+  static var rules: [JSONValue] { [] }
 }
 
 extension CNIType {
@@ -48,8 +48,8 @@ enum InstalledPodNetwork: Component {
     guard context.isWorker, let files = spec.cni.files, let network = spec.podNetwork else {
       return []
     }
-    let plugins: Document = [
-      "cniVersion": .text(try CNIPlugins.specification(context)),
+    let plugins: JSONValue = [
+      "cniVersion": .string(try CNIPlugins.specification(context)),
       "name": "kubewright",
       "plugins": [
         try files.plugin(network, context),
@@ -126,7 +126,7 @@ enum InstalledPodNetwork: Component {
     let role = "kubewright:\(type.rawValue)"
     return [
       RBACObject(minor: minor, kind: "ClusterRole", name: role).object(
-        [("rules", .list(files.rules))],
+        [("rules", .array(files.rules))],
         reason: "The permissions of \(daemon.program) in the API."
       ),
       RBACObject(minor: minor, kind: "ClusterRoleBinding", name: role).object(

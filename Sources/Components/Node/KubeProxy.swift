@@ -76,17 +76,17 @@ package enum KubeProxy: Component {
     )
   }
 
-  private static func configuration(_ context: HostContext) -> Document {
+  private static func configuration(_ context: HostContext) -> JSONValue {
     let network = context.cluster.network
-    var members: [(key: String, value: Document)] = [
-      ("apiVersion", .text(Catalog.standard.fact(.kubeProxyConfigAPIVersion, at: context.minor))),
+    var members: [JSONValue.Entry] = [
+      ("apiVersion", .string(Catalog.standard.fact(.kubeProxyConfigAPIVersion, at: context.minor))),
       ("kind", "KubeProxyConfiguration"),
-      ("clientConnection", ["kubeconfig": .text(Layout.proxyKubeconfig)]),
-      ("hostnameOverride", .text(context.host.name)),
+      ("clientConnection", ["kubeconfig": .string(Layout.proxyKubeconfig)]),
+      ("hostnameOverride", .string(context.host.name)),
       // The node's address. Without it, kube-proxy waits for the node to register.
-      ("bindAddress", .text(context.host.nodeIP.description)),
-      ("mode", .text(network.proxyMode.rawValue)),
-      ("clusterCIDR", .text(network.podCIDRs.description)),
+      ("bindAddress", .string(context.host.nodeIP.description)),
+      ("mode", .string(network.proxyMode.rawValue)),
+      ("clusterCIDR", .string(network.podCIDRs.description)),
       // These ports have no authentication, so only this host can connect.
       ("healthzBindAddress", "127.0.0.1:10256"),
       ("metricsBindAddress", "127.0.0.1:10249"),
@@ -95,6 +95,6 @@ package enum KubeProxy: Component {
     if network.proxyMode == .nftables, !Catalog.standard.has(.nftablesProxy, at: context.minor) {
       members.append(("featureGates", ["NFTablesProxyMode": true]))
     }
-    return .map(members + DualStack.fields(context))
+    return .ordered(members + DualStack.fields(context))
   }
 }

@@ -15,9 +15,9 @@ enum KubeletConfiguration {
     Catalog.standard.has(field: field, of: .kubelet, at: minor)
   }
 
-  static func document(_ context: HostContext) throws -> Document {
+  static func document(_ context: HostContext) throws -> JSONValue {
     let node = context.eks == nil ? nil : try context.eksNode()
-    return .map(
+    return .ordered(
       header(context) + access + certificate(context) + names(context, node)
         + limits(context, node) + kernel(context) + shutdown(context) + newer(context, node)
     )
@@ -30,53 +30,56 @@ enum KubeletConfiguration {
       .map { $0.dropFirst("clusterDomain:".count).filter { !" \"'".contains($0) } }
   }
 
-  private static func header(_ context: HostContext) -> [(key: String, value: Document)] {
+  private static func header(_ context: HostContext) -> [JSONValue.Entry] {
     [
-      ("apiVersion", .text(Catalog.standard.fact(.kubeletConfigAPIVersion, at: context.minor))),
+      ("apiVersion", .string(Catalog.standard.fact(.kubeletConfigAPIVersion, at: context.minor))),
       ("kind", "KubeletConfiguration"),
     ]
   }
 
   /// Authentication, authorization and TLS.
-  private static let access: [(key: String, value: Document)] = [
+  private static let access: [JSONValue.Entry] = [
     (
       "authentication",
       [
         "anonymous": ["enabled": false], "webhook": ["enabled": true],
-        "x509": ["clientCAFile": .text("\(Layout.pki)/ca.crt")],
+        "x509": ["clientCAFile": .string("\(Layout.pki)/ca.crt")],
       ]
     ),
     ("authorization", ["mode": "Webhook"]),
-    ("readOnlyPort", 0), ("tlsMinVersion", .text(TLSPolicy.minimumVersion)),
-    ("tlsCipherSuites", .texts(TLSPolicy.cipherSuites)),
+    ("readOnlyPort", 0), ("tlsMinVersion", .string(TLSPolicy.minimumVersion)),
+    ("tlsCipherSuites", .strings(TLSPolicy.cipherSuites)),
   ]
 
-  private static func certificate(_ context: HostContext) -> [(key: String, value: Document)] {
+  private static func certificate(_ context: HostContext) -> [JSONValue.Entry] {
     if context.eks != nil { return EKSPodSettings.kubeletFields(at: context.minor) }
     return [
-      ("tlsCertFile", .text("\(Layout.kubeletPKI)/kubelet.crt")),
-      ("tlsPrivateKeyFile", .text("\(Layout.kubeletPKI)/kubelet.key")),
+      ("tlsCertFile", .string("\(Layout.kubeletPKI)/kubelet.crt")),
+      ("tlsPrivateKeyFile", .string("\(Layout.kubeletPKI)/kubelet.key")),
     ]
   }
 
   private static func names(
     _ context: HostContext,
     _ node: EKSNode?
-  ) -> [(key: String, value: Document)] {
+  ) -> [JSONValue.Entry] {
     let network = context.cluster.network
     let resolved = "/run/systemd/resolve/resolv.conf"
     // By default it listens on IPv4 addresses only.
-    let listens: [(key: String, value: Document)] = network.hasIPv6 ? [("address", "::")] : []
+    let listens: [JSONValue.Entry] = network.hasIPv6 ? [("address", "::")] : []
     return listens + [
       (
         "clusterDNS",
-        [node.map { Document.exact($0.clusterDNS) } ?? .text(network.dnsServiceAddress.description)]
+        [
+          node.map { JSONValue.string($0.clusterDNS) }
+            ?? .string(network.dnsServiceAddress.description)
+        ]
       ),
-      ("clusterDomain", .text(network.dnsDomain)),
+      ("clusterDomain", .string(network.dnsDomain)),
       // systemd-resolved's stub listens on the host's loopback, which no pod can reach.
       (
         "resolvConf",
-        .text(context.facts.paths.contains(resolved) ? resolved : "/etc/resolv.conf")
+        .string(context.facts.paths.contains(resolved) ? resolved : "/etc/resolv.conf")
       ),
     ]
   }
@@ -84,11 +87,11 @@ enum KubeletConfiguration {
   private static func limits(
     _ context: HostContext,
     _ node: EKSNode?
-  ) -> [(key: String, value: Document)] {
+  ) -> [JSONValue.Entry] {
     let pods = node?.maxPods ?? maximumPods(context.cluster.network)
     // Pods of AWS's own nodes have no such limit, and no seccomp profile by default.
-    let processes: [(key: String, value: Document)] = node == nil ? [("podPidsLimit", 4096)] : []
-    let others: [(key: String, value: Document)] = [
+    let processes: [JSONValue.Entry] = node == nil ? [("podPidsLimit", 4096)] : []
+    let others: [JSONValue.Entry] = [
       ("eventRecordQPS", 50),
       (
         "evictionHard",
@@ -98,7 +101,7 @@ enum KubeletConfiguration {
         ]
       ),
     ]
-    return [("maxPods", .number(pods))] + processes + others
+    return [("maxPods", .integer(pods))] + processes + others
   }
 
   /// Returns Kubernetes' default, or the number of pod addresses in the node's subnet: all but the
@@ -112,9 +115,9 @@ enum KubeletConfiguration {
     return isDocker ? CgroupDriver.ofDocker(context.facts) : CgroupDriver(context.facts).rawValue
   }
 
-  private static func kernel(_ context: HostContext) -> [(key: String, value: Document)] {
+  private static func kernel(_ context: HostContext) -> [JSONValue.Entry] {
     [
-      ("cgroupDriver", .text(cgroupDriver(context))),
+      ("cgroupDriver", .string(cgroupDriver(context))),
       ("failSwapOn", true),
       // Kubewright sets the kernel settings that the kubelet would otherwise write.
       ("protectKernelDefaults", true),
@@ -126,7 +129,7 @@ enum KubeletConfiguration {
   ///
   /// With unattended-upgrades, logind allows no more than 30 s (kubernetes/kubernetes#102818). A
   /// reload of a switch must not wait.
-  private static func shutdown(_ context: HostContext) -> [(key: String, value: Document)] {
+  private static func shutdown(_ context: HostContext) -> [JSONValue.Entry] {
     guard context.minor >= Catalog.firstWithGracefulShutdown, context.facts.delaysShutdown == true,
       !context.isEOS
     else { return [] }
@@ -137,13 +140,13 @@ enum KubeletConfiguration {
   private static func newer(
     _ context: HostContext,
     _ node: EKSNode?
-  ) -> [(key: String, value: Document)] {
-    var fields: [(key: String, value: Document)] = []
-    func add(_ field: String, _ value: Document) {
+  ) -> [JSONValue.Entry] {
+    var fields: [JSONValue.Entry] = []
+    func add(_ field: String, _ value: JSONValue) {
       if has(field, at: context.minor) { fields.append((field, value)) }
     }
     if let socket = KubeletRuntime(context).socket {
-      add("containerRuntimeEndpoint", .text(socket))
+      add("containerRuntimeEndpoint", .string(socket))
     }
     // CRI-O recommends it, because it answers some requests only after it has pulled an image.
     if context.host.runtime.engine == .crio { add("runtimeRequestTimeout", "10m0s") }
@@ -155,20 +158,20 @@ enum KubeletConfiguration {
     if let node {
       fields.append(("kubeReserved", node.reserved))
       if context.eks?.cloudProvider(at: context.minor) != .inTree {
-        add("providerID", .exact(node.providerID))
+        add("providerID", .string(node.providerID))
       }
     }
-    if let folder = context.staticPods { fields.append(("staticPodPath", .text(folder))) }
+    if let folder = context.staticPods { fields.append(("staticPodPath", .string(folder))) }
     if !context.host.taints.isEmpty {
-      add("registerWithTaints", .list(context.host.taints.map(document)))
+      add("registerWithTaints", .array(context.host.taints.map(document)))
     }
     return fields + DualStack.fields(context)
   }
 
-  private static func document(_ taint: Taint) -> Document {
+  private static func document(_ taint: Taint) -> JSONValue {
     [
-      "key": .text(taint.key), "value": .text(taint.value),
-      "effect": .text(taint.effect.rawValue),
+      "key": .string(taint.key), "value": .string(taint.value),
+      "effect": .string(taint.effect.rawValue),
     ]
   }
 }

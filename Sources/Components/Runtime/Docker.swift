@@ -109,25 +109,25 @@ package enum Docker: Component {
   /// The kubelet then uses its cgroup driver.
   private static func settings(_ context: HostContext) -> File? {
     guard context.facts.foreignDockerDriver == nil else { return nil }
-    let fixed: [(key: String, value: Document)] = [
-      ("exec-opts", [.text("native.cgroupdriver=\(CgroupDriver(context.facts).rawValue)")]),
+    let fixed: [JSONValue.Entry] = [
+      ("exec-opts", [.string("native.cgroupdriver=\(CgroupDriver(context.facts).rawValue)")]),
       ("log-driver", "json-file"), ("log-opts", ["max-size": "10m", "max-file": "3"]),
     ]
     var file = File(
       path: Layout.dockerConfig,
-      text: Document.map(fixed + reloaded(context.cluster)).json,
+      text: JSONValue.ordered(fixed + reloaded(context.cluster)).json,
       reason: "Gives Docker and the kubelet the same cgroup driver, and limits the size of logs."
     )
     // Without live-restore, a restart of Docker stops all containers, and so does an update of its
     // package. Changes of this setting or of registries need no restart.
-    file.readAtStart = Array(Document.map(fixed).json.utf8)
+    file.readAtStart = Array(JSONValue.ordered(fixed).json.utf8)
     return file
   }
 
   /// Returns the settings that Docker rereads on a reload.
   ///
   /// All keys are always there, because Docker keeps the old value of a missing key.
-  private static func reloaded(_ cluster: ClusterSpec) -> [(key: String, value: Document)] {
+  private static func reloaded(_ cluster: ClusterSpec) -> [JSONValue.Entry] {
     func scheme(_ name: String) -> RegistryProtocol {
       cluster.registry(named: name)?.protocol ?? .https
     }
@@ -138,11 +138,11 @@ package enum Docker: Component {
       ("live-restore", true),
       (
         "registry-mirrors",
-        .texts(mirrors.map { "\(scheme($0.registry).rawValue)://\($0.registry)" })
+        .strings(mirrors.map { "\(scheme($0.registry).rawValue)://\($0.registry)" })
       ),
       (
         "insecure-registries",
-        .texts(cluster.registries.filter { $0.protocol == .http }.map(\.name))
+        .strings(cluster.registries.filter { $0.protocol == .http }.map(\.name))
       ),
     ]
   }

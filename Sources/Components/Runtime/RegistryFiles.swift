@@ -56,14 +56,16 @@ extension HostContext {
   /// Source: kubernetes/kubernetes pkg/credentialprovider of 1.11 to 1.36.
   var registryLogins: [Resource] {
     let logins = cluster.registries.compactMap { registry in
-      login(to: registry.name).map { (key: registry.name, value: ["auth": .text($0)] as Document) }
+      login(to: registry.name).map {
+        (key: registry.name, value: ["auth": .string($0)] as JSONValue)
+      }
     }
     guard !logins.isEmpty else { return [] }
     return [
       .file(
         File(
           path: Layout.registryLogins,
-          content: .secret(Sensitive((["auths": .map(logins)] as Document).json)),
+          content: .secret(Sensitive((["auths": .ordered(logins)] as JSONValue).json)),
           mode: 0o600,
           reason: "The logins of this host to registries; the kubelet caches them for minutes."
         )

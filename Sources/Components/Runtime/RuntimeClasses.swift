@@ -36,23 +36,23 @@ enum RuntimeClasses {
     minor: Minor
   ) -> ClusterObject {
     let collection = "/apis/\(version)/runtimeclasses"
-    var members: [(key: String, value: Document)] = [
-      ("apiVersion", .text(version)), ("kind", "RuntimeClass"),
-      ("metadata", ["name": .text(handler.name)]), ("handler", .text(handler.name)),
+    var members: [JSONValue.Entry] = [
+      ("apiVersion", .string(version)), ("kind", "RuntimeClass"),
+      ("metadata", ["name": .string(handler.name)]), ("handler", .string(handler.name)),
     ]
     let overhead = overhead(of: handler)
     if !overhead.isEmpty, Catalog.standard.has(.runtimeClassOverhead, at: minor) {
-      members.append(("overhead", ["podFixed": .map(overhead)]))
+      members.append(("overhead", ["podFixed": .ordered(overhead)]))
     }
     if Catalog.standard.has(.runtimeClassScheduling, at: minor) {
-      let selector: Document = .map([(Handlers.label(handler.name), .text("true"))])
+      let selector: JSONValue = .ordered([(Handlers.label(handler.name), .string("true"))])
       members.append(("scheduling", ["nodeSelector": selector]))
     }
     return ClusterObject(
       name: "runtimeclass/\(handler.name)",
       path: "\(collection)/\(handler.name)",
       collection: collection,
-      json: Document.map(members).json,
+      content: .ordered(members),
       summary: "new",
       reason: "Runs pods with the handler \(handler.name), on hosts that have it."
     )
@@ -61,7 +61,7 @@ enum RuntimeClasses {
   /// Returns the resources that a virtual machine uses.
   ///
   /// Source: kata-containers tools/packaging/kata-deploy, templates/runtimeclasses.yaml.
-  private static func overhead(of handler: HandlerSpec) -> [(key: String, value: Document)] {
+  private static func overhead(of handler: HandlerSpec) -> [JSONValue.Entry] {
     let usual =
       switch handler.type {
       case .kata: OverheadSpec(cpu: "250m", memory: "320Mi")
@@ -70,7 +70,7 @@ enum RuntimeClasses {
       }
     let cost = handler.overhead ?? usual
     return [("cpu", cost.cpu), ("memory", cost.memory)].compactMap { key, value in
-      value.map { (key: key, value: .text($0)) }
+      value.map { (key: key, value: .string($0)) }
     }
   }
 }

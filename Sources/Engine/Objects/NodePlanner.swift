@@ -123,7 +123,7 @@ struct NodePlanner: Sendable {
   private func difference(_ host: Host, _ node: JSONValue?) throws -> NodeDifference? {
     NodeDifference(
       node: node,
-      wanted: try ObjectPlanner.json(host.patch.json, of: host.patch.name),
+      wanted: host.patch.content,
       what: host.patch.summary,
       taints: host.taints,
       managed: managed[host.name] ?? ManagedNodeLabels()

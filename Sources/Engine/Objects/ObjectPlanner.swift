@@ -203,9 +203,7 @@ package struct ObjectPlanner: Sendable {
   ///
   /// With `hasForeignDNS` Kubewright's own DNS is left out.
   func wanted(hasForeignDNS: Bool) throws -> [Stage: [APIObject]] {
-    let own = try ClusterObjects.all(cluster).map { object in
-      APIObject(try Self.json(object.json, of: object.name), reason: object.reason)
-    }
+    let own = ClusterObjects.all(cluster).map { APIObject($0.content, reason: $0.reason) }
     // On EKS the operator may lack permission for the ConfigMap that lists the kinds of our
     // objects.
     guard let addons else { return own.isEmpty ? [:] : [.objects: own] }
@@ -242,13 +240,6 @@ package struct ObjectPlanner: Sendable {
       changes[.nodes] = try nodes.all
       return changes
     }
-  }
-
-  static func json(_ text: String, of name: String) throws -> JSONValue {
-    guard let value = JSONValue.parse(Array(text.utf8)) else {
-      throw Failure(.internalError, "the object \(name) is not valid JSON")
-    }
-    return value
   }
 }
 

@@ -28,7 +28,7 @@ struct ForeignSettings {
     switch value {
     case .null, .number(0), .string(""), .string("0s"): true
     case .array(let items): items.isEmpty
-    case .object(let members): members.values.allSatisfy(isDefault)
+    case .object(let members, _): members.values.allSatisfy(isDefault)
     default: false
     }
   }

@@ -2,6 +2,7 @@
 
 import Catalog
 import Values
+import YAML
 
 /// Every key of cluster.yaml.
 enum ClusterModel {

@@ -13,7 +13,7 @@ struct Field<Root: Sendable>: Sendable {
   let shape: @Sendable (_ start: Root) -> FieldShape
   let read: @Sendable (YAMLNode, SpecPath, inout Root, inout Reading) -> Void
   /// nil where the value is absent.
-  let write: @Sendable (Root) -> YAMLValue?
+  let write: @Sendable (Root) -> JSONValue?
 
   /// A key that every file needs.
   static func required<Value: Sendable>(
@@ -117,7 +117,7 @@ struct Field<Root: Sendable>: Sendable {
           "must be \(word), not \(Excerpt.quoted(scalar.text))"
         )
       },
-      write: { _ in .text(word) }
+      write: { _ in .string(word) }
     )
   }
 
@@ -140,10 +140,10 @@ struct Field<Root: Sendable>: Sendable {
     )
   }
 
-  static func write(_ fields: [Self], _ root: Root) -> YAMLValue {
-    .map(
+  static func write(_ fields: [Self], _ root: Root) -> JSONValue {
+    .ordered(
       fields.compactMap { field in
-        field.write(root).map { YAMLValue.Entry(key: field.key, value: $0) }
+        field.write(root).map { (key: field.key, value: $0) }
       }
     )
   }

@@ -45,7 +45,7 @@ extension Form {
         }
         return items
       },
-      write: { .list($0.map(item.write)) }
+      write: { .array($0.map(item.write)) }
     )
   }
 
@@ -73,7 +73,7 @@ extension Form {
         }
         return parts.count == 2 ? PerFamily(parts[0], parts[1]) : nil
       },
-      write: { $0.second == nil ? item.write($0.first) : .text($0.description) }
+      write: { $0.second == nil ? item.write($0.first) : .string($0.description) }
     )
   }
 
@@ -110,9 +110,9 @@ extension Form {
         return result
       },
       write: { map in
-        .map(
+        .ordered(
           map.sorted { $0.key < $1.key }.map {
-            YAMLValue.Entry(key: $0.key, value: .text($0.value))
+            (key: $0.key, value: .string($0.value))
           }
         )
       }
@@ -180,10 +180,10 @@ extension Form {
       write: { value in
         for pair in pairs {
           if let text = pair.get(value) {
-            return .map([YAMLValue.Entry(key: pair.key, value: pair.form.write(text))])
+            return .ordered([(key: pair.key, value: pair.form.write(text))])
           }
         }
-        return .text(words.first { $0.value == value }?.word ?? "")
+        return .string(words.first { $0.value == value }?.word ?? "")
       }
     )
   }

@@ -9,7 +9,7 @@ struct Form<Value: Sendable>: Sendable {
   let shape: Shape
   /// Reads a node; nil after a fault was noted.
   let read: @Sendable (YAMLNode, SpecPath, inout Reading) -> Value?
-  let write: @Sendable (Value) -> YAMLValue
+  let write: @Sendable (Value) -> JSONValue
 
   /// The same text for another type.
   func converted<Other: Sendable>(
@@ -87,7 +87,7 @@ extension Form where Value: CustomStringConvertible {
           return nil
         }
       },
-      write: { .text(write($0)) }
+      write: { .string(write($0)) }
     )
   }
 }
@@ -122,7 +122,7 @@ extension Form {
         reading.reject(path, at: node.position, word: scalar.text, noun: noun, choices)
         return nil
       },
-      write: { .text($0.rawValue) }
+      write: { .string($0.rawValue) }
     )
   }
 }
@@ -148,7 +148,7 @@ extension Form where Value == Int {
         }
         return value
       },
-      write: { .number($0) }
+      write: { .integer($0) }
     )
   }
 }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Values
+import YAML
+
 /// What may stand in a place of the file, without the types it is read to: what the schema, the
 /// reference and the examples are made from.
 indirect enum Shape: Sendable {
@@ -39,7 +42,7 @@ struct Choice: Sendable {
 struct FieldShape: Sendable {
   enum Presence: Sendable {
     case required
-    case defaulted(YAMLValue)
+    case defaulted(JSONValue)
     /// What holds while the key is absent, as a clause.
     case optional(String)
     /// A mapping that may be left out, because all its keys may.
@@ -60,20 +63,20 @@ struct FieldShape: Sendable {
 
 extension Shape {
   /// A right value to show where none is set.
-  var example: YAMLValue {
+  var example: JSONValue {
     switch self {
-    case .text(let format): .text(format.example)
-    case .integer(_, let example): .number(example)
-    case .choice(let choices): .text(choices.first?.word ?? "")
-    case .list(let item, _): .list([item.example])
+    case .text(let format): .string(format.example)
+    case .integer(_, let example): .integer(example)
+    case .choice(let choices): .string(choices.first?.word ?? "")
+    case .list(let item, _): .array([item.example])
     case .perFamily(let item): item.example
     case .map(let keys, let values):
-      .map([YAMLValue.Entry(key: keys.example.flow, value: values.example)])
+      .ordered([(key: keys.example.flow, value: values.example)])
     case .record(let fields):
-      .map(
-        fields.filter(\.isRequired).map { YAMLValue.Entry(key: $0.key, value: $0.shape.example) }
+      .ordered(
+        fields.filter(\.isRequired).map { (key: $0.key, value: $0.shape.example) }
       )
-    case .wordOrPair(let choices, _): .text(choices.first?.word ?? "")
+    case .wordOrPair(let choices, _): .string(choices.first?.word ?? "")
     }
   }
 }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Values
+import YAML
+
 /// Writes a spec as a commented file: a description above each key, and unset keys as `#key:
 /// value`.
 struct ExampleWriter {
@@ -51,7 +54,7 @@ struct ExampleWriter {
 
   private mutating func write(
     _ fields: [FieldShape],
-    _ value: YAMLValue,
+    _ value: JSONValue,
     _ path: SpecPath,
     indent: String
   ) {
@@ -69,7 +72,7 @@ struct ExampleWriter {
 
   private mutating func write(
     _ field: FieldShape,
-    _ value: YAMLValue,
+    _ value: JSONValue,
     _ path: SpecPath,
     indent: String
   ) {
@@ -77,7 +80,7 @@ struct ExampleWriter {
     case (.record(let fields), _):
       lines.append("\(indent)\(field.key):")
       write(fields, value, path, indent: indent + "  ")
-    case (.list(.record(let fields), _), .list(let items)):
+    case (.list(.record(let fields), _), .array(let items)):
       lines.append("\(indent)\(field.key):")
       for (index, item) in items.enumerated() {
         let wasExplained = isExplained
@@ -119,7 +122,7 @@ struct ExampleWriter {
   }
 
   /// Whether the value of a key, or of a key inside it, differs from its default.
-  private func isWorthWriting(_ field: FieldShape, _ value: YAMLValue) -> Bool {
+  private func isWorthWriting(_ field: FieldShape, _ value: JSONValue) -> Bool {
     switch (field.presence, field.shape) {
     case (.defaulted(let usual), _):
       value != usual || isExplained && Self.shown.contains(field.key)
@@ -130,9 +133,9 @@ struct ExampleWriter {
   }
 
   /// Returns the value to show for an unset key: its default, or else an example.
-  private static func sample(of field: FieldShape) -> YAMLValue {
+  private static func sample(of field: FieldShape) -> JSONValue {
     switch (field.presence, field.shape) {
-    case (.defaulted(.list([])), _), (.defaulted(.map([])), _): return field.shape.example
+    case (.defaulted([]), _), (.defaulted([:]), _): return field.shape.example
     case (.defaulted(let usual), _): return usual
     case (.group, .record(let fields)):
       // One line has no room for nested groups.
@@ -142,9 +145,9 @@ struct ExampleWriter {
         case .required, .defaulted: true
         }
       }
-      return .map(
+      return .ordered(
         (usual.isEmpty ? fields : usual).map {
-          YAMLValue.Entry(key: $0.key, value: sample(of: $0))
+          (key: $0.key, value: sample(of: $0))
         }
       )
     default: return field.shape.example

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Values
+import YAML
+
 /// The reference page of cluster.yaml.
 package enum SpecReference {
   /// Returns a Markdown page with every key, its value, default and meaning, and the rules between
@@ -117,7 +120,7 @@ private struct Page {
   private func presence(of field: FieldShape) -> String {
     switch field.presence {
     case .required: "required"
-    case .defaulted(.list([])), .defaulted(.map([])): "none"
+    case .defaulted([]), .defaulted([:]): "none"
     case .defaulted(let value): "`\(value.flow)`"
     case .optional(let absent): absent
     case .group: "its defaults"

@@ -3,8 +3,8 @@
 extension JSONValue {
   /// Parses JSON; returns nil if it is invalid, or nested more than 256 levels deep.
   package static func parse(_ bytes: [UInt8]) -> JSONValue? {
-    var text = JSONText(bytes)
-    return text.whole()
+    var reader = JSONReader(bytes)
+    return reader.whole()
   }
 }
 
@@ -12,7 +12,7 @@ extension JSONValue {
 ///
 /// Lists of a large cluster have many megabytes. Foundation's decoder needs ten times as long for them,
 /// because it has to guess the type of each value.
-private struct JSONText {
+private struct JSONReader {
   private let bytes: [UInt8]
   private var position = 0
 

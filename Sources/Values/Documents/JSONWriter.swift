@@ -6,34 +6,65 @@ extension JSONValue {
   /// The keys are sorted, so equal values have equal texts. No slash is escaped, because API servers
   /// read applied objects as YAML, which does not know that.
   package var encoded: [UInt8] {
-    var text: [UInt8] = []
-    write(to: &text)
-    return text
+    var writer = JSONWriter(layout: .canonical)
+    writer.write(self, depth: 0)
+    return writer.text
   }
 
-  private func write(to text: inout [UInt8]) {
-    switch self {
+  /// This value as a JSON file: members in their order, indented by two spaces.
+  package var json: String {
+    var writer = JSONWriter(layout: .indented)
+    writer.write(self, depth: 0)
+    return String(decoding: writer.text, as: UTF8.self) + "\n"
+  }
+
+  /// The text of anything that has no parts, which YAML reads as the same value.
+  package var scalarText: String { String(decoding: encoded, as: UTF8.self) }
+}
+
+private struct JSONWriter {
+  enum Layout {
+    case canonical
+    case indented
+  }
+
+  let layout: Layout
+  var text: [UInt8] = []
+
+  mutating func write(_ value: JSONValue, depth: Int) {
+    switch value {
     case .null: text += "null".utf8
     case .bool(let value): text += (value ? "true" : "false").utf8
     case .number(let value): text += Self.digits(of: value).utf8
-    case .string(let value): Self.write(value, to: &text)
+    case .string(let value): write(value)
     case .array(let items):
       text.append(UInt8(ascii: "["))
       for (index, item) in items.enumerated() {
         if index > 0 { text.append(UInt8(ascii: ",")) }
-        item.write(to: &text)
+        breakLine(depth: depth + 1)
+        write(item, depth: depth + 1)
       }
+      if !items.isEmpty { breakLine(depth: depth) }
       text.append(UInt8(ascii: "]"))
-    case .object(let members):
+    case .object(let members, _):
+      let entries = layout == .canonical ? members.sorted { $0.key < $1.key } : value.entries
       text.append(UInt8(ascii: "{"))
-      for (index, member) in members.sorted(by: { $0.key < $1.key }).enumerated() {
+      for (index, entry) in entries.enumerated() {
         if index > 0 { text.append(UInt8(ascii: ",")) }
-        Self.write(member.key, to: &text)
-        text.append(UInt8(ascii: ":"))
-        member.value.write(to: &text)
+        breakLine(depth: depth + 1)
+        write(entry.key)
+        text += (layout == .canonical ? ":" : ": ").utf8
+        write(entry.value, depth: depth + 1)
       }
+      if !entries.isEmpty { breakLine(depth: depth) }
       text.append(UInt8(ascii: "}"))
     }
+  }
+
+  private mutating func breakLine(depth: Int) {
+    guard layout == .indented else { return }
+    text.append(UInt8(ascii: "\n"))
+    text += repeatElement(UInt8(ascii: " "), count: 2 * depth)
   }
 
   /// JSON has neither infinity nor NaN, and `parse` returns none.
@@ -42,7 +73,7 @@ extension JSONValue {
     return value.isFinite ? "\(value)" : "null"
   }
 
-  private static func write(_ string: String, to text: inout [UInt8]) {
+  private mutating func write(_ string: String) {
     text.append(UInt8(ascii: "\""))
     for byte in string.utf8 {
       switch byte {
