@@ -25,6 +25,8 @@ package enum Feature: String, Sendable, CaseIterable {
   /// The CIS benchmark asks for the admission plugin DenyServiceExternalIPs, and no longer fails
   /// because of it.
   case externalIPsDenied
+  /// EndpointSlices in `discovery.k8s.io/v1`.
+  case endpointSlices
   /// Clients of the API take renewed certificates from the files that their kubeconfig names, at
   /// the latest after five minutes.
   case clientsRereadCertificates

@@ -40,6 +40,7 @@ enum AddonsModel {
     .defaulted("metrics", \.addons.metrics, Choices.metricsType) {
       "The source of CPU and memory metrics."
     },
+    AccessModel.componentMetrics,
     .defaulted("storage", \.addons.storage, Choices.storageType) {
       "The default StorageClass, for claims that name no other."
     }

@@ -81,6 +81,8 @@ enum ClusterModel {
       "The load balancer or virtual address of the API, for nodes and users. The API servers "
         + "listen on the same port, 6443 by default."
     },
+    AccessModel.virtualIP,
+    AccessModel.oidc,
     .optional(
       "eks",
       \.controlPlane.eks,
@@ -149,7 +151,8 @@ enum ClusterModel {
     ) {
       "A folder with your own certificate authorities (`ca.crt`, `ca.key`, …), relative to "
         + "this file."
-    }
+    },
+    AccessModel.requestSigner
   )
 
   private static let secretsEncryption: Field<ClusterSpec> = .group(

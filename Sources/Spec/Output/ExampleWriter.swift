@@ -37,7 +37,9 @@ struct ExampleWriter {
   }
 
   private static func withoutEffect(on spec: ClusterSpec) -> [SpecPath] {
-    guard spec.isEKS else { return [ControlPlaneRules.eks] }
+    // The two exclude each other.
+    let other = spec.controlPlane.endpoint == nil ? NetworkRules.endpoint : AccessRules.virtualIP
+    guard spec.isEKS else { return [ControlPlaneRules.eks, other] }
     return [NetworkRules.endpoint] + ControlPlaneRules.ownKeys
       + (spec.isHybrid ? ControlPlaneRules.instanceKeys : [ControlPlaneRules.eks["hybrid"]])
   }

@@ -14,7 +14,7 @@ enum NetworkRules {
   private static let unusable = ["0.0.0.0/8", "224.0.0.0/3", "::/8", "ff00::/8"].compactMap {
     CIDR($0)
   }
-  private static let reserved =
+  static let reserved =
     unusable + ["127.0.0.0/8", "169.254.0.0/16", "fe80::/10"].compactMap { CIDR($0) }
 
   /// Whether a host can have the address.
@@ -45,7 +45,7 @@ enum NetworkRules {
   }
 
   /// The pod and the service network of each IP family.
-  private static func networks(
+  static func networks(
     _ spec: ClusterSpec,
     _ reading: Reading
   ) -> [(path: SpecPath, cidr: CIDR)] {

@@ -18,6 +18,7 @@ struct Rule: Sendable {
     ControlPlaneRules.all + VersionRules.all + NetworkRules.all + PortRules.all + EndpointRules.all
     + HostRules.all + RoleRules.all + CRIORules.all + HandlerRules.all + AdmissionRules.all
     + SuppliedBinaryRules.all + RegistryRules.all + AddonRules.all + ChartRules.all
+    + AccessRules.all
 }
 
 extension ClusterSpec {

@@ -6,6 +6,8 @@ package struct AddonsSpec: Sendable, Equatable {
   package var dns: DNSSpec
   package var metrics: MetricsType
   package var storage: StorageType
+  /// nil: the services on hosts show their metrics to nobody else.
+  package var componentMetrics: ComponentMetricsSpec?
 
   package init(
     dns: DNSSpec = DNSSpec(),

@@ -116,6 +116,10 @@ package struct ControlPlaneSpec: Sendable, Equatable {
   package var staticPodPath: String?
   /// The issuer of service accounts' tokens; nil: the name of the API's service.
   package var tokenIssuer: String?
+  /// The address that keepalived keeps on a host with a ready API server; nil: none.
+  package var virtualIP: IPAddress?
+  /// The provider with which people log in; nil: none.
+  package var oidc: OIDCSpec?
 
   package init(
     endpoint: Endpoint? = nil,
@@ -170,6 +174,7 @@ package struct PKISpec: Sendable, Equatable {
   package var leafHours: Int
   /// A folder with the user's own CAs (ca.crt, ca.key, …), absolute or relative to the spec.
   package var userAuthorities: String?
+  package var requestSigner = RequestSigner.operator
 
   package init(
     algorithm: KeyAlgorithm = .ecdsaP256,
@@ -287,6 +292,7 @@ extension ClusterSpec {
     }
     var spec = self
     spec.pki.userAuthorities = pki.userAuthorities.map(resolved)
+    spec.controlPlane.oidc?.caFile = controlPlane.oidc?.caFile.map(resolved)
     spec.controlPlane.eks?.hybrid?.certificates =
       controlPlane.eks?.hybrid?.certificates.map(resolved)
     spec.artifacts.sources = artifacts.sources.map { source in

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import FoundationEssentials
+import Values
+
+/// The keys for the access of people and of monitoring.
+enum AccessModel {
+  static let virtualIP: Field<ClusterSpec> = .optional(
+    "virtualIP",
+    \.controlPlane.virtualIP,
+    .text("an IP address", example: "192.0.2.10", pattern: "^\(TextFormat.addressPattern)$") {
+      (text) throws(Misfit) in
+      if let address = IPAddress(text) { return address }
+      let bare =
+        IPAddress(String(text.prefix { $0 != "/" }))?.description ?? HostAndPort(text)?.host
+      guard let bare, IPAddress(bare) != nil else { return nil }
+      throw Misfit("give only the address", suggestion: bare)
+    },
+    absent: "kubeconfigs name the endpoint, or the first control-plane host"
+  ) {
+    "A free address in the subnet of the control-plane hosts, for kubeconfigs. keepalived keeps "
+      + "it on a host whose API server is ready. For a load balancer, set `endpoint` instead."
+  }
+
+  static let oidc: Field<ClusterSpec> = .optional(
+    "oidc",
+    \.controlPlane.oidc,
+    .record(start: OIDCSpec(), provider),
+    absent: "people log in with certificates"
+  ) { "An OpenID Connect provider with which people log in." }
+
+  static let requestSigner: Field<ClusterSpec> = .defaulted(
+    "requestSigner",
+    \.pki.requestSigner,
+    .choice(of: "a signer") { (signer: RequestSigner) in
+      switch signer {
+      case .operator: "You run `kubewright certs sign`. The key of the CA stays on your machine."
+      case .controllerManager:
+        "The cluster signs them at once. Every control-plane host gets the key of the cluster's CA."
+      }
+    }
+  ) { "Who signs the certificate signing requests that somebody has approved." }
+
+  static let componentMetrics: Field<ClusterSpec> = .optional(
+    "componentMetrics",
+    \.addons.componentMetrics,
+    .record(
+      start: ComponentMetricsSpec(),
+      [
+        .defaulted("release", \.release, .label) {
+          "The name of your Helm release of kube-prometheus-stack."
+        }
+      ]
+    ),
+    absent: "only the host itself can read these metrics"
+  ) {
+    "Lets Prometheus in the cluster find and read the metrics of etcd, the scheduler, the "
+      + "controller manager and kube-proxy."
+  }
+
+  private static let provider: [Field<OIDCSpec>] = [
+    .required("issuerURL", \.issuerURL, .issuerURL) {
+      "The provider's URL, exactly as in the claim `iss` of its tokens."
+    },
+    .required("clientID", \.clientID, .visible("a client's ID", example: "kubernetes")) {
+      "The client for which the tokens are issued."
+    },
+    .optional(
+      "caFile",
+      \.caFile,
+      .path("a file", example: "oidc-ca.crt"),
+      absent: "the certificate authorities that the hosts trust"
+    ) { "The provider's certificate authority: a file in PEM, relative to this file." },
+    .defaulted("usernameClaim", \.usernameClaim, .claim) { "The claim with the user's name." },
+    .defaulted("usernamePrefix", \.usernamePrefix, .prefix) {
+      "Text in front of each user's name; `\"\"` for none."
+    },
+    .defaulted("groupsClaim", \.groupsClaim, .claim) { "The claim with the user's groups." },
+    .defaulted("groupsPrefix", \.groupsPrefix, .prefix) {
+      "Text in front of each group's name. With `\"\"`, the provider can name any group, also "
+        + "`system:masters`."
+    },
+    .defaulted(
+      "requiredClaims",
+      \.requiredClaims,
+      .map(keys: .claim, values: .visible("a claim's value", example: "example.com"))
+    ) { "Claims that a token must have, with their values." },
+  ]
+}
+
+extension Form where Value == String {
+  /// Source: validateURL in k8s.io/apiserver, pkg/apis/apiserver/validation.
+  fileprivate static var issuerURL: Self {
+    text(
+      "an https URL",
+      example: "https://id.example.com",
+      pattern: "^https://[^\\s/@?#]+(/[^\\s?#]*)?$",
+      maximumLength: 2048
+    ) { (text) throws(Misfit) in
+      guard text.hasPrefix("https://"), text.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }),
+        let url = URL(string: text), url.host()?.isEmpty == false
+      else { return nil }
+      guard url.user() == nil, !text.contains("?"), !text.contains("#") else {
+        throw Misfit("the URL of an issuer has no user, query or fragment")
+      }
+      let document = "/.well-known/openid-configuration"
+      guard text.hasSuffix(document) else { return text }
+      throw Misfit(
+        "is the URL of the issuer's configuration",
+        suggestion: String(text.dropLast(document.count))
+      )
+    }
+  }
+
+  fileprivate static var claim: Self {
+    word("a claim's name", example: "email", pattern: "^[!-<>-~]+$")
+  }
+
+  fileprivate static func visible(_ noun: String, example: String) -> Self {
+    word(noun, example: example, pattern: "^[!-~]([ -~]*[!-~])?$")
+  }
+
+  fileprivate static var prefix: Self {
+    text("a prefix without spaces", example: "oidc:", pattern: "^[!-~]*$") {
+      (text) throws(Misfit) in
+      if text == "-" { throw Misfit("write \"\" for no prefix") }
+      if text.hasPrefix("system:") { throw Misfit("names with 'system:' belong to Kubernetes") }
+      return text.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F } ? text : nil
+    }
+  }
+}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+import Values
+
+/// Rules for the virtual IP, OIDC and the metrics of components.
+enum AccessRules {
+  static let all = [endpoint, address, issuer, metrics]
+
+  static let virtualIP = SpecPath("spec", "controlPlane", "virtualIP")
+
+  private static let endpoint = Rule(
+    "`controlPlane.virtualIP` and `controlPlane.endpoint` are not given together."
+  ) { spec, reading in
+    guard !spec.isEKS, reading.isWritten(virtualIP), reading.isWritten(NetworkRules.endpoint)
+    else { return }
+    reading.error(
+      virtualIP,
+      "cannot be combined with controlPlane.endpoint: remove endpoint, because nodes find the "
+        + "control planes by themselves; a DNS name of the address belongs in extraSANs"
+    )
+  }
+
+  private static let address = Rule(
+    "The virtual IP is of an IP family of the hosts. It is not the address of a host, and is "
+      + "outside of the pod network, the service network and the reserved ranges."
+  ) { spec, reading in
+    guard !spec.isEKS, reading.isSound(virtualIP), let address = spec.controlPlane.virtualIP
+    else { return }
+    let hosts = reading.hosts(of: spec, with: "nodeIP").map(\.host)
+    let owner = hosts.first { host in
+      host.nodeIPs.all.contains(address) || host.ssh.flatMap { IPAddress($0.address) } == address
+    }
+    if let owner {
+      reading.error(virtualIP, "\(address) is the address of \(owner.name): choose a free one")
+    } else if let host = hosts.first(where: { $0.nodeIP(address.family) == nil }) {
+      reading.error(virtualIP, "\(address) and the address of \(host.name) differ in IP family")
+    } else if let range = NetworkRules.reserved.first(where: { $0.contains(address) }) {
+      reading.error(virtualIP, "\(address) is in the reserved range \(range)")
+    }
+    for network in NetworkRules.networks(spec, reading) where network.cidr.contains(address) {
+      reading.error(virtualIP, "\(address) is inside \(network.path) \(network.cidr)")
+    }
+  }
+
+  private static let issuer = Rule(
+    "The OIDC issuer is not the issuer of service accounts' tokens."
+  ) { spec, reading in
+    let path = SpecPath("spec", "controlPlane", "oidc", "issuerURL")
+    guard reading.isSound(path), spec.controlPlane.oidc?.issuerURL == spec.tokenIssuer else {
+      return
+    }
+    reading.error(path, "is the issuer of service accounts' tokens: the two must differ")
+  }
+
+  private static let firstWithSlices =
+    Catalog.standard.minors.first { Catalog.standard.has(.endpointSlices, at: $0) }?.description
+    ?? "none"
+
+  private static let metrics = Rule(
+    "`addons.componentMetrics` needs Kubernetes \(firstWithSlices) or newer."
+  ) { spec, reading in
+    let minor = spec.kubernetes.version.minor
+    guard !spec.isEKS, spec.addons.componentMetrics != nil, reading.isSound(VersionRules.version),
+      !Catalog.standard.has(.endpointSlices, at: minor)
+    else { return }
+    reading.error(
+      SpecPath("spec", "addons", "componentMetrics"),
+      "needs Kubernetes \(firstWithSlices) or newer, not \(minor)"
+    )
+  }
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+/// An OpenID Connect provider whose ID tokens the API servers accept.
+package struct OIDCSpec: Sendable, Equatable {
+  package var issuerURL: String
+  /// The audience of the tokens.
+  package var clientID: String
+  /// The CAs of the issuer's certificate; nil: those that the hosts trust.
+  package var caFile: String?
+  package var usernameClaim = "sub"
+  /// Keeps the provider from naming a user of Kubernetes itself; empty: none.
+  package var usernamePrefix = "oidc:"
+  package var groupsClaim = "groups"
+  /// Keeps the provider from naming a group such as `system:masters`; empty: none.
+  package var groupsPrefix = "oidc:"
+  /// Claims that a token must have, with their values.
+  package var requiredClaims: [String: String] = [:]
+
+  package init(issuerURL: String = "", clientID: String = "") {
+    self.issuerURL = issuerURL
+    self.clientID = clientID
+  }
+}
+
+/// The holder of the cluster CA's key that signs approved certificate signing requests.
+package enum RequestSigner: String, Sendable, CaseIterable {
+  case `operator`
+  case controllerManager = "controller-manager"
+}
+
+/// Metrics of the services that do not run as pods, for Prometheus in the cluster.
+package struct ComponentMetricsSpec: Sendable, Equatable {
+  /// The Helm release of kube-prometheus-stack, by which its ServiceMonitors select services.
+  package var release: String
+
+  package init(release: String = "kube-prometheus-stack") {
+    self.release = release
+  }
+}
+
+extension ClusterSpec {
+  /// The address of the API in the kubeconfigs of people.
+  ///
+  /// Nodes do not use the virtual IP, so they do not depend on keepalived.
+  package var clientAddress: Endpoint {
+    controlPlane.virtualIP.map { Endpoint(host: $0.description, port: controlPlane.port) }
+      ?? apiAddress
+  }
+}
+
+extension HostSpec {
+  /// Returns the node's address of an IP family; nil if it has none.
+  package func nodeIP(_ family: IPAddress.Family) -> IPAddress? {
+    nodeIPs.all.first { $0.family == family }
+  }
+}

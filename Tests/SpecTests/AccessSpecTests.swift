@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+import Testing
+import Values
+
+struct AccessSpecTests {
+  /// Reads the fixture with these keys of `controlPlane` in place of its endpoint.
+  private static func read(_ keys: String, more: String = "", at version: String = "v1.30.4")
+    -> SpecResult
+  {
+    SpecFixture.read(
+      SpecFixture.text.replacing("\n    endpoint: api.example.com:6443", with: " {\(keys)}\(more)")
+        .replacing("v1.30.4", with: version)
+    )
+  }
+
+  @Test func onlyPeopleUseTheVirtualIP() throws {
+    let spec = try #require(Self.read("virtualIP: 192.0.2.10").spec)
+    #expect(spec.clientAddress.url == "https://192.0.2.10:6443")
+    #expect(spec.apiAddress.url == "https://192.0.2.1:6443")
+  }
+
+  @Test func aProviderCannotNameUsersAndGroupsOfKubernetesByDefault() throws {
+    let keys = "oidc: {issuerURL: 'https://id.example.com/a', clientID: k, caFile: ca.crt}"
+    let spec = try #require(Self.read(keys).spec).resolvingPaths(besideSpec: "/x/c.yaml", home: "")
+    let oidc = try #require(spec.controlPlane.oidc)
+    #expect([oidc.usernamePrefix, oidc.groupsPrefix] == ["oidc:", "oidc:"])
+    #expect(oidc.caFile == "/x/ca.crt")
+  }
+
+  @Test(arguments: [
+    ("virtualIP: 192.0.2.10/24", "give only the address; did you mean '192.0.2.10'?"),
+    ("virtualIP: '192.0.2.10:6443'", "give only the address; did you mean '192.0.2.10'?"),
+    ("virtualIP: api.example.com", "is not an IP address"),
+    ("virtualIP: 192.0.2.2", "192.0.2.2 is the address of b"),
+    ("virtualIP: 'fd00::10'", "differ in IP family"),
+    ("virtualIP: 127.0.0.2", "is in the reserved range 127.0.0.0/8"),
+    ("virtualIP: 10.96.0.5", "is inside spec.network.serviceCIDR"),
+    ("virtualIP: 192.0.2.10, endpoint: a.example", "cannot be combined with controlPlane.endpoint"),
+    ("oidc: {clientID: k}", "issuerURL: is missing"),
+    ("oidc: {issuerURL: 'http://id.example', clientID: k}", "is not an https URL"),
+    ("oidc: {issuerURL: 'https://id.example/?a', clientID: k}", "no user, query or fragment"),
+    (
+      "oidc: {issuerURL: 'https://id.example/.well-known/openid-configuration', clientID: k}",
+      "did you mean 'https://id.example'?"
+    ),
+    (
+      "oidc: {issuerURL: 'https://id.example', clientID: k}, tokenIssuer: 'https://id.example'",
+      "the two must differ"
+    ),
+    ("oidc: {issuerURL: 'https://a.b', clientID: k, usernamePrefix: '-'}", "for no prefix"),
+    ("oidc: {issuerURL: 'https://a.b', clientID: k, groupsPrefix: 'system:'}", "to Kubernetes"),
+    ("oidc: {issuerURL: 'https://a.b', clientID: k, requiredClaims: {a=b: c}}", "a claim's name"),
+  ])
+  func rejects(_ keys: String, _ message: String) {
+    let found = Self.read(keys).diagnostics.map(\.description)
+    #expect(found.count == 1 && found.allSatisfy { $0.contains(message) }, "\(found)")
+  }
+
+  @Test(arguments: [("v1.20.2", false), ("v1.21.0", true)])
+  func metricsNeedEndpointSlices(_ version: String, _ isValid: Bool) {
+    let result = Self.read("", more: "\n  addons: {componentMetrics: {}}", at: version)
+    #expect((result.spec?.addons.componentMetrics == ComponentMetricsSpec()) == isValid)
+  }
+}
