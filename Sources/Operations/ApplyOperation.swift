@@ -5,7 +5,6 @@ import Engine
 import Facts
 import FoundationEssentials
 package import Planner
-import Platform
 import Spec
 import Values
 package import Verify
@@ -41,14 +40,10 @@ package struct ApplyOperation: Sendable {
   }
 
   package func run() async throws -> Outcome {
-    try await OperatorLock.with(session) { try await apply() }
+    try await session.exclusively(createsState: false) { try await apply() }
   }
 
   private func apply() async throws -> Outcome {
-    // The first run has no state folder to lock until the user agrees.
-    var lock = session.state.exists ? try session.state.lock() : nil
-    defer { withExtendedLifetime(lock) {} }
-
     var applied: ClusterPlan?
     // Users agree to all upgrades at once, and to the objects that these plans replace.
     var upgradesLeft = 0
@@ -80,7 +75,7 @@ package struct ApplyOperation: Sendable {
       }
       replaced.formUnion(survey.plan.replacedObjects)
 
-      if lock == nil { lock = try lockNewCluster() }
+      try session.createState()
       try record(survey)
       try await applier(survey).apply()
       try session.state.record(managedNodeLabels: nodeMarks(after: survey))
@@ -145,19 +140,6 @@ package struct ApplyOperation: Sendable {
     )
   }
 
-  /// - Throws: `Failure` (`locked`) if another run has created the cluster since the survey.
-  private func lockNewCluster() throws -> FileLock {
-    let lock = try session.state.lock()
-    guard !session.state.hasAuthorities else {
-      throw Failure(
-        .locked,
-        "another run has created this cluster in the meantime",
-        remedy: "run the same command again to see what is left to do"
-      )
-    }
-    return lock
-  }
-
   /// Stores the results of the survey, so that an interrupted run can continue.
   private func record(_ survey: Survey) throws {
     let state = session.state
@@ -219,6 +201,7 @@ package struct ApplyOperation: Sendable {
         awaitsNetwork: survey.objects.awaitsNetwork,
         events: session.events
       ),
+      state: session.state,
       journal: Journal(folder: session.state, run: String(Int(Date().timeIntervalSince1970))),
       events: session.events,
       onFormed: { try recordFormed(survey) }

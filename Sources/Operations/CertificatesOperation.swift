@@ -77,11 +77,9 @@ package struct CertificatesOperation: Sendable {
     }
     let chosen = leaves.filter { names.isEmpty || names.contains("\($0)") }
     try await requireSigner(of: chosen)
-    return try await OperatorLock.with(session) {
+    return try await session.exclusively {
       try await session.requireMatch()
-      try await session.state.locked {
-        try PKIStore(directory: session.state.pki).removeCertificates(chosen)
-      }
+      try PKIStore(directory: session.state.pki).removeCertificates(chosen)
       return try await ApplyOperation(session, timeout: timeout, verifies: true) { _ in true }
         .run()
     }

@@ -31,7 +31,7 @@ package struct ReportOperation: Sendable {
       hosts: try await StatusOperation(session).run(),
       certificates: certificates,
       difference: try await difference(),
-      runs: Self.runs(Journal.recent(in: session.state)),
+      runs: Self.runs(Journal.recent(in: session.state.path)),
       settings: try await settings()
     )
   }

@@ -29,7 +29,7 @@ package struct ResetOperation: Sendable {
 
   /// Returns the hosts from which something was removed; nil if the user declined.
   package func run() async throws -> [String]? {
-    try await OperatorLock.with(session) { try await remove() }
+    try await session.exclusively { try await remove() }
   }
 
   private func remove() async throws -> [String]? {

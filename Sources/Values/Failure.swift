@@ -41,7 +41,11 @@ package struct Failure: Error, Sendable, Equatable, CustomStringConvertible {
   /// The reason, as the failing program reported it; may have several lines.
   package var why: String?
   /// What the user can do about it.
-  package var remedy: String?
+  package var remedy: String? {
+    didSet { actions = [] }
+  }
+  /// The actions that the remedy names, if it was a `Remedy`.
+  package private(set) var actions: [Remedy.Action] = []
   /// The HTTP status with which an API refused the request, if it did.
   package var status: Int?
 
@@ -57,6 +61,24 @@ package struct Failure: Error, Sendable, Equatable, CustomStringConvertible {
     self.what = what
     self.why = why
     self.remedy = remedy
+  }
+
+  @_disfavoredOverload
+  package init(
+    _ kind: Kind,
+    host: String? = nil,
+    _ what: String,
+    why: String? = nil,
+    remedy: Remedy
+  ) {
+    self.init(kind, host: host, what, why: why)
+    recommend(remedy)
+  }
+
+  /// Replaces the remedy.
+  package mutating func recommend(_ remedy: Remedy) {
+    self.remedy = remedy.text
+    actions = remedy.actions
   }
 
   package var description: String {

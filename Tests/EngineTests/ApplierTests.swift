@@ -100,6 +100,7 @@ import Values
       ),
       fleet: fleet,
       gate: Gate(clients: clients, timeout: timeout, events: { _ in }),
+      state: state,
       journal: Journal(folder: state, run: "1"),
       events: events
     )
@@ -329,8 +330,8 @@ import Values
       )
       let isBroken = !isReady && last == "ok"
       if let last {
-        await applier.journal.add("ok", host: "b", stage: Stage.workers.rawValue)
-        if last == "done" { await applier.journal.add(last) }
+        try state.update { $0.add(changedWorkers: ["b"]) }
+        if last == "done" { try state.update { $0.forgetChangedWorkers() } }
       }
       func stage(_ action: Change.Action, of hosts: [String]) -> PlannedStage {
         let change = Change(

@@ -27,6 +27,7 @@ import Values
       }
     ])
     let controlPlane = workers.controlPlane
+    let state = StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "workers")
     let applier = Applier(
       survey: Survey(
         cluster: workers.cluster,
@@ -43,10 +44,8 @@ import Values
       ),
       fleet: workers.fleet,
       gate: Gate(clients: controlPlane.clients, grace: .zero, events: { _ in }),
-      journal: Journal(
-        folder: StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "workers"),
-        run: "1"
-      ),
+      state: state,
+      journal: Journal(folder: state, run: "1"),
       events: { _ in }
     )
     func confirm(_ paths: String...) async throws {

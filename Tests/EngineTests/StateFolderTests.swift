@@ -64,9 +64,6 @@ import Values
       ]
       try state.record(podSubnets: subnets)
       #expect(try state.podSubnets() == subnets)
-      // As all earlier versions wrote it.
-      try state.write(Array(#"{"a": "10.16.0.0/24"}"#.utf8), to: "pod-subnets.json")
-      #expect(try state.podSubnets() == subnets.filter { $0.key == "a" })
       let nodes = subnets.map {
         OtherNode(name: $0, address: PerFamily(IPAddress(raw: 1)), podSubnet: $1)
       }

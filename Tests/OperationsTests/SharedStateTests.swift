@@ -83,7 +83,7 @@ import Values
     try alice.record(shared: none)
     try await with("alice") { try await SharedState($0).push() }
     let old = try Data(contentsOf: URL(filePath: "\(scratch.path)/host/shared/1.age"))
-    try alice.record(podSubnets: [:])
+    try alice.record(hasPendingChecks: true)
     try await with("alice") { try await SharedState($0).push() }
     #expect(try await pull("bob") == 2)
 

@@ -62,7 +62,7 @@ struct SimulatedOperator {
     folder: String,
     clock: SimulatedClock,
     credentials: SimulatedCredentials.State = SimulatedCredentials.State(),
-    records: SimulatedRecords.Records = [:],
+    records: SimulatedRecords.Records = SimulatedRecords.Records(),
     backup: SimulatedBackup? = nil
   ) {
     self.world = world
@@ -70,7 +70,7 @@ struct SimulatedOperator {
     self.folder = folder
     try? FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
     var state = StateFolder(besideSpec: "\(folder)/cluster.yaml", cluster: "simulated")
-    self.records = SimulatedRecords(in: state.path, records)
+    self.records = SimulatedRecords(records)
     if Simulation.keepsRecordsInMemory { state.records = self.records }
     self.state = state
     self.credentials = SimulatedCredentials(
@@ -116,8 +116,8 @@ struct SimulatedOperator {
 
   private func backUp(_ session: ClusterSession) async throws {
     try? FileManager.default.removeItem(atPath: newBackup)
-    try FileManager.default.copyItem(atPath: state.path, toPath: newBackup)
-    try records.save(in: newBackup)
+    try FileManager.default.createDirectory(atPath: newBackup, withIntermediateDirectories: true)
+    try state.export(into: newBackup)
     try await BackupOperation(session, spec: "").saveDatabase(to: "\(newBackup)/etcd.db")
   }
 
@@ -136,13 +136,9 @@ struct SimulatedOperator {
   /// Runs a command as the command line does, against the simulated hosts.
   /// - Returns: how it ended, and whether there was no plan to agree to, so that it wrote nothing.
   func run(_ command: Command, _ cluster: ClusterSpec) async -> (Outcome, wroteNothing: Bool) {
-    while true {
-      let hasAgreed = Atomic(false)
-      let outcome = await attempt(command, cluster) { hasAgreed.store(true, ordering: .relaxed) }
-      // A process that another test starts has all open files for a moment, locks included.
-      if case .failed(let error) = outcome, error.hasPrefix("another run is changing") { continue }
-      return (outcome, !hasAgreed.load(ordering: .relaxed))
-    }
+    let hasAgreed = Atomic(false)
+    let outcome = await attempt(command, cluster) { hasAgreed.store(true, ordering: .relaxed) }
+    return (outcome, !hasAgreed.load(ordering: .relaxed))
   }
 
   private func attempt(
@@ -250,6 +246,8 @@ struct SimulatedOperator {
 
   private static func outcome(of failures: [Failure]) -> Outcome {
     let text = failures.map(\.description).joined(separator: "\n")
-    return failures.contains { $0.kind == .internalError } ? .broken(text) : .failed(text)
+    // Runs follow each other, so a lock that is taken was leaked.
+    let isBroken = failures.contains { [.internalError, .locked].contains($0.kind) }
+    return isBroken ? .broken(text) : .failed(text)
   }
 }

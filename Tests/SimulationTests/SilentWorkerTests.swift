@@ -15,7 +15,7 @@ import Testing
     ])
     #expect(result.violations.isEmpty, "\(result)")
     #expect(result.log[1].contains("the cluster last ran Kubernetes v1.32.1"), "\(result)")
-    #expect(result.log[1].contains("etcd-members.json"), "\(result)")
+    #expect(result.log[1].contains("state.json"), "\(result)")
   }
 
   @Test func itsMemberOfEtcdStaysOnRecord() async {

@@ -36,7 +36,7 @@ extension Applier {
     let others = survey.workers.filter {
       !changing.contains($0) && !patched.contains("node/\(gate.nodeName(of: $0))")
     }
-    let changed = await journal.unfinished(.workers)
+    let changed = Set(try state.read().changedWorkers)
     try await awaitProxies(on: others.filter(changed.contains))
     let awaitsNetwork = gate.awaitsNetwork || objects.bringsNetwork
     func problems(_ nodes: [String: NodeStatus]) -> [String: String] {

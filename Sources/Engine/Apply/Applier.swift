@@ -12,6 +12,7 @@ package struct Applier: Sendable {
   package let survey: Survey
   package let fleet: Fleet
   package let gate: Gate
+  let state: StateFolder
   package let journal: Journal
   package let events: EventSink
   /// Records that etcd has data, which an interrupted run must not lose.
@@ -21,6 +22,7 @@ package struct Applier: Sendable {
     survey: Survey,
     fleet: Fleet,
     gate: Gate,
+    state: StateFolder,
     journal: Journal,
     events: @escaping EventSink,
     onFormed: @escaping @Sendable () throws -> Void = {}
@@ -29,6 +31,7 @@ package struct Applier: Sendable {
     self.survey = survey
     self.fleet = fleet
     self.gate = gate
+    self.state = state
     self.journal = journal
     self.events = events
   }
@@ -77,6 +80,9 @@ package struct Applier: Sendable {
         let drained = try await drain(batch)
         let pods = try await readyPods(restarting: batch)
         if stage.stage == .controlPlane { try await etcdChange?.retire(batch, events) }
+        if stage.stage == .workers {
+          try state.update { $0.add(changedWorkers: batch.map(\.host)) }
+        }
         try await change(batch, in: stage.stage)
         try await etcd?.promote(batch.map(\.host), events)
         try await pass(stage.stage, hosts: part(of: batch, in: stage.stage))
@@ -105,6 +111,7 @@ package struct Applier: Sendable {
     }
     if objects.bringsNetwork || survey.plan.stages.last?.stage != .addons { try await awaitNodes() }
     try await awaitRollouts()
+    try state.update { $0.forgetChangedWorkers() }
     await journal.add("done")
   }
 

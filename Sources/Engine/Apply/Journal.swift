@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Components
 import FoundationEssentials
 import Platform
 import Values
 
 /// The log of all changes in the state folder, with one JSON object a line.
+///
+/// It is for people: entries can be lost, and no decision may depend on them.
 package actor Journal {
   package struct Entry: Sendable, Codable {
     /// Seconds since 1970.
@@ -18,7 +19,6 @@ package actor Journal {
     package var detail: String?
   }
 
-  private let folder: StateFolder
   private let descriptor: Int32
   private let run: String
 
@@ -30,14 +30,6 @@ package actor Journal {
       0o600
     )
     self.run = run
-    self.folder = folder
-  }
-
-  /// Returns the hosts that runs have changed in `stage` since the last one that came to its end.
-  func unfinished(_ stage: Stage) -> Set<String> {
-    let entries = Self.recent(in: folder)
-    let first = entries.lastIndex { $0.event == "done" }.map { $0 + 1 } ?? 0
-    return Set(entries[first...].filter { $0.stage == stage.rawValue }.compactMap(\.host))
   }
 
   deinit {
@@ -65,8 +57,8 @@ package actor Journal {
   }
 
   /// Returns the newest entries of a state folder, the oldest first.
-  package static func recent(in folder: StateFolder) -> [Entry] {
-    let file = URL(filePath: folder.path + "/journal.jsonl")
+  package static func recent(in folder: String) -> [Entry] {
+    let file = URL(filePath: folder + "/journal.jsonl")
     guard let bytes = try? Data(contentsOf: file, options: .mappedIfSafe) else { return [] }
     // The first line may be cut.
     let lines = bytes.suffix(1 << 20).split(separator: 10)

@@ -34,16 +34,12 @@ package struct KnownHost: Sendable, Equatable, Codable {
   }
 }
 
-/// The record is never part of a backup: a cluster that is restored elsewhere must not find the hosts of
-/// the original.
 extension StateFolder {
-  package static let hostsFile = "hosts.json"
-
   /// The hosts of this and of earlier specs, sorted by name.
   ///
   /// Operators who share the state may have keys of their own, which ssh finds.
   package func knownHosts() throws -> [KnownHost] {
-    try (records.read([KnownHost].self, Self.hostsFile) ?? []).map { host in
+    try read().hosts.map { host in
       var host = host
       if let key = host.ssh.identityFile, access(key, F_OK) != 0 { host.ssh.identityFile = nil }
       return host
@@ -51,7 +47,7 @@ extension StateFolder {
   }
 
   package func record(knownHosts: [KnownHost]) throws {
-    try records.write(knownHosts.sorted { $0.name < $1.name }, Self.hostsFile)
+    try update { $0.hosts = knownHosts.sorted { $0.name < $1.name } }
   }
 
   /// Those of the known hosts that have left the spec.
@@ -75,16 +71,14 @@ extension StateFolder {
 
   /// Records that the user has agreed to remove these hosts.
   package func recordLeaving(_ names: [String]) throws {
-    var known = try knownHosts()
-    for index in known.indices where names.contains(known[index].name) {
-      known[index].isLeaving = true
+    try update { record in
+      for index in record.hosts.indices where names.contains(record.hosts[index].name) {
+        record.hosts[index].isLeaving = true
+      }
     }
-    try record(knownHosts: known)
   }
 
   package func forgetHosts(_ names: [String]) throws {
-    let known = try knownHosts()
-    let others = known.filter { !names.contains($0.name) }
-    if others.count < known.count { try record(knownHosts: others) }
+    try update { $0.hosts.removeAll { names.contains($0.name) } }
   }
 }

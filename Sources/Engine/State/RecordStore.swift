@@ -1,62 +1,111 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Facts
 import FoundationEssentials
 import Platform
+import Synchronization
 import Values
 
-/// Where a state folder keeps its records, by names such as `facts/node-1.json`.
-///
-/// Simulations keep them in memory.
+/// Where a state folder keeps its record and the hosts' facts; simulations keep them in memory.
 package protocol RecordStore: Sendable {
-  /// Returns a record; nil if there is none.
-  /// - Throws: `Failure` (`state`) if it is damaged.
-  func read<Value: Decodable & Sendable>(_ type: Value.Type, _ name: String) throws -> Value?
-
-  /// Replaces a record at once.
-  func write(_ value: some Encodable & Sendable, _ name: String) throws
-
-  /// Returns the names in a folder of records, without the folder.
-  func names(in folder: String) -> [String]
+  func read() throws -> StateRecord
+  func update(_ change: (inout StateRecord) throws -> Void) throws
+  func facts() throws -> [String: HostFacts]
+  func record(_ facts: HostFacts, of host: String) throws
 }
 
-/// Records as JSON files.
-package struct RecordFiles: RecordStore {
+/// `state.json` and `facts/`.
+final class RecordFiles: RecordStore {
   private let path: String
+  /// The file as it was read last, because a run asks often and large records decode slowly.
+  private let last = Mutex<(bytes: Data, record: StateRecord)?>(nil)
+  private let writer = Mutex(())
 
-  package init(in path: String) {
+  init(in path: String) {
     self.path = path
   }
 
-  package func read<Value: Decodable & Sendable>(_ type: Value.Type, _ name: String) throws
-    -> Value?
-  {
-    let file = "\(path)/\(name)"
-    guard access(file, F_OK) == 0 else { return nil }
-    do {
-      return try JSONDecoder().decode(type, from: Data(contentsOf: URL(filePath: file)))
-    } catch {
-      throw Failure(
-        .state,
-        "\(file) is damaged",
-        why: Failure.reason(of: error),
-        remedy: "restore it from a backup; remove it only if you know what it records"
-      )
+  private var file: String { path + "/state.json" }
+
+  func read() throws -> StateRecord {
+    let former = FormerState(path: path)
+    if let record = try former.record() { return record }
+    guard let bytes = try JSONRecord.bytes(of: file) else {
+      guard former.isRetired else { return StateRecord() }
+      throw Failure(.state, "\(file) is missing", remedy: JSONRecord.remedy)
+    }
+    if let last = last.withLock({ $0 }), last.bytes == bytes { return last.record }
+    let record = try StateRecord(bytes, of: file)
+    last.withLock { $0 = (bytes, record) }
+    return record
+  }
+
+  func update(_ change: (inout StateRecord) throws -> Void) throws {
+    try writer.withLock { _ in
+      var record = try read()
+      try change(&record)
+      let bytes = try JSONRecord.encode(record)
+      try AtomicFile.update(file, to: bytes)
+      last.withLock { $0 = (Data(bytes), record) }
+      try FormerState(path: path).retire()
     }
   }
 
-  package func write(_ value: some Encodable & Sendable, _ name: String) throws {
+  func facts() throws -> [String: HostFacts] {
+    let names = (try? FileManager.default.contentsOfDirectory(atPath: path + "/facts")) ?? []
+    var facts: [String: HostFacts] = [:]
+    for name in names where name.hasSuffix(".json") {
+      facts[String(name.dropLast(5))] = try JSONRecord.read("\(path)/facts/\(name)")
+    }
+    return facts
+  }
+
+  func record(_ facts: HostFacts, of host: String) throws {
+    try AtomicFile.update("\(path)/facts/\(host).json", to: JSONRecord.encode(facts))
+  }
+}
+
+/// Reads and writes the JSON files of a state folder.
+enum JSONRecord {
+  static let remedy =
+    "put back a copy of it; or move the state folder away, and run `kubewright state pull` or "
+    + "`kubewright restore BACKUP --keys-only`"
+
+  /// nil if there is no such file.
+  static func bytes(of file: String) throws -> Data? {
+    guard access(file, F_OK) == 0 else { return nil }
+    do {
+      return try Data(contentsOf: URL(filePath: file))
+    } catch {
+      let why = Failure.reason(of: error)
+      throw Failure(.state, "cannot read \(file)", why: why, remedy: "correct its permissions")
+    }
+  }
+
+  static func read<Value: Decodable>(_ file: String) throws -> Value? {
+    try bytes(of: file).map { try decode(Value.self, from: $0, of: file) }
+  }
+
+  static func decode<Value: Decodable>(_: Value.Type, from bytes: Data, of file: String) throws
+    -> Value
+  {
+    do {
+      return try JSONDecoder().decode(Value.self, from: bytes)
+    } catch {
+      throw Failure(.state, "\(file) is damaged", why: Failure.reason(of: error), remedy: remedy)
+    }
+  }
+
+  static func encode(_ value: some Encodable) throws -> [UInt8] {
     let encoder = JSONEncoder()
     encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-    try write(Array(encoder.encode(value)) + [10], to: name)
+    return try Array(encoder.encode(value)) + [10]
   }
+}
 
-  package func names(in folder: String) -> [String] {
-    (try? FileManager.default.contentsOfDirectory(atPath: "\(path)/\(folder)")) ?? []
-  }
-
-  func write(_ bytes: [UInt8], to name: String) throws {
-    let file = "\(path)/\(name)"
-    if FileManager.default.contents(atPath: file) == Data(bytes) { return }
-    try AtomicFile.write(bytes, to: file)
+extension AtomicFile {
+  /// Writes a file with mode 0600, unless it has this content already.
+  static func update(_ file: String, to bytes: [UInt8]) throws {
+    if FileManager.default.contents(atPath: file) != Data(bytes) { try write(bytes, to: file) }
   }
 }

@@ -8,7 +8,7 @@ package import Values
 
 /// The folder `.kubewright/NAME/` beside the spec, which holds all state on the operator's machine.
 ///
-/// It has the keys, recorded facts, pod subnets, journal and lock, and its mode is 0700.
+/// Its mode is 0700. The keys and the `StateRecord` count; facts and journal can be lost.
 package struct StateFolder: Sendable {
   package let path: String
   package var records: any RecordStore
@@ -19,7 +19,11 @@ package struct StateFolder: Sendable {
   package init(besideSpec specPath: String, cluster: String) {
     let slash = specPath.lastIndex(of: "/")
     let folder = slash.map { String(specPath[..<$0]) } ?? "."
-    path = "\(folder.isEmpty ? "/" : folder)/.kubewright/\(cluster)"
+    self.init(path: "\(folder.isEmpty ? "/" : folder)/.kubewright/\(cluster)")
+  }
+
+  init(path: String) {
+    self.path = path
     records = RecordFiles(in: path)
   }
 
@@ -30,19 +34,20 @@ package struct StateFolder: Sendable {
   /// - Throws: `Failure` (`state`).
   package func create() throws {
     let parent = String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)])
-    for folder in [parent, path, path + "/facts"] {
-      if mkdir(folder, 0o700) != 0, errno != EEXIST {
-        throw Failure(
-          .state,
-          "cannot create the state folder \(folder)",
-          why: String(cString: strerror(errno)),
-          remedy: "make the spec's folder writable, or copy the spec to another one"
-        )
-      }
-    }
+    for folder in [parent, path, path + "/facts"] { try Self.make(folder) }
     // Specs are often shared with git, and the keys must not be.
     let ignored = parent + "/.gitignore"
     if access(ignored, F_OK) != 0 { try AtomicFile.write(Array("*\n".utf8), to: ignored) }
+  }
+
+  static func make(_ folder: String) throws {
+    guard mkdir(folder, 0o700) != 0, errno != EEXIST else { return }
+    throw Failure(
+      .state,
+      "cannot create the state folder \(folder)",
+      why: String(cString: strerror(errno)),
+      remedy: "make the spec's folder writable, or copy the spec to another one"
+    )
   }
 
   package var exists: Bool { access(path, F_OK) == 0 }
@@ -84,59 +89,51 @@ package struct StateFolder: Sendable {
 
   // MARK: Records
 
-  /// The facts of the last probe, by host name.
-  package func facts() throws -> [String: HostFacts] {
-    var facts: [String: HostFacts] = [:]
-    for name in records.names(in: "facts") where name.hasSuffix(".json") {
-      facts[String(name.dropLast(5))] = try records.read(HostFacts.self, "facts/\(name)")
-    }
-    return facts
+  /// Returns the record, whatever its stored format.
+  /// - Throws: `Failure` (`state`) if it is damaged, or from a newer program.
+  package func read() throws -> StateRecord { try records.read() }
+
+  /// Changes the record in one atomic write.
+  package func update(_ change: (inout StateRecord) throws -> Void) throws {
+    try records.update(change)
   }
+
+  /// The facts of the last probe, by host name.
+  package func facts() throws -> [String: HostFacts] { try records.facts() }
 
   package func record(_ facts: HostFacts, of host: String) throws {
-    try records.write(facts, "facts/\(host).json")
+    try records.record(facts, of: host)
   }
 
-  package func podSubnets() throws -> [String: PerFamily<CIDR>] {
-    try records.read([String: PerFamily<CIDR>].self, "pod-subnets.json") ?? [:]
+  package func podSubnets() throws -> [String: PerFamily<CIDR>] { try read().podSubnets }
+  package func eks() throws -> EKSMembership? { try read().eks }
+  package func otherNodes() throws -> [OtherNode] { try read().otherNodes }
+  package func etcd() throws -> EtcdRecord { try read().etcd }
+  package func hasPendingChecks() throws -> Bool { try read().hasPendingChecks }
+
+  package func managedNodeLabels() throws -> [String: ManagedNodeLabels] {
+    try read().managedNodeLabels
   }
 
-  /// The EKS cluster that the last run found.
-  package func eks() throws -> EKSMembership? { try records.read(EKSMembership.self, "eks.json") }
-
-  package func record(eks: EKSMembership) throws { try records.write(eks, "eks.json") }
+  package func record(eks: EKSMembership) throws { try update { $0.eks = eks } }
+  package func record(otherNodes: [OtherNode]) throws { try update { $0.otherNodes = otherNodes } }
+  package func record(etcd: EtcdRecord) throws { try update { $0.etcd = etcd } }
 
   package func record(podSubnets: [String: PerFamily<CIDR>]) throws {
-    try records.write(podSubnets, "pod-subnets.json")
-  }
-
-  /// The nodes that were not hosts of the spec when the API last answered.
-  package func otherNodes() throws -> [OtherNode] {
-    try records.read([OtherNode].self, "other-nodes.json") ?? []
-  }
-
-  package func record(otherNodes: [OtherNode]) throws {
-    try records.write(otherNodes, "other-nodes.json")
-  }
-
-  package func etcd() throws -> EtcdRecord {
-    try records.read(EtcdRecord.self, "etcd-members.json") ?? EtcdRecord()
-  }
-
-  package func record(etcd: EtcdRecord) throws { try records.write(etcd, "etcd-members.json") }
-
-  /// The labels and taints that Kubewright set on each node, by host name.
-  package func managedNodeLabels() throws -> [String: ManagedNodeLabels] {
-    try records.read([String: ManagedNodeLabels].self, "node-marks.json") ?? [:]
+    try update { $0.podSubnets = podSubnets }
   }
 
   package func record(managedNodeLabels: [String: ManagedNodeLabels]) throws {
-    try records.write(managedNodeLabels, "node-marks.json")
+    try update { $0.managedNodeLabels = managedNodeLabels }
+  }
+
+  package func record(hasPendingChecks: Bool) throws {
+    try update { $0.hasPendingChecks = hasPendingChecks }
   }
 
   /// Writes a file atomically with mode 0600, unless it has this content already.
   package func write(_ bytes: [UInt8], to name: String) throws {
-    try RecordFiles(in: path).write(bytes, to: name)
+    try AtomicFile.update("\(path)/\(name)", to: bytes)
   }
 
   // MARK: Lock
@@ -156,7 +153,7 @@ package struct StateFolder: Sendable {
     return lock
   }
 
-  /// Runs `body` with the cluster locked.
+  /// Runs `body`, which changes no host, with the folder locked.
   ///
   /// If `body` only reads the folder, the folder may be read-only.
   /// - Throws: the errors of `lock` and `body`.

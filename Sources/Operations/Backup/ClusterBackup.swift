@@ -6,8 +6,8 @@ import FoundationEssentials
 import Platform
 package import Values
 
-/// A file with everything from which a lost cluster can be made again: etcd's data, the keys, and the
-/// spec.
+/// A file with everything from which a lost cluster can be made again: etcd's data, the state, and
+/// the spec.
 ///
 /// It is a compressed tar archive, encrypted with a passphrase:
 /// `age --decrypt FILE | tar --extract --gzip`.
@@ -20,17 +20,10 @@ package struct ClusterBackup: Sendable {
 
   static let spec = "cluster.yaml"
   static let database = "etcd.db"
-  /// What it has of the state folder; the rest belongs to this machine.
-  private static let state = [
-    "pki", "pod-subnets.json", "other-nodes.json", "etcd-members.json", "node-marks.json",
-  ]
-  /// What operators share of it.
-  private static let sharedState = state + [StateFolder.hostsFile]
 
-  /// Packs `folder`, which has the spec and the database, with the records of `state`.
+  /// Packs `folder`, which has the spec and the database, with a copy of `state`.
   func pack(_ folder: String, _ state: StateFolder, passphrase: Sensitive) async throws {
-    let archive = "\(folder)/backup.tar.gz"
-    try await Self.pack(state, Self.state, to: archive, ["-C", folder, Self.spec, Self.database])
+    let archive = try await Self.pack(state, and: [Self.spec, Self.database], in: folder)
     try file.write(archive, passphrase: passphrase)
   }
 
@@ -66,64 +59,26 @@ package struct ClusterBackup: Sendable {
     }
   }
 
-  /// Packs what operators share of `state`, as this version; returns the archive, which is in `folder`.
-  static func share(
-    _ state: StateFolder,
-    as version: Int,
-    in folder: String
-  ) async throws -> String {
-    let archive = "\(folder)/shared.tar.gz"
-    try Data("\(version)".utf8).write(to: URL(filePath: "\(folder)/\(versionFile)"))
-    try await pack(state, sharedState, to: archive, ["-C", folder, versionFile])
+  /// Packs a copy of `state` and these files of `folder`; returns the archive, which is there too.
+  static func pack(_ state: StateFolder, and names: [String], in folder: String) async throws
+    -> String
+  {
+    let archive = "\(folder)/archive.tar.gz"
+    try state.export(into: folder)
+    try await tar(["-czf", archive, "-C", folder, StateFolder.archiveName] + names)
     return archive
   }
 
-  /// The version in the unpacked archive of a shared state; nil in those from before December 2026.
-  static func sharedVersion(in folder: String) throws -> Int? {
-    guard access("\(folder)/\(versionFile)", F_OK) == 0 else { return nil }
-    let text = try Data(contentsOf: URL(filePath: "\(folder)/\(versionFile)"))
-    return Int(String(decoding: text, as: UTF8.self))
-  }
-
-  private static let versionFile = "shared-version"
-
-  /// Packs these records of `state`, and what further arguments of tar name.
-  private static func pack(
-    _ state: StateFolder,
-    _ names: [String],
-    to archive: String,
-    _ others: [String] = []
-  ) async throws {
-    let kept = names.filter { access("\(state.path)/\($0)", F_OK) == 0 }
-    try await tar(["-czf", archive, "-C", state.path] + kept + others)
-  }
-
   /// Unpacks the archive of a backup or of a shared state, and removes it.
+  /// - Throws: `Failure` if it has no state, or one that this program cannot read.
   static func unpack(_ archive: String, into folder: String) async throws {
     try await tar(["-xzf", archive, "-C", folder])
     try? FileManager.default.removeItem(atPath: archive)
-    guard access("\(folder)/pki/authorities", F_OK) == 0 else {
+    let copy = StateFolder(unpackedIn: folder)
+    _ = try copy.read()
+    guard copy.hasAuthorities else {
       throw Failure(.invalidInput, "the archive has no keys of a cluster")
     }
-  }
-
-  /// The digest of what operators share of `state`.
-  static func digest(of state: StateFolder) throws -> Digest {
-    let files = FileManager.default
-    let names = try sharedState.flatMap { name -> [String] in
-      let path = "\(state.path)/\(name)"
-      guard name == "pki" else { return files.fileExists(atPath: path) ? [name] : [] }
-      return try files.subpathsOfDirectory(atPath: path).map { "pki/\($0)" }
-    }
-    var lines = ""
-    for name in names.sorted() {
-      // Folders cannot be read.
-      guard let bytes = try? Data(contentsOf: URL(filePath: "\(state.path)/\(name)")) else {
-        continue
-      }
-      lines += "\(name) \(Digest(of: bytes))\n"
-    }
-    return Digest(of: lines)
   }
 
   /// Gives a new machine the keys of a running cluster, from an unpacked archive.
@@ -136,21 +91,7 @@ package struct ClusterBackup: Sendable {
         remedy: "use them, or move that folder away first"
       )
     }
-    try install(from: folder, in: state)
-  }
-
-  /// Moves the records of an unpacked archive to a state folder.
-  static func install(from folder: String, in state: StateFolder) throws {
-    try state.create()
-    for name in sharedState where access("\(folder)/\(name)", F_OK) == 0 {
-      let target = "\(state.path)/\(name)"
-      do {
-        try? FileManager.default.removeItem(atPath: target)
-        try FileManager.default.moveItem(atPath: "\(folder)/\(name)", toPath: target)
-      } catch {
-        throw Failure(.state, "cannot write \(target)", why: Failure.reason(of: error))
-      }
-    }
+    try state.install(StateFolder(unpackedIn: folder), withHosts: false)
   }
 
   private static func tar(_ arguments: [String]) async throws {

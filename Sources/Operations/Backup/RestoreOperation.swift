@@ -48,22 +48,20 @@ package struct RestoreOperation: Sendable {
   /// Returns the checks of the running cluster, if they are wanted.
   /// - Throws: `Failure` or `Failures`; running `restore` again continues.
   package func run() async throws -> [Check] {
-    try await OperatorLock.with(session) { try await restore() }
+    try await session.exclusively { try await restore() }
   }
 
   private func restore() async throws -> [Check] {
-    try await session.state.locked {
-      try await prepareState()
-      let first = try firstMember()
-      try await requireTool(on: first, try await requireOwnHosts())
-      try await requireSnapshot(on: first)
-      // The data names hosts of the past, which may run the original cluster.
-      try session.state.record(knownHosts: cluster.hosts.compactMap(KnownHost.init))
-      try await setAside()
-      try await prepareHosts()
-      await session.events(.phase("restore etcd on \(first.name)"))
-      try await restore(on: first)
-    }
+    try await prepareState()
+    let first = try firstMember()
+    try await requireTool(on: first, try await requireOwnHosts())
+    try await requireSnapshot(on: first)
+    // The data names hosts of the past, which may run the original cluster.
+    try session.state.record(knownHosts: cluster.hosts.compactMap(KnownHost.init))
+    try await setAside()
+    try await prepareHosts()
+    await session.events(.phase("restore etcd on \(first.name)"))
+    try await restore(on: first)
     var restored = session
     restored.surveyor.keepsObjects = true
     let settled = restored
@@ -104,10 +102,11 @@ package struct RestoreOperation: Sendable {
   /// Puts the backup's keys into the state folder, unless they are there.
   private func prepareState() async throws {
     guard case .backup(let folder) = source else { return }
+    let copy = StateFolder(unpackedIn: folder)
     guard session.state.hasAuthorities else {
-      return try ClusterBackup.install(from: folder, in: session.state)
+      return try session.state.install(copy, withHosts: false)
     }
-    guard try session.surveyor.store.addEncryptionKeys(ofBackup: folder) else {
+    guard try session.surveyor.store.addEncryptionKeys(ofBackup: copy.path) else {
       throw Failure(
         .state,
         "the backup is from another cluster: it has another CA than \(session.state.path)",

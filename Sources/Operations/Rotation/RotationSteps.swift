@@ -47,7 +47,7 @@ package struct RotationSteps: Sendable {
         remedy: "run `kubewright up` first"
       )
     }
-    return try await OperatorLock.with(session, body)
+    return try await session.exclusively(body)
   }
 
   /// Makes sure that the command changes nothing that the user does not expect.
@@ -114,7 +114,7 @@ package struct RotationSteps: Sendable {
   /// finish it.
   func change(_ what: String, _ body: () throws -> Void) async throws {
     await session.events(.note(what))
-    try await session.state.locked { try body() }
+    try body()
     try await SharedState(session).push()
   }
 

@@ -11,16 +11,13 @@ import Values
 /// Keeps operators who share the state from changing the cluster at the same time.
 ///
 /// A script on each control-plane host holds a lock as long as its connection exists, so nothing
-/// stays locked after a run that was killed.
+/// stays locked after a run that was killed. Only `ClusterSession.exclusively` takes it.
 struct OperatorLock {
   private enum Answer: Sendable {
     /// The host is held, or has nothing to hold.
     case free
     case busy(String)
   }
-
-  /// Whether this run has the lock already.
-  @TaskLocal private static var isHeld = false
 
   /// How often to ask for a lock that another run has, once a second.
   private static let attempts = 5
@@ -31,7 +28,7 @@ struct OperatorLock {
     _ session: ClusterSession,
     _ body: () async throws -> Result
   ) async throws -> Result {
-    guard !isHeld, try session.state.shared() != nil else { return try await body() }
+    guard try session.state.shared() != nil else { return try await body() }
     let members = session.fleet.members.filter { $0.spec.roles.contains(.controlPlane) }
     let (answers, continuation) = AsyncStream.makeStream(of: (host: String, answer: Answer).self)
     return try await withThrowingTaskGroup(of: Void.self) { group in
@@ -47,16 +44,14 @@ struct OperatorLock {
         waiting.remove(host)
         if waiting.isEmpty { break }
       }
-      return try await $isHeld.withValue(true) {
-        do {
-          let result = try await body()
-          try await SharedState(session).push()
-          return result
-        } catch {
-          // Others need the new certificates of a run that failed, too.
-          if !(error is CancellationError) { try? await SharedState(session).push() }
-          throw error
-        }
+      do {
+        let result = try await body()
+        try await SharedState(session).push()
+        return result
+      } catch {
+        // Others need the new certificates of a run that failed, too.
+        if !(error is CancellationError) { try? await SharedState(session).push() }
+        throw error
       }
     }
   }

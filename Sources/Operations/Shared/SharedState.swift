@@ -28,7 +28,7 @@ package struct SharedState: Sendable {
   /// Begins to share the state of this machine.
   /// - Throws: `Failure` (`state`) if there is none, or if others share a newer one already.
   package func begin(passphrase: Sensitive) async throws {
-    try await OperatorLock.with(session) { try await share(passphrase: passphrase) }
+    try await session.exclusively { try await share(passphrase: passphrase) }
   }
 
   private func share(passphrase: Sensitive) async throws {
@@ -60,13 +60,18 @@ package struct SharedState: Sendable {
   /// - Throws: `Failure` (`state`) if somebody else has stored one since, or if no host has it.
   package func push() async throws {
     guard let record = try state.shared(), state.hasAuthorities else { return }
-    let digest = try ClusterBackup.digest(of: state)
+    let digest = try state.digest()
     guard digest != record.digest else { return }
+    // A host that has missed the newest version would accept another one with its number.
+    if let newest = try? await versions().values.max(), newest > record.version {
+      throw Self.conflict
+    }
     let version = record.version + 1
     let key = try JSONDecoder().decode(EncryptedFile.Key.self, from: record.key)
     let outcomes = try await SecretFolder.with(beside: state) { folder in
-      let file = "\(folder)/state"
-      let archive = try await ClusterBackup.share(state, as: version, in: folder)
+      let file = "\(folder)/state.age"
+      try Data("\(version)".utf8).write(to: URL(filePath: "\(folder)/\(Self.versionFile)"))
+      let archive = try await ClusterBackup.pack(state, and: [Self.versionFile], in: folder)
       try EncryptedFile(file).write(archive, key: key)
       let uploaded = Digest(of: try Data(contentsOf: URL(filePath: file)))
       return try await session.fleet.each(of: hosts) { member -> Bool? in
@@ -103,6 +108,9 @@ package struct SharedState: Sendable {
     try state.record(shared: SharedRecord(version: version, digest: digest, key: record.key))
     await session.events(.note("stored version \(version) of the shared state"))
   }
+
+  /// The file in a copy that says which version it is.
+  private static let versionFile = "shared-version"
 
   private static let conflict = Failure(
     .state,
@@ -142,20 +150,23 @@ package struct SharedState: Sendable {
       throw Failure(.step, host: host, "cannot read the shared state", why: result.standardError)
     }
     try await SecretFolder.with(beside: state) { folder in
-      let file = "\(folder)/state"
+      let file = "\(folder)/state.age"
       try bytes.write(to: URL(filePath: file))
       let key = try EncryptedFile(file).read(to: "\(file).tar.gz", passphrase: passphrase)
       try await ClusterBackup.unpack("\(file).tar.gz", into: folder)
+      let copy = StateFolder(unpackedIn: folder)
       let owner = try PKIStore(directory: state.pki).owner()
-      guard try owner == nil || PKIStore(directory: "\(folder)/pki").owner() == owner else {
+      guard try owner == nil || PKIStore(directory: copy.pki).owner() == owner else {
         throw Failure(
           .state,
           "\(state.path) has the keys of another cluster",
           remedy: "move that folder away, and run the same command again"
         )
       }
-      // Hosts cannot change what is in the file, but they can offer an old one.
-      let found = try ClusterBackup.sharedVersion(in: folder) ?? version
+      // Hosts cannot change what is in the file, but they can offer an old one. Early copies of
+      // format 0 do not say their version.
+      let stated = FileManager.default.contents(atPath: "\(folder)/\(Self.versionFile)")
+      let found = stated.flatMap { Int(String(decoding: $0, as: UTF8.self)) } ?? version
       guard found == version, try version >= state.shared()?.version ?? 0 else {
         throw Failure(
           .state,
@@ -168,11 +179,11 @@ package struct SharedState: Sendable {
             + "same command again"
         )
       }
-      try ClusterBackup.install(from: folder, in: state)
+      try state.install(copy, withHosts: true)
       try state.record(
         shared: SharedRecord(
           version: version,
-          digest: ClusterBackup.digest(of: state),
+          digest: state.digest(),
           key: JSONEncoder().encode(key)
         )
       )

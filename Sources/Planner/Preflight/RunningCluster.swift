@@ -98,7 +98,7 @@ package struct RunningCluster: Sendable, Equatable {
         (host == nil ? "the cluster last ran" : "runs")
           + " Kubernetes \(running), which cannot go back to \(wanted)",
         why: "an older minor does not read what a newer one wrote to etcd"
-          + (host == nil ? "; the release is from etcd-members.json in the state folder" : ""),
+          + (host == nil ? "; the release is from state.json in the state folder" : ""),
         remedy: "set kubernetes.version to a release of \(running.minor) or later, or run "
           + "`kubewright restore` with a backup from before the upgrade"
       )

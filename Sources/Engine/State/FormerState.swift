@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import FoundationEssentials
+import Platform
+
+/// The migration from format 0, in which a folder had one JSON file for each kind of record.
+///
+/// Reading changes nothing. The first write makes `state.json`, and then retires the former files.
+/// They count until that begins, so either program can continue after an interruption.
+struct FormerState {
+  let path: String
+
+  /// What stays in the folder, because a program of format 0 would take missing files for a new
+  /// cluster.
+  ///
+  /// It cannot decode these, and prints the sentence as the bad value. They are recognized by their
+  /// bytes, so they must never change.
+  private static let barriers = [
+    ("hosts.json", #"[{"name": "", "ssh": {"address": ""}, "nodeIP": "\#(moved)"}]"# + "\n"),
+    ("pod-subnets.json", #"{"": "\#(moved)"}"# + "\n"),
+  ]
+  private static let moved = "keep this file, and install a newer Kubewright: see state.json"
+  private static let others = [
+    "other-nodes.json", "etcd-members.json", "node-marks.json", "eks.json", "checks.json",
+  ]
+
+  var isRetired: Bool {
+    Self.barriers.contains {
+      FileManager.default.contents(atPath: "\(path)/\($0)") == Data($1.utf8)
+    }
+  }
+
+  /// Returns what the folder has in format 0; nil if it has nothing.
+  /// - Throws: `Failure` (`state`) if a file is damaged.
+  func record() throws -> StateRecord? {
+    let names = Self.barriers.map(\.0) + Self.others
+    guard !isRetired, names.contains(where: { access("\(path)/\($0)", F_OK) == 0 }) else {
+      return nil
+    }
+    var record = StateRecord()
+    record.podSubnets = try read("pod-subnets.json") ?? [:]
+    record.otherNodes = try read("other-nodes.json") ?? []
+    record.etcd = try read("etcd-members.json") ?? EtcdRecord()
+    record.managedNodeLabels = try read("node-marks.json") ?? [:]
+    record.hosts = try read("hosts.json") ?? []
+    record.eks = try read("eks.json")
+    record.hasPendingChecks = try (read("checks.json") as [String: Bool]?)?["arePending"] ?? false
+    // Only the journal knew what an unfinished run had changed.
+    let unfinished = Journal.recent(in: path).reversed().prefix { $0.event != "done" }
+    record.add(changedWorkers: unfinished.filter { $0.stage == "workers" }.compactMap(\.host))
+    return record
+  }
+
+  /// Replaces the former files, after `state.json` has their content.
+  func retire() throws {
+    for (name, text) in Self.barriers {
+      try AtomicFile.update("\(path)/\(name)", to: Array(text.utf8))
+    }
+    for name in Self.others { unlink("\(path)/\(name)") }
+  }
+
+  private func read<Value: Decodable>(_ name: String) throws -> Value? {
+    try JSONRecord.read("\(path)/\(name)")
+  }
+}

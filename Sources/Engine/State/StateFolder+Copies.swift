@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import FoundationEssentials
+import Platform
+package import Values
+
+/// Backups and shared state contain a state folder, with the keys and the record.
+extension StateFolder {
+  /// Its name in an archive.
+  ///
+  /// Format 0 had the files at the top. Its programs find no keys in a later archive, and so refuse
+  /// it before they change anything.
+  package static let archiveName = "state"
+
+  /// The state folder of an archive that was unpacked into `folder`.
+  package init(unpackedIn folder: String) {
+    let inner = "\(folder)/\(Self.archiveName)"
+    self.init(path: access(inner, F_OK) == 0 ? inner : folder)
+  }
+
+  /// Copies the keys and the record into `folder`, for an archive.
+  package func export(into folder: String) throws {
+    let copy = StateFolder(path: "\(folder)/\(Self.archiveName)")
+    let record = try read()
+    try Self.make(copy.path)
+    try copy.replaceKeys { try FileManager.default.copyItem(atPath: pki, toPath: $0) }
+    try copy.update { $0 = record }
+  }
+
+  /// Takes the keys and the record of an unpacked archive.
+  ///
+  /// Without `withHosts`, the known hosts stay as they are: a cluster that is restored elsewhere
+  /// must not find the hosts of the original.
+  package func install(_ copy: StateFolder, withHosts: Bool) throws {
+    var record = try copy.read()
+    try create()
+    if !withHosts { record.hosts = try read().hosts }
+    try update { $0 = record }
+    // Last, because a folder with keys counts as complete.
+    try replaceKeys { try FileManager.default.moveItem(atPath: copy.pki, toPath: $0) }
+  }
+
+  private func replaceKeys(_ write: (String) throws -> Void) throws {
+    do {
+      try? FileManager.default.removeItem(atPath: pki)
+      try write(pki)
+    } catch {
+      throw Failure(.state, "cannot write \(pki)", why: Failure.reason(of: error))
+    }
+  }
+
+  /// The digest of the keys and the record.
+  package func digest() throws -> Digest {
+    var lines = "\(Digest(of: Data(try JSONRecord.encode(read()))))\n"
+    for name in try FileManager.default.subpathsOfDirectory(atPath: pki).sorted() {
+      // Folders cannot be read.
+      guard let bytes = try? Data(contentsOf: URL(filePath: "\(pki)/\(name)")) else { continue }
+      lines += "\(name) \(Digest(of: bytes))\n"
+    }
+    return Digest(of: lines)
+  }
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Components
+import FoundationEssentials
+package import Values
+
+/// Everything but the keys that Kubewright must remember of a cluster: the content of `state.json`.
+///
+/// Backups and shared state contain all of it.
+///
+/// A new optional property needs no new format: a program refuses a record with a key that it does
+/// not know. Any other change does, also in the types inside: a new required key, or another name,
+/// type or meaning. Then raise `format`, convert in `FormerState`, and add a fixture.
+package struct StateRecord: Sendable, Equatable, Codable {
+  private var format = Self.format
+  /// The pod subnet of each node, by host name.
+  package var podSubnets: [String: PerFamily<CIDR>] = [:]
+  /// The nodes that were not hosts of the spec when the API last answered.
+  package var otherNodes: [OtherNode] = []
+  package var etcd = EtcdRecord()
+  /// The labels and taints that Kubewright set on each node, by host name.
+  package var managedNodeLabels: [String: ManagedNodeLabels] = [:]
+  /// The hosts of this and of earlier specs, sorted by name.
+  package var hosts: [KnownHost] = []
+  /// The EKS cluster that the last run found.
+  package var eks: EKSMembership?
+  /// Whether a run has changed the cluster, and its checks have not passed since.
+  package var hasPendingChecks = false
+  /// The workers that runs have changed since the last one that came to its end, sorted.
+  ///
+  /// If a change has broken one of them, the next run must not break another.
+  package private(set) var changedWorkers: [String] = []
+
+  package init() {}
+
+  package mutating func add(changedWorkers names: some Sequence<String>) {
+    changedWorkers = Set(changedWorkers).union(names).sorted()
+  }
+
+  package mutating func forgetChangedWorkers() { changedWorkers = [] }
+}
+
+extension StateRecord {
+  /// The format that this program writes.
+  package static let format = 1
+
+  private struct Header: Decodable {
+    var format: Int
+  }
+
+  /// - Throws: `Failure` (`state`) if `file` is damaged, or if writing it again would lose a part.
+  init(_ bytes: Data, of file: String) throws {
+    let format = try JSONRecord.decode(Header.self, from: bytes, of: file).format
+    guard format <= Self.format else {
+      throw Self.newer("\(file) has format \(format), and this program has \(Self.format)")
+    }
+    self = try JSONRecord.decode(Self.self, from: bytes, of: file)
+    let known = JSONValue.parse(try JSONRecord.encode(self))
+    if let key = JSONValue.parse(Array(bytes))?.firstKey(missingIn: known) {
+      throw Self.newer("\(file) has the unknown key \(TerminalText.escape(key))")
+    }
+  }
+
+  private static func newer(_ why: String) -> Failure {
+    Failure(
+      .state,
+      "a newer Kubewright has written the state of this cluster",
+      why: why,
+      remedy: "install the newest Kubewright"
+    )
+  }
+}
+
+extension JSONValue {
+  /// Returns the path of a value that `other` lacks.
+  fileprivate func firstKey(missingIn other: JSONValue?) -> String? {
+    let parts =
+      object.sorted { $0.key < $1.key }.map { (".\($0.key)", $0.value, other?[$0.key]) }
+      + array.enumerated().map { ("[\($0.offset)]", $0.element, other?[$0.offset]) }
+    for (key, value, counterpart) in parts where value != .null {
+      guard counterpart != nil else { return key }
+      if let rest = value.firstKey(missingIn: counterpart) { return key + rest }
+    }
+    return nil
+  }
+}

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Engine
+import Platform
+import Synchronization
+import Values
+
+/// The one place where an operation that changes a cluster takes its locks.
+extension ClusterSession {
+  /// The lock of the state folder, once the running operation has it.
+  private final class Claim: Sendable {
+    let lock = Mutex<FileLock?>(nil)
+  }
+
+  @TaskLocal private static var claim: Claim?
+
+  /// Runs a whole operation while no other run can change the cluster.
+  ///
+  /// It locks the state folder, and then the hosts that have shared state. At the end it stores the
+  /// changed state there. An operation inside another one has its locks already.
+  ///
+  /// Without `createsState`, a missing state folder stays missing until `createState`.
+  /// - Throws: `Failure` (`locked`) if another run has a lock; the errors of `body`.
+  package func exclusively<Result: Sendable>(
+    createsState: Bool = true,
+    _ body: () async throws -> Result
+  ) async throws -> Result {
+    guard Self.claim == nil else { return try await body() }
+    let claim = Claim()
+    defer { claim.lock.withLock { $0 = nil } }
+    if createsState || state.exists { try claim.lock.withLock { $0 = try state.lock() } }
+    return try await Self.$claim.withValue(claim) { try await OperatorLock.with(self, body) }
+  }
+
+  /// Creates and locks the state folder inside `exclusively`, unless that has happened.
+  /// - Throws: `Failure` (`locked`) if another run has created the cluster in the meantime.
+  func createState() throws {
+    guard let claim = Self.claim else { throw Failure(.internalError, "this run has no locks") }
+    try claim.lock.withLock { lock in
+      guard lock == nil else { return }
+      lock = try state.lock()
+      guard state.hasAuthorities else { return }
+      throw Failure(
+        .locked,
+        "another run has created this cluster in the meantime",
+        remedy: Remedy("\(.runAgain) to see what is left to do")
+      )
+    }
+  }
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// What the user can do about a failure: a sentence, and the actions that it names.
+///
+///     Remedy("run \(.resetHost(name)), then `kubewright up`")
+///
+/// Each action renders its own words. So what people read and what programs follow cannot differ.
+package struct Remedy: Sendable, Equatable, ExpressibleByStringInterpolation {
+  package enum Action: Sendable, Equatable {
+    case runAgain
+    case resetHost(String)
+    /// Restore with the data of the member on this host.
+    case restoreFrom(String)
+    /// Restore from another host than the one that was named.
+    case nameSurvivor
+    case restoreBackup
+    case giveEtcdRole([String])
+    case restoreFormerRoles
+    /// Put the hosts with etcd's data back into the spec; these are known to be among them.
+    case returnHosts([String])
+    case setRelease(Minor)
+    /// Replace the certificate authority with this name.
+    case replaceAuthority(String)
+
+    var text: String {
+      switch self {
+      case .runAgain: "run the same command again"
+      case .resetHost(let host): "`kubewright reset --host \(host)`"
+      case .restoreFrom(let host): "`kubewright restore --from \(host)`"
+      case .nameSurvivor: "name a host whose member has survived"
+      case .restoreBackup: "`kubewright restore BACKUP`"
+      case .giveEtcdRole(let hosts): "give \(hosts.joined(separator: ", ")) the role etcd"
+      case .restoreFormerRoles: "restore the former roles in the spec"
+      case .returnHosts: "put the hosts that held it back into the spec"
+      case .setRelease(let minor): "set kubernetes.version to a release of \(minor)"
+      case .replaceAuthority(let name): "`kubewright certs rotate-ca \(name)`"
+      }
+    }
+  }
+
+  package private(set) var text = ""
+  /// In the order of the sentence.
+  package private(set) var actions: [Action] = []
+
+  package init(stringLiteral text: String) {
+    self.text = text
+  }
+
+  package init(stringInterpolation: StringInterpolation) {
+    self = stringInterpolation.remedy
+  }
+
+  package struct StringInterpolation: StringInterpolationProtocol {
+    fileprivate var remedy: Remedy = ""
+
+    package init(literalCapacity: Int, interpolationCount: Int) {}
+
+    package mutating func appendLiteral(_ text: String) { remedy.text += text }
+
+    package mutating func appendInterpolation(_ value: some CustomStringConvertible) {
+      remedy.text += value.description
+    }
+
+    package mutating func appendInterpolation(_ action: Action) {
+      remedy.text += action.text
+      remedy.actions.append(action)
+    }
+
+    package mutating func appendInterpolation(_ part: Remedy) {
+      remedy.text += part.text
+      remedy.actions += part.actions
+    }
+  }
+}
