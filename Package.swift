@@ -79,7 +79,7 @@ let package = Package(
     // Each part of a cluster as a pure function from its context to resources.
     .target(
       name: "Components",
-      dependencies: ["Values", "Spec", "Catalog", "Facts", "PKI", "Resources"],
+      dependencies: ["Values", "Spec", "Catalog", "Facts", "PKI", "Resources", crypto],
       resources: [
         .embedInCode("Shell"), .embedInCode("Explain/reasons.txt"),
         .embedInCode("Runtime/clear-containers.toml"),

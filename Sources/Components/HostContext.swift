@@ -28,6 +28,8 @@ package struct HostContext: Sendable {
   package let certificate: Credential?
   /// The initial cluster of the host's etcd member; nil if all members start together.
   package let etcdInitialCluster: EtcdInitialCluster?
+  /// The etcd cluster that the host's member belongs to; nil if all members start together.
+  package let etcdIdentity: EtcdIdentity?
   /// Whether a member of etcd connects to the others from another address than its certificate names.
   package let hasHiddenMember: Bool
   package let registryFiles: RegistryFiles
@@ -45,6 +47,7 @@ package struct HostContext: Sendable {
     eks: EKSMembership? = nil,
     certificate: Credential? = nil,
     etcdInitialCluster: EtcdInitialCluster? = nil,
+    etcdIdentity: EtcdIdentity? = nil,
     hasHiddenMember: Bool = false,
     registryFiles: RegistryFiles = RegistryFiles(),
     isBoot: Bool = false
@@ -64,6 +67,7 @@ package struct HostContext: Sendable {
     self.eks = eks
     self.certificate = certificate
     self.etcdInitialCluster = etcdInitialCluster
+    self.etcdIdentity = etcdIdentity
     self.hasHiddenMember = hasHiddenMember
     self.registryFiles = registryFiles
     self.isBoot = isBoot

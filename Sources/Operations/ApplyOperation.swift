@@ -164,13 +164,6 @@ package struct ApplyOperation: Sendable {
     return ManagedNodeLabels.wanted(by: session.cluster).merging(old) { $0.union($1) }
   }
 
-  /// Records that etcd has data now, which no later run may replace.
-  private func recordFormed(_ survey: Survey) throws {
-    guard var etcd = survey.controlPlane.etcd?.record else { return }
-    etcd.isFormed = true
-    try session.state.record(etcd: etcd)
-  }
-
   /// Waits for nodes and workloads, because a host can match the spec and still not work.
   private func awaitHealth(_ survey: Survey) async throws {
     let applier = applier(survey)
@@ -203,8 +196,7 @@ package struct ApplyOperation: Sendable {
       ),
       state: session.state,
       journal: Journal(folder: session.state, run: String(Int(Date().timeIntervalSince1970))),
-      events: session.events,
-      onFormed: { try recordFormed(survey) }
+      events: session.events
     )
   }
 }

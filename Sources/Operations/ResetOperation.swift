@@ -2,6 +2,7 @@
 
 package import Engine
 import Facts
+import Planner
 import Spec
 import Values
 
@@ -61,10 +62,8 @@ package struct ResetOperation: Sendable {
   private func forget(_ hosts: [String]) throws {
     guard session.state.exists else { return }
     try session.state.forgetHosts(hosts)
-    var etcd = try session.state.etcd()
-    guard etcd.isFormed else { return }
     // Hosts that left the spec with their data stay on record.
-    etcd.forget(hosts, all: Set(session.cluster.hosts.map(\.name)).isSubset(of: hosts))
-    try session.state.record(etcd: etcd)
+    let all = Set(session.cluster.hosts.map(\.name)).isSubset(of: hosts)
+    try session.state.record(etcd: try session.state.etcd().after(.reset(hosts, all: all)))
   }
 }

@@ -16,7 +16,7 @@ package struct HostStatus: Codable, Sendable {
   package var roles: [String]
   /// The state of each unit (`active`, `failed`, …); empty if the host does not answer.
   ///
-  /// Of an etcd that accepts no writes, or soon will not, it says why. The service that makes
+  /// Of an etcd that is full, nearly full, or of another cluster, it says so. The service that makes
   /// snapshots of etcd is listed only if it failed.
   package var units: [String: String]
   package var node: NodeStatus?
@@ -66,6 +66,11 @@ package struct StatusOperation: Sendable {
       (try? answers[host]?.get())?[Self.etcd] == "active"
     }
     let crowded = try await crowded(members, facts)
+    let strays = try await EtcdObserver(
+      cluster: cluster,
+      state: session.state,
+      fleet: session.fleet
+    ).strays()
     return zip(cluster.hosts, named).map { host, named in
       var status = HostStatus(
         name: host.name,
@@ -79,6 +84,7 @@ package struct StatusOperation: Sendable {
       case .success(let units):
         status.units = units
         if let state = crowded[host.name] { status.units[Self.etcd] = state }
+        if let stray = strays[host.name] { status.units[Self.etcd] = stray }
       case .failure(let failure): status.fault = failure.what
       case nil: status.fault = "the host was not contacted"
       }

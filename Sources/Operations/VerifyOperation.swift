@@ -63,6 +63,14 @@ package struct VerifyOperation: Sendable {
     for (host, node) in zip(working.hosts, cluster.hosts) where failed.contains(node.name) {
       reasons += try await whyNotJoined(host.name, controlPlane)
     }
+    let strays = try await EtcdObserver(
+      cluster: working,
+      state: session.state,
+      fleet: session.fleet
+    ).strays()
+    reasons += strays.sorted { $0.key < $1.key }.map {
+      Check(area: "etcd", subject: "\($0) cluster ID", passed: false, detail: $1)
+    }
     return checks + reasons
   }
 

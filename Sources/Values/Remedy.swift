@@ -14,6 +14,7 @@ package struct Remedy: Sendable, Equatable, ExpressibleByStringInterpolation {
     /// Restore from another host than the one that was named.
     case nameSurvivor
     case restoreBackup
+    case repeatRestore
     case giveEtcdRole([String])
     case restoreFormerRoles
     /// Put the hosts with etcd's data back into the spec; these are known to be among them.
@@ -29,6 +30,7 @@ package struct Remedy: Sendable, Equatable, ExpressibleByStringInterpolation {
       case .restoreFrom(let host): "`kubewright restore --from \(host)`"
       case .nameSurvivor: "name a host whose member has survived"
       case .restoreBackup: "`kubewright restore BACKUP`"
+      case .repeatRestore: "the same `kubewright restore` again"
       case .giveEtcdRole(let hosts): "give \(hosts.joined(separator: ", ")) the role etcd"
       case .restoreFormerRoles: "restore the former roles in the spec"
       case .returnHosts: "put the hosts that held it back into the spec"

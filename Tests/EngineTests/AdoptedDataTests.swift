@@ -3,6 +3,7 @@
 import Artifacts
 import Components
 import Facts
+import Planner
 import Spec
 import TestSupport
 import Testing
@@ -62,8 +63,8 @@ import Values
     -> EtcdRecord
   {
     EtcdRecord(
+      !isFormed ? .none : state == nil ? .adopted : .running,
       initialClusters: state.map { ["a": EtcdInitialCluster(members: ["a"], state: $0)] } ?? [:],
-      isFormed: isFormed,
       adoptedData: ["a": "/data"]
     )
   }
@@ -74,7 +75,7 @@ import Values
       (record(nil), "/data", true), (record(nil), "/mnt/flash/kubernetes/data", true),
       (record(nil), nil, false), (record(nil), "/other", false), (record(.new), "/data", true),
       (record(.existing), "/data", false), (record(nil, isFormed: false), "/data", false),
-      (EtcdRecord(isFormed: true), "/data", false),
+      (EtcdRecord(.adopted), "/data", false),
     ] as [(EtcdRecord, String?, Bool)]
   )
   func found(_ record: EtcdRecord, place: String?, isFound: Bool) async throws {
@@ -89,8 +90,8 @@ import Values
       (record(nil, isFormed: false), false),
       (
         EtcdRecord(
+          .running,
           initialClusters: ["b": EtcdInitialCluster(members: ["b"], state: .new)],
-          isFormed: true,
           adoptedData: ["a": "/data"]
         ), false
       ),
@@ -103,13 +104,10 @@ import Values
 
   @Test("a reset of one host does not make the data of the others forgotten")
   func forgotten() {
-    var adopted = Self.record(nil)
-    adopted.forget(["b"], all: false)
+    let adopted = Self.record(nil).after(.reset(["b"], all: false))
     #expect(adopted.adoptedData(of: "a") == "/data")
-    adopted.forget(["a", "b"], all: true)
-    #expect(!adopted.isFormed)
-    var running = Self.record(.new)
-    running.forget(["a"], all: false)
+    #expect(!adopted.after(.reset(["a", "b"], all: true)).isFormed)
+    let running = Self.record(.new).after(.reset(["a"], all: false))
     #expect(!running.isFormed && running.initialClusters.isEmpty)
   }
 }

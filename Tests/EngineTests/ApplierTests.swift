@@ -83,7 +83,7 @@ import Values
           otherNodes: [],
           etcd: nil,
           steps: [cluster],
-          initialClusters: [:],
+          etcdRecord: EtcdRecord(),
           clients: clients,
           store: PKIStore(directory: state.pki)
         ),

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Components
 import Values
 
 /// An etcd cluster: its members, and how many writes it has acknowledged.
@@ -10,6 +11,8 @@ struct SimulatedEtcd: Equatable {
     var member: Int
     /// The last write that it has.
     var index: Int
+    /// Whether a peer has told the host that a restore has replaced the cluster.
+    var isMarkedReplaced = false
   }
 
   struct Member: Equatable {
@@ -29,8 +32,11 @@ struct SimulatedEtcd: Equatable {
     }
   }
 
-  /// The initial cluster of the members that founded it.
-  var founding: String
+  let id: String
+  /// The IDs of replaced clusters, which members store as keys.
+  var announced: Set<String> = []
+  /// The hosts that took part in the restore that made it, with the cluster that each had; else -1.
+  var tookOver: [String: Int] = [:]
   var members: [Member]
   private var lastID: Int
   /// Members that have data, or had it.
@@ -53,24 +59,25 @@ struct SimulatedEtcd: Equatable {
   var majority: Int { voters.count / 2 + 1 }
 
   /// The members of each cluster have IDs of their own, as with etcd's hashes of address and token.
-  init(founding: String, number: Int) {
+  init(founding: String, token: String, number: Int) {
     let base = number * 100
-    self.founding = founding
     members = founding.split(separator: ",").enumerated().map { index, pair in
       let parts = pair.split(separator: "=", maxSplits: 1).map(String.init)
       return Member(id: base + index + 1, name: parts[0], peerURL: parts[1], isLearner: false)
     }
+    id = EtcdIdentity.id(of: members.map(\.peerURL), token: token)
     lastID = base + members.count
   }
 
   /// Returns a cluster of one new member with the same data.
-  func restored(name: String, url: String, number: Int) -> Self {
-    var etcd = Self(founding: "\(name)=\(url)", number: number)
+  func restored(name: String, url: String, token: String, number: Int) -> Self {
+    var etcd = Self(founding: "\(name)=\(url)", token: token, number: number)
     etcd.started = [etcd.lastID]
     etcd.acknowledged = acknowledged
     etcd.objects = objects
     etcd.secrets = secrets
     etcd.marks = marks
+    etcd.announced = announced
     return etcd
   }
 

@@ -49,6 +49,7 @@ enum SimulatedRendering {
     let podSubnet: PerFamily<CIDR>?
     let binaries: [String: BinaryFile]
     let initialCluster: EtcdInitialCluster?
+    let identity: EtcdIdentity?
 
     init(_ context: HostContext) {
       var cluster = context.cluster
@@ -67,10 +68,12 @@ enum SimulatedRendering {
       podSubnet = context.podSubnets[context.host.name]
       binaries = context.binaries
       initialCluster = context.etcdInitialCluster
+      identity = context.etcdIdentity
     }
 
     static func == (left: Input, right: Input) -> Bool {
       left.paths == right.paths && left.initialCluster == right.initialCluster
+        && left.identity == right.identity
         && left.podSubnet == right.podSubnet && left.host == right.host && left.pki == right.pki
         && left.binaries == right.binaries && left.cluster == right.cluster
     }
@@ -79,6 +82,7 @@ enum SimulatedRendering {
       hasher.combine(host.nodeIP)
       hasher.combine(host.roles)
       hasher.combine(podSubnet)
+      hasher.combine(identity)
       hasher.combine(cluster.kubernetes.version)
       hasher.combine(paths.count)
       for host in cluster.hosts {

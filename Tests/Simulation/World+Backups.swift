@@ -12,12 +12,16 @@ import Values
 extension World {
   /// Where a host keeps its newest snapshot.
   static let snapshotPath = "\(EtcdSnapshots.folder)/etcd.db"
+  private static let identityScript = EtcdDisk.script()
 
   /// Runs a script that reads releases, or saves or restores etcd; all others only explain errors.
   func run(_ script: String, on name: String) throws -> ScriptResult {
     guard let host = hosts[name] else { return Self.result(true) }
     if script == EstablishedHost.installationScript {
       return ScriptResult(exitCode: 0, standardOutput: installation(on: host), standardError: "")
+    }
+    if script == Self.identityScript {
+      return ScriptResult(exitCode: 0, standardOutput: identity(on: host), standardError: "")
     }
     if script == EtcdRestore.hasData {
       return Self.result(host.disk.member != nil || host.disk.aside != nil)
@@ -34,15 +38,14 @@ extension World {
         setAside(on: name)
       case "restore_etcd":
         try count(name)
-        return Self.result(restore(words[2], name: words[3], url: words[4], on: name))
+        return Self.result(
+          restore(words[2], name: words[3], url: words[4], token: words[5], on: name)
+        )
       case EtcdSnapshots.script:
         try count(name)
         guard host.runs("etcd"), let data = host.disk.member else { return Self.result(false) }
         hosts[name]?.disk.snapshots[Self.snapshotPath] = snapshots.count
         snapshots.append(etcds[data.cluster])
-      case "systemctl" where words.starts(with: ["systemctl", "is-enabled", "etcd.service"]):
-        let answer = host.disk.startsEtcd ? "enabled\n" : "disabled\n"
-        return ScriptResult(exitCode: 0, standardOutput: answer, standardError: "")
       case "[" where words[1] == "-s": return Self.result(host.disk.snapshots[words[2]] != nil)
       default: continue
       }
@@ -58,7 +61,6 @@ extension World {
     stopsServices()
     hosts[name]?.services = [:]
     hosts[name]?.disk.startsEtcd = false
-    hosts[name]?.disk.resources[ResourceID(kind: File.kind, name: "/etc/etcd/founded")] = nil
     if let data = hosts[name]?.disk.member {
       hosts[name]?.disk.aside = data
       hosts[name]?.disk.member = nil
@@ -66,7 +68,13 @@ extension World {
   }
 
   /// Makes the first member of a new etcd cluster.
-  private func restore(_ snapshot: String, name: String, url: String, on host: String) -> Bool {
+  private func restore(
+    _ snapshot: String,
+    name: String,
+    url: String,
+    token: String,
+    on host: String
+  ) -> Bool {
     var etcd: SimulatedEtcd
     if snapshot.hasSuffix("/snap/db") {
       guard let data = hosts[host]?.disk.aside else { return false }
@@ -77,7 +85,10 @@ extension World {
       etcd = snapshots[number]
     }
     for index in etcds.indices { etcds[index].isReplaced = true }
-    etcds.append(etcd.restored(name: name, url: url, number: etcds.count))
+    etcds.append(etcd.restored(name: name, url: url, token: token, number: etcds.count))
+    for other in hosts.values where other.isUp && wantedMembers.contains(other.address) {
+      etcds[etcds.count - 1].tookOver[other.name] = other.disk.aside?.cluster ?? -1
+    }
     hosts[host]?.disk.member = SimulatedEtcd.Data(
       cluster: etcds.count - 1,
       member: etcds[etcds.count - 1].members[0].id,

@@ -105,6 +105,7 @@ extension World {
       etcds[cluster].acknowledged += 1
       for owner in owners {
         hosts[owner]?.disk.member?.index = etcds[cluster].acknowledged
+        if hosts[owner]?.servesEtcd == false { announce(on: owner, in: cluster) }
         hosts[owner]?.servesEtcd = true
       }
     }
@@ -114,21 +115,25 @@ extension World {
   func startEtcd(on name: String) -> Bool {
     guard let host = hosts[name] else { return false }
     if let data = host.disk.member {
+      guard passesGuard(data, on: host) else { return false }
+      checkNoSecondCluster(startingWith: data, on: host)
       // A removed member exits.
       return etcds[data.cluster].members.contains { $0.id == data.member }
     }
     let initial = host.flag("initial-cluster", of: "etcd") ?? ""
     let isNew = host.flag("initial-cluster-state", of: "etcd") == "new"
+    let token = host.flag("initial-cluster-token", of: "etcd") ?? ""
     let isGuarded = host.unit("etcd")?.isGuarded == true
     if isGuarded, host.file("/etc/etcd/founded") != nil { return false }
     let url = "https://\(host.address):2380"
     // etcd exits unless the initial cluster has its name with exactly its address.
     let own = initial.split(separator: ",").filter { $0.hasPrefix("\(name)=") }
     guard own == ["\(name)=\(url)"] else { return false }
+    let new = SimulatedEtcd(founding: initial, token: token, number: etcds.count)
     let cluster = etcds.indices.last { index in
       let etcd = etcds[index]
       guard !isNew else {
-        return etcd.founding == initial && etcd.members.contains { $0.peerURL == url }
+        return etcd.id == new.id && etcd.members.contains { $0.peerURL == url }
       }
       // Nobody can join a cluster that a restore has replaced on all its hosts.
       return etcd.members.contains { $0.peerURL == url && !etcd.started.contains($0.id) }
@@ -141,7 +146,7 @@ extension World {
     }
     // Its peers tell a founder that it was a member already.
     let isKnown = etcds.indices.contains { index in
-      etcds[index].founding == initial && etcds[index].members.contains { isAlive($0, of: index) }
+      etcds[index].id == new.id && etcds[index].members.contains { isAlive($0, of: index) }
     }
     guard isNew, !isKnown else { return false }
     for (index, etcd) in etcds.enumerated() where etcd.acknowledged > 0 && !etcd.isGone {
@@ -149,7 +154,7 @@ extension World {
       let kept = holders(of: index).filter { ids.contains($0.value.member) }.keys.sorted()
       if !kept.isEmpty { violate("an empty etcd started on \(name), but \(kept) have data") }
     }
-    etcds.append(SimulatedEtcd(founding: initial, number: etcds.count))
+    etcds.append(new)
     guard let member = etcds[etcds.count - 1].members.first(where: { $0.peerURL == url }) else {
       return false
     }

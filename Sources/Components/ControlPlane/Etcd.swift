@@ -46,7 +46,7 @@ package enum Etcd: Component {
     ]
     // All members get new certificates before the first of them restarts: after the old ones have
     // expired, members find each other only with new ones.
-    return (base + [authority] + keys).staged(.prepare)
+    return (base + [authority] + keys + EtcdGuard.resources(context)).staged(.prepare)
       + (AdoptedRemains.etcdData(context) + [
         program, .file(unit),
       ] + AdoptedRemains.pod(of: "etcd", context) + [
@@ -196,7 +196,7 @@ package enum Etcd: Component {
       .set("listen-peer-urls", peerURL),
       .set("initial-advertise-peer-urls", peerURL),
       .set("initial-cluster", initialCluster.members.joined(separator: ",")),
-      .set("initial-cluster-token", context.cluster.name),
+      .set("initial-cluster-token", initialCluster.token ?? context.cluster.name),
       .set("initial-cluster-state", initialCluster.state.rawValue),
       .set("cert-file", "\(Layout.etcdPKI)/server.crt"),
       .set("key-file", "\(Layout.etcdPKI)/server.key"),

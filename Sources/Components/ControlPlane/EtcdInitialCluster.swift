@@ -17,6 +17,8 @@ package struct EtcdInitialCluster: Sendable, Equatable, Codable {
   /// `NAME=PEER_URL` of all members at that time, including this one.
   package var members: [String]
   package var state: State
+  /// What makes the IDs differ from those of a former cluster; nil for the cluster's name.
+  package private(set) var token: String?
   /// Whether a restore has made the data of the first member, before etcd started there.
   package private(set) var isRestored: Bool?
 
@@ -26,8 +28,10 @@ package struct EtcdInitialCluster: Sendable, Equatable, Codable {
   }
 
   /// The initial cluster if `members` start together.
-  package static func founding(_ members: [HostSpec]) -> Self {
-    Self(members: members.map { "\($0.name)=\(Etcd.peerURL(of: $0))" }, state: .new)
+  package static func founding(_ members: [HostSpec], token: String? = nil) -> Self {
+    var cluster = Self(members: members.map { "\($0.name)=\(Etcd.peerURL(of: $0))" }, state: .new)
+    cluster.token = token
+    return cluster
   }
 
   /// The initial cluster of the member on `host` after a restore.

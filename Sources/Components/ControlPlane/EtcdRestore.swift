@@ -41,11 +41,11 @@ package enum EtcdRestore {
     _ snapshot: String,
     on host: HostSpec,
     of cluster: ClusterSpec,
-    stamp: String
+    token: String
   ) -> String {
     let words = [
       "restore_etcd", tool(of: cluster), snapshot, host.name,
-      Etcd.peerURL(of: host), "\(cluster.name)-\(stamp)",
+      Etcd.peerURL(of: host), token,
     ]
     return Shell.library(PackageResources.etcd_restore_sh) + "\n" + Shell.command(words) + "\n"
       + "status=$?\nrm -f \(upload)\nexit $status\n"

@@ -12,7 +12,7 @@ restore_etcd() {
     # The database of a member has no digest at its end.
     */snap/db) set -- --skip-hash-check ;;
   esac
-  # Nobody may take the restored data for what they know already.
+  # A higher revision makes the clients' caches and watches invalid.
   if "$tool" snapshot restore --help 2>&1 | grep -q -e --bump-revision; then
     set -- "$@" --bump-revision 1000000000 --mark-compacted
   fi

@@ -10,8 +10,6 @@ set_aside() {
     # After a reboot, it would begin without data.
     [ "$unit" != etcd ] || systemctl disable etcd.service 2>/dev/null || :
   done
-  # Otherwise etcd does not start without its former data.
-  rm -f /etc/etcd/founded || return 1
   [ -d /var/lib/etcd ] || return 0
   former=/var/lib/etcd/member
   # An interrupted run has moved the data already.

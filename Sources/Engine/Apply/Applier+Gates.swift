@@ -106,7 +106,7 @@ extension Applier {
   func diagnosed(_ failure: Failure, stage: Stage, hosts: [String]) async -> Failure {
     var failure = failure
     if stage <= .controlPlane, let advice = survey.controlPlane.etcd?.advice {
-      failure.remedy = advice
+      failure.recommend(advice)
     }
     var report: [String] = []
     for name in await gate.suspects(among: hosts, in: stage) {

@@ -15,8 +15,6 @@ package struct Applier: Sendable {
   let state: StateFolder
   package let journal: Journal
   package let events: EventSink
-  /// Records that etcd has data, which an interrupted run must not lose.
-  private let onFormed: @Sendable () throws -> Void
 
   package init(
     survey: Survey,
@@ -24,10 +22,8 @@ package struct Applier: Sendable {
     gate: Gate,
     state: StateFolder,
     journal: Journal,
-    events: @escaping EventSink,
-    onFormed: @escaping @Sendable () throws -> Void = {}
+    events: @escaping EventSink
   ) {
-    self.onFormed = onFormed
     self.survey = survey
     self.fleet = fleet
     self.gate = gate
@@ -61,10 +57,10 @@ package struct Applier: Sendable {
       await events(.stageBegan(stage.stage, hosts: changing, steps: steps))
       await journal.add("stage", stage: stage.stage.rawValue)
       if stage.stage == .workers { try await awaitChanged(before: stage) }
-      let etcd = stage.stage == .etcd ? etcdChange : nil
-      try await etcd?.begin(with: hosts, events)
+      let etcd = stage.stage == .etcd ? survey.controlPlane.etcd : nil
+      try await run(etcd?.firstSteps(changing: hosts))
       for batch in stage.batches {
-        try await etcd?.prepare(batch, events)
+        try await run(etcd?.steps(before: batch, in: .etcd))
         // The others may have been left broken by an earlier run that has already changed them.
         if stage.stage == .controlPlane, batch.contains(where: \.removesAPIServer) {
           try await pass(
@@ -79,12 +75,14 @@ package struct Applier: Sendable {
         let nodes = stage.stage == .workers ? try await readyNodes(restarting: batch) : []
         let drained = try await drain(batch)
         let pods = try await readyPods(restarting: batch)
-        if stage.stage == .controlPlane { try await etcdChange?.retire(batch, events) }
+        if stage.stage == .controlPlane {
+          try await run(survey.controlPlane.etcd?.steps(before: batch, in: .controlPlane))
+        }
         if stage.stage == .workers {
           try state.update { $0.add(changedWorkers: batch.map(\.host)) }
         }
         try await change(batch, in: stage.stage)
-        try await etcd?.promote(batch.map(\.host), events)
+        try await run(etcd?.steps(after: batch, in: .etcd))
         try await pass(stage.stage, hosts: part(of: batch, in: stage.stage))
         try await awaitReports(of: nodes)
         try await awaitProxies(on: batch.filter { $0.proxyAction == .restart }.map(\.host))
@@ -95,8 +93,7 @@ package struct Applier: Sendable {
       if stage.stage == .controlPlane {
         try await confirmCertificates(of: part(of: stage.hosts, in: .controlPlane))
       }
-      try await etcd?.end(events)
-      if etcd != nil { try onFormed() }
+      try await run(etcd?.lastSteps)
       let isServed = survey.plan.stages.contains { $0.stage == .controlPlane }
       // No earlier stage has checked the API servers.
       if stage.stage == .objects, !isServed {
@@ -137,14 +134,15 @@ package struct Applier: Sendable {
     return survey.cluster.hosts(with: role).map(\.name).filter(hosts.contains)
   }
 
-  private var etcdChange: EtcdChange? {
-    survey.controlPlane.etcd.map { EtcdChange(cluster: survey.cluster, members: $0, gate: gate) }
+  private func run(_ steps: [EtcdStep]?) async throws {
+    let change = EtcdChange(cluster: survey.cluster, gate: gate, state: state)
+    for step in steps ?? [] { try await change.run(step) }
   }
 
   /// The remedy for a member that cannot start, because it left etcd while its disk was away.
   private func remedy(for subject: String?, on host: String) -> String {
     guard subject == "unit:etcd.service" else { return "" }
-    if let advice = survey.controlPlane.etcd?.advice { return "; \(advice)" }
+    if let advice = survey.controlPlane.etcd?.advice { return "; \(advice.text)" }
     let start = "; if the log says that the member was removed, "
     let reset = "run `kubewright reset --host \(host)` first: it rejoins without data"
     if survey.cluster.hosts(with: .etcd).count > 1 { return start + reset }

@@ -27,7 +27,7 @@ package protocol ControlPlane: Sendable {
   /// The names of the nodes that have registered; nil if that is unknown.
   var nodes: Set<String>? { get }
   /// The changes to etcd's members; nil if EKS runs etcd, or without a survey.
-  var etcd: EtcdMembers? { get }
+  var etcd: EtcdPlan? { get }
   /// The release that the cluster runs; nil if that is unknown.
   var release: KubernetesVersion? { get }
   /// The clusters that this one becomes, one after the other; the last is that of the spec.

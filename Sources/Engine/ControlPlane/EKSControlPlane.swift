@@ -29,7 +29,7 @@ struct EKSControlPlane: ControlPlane {
   var podSubnets: [String: PerFamily<CIDR>] { [:] }
   var nodes: Set<String>? { nil }
   var otherNodes: [OtherNode] { [] }
-  var etcd: EtcdMembers? { nil }
+  var etcd: EtcdPlan? { nil }
   var release: KubernetesVersion? { nil }
   // Kubelets may skip minors, and EKS upgrades the rest.
   var steps: [ClusterSpec] { [cluster] }

@@ -13,11 +13,10 @@ struct OwnControlPlane: ControlPlane {
   let credentials: PKIOutcome
   let podSubnets: [String: PerFamily<CIDR>]
   let otherNodes: [OtherNode]
-  let etcd: EtcdMembers?
+  let etcd: EtcdPlan?
   var release: KubernetesVersion?
   let steps: [ClusterSpec]
-  /// etcd's initial cluster on each host, by host name.
-  let initialClusters: [String: EtcdInitialCluster]
+  let etcdRecord: EtcdRecord
   let clients: ClusterClients
   let store: any CredentialStore
   var hasExpired = false
@@ -43,7 +42,8 @@ struct OwnControlPlane: ControlPlane {
       podSubnets: podSubnets,
       shared: shared,
       binaries: binaries,
-      etcdInitialCluster: initialClusters[host.name],
+      etcdInitialCluster: etcdRecord.initialClusters[host.name],
+      etcdIdentity: etcdRecord.phase == .none ? nil : etcdRecord.identity,
       hasHiddenMember: hasHiddenMember,
       registryFiles: registryFiles
     )
@@ -88,7 +88,9 @@ extension Surveyor {
     let clients = clients(credentials)
     let running = try await runningCluster(facts, clients)
     let steps = try await steps(from: running, facts)
-    let etcd = try await at(steps[0]).etcdMembers(facts, clients)
+    let found = try await EtcdObserver(cluster: cluster, state: state, fleet: fleet)
+      .observe(facts, clients, events)
+    let etcd = try EtcdPlan(steps[0], found, forRestore: acceptsLostData)
     return OwnControlPlane(
       cluster: cluster,
       credentials: credentials,
@@ -97,7 +99,7 @@ extension Surveyor {
       etcd: etcd,
       release: running?.releases.values.min(),
       steps: steps,
-      initialClusters: etcd.record.initialClusters,
+      etcdRecord: etcd.record,
       clients: clients,
       store: inputs.credentials,
       hasExpired: try !inputs.credentials.expiredAuthorities(isReplaced: true).isEmpty,
@@ -116,7 +118,7 @@ extension Surveyor {
       otherNodes: try otherNodes(facts: facts),
       etcd: nil,
       steps: [cluster],
-      initialClusters: try state.etcd().initialClusters,
+      etcdRecord: try state.etcd(),
       clients: clients(credentials),
       store: inputs.credentials,
       hasHiddenMember: hasHiddenMember(facts)
@@ -172,7 +174,7 @@ extension Surveyor {
       otherNodes: try state.otherNodes(),
       etcd: nil,
       steps: [cluster],
-      initialClusters: [:],
+      etcdRecord: EtcdRecord(),
       clients: clients(credentials),
       store: inputs.credentials
     )

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Facts
+import Planner
 import Spec
 import Values
 
@@ -54,7 +55,7 @@ extension Surveyor {
     // A host that has lost the role in the spec keeps its member until `up` runs.
     var present = cluster
     for index in present.hosts.indices where leaving.contains(present.hosts[index].name) {
-      guard let facts = found[present.hosts[index].name], holdsData(facts) else { continue }
+      guard let facts = found[present.hosts[index].name], facts.holdsEtcdData else { continue }
       present.hosts[index].roles.insert(.etcd)
     }
     return cluster.isEKS

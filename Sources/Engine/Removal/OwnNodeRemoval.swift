@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Components
+import Planner
 import Spec
 import Values
 

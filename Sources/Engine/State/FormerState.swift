@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Components
 import FoundationEssentials
+import Planner
 import Platform
+import Values
 
 /// The migration from format 0, in which a folder had one JSON file for each kind of record.
 ///
@@ -40,7 +43,7 @@ struct FormerState {
     var record = StateRecord()
     record.podSubnets = try read("pod-subnets.json") ?? [:]
     record.otherNodes = try read("other-nodes.json") ?? []
-    record.etcd = try read("etcd-members.json") ?? EtcdRecord()
+    record.etcd = try (read("etcd-members.json") as FormerEtcd?)?.record ?? EtcdRecord()
     record.managedNodeLabels = try read("node-marks.json") ?? [:]
     record.hosts = try read("hosts.json") ?? []
     record.eks = try read("eks.json")
@@ -61,5 +64,27 @@ struct FormerState {
 
   private func read<Value: Decodable>(_ name: String) throws -> Value? {
     try JSONRecord.read("\(path)/\(name)")
+  }
+}
+
+/// The content of etcd-members.json. The next run reads the cluster ID from the hosts.
+private struct FormerEtcd: Decodable {
+  var entrances: [String: EtcdInitialCluster]
+  var isFormed: Bool
+  var adoptedData: [String: String]?
+  var learners: [String]?
+  var release: KubernetesVersion?
+
+  var record: EtcdRecord {
+    let phase: EtcdPhase =
+      switch (isFormed, entrances.isEmpty) {
+      case (false, true): .none
+      case (false, false): .founding
+      case (true, true): .adopted
+      case (true, false): .running
+      }
+    var record = EtcdRecord(phase, initialClusters: entrances, adoptedData: adoptedData)
+    (record.learners, record.release) = (learners, release)
+    return record
   }
 }

@@ -3,6 +3,7 @@
 package import Components
 package import Facts
 import FoundationEssentials
+package import Planner
 package import Platform
 package import Values
 

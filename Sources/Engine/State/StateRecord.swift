@@ -2,6 +2,7 @@
 
 package import Components
 import FoundationEssentials
+package import Planner
 package import Values
 
 /// Everything but the keys that Kubewright must remember of a cluster: the content of `state.json`.

@@ -68,7 +68,9 @@ extension Surveyor {
   ///
   /// One that loses another role may have the only copy of etcd's data.
   private func isOnlyWorker(_ probe: ProbeResult) throws -> Bool {
-    guard probe.facts.manifestCluster == cluster.name, !holdsData(probe.facts) else { return false }
+    guard probe.facts.manifestCluster == cluster.name, !probe.facts.holdsEtcdData else {
+      return false
+    }
     let server = ResourceID(kind: Resources.Unit.kind, name: "\(APIServer.name).service")
     return try !Manifest.parse(probe.manifest).entries.contains { $0.id == server }
   }
@@ -112,7 +114,7 @@ extension Surveyor {
       if record.adoptedData(of: member.spec.name) != found { facts.etcdData = nil }
       return
     }
-    guard facts.foreign.isEmpty, !holdsData(facts),
+    guard facts.foreign.isEmpty, !facts.holdsEtcdData,
       let folder = record.adoptedData(of: member.spec.name)
     else { return }
     // A switch may have it on flash already, and have lost the link to it.

@@ -192,7 +192,9 @@ extension Surveyor {
   ) async throws {
     let hosts = facts.filter { $0.value.manifestCluster == cluster.name }
     // Before etcd has data, no API server has run, and any spec will do.
-    guard hosts.values.contains(where: { $0.paths.contains(Self.data) }) else { return }
+    guard hosts.values.contains(where: { $0.paths.contains("/var/lib/etcd/member") }) else {
+      return
+    }
     let installed = try await installations(on: Array(hosts.keys))
     running.add(installed, of: cluster)
     guard installed.values.allSatisfy({ $0.apiServer == nil }) else { return }

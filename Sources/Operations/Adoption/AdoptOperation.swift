@@ -3,6 +3,7 @@
 package import Engine
 import Facts
 import PKI
+import Planner
 package import Spec
 import Transport
 import Values
@@ -72,7 +73,7 @@ package struct AdoptOperation: Sendable {
       encryptionKeys: cluster.encryption.keys
     )
     // No later run may start an empty etcd instead.
-    try state.record(etcd: EtcdRecord(isFormed: true, adoptedData: cluster.etcdData(spec)))
+    try state.record(etcd: EtcdRecord().after(.adopt(folders: cluster.etcdData(spec))))
     try state.record(podSubnets: cluster.podSubnets(spec))
     for note in cluster.losses(spec) { await events(.note("warning: after `up`, \(note)")) }
     if let endpoint = spec.controlPlane.endpoint, !cluster.answersHealthChecks,

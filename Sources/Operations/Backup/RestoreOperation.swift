@@ -54,14 +54,22 @@ package struct RestoreOperation: Sendable {
   private func restore() async throws -> [Check] {
     try await prepareState()
     let first = try firstMember()
-    try await requireTool(on: first, try await requireOwnHosts())
+    let facts = try await requireOwnHosts()
+    try await requireTool(on: first, facts)
     try await requireSnapshot(on: first)
     // The data names hosts of the past, which may run the original cluster.
     try session.state.record(knownHosts: cluster.hosts.compactMap(KnownHost.init))
+    let former = try await clusters(facts)
+    // Each restore makes a cluster with another ID, also within one second.
+    let token = "\(cluster.name)-\(stamp)-\(former.count)"
     try await setAside()
+    let record = try session.state.etcd()
+    try session.state.record(
+      etcd: record.after(.restore(seed: first, token: token, replacing: former))
+    )
     try await prepareHosts()
     await session.events(.phase("restore etcd on \(first.name)"))
-    try await restore(on: first)
+    try await restore(on: first, token: token)
     var restored = session
     restored.surveyor.keepsObjects = true
     let settled = restored
@@ -183,6 +191,15 @@ package struct RestoreOperation: Sendable {
     )
   }
 
+  /// The IDs of all etcd clusters that the record or the hosts know of.
+  private func clusters(_ facts: [String: HostFacts]) async throws -> [String] {
+    let observer = EtcdObserver(cluster: cluster, state: session.state, fleet: session.fleet)
+    return EtcdClusters(
+      try await observer.disks(facts),
+      recorded: try session.state.etcd().identity
+    ).all
+  }
+
   /// Stops the cluster, and moves etcd's old data out of the way.
   private func setAside() async throws {
     await session.events(.phase("stop the cluster"))
@@ -203,7 +220,7 @@ package struct RestoreOperation: Sendable {
     try await apply(session).prepare(try await surveyor.survey())
   }
 
-  private func restore(on host: HostSpec) async throws {
+  private func restore(on host: HostSpec, token: String) async throws {
     guard let member = session.fleet[host.name] else { return }
     let snapshot: String
     switch source {
@@ -223,10 +240,9 @@ package struct RestoreOperation: Sendable {
       )
     }
     try await run(
-      EtcdRestore.restore(snapshot, on: host, of: cluster, stamp: stamp),
+      EtcdRestore.restore(snapshot, on: host, of: cluster, token: token),
       on: member
     )
-    try session.state.record(etcd: .restored(on: host))
   }
 
   private func run(_ script: String, on member: Fleet.Member) async throws {

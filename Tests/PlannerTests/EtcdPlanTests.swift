@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import ClusterAPI
 import Components
-import Planner
 import Spec
 import Testing
 import Values
 
-@testable import Engine
+@testable import Planner
 
 /// Which members join and leave etcd, and when Kubewright refuses to change them.
-@Suite struct EtcdMembersTests {
+@Suite struct EtcdPlanTests {
   struct Case: Sendable, CustomTestStringConvertible {
     let name: String
     var hosts = ["a", "b", "c"]
@@ -202,7 +200,7 @@ import Values
       name: "one lost its data, one is stopped",
       withData: "ab",
       healthy: "",
-      refusal: "lost its majority"
+      refusal: "lost its quorum"
     ),
     Case(
       name: "the database is full when a host joins",
@@ -268,20 +266,31 @@ import Values
     )
   }
 
-  private static func member(_ letter: Character) -> EtcdAPI.Member {
+  private static func member(_ letter: Character) -> EtcdMember {
     let name = letter == "-" ? "c" : letter.lowercased()
-    return EtcdAPI.Member(
-      id: "id-\(name)",
+    return EtcdMember(
+      id: "\(name.utf8.first ?? 0)",
       name: letter == "-" ? "" : name,
       peerURLs: [Etcd.peerURL(of: host(name))],
       isLearner: letter.isUppercase
     )
   }
 
+  private static func observation(_ withData: String, _ members: String) -> EtcdObservation {
+    var found = EtcdObservation()
+    for name in withData.map(String.init) {
+      found.hasData[name] = true
+      found.disks[name] = EtcdDisk(cluster: "1", member: name.utf8.first.map(UInt64.init))
+    }
+    found.members = members.map(member)
+    found.healthy = Set(found.hasData.keys)
+    return found
+  }
+
   private static func members(
     of example: Case,
     record: EtcdRecord = EtcdRecord()
-  ) throws -> EtcdMembers {
+  ) throws -> EtcdPlan {
     func names(_ text: String) -> Set<String> { Set(text.map(String.init)) }
     var record = record
     for host in names(example.recorded) {
@@ -293,26 +302,22 @@ import Values
       former.roles = [.worker]
       cluster.hosts.append(former)
     }
-    var found = EtcdMembers.CurrentState(
-      withData: names(example.withData),
-      withoutRole: example.withoutRole.map(String.init),
-      isInstalled: example.isInstalled,
-      members: example.members?.map(member),
-      healthy: names(example.healthy),
-      record: EtcdRecord(
-        initialClusters: record.initialClusters,
-        isFormed: example.isFormed,
-        adoptedData: example.adopted.map { ["a": $0] }
-      )
+    var found = observation(example.withData + example.withoutRole, example.members ?? "")
+    found.isInstalled = example.isInstalled
+    found.healthy = names(example.healthy)
+    found.record = EtcdRecord(
+      !example.isFormed ? .founding : record.initialClusters.isEmpty ? .adopted : .running,
+      initialClusters: record.initialClusters,
+      adoptedData: example.adopted.map { ["a": $0] }
     )
     found.isFull = example.isFull
     found.moved = names(example.moved)
-    found.members = found.members?.map { member in
+    found.members = found.members.map { member in
       var member = member
       if found.moved.contains(member.name) { member.peerURLs = ["https://0.0.0.1:2380"] }
       return member
     }
-    return try EtcdMembers(cluster, found)
+    return try EtcdPlan(cluster, found)
   }
 
   @Test("members follow the spec", arguments: cases)
@@ -362,14 +367,8 @@ import Values
     var renamed = Self.host("a")
     (renamed.name, renamed.roles) = ("x", [.worker])
     cluster.hosts.append(renamed)
-    let found = EtcdMembers.CurrentState(
-      withData: ["b"],
-      withoutRole: ["x"],
-      isInstalled: true,
-      members: "ab".map(Self.member),
-      healthy: ["x", "b"]
-    )
-    let members = try EtcdMembers(cluster, found)
+    let found = Self.observation("bx", "ab")
+    let members = try EtcdPlan(cluster, found)
     #expect(members.retiring.map(\.name) == ["x"] && members.unhealthy.isEmpty)
   }
 
@@ -377,9 +376,10 @@ import Values
   func sameName(formerAnswers: Bool) throws {
     var list = "abc".map(Self.member)
     list[2].peerURLs = ["https://former:2380"]
-    var found = EtcdMembers.CurrentState(withData: ["a", "b"], members: list, healthy: ["a", "b"])
+    var found = Self.observation("ab", "")
+    found.members = list
     found.connected = Set(list.prefix(formerAnswers ? 3 : 2).map(\.id))
-    let initial = try EtcdMembers(Self.cluster(["a", "b", "c"]), found).record.initialClusters["c"]
+    let initial = try EtcdPlan(Self.cluster(["a", "b", "c"]), found).record.initialClusters["c"]
     let own = initial?.members.filter { $0.hasPrefix("c=") }
     #expect(initial?.state == .existing && own == ["c=\(Etcd.peerURL(of: Self.host("c")))"])
     #expect(initial?.members.count == (formerAnswers ? 4 : 3))
@@ -439,32 +439,5 @@ import Values
     try members.requireStart(in: plan(["c"]))
     let failure = #expect(throws: Failure.self) { try members.requireStart(in: plan(["a"])) }
     #expect(failure?.remedy?.contains("reset --host c") == true)
-  }
-
-  @Test func membersAndNodesAreRemovedOnlyIfTheClusterContinues() {
-    let cluster = ClusterSpec(
-      name: "test",
-      kubernetes: KubernetesSpec(version: KubernetesVersion(1, 20, 2)),
-      controlPlane: ControlPlaneSpec(endpoint: Endpoint(host: "127.0.0.1")),
-      hosts: ["a", "b", "c"].map {
-        var host = Self.host($0)
-        host.roles = $0 == "c" ? [.worker] : [.etcd, .controlPlane, .worker]
-        return host
-      }
-    )
-    func removal(_ leaving: String, isFormed: Bool = true) -> OwnNodeRemoval {
-      OwnNodeRemoval(
-        cluster,
-        leaving: leaving.map(String.init),
-        record: EtcdRecord(isFormed: isFormed),
-        clients: .failure(Failure(.state, "not needed")),
-        drain: nil
-      )
-    }
-    #expect(removal("a").members.map(\.name) == ["a"] && removal("a").nodes == ["a"])
-    #expect(removal("c").members.isEmpty && removal("c").nodes == ["c"])
-    #expect(removal("ab").members.isEmpty && removal("ab").loss != nil)
-    #expect(removal("abc").nodes.isEmpty && removal("abc").loss != nil)
-    #expect(removal("a", isFormed: false).members.isEmpty && removal("a").loss == nil)
   }
 }

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+package import Components
+package import Facts
+package import Planner
+package import Spec
+import Values
+
+/// Reads whose data the hosts have, and what etcd's members say.
+package struct EtcdObserver: Sendable {
+  private let cluster: ClusterSpec
+  private let state: StateFolder
+  private let fleet: Fleet
+
+  package init(cluster: ClusterSpec, state: StateFolder, fleet: Fleet) {
+    (self.cluster, self.state, self.fleet) = (cluster, state, fleet)
+  }
+
+  /// Asks only members of the current cluster.
+  package func observe(
+    _ facts: [String: HostFacts],
+    _ clients: ClusterClients,
+    _ events: EventSink
+  ) async throws -> EtcdObservation {
+    var found = EtcdObservation()
+    found.record = try state.etcd()
+    found.isInstalled = facts.values.contains { $0.manifestCluster == cluster.name }
+    let known = try state.knownHosts()
+    for host in cluster.hosts {
+      guard let facts = facts[host.name] else { continue }
+      // A new worker may have somebody else's data.
+      if host.roles.contains(.etcd) || facts.manifestCluster == cluster.name || !facts.holdsEtcdData
+      {
+        found.hasData[host.name] = facts.holdsEtcdData
+      }
+      if known.contains(where: { $0.name == host.name && $0.nodeIP != host.nodeIP }) {
+        found.moved.insert(host.name)
+      }
+    }
+    guard found.hasData.values.contains(true) else { return found }
+    await events(.phase("etcd members"))
+    found.disks = try await disks(facts.filter { found.hasData[$0.key] != nil })
+    let wanted = cluster.hosts(with: .etcd).map(Etcd.peerURL)
+    let answers = try await fleet.each(of: found.holders.sorted()) { member in
+      try await clients.withEtcd(of: member.spec.name) { etcd in
+        let members = try await etcd.members()
+        let areWanted = members.allSatisfy { $0.peerURLs.contains(where: wanted.contains) }
+        return (
+          members, try await etcd.health(), try? await etcd.status(),
+          areWanted ? nil : try await etcd.connectedMembers()
+        )
+      }
+    }
+    for host in cluster.hosts.map(\.name) {
+      guard case .success(let (members, isHealthy, status, connected)) = answers[host] else {
+        continue
+      }
+      if status?.isLeader == true { found.leader = host }
+      if status?.isFull == true { found.isFull = true }
+      if isHealthy { found.healthy.insert(host) }
+      // The list of an unhealthy member may be outdated.
+      guard found.members.isEmpty || isHealthy else { continue }
+      found.connected = isHealthy ? connected ?? found.connected : nil
+      found.members = members.map {
+        EtcdMember(id: $0.id, name: $0.name, peerURLs: $0.peerURLs, isLearner: $0.isLearner)
+      }
+    }
+    return found
+  }
+
+  /// Reads the identity on those of these hosts that have data or the role.
+  /// - Throws: `Failures` if one does not answer.
+  package func disks(_ facts: [String: HostFacts]) async throws -> [String: EtcdDisk] {
+    let members = cluster.hosts(with: .etcd).map(\.name)
+    let hosts = facts.filter { $1.holdsEtcdData || members.contains($0) }.keys.sorted()
+    return try await fleet.all(of: hosts) {
+      try await Self.disk(of: $0, facts[$0.spec.name]?.etcdData)
+    }
+  }
+
+  /// Says which members' hosts have the data of another cluster, as far as they answer.
+  package func strays() async throws -> [String: String] {
+    let disks = try await fleet.each(of: cluster.hosts(with: .etcd).map(\.name)) {
+      try await Self.disk(of: $0, nil)
+    }.compactMapValues { try? $0.get() }
+    return EtcdClusters(disks, recorded: try state.etcd().identity).problems
+  }
+
+  private static func disk(of member: Fleet.Member, _ folder: String?) async throws -> EtcdDisk {
+    EtcdDisk(
+      try await member.run(
+        EtcdDisk.script(folder: folder),
+        or: "cannot read etcd's cluster ID",
+        remedy: "run the same command again"
+      )
+    )
+  }
+}

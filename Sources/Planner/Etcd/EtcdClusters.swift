@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Components
+
+/// Which etcd cluster is the current one, and which hosts have the data of another.
+///
+/// The hosts decide, because the record of an operator may be stale. A cluster that the record or
+/// any host knows to be replaced is never the current one.
+package struct EtcdClusters: Sendable {
+  package let identity: EtcdIdentity
+  /// The cluster of each host that has other data than the current one.
+  package let strays: [String: String]
+  /// The hosts with data of the current cluster.
+  let holders: [String]
+  /// Whether nothing tells which of two clusters is the newer one.
+  let isGuess: Bool
+
+  package init(_ disks: [String: EtcdDisk], recorded: EtcdIdentity) {
+    let disks = disks.sorted { $0.key < $1.key }
+    let replaced = Set(recorded.replaced + disks.flatMap(\.value.expected.replaced))
+    func current(_ ids: [String?]) -> String? {
+      ids.compactMap(\.self).first { !replaced.contains($0) }
+    }
+    // A host without data may have missed an interrupted first run.
+    let claims = disks.map(\.value).filter { $0.cluster != nil }
+      .compactMap { current([$0.expected.id, $0.cluster]) }
+    let id =
+      claims.first { $0 == recorded.id } ?? claims.first
+      ?? current([recorded.id] + disks.map(\.value.expected.id))
+    identity = EtcdIdentity(id: id, replaced: replaced)
+    isGuess = Set(claims).count > 1
+    let data = Dictionary(uniqueKeysWithValues: disks).compactMapValues(\.cluster)
+    strays = data.filter { $0.value != id }
+    holders = data.filter { $0.value == id }.keys.sorted()
+  }
+
+  /// Every cluster that a restore on these hosts replaces.
+  package var all: [String] {
+    Set(identity.replaced + strays.values + [identity.id].compactMap(\.self)).sorted()
+  }
+
+  /// Says of each stray which cluster it is in: `in another cluster, ID, …`.
+  package var problems: [String: String] {
+    let current = holders.isEmpty ? "" : " than \(holders.joined(separator: ", "))"
+    return strays.mapValues { id in
+      "in another etcd cluster\(current): its data has the ID \(id)"
+        + (identity.id.map { ", not \($0)" } ?? "")
+        + (identity.replaced.contains(id) ? ", and has been replaced" : "")
+    }
+  }
+}

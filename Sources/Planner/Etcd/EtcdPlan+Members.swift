@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Spec
+import Values
+
+extension EtcdPlan {
+  /// Compares the member list with the hosts, by peer URL; `holders` have data.
+  mutating func compare(_ holders: [HostSpec], _ found: EtcdObservation) throws {
+    // Its members are not healthy then, which looks like a lost quorum.
+    guard !found.isFull else { throw EtcdRefusal.full }
+    var members = sortOut(holders, found)
+    for host in hosts {
+      switch (members.first { $0.isOn(host) }, holders.contains(host)) {
+      case (let member?, true):
+        if member.isLearner { learners.append(host.name) }
+      case (let member?, false) where member.name.isEmpty:
+        unstarted.append(host.name)
+      case (let member?, false):
+        joining.append(host.name)
+        leaving.append(Removal(id: member.id, name: member.name, reason: .lostData))
+        members.removeAll { $0.id == member.id }
+      case (nil, false):
+        joining.append(host.name)
+      case (nil, true):
+        // A member on another host has newer data, also if that host is losing the role.
+        let isStale = holders.contains { holder in found.members.contains { $0.isOn(holder) } }
+        throw EtcdRefusal.notMember(host.name, found.members, isStale: isStale)
+      }
+    }
+    // etcd allows one learner at a time, so members that were added already start first.
+    joining = unstarted + joining
+    recordJoining(members, found)
+    present = hosts.map(\.name).filter { !joining.contains($0) } + retiring.map(\.name)
+    unhealthy = present.filter { !found.healthy.contains($0) && !learners.contains($0) }
+    try requireQuorum(found)
+  }
+
+  /// Finds the members that are at no address of the spec's; returns the list that new ones meet.
+  private mutating func sortOut(_ holders: [HostSpec], _ found: EtcdObservation) -> [EtcdMember] {
+    var members: [EtcdMember] = []
+    for var member in found.members {
+      if hosts.contains(where: member.isOn) {
+        members.append(member)
+      } else if let host = holders.first(where: { found.hasMoved(member, to: $0) }) {
+        moved[host.name] = member.id
+        member.peerURLs = [Etcd.peerURL(of: host)]
+        members.append(member)
+      } else {
+        let former = holders.first(where: member.isOn)
+        let isEmpty = cluster.hosts.contains { member.isOn($0) && found.hasData[$0.name] != nil }
+        var removal = Removal(id: member.id, name: member.name, reason: .unwanted)
+        // A learner has no vote, and keeps others from joining.
+        if member.isLearner || isEmpty && former == nil {
+          removal.reason = .lostData
+        } else if found.connected?.contains(member.id) == false,
+          !found.healthy.contains(former?.name ?? "")
+        {
+          removal.reason = .silent
+        }
+        if removal.reason == .unwanted, let former {
+          // The host may have got another name in the same edit.
+          removal.name = former.name
+          retiring.append(removal)
+          members.append(member)
+        } else {
+          leaving.append(removal)
+          if !leavesFirst(removal) { members.append(member) }
+        }
+      }
+    }
+    return members
+  }
+
+  /// Whether a member leaves before others join: etcd accepts none while one does not answer, and
+  /// without learners, a new member counts for quorum before it runs.
+  func leavesFirst(_ member: Removal) -> Bool {
+    member.reason != .unwanted || !Etcd.hasLearners(cluster)
+  }
+
+  private mutating func recordJoining(_ members: [EtcdMember], _ found: EtcdObservation) {
+    var urls = members.filter { !$0.name.isEmpty }.flatMap { member in
+      // A host may have the name of a member that leaves later. etcd would take both for one member;
+      // it compares only their addresses with its list. Source: ValidateClusterAndAssignIDs of etcd.
+      let name = joining.contains(member.name) ? "\(member.name)_former" : member.name
+      return member.peerURLs.map { "\(name)=\($0)" }
+    }
+    for host in joining.compactMap({ name in hosts.first { $0.name == name } }) {
+      urls.append("\(host.name)=\(Etcd.peerURL(of: host))")
+      record.initialClusters[host.name] = EtcdInitialCluster(members: urls, state: .existing)
+    }
+    // If this run is interrupted, these may be needed for quorum.
+    for member in leaving + retiring where !member.hasLostData && !joining.contains(member.name) {
+      record.initialClusters[member.name] = found.record.initialClusters[member.name]
+    }
+    record.learners = (joining + learners).isEmpty ? nil : joining + learners
+  }
+
+  /// Checks that etcd can change its members.
+  ///
+  /// Members that were added earlier may start without quorum, and may restore it. Members outside
+  /// the spec count as alive: etcd itself refuses to remove a member that its quorum needs.
+  private func requireQuorum(_ found: EtcdObservation) throws {
+    guard !(leaving + retiring).isEmpty || !learners.isEmpty || joining != unstarted else { return }
+    let voters = found.members.filter { !$0.isLearner }.map(\.id)
+    let dead = unhealthy.count + leaving.count { $0.reason != .unwanted && voters.contains($0.id) }
+    let healthy = present.filter(found.healthy.contains)
+    guard healthy.isEmpty || !Quorum(of: voters.count).isReached(by: voters.count - dead) else {
+      return
+    }
+    throw EtcdRefusal.noQuorum(dead: dead, of: voters.count, healthy: healthy)
+  }
+}
+
+extension EtcdObservation {
+  /// Whether `host` has the data of `member`, which the list has at another address.
+  ///
+  /// A learner cannot move: etcd would take it for a voting member, and never promote it. Source:
+  /// issue 21694 of etcd.
+  fileprivate func hasMoved(_ member: EtcdMember, to host: HostSpec) -> Bool {
+    host.roles.contains(.etcd) && !member.isLearner && !members.contains { $0.isOn(host) }
+      && disks[host.name]?.member.map(String.init) == member.id
+  }
+}

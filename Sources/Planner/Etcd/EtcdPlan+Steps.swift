@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Components
+import Resources
+import Spec
+package import Values
+
+extension EtcdPlan {
+  /// Promotes learners and removes dead members, before any of `hosts` changes in etcd's stage.
+  package func firstSteps(changing hosts: [String]) -> [EtcdStep] {
+    moves + promotions(learners.filter { !hosts.contains($0) })
+      + removals(leaving.filter(leavesFirst))
+  }
+
+  package func steps(before batch: [HostPlan], in stage: Stage) -> [EtcdStep] {
+    let names = hosts.map(\.name)
+    if stage == .controlPlane {
+      // The members of hosts that lose the role leave right before etcd stops there.
+      let ending = batch.filter {
+        $0.changes.contains { $0.action == .remove && $0.id.name == "etcd.service" }
+      }
+      return retiring.filter { ending.map(\.host).contains($0.name) }.map { member in
+        let others = (names + retiring.map(\.name)).filter { $0 != member.name }
+        return EtcdStep(.retire(member: member.id), [member.name], asking: others)
+      }
+    }
+    guard stage == .etcd else { return [] }
+    let new = batch.map(\.host).filter { joining.contains($0) && !unstarted.contains($0) }
+    var steps = moves + new.map { EtcdStep(.add, [$0], asking: present) }
+    // Learners do not count for quorum.
+    let stopping = batch.filter { plan in
+      !(joining + learners).contains(plan.host)
+        && plan.changes.contains {
+          $0.id.kind == Unit.kind && $0.action != .start || $0.id.kind == StaticPod.kind
+        }
+    }.map(\.host)
+    let voters = names.filter { !postponed.contains($0) }
+    if Quorum(of: voters.count).survivesOne, voters.contains(where: stopping.contains) {
+      steps.append(EtcdStep(.awaitQuorum, stopping, asking: voters))
+    }
+    let upgraded = batch.filter { $0.changes.contains { $0.id.kind == Binary.kind } }.map(\.host)
+    steps += stopping.filter(upgraded.contains).map { EtcdStep(.checkpoint, [$0]) }
+    return steps
+  }
+
+  package func steps(after batch: [HostPlan], in stage: Stage) -> [EtcdStep] {
+    stage == .etcd ? promotions(batch.map(\.host).filter((joining + learners).contains)) : []
+  }
+
+  /// Ends etcd's stage. Members outside the spec may be alive, and quorum may need them until now.
+  package var lastSteps: [EtcdStep] {
+    moves + removals(leaving.filter { !leavesFirst($0) })
+      + (record.phase == .running ? [] : [EtcdStep(.record)])
+  }
+
+  /// Members with new addresses cannot find each other, so each restart may bring the quorum for it.
+  private var moves: [EtcdStep] {
+    moved.sorted { $0.key < $1.key }.map { EtcdStep(.move(member: $1), [$0], asking: present) }
+  }
+
+  private func promotions(_ hosts: [String]) -> [EtcdStep] {
+    hosts.map { EtcdStep(.promote, [$0], asking: present) }
+  }
+
+  private func removals(_ members: [Removal]) -> [EtcdStep] {
+    members.map { EtcdStep(.remove(member: $0.id), [$0.name], asking: present) }
+  }
+
+  /// What to do if a member does not start, because the host of another one has lost the role.
+  package var advice: Remedy? {
+    missing.isEmpty ? nil : "if these hosts had members: \(EtcdRefusal.returning(missing))"
+  }
+
+  /// Checks that the plan starts etcd on every host that joins, and repairs it for those that wait.
+  /// - Throws: `Failure` (`state`).
+  package func requireStart(in plan: ClusterPlan) throws {
+    let repaired = plan.stages.filter { $0.stage <= .etcd }.flatMap(\.hosts).map(\.host)
+    if let host = postponed.first, Set(repaired).isSubset(of: postponed) {
+      throw EtcdRefusal.cannotJoin(host)
+    }
+    let started = plan.stages.filter { $0.stage == .etcd }.flatMap(\.hosts).map(\.host)
+    for host in joining where !started.contains(host) { throw EtcdRefusal.runsWithoutData(host) }
+  }
+
+  /// The changes as lines of a plan.
+  package var changes: [ObjectChange] {
+    func lines(_ action: Change.Action, _ names: [String], _ summary: String, _ why: String)
+      -> [ObjectChange]
+    {
+      names.map { .init(action: action, name: "etcd-member/\($0)", summary: summary, reason: why) }
+    }
+    let gone = leaving.map { member in
+      let summary =
+        member.hasLostData
+        ? "its data is gone"
+        : "not a host of the spec with the role etcd"
+          + (member.reason == .silent ? ", and does not answer" : "")
+      return lines(.remove, [member.name], summary, "A dead or unwanted member counts for quorum.")
+    }
+    let others = [
+      lines(.create, joining, "joins the existing members", "Each host with the role etcd does."),
+      lines(.create, postponed, "joins when the others work again", "This run repairs them first."),
+      lines(.update, learners, "becomes a voting member", "A learner does not count for quorum."),
+      lines(
+        .update,
+        moved.keys.sorted(),
+        "gets the new address of its host",
+        "Others connect there."
+      ),
+      lines(
+        .remove,
+        retiring.map(\.name),
+        "leaves after the others have its data",
+        "Its host has lost the role."
+      ),
+    ]
+    return (gone + others).flatMap(\.self)
+  }
+}

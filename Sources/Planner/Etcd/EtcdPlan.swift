@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+package import Spec
+import Values
+
+/// How etcd gets from what a run has observed to the spec's hosts with the role etcd.
+package struct EtcdPlan: Sendable {
+  /// A member to remove.
+  package struct Removal: Sendable, Equatable {
+    package enum Reason: Sendable {
+      /// Its data is gone, or it never had a vote.
+      case lostData
+      /// Its host is not in the spec with the role, and the others have no connection to it.
+      case silent
+      /// Its host is not in the spec with the role, and it may still run.
+      case unwanted
+    }
+
+    package var id: String
+    package var name: String
+    package var reason: Reason
+
+    package var hasLostData: Bool { reason == .lostData }
+  }
+
+  let cluster: ClusterSpec
+  /// What the state folder keeps before the first change.
+  package internal(set) var record: EtcdRecord
+  package internal(set) var leaving: [Removal] = []
+  /// Members on hosts that lose the role, which leave after the others have joined.
+  package internal(set) var retiring: [Removal] = []
+  /// Hosts that join, one after the other.
+  package internal(set) var joining: [String] = []
+  /// Those of `joining` that are in the member list already, but never started.
+  var unstarted: [String] = []
+  /// Hosts that have joined as learners, which do not vote yet.
+  package internal(set) var learners: [String] = []
+  /// The IDs of members whose hosts have new addresses, by host.
+  package internal(set) var moved: [String: String] = [:]
+  /// Hosts whose members can answer requests now.
+  package internal(set) var present: [String] = []
+  /// Those of `present` whose members are not healthy.
+  package internal(set) var unhealthy: [String] = []
+  package let leader: String?
+  /// Whether no member answers, so that only a later survey can compare them with the spec.
+  package private(set) var isUnknown = false
+  /// Hosts that cannot join before this run has repaired a member, because none answers.
+  package private(set) var postponed: [String] = []
+  /// Hosts without the role that may have members, if no member answers.
+  private(set) var missing: [String] = []
+
+  var hosts: [HostSpec] { cluster.hosts(with: .etcd) }
+
+  /// With `forRestore`, the data is set aside and the record names its successor.
+  /// - Throws: `Failure` (`state`) if there is no safe way.
+  package init(_ cluster: ClusterSpec, _ found: EtcdObservation, forRestore: Bool = false) throws {
+    (self.cluster, record, leader) = (cluster, found.record, found.leader)
+    guard !forRestore else { return }
+    try requireOneCluster(found)
+    let holders = cluster.hosts.filter { [all = found.holders] in all.contains($0.name) }
+    // They have left the spec, or are workers that this run leaves out.
+    let gone = record.initialClusters.keys.sorted().filter { name in
+      !hosts.contains { $0.name == name } && found.hasData[name] == nil
+    }
+    guard !holders.isEmpty else {
+      try found.requireNoData(gone: gone)
+      record = record.after(.found(hosts, name: cluster.name))
+      return
+    }
+    record = record.after(.identify(found.clusters.identity))
+    keepInitialClusters(of: found.members.isEmpty && record.isFormed ? gone : [], found)
+    if found.members.isEmpty {
+      try repair(holders, found)
+      missing = record.isFormed ? gone : []
+    } else {
+      record = record.after(.serve)
+      try compare(holders, found)
+    }
+  }
+
+  /// The record after a run that has come to its end, without the members that have left.
+  package func recordWhenDone(_ cluster: ClusterSpec) -> EtcdRecord {
+    var done = record.after(.serve)
+    done.release = cluster.kubernetes.version
+    guard !isUnknown else { return done }
+    done.learners = nil
+    done.initialClusters = done.initialClusters.filter { hosts.map(\.name).contains($0.key) }
+    return done
+  }
+
+  /// Keeps the flags of the spec's members as they are, and `others` on record.
+  private mutating func keepInitialClusters(of others: [String], _ found: EtcdObservation) {
+    record.initialClusters = record.initialClusters.filter { others.contains($0.key) }
+    for host in hosts {
+      record.initialClusters[host.name] =
+        found.record.initialClusters[host.name] ?? .founding(hosts)
+    }
+  }
+
+  /// Only a host that has lost the role may have replaced data: the run deletes it.
+  private func requireOneCluster(_ found: EtcdObservation) throws {
+    let clusters = found.clusters
+    let strays = clusters.strays.filter { host, id in
+      clusters.holders.isEmpty || !clusters.identity.replaced.contains(id)
+        || hosts.contains { $0.name == host }
+    }
+    guard !strays.isEmpty else { return }
+    let hasQuorum =
+      !found.healthy.isEmpty || Quorum(of: hosts.count).isReached(by: clusters.holders.count)
+    throw EtcdRefusal.twoClusters(clusters, strays: strays.keys.sorted(), hasQuorum: hasQuorum)
+  }
+
+  /// No member answers: the run starts those that have data, and the others wait.
+  private mutating func repair(_ holders: [HostSpec], _ found: EtcdObservation) throws {
+    let former = holders.filter { !$0.roles.contains(.etcd) }.map(\.name)
+    if let host = former.first { throw EtcdRefusal.cannotLeave(host, former) }
+    let names = holders.map(\.name)
+    // Members find each other if one with a vote keeps its address.
+    let voters = names.filter { record.learners?.contains($0) != true }
+    for group in [voters, names] where group.count > 1 && found.moved.isSuperset(of: group) {
+      throw EtcdRefusal.allMoved(group)
+    }
+    isUnknown = true
+    postponed = hosts.map(\.name).filter { !names.contains($0) }
+    guard !record.isFormed else { return }
+    // An interrupted run left founders. They need each other first, and not the new hosts.
+    var needed: [String] = []
+    for name in names {
+      guard let initial = found.record.initialClusters[name] else { continue }
+      let founders = initial.members.map { String($0.prefix { $0 != "=" }) }
+      let lost = founders.filter { !hosts.map(\.name).contains($0) }
+      let canStart = Quorum(of: founders.count).isReached(by: founders.count - lost.count)
+      guard canStart || initial.state == .existing else {
+        throw EtcdRefusal.lostFounders(lost, of: founders, on: name)
+      }
+      needed += founders
+    }
+    postponed.removeAll { needed.isEmpty || needed.contains($0) }
+  }
+}
+
+extension EtcdObservation {
+  /// Checks that an empty cluster would not replace an existing one.
+  fileprivate func requireNoData(gone: [String]) throws {
+    switch record.phase {
+    case .none, .founding: return
+    // All hosts are new machines. But a reload deletes all signs of an adopted cluster, too.
+    case .running where !isInstalled && gone.isEmpty && record.adoptedData == nil: return
+    case .running, .adopted: throw EtcdRefusal.noData(gone: gone, record)
+    case .restoring: throw EtcdRefusal.unfinishedRestore
+    }
+  }
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Components
+package import Spec
+package import Values
+
+/// Where etcd is in its life.
+package enum EtcdPhase: String, Sendable, Codable {
+  case none
+  /// The founders are chosen, and have not had quorum yet.
+  case founding
+  /// `adopt` has found data, and no run has looked at its members yet.
+  case adopted
+  case running
+  /// A restore has set the data aside, and the restored member has not served yet.
+  case restoring
+}
+
+/// What the state folder keeps about etcd; only `after` changes its phase and its identity.
+package struct EtcdRecord: Sendable, Equatable, Codable {
+  package private(set) var phase: EtcdPhase
+  package private(set) var identity = EtcdIdentity()
+  /// etcd's initial cluster on each host, by host name.
+  package var initialClusters: [String: EtcdInitialCluster]
+  /// The folders of data that `adopt` found outside of /var/lib/etcd, by host name.
+  package var adoptedData: [String: String]?
+  /// Hosts that an unfinished run was to add, and that may have no vote yet.
+  package var learners: [String]?
+  /// The release of Kubernetes that used the data at the end of the last run, if it is known.
+  package var release: KubernetesVersion?
+
+  package init(
+    _ phase: EtcdPhase = .none,
+    initialClusters: [String: EtcdInitialCluster] = [:],
+    adoptedData: [String: String]? = nil
+  ) {
+    self.phase = phase
+    self.initialClusters = initialClusters
+    self.adoptedData = adoptedData
+  }
+
+  /// Whether there is data that an empty cluster must not replace.
+  package var isFormed: Bool { phase != .none && phase != .founding }
+
+  package enum Event: Sendable {
+    /// These hosts begin an empty cluster for the Kubernetes cluster of this name.
+    case found([HostSpec], name: String)
+    case adopt(folders: [String: String]?)
+    /// A run has read which cluster the hosts have.
+    case identify(EtcdIdentity)
+    /// The members have had quorum.
+    case serve
+    /// All data is set aside, and `seed` is to begin a new cluster with a snapshot.
+    case restore(seed: HostSpec, token: String, replacing: [String])
+    /// These hosts have no data any more; with `all`, hosts that left the spec do not count either.
+    case reset([String], all: Bool)
+  }
+
+  package func after(_ event: Event) -> Self {
+    var next = self
+    switch event {
+    case .found(let hosts, let name):
+      let replaced = Set(
+        identity.replaced + [phase == .founding ? nil : identity.id].compactMap(\.self)
+      )
+      // With the same token, the same hosts would get the ID of the former cluster.
+      let token = replaced.isEmpty ? nil : "\(name)-\(Digest(of: replaced.sorted().joined()).short)"
+      let id = EtcdIdentity.id(of: hosts.map(Etcd.peerURL), token: token ?? name)
+      next = Self(.founding)
+      next.identity = EtcdIdentity(id: id, replaced: replaced)
+      for host in hosts { next.initialClusters[host.name] = .founding(hosts, token: token) }
+    case .adopt(let folders):
+      next = Self(.adopted, adoptedData: folders)
+    case .identify(let found):
+      next.identity = found
+      next.phase = [.none: .founding, .adopted: .running][phase] ?? phase
+    case .serve:
+      next.phase = .running
+    case .restore(let seed, let token, let former):
+      let id = EtcdIdentity.id(of: [Etcd.peerURL(of: seed)], token: token)
+      next = Self(.restoring, initialClusters: [seed.name: .restored(on: seed)])
+      next.identity = EtcdIdentity(id: id, replaced: former)
+    case .reset(let hosts, let all) where isFormed:
+      next.initialClusters = initialClusters.filter { !all && !hosts.contains($0.key) }
+      if all || phase != .adopted && next.initialClusters.isEmpty { next.phase = .none }
+    case .reset: break
+    }
+    return next
+  }
+
+  /// Returns the folder that still has the data of the member on `host`, as far as the record tells.
+  ///
+  /// A member that joined again has new data, and the folder may have the former.
+  package func adoptedData(of host: String) -> String? {
+    phase == .adopted || isFormed && initialClusters[host]?.state == .new ? adoptedData?[host] : nil
+  }
+}

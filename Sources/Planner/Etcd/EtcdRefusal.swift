@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+package import Values
+
+/// Why etcd cannot get from its state to the spec, and what the user can do.
+package enum EtcdRefusal {
+  /// `hasQuorum` tells whether the current cluster can go on without the `strays`.
+  static func twoClusters(_ clusters: EtcdClusters, strays: [String], hasQuorum: Bool) -> Failure {
+    let way: Remedy =
+      switch clusters.holders.first {
+      case nil: "run \(.restoreBackup), or \(.restoreFrom(strays[0])) to continue with this data"
+      case _ where hasQuorum: resetMember(strays[0])
+      case let holder?: "run \(.restoreFrom(holder)), which sets the other data aside"
+      }
+    let first =
+      clusters.isGuess
+      ? "nothing tells which is newer, so look at both; to keep \(clusters.identity.id ?? "")"
+      : "mount the right disk at /var/lib/etcd; if there is none"
+    return Failure(
+      .state,
+      "the hosts of etcd belong to two clusters",
+      why: strays.map { "\($0) is \(clusters.problems[$0] ?? "")" }.joined(separator: "\n"),
+      remedy: Remedy("\(first), \(way)")
+    )
+  }
+
+  static let unfinishedRestore = Failure(
+    .state,
+    "a restore has set etcd's data aside, and did not finish",
+    remedy: Remedy("run \(.repeatRestore)")
+  )
+
+  static func noData(gone: [String], _ record: EtcdRecord) -> Failure {
+    let folders = Set((record.adoptedData ?? [:]).values).union(["/var/lib/etcd"]).sorted()
+    return Failure(
+      .state,
+      "no host with the role etcd holds this cluster's data"
+        + (gone.isEmpty ? "" : "; \(gone.joined(separator: ", ")) held it"),
+      why: "an empty etcd would replace everything in the cluster's API",
+      remedy: Remedy(
+        """
+        \(.returnHosts(gone)), and check that \(folders.joined(separator: " or ")) is mounted \
+        there; if the data is lost, run \(.restoreBackup), or `kubewright reset` and \
+        `kubewright up` for an empty cluster
+        """
+      )
+    )
+  }
+
+  static func lostFounders(_ lost: [String], of founders: [String], on host: String) -> Failure {
+    Failure(
+      .state,
+      host: host,
+      "etcd cannot start without \(lost.joined(separator: ", "))",
+      why: "an interrupted run has begun a cluster of \(founders.joined(separator: ", "))",
+      remedy: startOthers
+    )
+  }
+
+  static func allMoved(_ hosts: [String]) -> Failure {
+    Failure(
+      .state,
+      "the members of etcd cannot get new addresses all at once",
+      why: "they find each other by the former ones: \(hosts.joined(separator: ", "))",
+      remedy: Remedy(
+        """
+        keep the former address of one host, also in the spec, until `kubewright up` is done; only \
+        if all former addresses are gone, run \(.restoreFrom(hosts[0])), which continues with the \
+        data of that host
+        """
+      )
+    )
+  }
+
+  static func notMember(_ host: String, _ members: [EtcdMember], isStale: Bool) -> Failure {
+    let names = members.map(\.name).joined(separator: ", ")
+    return Failure(
+      .state,
+      host: host,
+      "holds etcd's data, but is not a member (members: \(names))",
+      why: "it was removed from etcd, or had another address before",
+      remedy: isStale ? resetMember(host) : "run \(.restoreFrom(host)), which keeps the data"
+    )
+  }
+
+  static func noQuorum(dead: Int, of voters: Int, healthy: [String]) -> Failure {
+    let count =
+      dead > 0
+      ? "\(dead) of \(voters) members are not healthy" : "no host of the spec has a voting member"
+    return Failure(
+      .state,
+      "etcd has lost its quorum, so no host can join or leave: \(count)",
+      why: "healthy: \(healthy.isEmpty ? "none" : healthy.joined(separator: ", "))",
+      remedy: startOthers
+    )
+  }
+
+  static func cannotJoin(_ host: String) -> Failure {
+    Failure(.state, host: host, "cannot join \(silent)", remedy: startOthers)
+  }
+
+  static func cannotLeave(_ host: String, _ all: [String]) -> Failure {
+    Failure(.state, host: host, "cannot leave \(silent)", remedy: returning(all))
+  }
+
+  static func runsWithoutData(_ host: String) -> Failure {
+    Failure(
+      .state,
+      host: host,
+      "its etcd still runs, but its data is gone",
+      remedy: resetMember(host)
+    )
+  }
+
+  static let full = Failure(
+    .state,
+    "etcd's database is full, so nothing in the cluster can change",
+    why: "etcd has the alarm NOSPACE",
+    remedy:
+      "compact its history, defragment its members and disarm the alarm, with the commands in "
+      + "docs/troubleshooting.md; then run the same command again"
+  )
+
+  package static func resetMember(_ host: String) -> Remedy {
+    "run \(.resetHost(host)), then `kubewright up`: the member rejoins without data"
+  }
+
+  /// The remedy for hosts whose members have to start before they can leave.
+  static func returning(_ hosts: [String]) -> Remedy {
+    "\(.giveEtcdRole(hosts)) in the spec and \(repair); then take the role away"
+  }
+
+  private static let silent = "etcd, which has lost its quorum: no member answers"
+  /// Certificates may have expired, which `up` repairs only without a change of members.
+  private static let repair = "run `kubewright up`, which starts etcd and renews its certificates"
+  private static let startOthers: Remedy =
+    "\(.restoreFormerRoles) and \(repair); then change the roles"
+}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// One thing that a run does to etcd. Each can run twice.
+package struct EtcdStep: Sendable, Equatable, Encodable {
+  package enum Action: Sendable, Equatable, Encodable {
+    case add
+    case promote
+    case remove(member: String)
+    /// Removes a member that still runs, as soon as the others have quorum without it.
+    case retire(member: String)
+    /// Tells etcd the new address of a member, if it has quorum by now.
+    case move(member: String)
+    /// Waits until etcd keeps its quorum when the hosts stop.
+    case awaitQuorum
+    /// Prepares a member's log for the next release of etcd.
+    case checkpoint
+    /// Records that etcd has data, which an interrupted run must not lose.
+    case record
+  }
+
+  package var action: Action
+  /// The hosts or members that it is about.
+  package var hosts: [String]
+  /// The hosts whose members it may ask.
+  package var asking: [String]
+
+  package init(_ action: Action, _ hosts: [String] = [], asking: [String] = []) {
+    (self.action, self.hosts, self.asking) = (action, hosts, asking)
+  }
+
+  package var summary: String {
+    switch action {
+    case .add: "add the member to etcd"
+    case .promote: "promote the learner to a voting member"
+    case .remove, .retire: "remove the member from etcd"
+    case .move: "give the member its new address"
+    case .awaitQuorum: "wait until etcd has quorum without it"
+    case .checkpoint: "save a checkpoint of etcd's log, if the new release needs one"
+    case .record: "record that etcd has data"
+    }
+  }
+}
