@@ -106,13 +106,14 @@ struct SetupProbeTests {
     async throws
   {
     var files = ["/stub/iptables": "#!/bin/sh\necho '--comment \"id: open0\"'\n"]
-    for (id, port) in [("open0", 80), ("closed0", 81), ("ended0", 82), ("none0", 0)] {
+    let sandboxes = [("former0", 80), ("open0", 80), ("closed0", 81), ("ended0", 82), ("none0", 0)]
+    for (id, port) in sandboxes {
       files["/var/lib/cni/results/kubewright-\(id)-eth0"] =
         #"{"cniArgs":[["K8S_POD_NAMESPACE","shop"],["K8S_POD_NAME","web-\#(port)"]],"#
         + #""capabilityArgs":{"portMappings":[{"HostPort":\#(port),"ContainerPort":80}]}}"#
     }
     let mounts =
-      "for id in open0 closed0 none0; do mkdir /run/$id; mount -t tmpfs shm /run/$id; done"
+      "for id in former0 open0 closed0 none0; do mkdir /run/$id; mount -t tmpfs shm /run/$id; done"
     let facts = try await Self.probe(userland, files, after: mounts)
     #expect(facts.setup?.closedPorts == ["shop/web-81"])
   }

@@ -125,7 +125,8 @@ overridden_settings() {
 }
 
 # closed_ports: prints the running pods whose hostPort has no rule. The plugin portmap writes the rules
-# only when a pod starts, with the ID of its sandbox. libcni records each pod in a file.
+# only when a pod starts, with the ID of its sandbox. libcni records each sandbox in a file. A pod that
+# was replaced under its name has two sandboxes until the kubelet has stopped the former one.
 closed_ports() {
   files=$(grep -ils '"hostPort": *[1-9]' /var/lib/cni/results/kubewright-*)
   [ -n "$files" ] || return 0
@@ -134,13 +135,18 @@ closed_ports() {
     for tool in iptables ip6tables; do "$tool" -w -t nat -S CNI-HOSTPORT-DNAT; done
     for family in ip ip6; do nft list table "$family" cni_hostport; done
   )
+  open=' '
+  closed=
   for file in $files; do
     id=${file##*/kubewright-}
     id=${id%%-*}
-    case $rules in *"$id"*) continue ;; esac
     # Files outlast a reboot, and the mounts of a sandbox do not.
     grep -qF "$id" /proc/self/mounts || continue
-    printf 'closed-port %s/%s\n' "$(cni_argument K8S_POD_NAMESPACE)" "$(cni_argument K8S_POD_NAME)"
+    pod=$(cni_argument K8S_POD_NAMESPACE)/$(cni_argument K8S_POD_NAME)
+    case $rules in *"$id"*) open="$open$pod " ;; *) closed="$closed $pod" ;; esac
+  done
+  for pod in $closed; do
+    case $open in *" $pod "*) ;; *) printf 'closed-port %s\n' "$pod" ;; esac
   done
 }
 
