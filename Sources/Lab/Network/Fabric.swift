@@ -73,6 +73,8 @@ struct Fabric: Sendable, Equatable {
       #"  inside link set dev "$1" up"#,
       "}",
       "bridge management 0",
+      // A bridge would take the lowest address of its ports, which a reboot can change.
+      "inside link set dev management address " + names.hardwareAddress("", "management"),
     ]
     lines += topology.links.indices.map { "bridge l\($0) \(Self.forwardAll)" }
     lines += [
