@@ -52,6 +52,7 @@ package enum DesiredState {
         }
       }
     }
+    wanted = try UserPreparation.added(to: wanted, context)
     let packages = wanted.compactMap { item -> Package? in
       if case .package(let package) = item.resource { return package }
       return nil

@@ -33,6 +33,7 @@ package struct HostContext: Sendable {
   /// Whether a member of etcd connects to the others from another address than its certificate names.
   package let hasHiddenMember: Bool
   package let registryFiles: RegistryFiles
+  package var userFiles = UserFiles()
   /// Whether the boot script of user data started this run.
   package let isBoot: Bool
 

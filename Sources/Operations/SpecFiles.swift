@@ -38,6 +38,8 @@ package struct SpecFiles {
         warnings.append("the password of the registry \(name) ends with a space, which counts")
       }
     } catch { try add(error) }
+    let named = cluster.namedFiles.filter { !skips($0.path) }
+    try check { _ = try UserFiles(reading: named) }
     for path in Set(cluster.hosts.compactMap { $0.ssh?.identityFile }).sorted() where !skips(path) {
       if let fault = IdentityFile(path).fault { try add(fault) }
     }

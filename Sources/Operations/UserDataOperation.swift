@@ -37,6 +37,7 @@ package struct UserDataOperation: Sendable {
       )
     }
     let registryFiles = try RegistryFiles(readFor: cluster.registries)
+    let userFiles = try UserFiles(reading: cluster.namedFiles)
     var facts = try session.state.facts()
     for host in cluster.hosts { facts[host.name] = facts[host.name] ?? given }
     // Like `up`, this asks EKS for its present release, which no earlier run knows.
@@ -50,7 +51,7 @@ package struct UserDataOperation: Sendable {
     for host in cluster.hosts {
       guard let source = sources[facts[host.name]?.architecture ?? .amd64] else { continue }
       let data = try UserData(
-        for: host,
+        for: try userFiles.inlined(in: host),
         of: cluster,
         membership,
         program: source,

@@ -26,7 +26,10 @@ package enum Limit: CaseIterable, Sendable {
     case .manifest: ("a file of manifests", .bytes(64 << 20))
     case .topology: ("a topology", .bytes(256 << 10))
     case .smallFile:
-      ("a password, passphrase, SSH key, `caFile` or switch configuration", .bytes(1 << 20))
+      (
+        "a password, passphrase, SSH key, `caFile`, file for hosts or switch configuration",
+        .bytes(1 << 20)
+      )
     case .nesting: ("nested lists and mappings", .count(100, of: "levels"))
     case .values: ("a spec, topology or kubeconfig", .count(1_000_000, of: "keys and values"))
     case .manifestValues: ("a file of manifests", .count(8_000_000, of: "keys and values"))

@@ -19,7 +19,8 @@ struct SpecSchemaTests {
     func visit(_ node: YAMLNode) {
       if node["properties"] != nil, case .sequence(let required)? = node["required"]?.content {
         records += 1
-        #expect(node["type"]?.text == "object")
+        let types = node["type"].map { $0.items.isEmpty ? [$0] : $0.items }?.compactMap(\.text)
+        #expect(types == ["object"] || types == ["object", "null"])
         #expect(node["additionalProperties"]?.text == "false")
         let keys = node["properties"]?.keys ?? []
         #expect(!keys.isEmpty)
@@ -54,6 +55,7 @@ struct SpecSchemaTests {
       var generator = SeededGenerator(seed: seed)
       files.append(ExampleWriter.plainText(of: SpecRoundTripTests.spec(&generator)))
     }
+    files.append(GroupTests.layered)
     files += BadFile.rules.map(\.text).filter { SpecFixture.read($0).spec != nil }
     let verdicts = try await Self.judge(files)
     #expect(verdicts == files.map { _ in "valid" })

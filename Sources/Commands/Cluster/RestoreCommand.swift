@@ -73,6 +73,9 @@ struct RestoreCommand: ConsoleCommand {
     let secret = try passphrase.existing()
     try await SecretFolder.with(besideSpec: spec.path) { folder in
       try await ClusterBackup(backup).unpack(into: folder, passphrase: secret)
+      for line in try SavedFiles(in: folder, besideSpec: spec.path).bringBack() {
+        await console.say(line)
+      }
       guard access(spec.path, F_OK) == 0 else {
         try FileManager.default.copyItem(atPath: "\(folder)/cluster.yaml", toPath: spec.path)
         await console.say(

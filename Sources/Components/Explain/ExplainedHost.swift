@@ -46,7 +46,7 @@ struct ExplainedHost {
   private func describe(_ resource: Resource, stage: Stage) -> [String] {
     var lines = ["\(resource.id.name) (\(Self.form(of: resource)), stage \(stage.rawValue))"]
     lines.append("  \(resource.reason)")
-    if let key = SpecKeys.key(of: resource) { lines.append("  set by: \(key)") }
+    if let key = SpecKeys.key(of: resource, on: context.host) { lines.append("  set by: \(key)") }
     let readers = resources.compactMap { item -> String? in
       guard case .unit(let unit) = item.resource, unit.restartsFor.contains(resource.id) else {
         return nil

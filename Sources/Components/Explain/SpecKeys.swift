@@ -5,7 +5,12 @@ import Spec
 
 /// Finds the key of the spec that sets what is at a path.
 enum SpecKeys {
-  static func key(of resource: Resource) -> String? {
+  static func key(of resource: Resource, on host: HostSpec) -> String? {
+    UserPreparation.keys(of: resource, on: host).map(host.source(of:))
+      ?? key(of: resource).map(host.source(ofKey:))
+  }
+
+  private static func key(of resource: Resource) -> String? {
     if case .link = resource, resource.id.name != FlashPlacement.hook {
       return "spec.hosts[].profile"
     }

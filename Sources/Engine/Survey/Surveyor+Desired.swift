@@ -29,6 +29,7 @@ extension Surveyor {
     facts: [String: HostFacts],
     registryFiles: RegistryFiles
   ) async throws -> [HostContext] {
+    let userFiles = try UserFiles(reading: cluster.namedFiles)
     await events(.phase("binaries"))
     let programs = try await programs(for: facts)
     let formerHosts = try state.formerHosts(of: cluster).map(\.spec)
@@ -45,7 +46,7 @@ extension Surveyor {
     )
     return cluster.hosts.compactMap { host in
       facts[host.name].map { found in
-        controlPlane.context(
+        var context = controlPlane.context(
           of: host,
           in: cluster,
           facts: found,
@@ -53,6 +54,8 @@ extension Surveyor {
           binaries: programs[found.architecture] ?? [:],
           registryFiles: registryFiles
         )
+        context.userFiles = userFiles
+        return context
       }
     }
   }

@@ -34,6 +34,9 @@ package struct BackupOperation: Sendable {
           atPath: spec,
           toPath: "\(folder)/\(ClusterBackup.spec)"
         )
+        for warning in try SavedFiles(in: folder, besideSpec: spec).save() {
+          await session.events(.note(warning))
+        }
         try await saveDatabase(to: "\(folder)/\(ClusterBackup.database)")
         await session.events(.phase("encrypt"))
         try await ClusterBackup(path).pack(folder, session.state, passphrase: passphrase)

@@ -23,7 +23,10 @@ package struct ClusterBackup: Sendable {
 
   /// Packs `folder`, which has the spec and the database, with a copy of `state`.
   func pack(_ folder: String, _ state: StateFolder, passphrase: Sensitive) async throws {
-    let archive = try await Self.pack(state, and: [Self.spec, Self.database], in: folder)
+    let own = [Self.spec, Self.database, SavedFiles.name].filter {
+      access("\(folder)/\($0)", F_OK) == 0
+    }
+    let archive = try await Self.pack(state, and: own, in: folder)
     try file.write(archive, passphrase: passphrase)
   }
 

@@ -48,6 +48,8 @@ enum ClusterModel {
       AddonsModel.addons,
       AddonsModel.manifests,
       ChartModel.charts,
+      HostModel.defaults,
+      HostModel.groups,
       HostModel.hosts
     ),
   ]

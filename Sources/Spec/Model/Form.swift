@@ -54,7 +54,8 @@ extension Form where Value: CustomStringConvertible {
       noun: noun,
       example: example,
       pattern: pattern,
-      maximumLength: maximumLength
+      maximumLength: maximumLength,
+      mayBeNumber: mayBeNumber
     )
     return Self(
       shape: .text(format),
@@ -149,6 +150,22 @@ extension Form where Value == Int {
         return value
       },
       write: { .integer($0) }
+    )
+  }
+}
+
+extension Form where Value == Bool {
+  static var bool: Self {
+    let noun = "true or false"
+    return Self(
+      shape: .bool,
+      read: { node, path, reading in
+        guard let scalar = reading.scalar(node, path, expected: noun) else { return nil }
+        if scalar.kind == .bool { return scalar.text.lowercased() == "true" }
+        reading.reject(path, at: node.position, "must be \(noun), without quotes")
+        return nil
+      },
+      write: { .bool($0) }
     )
   }
 }

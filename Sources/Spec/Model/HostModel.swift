@@ -1,27 +1,52 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Values
+import YAML
 
-/// The keys under `spec.hosts`.
+/// The keys under `spec.hosts`, `spec.hostDefaults` and `spec.groups`.
 enum HostModel {
   static let start = HostSpec(name: "", ssh: nil, nodeIP: .unspecified, roles: [])
 
   static let hosts: Field<ClusterSpec> = .required(
     "hosts",
     \.hosts,
-    .list(of: .record(start: start, fields), minimum: 1)
+    .list(of: .record(start: start, own + shared), minimum: 1)
   ) { "The hosts and their roles." }
 
-  private static let fields: [Field<HostSpec>] = [
+  static let defaults = Field<ClusterSpec>.layer(
+    "hostDefaults",
+    .hostKeys(sharedFields.map { $0.shape(start) }),
+    "Keys that every host gets, unless its group or the host has them too."
+  )
+
+  static let groups = Field<ClusterSpec>.layer(
+    "groups",
+    .map(keys: groupName.shape, values: defaults.shape(ClusterModel.start).shape),
+    "Keys that several hosts share, by the name of their group. Mappings merge, lists replace, "
+      + "and `null` removes what a host would inherit."
+  )
+
+  static let groupName = Form<String>.word(
+    "a group's name",
+    example: "storage",
+    pattern: "^[A-Za-z0-9][A-Za-z0-9_-]*$",
+    maximumLength: 63
+  )
+
+  /// The keys that differ from host to host, besides `ssh.address`.
+  static let ownKeys = ["name", "nodeIP"]
+
+  /// The keys of `hostDefaults` and of a group.
+  static let sharedFields = [ssh(with: login)] + shared
+
+  private static let own: [Field<HostSpec>] = [
     .required("name", \.name, .nodeName) {
       "The node's name. EC2 instances that join EKS have their private DNS name instead."
     },
-    .optional(
-      "ssh",
-      \.ssh,
-      .record(start: SSHSpec(address: ""), ssh),
-      absent: "the host is this machine"
-    ) { "How to connect to the host." },
+    .layer("group", groupName.shape, "The group in `spec.groups` whose keys the host gets.") {
+      _ = groupName.read($0, $1, &$2)
+    },
+    ssh(with: [address] + login),
     .conditional(
       "nodeIP",
       \.nodeIPs,
@@ -32,6 +57,11 @@ enum HostModel {
       "The address that the other hosts use. One of the host's interfaces must have it. "
         + "With a pair, the cluster has IPv4 and IPv6."
     },
+  ]
+
+  private static let shared = inherited.map(\.removable)
+
+  private static let inherited: [Field<HostSpec>] = [
     .conditional(
       "roles",
       \.roles,
@@ -52,12 +82,24 @@ enum HostModel {
       \.taints,
       .list(of: .taint, identity: { "\($0.key):\($0.effect.rawValue)" })
     ) { "Taints of the node, as `key=value:Effect`. Taints that others set are kept." },
+    SystemModel.system,
   ]
 
-  private static let ssh: [Field<SSHSpec>] = [
-    .required("address", \.address, .sshAddress) {
-      "The host's address, or its name in ssh_config."
-    },
+  private static func ssh(with fields: [Field<SSHSpec>]) -> Field<HostSpec> {
+    Field.optional(
+      "ssh",
+      \.ssh,
+      .record(start: SSHSpec(address: ""), fields),
+      absent: "the host is this machine"
+    ) { "How to connect to the host." }
+    .removable
+  }
+
+  private static let address = Field<SSHSpec>.required("address", \.address, .sshAddress) {
+    "The host's address, or its name in ssh_config."
+  }
+
+  private static let login: [Field<SSHSpec>] = [
     .optional("port", \.port, .integer(Ports.all, example: 22), absent: "from ssh_config, or 22") {
       "The port of sshd."
     },
@@ -75,4 +117,37 @@ enum HostModel {
     },
     .optional("jump", \.jump, .jump, absent: "no jump") { "Jump hosts, as for ssh -J." },
   ]
+}
+
+extension Field {
+  /// A key that `HostLayers` resolves: the spec's types have only complete hosts.
+  fileprivate static func layer(
+    _ key: String,
+    _ shape: Shape,
+    _ doc: String,
+    check: @escaping @Sendable (YAMLNode, SpecPath, inout Reading) -> Void = { _, _, _ in }
+  ) -> Self {
+    Self(
+      key: key,
+      isRequired: false,
+      shape: { _ in FieldShape(key: key, doc: doc, presence: .optional("none"), shape: shape) },
+      read: { node, path, _, reading in check(node, path, &reading) },
+      write: { _ in nil }
+    )
+  }
+
+  /// The same key, for which a schema allows `null`.
+  fileprivate var removable: Self {
+    Self(
+      key: key,
+      isRequired: isRequired,
+      shape: { start in
+        var field = shape(start)
+        field.isRemovable = true
+        return field
+      },
+      read: read,
+      write: write
+    )
+  }
 }

@@ -7,6 +7,10 @@ struct Reading {
   private(set) var diagnostics: [Diagnostic] = []
   private var places: [SpecPath: SourcePosition]
   private var broken: Set<SpecPath> = []
+  /// Where the values of hosts that inherit are written.
+  private(set) var origins: [SpecPath: Origin] = [:]
+  /// An error in a value that many hosts inherit is reported once.
+  private var said: Set<Diagnostic> = []
 
   init(start: SourcePosition) {
     places = [SpecPath(): start]
@@ -15,6 +19,23 @@ struct Reading {
   /// Notes where the value of `path` stands.
   mutating func note(_ path: SpecPath, at position: SourcePosition) {
     places[path] = position
+  }
+
+  /// Notes which key of the file gives `path` its value.
+  mutating func note(_ path: SpecPath, from origin: Origin) {
+    origins[path] = origin
+  }
+
+  /// Whether the file has the key in that place, and not in `hostDefaults` or a group.
+  func isOwn(_ path: SpecPath) -> Bool { isWritten(path) && origin(path).path == path }
+
+  private func origin(_ path: SpecPath) -> Origin {
+    if let found = origins[path] { return found }
+    guard !origins.isEmpty, let parent = path.parent, let step = path.steps.last else {
+      return Origin(path: path, host: nil)
+    }
+    let outer = origin(parent)
+    return Origin(path: SpecPath(steps: outer.path.steps + [step]), host: outer.host)
   }
 
   /// Where the value of `path` stands, or what holds it where it was left out.
@@ -72,17 +93,23 @@ struct Reading {
     severity: Diagnostic.Severity = .error
   ) {
     guard let position = position ?? place(path) else { return }
-    diagnostics.append(
-      Diagnostic(
-        severity,
-        at: position,
-        keyPath: path.description,
-        message,
-        allowed: allowed,
-        suggestion: suggestion
-      )
-    )
+    let origin = origin(path)
+    var diagnostic = Diagnostic(severity, at: position, keyPath: origin.path.description, message)
+    guard said.insert(diagnostic).inserted else { return }
+    if origin.path != path, let host = origin.host {
+      diagnostic.message += " (\(host) inherits it)"
+    }
+    diagnostic.allowed = allowed
+    diagnostic.suggestion = suggestion
+    diagnostics.append(diagnostic)
   }
+}
+
+/// The key of the file that gives a host a value.
+struct Origin {
+  let path: SpecPath
+  /// The host's name; nil while a group is checked by itself.
+  let host: String?
 }
 
 /// The way to a key of the file: `spec.hosts[2].ssh.port`.
@@ -98,7 +125,7 @@ struct SpecPath: Sendable, Hashable, CustomStringConvertible {
     steps = keys.map(Step.key)
   }
 
-  private init(steps: [Step]) {
+  init(steps: [Step]) {
     self.steps = steps
   }
 

@@ -8,6 +8,7 @@ import YAML
 indirect enum Shape: Sendable {
   case text(TextFormat)
   case integer(ClosedRange<Int>, example: Int)
+  case bool
   case choice([Choice])
   case list(Self, minimum: Int)
   /// One value, or two with a comma between them.
@@ -15,6 +16,8 @@ indirect enum Shape: Sendable {
   /// Keys of the user's own.
   case map(keys: Self, values: Self)
   case record([FieldShape])
+  /// The keys that hosts inherit.
+  case hostKeys([FieldShape])
   /// One of some words, or a mapping with one of some keys.
   case wordOrPair([Choice], [FieldShape])
 }
@@ -29,6 +32,7 @@ struct TextFormat: Sendable {
   /// A text that matches may still be wrong: the decoder judges more than an expression can.
   let pattern: String
   let maximumLength: Int
+  var mayBeNumber = false
 }
 
 /// A word that may be chosen.
@@ -54,6 +58,8 @@ struct FieldShape: Sendable {
   let doc: String
   let presence: Presence
   let shape: Shape
+  /// Whether `null` removes an inherited value of the key, and of the keys inside it.
+  var isRemovable = false
 
   var isRequired: Bool {
     if case .required = presence { return true }
@@ -67,6 +73,7 @@ extension Shape {
     switch self {
     case .text(let format): .string(format.example)
     case .integer(_, let example): .integer(example)
+    case .bool: true
     case .choice(let choices): .string(choices.first?.word ?? "")
     case .list(let item, _): .array([item.example])
     case .perFamily(let item): item.example
@@ -76,6 +83,7 @@ extension Shape {
       .ordered(
         fields.filter(\.isRequired).map { (key: $0.key, value: $0.shape.example) }
       )
+    case .hostKeys: ["labels": ["tier": "storage"]]
     case .wordOrPair(let choices, _): .string(choices.first?.word ?? "")
     }
   }

@@ -147,11 +147,11 @@ struct ExampleWriter {
         case .required, .defaulted: true
         }
       }
-      return .ordered(
-        (usual.isEmpty ? fields : usual).map {
-          (key: $0.key, value: sample(of: $0))
-        }
-      )
+      var entries = (usual.isEmpty ? fields : usual).map { (key: $0.key, value: sample(of: $0)) }
+      while entries.count > 1, JSONValue.ordered(entries).flow.count > width {
+        entries.removeLast()
+      }
+      return .ordered(entries)
     default: return field.shape.example
     }
   }

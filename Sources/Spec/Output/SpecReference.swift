@@ -100,6 +100,7 @@ private struct Page {
     switch shape {
     case .text(let format): return "\(format.noun), such as `\(format.example)`"
     case .integer(let range, _): return "a number from \(range.lowerBound) to \(range.upperBound)"
+    case .bool: return "`true` or `false`"
     case .choice(let choices):
       return choices.map { "`\($0.word)`" }.joined(separator: ", ")
     case .list(.record, _):
@@ -110,6 +111,9 @@ private struct Page {
     case .perFamily(let item): return "\(value(of: item, at: path)), or a pair: `IPV4,IPV6`"
     case .map(.text(let keys), .text(let values)):
       return "a mapping of \(keys.noun) to \(values.noun)"
+    case .hostKeys: return "the keys of [a host](#spechosts), without its name and addresses"
+    case .map(.text(let keys), .hostKeys(let fields)):
+      return "a mapping of \(keys.noun) to \(value(of: .hostKeys(fields), at: path))"
     case .record, .map: return "[a mapping](#\(anchor(path)))"
     case .wordOrPair(let words, let pairs):
       return (words.map { "`\($0.word)`" } + pairs.map { "`{\($0.key): …}`" })

@@ -19,7 +19,34 @@ package enum SpecSchema {
   private static func schema(_ field: FieldShape) -> JSONValue {
     var own: [JSONValue.Entry] = [("description", .string(field.doc))]
     if case .defaulted(let value) = field.presence { own.append(("default", value)) }
-    return .ordered(own + members(of: field.shape))
+    let schema = JSONValue.ordered(own + members(of: field.shape))
+    return field.isRemovable ? allowingNull(schema) : schema
+  }
+
+  /// Lists are inherited whole, so their items stay as they are.
+  private static func allowingNull(_ schema: JSONValue) -> JSONValue {
+    guard case .object = schema else { return schema }
+    return .ordered(
+      schema.entries.map { key, value in
+        switch key {
+        case "type": (key, .array((value.string == nil ? value.array : [value]) + ["null"]))
+        case "enum": (key, .array(value.array + [.null]))
+        case "oneOf": (key, .array(value.array + [["type": "null"]]))
+        case "additionalProperties": (key, allowingNull(value))
+        case "properties":
+          (
+            key,
+            .ordered(
+              value.entries.map { name, inner in
+                let isRequired = schema["required"]?.array.contains(.string(name)) == true
+                return (name, isRequired ? inner : allowingNull(inner))
+              }
+            )
+          )
+        default: (key, value)
+        }
+      }
+    )
   }
 
   private static func members(of fields: [FieldShape]) -> [JSONValue.Entry] {
@@ -40,6 +67,7 @@ package enum SpecSchema {
         ("type", .string("integer")), ("minimum", .integer(range.lowerBound)),
         ("maximum", .integer(range.upperBound)),
       ]
+    case .bool: return [("type", "boolean")]
     case .choice(let choices):
       return [
         ("enum", .array(choices.map { .string($0.word) })),
@@ -58,8 +86,12 @@ package enum SpecSchema {
         ("type", .string("object")), ("propertyNames", .ordered(members(of: keys))),
         ("additionalProperties", .ordered(members(of: values))),
       ]
-    case .map: return []
-    case .record(let fields):
+    case .map(let keys, let values):
+      return [
+        ("type", "object"), ("propertyNames", .ordered(members(of: keys))),
+        ("additionalProperties", .ordered(members(of: values))),
+      ]
+    case .record(let fields), .hostKeys(let fields):
       return members(of: fields)
     case .wordOrPair(let choices, let pairs):
       let forms: [JSONValue] =
@@ -70,7 +102,8 @@ package enum SpecSchema {
 
   private static func members(of format: TextFormat) -> [JSONValue.Entry] {
     [
-      ("type", .string("string")), ("pattern", .string(format.pattern)),
+      ("type", format.mayBeNumber ? ["string", "number"] : "string"),
+      ("pattern", .string(format.pattern)),
       ("maxLength", .integer(format.maximumLength)),
     ]
   }

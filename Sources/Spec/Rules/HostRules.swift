@@ -80,7 +80,7 @@ enum HostRules {
     for (path, host) in reading.hosts(of: spec, with: "roles")
     where !host.roles.contains(.worker) {
       guard let host = path.parent else { continue }
-      for key in ["labels", "taints"] where reading.isWritten(host[key]) {
+      for key in ["labels", "taints"] where reading.isOwn(host[key]) {
         reading.warning(host[key], "has no effect: without the role worker, the host is not a node")
       }
     }

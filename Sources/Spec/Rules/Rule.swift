@@ -16,7 +16,8 @@ struct Rule: Sendable {
   /// In the order of the reference.
   static let all: [Self] =
     ControlPlaneRules.all + VersionRules.all + NetworkRules.all + PortRules.all + EndpointRules.all
-    + HostRules.all + RoleRules.all + CRIORules.all + HandlerRules.all + AdmissionRules.all
+    + HostRules.all + SystemRules.all + RoleRules.all + CRIORules.all + HandlerRules.all
+    + AdmissionRules.all
     + SuppliedBinaryRules.all + RegistryRules.all + AddonRules.all + ChartRules.all
     + AccessRules.all
 }

@@ -279,17 +279,19 @@ package struct ArtifactsSpec: Sendable, Equatable {
 }
 
 extension ClusterSpec {
-  /// Returns the spec with absolute paths.
+  /// Returns a path of a spec as an absolute one.
   ///
   /// Relative paths start at the folder of the spec, `file`, not at the working directory. A
   /// leading `~/` stands for `home`.
+  package static func resolved(_ path: String, besideSpec file: String, home: String) -> String {
+    if path.hasPrefix("/") { return path }
+    if path.hasPrefix("~/") { return home + path.dropFirst(1) }
+    return file[...(file.lastIndex(of: "/") ?? file.startIndex)] + path
+  }
+
+  /// Returns the spec with absolute paths.
   package func resolvingPaths(besideSpec file: String, home: String) -> Self {
-    let folder = file[...(file.lastIndex(of: "/") ?? file.startIndex)]
-    func resolved(_ path: String) -> String {
-      if path.hasPrefix("/") { return path }
-      if path.hasPrefix("~/") { return home + path.dropFirst(1) }
-      return folder + path
-    }
+    func resolved(_ path: String) -> String { Self.resolved(path, besideSpec: file, home: home) }
     var spec = self
     spec.pki.userAuthorities = pki.userAuthorities.map(resolved)
     spec.controlPlane.oidc?.caFile = controlPlane.oidc?.caFile.map(resolved)
@@ -314,6 +316,9 @@ extension ClusterSpec {
     }
     for index in hosts.indices {
       spec.hosts[index].ssh?.identityFile = hosts[index].ssh?.identityFile.map(resolved)
+      for (number, file) in hosts[index].system.files.enumerated() {
+        spec.hosts[index].system.files[number].from = file.from.map(resolved)
+      }
     }
     return spec
   }

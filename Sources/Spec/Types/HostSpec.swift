@@ -14,6 +14,8 @@ package struct HostSpec: Sendable, Equatable {
   package var runtime: RuntimeSpec
   package var labels: [String: String]
   package var taints: [Taint]
+  package var system = SystemSpec()
+  package var sources = HostSources()
 
   package init(
     name: String,

@@ -34,8 +34,9 @@ package enum SpecReader {
       return SpecResult(diagnostics: [error.diagnostic])
     }
     var reading = Reading(start: start)
-    let spec = ClusterModel.form.read(root, SpecPath(), &reading)
+    var spec = ClusterModel.form.read(HostLayers.resolved(root, &reading), SpecPath(), &reading)
       .map { NetworkRules.completed(ControlPlaneRules.completed($0, &reading), reading) }
+    spec?.recordSources(reading)
     for rule in Rule.all {
       if let spec { rule.check(spec, &reading) }
     }

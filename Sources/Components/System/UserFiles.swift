@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Spec
+import Values
+
+/// The contents of the files that a spec names for its hosts (`ClusterSpec.namedFiles`).
+package struct UserFiles: Sendable, Equatable {
+  private var contents: [String: Sensitive]
+
+  /// `contents` are by the paths in the spec.
+  package init(_ contents: [String: [UInt8]] = [:]) {
+    self.contents = contents.mapValues { Sensitive($0) }
+  }
+
+  /// - Throws: `Failure` (`internalError`) if the file was not read.
+  package func bytes(of path: String) throws -> [UInt8] {
+    guard let found = contents[path] else { throw Failure(.internalError, "\(path) was not read") }
+    return found.reveal()
+  }
+
+  /// Returns the contents of a file for a host, and whether they are a secret.
+  func contents(of file: HostFileSpec) throws -> (bytes: [UInt8], isSecret: Bool) {
+    let bytes = try file.from.map(bytes(of:)) ?? Array((file.content ?? "").utf8)
+    return (bytes, file.isSecret || bytes.firstRange(of: "PRIVATE KEY".utf8) != nil)
+  }
+
+  /// Returns the host with the text of its files, for a spec in user data.
+  /// - Throws: `Failure` (`invalidInput`) for a secret, and for a file that is not text.
+  package func inlined(in host: HostSpec) throws -> HostSpec {
+    var inlined = host
+    inlined.system.files = try host.system.files.map { file in
+      let (bytes, isSecret) = try contents(of: file)
+      guard !isSecret, !bytes.contains(0), let text = String(validating: bytes, as: UTF8.self)
+      else {
+        throw Failure(
+          .invalidInput,
+          host: host.name,
+          "user data cannot hold the file \(file.path)",
+          why: isSecret
+            ? "it is a secret, and every process on the instance can read its user data"
+            : "it is not text",
+          remedy: "remove it from \(host.source(of: ["system", "files"])), or bring this host up "
+            + "over SSH"
+        )
+      }
+      return HostFileSpec(path: file.path, content: text, mode: file.mode)
+    }
+    return inlined
+  }
+}

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Facts
+import Resources
+import Spec
+import Values
+
+/// Adds the packages, kernel modules, sysctls and files of a host's `system` to its resources.
+///
+/// It is not a component, because it must know what the components put on the host.
+struct UserPreparation {
+  private let context: HostContext
+  private var wanted: [StagedResource]
+
+  /// Drop-ins have this text, so it must not tell where in the spec a value stands.
+  private static let reason = "The spec asks for it."
+
+  /// - Throws: `Failure` (`invalidInput`) if the spec conflicts with a component.
+  static func added(to wanted: [StagedResource], _ context: HostContext) throws -> [StagedResource]
+  {
+    let system = context.host.system
+    guard system != SystemSpec() else { return wanted }
+    var preparation = Self(context: context, wanted: wanted)
+    for file in system.files.reversed() { try preparation.add(file) }
+    for name in system.packages { try preparation.add(package: name) }
+    for name in system.kernelModules { preparation.add(module: name) }
+    for (key, value) in system.sysctls.sorted(by: <) { preparation.add(sysctl: key, value) }
+    return preparation.wanted
+  }
+
+  /// Returns the keys within a host that ask for a resource; nil if the user did not.
+  static func keys(of resource: Resource, on host: HostSpec) -> [String]? {
+    switch resource {
+    case .file(let file)
+    where host.system.files.contains {
+      [$0.path, FlashPlacement.home + $0.path].contains(file.path)
+    }:
+      ["system", "files"]
+    case .package(let package) where package.reason == reason: ["system", "packages"]
+    case .kernelModule(let module) where module.reason == reason: ["system", "kernelModules"]
+    case .sysctl(let setting) where setting.reason == reason: ["system", "sysctls", setting.key]
+    default: nil
+    }
+  }
+
+  // MARK: Files
+
+  /// Puts a file before all packages and modules, which may read it: a repository, or options.
+  private mutating func add(_ spec: HostFileSpec) throws {
+    try checkPath(spec.path)
+    let (bytes, isSecret) = try context.userFiles.contents(of: spec)
+    let file = File(
+      path: spec.path,
+      content: isSecret ? .secret(Sensitive(bytes)) : .open(bytes),
+      mode: spec.mode ?? (isSecret ? 0o600 : 0o644),
+      reason: Self.reason
+    )
+    // A folder or a mount of a component must be there before the files in it.
+    let folders = wanted.indices.filter {
+      wanted[$0].resource.id.kind == Directory.kind
+        && spec.path.hasPrefix(wanted[$0].resource.id.name + "/")
+    }
+    let folder = folders.max { (wanted[$0].stage, $0) < (wanted[$1].stage, $1) }
+    wanted.insert(
+      StagedResource(folder.map { wanted[$0].stage } ?? .prepare, .file(file)),
+      at: folder.map { $0 + 1 } ?? ProgramMount.resources(context).count
+    )
+    for index in wanted.indices {
+      guard case .unit(var unit) = wanted[index].resource, reads(unit, file.path) else { continue }
+      unit.dependsOn.append(file.id)
+      wanted[index].resource = .unit(unit)
+    }
+  }
+
+  /// Whether a file is a drop-in of the unit, or the value of one of its flags.
+  private func reads(_ unit: Unit, _ path: String) -> Bool {
+    let unitFile = "\(UnitFile.directory)/\(unit.name)"
+    if path.hasPrefix(unitFile + ".d/") { return true }
+    return wanted.contains { item in
+      guard case .file(let file) = item.resource, file.path == unitFile else { return false }
+      return String(decoding: file.bytes, as: UTF8.self)
+        .split { " =,\"\n".contains($0) }.contains { $0 == path }
+    }
+  }
+
+  private func checkPath(_ path: String) throws {
+    for resource in wanted.map(\.resource) where resource.reason != Self.reason {
+      var name = resource.id.name
+      if case .sysctl(let setting) = resource { name = setting.dropInPath }
+      let isFolder = resource.id.kind == Directory.kind
+      guard name == path || name.hasPrefix(path + "/") || !isFolder && path.hasPrefix(name + "/")
+      else { continue }
+      let key = SpecKeys.key(of: resource, on: context.host)
+      throw Failure(
+        .invalidInput,
+        host: context.host.name,
+        "\(context.host.source(of: ["system", "files"])) has \(path), but Kubewright manages \(name)",
+        why: resource.reason,
+        remedy: "remove the file from the spec" + (key.map { ", and see \($0)" } ?? "")
+      )
+    }
+  }
+
+  // MARK: Packages and the kernel
+
+  private mutating func add(package name: String) throws {
+    func refusal(_ what: String, why: String? = nil) -> Failure {
+      let key = context.host.source(of: ["system", "packages"])
+      return Failure(
+        .invalidInput,
+        host: context.host.name,
+        "cannot install the package \(name): \(what)",
+        why: why,
+        remedy: "remove it from \(key), or set `system: {packages: []}` for this host"
+      )
+    }
+    guard let manager = context.packageManager else {
+      throw refusal(
+        context.isEOS ? "EOS loses packages at a reload" : "the host has no apt, dnf, yum or zypper"
+      )
+    }
+    for case .package(let own) in wanted.map(\.resource) where own.name == name {
+      guard let unit = own.idle else { return }
+      throw refusal("Kubewright installs it itself, and keeps \(unit) off", why: own.reason)
+    }
+    append(.package(Package(name: name, manager: manager.rawValue, reason: Self.reason)))
+  }
+
+  private mutating func add(module name: String) {
+    func words(_ name: String) -> [Substring] { name.split { $0 == "-" || $0 == "_" } }
+    for case .kernelModule(let own) in wanted.map(\.resource) where words(own.name) == words(name) {
+      return
+    }
+    append(.kernelModule(KernelModule(name: name, reason: Self.reason)))
+  }
+
+  /// The user's value replaces that of a component; the spec's rules protect those that nodes need.
+  private mutating func add(sysctl key: String, _ value: String) {
+    let setting = Resource.sysctl(Sysctl(key: key, value: value, reason: Self.reason))
+    guard let index = wanted.firstIndex(where: { $0.resource.id == setting.id }) else {
+      return append(setting)
+    }
+    if case .sysctl(let own) = wanted[index].resource, own.value == value { return }
+    wanted[index].resource = setting
+  }
+
+  private mutating func append(_ resource: Resource) {
+    wanted.append(StagedResource(.prepare, resource))
+  }
+}

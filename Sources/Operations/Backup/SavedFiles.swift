@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import FoundationEssentials
+import Platform
+import Spec
+import Values
+
+/// The files in a backup that its spec puts on hosts: without them, a restore cannot set hosts up.
+package struct SavedFiles {
+  /// Their folder in the archive.
+  static let name = "files"
+
+  /// The folder with the backup's contents.
+  private let folder: String
+  /// The path of the user's cluster.yaml.
+  private let spec: String
+
+  package init(in folder: String, besideSpec spec: String) {
+    self.folder = folder
+    self.spec = spec
+  }
+
+  /// The paths as the backup's spec has them.
+  private var paths: [String] {
+    let bytes = FileManager.default.contents(atPath: "\(folder)/\(ClusterBackup.spec)") ?? Data()
+    let text = UserText.string(Array(bytes))
+    return SpecReader.read(text: text, file: spec).spec?.namedFiles.map(\.path) ?? []
+  }
+
+  private func original(_ path: String) -> String {
+    let home = ProcessInfo.processInfo.environment["HOME"] ?? "/root"
+    let absolute = URL(filePath: spec).path
+    return ClusterSpec.resolved(path, besideSpec: absolute, home: home)
+  }
+
+  private func copy(_ path: String) -> String {
+    "\(folder)/\(Self.name)/\(Digest(of: path).short)-\(URL(filePath: path).lastPathComponent)"
+  }
+
+  /// Copies the files into the backup; returns a warning for each that cannot be read.
+  ///
+  /// That is no error, because a scheduled backup may run where the secrets are not.
+  func save() throws -> [String] {
+    try FileManager.default.createDirectory(
+      atPath: "\(folder)/\(Self.name)",
+      withIntermediateDirectories: true
+    )
+    return try paths.compactMap { path in
+      guard
+        let bytes = try? UserFile.bytes(original(path), limit: .smallFile, what: "file", remedy: "")
+      else { return "the backup lacks \(original(path)), which cannot be read" }
+      try AtomicFile.write(bytes, to: copy(path), isSynced: false)
+      return nil
+    }
+  }
+
+  /// Writes the files that are missing in the spec's folder; returns a line about each missing one.
+  package func bringBack() throws -> [String] {
+    try paths.compactMap { path in
+      let target = URL(filePath: original(path))
+      guard access(target.path, F_OK) != 0,
+        let bytes = FileManager.default.contents(atPath: copy(path))
+      else { return nil }
+      // A backup does not get to write anywhere on this machine.
+      guard !path.hasPrefix("/"), !path.hasPrefix("~/"), !path.split(separator: "/").contains("..")
+      else { return "\(path) is missing; the backup has it in its folder \(Self.name)" }
+      try FileManager.default.createDirectory(
+        at: target.deletingLastPathComponent(),
+        withIntermediateDirectories: true
+      )
+      try AtomicFile.write(Array(bytes), to: target.path)
+      return "\(path) is back, from the backup"
+    }
+  }
+}

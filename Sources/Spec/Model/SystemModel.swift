@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// The keys under `spec.hosts[…].system`.
+enum SystemModel {
+  static let system: Field<HostSpec> = .group(
+    "system",
+    "What the host needs besides Kubernetes. Taking an entry out undoes it, and so does `reset`.",
+    .defaulted("packages", \.system.packages, .distinct(package)) {
+      "Packages of the distribution. Those that the host had before are never removed."
+    },
+    .defaulted("kernelModules", \.system.kernelModules, .distinct(module)) {
+      "Kernel modules to load, now and at boot."
+    },
+    .defaulted("sysctls", \.system.sysctls, .map(keys: sysctlName, values: sysctlValue)) {
+      "Kernel settings, now and at boot."
+    },
+    .defaulted(
+      "files",
+      \.system.files,
+      .list(of: .record(start: HostFileSpec(path: ""), file), identity: \.path)
+    ) { "Files that belong to root. A file that they replace comes back." }
+  )
+
+  private static let file: [Field<HostFileSpec>] = [
+    .required("path", \.path, filePath) { "The file's path on the host." },
+    .optional("from", \.from, .path("a file", example: "example.conf"), absent: "`content`") {
+      "The file to copy, relative to this file."
+    },
+    .optional("content", \.content, content, absent: "`from`") { "The file's text." },
+    .optional("mode", \.mode, mode, absent: "`0644`, or `0600` for a secret") {
+      "The file's permissions, in quotes."
+    },
+    .defaulted("secret", \.isSecret, .bool) {
+      "Whether plans hide the contents. They always hide a file with a private key."
+    },
+  ]
+
+  /// apt removes a package whose name ends with a dash.
+  private static let package = Form<String>.word(
+    "a package's name without a version",
+    example: "nfs-common",
+    pattern: "^[A-Za-z0-9]([A-Za-z0-9.+_-]*[A-Za-z0-9+])?$",
+    maximumLength: 128
+  )
+
+  private static let module = Form<String>.word(
+    "a kernel module's name",
+    example: "nvme_tcp",
+    pattern: "^[A-Za-z0-9][A-Za-z0-9_-]*$",
+    maximumLength: 64
+  )
+
+  /// A slash stands for a dot in the name of an interface, as in sysctl.d(5).
+  private static let sysctlName = Form<String>.word(
+    "a sysctl's name",
+    example: "vm.max_map_count",
+    pattern: "^[a-z]+\\.[A-Za-z0-9_-]+([./][A-Za-z0-9_-]+)*$",
+    maximumLength: 128
+  )
+
+  private static let sysctlValue = Form<String>.text(
+    "a number or a line of text",
+    example: "262144",
+    pattern: "^[!-~]([ -~]*[!-~])?$",
+    mayBeNumber: true
+  ) { (text) throws(Misfit) in
+    if ["true", "false"].contains(text.lowercased()) {
+      throw Misfit("must be 1 or 0, not \(text)")
+    }
+    let words = text.split { $0 == " " || $0 == "\t" }.joined(separator: " ")
+    return !words.isEmpty && words.utf8.allSatisfy { $0 >= 0x20 && $0 < 0x7F } ? words : nil
+  }
+
+  private static let filePath = Form<String>.word(
+    "the absolute path of a file, without `..`",
+    example: "/etc/example.conf",
+    pattern: "^(/\\.?[A-Za-z0-9_+@:=-][A-Za-z0-9._+@:=-]*)+$",
+    maximumLength: 1024
+  )
+
+  private static let content = Form<String>.text(
+    "a text",
+    example: "enabled=1",
+    pattern: "^[^\\u0000]*$",
+    maximumLength: Limit.smallFile.most
+  ) { $0.utf8.contains(0) ? nil : $0 }
+
+  private static let mode = Form<FileMode>.text(
+    "a mode of octal digits",
+    example: "0755",
+    pattern: "^0?[0-7]{3}$"
+  ) { text in
+    (3...4).contains(text.count) ? FileMode(text).flatMap { $0.bits <= 0o777 ? $0 : nil } : nil
+  }
+}

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// Rules for the preparation of hosts.
+enum SystemRules {
+  static let all = [contents, paths, sysctls, packages]
+
+  private static func files(
+    _ spec: ClusterSpec,
+    _ reading: Reading
+  ) -> [(path: SpecPath, file: HostFileSpec)] {
+    reading.hosts(of: spec, with: "system").flatMap { path, host in
+      host.system.files.enumerated().map { (path: path["files"][$0], file: $1) }
+    }
+    .filter { reading.isSound($0.path) }
+  }
+
+  private static let contents = Rule(
+    "A file of `system.files` has either `from` or `content`, and a secret has `from`."
+  ) { spec, reading in
+    for (path, file) in files(spec, reading)
+    where reading.isSound(path["from"]) && reading.isSound(path["content"]) {
+      if file.from == nil, file.content == nil {
+        reading.error(path, "needs `from` with a file to copy, or `content` with its text")
+      } else if file.from != nil, file.content != nil {
+        reading.error(path["content"], "cannot be combined with `from`")
+      } else if file.isSecret, file.content != nil {
+        reading.error(path["content"], "is a secret: keep it in a file, and name that in `from`")
+      }
+    }
+  }
+
+  /// Paths that are not for files of the user, with all that is below them.
+  private static let reserved: [(paths: [String], why: String)] = [
+    (["/proc/sys"], "is a kernel setting: use system.sysctls"),
+    (["/proc", "/sys", "/dev"], "belongs to the kernel"),
+    (["/etc/hosts", "/etc/fstab"], "has lines that Kubewright changes"),
+    (
+      ["/etc/kubernetes/pki", "/etc/etcd", "/var/lib/etcd", "/var/lib/kubewright"],
+      "is in a folder that belongs to Kubewright: choose another, such as /etc/kubernetes/extra"
+    ),
+  ]
+
+  private static let paths = Rule(
+    "`system.files` are not among the cluster's keys and data, and none is inside another. "
+      + "`plan` refuses every other path that Kubewright writes on the host."
+  ) { spec, reading in
+    let all = files(spec, reading).filter { reading.isSound($0.path["path"]) }
+    let byHost = Dictionary(grouping: all, by: \.path.parent)
+    for (path, file) in all {
+      func isIn(_ other: String) -> Bool { (file.path + "/").hasPrefix(other + "/") }
+      if let found = reserved.first(where: { $0.paths.contains(where: isIn) }) {
+        reading.error(path["path"], "\(file.path) \(found.why)")
+      } else if let outer = byHost[path.parent]?.map(\.file.path)
+        .first(where: { $0 != file.path && isIn($0) })
+      {
+        reading.error(path["path"], "\(file.path) is inside \(outer), which is a file")
+      }
+    }
+  }
+
+  /// What kube-proxy sets each time that it starts (pkg/proxy/conntrack).
+  private static let ofProxy = [
+    "max", "tcp_timeout_established", "tcp_timeout_close_wait",
+  ].map { "net.netfilter.nf_conntrack_\($0)" }
+
+  private static let sysctls = Rule(
+    "`system.sysctls` do not change what a node needs, or what kube-proxy sets."
+  ) { spec, reading in
+    let needed = NodeSysctl.all(for: spec.network).filter(\.isNeeded)
+    let proxySets = spec.network.conntrack == .proxy && spec.network.proxyMode != .none
+    for (path, host) in reading.hosts(of: spec, with: "system") where host.roles.contains(.worker) {
+      for setting in needed
+      where host.system.sysctls[setting.key, default: setting.value] != setting.value {
+        let why = setting.reason.prefix(1).lowercased() + setting.reason.dropFirst().dropLast()
+        reading.error(path["sysctls"][setting.key], "must be \(setting.value) on a worker (\(why))")
+      }
+      for key in ofProxy where proxySets && host.system.sysctls[key] != nil {
+        reading.error(
+          path["sysctls"][key],
+          "kube-proxy sets it too: set spec.network.proxy.conntrack to kernel"
+        )
+      }
+    }
+  }
+
+  private static let packages = Rule("`system.packages` has neither kubelet nor kubeadm.") {
+    spec,
+    reading in
+    for (path, host) in reading.hosts(of: spec, with: "system")
+    where reading.isSound(path["packages"]) {
+      for (index, name) in host.system.packages.enumerated()
+      where ["kubelet", "kubeadm"].contains(name) {
+        reading.error(
+          path["packages"][index],
+          "Kubewright installs Kubernetes itself: remove \(name), and set spec.kubernetes.version"
+        )
+      }
+    }
+  }
+}

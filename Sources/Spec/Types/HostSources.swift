@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Where the values of a host are written: in `hostDefaults`, in its group, or in the host.
+package struct HostSources: Sendable, Equatable {
+  /// What holds the value of a key and those inside it, by the keys that lead to it.
+  var holders: [[String]: String] = [:]
+
+  static let own = "spec.hosts[]"
+}
+
+extension ClusterSpec {
+  /// Records in each host where its values are written.
+  mutating func recordSources(_ reading: Reading) {
+    for (path, origin) in reading.origins {
+      guard origin.host != nil, case .index(let index)? = path.steps.dropFirst(2).first else {
+        continue
+      }
+      let keys = path.steps.compactMap { if case .key(let key) = $0 { key } else { nil } }
+        .dropFirst(2)
+      let holder = SpecPath(steps: origin.path.steps.dropLast(keys.count))
+      hosts[index].sources.holders[Array(keys)] =
+        origin.path == path ? HostSources.own : holder.description
+    }
+  }
+}
+
+extension HostSpec {
+  /// Returns the key of the file that gives the host a value: `spec.groups.edge.runtime.engine`.
+  ///
+  /// `keys` lead to the value within a host.
+  package func source(of keys: [String]) -> String {
+    let holder = keys.indices.reversed().lazy.compactMap { sources.holders[Array(keys[...$0])] }
+    return "\(holder.first ?? HostSources.own).\(keys.reduce(SpecPath()) { $0[$1] })"
+  }
+
+  /// Returns the key of the file for one like `spec.hosts[].runtime.engine`; others stay.
+  package func source(ofKey key: String) -> String {
+    let start = HostSources.own + "."
+    guard key.hasPrefix(start), !key.contains(" ") else { return key }
+    return source(of: key.dropFirst(start.count).split(separator: ".").map(String.init))
+  }
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+/// What the user wants on a host besides Kubernetes.
+package struct SystemSpec: Sendable, Equatable {
+  package var packages: [String] = []
+  package var kernelModules: [String] = []
+  package var sysctls: [String: String] = [:]
+  package var files: [HostFileSpec] = []
+
+  package init() {}
+}
+
+/// A file of the user on a host; it has either `from` or `content`.
+package struct HostFileSpec: Sendable, Equatable {
+  package var path: String
+  /// A file on the operator's machine, absolute or relative to the spec.
+  package var from: String?
+  package var content: String?
+  /// nil: 0644, or 0600 for a secret.
+  package var mode: FileMode?
+  package var isSecret: Bool
+
+  package init(
+    path: String,
+    from: String? = nil,
+    content: String? = nil,
+    mode: FileMode? = nil,
+    isSecret: Bool = false
+  ) {
+    self.path = path
+    self.from = from
+    self.content = content
+    self.mode = mode
+    self.isSecret = isSecret
+  }
+}
+
+/// A file beside the spec whose contents hosts get.
+package struct NamedFile: Sendable, Hashable {
+  package let path: String
+  /// The key that names it, for messages.
+  package let key: String
+}
+
+extension ClusterSpec {
+  /// The files whose contents hosts get, each once.
+  package var namedFiles: [NamedFile] {
+    let files = hosts.flatMap { host in
+      host.system.files.compactMap(\.from).map {
+        NamedFile(path: $0, key: host.source(of: ["system", "files"]))
+      }
+    }
+    var seen: Set<String> = []
+    return files.filter { seen.insert($0.path).inserted }
+  }
+}

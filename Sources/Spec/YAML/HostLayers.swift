@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+import YAML
+
+/// Gives each host what it inherits: `hostDefaults`, then its group, then its own keys.
+///
+/// It merges the nodes of the file before they are decoded, so every key of a host is inherited,
+/// and every value keeps its position.
+struct HostLayers {
+  /// A value, and where it is written.
+  private struct Layer {
+    let path: SpecPath
+    let node: YAMLNode
+
+    subscript(_ key: String) -> Self? { node[key].map { Self(path: path[key], node: $0) } }
+  }
+
+  private static let defaultsPath = SpecPath("spec", "hostDefaults")
+  private static let groupsPath = SpecPath("spec", "groups")
+
+  private var defaults: [Layer] = []
+  /// A group with errors in its structure has no layer.
+  private var groups: [String: [Layer]] = [:]
+
+  /// Returns the file with complete hosts, and checks the defaults and groups on their own.
+  static func resolved(_ root: YAMLNode, _ reading: inout Reading) -> YAMLNode {
+    guard let spec = root["spec"] else { return root }
+    let layers = Self(spec, &reading)
+    guard case .sequence(let hosts)? = spec["hosts"]?.content else { return root }
+    var unused = Set(layers.groups.keys)
+    var root = root
+    root["spec"]?["hosts"]?.content = .sequence(
+      hosts.enumerated().map { index, node in
+        let (host, group) = layers.host(Layer(path: .host(index), node: node), &reading)
+        // An unknown name may be meant for any group.
+        if let group, unused.remove(group) == nil, layers.groups[group] == nil { unused = [] }
+        return host
+      }
+    )
+    for name in unused {
+      reading.warning(groupsPath[name], "has no effect: no host has `group: \(name)`")
+    }
+    return root
+  }
+
+  private init(_ spec: YAMLNode, _ reading: inout Reading) {
+    if let node = spec["hostDefaults"] {
+      defaults = checked(Layer(path: Self.defaultsPath, node: node), &reading)
+    }
+    guard let node = spec["groups"] else { return }
+    for entry in reading.entries(of: node, Self.groupsPath) ?? [] {
+      let path = Self.groupsPath[entry.key]
+      reading.note(path, at: entry.keyPosition)
+      let name = YAMLScalar(entry.key, .doubleQuoted)
+      _ = HostModel.groupName.read(
+        YAMLNode(position: entry.keyPosition, content: .scalar(name)),
+        path,
+        &reading
+      )
+      groups[entry.key] = checked(Layer(path: path, node: entry.value), &reading)
+    }
+  }
+
+  /// Reports the errors of a layer, also if no host uses the values; returns what hosts can use.
+  private func checked(_ layer: Layer, _ reading: inout Reading) -> [Layer] {
+    guard case .mapping = layer.node.content else {
+      _ = reading.entries(of: layer.node, layer.path)
+      return []
+    }
+    var node = layer.node
+    func refuse(_ found: Layer?, _ message: String) -> Bool {
+      if let found { reading.error(found.path, at: found.node.position, message) }
+      return found != nil
+    }
+    let own = "differs from host to host: set it in spec.hosts"
+    for key in HostModel.ownKeys where refuse(layer[key], own) { node[key] = nil }
+    if refuse(layer["ssh"]?["address"], own) { node["ssh"]?["address"] = nil }
+    if refuse(layer["group"], "is a key of a host only: groups do not nest") { node["group"] = nil }
+    let usable = Layer(path: layer.path, node: node)
+    if let merged = Self.merged(defaults + [usable], at: layer.path, host: nil, &reading) {
+      var host = HostModel.start
+      reading.read(merged, layer.path, HostModel.sharedFields, into: &host)
+    }
+    return [usable]
+  }
+
+  /// Returns a host with all that it inherits, and the name of its group.
+  private func host(_ own: Layer, _ reading: inout Reading) -> (YAMLNode, group: String?) {
+    guard case .mapping = own.node.content else { return (own.node, nil) }
+    var inherited = defaults
+    let group = own.node["group"].flatMap { $0.isNull ? nil : $0.text }
+    if let group {
+      if groups[group] == nil { refuse(group, of: own, &reading) }
+      inherited += groups[group] ?? []
+      // What the group would have given is not missed as well.
+      if groups[group]?.isEmpty != false { reading.markBroken(own.path) }
+    }
+    guard !inherited.isEmpty else { return (own.node, group) }
+    let name = own.node["name"]?.text ?? own.path.description
+    var host = Self.merged(inherited + [own], at: own.path, host: name, &reading) ?? own.node
+    if own["ssh"] == nil, host["ssh"] != nil {
+      host["ssh"] = nil
+      reading.markBroken(own.path["ssh"])
+      reading.error(
+        own.path,
+        at: own.node.position,
+        "inherits ssh, but has no address: add `ssh: {address: ADDRESS}`, or `ssh: null` if it "
+          + "is this machine"
+      )
+    }
+    return (host, group)
+  }
+
+  private func refuse(_ group: String, of host: Layer, _ reading: inout Reading) {
+    let names = groups.keys.sorted()
+    reading.error(
+      host.path["group"],
+      at: host.node["group"]?.position,
+      "\(Excerpt.quoted(group)) is not in spec.groups",
+      allowed: names,
+      suggestion: NearestSpelling.of(group, among: names)
+    )
+  }
+
+  /// Returns the value at `path`, of which later layers win; nil if the last one removes it.
+  ///
+  /// A null that removes nothing stays: it is an error, or it has a meaning for its key. So does an
+  /// empty value, which is more often a wrong indentation. `merging` would drop both.
+  private static func merged(
+    _ layers: [Layer],
+    at path: SpecPath,
+    host: String?,
+    _ reading: inout Reading
+  ) -> YAMLNode? {
+    guard let last = layers.last else { return nil }
+    if last.node.isNull, last.node.text != "", layers.contains(where: { !$0.node.isNull }) {
+      return nil
+    }
+    reading.note(path, from: Origin(path: last.path, host: host))
+    let mappings = layers.reversed()
+      .prefix { if case .mapping = $0.node.content { true } else { false } }.reversed()
+    guard mappings.count > 1 else { return last.node }
+    var entries: [YAMLEntry] = []
+    var seen: Set<String> = []
+    for layer in mappings.reversed() {
+      for (key, written) in Dictionary(grouping: layer.node.entries, by: \.key)
+      where seen.insert(key).inserted {
+        let value = merged(mappings.compactMap { $0[key] }, at: path[key], host: host, &reading)
+        // The decoder reports keys that are given twice.
+        guard written.count == 1 else {
+          entries += written
+          continue
+        }
+        guard let value else { continue }
+        entries.append(YAMLEntry(key: key, keyPosition: written[0].keyPosition, value: value))
+      }
+    }
+    var node = last.node
+    node.content = .mapping(entries.sorted { $0.keyPosition < $1.keyPosition })
+    return node
+  }
+}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import FoundationEssentials
+import TestSupport
+import Testing
+
+@testable import Operations
+
+/// The files for hosts in a backup.
+@Suite struct SavedFilesTests {
+  private static let spec = """
+    apiVersion: kubewright/v1alpha1
+    kind: Cluster
+    metadata: {name: test}
+    spec:
+      kubernetes: {version: v1.32.3}
+      hostDefaults:
+        system:
+          files:
+            - {path: /a, from: lost}
+            - {path: /b, from: deep/lost}
+            - {path: /c, from: edited}
+            - {path: /d, from: ../outside}
+            - {path: /e, from: absent}
+      hosts: [{name: a, nodeIP: 192.0.2.1, roles: [etcd, control-plane, worker]}]
+    """
+
+  @Test func missingFilesComeBackOnlyIntoTheSpecsFolder() throws {
+    let (backup, old, new) = (try Scratch(), try Scratch(), try Scratch())
+    try backup.write(Self.spec, to: "cluster.yaml")
+    for name in ["my/lost", "my/deep/lost", "my/edited", "outside"] {
+      try old.write(name, to: name)
+    }
+    let warnings = try SavedFiles(in: backup.path, besideSpec: old.path + "/my/c.yaml").save()
+    #expect(warnings == ["the backup lacks \(old.path)/my/absent, which cannot be read"])
+
+    try new.write("newer", to: "my/edited")
+    let lines = try SavedFiles(in: backup.path, besideSpec: new.path + "/my/c.yaml").bringBack()
+    #expect(
+      lines == [
+        "lost is back, from the backup", "deep/lost is back, from the backup",
+        "../outside is missing; the backup has it in its folder files",
+      ]
+    )
+    let texts = ["my/lost", "my/deep/lost", "my/edited", "outside"].map { name in
+      FileManager.default.contents(atPath: "\(new.path)/\(name)")
+        .map { String(decoding: $0, as: UTF8.self) }
+    }
+    #expect(texts == ["my/lost", "my/deep/lost", "newer", nil])
+  }
+}
