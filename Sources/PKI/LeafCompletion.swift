@@ -207,7 +207,7 @@ extension PKIRun {
         .state,
         "cannot create the certificate \(name)",
         why: String(describing: error),
-        remedy: "use only ASCII names and IPv4 addresses for it in the spec"
+        remedy: "use only ASCII names and IP addresses for it in the spec"
       )
     }
   }

@@ -60,13 +60,13 @@ enum EKSModel {
       .optional(
         "eks",
         \.endpoints.eks,
-        .url(example: "https://sts.example"),
+        .url(example: "https://eks.example"),
         absent: "the region's"
       ) { "EKS." },
       .optional(
         "ec2",
         \.endpoints.ec2,
-        .url(example: "https://sts.example"),
+        .url(example: "https://ec2.example"),
         absent: "the region's"
       ) { "EC2." },
       .optional(

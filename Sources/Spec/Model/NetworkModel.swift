@@ -12,15 +12,17 @@ enum NetworkModel {
     },
     .defaulted("serviceCIDR", \.network.serviceCIDRs, .perFamily(.network(example: "10.96.0.0/16")))
     {
-      "The addresses of services. The first is the API's, the tenth is the DNS server's. It "
-        + "cannot be changed later."
+      "The addresses of services. The first is the API's, the tenth is the DNS server's. Its "
+        + "first address cannot be changed later."
     },
     .defaulted("nodePrefix", \.network.nodePrefixes, .perFamily(.integer(8...126))) {
       "The prefix length of each node's pod subnet: 24 has room for 254 pods. With IPv6 it is 64 "
         + "by default. It cannot be changed later."
     },
     .defaulted("nodePorts", \.network.nodePorts, .portRange) { "The ports for NodePort services." },
-    .defaulted("dnsDomain", \.network.dnsDomain, .dnsDomain) { "The DNS domain of services." },
+    .defaulted("dnsDomain", \.network.dnsDomain, .dnsDomain) {
+      "The DNS domain of services. It cannot be changed later."
+    },
     .defaulted(
       "trustedSources",
       \.network.trustedSources,
