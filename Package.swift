@@ -3,8 +3,8 @@
 
 import PackageDescription
 
-// Targets are layers, listed bottom-up. Values to Planner are pure: they may not import anything that
-// reaches a host, so "planning has no effects" is checked by the compiler.
+// Targets are layers, listed bottom-up. Each declares what it imports and no more, which
+// scripts/check-imports.py checks. CONTRIBUTING.md says which layers are pure.
 
 let argumentParser = Target.Dependency.product(
   name: "ArgumentParser",
@@ -62,7 +62,7 @@ let package = Package(
     // Why a host does not become a node of an EKS cluster: asked on the host, told with the remedy.
     .target(
       name: "EKSJoin",
-      dependencies: ["Values", "Facts"],
+      dependencies: ["Values"],
       resources: [.embedInCode("Shell")]
     ),
     // Authorities, leaves, kubeconfigs, service account and encryption keys.
@@ -132,7 +132,7 @@ let package = Package(
       dependencies: [
         "Values", "Manifests", "Spec", "Facts", "PKI", "Resources", "Components", "Addons",
         "Planner", "Artifacts", "Transport", "TLS", "ClusterAPI", "AWS", "Catalog", "EKSJoin",
-        "Platform", system,
+        "Platform",
       ],
       resources: [.embedInCode("Shell")]
     ),
@@ -140,8 +140,7 @@ let package = Package(
     .target(
       name: "Verify",
       dependencies: [
-        "Values", "Spec", "Facts", "Components", "PKI", "TLS", "Transport", "ClusterAPI", "Engine",
-        nioSSL,
+        "Values", "Spec", "Facts", "Components", "PKI", "Transport", "ClusterAPI", "Engine",
       ],
       resources: [.embedInCode("Shell")]
     ),
@@ -150,9 +149,8 @@ let package = Package(
       name: "Operations",
       dependencies: [
         "Values", "Catalog", "Manifests", "Spec", "PKI", "Facts", "Resources", "Components",
-        "Planner", "Artifacts",
-        "Transport",
-        "ClusterAPI", "Engine", "Platform", "Verify", "Backup", "YAML", system,
+        "Planner", "Artifacts", "Transport", "ClusterAPI", "Engine", "Platform", "Verify", "Backup",
+        "YAML", "Addons", system,
       ]
     ),
     // The state of a cluster as a web page.
@@ -178,17 +176,16 @@ let package = Package(
     .target(
       name: "Commands",
       dependencies: [
-        "Values", "Spec", "Catalog", "Facts", "PKI", "Resources", "Components", "Planner",
-        "Artifacts", "Backup", "ClusterAPI", "AWS", "Transport", "Engine", "Verify", "Operations",
-        "Lab", "Report", "Revision",
-        "Platform", argumentParser, system,
+        "Values", "Spec", "Catalog", "Facts", "PKI", "Components", "Planner", "Artifacts",
+        "ClusterAPI", "AWS", "Transport", "Engine", "Verify", "Operations", "Lab", "Report",
+        "Revision", "Platform", argumentParser, system,
       ]
     ),
     .executableTarget(
       name: "kubewright",
       dependencies: [
         .target(name: "CNameService", condition: .when(platforms: [.linux])), "Commands",
-        "Platform",
+        "Platform", argumentParser,
       ]
     ),
     // How glibc finds names, which a static program must settle by itself.
@@ -212,7 +209,7 @@ let package = Package(
       name: "Simulation",
       dependencies: [
         "Values", "Platform", "Catalog", "Spec", "Facts", "PKI", "Resources", "Components",
-        "Artifacts", "Transport", "ClusterAPI", "Engine", "Operations", "TestSupport",
+        "Artifacts", "Transport", "ClusterAPI", "Engine", "Operations", "Planner", "TestSupport",
       ],
       path: "Tests/Simulation"
     ),
@@ -244,7 +241,7 @@ let package = Package(
     ),
     .testTarget(
       name: "PKITests",
-      dependencies: ["Values", "Platform", "Spec", "PKI", "TestSupport", x509, subprocess]
+      dependencies: ["Values", "Platform", "Spec", "PKI", "TestSupport", subprocess]
     ),
     .testTarget(
       name: "ResourcesTests",
@@ -254,7 +251,7 @@ let package = Package(
     .testTarget(
       name: "ComponentsTests",
       dependencies: [
-        "Values", "Platform", "Spec", "Catalog", "Facts", "PKI", "Resources", "Components", "AWS",
+        "Values", "Platform", "Spec", "Catalog", "Facts", "PKI", "Resources", "Components",
         "Engine", "TestSupport", tomlKit,
       ],
       exclude: ["Goldens"]
@@ -262,7 +259,7 @@ let package = Package(
     .testTarget(
       name: "PlannerTests",
       dependencies: [
-        "Values", "Spec", "Facts", "PKI", "Resources", "Components", "Planner", "TestSupport",
+        "Values", "Spec", "Facts", "Resources", "Components", "Planner", "TestSupport",
       ]
     ),
     .testTarget(name: "TLSTests", dependencies: ["Values", "TLS", "TestSupport", nioSSL]),
@@ -276,7 +273,7 @@ let package = Package(
     ),
     .testTarget(
       name: "ClusterAPITests",
-      dependencies: ["Values", "ClusterAPI", "TestSupport", subprocess, system]
+      dependencies: ["Values", "ClusterAPI", "TestSupport"]
     ),
     .testTarget(
       name: "AWSTests",
@@ -299,7 +296,8 @@ let package = Package(
       name: "EngineTests",
       dependencies: [
         "Values", "Platform", "Spec", "Facts", "PKI", "Resources", "Components", "Planner",
-        "Artifacts", "Transport", "ClusterAPI", "AWS", "Engine", "Manifests", "TestSupport",
+        "Artifacts", "Transport", "ClusterAPI", "AWS", "Engine", "Manifests", "Catalog",
+        "TestSupport",
       ]
     ),
     .testTarget(
@@ -325,8 +323,7 @@ let package = Package(
       name: "CommandsTests",
       dependencies: [
         "Values", "Platform", "Spec", "Facts", "Verify", "Operations", "Commands", "TestSupport",
-        "kubewright",
-        argumentParser, subprocess, system,
+        "Transport", "kubewright", argumentParser, subprocess, system,
       ]
     ),
   ]

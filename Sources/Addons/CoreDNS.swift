@@ -8,22 +8,21 @@ import Values
 /// The cluster's DNS, at the tenth address of the service network.
 ///
 /// Names and labels are the same as in kubeadm, because people and other tools look for them.
-enum CoreDNS {
+enum CoreDNS: Addon {
   private static let builder = AddonBuilder(name: "coredns")
   private static let selector: JSONValue = ["k8s-app": "kube-dns"]
 
-  /// The workers in `absent` take no pods.
-  static func objects(_ cluster: ClusterSpec, hasNameServers: Bool, absent: Set<String> = [])
-    -> [APIObject]
-  {
-    // Without workers, there are no pods.
-    guard cluster.addons.dns.type != DNSType.none, !cluster.hosts(with: .worker).isEmpty else {
-      return []
-    }
+  /// Without workers, there are no pods.
+  static func isEnabled(in cluster: ClusterSpec) -> Bool {
+    cluster.addons.dns.type != DNSType.none && !cluster.hosts(with: .worker).isEmpty
+  }
+
+  static func objects(_ context: AddonContext) -> [APIObject] {
+    let cluster = context.cluster
     let minor = cluster.kubernetes.version.minor
-    let corefile = Corefile.text(cluster, hasNameServers: hasNameServers)
+    let corefile = Corefile.text(cluster, hasNameServers: context.hasNameServers)
     return access(minor) + [
-      configuration(corefile), service(cluster), deployment(cluster, corefile, absent),
+      configuration(corefile), service(cluster), deployment(cluster, corefile, context.absent),
       budget(minor),
     ]
   }

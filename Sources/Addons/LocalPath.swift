@@ -11,7 +11,7 @@ import Values
 ///
 /// Names and labels are those of the project's manifests, so Kubewright takes over a manual
 /// installation.
-enum LocalPath {
+enum LocalPath: Addon {
   private static let builder = AddonBuilder(
     name: "local-path-provisioner",
     namespace: "local-path-storage"
@@ -20,9 +20,10 @@ enum LocalPath {
   private static let configuration = "/etc/config"
   private static let port: JSONValue = 8080
 
+  static func isEnabled(in cluster: ClusterSpec) -> Bool { cluster.addons.storage == .localPath }
+
   static func objects(_ context: AddonContext) -> [APIObject] {
-    guard context.cluster.addons.storage == .localPath else { return [] }
-    return [namespace] + access(context.minor) + [
+    [namespace] + access(context.minor) + [
       settings(shellImage: context.shellImage), deployment(context.minor), storageClass(context),
     ]
   }

@@ -14,15 +14,18 @@ import Values
 ///
 /// Names and labels are those of the project's manifests, so Kubewright takes over a manual
 /// installation.
-enum MetricsServer {
+enum MetricsServer: Addon {
   private static let builder = AddonBuilder(name: "metrics-server")
   private static let selector: JSONValue = ["k8s-app": "metrics-server"]
   private static let port: JSONValue = 10250
   private static let certificates = "/etc/metrics-server"
 
+  static func isEnabled(in cluster: ClusterSpec) -> Bool {
+    cluster.addons.metrics == .metricsServer
+  }
+
   static func objects(_ context: AddonContext) throws -> [APIObject] {
-    guard context.cluster.addons.metrics == .metricsServer else { return [] }
-    return access(context.minor) + [
+    access(context.minor) + [
       try certificate(context.pki), deployment(context.cluster), service,
       registration(context.pki),
     ]

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Addons
 package import Artifacts
 import Catalog
 import Components
@@ -70,23 +71,10 @@ extension ClusterSpec {
 extension ClusterSession {
   /// Returns the images of add-ons and manifests.
   func workloadImages() async throws -> Set<String> {
-    let minor = cluster.kubernetes.version.minor
-    var facts: [FactKey] = []
-    if cluster.addons.dns.type != DNSType.none { facts.append(.coreDNSImage) }
-    if cluster.addons.metrics == .metricsServer { facts.append(.metricsServerImage) }
-    if cluster.addons.storage == .localPath { facts.append(.localPathProvisionerImage) }
     let objects = try await ManifestFiles.read(
       cluster.manifests,
       artifacts: surveyor.artifacts
     )
-    let names =
-      facts.map { Catalog.standard.fact($0, at: minor) }
-      + objects.flatMap { Self.images(in: $0.content) }
-    return Set(names)
-  }
-
-  private static func images(in value: JSONValue) -> [String] {
-    let own = value["image"]?.string.map { [$0] } ?? []
-    return own + value.object.values.flatMap(images) + value.array.flatMap(images)
+    return try Addons.images(of: cluster).union(objects.flatMap(\.images))
   }
 }

@@ -30,7 +30,11 @@ extension AddonContext {
         )
       }
     )
-    return Self(
+    return sample(cluster, nodesWithoutDisk: nodesWithoutDisk)
+  }
+
+  static func sample(_ cluster: ClusterSpec, nodesWithoutDisk: Set<String> = []) -> Self {
+    Self(
       cluster: cluster,
       pki: PKIBundle(
         authorities: [.cluster: Credential(certificate: "authority", key: nil)],

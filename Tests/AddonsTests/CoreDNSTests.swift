@@ -33,7 +33,7 @@ import Values
   }
 
   private func object(_ kind: String, in cluster: ClusterSpec) throws -> JSONValue {
-    let objects = CoreDNS.objects(cluster, hasNameServers: true)
+    let objects = try Addons.objects(.sample(cluster))
     return try #require(objects.first { $0.kind == kind }).content
   }
 
@@ -138,8 +138,8 @@ import Values
       #expect(service["spec"]?["clusterIP"] == "10.96.0.10")
     }
     let without = cluster(dns: DNSSpec(type: DNSType.none))
-    #expect(CoreDNS.objects(without, hasNameServers: true).isEmpty)
+    #expect(try Addons.objects(.sample(without)).isEmpty)
     // Without workers, there is no node for its pods.
-    #expect(CoreDNS.objects(cluster(workers: 0), hasNameServers: true).isEmpty)
+    #expect(try Addons.objects(.sample(cluster(workers: 0))).isEmpty)
   }
 }

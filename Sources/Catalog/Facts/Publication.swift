@@ -12,9 +12,7 @@ package struct Publication: Sendable, Equatable {
 
 extension Catalog {
   /// The facts that name an image.
-  package static let imageFacts: [FactKey] = [
-    .pauseImage, .coreDNSImage, .metricsServerImage, .localPathProvisionerImage, .testImage,
-  ]
+  package static let imageFacts = FactKey.allCases.filter { $0.rawValue.hasSuffix("Image") }
 
   /// The architectures for which all files and images of the catalog are published.
   package static let publishedArchitectures: [Architecture] = [.amd64, .arm64]

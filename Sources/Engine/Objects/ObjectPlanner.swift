@@ -209,7 +209,7 @@ package struct ObjectPlanner: Sendable {
     guard let addons else { return own.isEmpty ? [:] : [.objects: own] }
     var objects: [Stage: [APIObject]] = [.objects: own]
     if let manifests {
-      let rendered = try Addons.objects(addons, leavingOut: hasForeignDNS ? [.dns] : [])
+      let rendered = try Addons.objects(addons, hasForeignDNS: hasForeignDNS)
       objects[.addons] = ApplyOrder.sorted(rendered + manifests)
     }
     return objects.mapValues { objects in

@@ -13,7 +13,7 @@ enum AddonsModel {
       .optional(
         "type",
         \.addons.dns.type,
-        Choices.dnsType,
+        dnsType,
         absent: "`coredns`, unless the cluster has another DNS already"
       ) { "The DNS server to install." },
       .defaulted("upstreams", \.addons.dns.upstreams, .distinct(.dnsServer)) {
@@ -37,11 +37,11 @@ enum AddonsModel {
         absent: "nothing is added"
       ) { "Server blocks to add to the Corefile." }
     ),
-    .defaulted("metrics", \.addons.metrics, Choices.metricsType) {
+    .defaulted("metrics", \.addons.metrics, metricsType) {
       "The source of CPU and memory metrics."
     },
     AccessModel.componentMetrics,
-    .defaulted("storage", \.addons.storage, Choices.storageType) {
+    .defaulted("storage", \.addons.storage, storageType) {
       "The default StorageClass, for claims that name no other."
     }
   )
@@ -53,6 +53,27 @@ enum AddonsModel {
   ) {
     "Kubernetes objects to apply: YAML or JSON files, folders of them, or https URLs with a "
       + "digest. Objects that you remove here are deleted from the cluster."
+  }
+
+  private static let dnsType = Form.choice(of: "a kind of DNS") { (type: DNSType) in
+    switch type {
+    case .coredns: "CoreDNS, at the tenth address of the service network."
+    case .none: "You install a DNS server. Pods use the tenth address of the service network."
+    }
+  }
+
+  private static let metricsType = Form.choice(of: "a source of metrics") { (type: MetricsType) in
+    switch type {
+    case .none: "`kubectl top` and autoscaling by CPU or memory do not work."
+    case .metricsServer: "metrics-server, for `kubectl top` and autoscalers."
+    }
+  }
+
+  private static let storageType = Form.choice(of: "a kind of storage") { (type: StorageType) in
+    switch type {
+    case .none: "Pods with such a claim wait until you install a default StorageClass."
+    case .localPath: "A folder on the node where the claim's first pod runs."
+    }
   }
 
   private static let stubDomain: [Field<StubDomain>] = [

@@ -94,27 +94,6 @@ enum Choices {
     }
   }
 
-  static let dnsType = Form.choice(of: "a kind of DNS") { (type: DNSType) in
-    switch type {
-    case .coredns: "CoreDNS, at the tenth address of the service network."
-    case .none: "You install a DNS server. Pods use the tenth address of the service network."
-    }
-  }
-
-  static let metricsType = Form.choice(of: "a source of metrics") { (type: MetricsType) in
-    switch type {
-    case .none: "`kubectl top` and autoscaling by CPU or memory do not work."
-    case .metricsServer: "metrics-server, for `kubectl top` and autoscalers."
-    }
-  }
-
-  static let storageType = Form.choice(of: "a kind of storage") { (type: StorageType) in
-    switch type {
-    case .none: "Pods with such a claim wait until you install a default StorageClass."
-    case .localPath: "A folder on the node where the claim's first pod runs."
-    }
-  }
-
   static let cloudProvider = Form.choice(of: "a cloud provider") {
     (provider: EKSSpec.CloudProvider) in
     switch provider {

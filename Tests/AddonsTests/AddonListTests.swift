@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Addons
+import Catalog
+import Manifests
+import Spec
+import Testing
+import Values
+
+struct AddonListTests {
+  private static let everything = AddonsSpec(metrics: .metricsServer, storage: .localPath)
+
+  @Test(arguments: [
+    (AddonsSpec(dns: DNSSpec(type: DNSType.none)), [FactKey]()),
+    (AddonsSpec(), [.coreDNSImage]),
+    (everything, [.coreDNSImage, .metricsServerImage, .localPathProvisionerImage]),
+  ])
+  func imagesFollowFromTheObjects(_ addons: AddonsSpec, _ facts: [FactKey]) throws {
+    let images = try Addons.images(of: AddonContext.sample(addons, minor: 34).cluster)
+    #expect(images == Set(facts.map { Catalog.standard.fact($0, at: Minor(1, 34)) }))
+  }
+
+  @Test func aForeignDNSLeavesOutOnlyCoreDNS() throws {
+    let objects = try Addons.objects(.sample(Self.everything, minor: 34), hasForeignDNS: true)
+    let workloads = objects.filter { $0.kind == "Deployment" }.map(\.name)
+    #expect(workloads == ["metrics-server", "local-path-provisioner"])
+  }
+}

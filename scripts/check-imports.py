@@ -1,0 +1,54 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Checks that each target declares the targets that it imports, and no others, and that the pure layers stay pure.
+
+SwiftPM's own check accepts whatever a dependency depends on, and no check of it finds unused dependencies.
+Usage: swift package dump-package | python3 scripts/check-imports.py
+"""
+
+import json
+import re
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+IMPORT = re.compile(r"^\s*(?:@\w+ )*(?:(?:public|package|internal) )?import (\w+)$", re.MULTILINE)
+PURE = {
+    "Values", "Catalog", "YAML", "Manifests", "Spec", "Facts", "EKSJoin", "Resources", "Components", "Addons",
+    "Planner",
+}  # fmt: skip
+# PKI reads and writes the state folder, but the pure layers use only its values.
+FOR_PURE = PURE | {"PKI", "Crypto", "CYaml", "FoundationEssentials", "Synchronization"}
+EFFECT = re.compile(r"\b(FileManager|PKIStore|print\(|Data\(contentsOf:|String\(contentsOf)")
+
+
+def faults(target: dict[str, Any], libraries: set[str]) -> Iterator[str]:
+    name = target["name"]
+    folder = Path(target.get("path") or f"{'Tests' if target['type'] == 'test' else 'Sources'}/{name}")
+    declared = {next(iter(dependency.values()))[0] for dependency in target["dependencies"]} & libraries
+    imported = set()
+    for file in sorted(folder.rglob("*.swift")):
+        text = file.read_text()
+        modules = set(IMPORT.findall(text))
+        imported |= modules
+        for module in sorted(modules & libraries - declared):
+            yield f"{file}: imports {module}, which Package.swift does not declare for {name}"
+        if name in PURE:
+            for effect in sorted(modules - FOR_PURE) + EFFECT.findall(text):
+                yield f"{file}: uses {effect.rstrip('(:')}, but {name} must have no effects"
+    for module in sorted(declared - imported):
+        yield f"Package.swift: {name} declares {module}, but does not import it"
+
+
+def main() -> None:
+    targets = json.load(sys.stdin)["targets"]
+    products = {entry["product"][0] for target in targets for entry in target["dependencies"] if "product" in entry}
+    # Of the product Yams, only its module CYaml is imported.
+    libraries = {target["name"] for target in targets if target["type"] != "executable"} | products - {"Yams"}
+    found = [fault for target in targets for fault in faults(target, libraries)]
+    if found:
+        sys.exit("\n".join(found))
+
+
+if __name__ == "__main__":
+    main()
