@@ -26,7 +26,7 @@ import Testing
       .run(.restoreBackup, killedAfter: nil),
     ])
     #expect(result.violations.isEmpty, "\(result)")
-    #expect(result.log[3].contains("c: holds etcd"), "\(result)")
+    #expect(result.log[3].contains("c is in another etcd cluster"), "\(result)")
     #expect(result.log[4].hasSuffix("applied"), "\(result)")
   }
 

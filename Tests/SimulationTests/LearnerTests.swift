@@ -21,7 +21,7 @@ import Testing
 
   @Test func theFormerDataOfALearnerReturnsWhileAllOthersLeave() async {
     let result = await Simulation.run(
-      Self.three + [.unmount("c"), .roles("a", []), .upKilled(after: 0), .roles("b", [.worker])]
+      Self.three + [.unmount("c"), .roles("a", []), .upKilled(after: 2), .roles("b", [.worker])]
     )
     #expect(result.violations.isEmpty && result.log[2].contains("give b the role"), "\(result)")
   }
