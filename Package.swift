@@ -112,6 +112,11 @@ let package = Package(
         "Values", "Manifests", "TLS", asyncHTTPClient, nioCore, nioHTTP1, nioPosix, nioSSL,
       ]
     ),
+    // Helm charts: fetched, rendered by Helm, and turned into objects and hooks.
+    .target(
+      name: "Charts",
+      dependencies: ["Values", "Platform", "YAML", "Manifests", "Spec", "Artifacts", "ClusterAPI"]
+    ),
     // AWS as far as a node needs it: instance metadata, credentials, signatures, EKS, EC2, STS.
     .target(
       name: "AWS",
@@ -132,7 +137,7 @@ let package = Package(
       dependencies: [
         "Values", "Manifests", "Spec", "Facts", "PKI", "Resources", "Components", "Addons",
         "Planner", "Artifacts", "Transport", "TLS", "ClusterAPI", "AWS", "Catalog", "EKSJoin",
-        "Platform",
+        "Platform", "Charts",
       ],
       resources: [.embedInCode("Shell")]
     ),
@@ -150,7 +155,7 @@ let package = Package(
       dependencies: [
         "Values", "Catalog", "Manifests", "Spec", "PKI", "Facts", "Resources", "Components",
         "Planner", "Artifacts", "Transport", "ClusterAPI", "Engine", "Platform", "Verify", "Backup",
-        "YAML", "Addons", system,
+        "YAML", "Addons", system, "Charts",
       ]
     ),
     // The state of a cluster as a web page.
@@ -276,6 +281,12 @@ let package = Package(
       dependencies: ["Values", "ClusterAPI", "TestSupport"]
     ),
     .testTarget(
+      name: "ChartsTests",
+      dependencies: [
+        "Values", "Manifests", "Spec", "Charts",
+      ]
+    ),
+    .testTarget(
       name: "AWSTests",
       dependencies: ["Values", "Platform", "Facts", "EKSJoin", "TLS", "AWS", "TestSupport"],
       exclude: ["aws_commands.py"]
@@ -296,7 +307,7 @@ let package = Package(
       name: "EngineTests",
       dependencies: [
         "Values", "Platform", "Spec", "Facts", "PKI", "Resources", "Components", "Planner",
-        "Artifacts", "Transport", "ClusterAPI", "AWS", "Engine", "Manifests", "Catalog",
+        "Artifacts", "Transport", "ClusterAPI", "AWS", "Engine", "Manifests", "Catalog", "Charts",
         "TestSupport",
       ]
     ),

@@ -119,13 +119,20 @@ release() {
   printf '%s\n' "$folder/bin"
 }
 
-# reference_programs VERSION prints a folder with kubectl, the API server and etcd.
+# helm_program prints the path of Helm, in the release that Kubewright fetches.
+helm_program() {
+  conda_forge "$KUBEWRIGHT_CACHE/releases/helm-4.2.0" kubernetes-helm=4.2.0
+  printf '%s\n' "$KUBEWRIGHT_CACHE/releases/helm-4.2.0/bin/helm"
+}
+
+# reference_programs VERSION prints a folder with kubectl, the API server, etcd and Helm.
 reference_programs() (
   links=$KUBEWRIGHT_CACHE/releases/reference-$1
   programs=$(release "$1")
   conda_forge "$KUBEWRIGHT_CACHE/releases/etcd" etcd
   mkdir -p "$links"
-  ln -sf "$programs/kubectl" "$programs/kube-apiserver" "$KUBEWRIGHT_CACHE/releases/etcd/bin/etcd" "$links"
+  ln -sf "$programs/kubectl" "$programs/kube-apiserver" "$KUBEWRIGHT_CACHE/releases/etcd/bin/etcd" \
+    "$(helm_program)" "$links"
   printf '%s\n' "$links"
 )
 

@@ -50,6 +50,8 @@ package struct SecureClient: Sendable {
   private let token: Sensitive?
   /// `https://10.0.0.1:6443`, without a slash at the end.
   package let base: String
+  /// Gives another program the same access; nil in simulations.
+  package let kubeconfig: Sensitive?
 
   /// - Parameters:
   ///   - base: `https://10.0.0.1:6443`.
@@ -92,11 +94,13 @@ package struct SecureClient: Sendable {
       )
     )
     self.base = base
+    kubeconfig = Self.kubeconfig(base: base, authority: authority, identity: identity)
   }
 
   package init(base: String, exchange: @escaping Exchange) {
     channel = .simulated(exchange)
     token = nil
+    kubeconfig = nil
     self.base = base
   }
 

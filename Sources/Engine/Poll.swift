@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Values
+package import Values
 
 /// Paces a loop that waits for something, and reports why it still waits.
 ///
@@ -24,6 +24,15 @@ package struct Poll: Sendable {
 
   /// Begins the timeout again, because there was progress.
   package mutating func extend() { begin = Time.now }
+
+  /// Returns the failure for a wait that ends with `reason`.
+  package func failure(_ reason: String) -> Failure {
+    Failure(
+      .deadline,
+      "gave up after waiting \(elapsed.components.seconds) s until \(what)",
+      why: reason
+    )
+  }
 
   /// Reports `reason` and pauses; returns false at once if the time is up.
   /// - Throws: only cancellation.

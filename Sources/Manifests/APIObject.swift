@@ -10,6 +10,8 @@ package struct APIObject: Sendable, Equatable {
   package var reason: String
   /// Its place in a manifest; nil if it does not come from a file.
   package var text: ManifestText?
+  /// The secrets that a chart has generated and that it may contain, which plans must not show.
+  package var generated: [Sensitive] = []
 
   package init(_ content: JSONValue, reason: String, text: ManifestText? = nil) {
     self.content = content
@@ -40,6 +42,17 @@ package struct APIObject: Sendable, Equatable {
     object.content = content.merging(["metadata": ["labels": .object([label: .string(value)])]])
     return object
   }
+
+  /// Returns the object with more annotations.
+  package func annotated(_ annotations: [String: String]) -> Self {
+    var object = self
+    let patch = JSONValue.object(annotations.mapValues { .string($0) })
+    object.content = content.merging(["metadata": ["annotations": patch]])
+    return object
+  }
+
+  /// Equal for two descriptions of the same object, in any version of its kind.
+  package var identity: String { "\(groupKind) \(namespace ?? "default") \(name)" }
 
   /// Returns a failure that names the object, and its place in the manifest if it has one.
   ///

@@ -22,6 +22,9 @@ package enum ApplyOrder {
       .map(\.element)
   }
 
+  /// Whether the object may need a running pod: to serve it, or to define its kind.
+  package static func needsPods(_ object: APIObject) -> Bool { rank(object) > first.count }
+
   private static func rank(_ object: APIObject) -> Int {
     if let index = first.firstIndex(of: object.kind) { return index }
     if let index = last.firstIndex(of: object.kind) { return first.count + 2 + index }

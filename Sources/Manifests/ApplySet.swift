@@ -68,6 +68,11 @@ package enum ApplySet {
   }
 }
 
+extension APIObject {
+  /// The object with the label of the set's members.
+  package var asMember: Self { labelled(ApplySet.memberLabel, ApplySet.id) }
+}
+
 extension GroupKind {
   /// Whether deleting an object of this kind also deletes what others put into it.
   package var holdsOthersData: Bool {

@@ -2,22 +2,38 @@
 
 import Values
 
-/// `helm template` prints a chart's hooks among its other objects.
+/// Helm's annotations, which the objects of charts and the output of `helm template` have.
+///
+/// Source: pkg/release/v1/util/manifest_sorter.go and pkg/action/validate.go of Helm.
 extension APIObject {
   /// The events of a chart that is being installed or upgraded; `crd-install` is of Helm 2.
   private static let installEvents: Set<String> = [
     "crd-install", "pre-install", "post-install", "pre-upgrade", "post-upgrade",
   ]
+  private static let releaseKeys = ["meta.helm.sh/release-namespace", "meta.helm.sh/release-name"]
+
+  /// The events for which Helm creates it; empty for an object that is not a hook.
+  package var hookEvents: Set<String> { Set(words(of: "helm.sh/hook")) }
 
   /// Whether Helm creates it only for other events, such as deleting, rolling back or testing.
-  ///
-  /// Source: pkg/releaseutil/manifest_sorter.go of Helm 3.
   package var isUnusedHook: Bool {
-    guard let events = content["metadata"]?["annotations"]?["helm.sh/hook"]?.string else {
-      return false
-    }
-    return Self.installEvents.isDisjoint(
-      with: events.split { $0 == "," || $0.isWhitespace }.map { $0.lowercased() }
-    )
+    !hookEvents.isEmpty && hookEvents.isDisjoint(with: Self.installEvents)
+  }
+
+  /// Whether it stays in the cluster when its chart no longer has it.
+  package var isKept: Bool { words(of: "helm.sh/resource-policy") == ["keep"] }
+
+  /// The release that it belongs to, `NAMESPACE/NAME`; empty if there is none.
+  package var release: String { Self.releaseKeys.flatMap(words).joined(separator: "/") }
+
+  /// Returns it with the annotations by which Helm knows the objects of a release.
+  package func owned(by release: String, in namespace: String) -> Self {
+    annotated(Dictionary(uniqueKeysWithValues: zip(Self.releaseKeys, [namespace, release])))
+  }
+
+  /// Returns the words of an annotation that is a list with commas, in lower case.
+  package func words(of annotation: String) -> [String] {
+    (content["metadata"]?["annotations"]?[annotation]?.string ?? "")
+      .split { $0 == "," || $0.isWhitespace }.map { $0.lowercased() }
   }
 }

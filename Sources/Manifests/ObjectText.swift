@@ -44,8 +44,26 @@ package enum ObjectText {
     return .object(members)
   }
 
+  /// Replaces each of `secrets` in all texts; a short one only where it is the whole text.
+  package static func hiding(_ secrets: [Sensitive], in value: JSONValue) -> JSONValue {
+    guard !secrets.isEmpty else { return value }
+    switch value {
+    case .array(let items): return .array(items.map { hiding(secrets, in: $0) })
+    case .object: return .object(value.object.mapValues { hiding(secrets, in: $0) })
+    case .string(var text):
+      for secret in secrets.map({ $0.revealText() }).sorted(by: { $0.count > $1.count })
+      where secret.count >= 6 || secret == text && !text.isEmpty {
+        text.replace(secret, with: hidden)
+      }
+      return .string(text)
+    default: return value
+    }
+  }
+
+  private static let hidden = "(generated)"
+
   private static func fingerprint(_ value: JSONValue) -> JSONValue {
-    .string("sha256:\(Digest(of: value.string ?? "").short)")
+    value.string == hidden ? value : .string("sha256:\(Digest(of: value.string ?? "").short)")
   }
 
   /// Returns the object as YAML with sorted keys.

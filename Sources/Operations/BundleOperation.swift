@@ -3,6 +3,7 @@
 import Addons
 package import Artifacts
 import Catalog
+import Charts
 import Components
 import Engine
 import Facts
@@ -28,7 +29,7 @@ package struct BundleOperation: Sendable {
     _ architectures: [Architecture],
     to path: String,
     progress: @escaping ArtifactEventSink
-  ) async throws -> [ImageReference] {
+  ) async throws -> [String] {
     var architectures = Set(architectures)
     if architectures.isEmpty {
       architectures = Set(try session.state.facts().values.map(\.architecture))
@@ -37,9 +38,10 @@ package struct BundleOperation: Sendable {
     let store = session.surveyor.artifacts
     let sources = cluster.artifacts.sources.map(ArtifactSource.init)
     let release = cluster.kubernetes.version
+    let charts = try await cluster.loadCharts(from: store, progress: progress)
     let needed = try await session.workloadImages()
     var files: [Architecture: (stored: [StoredArtifact], images: [SuppliedImage])] = [:]
-    var missing: Set<ImageReference> = []
+    var missing: Set<String> = []
     for architecture in architectures {
       let stored = try await store.ensure(
         cluster.artifactRequest(for: architecture),
@@ -49,11 +51,28 @@ package struct BundleOperation: Sendable {
       let images = try await store.images(for: architecture, release: release, sources: sources)
       files[architecture] = (Array(stored.values), images)
       let pulled = needed.union(cluster.nodeImages(besides: Set(stored.keys)))
+      // Hosts find the images of archives only by their tags.
+      missing.formUnion(pulled.filter { $0.contains("@sha256:") })
       missing.formUnion(
         Set(pulled.compactMap(ImageReference.init)).subtracting(images.flatMap(\.references))
+          .map(\.description)
       )
     }
-    try await store.bundle(files, release: release, to: path)
+    var others: [String: String] = [:]
+    for chart in charts {
+      if let archive = chart.spec.archive { others[archive.member] = chart.path }
+    }
+    // Beyond the air gap, Kubewright may run on a machine like the hosts.
+    let machines = architectures.map { OperatorMachine(system: .linux, architecture: $0) }
+    for machine in Set(machines + [.current]) where !charts.isEmpty {
+      do {
+        others[HelmProgram.member(for: machine)] =
+          try await store.helm(for: machine, release: release, sources: sources, progress: progress)
+      } catch let failure as Failure where machine != .current {
+        await progress(.note("the bundle has no Helm for \(machine): \(failure)"))
+      }
+    }
+    try await store.bundle(files, others: others, release: release, to: path)
     return missing.sorted()
   }
 }
@@ -69,12 +88,15 @@ extension ClusterSpec {
 }
 
 extension ClusterSession {
-  /// Returns the images of add-ons and manifests.
+  /// Returns the images of add-ons, manifests and charts.
   func workloadImages() async throws -> Set<String> {
-    let objects = try await ManifestFiles.read(
+    var objects = try await ManifestFiles.read(
       cluster.manifests,
       artifacts: surveyor.artifacts
     )
+    let charts = try await cluster.loadCharts(from: surveyor.artifacts) { _ in }
+    objects += try await ChartRenderer(charts, version: cluster.kubernetes.version, beside: objects)
+      .releases(on: nil).flatMap(\.everything)
     return try Addons.images(of: cluster).union(objects.flatMap(\.images))
   }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Charts
 import Components
 import Engine
 import PKI
@@ -22,6 +23,7 @@ package struct SpecFiles {
     do {
       _ = try await ManifestFiles.readLocal(cluster.manifests)
     } catch { try add(error) }
+    try check { try Chart.readFiles(of: cluster) }
     for case .url(let url, _) in cluster.manifests {
       warnings.append("\(url) is not checked: only `plan` and `up` download it")
     }

@@ -11,6 +11,15 @@ struct ProxyRulesTests {
     "iptables": "iptables -t nat -N KUBE-NODEPORTS", "ipvs": "ip link add kube-ipvs0 type bridge",
   ]
 
+  private func sandboxWithIptables() async throws -> Sandbox {
+    let sandbox = try await Sandbox()
+    for tool in ["iptables", "ip6tables"] {
+      let program = try await Command.run("readlink", "-f", try Command.path(of: tool)).output
+      try await Command.run("ln", "-s", String(program.dropLast()), sandbox.root + "/stub/" + tool)
+    }
+    return sandbox
+  }
+
   @Test(
     arguments: [
       ("iptables", "iptables", false), ("ipvs", "ipvs", false), ("nftables", "none", false),
@@ -22,11 +31,7 @@ struct ProxyRulesTests {
     _ change: (mode: String, former: String, ends: Bool),
     _ fails: Bool
   ) async throws {
-    let sandbox = try await Sandbox()
-    for tool in ["iptables", "ip6tables"] {
-      let program = try await Command.run("readlink", "-f", try Command.path(of: tool)).output
-      try await Command.run("ln", "-s", String(program.dropLast()), sandbox.root + "/stub/" + tool)
-    }
+    let sandbox = try await sandboxWithIptables()
     let cleanup = fails ? "exit 1" : "ip link delete kube-ipvs0; iptables -t nat -X KUBE-NODEPORTS"
     try sandbox.write(
       "#!/bin/sh\necho \"kube-proxy $*\" >>/stub/log\n\(cleanup)\n",
@@ -50,9 +55,9 @@ struct ProxyRulesTests {
   }
 
   /// After a reset, the kernel would still forward what comes to node ports.
-  @Test(arguments: ["ipvs", "iptables"])
-  func `reset ends the virtual servers of ipvs`(_ mode: String) async throws {
-    let sandbox = try await Sandbox()
+  @Test(arguments: ["ipvs", "iptables", "none"])
+  func `the rules leave with kube-proxy`(_ mode: String) async throws {
+    let sandbox = try await sandboxWithIptables()
     try sandbox.write(
       "#!/bin/sh\necho \"kube-proxy $*\" >>/stub/log\n",
       to: "/stub/kube-proxy",
@@ -69,6 +74,6 @@ struct ProxyRulesTests {
     #expect(result.exitCode == 0, "\(Unexpected(result))")
     let calls = sandbox.unitCalls()
     #expect(calls.contains("stop kube-proxy.service"))
-    #expect(calls.contains("kube-proxy --cleanup") == (mode == "ipvs"))
+    #expect(calls.contains("kube-proxy --cleanup") == (mode != "none"))
   }
 }

@@ -24,6 +24,9 @@ extension DownloadSite {
       if !request.cloudProviderVersion.isEmpty { request.needed.append(.ecrCredentialProvider) }
       return releases(of: request.needed, request)
     }.filter { seen.insert($0.url).inserted }
+      + OperatorMachine.System.allCases.map {
+        helm(for: OperatorMachine(system: $0, architecture: architecture))
+      }
   }
 }
 

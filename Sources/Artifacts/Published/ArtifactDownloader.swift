@@ -79,11 +79,26 @@ struct ArtifactDownloader: Sendable {
     _ release: DownloadSite.Release,
     _ request: ArtifactRequest
   ) async throws -> (outcome: Download.Outcome, result: SourceResult) {
-    func failed(_ outcome: Download.Outcome, _ reason: String) -> (Download.Outcome, SourceResult) {
-      guard case .unreachable(let why) = outcome else {
-        return (outcome, SourceResult(reasons: [reason]))
-      }
-      return (outcome, SourceResult(reasons: ["\(release.url.urlHost) cannot be reached: \(why)"]))
+    switch try await verified(release) {
+    case .missing(let outcome, let reason): return (outcome, SourceResult(reasons: [reason]))
+    case .file(let path, let digest):
+      let stored = try await store(release, path, request, published: digest)
+      return (.done, SourceResult(stored: stored))
+    }
+  }
+
+  enum Verified: Sendable {
+    /// The path of the download, which the caller moves or removes.
+    case file(String, Digest)
+    case missing(Download.Outcome, reason: String)
+  }
+
+  /// Fetches and verifies one file.
+  /// - Throws: `Failure(.artifact)` if it does not match its digest.
+  func verified(_ release: DownloadSite.Release) async throws -> Verified {
+    func failed(_ outcome: Download.Outcome, _ reason: String) -> Verified {
+      guard case .unreachable(let why) = outcome else { return .missing(outcome, reason: reason) }
+      return .missing(outcome, reason: "\(release.url.urlHost) cannot be reached: \(why)")
     }
     let absence = "\(release.url) does not exist"
     let expected: Checksum
@@ -111,9 +126,22 @@ struct ArtifactDownloader: Sendable {
       )
     }
     let digest = found.algorithm == .sha256 ? Digest(hex: found.description) : nil
-    let published = try digest ?? LocalFile.digest(of: path)
-    let stored = try await store(release, path, request, published: published)
-    return (.done, SourceResult(stored: stored))
+    return .file(path, try digest ?? LocalFile.digest(of: path))
+  }
+
+  /// Unpacks the members of the archive at `path`, and returns their folder, which the caller
+  /// removes.
+  func unpack(_ release: DownloadSite.Release, _ path: String) async throws -> String {
+    let folder = "\(work)/\(Digest(of: release.url).short)"
+    try LocalFile.remove(folder)
+    try LocalFile.makeFolder(folder)
+    _ = try await Tool.output(
+      "tar",
+      ["--extract", "--gzip", "--file", path, "--directory", folder, "--no-same-owner"]
+        + release.names.compactMap { release.members[$0] },
+      purpose: "unpacking \(release.url)"
+    )
+    return folder
   }
 
   private func store(
@@ -137,15 +165,7 @@ struct ArtifactDownloader: Sendable {
       }
       return stored
     }
-    let folder = "\(work)/\(Digest(of: release.url).short)"
-    try LocalFile.remove(folder)
-    try LocalFile.makeFolder(folder)
-    _ = try await Tool.output(
-      "tar",
-      ["--extract", "--gzip", "--file", path, "--directory", folder, "--no-same-owner"]
-        + release.names.compactMap { release.members[$0] },
-      purpose: "unpacking \(release.url)"
-    )
+    let folder = try await unpack(release, path)
     for name in release.names {
       guard let member = release.members[name] else { continue }
       stored[name] = try artifactCache.put(

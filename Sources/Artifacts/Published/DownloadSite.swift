@@ -20,6 +20,7 @@ struct DownloadSite: Sendable {
   private static let kubernetes = "https://dl.k8s.io"
   private static let github = "https://github.com"
   private static let binaries = "https://artifacts.k8s.io"
+  private static let helm = "https://get.helm.sh"
   private static let google = "https://storage.googleapis.com"
 
   /// The URL of a mirror; nil for the projects' own sites.
@@ -145,6 +146,21 @@ struct DownloadSite: Sendable {
       return base.map { file($0, "images/\(architecture)/\(version.fileNameSafe)", name.rawValue) }
     case .supplied: return nil
     }
+  }
+
+  /// Returns the archive of Helm for a machine of an operator.
+  ///
+  /// Source: helm/helm, scripts/get-helm-4.
+  func helm(for machine: OperatorMachine) -> Release {
+    let file = "helm-\(HelmProgram.version)-\(machine).tar.gz"
+    let url = "\(base ?? Self.helm)/\(file)"
+    return Release(
+      url: url,
+      checksums: [(.sha256, "\(url).sha256")],
+      pinned: Catalog.standard.publication(of: "\(Self.helm)/\(file)")?.digest,
+      members: [.helm: "\(machine)/helm"],
+      names: [.helm]
+    )
   }
 
   /// Returns the URL of the file that names the newest patch release of a minor.

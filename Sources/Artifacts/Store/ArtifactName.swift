@@ -40,6 +40,8 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   package static let signingHelper = Self("aws_signing_helper")
   /// Gets ECR passwords for kubelets from 1.27 on.
   package static let ecrCredentialProvider = Self("ecr-credential-provider")
+  /// Renders charts on the operator's machine; see `HelmProgram`.
+  package static let helm = Self("helm")
   /// The archives of sandboxes, which hosts unpack.
   package static let kata = Self("kata-static.tar.zst")
   package static let gvisor = Self("gvisor.tar.zstd")

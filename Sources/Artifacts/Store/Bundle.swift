@@ -6,8 +6,8 @@ package import Values
 
 /// A tar archive with everything that hosts need, for places without a network.
 ///
-/// It has the binaries as `RELEASE/ARCH/NAME`, image archives as `RELEASE/ARCH/images/NAME`, and a list
-/// with their digests.
+/// It has the binaries as `RELEASE/ARCH/NAME`, image archives as `RELEASE/ARCH/images/NAME`, charts and
+/// Helm, and a list with their digests.
 struct Bundle: Sendable {
   /// Absolute.
   let path: String
@@ -98,12 +98,16 @@ struct Bundle: Sendable {
 
 extension ArtifactStore {
   /// Writes a bundle with binaries and image archives of one release.
+  ///
+  /// `others` has further files: their paths on this machine, by their paths in a folder source.
   package func bundle(
     _ files: [Architecture: (stored: [StoredArtifact], images: [SuppliedImage])],
+    others: [String: String] = [:],
     release: KubernetesVersion,
     to path: String
   ) async throws {
     var contents: [String: String] = [:]
+    for (name, source) in others { contents["\(release)/\(name)"] = source }
     for (architecture, found) in files {
       let folder = "\(release)/\(architecture.rawValue)"
       for artifact in found.stored {

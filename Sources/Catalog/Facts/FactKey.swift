@@ -72,6 +72,8 @@ package enum FactKey: String, Sendable, CaseIterable {
   case kataVersion
   /// The gVisor that Kubewright installs: `20261012.0`.
   case gvisorVersion
+  /// The Helm that renders charts on the operator's machine: `4.2.0`.
+  case helmVersion
 }
 
 /// A value that holds from one minor of Kubernetes 1 until the next step.

@@ -223,8 +223,9 @@ struct ArtifactsBundleCommand: ConsoleCommand {
       )
       for image in missing {
         await console.say(
-          "warning: no source has the image \(image), so hosts will pull it; to add it, save it as "
-            + "images/NAME.tar in a folder among spec.artifacts.sources"
+          "warning: no source has the image \(image), so hosts will pull it; to add it, "
+            + (image.contains("@") ? "name it by its tag alone, and " : "")
+            + "save it as images/NAME.tar in a folder among spec.artifacts.sources"
         )
       }
       await console.out(path)

@@ -2,7 +2,7 @@
 
 import Catalog
 import PKI
-import Resources
+package import Resources
 import Spec
 import Values
 
@@ -13,6 +13,17 @@ package enum KubeProxy: Component {
   /// Whether Kubewright runs it on the host; EKS runs it as a DaemonSet.
   static func runs(_ context: HostContext) -> Bool {
     context.isWorker && context.eks == nil && context.cluster.network.proxyMode != .none
+  }
+
+  /// Returns those of a node's `removals` that must wait until a pod network has replaced
+  /// kube-proxy: its own resources, and the packages and modules that it may use.
+  package static func leaving(among removals: [ResourceID]) -> Set<ResourceID> {
+    guard removals.contains(ResourceID(kind: Unit.kind, name: "\(name).service")) else { return [] }
+    return Set(
+      removals.filter {
+        $0.name.contains(name) || [Package.kind, KernelModule.kind].contains($0.kind)
+      }
+    )
   }
 
   package static func resources(_ context: HostContext) throws -> [StagedResource] {

@@ -102,7 +102,12 @@ package struct Applier: Sendable {
       if !stage.objects.isEmpty, stage.stage != .etcd {
         let unchecked = stage.stage == .nodes ? uncheckedNodes(of: stage.objects) : []
         if !unchecked.isEmpty { try await pass(.workers, hosts: unchecked) }
-        try await objects.apply(stage.stage, agreed: stage.objects, events: events)
+        try await objects.apply(
+          stage.stage,
+          agreed: stage.objects,
+          timeout: gate.timeout,
+          events: events
+        )
         if stage.stage == .objects { await events(.gatePassed(stage.stage.rawValue)) }
       }
     }
@@ -187,7 +192,7 @@ package struct Applier: Sendable {
           "the nodes become Ready after you install a pod network"
             + (survey.cluster.isHybrid
               ? " for hybrid nodes in the cluster, such as Cilium"
-              : ", by hand or in spec.manifests (network.cni.type is none)")
+              : ", by hand or in spec.charts (network.cni.type is none)")
         )
       )
       return

@@ -120,16 +120,3 @@ package struct Fleet: Sendable {
     }
   }
 }
-
-/// Several failures of one run.
-package struct Failures: Error, Sendable, CustomStringConvertible {
-  package let failures: [Failure]
-
-  package init(_ failures: [Failure]) {
-    self.failures = failures
-  }
-
-  package var description: String {
-    failures.map(\.description).joined(separator: "\n")
-  }
-}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Artifacts
+package import Charts
 import FoundationEssentials
 package import Manifests
 import Platform
@@ -107,7 +108,7 @@ package enum ManifestFiles {
   private static func duplicates(_ objects: [APIObject]) -> [Failure] {
     var first: [String: APIObject] = [:]
     return objects.compactMap { object in
-      let key = "\(object.groupKind) \(object.namespace ?? "default") \(object.name)"
+      let key = object.identity
       guard let earlier = first[key] else {
         first[key] = object
         return nil
@@ -117,5 +118,15 @@ package enum ManifestFiles {
         why: "first at \(earlier.text?.position(of: nil) ?? "")"
       )
     }
+  }
+}
+
+extension ClusterSpec {
+  /// Returns the charts with their values; see `Chart.load`.
+  package func loadCharts(from store: ArtifactStore, progress: @escaping ArtifactEventSink)
+    async throws -> [Chart]
+  {
+    let sources = artifacts.sources.map(ArtifactSource.init)
+    return try await Chart.load(self, artifacts: store, sources: sources, progress: progress)
   }
 }

@@ -29,6 +29,20 @@ struct ObjectApplication: Sendable {
     }
   }
 
+  static func kindsPoll(_ events: @escaping EventSink) -> Poll {
+    Poll(until: "the cluster has the kinds of all objects", timeout: timeout, events)
+  }
+
+  /// Returns whether to compare again, because a workload may still have to define some kinds.
+  /// - Throws: `Failures` for objects that the API server does not accept.
+  func awaitsKinds(_ poll: Poll) async throws -> Bool {
+    guard let fault = comparison.faults.first else { return false }
+    guard comparison.lacksKinds, try await poll.again(fault.what, after: .seconds(2)) else {
+      throw Failures(comparison.faults)
+    }
+    return true
+  }
+
   /// Removes objects, but only those that are in the plan which the user has seen.
   func remove(_ agreed: [ObjectChange], _ api: KubernetesAPI) async throws {
     for removal in comparison.removals
@@ -45,7 +59,7 @@ struct ObjectApplication: Sendable {
   }
 
   /// Deletes the object, and waits for its finalizers.
-  private func delete(_ pending: ObjectComparison.Pending, _ api: KubernetesAPI) async throws {
+  func delete(_ pending: ObjectComparison.Pending, _ api: KubernetesAPI) async throws {
     let object = pending.object
     let poll = Poll(until: "\(object.title) is deleted", timeout: Self.timeout, events)
     try await api.delete(pending.path)
@@ -58,7 +72,7 @@ struct ObjectApplication: Sendable {
     }
   }
 
-  private func apply(_ pending: ObjectComparison.Pending, _ api: KubernetesAPI) async throws {
+  func apply(_ pending: ObjectComparison.Pending, _ api: KubernetesAPI) async throws {
     let object = pending.object
     let what = "the API server accepts \(object.title)"
     let poll = Poll(until: what, timeout: Self.timeout, events)

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Charts
 import ClusterAPI
 import Components
 import Manifests
 import Planner
 import Resources
+import Spec
 import Values
 
 /// The differences between the objects in the API and those of the spec.
@@ -38,6 +40,8 @@ struct ObjectComparison: Sendable {
   private(set) var faults: [Failure] = []
   /// Whether all faults are kinds that the cluster does not have yet.
   private(set) var lacksKinds = true
+  /// The objects whose kinds the cluster does not have.
+  private(set) var withoutKind: [APIObject] = []
   private(set) var prerequisites = Prerequisites(changing: [])
   let method: ApplyMethod
 
@@ -53,8 +57,8 @@ struct ObjectComparison: Sendable {
     case none
     /// They stay, and a later run finds them.
     case later
-    /// They are removed, except for these.
-    case now(except: [APIObject])
+    /// They are removed, except for these, and for the hooks of `charts`.
+    case now(except: [APIObject], charts: [ChartSpec] = [])
   }
 
   /// Compares the objects of `wanted` up to the stage `last`, and finds those to remove.
@@ -92,12 +96,7 @@ struct ObjectComparison: Sendable {
     let runs = JobRuns(parent: present)
     let trialMethod = try await api.acceptsTrials() ? method : nil
     let found = try await objects.concurrentMap { object -> ObjectTrial.Outcome in
-      guard let resource = known[object] else {
-        let why = "there is no \(object.kind) in \(object.apiVersion)"
-        return .unknownKind(
-          object.failure("the cluster does not have this kind", why: why, field: "kind")
-        )
-      }
+      guard let resource = known[object] else { return .unknownKind(object) }
       let run = runs.state(of: object)
       return try await ObjectTrial(
         object: object,
@@ -109,10 +108,11 @@ struct ObjectComparison: Sendable {
     }
     let stages = staged.flatMap { stage, objects in objects.map { _ in stage } }
     try await add(Array(zip(stages, found)), minor: minor, api)
-    if case .now(let others) = pruning {
+    if case .now(let others, let charts) = pruning {
+      let stale = runs.stale(besides: objects) + ChartRecord(parent: present).stale(besides: charts)
       removals =
-        try await Self.removals(kinds, known, wanted: objects + others, api)
-        + runs.stale(besides: objects).map { Self.forgetting($0.title, by: $0.patch) }
+        try await Self.removals(kinds, known, wanted: objects + others, charts: charts, api)
+        + stale.map { Self.forgetting($0.title, by: $0.patch) }
     }
   }
 
@@ -132,7 +132,9 @@ struct ObjectComparison: Sendable {
       switch outcome {
       case .unchanged: break
       case .pending(let found): pending[stage]?.append(found)
-      case .unknownKind(let fault): faults.append(fault)
+      case .unknownKind(let object):
+        faults.append(object.unknownKind)
+        withoutKind.append(object)
       case .refused(let refusal, let fault, let found):
         var isEarly = prerequisites.mayAccept(found.object, isForbidden: refusal.isForbidden)
         if !isEarly, refusal.breaksSchema, let minor, let running = try await api.release() {
@@ -154,6 +156,7 @@ struct ObjectComparison: Sendable {
     _ kinds: [GroupKind],
     _ resources: APIResources,
     wanted: [APIObject],
+    charts: [ChartSpec],
     _ api: KubernetesAPI
   ) async throws -> [Removal] {
     // An object exists in every version of its kind, and in several groups if the kind has moved.
@@ -179,9 +182,12 @@ struct ObjectComparison: Sendable {
         let isWanted = wanted["\(kind.kind)/\(name)"]?.contains {
           namespace == nil || $0.namespace ?? "default" == namespace
         }
-        guard isWanted != true else { return nil }
+        let live = APIObject(item, reason: "")
+        // An install hook may have made a secret that the chart needs for good.
+        let isHook = !live.hookEvents.isEmpty && charts.contains { $0.release == live.release }
+        guard isWanted != true, !isHook else { return nil }
         let path = resource.path(name: name, namespace: namespace)
-        return removal(kind, name: name, namespace: namespace, path: path)
+        return removal(kind, name: name, namespace: namespace, path: path, isKept: live.isKept)
       }
     }
     return found.flatMap(\.self)
@@ -217,17 +223,19 @@ struct ObjectComparison: Sendable {
     _ kind: GroupKind,
     name: String,
     namespace: String?,
-    path: String
+    path: String,
+    isKept: Bool
   ) -> Removal {
     let title = TerminalText.escape(
       APIObject.title(kind: kind.kind, name: name, namespace: namespace)
     )
-    let isReleased = kind.holdsOthersData
+    let isReleased = kind.holdsOthersData || isKept
+    let loss = kind.holdsOthersData ? " with all it contains" : ""
     let change = ObjectChange(
       action: isReleased ? .update : .remove,
       name: title,
       summary: isReleased
-        ? "kept, but no longer managed; `kubectl delete \(title)` deletes it with all it contains"
+        ? "kept, but no longer managed; `kubectl delete \(title)` deletes it\(loss)"
         : "no longer in the spec",
       reason: "An earlier run applied it, and the spec no longer has it."
     )
@@ -235,12 +243,12 @@ struct ObjectComparison: Sendable {
     return Removal(path: path, change: change, patch: isReleased ? release : nil)
   }
 
-  private static func forgetting(_ job: String, by patch: JSONValue) -> Removal {
+  private static func forgetting(_ title: String, by patch: JSONValue) -> Removal {
     let change = ObjectChange(
       action: .update,
       name: APIObject.title(kind: "ConfigMap", name: ApplySet.name, namespace: ApplySet.namespace),
-      summary: "forget that \(TerminalText.escape(job)) has run",
-      reason: "The spec no longer has this Job."
+      summary: "forget that \(TerminalText.escape(title)) has run",
+      reason: "The spec no longer has it."
     )
     return Removal(path: ApplySet.path, change: change, patch: patch)
   }

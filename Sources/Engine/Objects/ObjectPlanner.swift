@@ -2,12 +2,12 @@
 
 import Addons
 import Catalog
+package import Charts
 import ClusterAPI
 package import Components
 package import Facts
 package import Manifests
 package import Planner
-import Resources
 package import Spec
 package import Values
 
@@ -16,6 +16,10 @@ package struct ObjectPlanner: Sendable {
   package let cluster: ClusterSpec
   /// The objects of `spec.manifests`; nil if another upgrade follows, after which add-ons change.
   let manifests: [APIObject]?
+  /// Empty if another upgrade follows.
+  private let charts: [Chart]
+  /// Whether the run leaves out hosts.
+  private let lacksHosts: Bool
   let nodes: NodePlanner
   let clients: ClusterClients
   /// nil for an EKS cluster, which has its own add-ons.
@@ -32,6 +36,7 @@ package struct ObjectPlanner: Sendable {
   package init(
     cluster: ClusterSpec,
     manifests: [APIObject]? = [],
+    charts: [Chart] = [],
     podSubnets: [String: PerFamily<CIDR>],
     managed: [String: ManagedNodeLabels] = [:],
     clients: ClusterClients,
@@ -44,10 +49,12 @@ package struct ObjectPlanner: Sendable {
     self.keepsOthers = keepsOthers
     // A host that is left out still needs kubeadm's. On EKS, kube-proxy belongs to AWS.
     hasOwnProxies =
-      !cluster.isEKS && skipped.isEmpty
+      !cluster.isEKS && skipped.isEmpty && cluster.network.proxyMode != .none
       && facts.values.contains { $0.paths.contains(where: Probe.kubeadmSettings.contains) }
     self.cluster = cluster
     self.manifests = manifests
+    self.charts = manifests == nil ? [] : charts
+    lacksHosts = !skipped.isEmpty
     self.clients = clients
     let workers = cluster.hosts(with: .worker)
     let reached = Set(workers.map(\.name)).subtracting(skipped)
@@ -73,30 +80,28 @@ package struct ObjectPlanner: Sendable {
     )
   }
 
-  /// Whether the spec's manifests contain the pod network.
+  /// Whether the spec's manifests or charts contain the pod network.
   var bringsNetwork: Bool {
-    cluster.needsPodNetwork && !cluster.isEKS && manifests?.isEmpty == false
+    cluster.needsPodNetwork && !cluster.isEKS && (manifests?.isEmpty == false || !charts.isEmpty)
   }
 
   /// Whether the user installs the pod network later, so that nodes cannot be Ready before.
   ///
   /// On EKS the manifests of the spec have no effect.
   package var awaitsNetwork: Bool {
-    cluster.needsPodNetwork && (cluster.isEKS || manifests?.isEmpty == true)
+    cluster.needsPodNetwork && (cluster.isEKS || manifests?.isEmpty == true && charts.isEmpty)
   }
 
   /// Returns the differences by stage, or all objects if no API server runs yet.
   /// - Throws: `Failures` (`invalidInput`) for objects that the API server rejects.
   package func changes(apiMayRun: Bool) async throws -> [Stage: [ObjectChange]] {
-    guard apiMayRun else { return try all }
+    guard apiMayRun else { return try await all }
     // Operators who join workers to EKS may lack permission for the API, so use it only if needed.
     guard try !nodes.isEmpty || !wanted(hasForeignDNS: true).isEmpty else { return [:] }
     do {
       return try await clients.withAnyAPI { api in
-        let comparison = try await comparison(api)
-        let faults = comparison.faults
-        guard faults.isEmpty else { throw Failures(faults) }
-        var changes = comparison.changes
+        let (comparison, order) = try await comparison(api)
+        var changes = try comparison.changes(in: order)
         changes[.nodes] = try await nodes.changes(api)
         return changes
       }
@@ -104,7 +109,7 @@ package struct ObjectPlanner: Sendable {
       // `up` cannot repair the API of EKS.
       if addons == nil { return [:] }
       // Earlier stages repair the API server. Applying an unchanged object again is harmless.
-      return try all.mapValues { changes in
+      return try await all.mapValues { changes in
         changes.map { change in
           guard change.action == .create else { return change }
           var change = change
@@ -122,18 +127,34 @@ package struct ObjectPlanner: Sendable {
   func laterChanges(from release: KubernetesVersion) async throws -> [ObjectChange] {
     do {
       return try await clients.withAnyAPI { api in
-        try await comparison(api, by: method(at: release.minor)).changes[.addons] ?? []
+        let (comparison, order) = try await comparison(api, by: method(at: release.minor))
+        return comparison.lines(in: order, expected: [])
       }
     } catch is Failure { return [] }
   }
 
   /// Applies the differences of `stage`; removes only objects that `agreed`, its plan, removes.
+  ///
+  /// `timeout` is for each hook and rollout of a chart.
   package func apply(
     _ stage: Stage,
     agreed: [ObjectChange],
+    timeout: Duration,
     events: @escaping EventSink
   ) async throws {
     try await clients.withAnyAPI { api in
+      if stage == .addons, !charts.isEmpty {
+        let others = try wanted(hasForeignDNS: try await findsForeignDNS(api))[.addons] ?? []
+        try await ChartApplication(
+          renderer: renderer(beside: others),
+          others: others,
+          method: method(at: cluster.kubernetes.version.minor),
+          timeout: timeout,
+          lacksHosts: lacksHosts,
+          api: api,
+          events: events
+        ).run()
+      }
       switch stage {
       case .objects, .addons: try await applyObjects(of: stage, agreed, api, events)
       case .nodes: try await nodes.apply(api, events: events)
@@ -148,28 +169,38 @@ package struct ObjectPlanner: Sendable {
     _ api: KubernetesAPI,
     _ events: @escaping EventSink
   ) async throws {
-    let what = "the cluster has the kinds of all objects"
-    let poll = Poll(until: what, timeout: ObjectApplication.timeout, events)
+    let poll = ObjectApplication.kindsPoll(events)
     while true {
-      let comparison = try await comparison(api, upTo: stage)
+      let comparison = try await comparison(api, upTo: stage).comparison
       let application = ObjectApplication(comparison: comparison, events: events)
+      // Only now, charts may have added kinds to the ApplySet.
+      if stage == .addons, !charts.isEmpty { try await application.apply(.objects, api) }
       try await application.apply(stage, api)
       guard stage == .addons else { return }
-      guard let fault = comparison.faults.first else {
+      guard try await application.awaitsKinds(poll) else {
         return try await application.remove(agreed, api)
-      }
-      // A workload among the manifests may still have to define the kinds of others.
-      guard comparison.lacksKinds, try await poll.again(fault.what, after: .seconds(2)) else {
-        throw Failures(comparison.faults)
       }
     }
   }
 
   /// The objects whose pods must run before `up` is done.
   func workloads() async throws -> [APIObject] {
-    guard try wanted(hasForeignDNS: false)[.addons]?.isEmpty == false else { return [] }
-    let hasForeignDNS = try await clients.withAnyAPI { try await findsForeignDNS($0) }
-    return try wanted(hasForeignDNS: hasForeignDNS)[.addons] ?? []
+    guard try wanted(hasForeignDNS: false)[.addons]?.isEmpty == false || !charts.isEmpty else {
+      return []
+    }
+    return try await clients.withAnyAPI { api in
+      let others = try wanted(hasForeignDNS: try await findsForeignDNS(api))[.addons] ?? []
+      return try await order(of: others, api).objects
+    }
+  }
+
+  private func renderer(beside others: [APIObject]) -> ChartRenderer {
+    ChartRenderer(charts, version: cluster.kubernetes.version, beside: others)
+  }
+
+  /// Renders the charts, and puts them among `others`, the objects of add-ons and manifests.
+  private func order(of others: [APIObject], _ api: KubernetesAPI?) async throws -> ChartOrder {
+    try ChartOrder(try await renderer(beside: others).releases(on: api), beside: others)
   }
 
   /// Compares the objects up to the stage `last`; `method` is nil for that of the spec's release.
@@ -179,16 +210,23 @@ package struct ObjectPlanner: Sendable {
     _ api: KubernetesAPI,
     upTo last: Stage = .addons,
     by method: ApplyMethod? = nil
-  ) async throws -> ObjectComparison {
+  ) async throws -> (comparison: ObjectComparison, order: ChartOrder) {
     let hasForeignDNS = try await findsForeignDNS(api)
     // Our own DNS stays beside another: somebody may have made its service again, without our
     // label.
     let others = hasForeignDNS ? try wanted(hasForeignDNS: false).values.flatMap(\.self) : []
+    var wanted = try wanted(hasForeignDNS: hasForeignDNS)
+    // Charts are not rendered for earlier stages, because their lookups may need pods too.
+    let order =
+      try last == .addons
+      ? await order(of: wanted[.addons] ?? [], api) : ChartOrder([], beside: wanted[.addons] ?? [])
+    wanted[.addons] = wanted[.addons].map { _ in order.objects.map(\.asMember) }
     var comparison = try await ObjectComparison(
-      wanted: try wanted(hasForeignDNS: hasForeignDNS),
+      wanted: wanted,
       upTo: last,
       pruning: addons == nil || manifests == nil
-        ? .none : keepsOthers || last < .addons ? .later : .now(except: others),
+        ? .none
+        : keepsOthers || last < .addons ? .later : .now(except: others, charts: cluster.charts),
       method: method ?? self.method(at: cluster.kubernetes.version.minor),
       minor: cluster.kubernetes.version.minor,
       api
@@ -196,7 +234,7 @@ package struct ObjectPlanner: Sendable {
     if hasOwnProxies, manifests != nil, last == .addons {
       try await comparison.removeKubeadmProxy(api)
     }
-    return comparison
+    return (comparison, order)
   }
 
   /// The objects of the spec, by the stage that applies them.
@@ -212,9 +250,7 @@ package struct ObjectPlanner: Sendable {
       let rendered = try Addons.objects(addons, hasForeignDNS: hasForeignDNS)
       objects[.addons] = ApplyOrder.sorted(rendered + manifests)
     }
-    return objects.mapValues { objects in
-      objects.map { $0.labelled(ApplySet.memberLabel, ApplySet.id) }
-    }
+    return objects.mapValues { $0.map(\.asMember) }
   }
 
   /// Whether a service that Kubewright did not create has the cluster's DNS address.
@@ -235,31 +271,14 @@ package struct ObjectPlanner: Sendable {
   }
 
   private var all: [Stage: [ObjectChange]] {
-    get throws {
-      var changes = try wanted(hasForeignDNS: false).mapValues { $0.map(ObjectChange.creation) }
+    get async throws {
+      let wanted = try wanted(hasForeignDNS: false)
+      var changes = wanted.mapValues { $0.map(ObjectChange.creation) }
+      if let others = wanted[.addons] {
+        changes[.addons] = try await order(of: others, nil).changes(ObjectChange.creation)
+      }
       changes[.nodes] = try nodes.all
       return changes
     }
-  }
-}
-
-extension ObjectChange {
-  /// The creation of `object`.
-  static func creation(_ object: APIObject) -> ObjectChange {
-    ObjectChange(
-      action: .create,
-      name: object.title,
-      summary: "new",
-      diff: diff(of: object.title, from: nil, to: object.content),
-      reason: object.reason
-    )
-  }
-
-  /// The difference of two objects as YAML, without secrets.
-  static func diff(of title: String, from old: JSONValue?, to new: JSONValue) -> String? {
-    func bytes(_ object: JSONValue) -> [UInt8] {
-      Array(ObjectText.yaml(ObjectText.withoutSetLabel(ObjectText.essence(of: object))).utf8)
-    }
-    return UnifiedDiff.text(old: old.map(bytes), new: bytes(new), path: title)
   }
 }

@@ -15,7 +15,7 @@ struct ObjectTrial: Sendable {
     /// The API server rejects it now. `pending` applies if the run removes the cause first.
     case refused(ApplyResult.Refusal, Failure, pending: ObjectComparison.Pending)
     /// The cluster does not have its kind.
-    case unknownKind(Failure)
+    case unknownKind(APIObject)
   }
 
   let object: APIObject
@@ -147,7 +147,7 @@ struct ObjectTrial: Sendable {
     if let present {
       let after = after ?? present.merging(object.content)
       change.action = .update
-      change.diff = ObjectChange.diff(of: object.title, from: present, to: after)
+      change.diff = ObjectChange.diff(of: object, from: present, to: after)
       change.summary =
         if ApplySet.isParent(object) {
           "Kubewright's list of its objects"
@@ -163,6 +163,11 @@ struct ObjectTrial: Sendable {
 }
 
 extension APIObject {
+  var unknownKind: Failure {
+    let why = "there is no \(kind) in \(apiVersion)"
+    return failure("the cluster does not have this kind", why: why, field: "kind")
+  }
+
   /// The failure for an object that the API server rejects.
   func failure(_ refusal: ApplyResult.Refusal) -> Failure {
     failure("the API server rejects it", why: refusal.message, field: refusal.field)

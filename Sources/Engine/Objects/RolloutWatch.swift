@@ -6,7 +6,12 @@ import Values
 
 /// Checks whether the workloads of add-ons and manifests run, and finds out why if they do not.
 actor RolloutWatch {
-  private let clients: ClusterClients
+  private enum Access {
+    case anyServer(ClusterClients)
+    case server(KubernetesAPI)
+  }
+
+  private let access: Access
   private let workloads: [APIObject]
   /// When each pod first had a lasting problem.
   private var firstSeen: [String: Duration] = [:]
@@ -19,16 +24,31 @@ actor RolloutWatch {
   private static let timeout = Duration.seconds(10)
 
   init(clients: ClusterClients, objects: [APIObject]) {
-    self.clients = clients
+    self.init(.anyServer(clients), objects)
+  }
+
+  init(api: KubernetesAPI, objects: [APIObject]) { self.init(.server(api), objects) }
+
+  private init(_ access: Access, _ objects: [APIObject]) {
+    self.access = access
     workloads = objects.filter { Rollout($0.content) != nil }
+  }
+
+  private func withAPI<Result: Sendable>(_ body: (KubernetesAPI) async throws -> Result)
+    async throws -> Result
+  {
+    switch access {
+    case .anyServer(let clients): try await clients.withAnyAPI(body)
+    case .server(let api): try await body(api)
+    }
   }
 
   var isEmpty: Bool { workloads.isEmpty }
 
   /// Returns the unfinished rollouts and the problems of their pods; nil if all workloads run.
   func check() async throws -> String? {
-    let (workloads, clients) = (workloads, clients)
-    let (waiting, problems) = try await clients.withAnyAPI { api in
+    let workloads = workloads
+    let (waiting, problems) = try await withAPI { api in
       let resources = try await api.resources(of: Set(workloads.map(\.apiVersion)))
       let found = try await workloads.concurrentMap { workload -> (String?, [PodProblem]) in
         guard let resource = resources[workload] else { return (nil, []) }
@@ -86,7 +106,7 @@ actor RolloutWatch {
   func explained(_ failure: Failure) async throws -> Failure {
     guard let found = problems.first else { return failure }
     var failure = failure
-    let (worst, details) = try await clients.withAnyAPI { api in
+    let (worst, details) = try await withAPI { api in
       let worst = found.told(by: try await api.event(about: found) ?? found.message)
       return (worst, try await api.details(of: worst))
     }
@@ -97,8 +117,7 @@ actor RolloutWatch {
 }
 
 extension KubernetesAPI {
-  fileprivate func pods(in namespace: String, labels: [String: String]) async throws -> [JSONValue]
-  {
+  func pods(in namespace: String, labels: [String: String]) async throws -> [JSONValue] {
     let selector = labels.sorted { $0.key < $1.key }
       .map { "\($0.key.replacing("/", with: "%2F"))%3D\($0.value)" }.joined(separator: "%2C")
     return try await list("/api/v1/namespaces/\(namespace)/pods?labelSelector=\(selector)")

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Artifacts
+import Charts
 import Components
 import Facts
 import Manifests
@@ -58,6 +59,7 @@ package struct Surveyor: Sendable {
   /// - Throws: `Failure` or `Failures`.
   package func survey() async throws -> Survey {
     let manifestObjects = try await ManifestFiles.read(cluster.manifests, artifacts: artifacts)
+    let charts = try await cluster.loadCharts(from: artifacts, progress: artifactEvents)
     let registryFiles = try RegistryFiles(readFor: cluster.registries)
     let (probes, skipped) = try await probeAvailable()
     var facts = probes.mapValues(\.facts)
@@ -76,6 +78,7 @@ package struct Surveyor: Sendable {
       facts: facts,
       manifests: manifests,
       objects: manifestObjects,
+      charts: charts,
       registryFiles: registryFiles,
       skipped: skipped
     )
@@ -104,6 +107,7 @@ package struct Surveyor: Sendable {
     var manifests: [String: [ManifestEntry]]
     /// The objects of `spec.manifests`.
     var objects: [APIObject]
+    var charts: [Chart] = []
     var registryFiles: RegistryFiles
     /// Workers that do not work, with the reason.
     var skipped: [String: Failure]
@@ -186,6 +190,7 @@ package struct Surveyor: Sendable {
     ObjectPlanner(
       cluster: cluster,
       manifests: isLast ? found.objects : nil,
+      charts: found.charts,
       podSubnets: found.controlPlane.podSubnets,
       managed: try state.managedNodeLabels(),
       clients: found.controlPlane.clients,

@@ -181,6 +181,10 @@ package enum Planner {
     let retirement = retirement(of: host)
     let leaves = host.changes.contains { $0.id == kubeletUnit && $0.action == .remove }
     let stays = stageOf[kubeletUnit] != nil && host.observed[kubeletUnit]?.exists == true
+    if stays {
+      let removals = host.changes.filter { $0.action == .remove }.map(\.id)
+      for id in KubeProxy.leaving(among: removals) { stageOf[id] = .addons }
+    }
     return Dictionary(grouping: host.changes) { change in
       // What others take over ends first, and the node itself when its pods can move. The services
       // of a node use its packages and programs until they restart.

@@ -173,7 +173,7 @@ extension Unit: HostResource {
   package static func removal(of entry: ManifestEntry) -> String {
     let prior = returns(entry) ? entry["@prior"] : nil
     let words = [entry.id.name, stampFile(of: entry.id.name), prior ?? "-"]
-    let ending = entry.id.name == "kube-proxy.service" ? "\(proxyRules)\nend_ipvs\n" : ""
+    let ending = entry.id.name == "kube-proxy.service" ? "\(proxyRules)\nend_proxy\n" : ""
     return "remove_unit \(Shell.command(words)) || return 1\n" + ending
   }
 

@@ -22,14 +22,19 @@ clean_proxy() {
   "$@" kube-proxy --cleanup
 }
 
-# end_ipvs: removes the virtual servers of ipvs. Nothing else in a reset finds them.
-end_ipvs() {
-  ip link show kube-ipvs0 >/dev/null 2>&1 || return 0
+# end_proxy: removes the rules of a kube-proxy that has stopped for good. They would keep sending
+# connections to the pods that services had at that time.
+end_proxy() {
+  has_proxy_rules || return 0
   clean_proxy
   # shellcheck disable=SC2034 # read in steps.sh
-  if grep -Eq '^(TCP|UDP|SCTP|FWM)' /proc/net/ip_vs 2>/dev/null; then
-    note='virtual servers of ipvs stay until the host reboots'
+  if has_proxy_rules || grep -Eq '^(TCP|UDP|SCTP|FWM)' /proc/net/ip_vs 2>/dev/null; then
+    note='some rules of kube-proxy stay until the host reboots'
   fi
+}
+
+has_proxy_rules() {
+  has_other_mode none || nft list tables 2>/dev/null | grep -q ' kube-proxy$'
 }
 
 # has_other_mode MODE: looks for what only ipvs or only iptables makes.

@@ -52,8 +52,8 @@ enum ControlPlaneRules {
       if isEKS { spec.hosts[index].roles = [.worker] } else { reading.markBroken(path["roles"]) }
     }
     if isEKS, !reading.isWritten(cni) { spec.network.cni = .none }
-    // EKS runs kube-proxy, so the mode of the spec has no effect.
-    if isEKS { spec.network.proxyMode = NetworkSpec().proxyMode }
+    // EKS runs kube-proxy, so the mode of the spec has no effect. Charts are not even fetched.
+    if isEKS { (spec.network.proxyMode, spec.charts) = (NetworkSpec().proxyMode, []) }
     return spec
   }
 

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import FoundationEssentials
-import Platform
 import Synchronization
 import SystemPackage
 import Values
 
 /// The temporary folder of this process, which only this user can read.
 ///
-/// It exists while there are connections. If the process is killed, the next run removes it.
-final class RunFolder: Sendable {
+/// It exists while there is a `PrivateFolder`. If the process is killed, the next run removes it.
+package final class RunFolder: Sendable {
   let path: String
   /// A killed process no longer holds it.
   private let lock: FileLock?
@@ -67,7 +66,7 @@ final class RunFolder: Sendable {
   private static let prefix = "kubewright-"
 
   /// Removes the folders in `base` whose processes were killed.
-  static func removeAbandoned(in base: String) {
+  package static func removeAbandoned(in base: String) {
     let names = (try? FileManager.default.contentsOfDirectory(atPath: base)) ?? []
     for name in names where name.hasPrefix(prefix) && name.utf8.count == prefix.utf8.count + 6 {
       let folder = "\(base)/\(name)"

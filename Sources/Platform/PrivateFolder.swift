@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import FoundationEssentials
-import Platform
 import SystemPackage
 import Values
 
-/// The temporary folder of a connection, which only this user can read.
+/// A temporary folder, which only this user can read.
 ///
 /// It is deleted with its last reference.
-final class PrivateFolder: Sendable {
-  let path: String
+package final class PrivateFolder: Sendable {
+  package let path: String
   private let parent: RunFolder
 
   /// - Throws: `Failure` (`state`) if the folder cannot be created.
-  init() throws {
+  package init() throws {
     parent = try RunFolder.shared()
     path = parent.next()
     guard mkdir(path, 0o700) == 0 else {
@@ -27,7 +26,7 @@ final class PrivateFolder: Sendable {
   }
 
   /// Writes a file with mode 0600.
-  func write(_ text: String, to file: String) throws {
+  package func write(_ text: String, to file: String) throws {
     let descriptor = try FileDescriptor.open(
       file,
       .writeOnly,
@@ -37,11 +36,11 @@ final class PrivateFolder: Sendable {
     try descriptor.closeAfter { _ = try descriptor.writeAll(text.utf8) }
   }
 
-  /// Deletes the folder and its files; it has no subfolders.
+  /// Deletes the folder and all that is in it.
   deinit {
     // ssh may delete its own files at this moment, so a missing one is no reason to stop.
     for name in (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? [] {
-      unlink("\(path)/\(name)")
+      try? FileManager.default.removeItem(atPath: "\(path)/\(name)")
     }
     rmdir(path)
   }

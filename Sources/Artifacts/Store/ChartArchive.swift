@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+/// One version of a chart in a repository or registry.
+package struct ChartArchive: Sendable, Equatable {
+  package let repository: String
+  package let name: String
+  package let version: String
+  /// nil if the spec does not pin it.
+  let digest: Digest?
+
+  package init(repository: String, name: String, version: String, digest: Digest?) {
+    self.repository = repository.hasSuffix("/") ? String(repository.dropLast()) : repository
+    self.name = name
+    self.version = version
+    self.digest = digest
+  }
+
+  /// Its path in the cache and in a bundle; charts of two repositories may have the same name.
+  package var member: String {
+    "charts/\(Digest(of: repository).short)/" + "\(name)-\(version).tgz".fileNameSafe
+  }
+
+  package var title: String { "the chart \(name) \(version) of \(repository)" }
+}
+
+extension ArtifactStore {
+  /// Returns the path of a chart's archive: in a bundle, in the cache, or after `pull` has put it
+  /// into the empty folder that it gets.
+  /// - Throws: `Failure(.artifact)` if the archive has another digest, and the errors of `pull`.
+  package func chart(
+    _ archive: ChartArchive,
+    release: KubernetesVersion,
+    sources: [ArtifactSource],
+    progress: @escaping ArtifactEventSink,
+    pull: (_ folder: String) async throws -> Void
+  ) async throws -> String {
+    let kept = "\(cache)/\(archive.member)"
+    let bundled = supplied([archive.member], in: try await opened(sources, for: release))
+    for case let path? in [bundled, kept] where LocalFile.exists(path) {
+      if try archive.digest == nil || archive.digest == LocalFile.digest(of: path) { return path }
+    }
+    return try await CacheLock.hold(cache, progress: progress) {
+      let stage = "fetch \(archive.title)"
+      let start = ContinuousClock.now
+      await progress(.started(stage: stage))
+      let folder = "\(cache)/work/chart"
+      try LocalFile.remove(folder)
+      try LocalFile.makeFolder(folder)
+      try await pull(folder)
+      guard let name = LocalFile.names(in: folder).first(where: { $0.hasSuffix(".tgz") }) else {
+        throw Failure(.artifact, "cannot fetch \(archive.title)", why: "helm wrote no archive")
+      }
+      let found = try LocalFile.digest(of: "\(folder)/\(name)")
+      if let digest = archive.digest, digest != found {
+        try LocalFile.remove(folder)
+        throw Failure(
+          .artifact,
+          "\(archive.title) does not match its digest in the spec",
+          why: "its digest is sha256:\(found), not sha256:\(digest)",
+          remedy: "if you changed the version, set the new digest; otherwise do not use this chart"
+        )
+      }
+      try LocalFile.makeFolder(kept.parentFolder)
+      try LocalFile.settle("\(folder)/\(name)", at: kept)
+      await progress(.finished(stage: stage, seconds: (.now - start) / .seconds(1)))
+      return kept
+    }
+  }
+}

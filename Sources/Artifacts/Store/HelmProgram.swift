@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+import Platform
+package import Values
+
+/// The kind of machine on which an operator runs Kubewright, named as in Go: `darwin-arm64`.
+package struct OperatorMachine: Sendable, Hashable, CustomStringConvertible {
+  package enum System: String, Sendable, CaseIterable {
+    case linux
+    case darwin
+  }
+
+  package let system: System
+  package let architecture: Architecture
+
+  package init(system: System, architecture: Architecture) {
+    self.system = system
+    self.architecture = architecture
+  }
+
+  /// This machine.
+  package static var current: Self {
+    #if os(macOS)
+    let system = System.darwin
+    #else
+    let system = System.linux
+    #endif
+    #if arch(arm64)
+    return Self(system: system, architecture: .arm64)
+    #else
+    return Self(system: system, architecture: .amd64)
+    #endif
+  }
+
+  package var description: String { "\(system.rawValue)-\(architecture.rawValue)" }
+}
+
+/// Helm, which runs on the operator's machine and never on hosts.
+package enum HelmProgram {
+  static var version: String {
+    "v" + Catalog.standard.fact(.helmVersion, at: Catalog.standard.newest.minor)
+  }
+
+  /// Returns its path in a folder source or a bundle, which is also that in Helm's own archive.
+  package static func member(for machine: OperatorMachine) -> String { "\(machine)/helm" }
+}
+
+extension ArtifactStore {
+  /// Returns the path of Helm for `machine`: from a folder or bundle, the cache, or a download site.
+  ///
+  /// `release` selects the folder of a bundle.
+  /// - Throws: `Failure(.artifact)` with the reason of each source.
+  package func helm(
+    for machine: OperatorMachine = .current,
+    release: KubernetesVersion,
+    sources: [ArtifactSource],
+    progress: @escaping ArtifactEventSink
+  ) async throws -> String {
+    let member = HelmProgram.member(for: machine)
+    let sources = try await opened(sources, for: release)
+    let supplied = supplied([member] + (machine == .current ? ["helm"] : []), in: sources)
+    let sites = try sources.compactMap { try downloader(for: $0, progress: progress) }
+    func cached(_ site: ArtifactDownloader) -> String {
+      "\(cache)/helm/\(HelmProgram.version)/\(site.source.folderName)/\(member)"
+    }
+    if let path = supplied ?? sites.map(cached).first(where: LocalFile.exists) { return path }
+    return try await CacheLock.hold(cache, progress: progress) {
+      var reasons: [String] = []
+      for site in sites {
+        guard let reason = try await site.fetchHelm(for: machine, to: cached(site)) else {
+          return cached(site)
+        }
+        reasons.append(reason)
+      }
+      throw Failure(
+        .artifact,
+        "no source has Helm \(HelmProgram.version), which renders spec.charts",
+        why: reasons.isEmpty ? nil : reasons.joined(separator: "\n"),
+        remedy: "unpack \(DownloadSite.official.helm(for: machine).url) in a folder, and add "
+          + "{folder: PATH} to spec.artifacts.sources"
+      )
+    }
+  }
+
+  /// Returns the first of the files `names` that a folder among `sources` has.
+  func supplied(_ names: [String], in sources: [ArtifactSource]) -> String? {
+    for case .folder(let folder) in sources {
+      let paths = names.map { "\(folder)/\($0)" }
+      if let path = paths.first(where: { FileStatus(of: $0) != nil }) { return path }
+    }
+    return nil
+  }
+}
+
+extension ArtifactDownloader {
+  /// Puts Helm at `target`, or returns why the site does not have it.
+  fileprivate func fetchHelm(for machine: OperatorMachine, to target: String) async throws
+    -> String?
+  {
+    let release = site.helm(for: machine)
+    let stage = "fetch helm \(HelmProgram.version) for \(machine) (\(source.label))"
+    let start = ContinuousClock.now
+    await progress(.started(stage: stage))
+    switch try await verified(release) {
+    case .missing(_, let reason): return reason
+    case .file(let archive, _):
+      let folder = try await unpack(release, archive)
+      try LocalFile.makeFolder(target.parentFolder)
+      try LocalFile.settle("\(folder)/\(HelmProgram.member(for: machine))", at: target)
+      try LocalFile.remove(folder)
+      try LocalFile.remove(archive)
+    }
+    await progress(.finished(stage: stage, seconds: (.now - start) / .seconds(1)))
+    return nil
+  }
+}

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Artifacts
+package import Spec
+package import Values
+
+/// A chart of the spec with its values, ready to be rendered.
+package struct Chart: Sendable {
+  package let spec: ChartSpec
+  /// Its folder or archive on this machine.
+  package let path: String
+  let values: JSONValue
+  /// Changes with the chart and with its values, but not with their comments or layout.
+  let digest: Digest
+  let helm: Helm
+
+  /// Returns the charts of the spec, after it has fetched Helm and those that are not cached.
+  /// - Throws: `Failures` (`invalidInput`) for files of the user, `Failure` (`artifact`) for
+  ///   downloads.
+  package static func load(
+    _ cluster: ClusterSpec,
+    artifacts: ArtifactStore,
+    sources: [ArtifactSource],
+    progress: @escaping ArtifactEventSink
+  ) async throws -> [Chart] {
+    guard !cluster.charts.isEmpty else { return [] }
+    let values = try readFiles(of: cluster)
+    let release = cluster.kubernetes.version
+    let helm = Helm(
+      path: try await artifacts.helm(release: release, sources: sources, progress: progress)
+    )
+    var charts: [Chart] = []
+    for (spec, values) in zip(cluster.charts, values) {
+      var path = spec.chart
+      if let archive = spec.archive {
+        path = try await artifacts.chart(
+          archive,
+          release: release,
+          sources: sources,
+          progress: progress
+        ) { try await helm.pull(archive, into: $0) }
+      }
+      let digest = Digest(of: try ChartFolder.digest(of: path).hex.utf8 + values.encoded)
+      charts.append(Chart(spec: spec, path: path, values: values, digest: digest, helm: helm))
+    }
+    return charts
+  }
+
+  /// Checks the charts that are paths, and returns the values of every chart.
+  /// - Throws: `Failures` (`invalidInput`) with every mistake.
+  @discardableResult
+  package static func readFiles(of cluster: ClusterSpec) throws -> [JSONValue] {
+    let reader = ChartValues(of: cluster)
+    var values: [JSONValue] = []
+    var faults: [Failure] = []
+    for spec in cluster.charts {
+      do {
+        if spec.archive == nil { _ = try ChartFolder.digest(of: spec.chart) }
+        values.append(try reader.read(spec.values))
+      } catch let failure as Failure {
+        faults.append(failure)
+      }
+    }
+    guard faults.isEmpty else { throw Failures(faults) }
+    return values
+  }
+}
+
+extension ChartSpec {
+  /// What to fetch; nil for a chart that is a path.
+  package var archive: ChartArchive? {
+    guard let repository, let version else { return nil }
+    return ChartArchive(repository: repository, name: chart, version: version, digest: digest)
+  }
+}

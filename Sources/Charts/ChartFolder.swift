@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import FoundationEssentials
+import Platform
+import Values
+
+/// Reads the files of a chart on this machine.
+enum ChartFolder {
+  /// Returns a digest of the archive at `path`, or of the files of a folder.
+  ///
+  /// Hidden files do not count, because they differ between the machines of two operators.
+  /// - Throws: `Failure` (`invalidInput`) if there is no chart.
+  static func digest(of path: String) throws -> Digest {
+    var isFolder = false
+    guard FileManager.default.fileExists(atPath: path, isDirectory: &isFolder) else {
+      throw Failure(
+        .invalidInput,
+        "spec.charts names \(path), which does not exist",
+        remedy: "correct the path, or add `repository` and `version` for a published chart"
+      )
+    }
+    guard isFolder else { return Digest(of: try bytes(path)) }
+    guard FileManager.default.fileExists(atPath: "\(path)/Chart.yaml") else {
+      throw Failure(
+        .invalidInput,
+        "spec.charts names \(path), which has no Chart.yaml",
+        remedy: "name the folder of a chart; plain objects belong into spec.manifests"
+      )
+    }
+    let names = try files(in: path).filter { !"/\($0)".contains("/.") }
+    let lines = try names.map { "\(Digest(of: try bytes("\(path)/\($0)"))) \($0)\n" }
+    return Digest(of: lines.joined())
+  }
+
+  /// Returns the sorted paths of the files below `folder`, also behind links, as Helm finds them.
+  static func files(in folder: String) throws -> [String] {
+    let manager = FileManager.default
+    guard manager.fileExists(atPath: folder) else { return [] }
+    let names: [String]
+    do { names = try manager.contentsOfDirectory(atPath: folder) } catch {
+      throw Failure(.invalidInput, "cannot read \(folder)", why: Failure.reason(of: error))
+    }
+    return try names.sorted().flatMap { name -> [String] in
+      var isFolder = false
+      guard name != ".git", manager.fileExists(atPath: "\(folder)/\(name)", isDirectory: &isFolder)
+      else { return [] }
+      return isFolder ? try files(in: "\(folder)/\(name)").map { "\(name)/\($0)" } : [name]
+    }
+  }
+
+  static func bytes(_ path: String) throws -> [UInt8] {
+    try UserFile.bytes(path, limit: .manifest, what: "chart's file", remedy: "make it readable")
+  }
+}

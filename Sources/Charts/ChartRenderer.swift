@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import ClusterAPI
+package import Manifests
+import Spec
+package import Values
+
+/// Renders the charts of a spec, for a running cluster or for one that does not exist yet.
+package struct ChartRenderer: Sendable {
+  package let charts: [Chart]
+  /// The release of the spec.
+  private let version: KubernetesVersion
+  /// The objects of add-ons and manifests, which may define kinds.
+  private let others: [APIObject]
+
+  package init(_ charts: [Chart], version: KubernetesVersion, beside others: [APIObject]) {
+    self.charts = charts
+    self.version = version
+    self.others = others
+  }
+
+  /// Returns the releases of all charts, before any of them is applied; `api` is nil without a
+  /// cluster.
+  /// - Throws: `Failure` or `Failures` (`invalidInput`) for a chart that cannot be rendered.
+  package func releases(on api: KubernetesAPI?) async throws -> [Release] {
+    var releases: [Release] = []
+    for chart in charts {
+      let earlier = others + releases.flatMap(\.everything)
+      do {
+        releases.append(try await release(of: chart, after: earlier, api, asksCluster: true))
+      } catch let failure as Failure where failure.kind == .invalidInput {
+        // A chart may insist on a release or on kinds that this run has yet to bring.
+        guard let api, try await lags(api, behind: earlier) else { throw failure }
+        releases.append(try await release(of: chart, after: earlier, api, asksCluster: false))
+      }
+    }
+    return releases
+  }
+
+  /// Returns the release of a chart whose turn it is.
+  package func release(of chart: Chart, on api: KubernetesAPI) async throws -> Release {
+    try await release(of: chart, after: others, api, asksCluster: true)
+  }
+
+  private func lags(_ api: KubernetesAPI, behind objects: [APIObject]) async throws -> Bool {
+    guard try await api.release() == version else { return true }
+    let kinds = objects.compactMap(KindDefinition.init).map(\.kind)
+    let served = try await api.resources(of: [], kinds: kinds)
+    return kinds.contains { served[$0] == nil }
+  }
+
+  private func release(
+    of chart: Chart,
+    after earlier: [APIObject],
+    _ api: KubernetesAPI?,
+    asksCluster: Bool
+  ) async throws -> Release {
+    let state = try await state(of: chart, api)
+    let apiVersions = earlier.compactMap(KindDefinition.init).flatMap(\.capabilities)
+    let target =
+      (asksCluster ? api?.client.kubeconfig : nil).map { Helm.Target.cluster(kubeconfig: $0) }
+      ?? .assumed(version, apiVersions: apiVersions)
+    async let first = chart.helm.template(chart, as: state.operation, for: target)
+    async let second = chart.helm.template(chart, as: state.operation, for: target)
+    var pairs = try await Rendering.objects(first, second, of: chart.spec)
+    let objects = pairs.map(\.first)
+    let served = try await api?.resources(of: Set(objects.map(\.apiVersion)))
+    let scopes = Scopes(defined: earlier + objects)
+    for (index, object) in objects.enumerated() {
+      let resource = served?[object]
+      let isNamespaced = resource?.isNamespaced ?? scopes.isNamespaced(object.groupKind)
+      let namespace = isNamespaced ? object.namespace ?? chart.spec.namespace : nil
+      let patch: JSONValue = ["metadata": ["namespace": namespace.map { .string($0) } ?? .null]]
+      pairs[index].first.content = object.content.merging(patch)
+      pairs[index].second = pairs[index].second.merging(patch)
+      if let resource, pairs[index].first.content != pairs[index].second {
+        pairs[index].live = try await api?.get(
+          resource.path(name: object.name, namespace: namespace)
+        )
+      }
+    }
+    let rendered = GeneratedValues.keep(in: pairs, restartsPods: state == .due(state.operation))
+    return Release(chart.spec, state: state, digest: chart.digest, rendered: rendered)
+  }
+
+  private func state(of chart: Chart, _ api: KubernetesAPI?) async throws -> Release.State {
+    guard let api else { return .due(.install) }
+    let record = ChartRecord(parent: try await api.get(ApplySet.path))
+    if let state = record.state(of: chart.spec, digest: chart.digest) { return state }
+    // The install hooks of a release that Helm has deployed must not run again.
+    let selector = "owner%3Dhelm%2Cstatus%3Ddeployed%2Cname%3D\(chart.spec.name)"
+    let found = try await api.get(
+      "/api/v1/namespaces/\(chart.spec.namespace)/secrets?limit=1&labelSelector=\(selector)"
+    )
+    return .due(found?["items"]?[0] == nil ? .install : .upgrade)
+  }
+}

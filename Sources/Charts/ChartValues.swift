@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Platform
+import Spec
+import Values
+import YAML
+
+/// Reads the values files of charts, in which `$(kubewright.NAME)` stands for a value of the spec.
+struct ChartValues: Sendable {
+  private static let opening = "$(kubewright."
+
+  private let variables: [String: JSONValue]
+
+  init(of cluster: ClusterSpec) {
+    let network = cluster.network
+    var variables: [String: JSONValue] = [
+      "clusterName": .string(cluster.name),
+      // With several control planes, each node has a load balancer or an API server of its own.
+      "apiHost": .string(cluster.balancesLocally ? "127.0.0.1" : cluster.apiAddress.host),
+      "apiPort": .number(Double(cluster.controlPlane.port)),
+      "podCIDR": .string(network.podCIDR.description),
+      "serviceCIDR": .string(network.serviceCIDR.description),
+      "dnsDomain": .string(network.dnsDomain),
+      "dnsAddress": .string(network.dnsServiceAddress.description),
+    ]
+    for subnet in network.podCIDRs.all {
+      variables[subnet.family == .ipv6 ? "podCIDRv6" : "podCIDRv4"] = .string(subnet.description)
+    }
+    self.variables = variables
+  }
+
+  /// Returns the values of a file, or none without one.
+  /// - Throws: `Failure` (`invalidInput`) with the position of the mistake.
+  func read(_ path: String?) throws -> JSONValue {
+    guard let path else { return [:] }
+    let remedy = "correct its path in spec.charts; a relative path starts at the spec's folder"
+    let text = try UserFile.text(path, limit: .manifest, what: "values file", remedy: remedy)
+    return try parse(text, file: path)
+  }
+
+  /// Later documents of the text override earlier ones, as in Helm.
+  func parse(_ text: String, file: String) throws -> JSONValue {
+    var values: JSONValue = [:]
+    do {
+      var reader = try YAMLReader(manifest: text, file: file)
+      while let root = try reader.next() {
+        if root.isNull { continue }
+        guard case .mapping = root.content else {
+          throw YAMLFault(at: root.position, "values must be a mapping of keys to values")
+        }
+        values = Self.merged(values, try expanded(root))
+      }
+    } catch let fault as YAMLFault {
+      throw Failure(.invalidInput, fault.diagnostic.description)
+    }
+    return values
+  }
+
+  /// Keeps null, with which values remove a default of the chart.
+  private static func merged(_ base: JSONValue, _ other: JSONValue) -> JSONValue {
+    guard case .object = base, case .object = other else { return other }
+    return .object(base.object.merging(other.object, uniquingKeysWith: merged))
+  }
+
+  private func expanded(_ node: YAMLNode) throws -> JSONValue {
+    switch node.content {
+    case .sequence(let items): return .array(try items.map(expanded))
+    case .mapping(let entries):
+      return .object(Dictionary(try entries.map { ($0.key, try expanded($0.value)) }) { $1 })
+    case .scalar(let scalar):
+      let parts = scalar.text.split(separator: Self.opening, omittingEmptySubsequences: false)
+      guard parts.count > 1 else { return node.value }
+      var text = String(parts[0])
+      for part in parts.dropFirst() {
+        let name = String(part.prefix { $0 != ")" })
+        let value = try variable(name, isClosed: name.count < part.count, at: node.position)
+        // Without quotes, a port is a number.
+        if scalar.isPlain, scalar.text == "\(Self.opening)\(name))" { return value }
+        text += value.string ?? String(decoding: value.encoded, as: UTF8.self)
+        text += part.dropFirst(name.count + 1)
+      }
+      return .string(text)
+    }
+  }
+
+  private func variable(_ name: String, isClosed: Bool, at position: SourcePosition) throws
+    -> JSONValue
+  {
+    guard isClosed else { throw YAMLFault(at: position, "'\(Self.opening)' has no closing ')'") }
+    if let value = variables[name] { return value }
+    let names = variables.keys.sorted()
+    let hint = NearestSpelling.of(name, among: names).map { "; did you mean '\($0)'?" } ?? ""
+    throw YAMLFault(
+      at: position,
+      "this cluster has no variable \(Excerpt.quoted(name)) "
+        + "(allowed: \(names.joined(separator: ", ")))\(hint)"
+    )
+  }
+}

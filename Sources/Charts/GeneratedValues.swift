@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import FoundationEssentials
+import Manifests
+import Values
+
+/// Keeps the passwords, keys and certificates that a chart generates anew at each rendering.
+///
+/// A value is generated if two renderings differ in it. It then gets the value that the cluster has.
+struct GeneratedValues {
+  /// An object in both renderings, and in the cluster.
+  struct Versions: Sendable {
+    var first: APIObject
+    var second: JSONValue
+    var live: JSONValue?
+  }
+
+  /// A generated text in both renderings and in the cluster.
+  private struct Text {
+    let first: String
+    let second: String
+    let live: String?
+  }
+
+  /// The value that takes the place of each text of the first rendering.
+  private var kept: [String: String] = [:]
+  /// The texts that cannot be made of shorter ones, each also in base64.
+  private var sources: [(first: String, second: String, kept: String)] = []
+
+  /// Returns the objects of the first rendering with the generated values of the cluster.
+  ///
+  /// With `restartsPods`, annotations of pod templates get new values. They are checksums of other
+  /// objects, which may also have changed in what is not generated.
+  static func keep(in objects: [Versions], restartsPods: Bool) -> [APIObject] {
+    var texts: [Text] = []
+    for object in objects {
+      _ = merge(object, restartsPods) { text in
+        texts.append(text)
+        return text.first
+      }
+    }
+    var values = Self()
+    // A password comes before the URL that contains it, and before its copy in a new object.
+    func rank(_ text: Text) -> (Int, Int) { (text.first.utf8.count, text.live == nil ? 1 : 0) }
+    for text in texts.sorted(by: { rank($0) < rank($1) }) { values.add(text) }
+    return objects.map { versions in
+      var object = versions.first
+      guard object.content != versions.second else { return object }
+      object.content = merge(versions, restartsPods) { values.kept[$0.first] ?? $0.first }
+      object.generated = values.sources.map { Sensitive($0.kept) }
+      return object
+    }
+  }
+
+  private mutating func add(_ text: Text) {
+    guard kept[text.first] == nil else { return }
+    var (first, second) = (text.first, text.second)
+    for source in sources.reversed() where !source.first.isEmpty && !source.second.isEmpty {
+      first.replace(source.first, with: source.kept)
+      second.replace(source.second, with: source.kept)
+    }
+    // If known values explain the whole difference, the text around them follows the chart.
+    guard first != second else {
+      kept[text.first] = first
+      return
+    }
+    let value = text.live ?? first
+    kept[text.first] = value
+    sources.append((text.first, text.second, value))
+    sources.append((text.first.base64, text.second.base64, value.base64))
+  }
+
+  /// Returns the first rendering, with the result of `choose` for each generated text.
+  private static func merge(_ object: Versions, _ restartsPods: Bool, _ choose: (Text) -> String)
+    -> JSONValue
+  {
+    func merge(_ first: JSONValue, _ second: JSONValue, _ live: JSONValue?, _ path: [String])
+      -> JSONValue
+    {
+      guard first != second else { return first }
+      switch (first, second) {
+      case (.object, .object) where Set(first.object.keys) == Set(second.object.keys):
+        let isNew = restartsPods && path.suffix(3) == ["template", "metadata", "annotations"]
+        var members = first.object
+        for (key, value) in first.object {
+          members[key] = merge(value, second[key] ?? .null, isNew ? nil : live?[key], path + [key])
+        }
+        return .object(members)
+      case (.array(let items), .array(let others)) where items.count == others.count:
+        return .array(
+          items.indices.map { index in
+            merge(items[index], others[index], live?.item(like: items[index], at: index), path)
+          }
+        )
+      case (.string(let one), .string(let other)):
+        guard object.first.kind == "Secret", path.first == "data" else {
+          return .string(choose(Text(first: one, second: other, live: live?.string)))
+        }
+        // Binary data is compared as it is.
+        let texts = [one, other, live?.string ?? ""].compactMap(\.base64Decoded)
+        guard texts.count == 3 else {
+          return .string(choose(Text(first: one, second: other, live: live?.string)))
+        }
+        let text = Text(first: texts[0], second: texts[1], live: live == nil ? nil : texts[2])
+        return .string(choose(text).base64)
+      default: return live ?? first
+      }
+    }
+    return merge(object.first.content, object.second, object.live, [])
+  }
+}
+
+extension JSONValue {
+  /// Returns the item of this list that stands for `other`: by name, by flag, or else by position.
+  fileprivate func item(like other: JSONValue, at index: Int) -> JSONValue? {
+    if let name = other["name"] { return array.first { $0["name"] == name } }
+    if let flag = other.string?.prefixMatch(of: /-[\w.-]+=/)?.output {
+      return array.first { $0.string?.hasPrefix(flag) == true }
+    }
+    return self[index]
+  }
+}
+
+extension String {
+  var base64: String { Data(utf8).base64EncodedString() }
+
+  fileprivate var base64Decoded: String? {
+    Data(base64Encoded: self).flatMap { String(validating: $0, as: UTF8.self) }
+  }
+}

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Artifacts
+import FoundationEssentials
+import Platform
+import Spec
+import Values
+
+/// Runs the program `helm`, only to fetch and to render: it never changes a cluster.
+struct Helm: Sendable {
+  let path: String
+
+  /// What templates can find out about the cluster.
+  enum Target: Sendable {
+    /// Everything that the kubeconfig allows, also with `lookup`.
+    case cluster(kubeconfig: Sensitive)
+    /// The release, and API versions in addition to those that Helm knows.
+    case assumed(KubernetesVersion, apiVersions: [String])
+  }
+
+  /// Puts the archive of a chart into `folder`, with the logins and proxies of the user's own Helm.
+  /// - Throws: `Failure` (`artifact`).
+  func pull(_ archive: ChartArchive, into folder: String) async throws {
+    let repository = archive.repository
+    var words = [path, "pull", "--version", archive.version, "--destination", folder]
+    if repository.hasPrefix("oci://") {
+      let isLocal = ["oci://127.0.0.1:", "oci://localhost:"].contains(where: repository.hasPrefix)
+      words += (isLocal ? ["--plain-http"] : []) + ["\(repository)/\(archive.name)"]
+    } else {
+      words += ["--repo", repository, archive.name]
+    }
+    let outcome = try await LocalCommand(words, folder: folder).outcome()
+    guard outcome.exitCode != 0 else { return }
+    throw Failure(
+      .artifact,
+      "cannot fetch \(archive.title)",
+      why: Self.reason(outcome),
+      remedy: "check repository, chart and version in spec.charts; without access to the "
+        + "repository, use a bundle, or name the chart's archive as `chart`"
+    )
+  }
+
+  /// Returns the text of each template and of each file in `crds/`, by its path in the chart.
+  /// - Throws: `Failure` (`invalidInput`) with Helm's message.
+  func template(_ chart: Chart, as operation: Release.Operation, for target: Target) async throws
+    -> [String: String]
+  {
+    let folder = try PrivateFolder()
+    defer { withExtendedLifetime(folder) {} }
+    let output = "\(folder.path)/output"
+    // With --output-dir, Helm does not ask the cluster for the kinds that the chart has yet to define.
+    var words = [
+      path, "template", chart.spec.name, chart.path, "--namespace", chart.spec.namespace,
+      "--values", "-", "--include-crds", "--skip-tests", "--output-dir", output,
+    ]
+    if operation == .upgrade { words.append("--is-upgrade") }
+    switch target {
+    case .cluster(let kubeconfig):
+      try folder.write(kubeconfig.revealText(), to: "\(folder.path)/kubeconfig")
+      words.append("--dry-run=server")
+    case .assumed(let version, let apiVersions):
+      words += ["--kube-version", version.description] + apiVersions.map { "--api-versions=\($0)" }
+    }
+    let outcome = try await LocalCommand(words, environment: Self.isolated(in: folder.path))
+      .outcome(input: String(decoding: chart.values.encoded, as: UTF8.self))
+    guard outcome.exitCode == 0 else {
+      throw Failure(
+        .invalidInput,
+        "cannot render the chart \(chart.spec.name)",
+        why: Self.reason(outcome),
+        remedy: "correct the chart or its values" + (chart.spec.values.map { " in \($0)" } ?? "")
+      )
+    }
+    var texts: [String: String] = [:]
+    for name in try ChartFolder.files(in: output) {
+      texts[name] = String(decoding: try ChartFolder.bytes("\(output)/\(name)"), as: UTF8.self)
+    }
+    return texts
+  }
+
+  /// Returns an environment in which Helm sees no cluster, plugin or proxy of the user.
+  private static func isolated(in folder: String) -> [String: String?] {
+    var changes: [String: String?] = [:]
+    for name in ProcessInfo.processInfo.environment.keys
+    where name.hasPrefix("HELM_") || name.lowercased().hasSuffix("_proxy") {
+      changes.updateValue(nil, forKey: name)
+    }
+    for name in ["HELM_CACHE_HOME", "HELM_CONFIG_HOME", "HELM_DATA_HOME", "KUBECACHEDIR"] {
+      changes[name] = folder
+    }
+    changes["KUBECONFIG"] = "\(folder)/kubeconfig"
+    return changes
+  }
+
+  /// Returns Helm's message without its warnings, and without advice about its own flags.
+  private static func reason(_ outcome: LocalCommand.Outcome) -> String {
+    let lines = outcome.error.split(separator: "\n")
+      .filter { !$0.hasPrefix("level=") && !$0.hasPrefix("Use --debug") }
+      .map { TerminalText.escape(String($0.trimmingPrefix("Error: "))) }
+    return lines.isEmpty
+      ? "helm exited with code \(outcome.exitCode)" : lines.joined(separator: "\n")
+  }
+}

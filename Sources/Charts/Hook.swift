@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Manifests
+package import Values
+
+/// An object that a chart creates before or after its other objects, for one installation or upgrade.
+///
+/// Source: helm/helm, pkg/action/hooks.go.
+package struct Hook: Sendable {
+  package let object: APIObject
+  /// `pre-install`.
+  package let event: String
+
+  /// Tells for which event, chart and values a hook was created.
+  private static let runKey = "kubewright/hook-run"
+
+  /// Returns the hooks for `event` among `objects`, by weight and then by name.
+  static func all(for event: String, in objects: [APIObject], digest: Digest) -> [Hook] {
+    func rank(_ hook: (offset: Int, element: APIObject)) -> (Int, String, Int) {
+      let weight = hook.element.words(of: "helm.sh/hook-weight").first.flatMap { Int($0) }
+      return (weight ?? 0, hook.element.name, hook.offset)
+    }
+    return ApplyOrder.sorted(objects.filter { $0.hookEvents.contains(event) }).enumerated()
+      .sorted { rank($0) < rank($1) }
+      .map { Hook(object: $0.element.annotated([runKey: "\(event) \(digest)"]), event: event) }
+  }
+
+  /// Whether it runs until it succeeds or fails; other hooks only have to exist.
+  package var runs: Bool { ["Job.batch", "Pod"].contains(object.groupKind.description) }
+
+  /// Whether it is deleted when all hooks of its event have succeeded.
+  package var isTemporary: Bool {
+    object.words(of: "helm.sh/hook-delete-policy").contains("hook-succeeded")
+      && !object.groupKind.holdsOthersData
+  }
+
+  /// Whether an interrupted run has started `live`, and it may still succeed or has succeeded.
+  package func isContinued(by live: JSONValue) -> Bool {
+    if case .failed = Progress(live) { return false }
+    return live["metadata"]?["deletionTimestamp"] == nil
+      && live["metadata"]?["annotations"]?[Self.runKey]
+        == object.content["metadata"]?["annotations"]?[Self.runKey]
+  }
+
+  /// The state of a Job or a Pod.
+  package enum Progress: Sendable, Equatable {
+    case running
+    case succeeded
+    case failed(String)
+
+    package init(_ live: JSONValue) {
+      let status = live["status"]
+      func condition(_ type: JSONValue) -> JSONValue? {
+        status?["conditions"]?.array.first { $0["type"] == type && $0["status"] == "True" }
+      }
+      if let failure = status?["phase"] == "Failed" ? status : condition("Failed") {
+        self = .failed(TerminalText.escape(failure["message"]?.string ?? "a container failed"))
+      } else {
+        self =
+          status?["phase"] == "Succeeded" || condition("Complete") != nil ? .succeeded : .running
+      }
+    }
+  }
+}

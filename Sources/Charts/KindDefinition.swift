@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Manifests
+import Values
+
+/// The kind that a CustomResourceDefinition adds.
+struct KindDefinition: Sendable {
+  let kind: GroupKind
+  let isNamespaced: Bool
+  private let versions: [String]
+
+  /// Returns nil for other objects.
+  init?(_ object: APIObject) {
+    guard object.kind == "CustomResourceDefinition", let spec = object.content["spec"],
+      let group = spec["group"]?.string, let name = spec["names"]?["kind"]?.string
+    else { return nil }
+    kind = GroupKind(group: group, kind: name)
+    isNamespaced = spec["scope"] != "Cluster"
+    versions = (spec["versions"]?.array ?? []).compactMap { $0["name"]?.string }
+  }
+
+  /// The names under which templates find it in `.Capabilities.APIVersions`.
+  var capabilities: [String] {
+    versions.flatMap { ["\(kind.group)/\($0)", "\(kind.group)/\($0)/\(kind.kind)"] }
+  }
+}
+
+/// Tells which kinds have namespaces, where no API server can.
+///
+/// Only plans depend on it: `up` renders a chart again when the API server has its kinds.
+struct Scopes: Sendable {
+  /// Source: `kubectl api-resources --namespaced=false`, as far as charts have these kinds.
+  private static let withoutNamespace: Set<String> = [
+    "APIService", "CSIDriver", "ClusterRole", "ClusterRoleBinding", "CustomResourceDefinition",
+    "DeviceClass", "FlowSchema", "IngressClass", "MutatingAdmissionPolicy",
+    "MutatingAdmissionPolicyBinding", "MutatingWebhookConfiguration", "Namespace",
+    "PersistentVolume", "PodSecurityPolicy", "PriorityClass", "PriorityLevelConfiguration",
+    "RuntimeClass", "StorageClass", "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding",
+    "ValidatingWebhookConfiguration", "VolumeAttributesClass",
+  ]
+
+  private let definitions: [KindDefinition]
+
+  init(defined objects: [APIObject]) { definitions = objects.compactMap(KindDefinition.init) }
+
+  func isNamespaced(_ kind: GroupKind) -> Bool {
+    definitions.first { $0.kind == kind }?.isNamespaced
+      ?? !Self.withoutNamespace.contains(kind.kind)
+  }
+}

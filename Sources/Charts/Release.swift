@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Manifests
+package import Spec
+import Values
+
+/// A rendered chart: its objects, and the hooks that are due.
+package struct Release: Sendable {
+  package enum Operation: String, Sendable, CaseIterable {
+    case install
+    case upgrade
+  }
+
+  package enum State: Sendable, Equatable {
+    /// The chart is new, or it or its values have changed, or its last run did not finish.
+    case due(Operation)
+    case completed(Operation)
+
+    package var operation: Operation {
+      switch self {
+      case .due(let operation), .completed(let operation): operation
+      }
+    }
+  }
+
+  package let spec: ChartSpec
+  package let state: State
+  let digest: Digest
+  /// The namespaces among its templates.
+  var namespaces: [APIObject]
+  /// The objects of `crds/`, which hooks and templates may need.
+  package internal(set) var definitions: [APIObject]
+  package let hooksBefore: [Hook]
+  /// The objects of all other templates, in the order in which they are applied.
+  package let objects: [APIObject]
+  package let hooksAfter: [Hook]
+  /// The hooks of installations and upgrades, due or not.
+  private let hooks: [APIObject]
+
+  /// `rendered` has the objects of `crds/` and of the templates, with their namespaces.
+  init(_ spec: ChartSpec, state: State, digest: Digest, rendered: [APIObject]) {
+    self.spec = spec
+    self.state = state
+    self.digest = digest
+    let all = rendered.filter { !$0.isUnusedHook }.map {
+      $0.owned(by: spec.name, in: spec.namespace)
+    }
+    // Helm 2 had a hook for definitions, which some charts still use.
+    let ordinary = all.filter { $0.hookEvents.isSubset(of: ["crd-install"]) }
+    let hooks = all.filter { !$0.hookEvents.isSubset(of: ["crd-install"]) }
+    self.hooks = hooks
+    namespaces = ordinary.filter(\.isNamespace)
+    definitions = ordinary.filter { !$0.isNamespace && !$0.isFromTemplate }
+    objects = ApplyOrder.sorted(ordinary.filter { !$0.isNamespace && $0.isFromTemplate })
+    func due(_ time: String) -> [Hook] {
+      guard case .due(let operation) = state else { return [] }
+      return Hook.all(for: "\(time)-\(operation.rawValue)", in: hooks, digest: digest)
+    }
+    (hooksBefore, hooksAfter) = (due("pre"), due("post"))
+  }
+
+  package var isDue: Bool { state == .due(state.operation) }
+
+  /// Everything that it creates at some time.
+  package var everything: [APIObject] { namespaces + definitions + objects + hooks }
+}
+
+extension APIObject {
+  var isNamespace: Bool { groupKind == GroupKind("Namespace") }
+
+  /// Whether it comes from `templates/` of a chart, and not from `crds/`.
+  fileprivate var isFromTemplate: Bool { text?.file.contains("/templates/") != false }
+}

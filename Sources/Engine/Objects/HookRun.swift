@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Charts
+import ClusterAPI
+import Manifests
+import Planner
+import Values
+
+/// Creates the hooks of one event in their order, and waits for each Job and Pod among them.
+struct HookRun: Sendable {
+  let application: ObjectApplication
+  let timeout: Duration
+  let api: KubernetesAPI
+
+  /// A hook that fails stays, so that its log can be read.
+  func run(_ hooks: [Hook]) async throws {
+    var resources = try await api.resources(of: Set(hooks.map(\.object.apiVersion)))
+    resources.expect(hooks.map(\.object))
+    var temporary: [String] = []
+    for hook in hooks {
+      let object = hook.object.asMember
+      guard let path = resources[object]?.path(name: object.name, namespace: object.namespace)
+      else { throw object.unknownKind }
+      let pending = ObjectComparison.Pending(object: object, path: path, change: .running(hook))
+      let live = hook.runs ? try await api.get(path) : nil
+      if live.map(hook.isContinued) != true {
+        if live != nil { try await application.delete(pending, api) }
+        try await application.apply(pending, api)
+      }
+      if hook.runs { try await awaitEnd(of: hook, at: path) }
+      if hook.isTemporary { temporary.append(path) }
+      await application.events(.stepDone(host: "api", step: object.title))
+    }
+    for path in temporary.reversed() { try await api.delete(path) }
+  }
+
+  private func awaitEnd(of hook: Hook, at path: String) async throws {
+    let what = "the \(hook.event) hook \(hook.object.title)"
+    let poll = Poll(until: "\(what) has finished", timeout: timeout, application.events)
+    // With `ttlSecondsAfterFinished: 0`, Kubernetes deletes a Job as soon as it ends.
+    while let live = try await api.get(path) {
+      switch Hook.Progress(live) {
+      case .succeeded: return
+      case .failed(let why):
+        let log = try await log(of: pods(of: live).last)
+        throw Failure(
+          .step,
+          "\(what) failed",
+          why: ([why] + log).joined(separator: "\n"),
+          remedy: "remove the cause; the next `kubewright up` runs the hook again"
+        )
+      case .running:
+        let problem = try await pods(of: live).compactMap(PodProblem.init).last
+        let reason = problem?.description ?? "it is running"
+        guard try await !poll.again(reason) else { continue }
+        var failure = poll.failure(reason)
+        failure.remedy =
+          problem?.isLasting == true
+          ? problem?.remedy : "run `kubewright up` again, which goes on waiting, or raise --timeout"
+        throw failure
+      }
+    }
+  }
+
+  /// Returns the pods of a Job, oldest first, or the Pod itself.
+  private func pods(of live: JSONValue) async throws -> [JSONValue] {
+    guard live["kind"] == "Job" else { return [live] }
+    let labels = live["spec"]?["selector"]?["matchLabels"]?.object ?? [:]
+    let namespace = live["metadata"]?["namespace"]?.string ?? "default"
+    func creation(_ pod: JSONValue) -> String {
+      pod["metadata"]?["creationTimestamp"]?.string ?? ""
+    }
+    return try await api.pods(in: namespace, labels: labels.compactMapValues(\.string))
+      .sorted { creation($0) < creation($1) }
+  }
+
+  private func log(of pod: JSONValue?) async -> [String] {
+    guard let name = pod?["metadata"]?["name"]?.string,
+      let namespace = pod?["metadata"]?["namespace"]?.string
+    else { return [] }
+    let log = try? await api.text("/api/v1/namespaces/\(namespace)/pods/\(name)/log?tailLines=8")
+    return (log ?? "").split(separator: "\n").map { "  " + TerminalText.escape(String($0)) }
+  }
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Platform
+import TestSupport
+import Testing
+import Values
+
+@testable import Artifacts
+
+struct HelmAndChartTests {
+  private let release = KubernetesVersion(1, 34, 3)
+  private static let mac = OperatorMachine(system: .darwin, architecture: .arm64)
+
+  @Test(arguments: [true, false])
+  func helmIsVerifiedAndFetchedOnce(isIntact: Bool) async throws {
+    try await FakeUpstream.with { site in
+      let name = "helm-\(HelmProgram.version)-darwin-arm64.tar.gz"
+      try site.put(Array("program".utf8), at: "darwin-arm64/helm")
+      _ = try await LocalCommand(["tar", "-czf", name, "darwin-arm64"], folder: site.root).outcome()
+      let digest = isIntact ? try LocalFile.digest(of: "\(site.root)/\(name)") : Digest(of: "other")
+      try site.put(Array("\(digest)\n".utf8), at: "\(name).sha256")
+      let store = ArtifactStore(cache: "\(site.root)/cache")
+      func fetch() async throws -> [UInt8] {
+        try LocalFile.read(
+          try await store.helm(for: Self.mac, release: release, sources: [.mirror(site.base)]) {
+            _ in
+          }
+        )
+      }
+      guard isIntact else {
+        let failure = await #expect(throws: Failure.self) { try await fetch() }
+        #expect(failure?.what.contains("does not match its published digest") == true)
+        return
+      }
+      for _ in 1...2 { #expect(try await fetch() == Array("program".utf8)) }
+      #expect(site.requests == ["/\(name).sha256", "/\(name)"])
+    }
+  }
+
+  @Test func aChartIsPulledOnceAndMustHaveItsDigest() async throws {
+    let scratch = try Scratch()
+    let store = ArtifactStore(cache: scratch.path)
+    var pulls = 0
+    func fetch(digest: Digest?) async throws -> String {
+      let archive = ChartArchive(repository: "oci://r", name: "a", version: "1.0.0", digest: digest)
+      return try await store.chart(archive, release: release, sources: [], progress: { _ in }) {
+        pulls += 1
+        try LocalFile.write(Array("chart".utf8), to: "\($0)/a-1.0.0.tgz")
+      }
+    }
+    #expect(try await fetch(digest: nil) == fetch(digest: Digest(of: "chart")))
+    #expect(pulls == 1)
+    let failure = await #expect(throws: Failure.self) { try await fetch(digest: Digest(of: "x")) }
+    #expect(failure?.what == "the chart a 1.0.0 of oci://r does not match its digest in the spec")
+  }
+}
