@@ -51,7 +51,7 @@ collect_content() (
   set -e
   content=$1
   shift
-  mkdir -p "$content/kubernetes" "$content/etcd" "$content/images"
+  mkdir -p "$content/kubernetes" "$content/etcd" "$content/images" "$content/helm" "$content/charts"
   for served in "$@"; do
     programs=$(release "$served")
     ln -s "$programs" "$content/kubernetes/v$served"
@@ -60,6 +60,8 @@ collect_content() (
   ln -s "$programs" "$content/cni-plugins"
   conda_forge "$KUBEWRIGHT_CACHE/releases/coredns" coredns=1.8.4
   ln -s "$KUBEWRIGHT_CACHE/releases/coredns/bin/coredns" "$content/images/coredns"
+  program=$(helm_program)
+  ln -s "$program" "$content/helm/$("$program" version --template '{{.Version}}' | cut -d + -f 1)"
   CGO_ENABLED=0 go build -o "$content/images/pause" Sources/Artifacts/Images/pause.go
 
   packages=$(download_packages debian trixie etcd-server etcd-client busybox-static)

@@ -80,6 +80,7 @@ class Sites:
             "flannel-cni-plugin": self.flannel_plugin,
             "kata": self.kata,
             "gvisor": self.gvisor,
+            "helm": self.helm,
             "cri-o": self.cri_o,
         }
         self.files: dict[str, Body] = {}
@@ -174,6 +175,16 @@ class Sites:
                 url = f"storage.googleapis.com/gvisor/releases/release/{version}/{machine}/{name}"
                 yield url, body
                 yield f"{url}.sha512", digest_list({name: body}, "sha512")
+
+    def helm(self, version: str) -> Entries:
+        for system in ("linux", "darwin"):
+            for architecture in ARCHITECTURES:
+                program = self.build(architecture, f"helm/{version}") if system == "linux" else None
+                name = f"helm-{version}-{system}-{architecture}.tar.gz"
+                body = functools.partial(pack, ((f"{system}-{architecture}/helm", program),))
+                yield f"get.helm.sh/{name}", body
+                yield f"get.helm.sh/{name}.sha256", bare_digest(body, "sha256", "\n")
+                yield f"get.helm.sh/{name}.sha256sum", digest_list({name: body})
 
     def cri_o(self, version: str) -> Entries:
         """The repositories have nothing but an empty index."""

@@ -11,7 +11,7 @@ internet_servers=
 ecr=123456789012.dkr.ecr.us-west-2.amazonaws.com
 sites="dl.k8s.io cdn.dl.k8s.io artifacts.k8s.io github.com release-assets.githubusercontent.com registry.k8s.io
   k8s.gcr.io us-west2-docker.pkg.dev registry-1.docker.io auth.docker.io
-  download.opensuse.org storage.googleapis.com packages.example $ecr"
+  download.opensuse.org storage.googleapis.com get.helm.sh packages.example charts.example $ecr"
 
 # in_background NAME COMMAND... starts a server in the lab's namespace.
 in_background() {

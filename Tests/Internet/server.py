@@ -97,8 +97,8 @@ class Site(Handler):
             self.answer(401, headers={"WWW-Authenticate": f'Basic realm="https://{ECR}/",service="ecr.amazonaws.com"'})
         elif host == ECR:
             self.registry(path if path == "/v2/" else path.replace("/v2/", "/v2/registry.k8s.io/", 1))
-        elif host == "packages.example":
-            file = FOLDER / "content" / "packages" / Path(urllib.parse.unquote(path)).name
+        elif host in ("packages.example", "charts.example"):
+            file = FOLDER / "content" / host.partition(".")[0] / Path(urllib.parse.unquote(path)).name
             self.answer(*((200, file.read_bytes()) if file.is_file() else (404, b"")))
         else:
             self.download(host + path)

@@ -41,9 +41,9 @@ ask_steadily() {
   done
 }
 
-# ask_service HOST NAME asks a web server twice a second, from a node, where its service's address works.
+# ask_service HOST NAME [NAMESPACE] asks a web server twice a second, from a node, where its service's address works.
 ask_service() {
-  address=$(api GET "/api/v1/namespaces/default/services/$2" | jq -r .spec.clusterIP)
+  address=$(api GET "/api/v1/namespaces/${3:-default}/services/$2" | jq -r .spec.clusterIP)
   # shellcheck disable=SC2016 # expands on the host
   on "$1" sh -c 'while :; do
     if curl -sS --fail --max-time 3 -o /dev/null "http://$0/"; then echo ok; else echo "failed $(date +%T)"; fi

@@ -28,8 +28,7 @@ spec:
   template:
     spec:
       restartPolicy: Never
-      hostNetwork: true
-      tolerations: [{operator: Exists}]
+      terminationGracePeriodSeconds: 0
       containers:
         - name: hook
           image: {{ $.Values.image | quote }}

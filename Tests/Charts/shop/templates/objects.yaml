@@ -28,6 +28,13 @@ metadata: {name: extra}
 data: {password: {{ $password | quote }}}
 {{- end }}
 ---
+apiVersion: v1
+kind: Service
+metadata: {name: shop}
+spec:
+  selector: {app: shop}
+  ports: [{port: 80, targetPort: 8080}]
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: shop}
@@ -39,8 +46,9 @@ spec:
       labels: {app: shop}
       annotations: {checksum/secret: {{ sha256sum $password | quote }}}
     spec:
-      hostNetwork: true
       terminationGracePeriodSeconds: 0
-      tolerations: [{operator: Exists}]
       containers:
-        - {name: shop, image: {{ .Values.image | quote }}, command: [sleep, "100000"]}
+        - name: shop
+          image: {{ .Values.image | quote }}
+          command: [sh, -c, "mkdir /www; echo ok >/www/index.html; exec httpd -f -p 8080 -h /www"]
+          readinessProbe: {httpGet: {port: 8080}, periodSeconds: 1}
