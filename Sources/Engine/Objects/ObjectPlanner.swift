@@ -8,6 +8,7 @@ package import Components
 package import Facts
 package import Manifests
 package import Planner
+import Resources
 package import Spec
 package import Values
 
