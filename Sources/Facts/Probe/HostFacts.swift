@@ -126,6 +126,10 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var setup: HostSetup?
   /// Settings for all programs of the host; nil in facts that an earlier version recorded.
   package var system: SystemSettings?
+  /// The kernel's random ID of this boot; nil if it is not known.
+  package var bootID: String?
+  /// Why the host needs a reboot; nil if it needs none.
+  package var rebootReasons: [RebootReason]?
 
   package init(
     hostname: String,

@@ -103,6 +103,7 @@ package enum Probe {
       \(storageFunctions)
       \(Shell.library(PackageResources.setup_sh))
       \(Shell.library(PackageResources.system_sh))
+      \(Shell.library(PackageResources.reboot_sh))
       \(Shell.library(PackageResources.probe_sh))
 
       """

@@ -29,6 +29,7 @@ struct ProbeReader {
   private var filters = FilterReader()
   private var setup = HostSetup()
   private var system = SystemSettings()
+  private var reboot = RebootReader()
 
   private static let dockerConfiguration = "/etc/docker/daemon.json"
 
@@ -70,6 +71,8 @@ struct ProbeReader {
     case "hostname": found.hostname = value
     case "kernel": found.kernel = value
     case "machine-id": found.machineID = value
+    case "boot-id": found.bootID = value.isEmpty ? nil : value
+    case "reboot-marker", "reboot-package", "reboot-kernel": reboot.read(String(key), value)
     case "init": found.initSystem = value
     case "os": readOS(value)
     case "elf": readELF(value)
@@ -268,6 +271,7 @@ struct ProbeReader {
     facts.architecture = architecture
     facts.setup = setup
     facts.system = system
+    facts.rebootReasons = reboot.reasons(running: facts.kernel)
     facts.hasNameServer = !setup.podResolvers.allSatisfy(HostSetup.isLocal)
     if runsSystemd { facts.initSystem = "systemd" }
     // openSUSE may have dnf as well, but its repositories are zypper's.

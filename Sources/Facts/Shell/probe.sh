@@ -107,6 +107,7 @@ main() {
   addresses
   setup
   system_settings
+  reboot_reasons
   hosts_template
   listening
   if [ -d /run/systemd/system ]; then

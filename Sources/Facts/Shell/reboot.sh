@@ -1,0 +1,35 @@
+# shellcheck shell=sh
+# SPDX-License-Identifier: Apache-2.0
+# Prints the boot ID, and the updates that take effect only with a reboot.
+
+# since_boot KEY: prints the names in lines "TIME NAME" whose time is after the start of process 1.
+# What was installed earlier has had its reboot: a host that is pinned to an old kernel needs none.
+since_boot() {
+  btime=$(sed -n 's/^btime //p' /proc/stat)
+  ticks=$(sed 's/.*) //' /proc/1/stat | cut -d ' ' -f 20)
+  booted=$((${btime:-0} + ${ticks:-0} / 100)) now=$(date +%s)
+  while read -r time name; do
+    [ "$time" -gt "$booted" ] && [ "$time" -le "$now" ] && printf '%s %s\n' "$1" "$name"
+  done
+}
+
+reboot_reasons() {
+  first_line boot-id /proc/sys/kernel/random/boot_id
+  # The first is Debian's and Ubuntu's, the second zypper's.
+  for file in /run/reboot-required /run/reboot-needed; do
+    [ ! -e "$file" ] || printf 'reboot-marker %s\n' "$file"
+  done
+  if [ -e /run/reboot-required ]; then
+    sort -u /run/reboot-required.pkgs | sed 's/^/reboot-package /'
+  fi
+  # A container runs the kernel of its host.
+  if [ ! -e /run/systemd/container ]; then
+    stat -c '%Z %n' /boot/vmlinuz-* | sed 's, /boot/vmlinuz-, ,' | since_boot reboot-kernel
+  fi
+  # This is the test of `needs-restarting -r`, which is often not installed, and which starts dnf.
+  # Source: NEED_REBOOT in needs_restarting.py of dnf-plugins-core.
+  if command -v dnf >/dev/null || command -v yum >/dev/null; then
+    rpm -q --qf '%{INSTALLTIME} %{NAME}\n' kernel kernel-core kernel-rt glibc linux-firmware \
+      microcode_ctl systemd dbus dbus-broker dbus-daemon | since_boot reboot-package
+  fi
+} 2>/dev/null

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Facts
+import TestSupport
+import Testing
+
+/// Whether the probe finds that a host needs a reboot. Each run in the sandbox is a boot.
+struct RebootProbeTests {
+  private static func probe(
+    _ userland: Userland,
+    kernel: String = "6.1.0-9-amd64",
+    files: [String: String] = [:],
+    sinceBoot commands: String = ""
+  ) async throws -> HostFacts {
+    let sandbox = try await Sandbox(userland)
+    try sandbox.write(kernel + "\n", to: "/settings/kernel/osrelease")
+    try sandbox.write("5f0c\n", to: "/settings/kernel/random/boot_id")
+    for (path, text) in files { try sandbox.write(text, to: path, mode: 0o755) }
+    // Times have whole seconds, and the time of the boot is rounded down twice.
+    if files.keys.contains(where: { $0.hasPrefix("/boot") }) {
+      _ = try await sandbox.run("sleep 2")
+    }
+    let wait = commands.isEmpty ? "" : "sleep 1; mkdir -p /boot; \(commands)\n"
+    let result = try await sandbox.run(wait + Probe.program())
+    #expect(result.error.isEmpty, "\(result.error)")
+    return try Probe.parse(result.output).facts
+  }
+
+  @Test(arguments: Userland.allCases) func pinnedKernelNeedsNoReboot(_ userland: Userland)
+    async throws
+  {
+    let facts = try await Self.probe(
+      userland,
+      files: ["/boot/vmlinuz-6.1.0-10-amd64": "", "/run/reboot-required.pkgs": "libc6\n"]
+    )
+    #expect(facts.bootID == "5f0c" && !facts.needsReboot)
+  }
+
+  @Test(arguments: [
+    (Userland.dash, "6.1.0-9-amd64", "6.1.0-10-amd64 6.1.0-8-amd64", "6.1.0-10-amd64"),
+    (.busybox, "6.8.0-51-generic", "6.11.0-9-generic 6.8.0-52-generic", "6.11.0-9-generic"),
+    (
+      .bash, "5.14.0-427.el9.x86_64", "5.14.0-427.13.1.el9_4.x86_64", "5.14.0-427.13.1.el9_4.x86_64"
+    ),
+    (.dash, "6.1.0-10-amd64", "6.1.0-9-amd64 6.1.0-10-amd64 0-rescue-99 linux", ""),
+  ])
+  func newerKernel(userland: Userland, running: String, new: String, found: String) async throws {
+    let facts = try await Self.probe(
+      userland,
+      kernel: running,
+      sinceBoot: "for new in \(new); do : >/boot/vmlinuz-$new; done"
+    )
+    #expect(facts.rebootReasons == (found.isEmpty ? nil : [.kernel(release: found)]))
+  }
+
+  @Test(arguments: [
+    (["/run/reboot-required": ""], "/run/reboot-required exists"),
+    (["/run/reboot-needed": "kexec"], "/run/reboot-needed exists"),
+    (["/run/reboot-required": "", "/run/reboot-required.pkgs": "dbus\ndbus"], "dbus was updated"),
+    (
+      ["/run/reboot-required": "", "/run/reboot-required.pkgs": "e\nd\nc\nb\na\n"],
+      "a, b, c and 2 more were updated"
+    ),
+  ])
+  func markers(files: [String: String], reason: String) async throws {
+    #expect(try await Self.probe(.dash, files: files).rebootReasons?.map(\.description) == [reason])
+  }
+
+  @Test(arguments: Userland.wrappable) func packagesOfRPM(_ userland: Userland) async throws {
+    let rpm = """
+      #!/bin/sh
+      echo 'package kernel-rt is not installed'
+      echo '1600000000 systemd'
+      echo "$(date +%s) glibc"
+      echo '9000000000 dbus'
+      exit 1
+      """
+    let facts = try await Self.probe(
+      userland,
+      files: ["/stub/rpm": rpm, "/stub/dnf": ""],
+      sinceBoot: ":"
+    )
+    #expect(facts.rebootReasons == [.packages(names: ["glibc"])])
+  }
+}
