@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Components
 import Engine
+package import PKI
 import Planner
 import Spec
 package import Values
 
-/// Creates the operator's kubeconfig from the state folder, without contacting a host.
+/// Creates kubeconfigs from the state folder, without contacting a host.
 package struct KubeconfigOperation: Sendable {
   private let session: ClusterSession
 
@@ -13,18 +15,77 @@ package struct KubeconfigOperation: Sendable {
     self.session = session
   }
 
+  /// Returns the operator's kubeconfig.
   /// - Throws: `Failure` (`state`) if `up` has never run with this state folder.
   package func run() async throws -> Sensitive {
-    guard try session.cluster.isEKS || session.state.wasApplied || session.state.etcd().isFormed
-    else {
+    if !session.cluster.isEKS { _ = try await session.recordedKeys() }
+    return try await session.surveyor.recordedControlPlane().kubeconfig()
+  }
+
+  /// Returns a kubeconfig with a new key and certificate, which Kubewright does not keep.
+  package func run(for user: LeafSubject, hours: Int) async throws -> (
+    kubeconfig: Sensitive, certificate: CertificateFacts?
+  ) {
+    let credential = try await session.clusterSigner().credential(of: user, hours: hours)
+    let kubeconfig = Kubeconfig.render(
+      cluster: session.cluster.name,
+      server: session.cluster.clientAddress.url,
+      authority: try await session.recordedKeys().authority(.cluster),
+      user: user.commonName,
+      credential: credential
+    )
+    return (kubeconfig, CertificateFacts(pem: Array(credential.certificate.utf8)))
+  }
+
+  /// Returns a kubeconfig without credentials, with which kubectl logs in at the OIDC provider.
+  package func runForOIDC(scopes: [String]) async throws -> Sensitive {
+    let cluster = session.cluster
+    guard let oidc = cluster.controlPlane.oidc else {
+      throw Failure(
+        .invalidInput,
+        "the spec names no OIDC provider",
+        remedy: "set spec.controlPlane.oidc, and run `kubewright up`"
+      )
+    }
+    let files = try UserFiles(reading: cluster.namedFiles.filter { $0.path == oidc.caFile })
+    return Kubeconfig.render(
+      cluster: cluster.name,
+      server: cluster.clientAddress.url,
+      authority: try await session.recordedKeys().authority(.cluster),
+      provider: oidc,
+      providerAuthority: try files.authority(of: oidc),
+      scopes: scopes
+    )
+  }
+}
+
+extension ClusterSession {
+  /// Reads the keys of a cluster that exists.
+  fileprivate func recordedKeys() async throws -> PKIBundle {
+    guard cluster.controlPlane.eks == nil else {
+      throw Failure(
+        .invalidInput,
+        "Amazon EKS keeps the keys of \(cluster.name)",
+        remedy: "give people access with an access entry of EKS"
+      )
+    }
+    guard try state.wasApplied || state.etcd().isFormed else {
       throw Failure(
         .state,
-        "no credentials for the cluster \(session.cluster.name)",
-        why: "\(session.state.path) has no record of it",
+        "no credentials for the cluster \(cluster.name)",
+        why: "\(state.path) has no record of it",
         remedy: "run `kubewright up` first, or copy this folder from the machine that created the "
           + "cluster"
       )
     }
-    return try await session.surveyor.recordedControlPlane().kubeconfig()
+    return try await surveyor.store.load(cluster: cluster).bundle
+  }
+
+  func clusterSigner() async throws -> ClusterSigner {
+    let recorded = try await recordedKeys()
+    // Only a draft has the key of the user's own CA.
+    let isUsers = cluster.pki.userAuthorities != nil && recorded.authorities[.cluster] != nil
+    let bundle = isUsers ? try await surveyor.store.draft(cluster: cluster).bundle : recorded
+    return try ClusterSigner(bundle, settings: cluster.pki)
   }
 }

@@ -41,7 +41,10 @@ package struct SpecFiles {
       }
     } catch { try add(error) }
     let named = cluster.namedFiles.filter { !skips($0.path) }
-    try check { _ = try UserFiles(reading: named) }
+    let provider = cluster.controlPlane.oidc.flatMap { oidc in
+      named.contains { $0.path == oidc.caFile } ? oidc : nil
+    }
+    try check { _ = try UserFiles(reading: named).authority(of: provider) }
     for path in Set(cluster.hosts.compactMap { $0.ssh?.identityFile }).sorted() where !skips(path) {
       if let fault = IdentityFile(path).fault { try add(fault) }
     }

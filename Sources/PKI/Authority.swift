@@ -51,12 +51,15 @@ struct Authority: Sendable {
     hours: Int,
     issuance: Issuance
   ) throws -> ParsedCertificate? {
+    try sign(request.content(for: publicKey), seconds: hours * 3600, issuance: issuance)
+  }
+
+  func sign(_ leaf: LeafContent, seconds: Int, issuance: Issuance) throws -> ParsedCertificate? {
     guard let key else { return nil }
     let issuer = certificate.certificate
     return try Self.issue(
-      request,
-      publicKey: publicKey,
-      hours: hours,
+      leaf,
+      seconds: seconds,
       issuance: issuance,
       signer: key,
       issuer: (issuer.subject, issuer.notValidAfter, try issuer.keyIdentifier)
@@ -70,9 +73,8 @@ struct Authority: Sendable {
     issuance: Issuance
   ) throws -> ParsedCertificate {
     try issue(
-      request,
-      publicKey: key.publicKey,
-      hours: 1,
+      request.content(for: key.publicKey),
+      seconds: 3600,
       issuance: issuance,
       signer: key,
       issuer: (
@@ -83,9 +85,8 @@ struct Authority: Sendable {
   }
 
   private static func issue(
-    _ request: LeafRequest,
-    publicKey: Certificate.PublicKey,
-    hours: Int,
+    _ leaf: LeafContent,
+    seconds: Int,
     issuance: Issuance,
     signer: SigningKey,
     issuer: (name: DistinguishedName, end: Date, identifier: ArraySlice<UInt8>)
@@ -94,15 +95,15 @@ struct Authority: Sendable {
     let certificate = try Certificate(
       version: .v3,
       serialNumber: Certificate.SerialNumber(bytes: issuance.serial()),
-      publicKey: publicKey,
+      publicKey: leaf.publicKey,
       notValidBefore: now.addingTimeInterval(-Issuance.backdating),
-      notValidAfter: min(now.addingTimeInterval(Double(hours) * 3600), issuer.end),
+      notValidAfter: min(now.addingTimeInterval(Double(seconds)), issuer.end),
       issuer: issuer.name,
-      subject: request.subject.distinguishedName,
+      subject: leaf.subject.distinguishedName,
       extensions: try Certificate.Extensions(
         [.init(BasicConstraints.notCertificateAuthority, critical: true)]
-          + request.extensions(for: publicKey) + [
-            .init(SubjectKeyIdentifier(hash: publicKey), critical: false),
+          + leaf.extensions + [
+            .init(SubjectKeyIdentifier(hash: leaf.publicKey), critical: false),
             .init(AuthorityKeyIdentifier(keyIdentifier: issuer.identifier), critical: false),
           ]
       ),

@@ -23,11 +23,11 @@ package enum AuthorityBundle {
     if let other = documents.first(where: { $0.discriminator != "CERTIFICATE" }) {
       throw fault(
         "it contains a \(other.discriminator)",
-        "leave only certificates in the file: it is copied to every host"
+        "leave only certificates in the file: it is copied to hosts"
       )
     }
     for document in documents where (try? Certificate(pemDocument: document)) == nil {
-      throw fault("a certificate in it is damaged", "copy the file from the registry again")
+      throw fault("a certificate in it is damaged", "copy the file from its source again")
     }
     return documents.map { $0.pemString + "\n" }.joined()
   }

@@ -64,7 +64,7 @@ package struct CertificateFacts: Sendable, Equatable {
     (byte < 16 ? "0" : "") + String(byte, radix: 16)
   }
 
-  private static func text(_ name: GeneralName) -> String {
+  static func text(_ name: GeneralName) -> String {
     switch name {
     case .dnsName(let name): name
     case .ipAddress(let octets):

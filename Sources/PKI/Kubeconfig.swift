@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import FoundationEssentials
+package import Spec
 package import Values
 
 /// Writes kubeconfigs, whose format is the same since Kubernetes 1.0.
@@ -25,7 +26,6 @@ package enum Kubeconfig {
     credential: Credential,
     inFiles base: String? = nil
   ) -> Sensitive {
-    let context = quoted("\(user)@\(cluster)")
     let login =
       if let base {
         "client-certificate: \(quoted("\(base).crt"))\n    client-key: \(quoted("\(base).key"))"
@@ -33,6 +33,53 @@ package enum Kubeconfig {
         "client-certificate-data: \(base64(Array(credential.certificate.utf8)))"
           + (credential.key.map { "\n    client-key-data: \(base64($0.reveal()))" } ?? "")
       }
+    return render(cluster: cluster, server: server, authority: authority, user: user, login: login)
+  }
+
+  /// Returns a kubeconfig without credentials, whose user logs in at an OIDC provider.
+  ///
+  /// kubectl gets the token from the plugin oidc-login. Source: int128/kubelogin, docs/usage.md.
+  package static func render(
+    cluster: String,
+    server: String,
+    authority: String,
+    provider: OIDCSpec,
+    providerAuthority: String?,
+    scopes: [String]
+  ) -> Sensitive {
+    // The scopes of standard claims. Source: OpenID Connect Core 1.0, 5.4.
+    let scopeOfClaim = ["email": "email", "name": "profile", "preferred_username": "profile"]
+    let scopes = Set(scopes + [scopeOfClaim[provider.usernameClaim]].compactMap(\.self))
+    var arguments = [
+      "oidc-login", "get-token", "--oidc-issuer-url=\(provider.issuerURL)",
+      "--oidc-client-id=\(provider.clientID)",
+    ]
+    arguments += scopes.sorted().map { "--oidc-extra-scope=\($0)" }
+    if let providerAuthority {
+      arguments.append("--certificate-authority-data=\(base64(Array(providerAuthority.utf8)))")
+    }
+    // Every client from 1.11 on reads this version.
+    let lines =
+      ["exec:", "apiVersion: client.authentication.k8s.io/v1beta1", "command: kubectl", "args:"]
+      + arguments.map { "- \(quoted($0))" }
+    let login = lines.joined(separator: "\n      ")
+    return render(
+      cluster: cluster,
+      server: server,
+      authority: authority,
+      user: "oidc",
+      login: login
+    )
+  }
+
+  private static func render(
+    cluster: String,
+    server: String,
+    authority: String,
+    user: String,
+    login: String
+  ) -> Sensitive {
+    let context = quoted("\(user)@\(cluster)")
     return Sensitive(
       """
       apiVersion: v1

@@ -20,9 +20,25 @@ extension LeafSubject {
   }
 }
 
+/// The parts of a certificate that do not depend on its CA.
+struct LeafContent {
+  let subject: LeafSubject
+  let publicKey: Certificate.PublicKey
+  let extensions: [Certificate.Extension]
+}
+
 extension LeafRequest {
-  /// Returns the extensions that depend on the request: usages and names.
-  func extensions(for publicKey: Certificate.PublicKey) throws -> [Certificate.Extension] {
+  func content(for publicKey: Certificate.PublicKey) throws -> LeafContent {
+    let extensions = try Self.extensions(for: publicKey, usages: usages, names: names)
+    return LeafContent(subject: subject, publicKey: publicKey, extensions: extensions)
+  }
+
+  /// Returns the extensions for usages and names.
+  static func extensions(
+    for publicKey: Certificate.PublicKey,
+    usages: Set<LeafUsage>,
+    names: [SubjectName]
+  ) throws -> [Certificate.Extension] {
     // Only the RSA key exchange encrypts with the certificate's key.
     let isRSA = _RSA.Signing.PublicKey(publicKey) != nil
     let extended = try ExtendedKeyUsage(
@@ -47,7 +63,7 @@ extension LeafRequest {
 
   /// Returns the signing request for an external CA.
   func signingRequest(key: SigningKey) throws -> CertificateSigningRequest {
-    let extensions = try Certificate.Extensions(extensions(for: key.publicKey))
+    let extensions = try Certificate.Extensions(content(for: key.publicKey).extensions)
     return try CertificateSigningRequest(
       version: .v1,
       subject: subject.distinguishedName,

@@ -113,6 +113,20 @@ package struct PKIBundle: Sendable, Equatable {
     (authorities[name]?.certificate ?? "") + (otherAuthorities[name] ?? []).joined()
   }
 
+  /// Returns the certificate and the key with which the cluster's CA signs.
+  /// - Throws: `Failure` (`state`) if it is an external CA.
+  package func clusterSigner() throws -> (certificate: String, key: Sensitive) {
+    guard let credential = authorities[.cluster], let key = credential.key else {
+      throw Failure(
+        .state,
+        "cannot sign certificates: Kubewright has no key of the cluster's CA",
+        remedy: "put ca.key into the folder of spec.pki.userAuthorities, or sign with your own CA "
+          + "and leave spec.pki.requestSigner out"
+      )
+    }
+    return (credential.certificate, key)
+  }
+
   /// The public keys whose tokens are valid; that of the key that signs comes first.
   package var tokenKeys: [String] { [serviceAccountPublicKey] + otherTokenKeys }
 

@@ -85,6 +85,7 @@ package enum PKIProfile {
   }
 
   private static func controlPlane(_ host: HostSpec, _ cluster: ClusterSpec) -> [LeafRequest] {
+    let shared = [cluster.controlPlane.endpoint?.host, cluster.controlPlane.virtualIP?.description]
     let names: [SubjectName] =
       [
         .dns("kubernetes"), .dns("kubernetes.default"), .dns("kubernetes.default.svc"),
@@ -93,8 +94,7 @@ package enum PKIProfile {
         // Clients on the host, and the operator's through a port forward, connect to it.
         .address(loopback),
       ] + host.nodeIPs.all.dropFirst().map(SubjectName.address)
-      + [cluster.controlPlane.endpoint?.host].compactMap(\.self).map(SubjectName.init)
-      + cluster.controlPlane.extraSANs.map(SubjectName.init)
+      + (shared.compactMap(\.self) + cluster.controlPlane.extraSANs).map(SubjectName.init)
     return [
       LeafRequest(
         name: .apiServer(host: host.name),

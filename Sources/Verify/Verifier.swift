@@ -52,6 +52,9 @@ package struct Verifier: Sendable {
     let control = ControlPlaneChecks(cluster: cluster, clients: clients, retries: retries)
     async let certificates = certificates(retries)
     var checks = try await control.apiServers()
+    checks += try await VirtualIPCheck(cluster: cluster, clients: clients, probe: probe).run(
+      retries
+    )
     checks += try await control.etcd()
     let nodes = try await control.nodes(besides: others)
     checks += nodes

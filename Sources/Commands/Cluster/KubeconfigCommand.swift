@@ -4,21 +4,27 @@ import ArgumentParser
 import Engine
 import FoundationEssentials
 import Operations
+import PKI
 import Spec
 import Values
 
 struct KubeconfigCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
     commandName: "kubeconfig",
-    abstract: "Print the administrator's kubeconfig, or add it to kubectl's.",
+    abstract: "Print a kubeconfig, or add the administrator's to kubectl's.",
     discussion: """
       No host is contacted: the credentials are in the state folder. For an EKS cluster the file \
       names this program, which gets tokens for your AWS credentials.
 
         kubewright kubeconfig --merge             # adds a context to ~/.kube/config
         kubewright kubeconfig > my-cluster.conf   # a file of its own, for KUBECONFIG
+        kubewright kubeconfig --user ada --group developers --hours 8 > ada.conf
+        kubewright kubeconfig --oidc > team.conf  # has no credentials
       """
   )
+
+  private static let usualHours = 24
+  private static let allowedHours = 1...8760
 
   @OptionGroup var arguments: SpecArguments
 
@@ -30,9 +36,51 @@ struct KubeconfigCommand: ConsoleCommand {
   )
   var merge = false
 
+  @Option(
+    help: ArgumentHelp(
+      "Make a certificate for this user, who has only the rights that you bind to the name or "
+        + "its groups. It cannot be revoked.",
+      valueName: "name"
+    )
+  )
+  var user: String?
+
+  @Option(name: .customLong("group"), help: "Put the user into this group; can be repeated.")
+  var groups: [String] = []
+
+  @Option(help: "Let the user's certificate expire after this many hours (default: \(usualHours)).")
+  var hours: Int?
+
+  @Flag(help: "Log in at the spec's OIDC provider, with the kubectl plugin oidc-login.")
+  var oidc = false
+
+  @Option(name: .customLong("scope"), help: "Ask the provider for this scope too; can be repeated.")
+  var scopes: [String] = []
+
+  func validate() throws {
+    let names = [user].compactMap(\.self) + groups + scopes
+    let rules = [
+      (user != nil || groups.isEmpty && hours == nil, "--group and --hours need --user"),
+      (oidc || scopes.isEmpty, "--scope needs --oidc"),
+      (user == nil || !oidc, "--user cannot be combined with --oidc"),
+      (
+        !merge || user == nil && !oidc,
+        "--merge would replace the administrator's entry: write this kubeconfig to a file"
+      ),
+      (
+        Self.allowedHours.contains(hours ?? Self.usualHours),
+        "--hours must be from 1 to \(Self.allowedHours.upperBound)"
+      ),
+      (names.allSatisfy(LeafSubject.isName), "a name is empty or has a control character"),
+    ]
+    if let broken = rules.first(where: { !$0.0 }) { throw ValidationError(broken.1) }
+  }
+
   func run(_ console: Console) async throws {
     try await arguments.spec.session(console, needsRelease: false) { session in
-      let kubeconfig = try await KubeconfigOperation(session).run()
+      let operation = KubeconfigOperation(session)
+      if let user { return try await print(of: user, operation, console) }
+      let kubeconfig = try await oidc ? operation.runForOIDC(scopes: scopes) : operation.run()
       guard merge else { return await console.out(kubeconfig.revealText()) }
       let environment = ProcessInfo.processInfo.environment
       let file = KubeconfigFile(environment: environment, state: session.state.path)
@@ -40,5 +88,20 @@ struct KubeconfigCommand: ConsoleCommand {
       let why = name == session.cluster.name ? "" : ", because \(session.cluster.name) was taken"
       await console.say("\(file.path): the current context is \(name)\(why)")
     }
+  }
+
+  private func print(of user: String, _ operation: KubeconfigOperation, _ console: Console)
+    async throws
+  {
+    let (kubeconfig, certificate) = try await operation.run(
+      for: LeafSubject(user, organizations: groups),
+      hours: hours ?? Self.usualHours
+    )
+    await console.out(kubeconfig.revealText())
+    for name in [user] + groups where name.hasPrefix("system:") {
+      await console.say("warning: \(name) is a name of Kubernetes, and may have wide rights")
+    }
+    guard let end = certificate?.notAfter.ISO8601Format() else { return }
+    await console.say("the certificate of \(user) expires at \(end), and cannot be revoked before")
   }
 }

@@ -10,8 +10,10 @@ import Values
 struct CertsCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "certs",
-    abstract: "Show and renew certificates, and replace certificate authorities.",
-    subcommands: [CertsListCommand.self, RenewCommand.self, RotateAuthorityCommand.self]
+    abstract: "Show, renew and sign certificates, and replace certificate authorities.",
+    subcommands: [
+      CertsListCommand.self, RenewCommand.self, SignCommand.self, RotateAuthorityCommand.self,
+    ]
   )
 }
 

@@ -21,7 +21,7 @@ package enum APIServer: Component {
     let files =
       CertificateFiles.trustedByAPIServer(context)
       + [AuditPolicy.file(context), SecretsEncryption.file(context)]
-      + AnonymousAccess.files(context) + PodSecurityDefaults.files(context)
+      + (try Authentication.files(context)) + PodSecurityDefaults.files(context)
     let unit = try unit(context).serverFile(
       on: context.facts,
       reason: "Starts the API server; `kubewright explain` explains each flag."
@@ -112,8 +112,7 @@ package enum APIServer: Component {
   /// Authentication, authorization and admission.
   private static func authority(_ context: HostContext) -> [Flag] {
     let disabled = Admission.disabled(context.cluster)
-    return [
-      AnonymousAccess.flag(context),
+    return Authentication.flags(context) + [
       .set("client-ca-file", "\(Layout.pki)/ca.crt"),
       .set("authorization-mode", "Node,RBAC"),
       .set("enable-admission-plugins", Admission.plugins(context.cluster).joined(separator: ",")),

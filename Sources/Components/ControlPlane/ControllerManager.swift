@@ -26,10 +26,11 @@ package enum ControllerManager: Component {
         .set("root-ca-file", "\(Layout.pki)/ca.crt"),
         .set("allocate-node-cidrs", "false"),
         .set("terminated-pod-gc-threshold", "1000"),
-      ] + DualStack.flags(context),
+      ] + DualStack.flags(context) + RequestSigning.flags(context),
       reads: [
         CertificateFiles.serviceAccountKey(context), CertificateFiles.clusterCA(context),
-      ] + ownTokens(context)
+      ] + ownTokens(context),
+      files: RequestSigning.files(context)
     ).resources(context)
   }
 

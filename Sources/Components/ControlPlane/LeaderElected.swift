@@ -24,6 +24,8 @@ struct LeaderElected: Sendable {
   var own: [Flag] = []
   /// Files that the other component does not read.
   var reads: [Resource] = []
+  /// Files that are on the host only for this component.
+  var files: [Resource] = []
 
   func resources(_ context: HostContext) throws -> [StagedResource] {
     let name = program.rawValue
@@ -44,12 +46,15 @@ struct LeaderElected: Sendable {
     let unit = Resource.unit(
       Unit(
         name: "\(name).service",
-        dependsOn: ([binary] + credentials.read + reads + [file]).dependencies,
+        dependsOn: ([binary] + credentials.read + reads + files + [file]).dependencies,
         follows: credentials.followed.dependencies,
         reason: "The \(noun) runs, now and after a reboot."
       )
     )
-    return ([binary] + credentials.files + [file] + AdoptedRemains.pod(of: name, context) + [unit])
+    return
+      ([binary] + credentials.files + files + [file] + AdoptedRemains.pod(of: name, context) + [
+        unit
+      ])
       .staged(.controlPlane)
   }
 

@@ -14,7 +14,10 @@ enum FirewallExplanation {
     let ports = context.cluster.openPorts(of: context.host).map {
       "    \($0.transport) \($0.range()): \($0.use)"
     }
-    return verdict(context, name) + ["  Its services accept connections at:"] + ports
+    let peers = VirtualIP.peers(context).map {
+      "    VRRP (IP protocol 112): keepalived, from \($0)"
+    }
+    return verdict(context, name) + ["  Its services accept connections at:"] + ports + peers
   }
 
   private static func verdict(_ context: HostContext, _ name: String) -> [String] {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Facts
 import Resources
 import Spec
 
@@ -49,6 +50,8 @@ enum SpecKeys {
     (Layout.auditLogs, "spec.audit"),
     (Layout.encryption, "spec.secretsEncryption.provider"),
     (Layout.balancer, "spec.controlPlane.endpoint"),
+    (Probe.keepalivedConfiguration, "spec.controlPlane.virtualIP"),
+    (Layout.authentication, "spec.controlPlane.oidc"),
     (Layout.pki, "spec.pki"),
     (Layout.etcdPKI, "spec.pki"),
     (Layout.kubeletPKI, "spec.pki"),

@@ -14,9 +14,15 @@ struct Flag: Sendable {
   let name: String
   let value: String
   let need: Need
+  /// Whether it may be given several times.
+  var isRepeated = false
 
   static func set(_ name: String, _ value: String) -> Self {
     Self(name: name, value: value, need: .required)
+  }
+
+  static func repeated(_ name: String, _ value: String) -> Self {
+    Self(name: name, value: value, need: .required, isRepeated: true)
   }
 
   static func ifKnown(_ name: String, _ value: String) -> Self {
@@ -53,7 +59,7 @@ struct Arguments: Sendable {
     var seen: Set<String> = []
     var words: [String] = []
     for flag in flags {
-      guard seen.insert(flag.name).inserted else {
+      guard seen.insert(flag.name).inserted || flag.isRepeated else {
         throw Failure(.internalError, "--\(flag.name) is given to \(program) twice")
       }
       guard FlagReasons.reason(for: flag.name, of: program) != nil else {

@@ -13,6 +13,8 @@ struct ClusterSources: Sendable {
   let servers: [CIDR]
   /// Those of all hosts and other nodes.
   let nodes: [CIDR]
+  /// The hosts that run an API server, or will.
+  let apiServers: [HostSpec]
 
   /// `hosts` include those that have left the spec, which work until they are removed.
   init(hosts: [HostSpec], facts: [String: HostFacts], others: [OtherNode], network: NetworkSpec) {
@@ -22,7 +24,7 @@ struct ClusterSources: Sendable {
       return host.nodeIPs.all
         + (found?.addresses ?? []).filter { address in
           found?.subnets?.contains { $0.contains(address) } != false && !address.isLinkLocal
-            && !inner.contains { $0.contains(address) }
+            && !inner.contains { $0.contains(address) } && address != found?.keepalived?.virtualIP
         }
     }
     func sources(_ addresses: [IPAddress]) -> [CIDR] {
@@ -35,6 +37,7 @@ struct ClusterSources: Sendable {
       hosts.filter { !$0.servedRoles(by: facts[$0.name]).isDisjoint(with: [.etcd, .controlPlane]) }
         .flatMap(addresses)
     )
+    apiServers = hosts.filter { $0.servedRoles(by: facts[$0.name]).contains(.controlPlane) }
     nodes = sources(hosts.flatMap(addresses) + others.flatMap(\.address.all))
   }
 }

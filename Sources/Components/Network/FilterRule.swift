@@ -20,7 +20,12 @@ struct FilterRule {
   var interface: String?
   var destination: CIDR?
   var port: OpenPort?
+  /// Whether it is for the packets of keepalived, which have no port.
+  var isVRRP = false
   var verdict: Verdict
+
+  /// The port that the rule opens, if it does.
+  var opened: OpenPort? { verdict == .accept ? port : nil }
 
   /// The rule for iptables, without the name of the chain.
   var iptables: String { (matches + ["-j \(verdict.rawValue)"]).joined(separator: " ") }
@@ -37,6 +42,7 @@ struct FilterRule {
     if let interface { words.append("-i \(interface)") }
     if let destination { words.append("-d \(destination)") }
     if let port { words.append("-p \(port.transport) --dport \(port.range(":"))") }
+    if isVRRP { words.append("-p 112") }
     return words
   }
 
@@ -54,6 +60,7 @@ struct FilterRule {
     if let port {
       parts.append("<port port=\"\(port.range())\" protocol=\"\(port.transport)\"/>")
     }
+    if isVRRP { parts.append("<protocol value=\"112\"/>") }
     parts.append("<\(verdict.rawValue.lowercased())/>")
     let family = (source ?? destination)?.family == .ipv6 ? "ipv6" : "ipv4"
     return "  <rule family=\"\(family)\">\(parts.joined())</rule>\n"

@@ -97,16 +97,16 @@ package enum Firewalld: Component {
     // Open ports are open for both families.
     let input =
       rules("INPUT", families[0])
-      + families.dropFirst().flatMap { rules("INPUT", $0).filter { $0.verdict != .accept } }
+      + families.dropFirst().flatMap { rules("INPUT", $0).filter { $0.opened == nil } }
     if !input.isEmpty {
       policies.append(
         Policy(
           name: "\(NetworkScript.mark)-in",
           text: document(
             to: "HOST",
-            body: input.filter { $0.verdict == .accept }.compactMap(\.port).map {
+            body: input.compactMap(\.opened).map {
               "  <port port=\"\($0.range())\" protocol=\"\($0.transport)\"/>\n"
-            } + input.filter { $0.verdict != .accept }.map { $0.rich(exempt: nil) }
+            } + input.filter { $0.opened == nil }.map { $0.rich(exempt: nil) }
           ),
           reason: "firewalld accepts connections to the services of this host."
         )

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Facts
 import Spec
 import Values
 
@@ -209,7 +210,11 @@ struct NetworkScript {
     }
     let guarded =
       context.isEtcd && isOurs ? [FilterRule(source: pods, port: .etcd, verdict: .drop)] : []
-    let opened = context.portsToOpen.map { FilterRule(port: $0, verdict: .accept) }
+    let peers = context.facts.filtersInput ? VirtualIP.peers(context) : []
+    let opened =
+      context.portsToOpen.map { FilterRule(port: $0, verdict: .accept) }
+      + peers.filter { $0.family == pods.family }
+      .map { FilterRule(source: CIDR(only: $0), isVRRP: true, verdict: .accept) }
     if !(guarded + opened).isEmpty {
       filters.append(
         FilterTable(

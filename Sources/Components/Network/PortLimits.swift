@@ -12,7 +12,7 @@ import Values
 enum PortLimits {
   /// Returns the rules that take the place of `rule`, for the one IP family of `context`.
   static func rules(for rule: FilterRule, _ context: HostContext) -> [FilterRule] {
-    guard let port = rule.port, rule.verdict == .accept else { return [rule] }
+    guard let port = rule.opened else { return [rule] }
     let pods = context.cluster.network.podCIDR
     let trusted = context.cluster.network.trustedSources
     func accepting(_ sources: [CIDR]) -> [FilterRule] {

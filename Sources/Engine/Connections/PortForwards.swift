@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Platform
-import Spec
+package import Spec
 import Transport
 import Values
 
@@ -30,6 +30,12 @@ package actor PortForwards {
     }
     // The connection remembers its forwards, and makes new ones if it had to open again.
     return "127.0.0.1:\(try await member.transport.forward(to: target, port: port))"
+  }
+
+  /// Returns the `ADDRESS:PORT` by which this machine reaches `target` as `host` does.
+  package func address(_ target: Endpoint, from host: String) async throws -> String {
+    guard let member = fleet[host], member.spec.ssh != nil else { return target.description }
+    return "127.0.0.1:\(try await member.transport.forward(to: target.host, port: target.port))"
   }
 
   /// Whether this machine reaches a port without SSH.

@@ -67,7 +67,7 @@ struct OwnControlPlane: ControlPlane {
     }
     return Kubeconfig.render(
       cluster: cluster.name,
-      server: cluster.apiAddress.url,
+      server: cluster.clientAddress.url,
       authority: credentials.bundle.authority(.cluster),
       user: "kubernetes-admin",
       credential: admin

@@ -70,6 +70,7 @@ package struct Surveyor: Sendable {
     )
     guard faults.isEmpty else { throw Failures(faults) }
     try requireNewestState(facts)
+    try await fleet.requireFreeVirtualIP(of: cluster, facts: facts)
     let manifests = try probes.mapValues { try Manifest.parse($0.manifest).entries }
 
     let controlPlane = try await controlPlane(&facts)

@@ -80,6 +80,14 @@ package struct FilterChain: Sendable, Hashable, Codable {
     }
   }
 
+  /// Returns whether a rule may accept VRRP, the IP protocol 112.
+  package func mayAcceptVRRP(_ family: IPAddress.Family) -> Bool {
+    rules.map(Self.words).contains { words in
+      let isNamed = words.contains("vrrp") || words.contains("112") && !words.contains("dport")
+      return Self.mayAccept(words) && (isNamed || Self.isWide(words, family))
+    }
+  }
+
   /// Returns whether a rule may accept forwarded traffic of a network.
   ///
   /// `direction` is `saddr` or `daddr`.

@@ -130,6 +130,8 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var bootID: String?
   /// Why the host needs a reboot; nil if it needs none.
   package var rebootReasons: [RebootReason]?
+  /// nil if keepalived has no addresses here.
+  package var keepalived: KeepalivedFacts?
 
   package init(
     hostname: String,

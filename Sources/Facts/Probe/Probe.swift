@@ -10,6 +10,9 @@ package enum Probe {
   /// The manifest's copy in flash, before EOS restores the root file system after a reload.
   package static let flashManifestPath = "/mnt/flash/kubernetes/var/lib/kubewright/manifest"
 
+  /// The configuration of the keepalived that Kubewright runs.
+  package static let keepalivedConfiguration = "/etc/kubernetes/keepalived.conf"
+
   /// Release files of Arista EOS.
   static let releaseFiles = ["/etc/Eos-release", "/etc/arista-release"]
 
@@ -90,6 +93,7 @@ package enum Probe {
       "time_services": timeServices, "services": timeServices + filterServices,
       "storage_folders": storageFolders, "manifests": [manifestPath, flashManifestPath],
       "static_pods": staticPods, "program_folders": programFolders,
+      "keepalived_configuration": [keepalivedConfiguration],
     ]
     let settings = lists.sorted { $0.key < $1.key }.map { name, words in
       "\(name)=\(Shell.quote(words.joined(separator: " ")))"
@@ -104,6 +108,7 @@ package enum Probe {
       \(Shell.library(PackageResources.setup_sh))
       \(Shell.library(PackageResources.system_sh))
       \(Shell.library(PackageResources.reboot_sh))
+      \(Shell.library(PackageResources.keepalived_sh))
       \(Shell.library(PackageResources.probe_sh))
 
       """

@@ -183,6 +183,10 @@ struct ProbeReader {
     case "no-file-types":
       guard Probe.storageFolders.contains(value) else { return }
       found.withoutFileTypes = (found.withoutFileTypes ?? []) + [value]
+    case "virtual-ip", "keepalived-address", "keepalived-router":
+      var keepalived = found.keepalived ?? KeepalivedFacts()
+      keepalived.read(key, value)
+      found.keepalived = keepalived
     case "etcd-data": found.etcdData = value
     case "managed-instance":
       guard words.count == 2 else { return }

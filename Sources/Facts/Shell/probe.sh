@@ -108,6 +108,7 @@ main() {
   setup
   system_settings
   reboot_reasons
+  keepalived_settings
   hosts_template
   listening
   if [ -d /run/systemd/system ]; then

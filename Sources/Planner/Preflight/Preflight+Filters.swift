@@ -45,7 +45,9 @@ extension Preflight {
     in cluster: ClusterSpec
   ) -> Failure? {
     let missing =
-      chain.hook == .input ? ports(chain, host, in: cluster) : pods(chain, host, in: cluster)
+      chain.hook == .input
+      ? ports(chain, host, in: cluster) + vrrp(chain, host, in: cluster)
+      : pods(chain, host, in: cluster)
     guard !missing.isEmpty else { return nil }
     // Rules after a final drop or reject have no effect.
     let verb = chain.endsByRule ? "insert" : "add"
@@ -72,6 +74,17 @@ extension Preflight {
     return cluster.openPorts(of: host).filter {
       !chain.mayAccept(ports: $0.ports, isUDP: $0.isUDP, family: family)
     }.map { ("\($0.transport) dport \($0.range())", $0.use) }
+  }
+
+  private static func vrrp(
+    _ chain: FilterChain,
+    _ host: HostSpec,
+    in cluster: ClusterSpec
+  ) -> [(match: String, use: String)] {
+    guard let family = cluster.controlPlane.virtualIP?.family, host.roles.contains(.controlPlane),
+      chain.filters(family), !chain.mayAcceptVRRP(family)
+    else { return [] }
+    return [("meta l4proto 112", "VRRP for the virtual IP, from other control-plane hosts")]
   }
 
   private static func pods(

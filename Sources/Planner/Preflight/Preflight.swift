@@ -31,6 +31,7 @@ package enum Preflight {
     }
     return faults + HostConflicts(cluster: cluster, facts: facts).faults
       + storageFaults(of: cluster, facts: facts)
+      + VirtualIPConflicts(cluster: cluster, facts: facts).faults
   }
 
   /// Returns what users should know about their hosts before they agree to a plan.

@@ -19,7 +19,7 @@ package struct HostService: Sendable {
     switch program {
     case "cri-dockerd": "cri-docker.service"
     // Something else on the host may use the package's own unit.
-    case "haproxy": "kubewright-haproxy.service"
+    case "haproxy", "keepalived": "kubewright-\(program).service"
     default: "\(program).service"
     }
   }
@@ -98,6 +98,9 @@ extension ClusterSpec {
     }
     if balancesLocally, !host.roles.contains(.controlPlane) {
       services.append(HostService(role: .worker, program: "haproxy", local: [controlPlane.port]))
+    }
+    if controlPlane.virtualIP != nil {
+      services.append(HostService(role: .controlPlane, program: "keepalived"))
     }
     if let daemon = network.podNetwork?.daemon { services.append(daemon) }
     return services.filter { host.roles.contains($0.role) }

@@ -47,10 +47,13 @@ package struct NamedFile: Sendable, Hashable {
 extension ClusterSpec {
   /// The files whose contents hosts get, each once.
   package var namedFiles: [NamedFile] {
-    let files = hosts.flatMap { host in
+    var files = hosts.flatMap { host in
       host.system.files.compactMap(\.from).map {
         NamedFile(path: $0, key: host.source(of: ["system", "files"]))
       }
+    }
+    if let path = controlPlane.oidc?.caFile {
+      files.append(NamedFile(path: path, key: "spec.controlPlane.oidc.caFile"))
     }
     var seen: Set<String> = []
     return files.filter { seen.insert($0.path).inserted }

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import FoundationEssentials
+package import Values
+
+extension KubernetesAPI {
+  private static let certificates = "/apis/certificates.k8s.io/v1"
+
+  /// Returns all CertificateSigningRequests; nil before Kubernetes 1.19, which lacks their API.
+  package func signingRequests() async throws -> [JSONValue]? {
+    guard try await get(Self.certificates) != nil else { return nil }
+    return try await list("\(Self.certificates)/certificatesigningrequests")
+  }
+
+  /// Adds a certificate in PEM to a request.
+  /// - Returns: false, without a change, if the request has changed since it was read.
+  package func issue(_ certificate: String, for request: JSONValue) async throws -> Bool {
+    let encoded = Data(certificate.utf8).base64EncodedString()
+    return try await update(request, status: ["certificate": .string(encoded)])
+  }
+
+  /// Marks a request as failed, so that its client stops waiting.
+  /// - Returns: as `issue`.
+  package func fail(_ request: JSONValue, because reason: String) async throws -> Bool {
+    let failed: JSONValue = [
+      "type": "Failed", "status": "True", "reason": "SignerValidationFailure",
+      "message": .string(reason),
+    ]
+    let conditions = (request["status"]?["conditions"]?.array ?? []) + [failed]
+    return try await update(request, status: ["conditions": .array(conditions)])
+  }
+
+  private func update(_ request: JSONValue, status: JSONValue) async throws -> Bool {
+    // Unlike other names, those of requests may contain `?` and spaces.
+    let name = (request["metadata"]?["name"]?.string ?? "").percentEncoded
+    let version = request["metadata"]?["resourceVersion"] ?? .null
+    do {
+      return try await merge(
+        ["metadata": ["resourceVersion": version], "status": status],
+        into: "\(Self.certificates)/certificatesigningrequests/\(name)/status"
+      )
+    } catch let failure as Failure where failure.status == 404 { return false }
+  }
+}

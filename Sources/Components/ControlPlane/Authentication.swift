@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+import PKI
+import Resources
+package import Spec
+import Values
+
+/// How the API server treats clients without a certificate or a service account's token.
+///
+/// Anonymous clients can read only its health, so load balancers need no credentials. Before
+/// Kubernetes 1.32, their access cannot be limited to that, so they have none. The limit needs a
+/// file, and the API server refuses the flags for OIDC beside that file.
+enum Authentication {
+  private static let providerCA = "\(Layout.pki)/oidc-ca.crt"
+
+  /// With the file, the API server accepts all of these; with flags, only RS256 by default.
+  private static let algorithms = "RS256,RS384,RS512,ES256,ES384,ES512,PS256,PS384,PS512"
+
+  private static func hasFile(_ context: HostContext) -> Bool {
+    Catalog.standard.has(.anonymousPaths, at: context.minor)
+  }
+
+  static func flags(_ context: HostContext) -> [Flag] {
+    if hasFile(context) { return [.set("authentication-config", Layout.authentication)] }
+    return [.set("anonymous-auth", "false")] + (context.cluster.controlPlane.oidc.map(flags) ?? [])
+  }
+
+  static func files(_ context: HostContext) throws -> [Resource] {
+    let oidc = context.cluster.controlPlane.oidc
+    let authority = try context.userFiles.authority(of: oidc)
+    guard hasFile(context) else {
+      let reason = "The CA of the OIDC provider."
+      return authority.map { [.file(File(path: providerCA, text: $0, reason: reason))] } ?? []
+    }
+    let version = Catalog.standard.fact(.authenticationConfigAPIVersion, at: context.minor)
+    var document: JSONValue = [
+      "apiVersion": .string(version), "kind": "AuthenticationConfiguration",
+      "anonymous": [
+        "enabled": true,
+        "conditions": [["path": "/livez"], ["path": "/readyz"], ["path": "/healthz"]],
+      ],
+    ]
+    if let oidc { document = document.merging(["jwt": [authenticator(oidc, authority)]]) }
+    let health =
+      "Lets load balancers read the API server's health without credentials, and nothing else."
+    return [
+      .file(
+        File(
+          path: Layout.authentication,
+          text: document.yaml,
+          mode: 0o600,
+          reason: oidc == nil ? health : "Accepts the tokens of the OIDC provider. \(health)"
+        )
+      )
+    ]
+  }
+
+  private static func flags(_ oidc: OIDCSpec) -> [Flag] {
+    [
+      .set("oidc-issuer-url", oidc.issuerURL),
+      .set("oidc-client-id", oidc.clientID),
+      .set("oidc-signing-algs", algorithms),
+      .set("oidc-username-claim", oidc.usernameClaim),
+      // An empty value would stand for the issuer's URL.
+      .set("oidc-username-prefix", oidc.usernamePrefix.isEmpty ? "-" : oidc.usernamePrefix),
+      .set("oidc-groups-claim", oidc.groupsClaim),
+      .set("oidc-groups-prefix", oidc.groupsPrefix),
+    ] + (oidc.caFile == nil ? [] : [.set("oidc-ca-file", providerCA)])
+      + requiredClaims(oidc).map { .repeated("oidc-required-claim", "\($0.key)=\($0.value)") }
+  }
+
+  private static func authenticator(_ oidc: OIDCSpec, _ authority: String?) -> JSONValue {
+    let issuer: JSONValue = ["url": .string(oidc.issuerURL), "audiences": [.string(oidc.clientID)]]
+    return [
+      "issuer": issuer.merging(["certificateAuthority": authority.map { .string($0) } ?? .null]),
+      "claimMappings": [
+        "username": ["claim": .string(oidc.usernameClaim), "prefix": .string(oidc.usernamePrefix)],
+        "groups": ["claim": .string(oidc.groupsClaim), "prefix": .string(oidc.groupsPrefix)],
+      ],
+      "claimValidationRules": .array(
+        requiredClaims(oidc).map { ["claim": .string($0.key), "requiredValue": .string($0.value)] }
+      ),
+    ]
+  }
+
+  private static func requiredClaims(_ oidc: OIDCSpec) -> [(key: String, value: String)] {
+    oidc.requiredClaims.sorted { $0.key < $1.key }
+  }
+}
+
+extension UserFiles {
+  /// Returns the CA certificates of an OIDC provider in PEM; nil if the spec names none.
+  /// - Throws: `Failure` (`invalidInput`) if the file has anything else.
+  package func authority(of provider: OIDCSpec?) throws -> String? {
+    try provider?.caFile.map { try AuthorityBundle.read(UserText.utf8(bytes(of: $0)), path: $0) }
+  }
+}

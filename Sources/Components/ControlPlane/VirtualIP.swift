@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Facts
+import Resources
+package import Spec
+package import Values
+
+/// keepalived on the control-plane hosts, which keeps the virtual IP on one with a ready API server.
+///
+/// The distribution provides it. It has its own unit and files, so the user's keepalived stays.
+package enum VirtualIP: Component {
+  private static let name = "keepalived"
+  private static let unit = "kubewright-keepalived.service"
+  private static let check = "\(Layout.kubernetes)/keepalived-check"
+
+  /// Returns the number that tells this address from others in its subnet: its last byte.
+  package static func routerID(of address: IPAddress) -> Int {
+    address.octets.last.flatMap { $0 == 0 ? nil : Int($0) } ?? 255
+  }
+
+  /// Returns the interface of a host that gets the address: that of its `nodeIP`.
+  /// - Throws: `Failure` (`preflight`) if the host cannot have the address.
+  package static func interface(
+    for address: IPAddress,
+    on host: HostSpec,
+    facts: HostFacts
+  ) throws(Failure) -> String {
+    func fault(_ why: String, _ remedy: String) -> Failure {
+      let what = "cannot have the virtual IP \(address)"
+      return Failure(.preflight, host: host.name, what, why: why, remedy: remedy)
+    }
+    let other = "use a load balancer as spec.controlPlane.endpoint instead"
+    guard facts.packageManager != nil, host.profile(by: facts) != .eos else {
+      throw fault("it cannot install keepalived, or loses packages at the next reload", other)
+    }
+    guard let own = host.nodeIP(address.family),
+      let use = facts.setup?.networks.first(where: { $0.kind == .address(own) }),
+      let interface = use.interface,
+      interface.utf8.allSatisfy({ $0.isLetter || $0.isDigit || "._-".utf8.contains($0) })
+    else {
+      throw fault(
+        "the interface of its nodeIP is unknown, or has an unusual name",
+        "install iproute2 on the host, and run `kubewright plan`"
+      )
+    }
+    // Addresses from DHCPv6 have the length 128, although their link is a /64.
+    let length = address.family == .ipv6 ? min(use.network.prefix, 64) : use.network.prefix
+    let subnet = CIDR(base: own, prefix: length)
+    guard subnet.contains(address), address != subnet.base, address != subnet.last else {
+      throw fault(
+        "it is not an address for hosts in \(subnet), the subnet of \(interface)",
+        "choose a free address in the subnet of all control-plane hosts; if they are in several, "
+          + other
+      )
+    }
+    return interface
+  }
+
+  package static func resources(_ context: HostContext) throws -> [StagedResource] {
+    guard context.isControlPlane, let address = context.cluster.controlPlane.virtualIP else {
+      return []
+    }
+    let interface = try interface(for: address, on: context.host, facts: context.facts)
+    let manager = context.packageManager?.rawValue ?? ""
+    let package = Resource.package(
+      Package(
+        name: name,
+        manager: manager,
+        idle: "\(name).service",
+        reason: "Moves the virtual IP between the control-plane hosts."
+      )
+    )
+    let curl = Package(
+      name: "curl",
+      manager: manager,
+      program: "curl",
+      reason: "Asks the API server whether it is ready."
+    )
+    let script = File(
+      path: check,
+      text: script(context),
+      mode: 0o700,
+      reason: "Tells keepalived whether this host's API server is ready."
+    )
+    let configuration = File(
+      path: Probe.keepalivedConfiguration,
+      text: configuration(context, address, interface),
+      reason: "The virtual IP, and the other hosts that can have it."
+    )
+    let file = Resource.file(
+      unitFile(address, interface).file(reason: "Starts keepalived with that configuration.")
+    )
+    let unit = Unit(
+      name: unit,
+      dependsOn: [package, file].dependencies,
+      rereads: [configuration],
+      reason: "The virtual IP works as long as one API server is ready."
+    )
+    // All hosts know a new peer before its API server is ready. Otherwise it would hear nobody, and
+    // take the address too.
+    return
+      (CertificateFiles.directories(context)
+      + [package, .package(curl), .file(script), .file(configuration), file, .unit(unit)])
+      .staged(.prepare)
+  }
+
+  /// Returns the addresses of the other hosts that send VRRP; none without a virtual IP.
+  static func peers(_ context: HostContext) -> [IPAddress] {
+    guard let family = context.cluster.controlPlane.virtualIP?.family else { return [] }
+    let servers = context.shared.sources.apiServers
+    let others = servers.filter { $0.name != context.host.name }
+    return others.count == servers.count
+      ? [] : others.compactMap { $0.nodeIP(family) }.sorted(by: <)
+  }
+
+  private static func script(_ context: HostContext) -> String {
+    """
+    #!/bin/sh
+    # Written by kubewright.
+    pki=\(Layout.pki) server=\(context.localAPIServer)
+
+    \(Shell.library(PackageResources.api_ready_sh))
+
+    """
+  }
+
+  /// Returns the configuration, whose second line the probe reads.
+  ///
+  /// The address has the full prefix length, so the host's own connections never come from it. A
+  /// packet with a TTL of 255 has passed no router, so it is not from a pod on another host. With
+  /// IPv6, keepalived sends a lower one.
+  private static func configuration(
+    _ context: HostContext,
+    _ address: IPAddress,
+    _ interface: String
+  ) -> String {
+    // Without any peer, keepalived would use multicast, and meet the routers of others.
+    let peers = peers(context).isEmpty ? [address] : peers(context)
+    let limit = address.family == .ipv4 ? " min_ttl 255" : ""
+    return """
+      # Written by kubewright.
+      # virtual IP \(address)
+      global_defs {
+        script_user root
+        enable_script_security
+        vrrp_check_unicast_src
+      }
+      vrrp_script api_server {
+        script "\(check)"
+        interval 2
+        timeout 5
+        fall 2
+        init_fail
+      }
+      vrrp_instance kubernetes {
+        state BACKUP
+        nopreempt
+        interface \(interface)
+        virtual_router_id \(routerID(of: address))
+        unicast_src_ip \(context.host.nodeIP(address.family) ?? context.host.nodeIP)
+        unicast_peer {
+      \(peers.map { "    \($0)\(limit)\n" }.joined())  }
+        virtual_ipaddress {
+          \(CIDR(only: address))
+        }
+        track_script {
+          api_server
+        }
+      }
+
+      """
+  }
+
+  /// sh starts it because of SELinux, which would not let keepalived run the check.
+  private static func unitFile(_ address: IPAddress, _ interface: String) -> UnitFile {
+    let folder = "kubewright-keepalived"
+    return UnitFile(
+      name: unit,
+      description: "Virtual IP of the Kubernetes API",
+      after: ["network-online.target", PodRoutes.unit],
+      wants: ["network-online.target"],
+      command: [
+        "/bin/sh", "-c",
+        "exec /usr/sbin/keepalived --dont-fork --vrrp -f \(Probe.keepalivedConfiguration) "
+          + "-p /run/\(folder)/pid -r /run/\(folder)/vrrp.pid",
+      ],
+      service: [
+        ("RuntimeDirectory", folder), ("ExecReload", "/bin/kill -HUP $MAINPID"),
+        // A keepalived that was killed leaves the address behind.
+        (
+          "ExecStopPost",
+          "-/bin/sh -c 'ip addr del \(CIDR(only: address)) dev \(interface) 2>/dev/null'"
+        ),
+      ] + UnitFile.alwaysRestarted
+        + [("NoNewPrivileges", "true"), ("ProtectSystem", "full"), ("ProtectHome", "true")]
+    )
+  }
+}

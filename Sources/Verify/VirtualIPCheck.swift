@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Engine
+import Facts
+import Spec
+import Values
+
+/// Checks that exactly one host has the virtual IP, and that the API answers there.
+struct VirtualIPCheck: Sendable {
+  let cluster: ClusterSpec
+  let clients: ClusterClients
+  let probe: Verifier.Probing
+
+  func run(_ retries: RetryWindow) async throws -> [Check] {
+    guard let address = cluster.controlPlane.virtualIP else { return [] }
+    let servers = cluster.hosts(with: .controlPlane).map(\.name)
+    let check = try await Check.run("api", "virtual IP \(address)", retries: retries) {
+      let holders = try await probe(servers).filter { $0.value.addresses.contains(address) }.keys
+      guard let holder = holders.first else {
+        let remedy = "see `journalctl -u kubewright-keepalived` on a control-plane host"
+        throw Unmet("no host has it: \(remedy)", isTransient: true)
+      }
+      guard holders.count == 1 else {
+        throw Unmet(
+          "\(holders.sorted().joined(separator: " and ")) have it at once: let VRRP (IP protocol "
+            + "112) pass between them",
+          isTransient: true
+        )
+      }
+      // This machine may have no route there. Clouds drop the traffic between their machines.
+      let client = cluster.hosts.first { $0.name != holder && servers.contains($0.name) }?.name
+      do {
+        let way = try await clients.forwards.address(cluster.clientAddress, from: client ?? holder)
+        _ = try await clients.withAPI(at: way) { try await $0.readiness() }
+      } catch is Failure {
+        throw Unmet(
+          "\(holder) has it, but \(client ?? holder) does not reach the API there: the network "
+            + "must let hosts take addresses by themselves, which clouds do not",
+          isTransient: true
+        )
+      }
+      return "on \(holder)"
+    }
+    return [check]
+  }
+}
