@@ -16,7 +16,9 @@ protocol Addon {
 
 /// The add-ons that Kubewright installs into a cluster.
 package enum Addons {
-  private static var all: [any Addon.Type] { [CoreDNS.self, MetricsServer.self, LocalPath.self] }
+  private static var all: [any Addon.Type] {
+    [CoreDNS.self, MetricsServer.self, LocalPath.self, ComponentMetrics.self]
+  }
 
   /// Returns the objects of all add-ons in the spec; with `hasForeignDNS`, none for the DNS.
   /// - Throws: `Failure` (`internalError`) if a certificate is missing.

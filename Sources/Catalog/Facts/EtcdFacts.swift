@@ -18,7 +18,7 @@ extension Catalog {
     "initial-advertise-peer-urls", "initial-cluster", "initial-cluster-token",
     "initial-cluster-state", "cert-file", "key-file", "client-cert-auth", "trusted-ca-file",
     "peer-cert-file", "peer-key-file", "peer-client-cert-auth", "peer-trusted-ca-file",
-    "auto-compaction-retention", "quota-backend-bytes",
+    "auto-compaction-retention", "quota-backend-bytes", "listen-metrics-urls",
   ]
 
   /// Returns the environment variable with which members do not compare the address of a peer with its

@@ -210,7 +210,8 @@ package enum Etcd: Component {
       .set("auto-compaction-retention", "8"),
       .set("quota-backend-bytes", String(sizeLimit(on: context.facts.architecture))),
     ]
-    return try Arguments(etcd: version, flags)
+    let metrics = Flag.set("listen-metrics-urls", "http://\(address):2381")
+    return try Arguments(etcd: version, flags + (context.cluster.showsMetrics ? [metrics] : []))
   }
 
   /// The size limit of the database in bytes.

@@ -68,7 +68,7 @@ struct LeaderElected: Sendable {
       .set("kubeconfig", kubeconfig),
       .ifKnown("authentication-kubeconfig", kubeconfig),
       .ifKnown("authorization-kubeconfig", kubeconfig),
-      serves("bind-address", "127.0.0.1"),
+      serves("bind-address", context.metricsAddress.description),
       serves("secure-port", asksWhoCalls(context) ? port : "0"),
       .ifKnown("port", "0"),
       .set("leader-elect", "true"),

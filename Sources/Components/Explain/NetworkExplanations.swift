@@ -34,6 +34,7 @@ enum FirewallExplanation {
     }
     guard facts.filtersInput else {
       return ["\(name) does not filter incoming traffic, so Kubewright opens no ports there."]
+        + (context.portsToOpen.isEmpty ? [] : ["  Only the cluster reaches the ports of metrics."])
     }
     let version = facts.firewalld.map { "firewalld \($0.version)" } ?? ""
     switch Firewalld.method(facts) {

@@ -9,6 +9,7 @@ struct UnitFile: Sendable {
   var name: String
   var description: String
   var after: [String] = []
+  var before: [String] = []
   var wants: [String] = []
   /// Absolute path, then arguments.
   var command: [String]
@@ -57,6 +58,7 @@ struct UnitFile: Sendable {
   var text: String {
     var lines = ["# Written by kubewright.", "[Unit]", "Description=\(description)"]
     if !after.isEmpty { lines.append("After=" + after.joined(separator: " ")) }
+    if !before.isEmpty { lines.append("Before=" + before.joined(separator: " ")) }
     if !wants.isEmpty { lines.append("Wants=" + wants.joined(separator: " ")) }
     lines += ["", "[Service]"]
     lines += service.map { "\($0.key)=\($0.value)" }

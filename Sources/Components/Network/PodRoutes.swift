@@ -100,6 +100,8 @@ package enum PodRoutes: Component {
       // Docker sets a policy when it starts, and firewalld clears the tables.
       after: ["network-online.target", "docker.service"]
         + (context.facts.firewalld == nil ? [] : ["firewalld.service"]),
+      // Their metrics have no authentication.
+      before: context.cluster.showsMetrics ? ["etcd.service", "kube-proxy.service"] : [],
       wants: ["network-online.target"],
       command: [Layout.networkScript, "start"],
       service: [

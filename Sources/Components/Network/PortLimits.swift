@@ -28,23 +28,33 @@ enum PortLimits {
     case .anyone: return [rule]
     case .servers: return accepting(context.shared.sources.servers + trusted) + others
     case .cluster: return accepting([pods] + trusted) + [nodes] + others
+    case .clusterAlone: return accepting([pods] + trusted) + [nodes, drop]
     case .tunnelEnds: return [nodes, drop]
     }
   }
 }
 
 extension HostContext {
-  /// The ports that Kubewright opens on this host: none if it does not filter incoming traffic.
+  /// The ports for which Kubewright has rules on this host.
+  ///
+  /// If it does not filter incoming traffic, they are only those that others must not reach.
   var portsToOpen: [OpenPort] {
-    guard facts.filtersInput else { return [] }
+    guard facts.filtersInput || cluster.showsMetrics else { return [] }
     var serving = host
     serving.roles = host.servedRoles(by: facts)
-    return cluster.openPorts(of: serving)
+    return cluster.openPorts(of: serving).filter {
+      facts.filtersInput || $0.clients == .clusterAlone
+    }
   }
+
+  /// The address at which the services of this host serve their metrics.
+  ///
+  /// It is never a wildcard, which also stands for an IP family that has no rules here.
+  var metricsAddress: IPAddress { cluster.showsMetrics ? host.nodeIP : IPAddress(raw: 0x7F00_0001) }
 
   /// Whether the network script reads the addresses of all nodes.
   var needsNodeList: Bool {
-    portsToOpen.contains { [.cluster, .tunnelEnds].contains(clients(of: $0)) }
+    portsToOpen.contains { [.cluster, .clusterAlone, .tunnelEnds].contains(clients(of: $0)) }
   }
 
   /// Kubewright knows neither the addresses of EKS's control plane nor the pod addresses of a pod

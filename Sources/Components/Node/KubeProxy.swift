@@ -98,9 +98,9 @@ package enum KubeProxy: Component {
       ("bindAddress", .string(context.host.nodeIP.description)),
       ("mode", .string(network.proxyMode.rawValue)),
       ("clusterCIDR", .string(network.podCIDRs.description)),
-      // These ports have no authentication, so only this host can connect.
+      // These ports have no authentication, so only this host can connect, or the cluster.
       ("healthzBindAddress", "127.0.0.1:10256"),
-      ("metricsBindAddress", "127.0.0.1:10249"),
+      ("metricsBindAddress", "\(context.metricsAddress.host):10249"),
     ]
     if Conntrack.isLeftAlone(context) { members.append(("conntrack", Conntrack.untouched)) }
     if network.proxyMode == .nftables, !Catalog.standard.has(.nftablesProxy, at: context.minor) {

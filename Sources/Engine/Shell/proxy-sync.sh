@@ -4,13 +4,17 @@
 
 # metrics PORT: prints the answer of this host's port, with the first program that the host has.
 metrics() {
+  # With `addons.componentMetrics`, it listens at the node's address. One of IPv6 has brackets.
+  at=$(sed -n 's/^metricsBindAddress: "\(.*\):[0-9]*"$/\1/p' /var/lib/kube-proxy/config.yaml 2>/dev/null)
+  at=${at:-127.0.0.1}
   if command -v curl >/dev/null 2>&1; then
-    curl -q -fsS -m 20 --noproxy '*' "http://127.0.0.1:$1/metrics"
+    curl -q -gfsS -m 20 --noproxy '*' "http://$at:$1/metrics"
   elif command -v bash >/dev/null 2>&1; then
     # shellcheck disable=SC2016 # bash expands it
-    bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$0" && printf "GET /metrics HTTP/1.0\r\n\r\n" >&3 && cat <&3' "$1"
+    bash -c 'exec 3<>"/dev/tcp/$1/$0" && printf "GET /metrics HTTP/1.0\r\n\r\n" >&3 && cat <&3' \
+      "$1" "$(echo "$at" | tr -d '[]')"
   elif command -v wget >/dev/null 2>&1; then
-    http_proxy='' wget -q -O - "http://127.0.0.1:$1/metrics"
+    http_proxy='' wget -q -O - "http://$at:$1/metrics"
   else
     return 127
   fi

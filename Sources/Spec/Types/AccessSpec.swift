@@ -48,6 +48,9 @@ extension ClusterSpec {
     controlPlane.virtualIP.map { Endpoint(host: $0.description, port: controlPlane.port) }
       ?? apiAddress
   }
+
+  /// Whether the services on hosts show their metrics to the cluster.
+  package var showsMetrics: Bool { addons.componentMetrics != nil && controlPlane.eks == nil }
 }
 
 extension HostSpec {

@@ -14,6 +14,8 @@ package struct HostService: Sendable {
   package var open: [OpenPort] = []
   /// The ports on the loopback address.
   var local: [Int] = []
+  /// The port of its metrics, which `addons.componentMetrics` opens to the cluster.
+  package var metrics: Int?
 
   package var unit: String {
     switch program {
@@ -27,17 +29,27 @@ package struct HostService: Sendable {
   /// All TCP ports that it listens on.
   package var ports: [Int] { open.filter { !$0.isUDP }.flatMap(\.ports) + local }
 
+  /// The same service with its metrics at the node's address.
+  fileprivate var showingMetrics: Self {
+    guard let metrics else { return self }
+    var service = self
+    service.local.removeAll { $0 == metrics }
+    let use = "the metrics of \(program), from hosts and pods"
+    service.open.append(OpenPort(ports: metrics...metrics, clients: .clusterAlone, use: use))
+    return service
+  }
+
   /// The services of every cluster.
   ///
   /// `ClusterSpec.services(on:)` adds those that depend on the spec.
   package static func all(apiPort: Int = Endpoint.defaultPort) -> [Self] {
     [
       Self(role: .controlPlane, program: "kube-apiserver", open: [.api(apiPort)]),
-      Self(role: .controlPlane, program: "kube-controller-manager", local: [10257]),
-      Self(role: .controlPlane, program: "kube-scheduler", local: [10259]),
-      Self(role: .etcd, program: "etcd", open: [.etcd]),
+      Self(role: .controlPlane, program: "kube-controller-manager", local: [10257], metrics: 10257),
+      Self(role: .controlPlane, program: "kube-scheduler", local: [10259], metrics: 10259),
+      Self(role: .etcd, program: "etcd", open: [.etcd], metrics: 2381),
       Self(role: .worker, program: "kubelet", open: [.kubelet]),
-      Self(role: .worker, program: "kube-proxy", local: [10249, 10256]),
+      Self(role: .worker, program: "kube-proxy", local: [10249, 10256], metrics: 10249),
     ]
   }
 }
@@ -51,6 +63,8 @@ package struct OpenPort: Sendable, Hashable {
     case servers
     /// All hosts and pods: a pod reaches another node from the address of its own node.
     case cluster
+    /// All hosts and pods, and never anybody else, also on hosts without a firewall.
+    case clusterAlone
     /// All hosts, and never anybody else, because clients do not authenticate.
     case tunnelEnds
   }
@@ -103,6 +117,7 @@ extension ClusterSpec {
       services.append(HostService(role: .controlPlane, program: "keepalived"))
     }
     if let daemon = network.podNetwork?.daemon { services.append(daemon) }
+    if showsMetrics { services = services.map(\.showingMetrics) }
     return services.filter { host.roles.contains($0.role) }
   }
 

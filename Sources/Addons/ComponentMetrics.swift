@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Manifests
+import Spec
+import Values
+
+/// Services for the metrics of the components that run on hosts, and not as pods.
+///
+/// The ServiceMonitors of kube-prometheus-stack select them by their labels. Prometheus reads
+/// Endpoints unless `serviceDiscoveryRole` says otherwise, so there are both kinds of address lists.
+///
+/// Source: prometheus-community/helm-charts, templates/exporters of kube-prometheus-stack 88.5.3.
+enum ComponentMetrics: Addon {
+  /// The API server accepts no more in one EndpointSlice.
+  private static let sliceSize = 1000
+
+  static func isEnabled(in cluster: ClusterSpec) -> Bool { cluster.addons.componentMetrics != nil }
+
+  static func objects(_ context: AddonContext) -> [APIObject] {
+    let cluster = context.cluster
+    var targets: [String: (port: Int, addresses: [IPAddress])] = [:]
+    for host in cluster.hosts {
+      for service in cluster.services(on: host) {
+        guard let port = service.metrics else { continue }
+        // The chart's dashboards and alerts expect these names.
+        let job = service.program == "etcd" ? "kube-etcd" : service.program
+        targets[job, default: (port, [])].addresses.append(host.nodeIP)
+      }
+    }
+    return targets.sorted { $0.key < $1.key }.flatMap { job, target in
+      objects(job, port: target.port, addresses: target.addresses.sorted(by: <), cluster)
+    }
+  }
+
+  private static func objects(
+    _ job: String,
+    port: Int,
+    addresses: [IPAddress],
+    _ cluster: ClusterSpec
+  ) -> [APIObject] {
+    let builder = AddonBuilder(name: "kubewright-\(job)")
+    let ports: JSONValue = [["name": "http-metrics", "port": .integer(port), "protocol": "TCP"]]
+    let service = builder.object(
+      "v1",
+      "Service",
+      ["spec": ["clusterIP": "None", "ports": ports]],
+      labels: [
+        "app": "kube-prometheus-stack-\(job)", "jobLabel": .string(job),
+        "release": .string(cluster.addons.componentMetrics?.release ?? ""),
+      ],
+      reason: "Lets kube-prometheus-stack find the metrics of \(job)."
+    )
+    let list = JSONValue.array(addresses.map { ["ip": .string($0.description)] })
+    let endpoints = builder.object(
+      "v1",
+      "Endpoints",
+      ["subsets": [["addresses": list, "ports": ports]]],
+      // Kubernetes would copy them into slices, but only the first thousand.
+      labels: ["endpointslice.kubernetes.io/skip-mirror": "true"],
+      reason: "The hosts that run \(job)."
+    )
+    let slices = stride(from: 0, to: addresses.count, by: sliceSize).map { start in
+      let members = addresses[start...].prefix(sliceSize).map { address -> JSONValue in
+        ["addresses": [.string(address.description)], "conditions": ["ready": true]]
+      }
+      return builder.object(
+        "discovery.k8s.io/v1",
+        "EndpointSlice",
+        name: "\(builder.name)-\(start / sliceSize + 1)",
+        [
+          "addressType": cluster.network.isIPv6 ? "IPv6" : "IPv4", "ports": ports,
+          "endpoints": .array(members),
+        ],
+        labels: [
+          "kubernetes.io/service-name": .string(builder.name),
+          "endpointslice.kubernetes.io/managed-by": "kubewright",
+        ],
+        reason: "The hosts that run \(job)."
+      )
+    }
+    return [service, endpoints] + slices
+  }
+}
