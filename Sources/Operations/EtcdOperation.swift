@@ -3,6 +3,7 @@
 import ClusterAPI
 import Components
 import Engine
+package import Planner
 import Spec
 import Values
 
@@ -24,7 +25,7 @@ package struct StoredSnapshot: Codable, Sendable {
   package var size: Int
 }
 
-/// Reads the state of etcd's members and their snapshots, and makes new ones.
+/// Reads the state of etcd's members and their snapshots, makes new ones, and frees space.
 package struct EtcdOperation: Sendable {
   private let session: ClusterSession
 
@@ -58,6 +59,32 @@ package struct EtcdOperation: Sendable {
         )
       case nil: EtcdMemberStatus(host: host, state: "not asked", version: "", databaseSize: 0)
       }
+    }
+  }
+
+  /// Defragments the members and heals a full database, unless `agrees` throws.
+  /// - Throws: `Failures` if a member does not answer.
+  package func defragment(
+    timeout: Duration,
+    agrees: ([EtcdStep]) async throws -> Void
+  ) async throws {
+    guard !hosts.isEmpty else {
+      throw Failure(.invalidInput, "no host of this cluster has the role etcd")
+    }
+    try await session.exclusively(createsState: false) {
+      let clients = try await session.surveyor.recordedControlPlane().clients
+      let members = try await session.fleet.all(of: hosts) { member in
+        try await clients.withEtcd(of: member.spec.name) { try await $0.status() }
+      }
+      let steps = EtcdStep.defragmenting(
+        hosts,
+        leader: members.first(where: \.value.isLeader)?.key,
+        isFull: members.contains(where: \.value.isFull)
+      )
+      try await agrees(steps)
+      let gate = Gate(clients: clients, timeout: timeout, events: session.events)
+      let change = EtcdChange(cluster: session.cluster, gate: gate, state: session.state)
+      for step in steps { try await change.run(step) }
     }
   }
 

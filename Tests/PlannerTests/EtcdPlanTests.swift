@@ -17,8 +17,6 @@ import Values
     var members: String? = "abc"
     var healthy = "abc"
     var isFormed = true
-    /// Whether etcd's database is full: then no member is healthy.
-    var isFull = false
     /// Hosts with data, but without the role.
     var withoutRole = ""
     var isInstalled = true
@@ -203,20 +201,6 @@ import Values
       refusal: "lost its quorum"
     ),
     Case(
-      name: "the database is full when a host joins",
-      withData: "ab",
-      members: "ab",
-      healthy: "",
-      isFull: true,
-      refusal: "etcd's database is full, so nothing in the cluster can change"
-    ),
-    Case(
-      name: "the database is full, and its members are those of the spec",
-      healthy: "",
-      isFull: true,
-      refusal: "the alarm NOSPACE"
-    ),
-    Case(
       name: "one lost its data, and the others do not answer",
       withData: "ab",
       members: nil,
@@ -310,7 +294,6 @@ import Values
       initialClusters: record.initialClusters,
       adoptedData: example.adopted.map { ["a": $0] }
     )
-    found.isFull = example.isFull
     found.moved = names(example.moved)
     found.members = found.members.map { member in
       var member = member
@@ -360,6 +343,29 @@ import Values
           == .founding(Self.cluster(example.hosts).hosts(with: .etcd))
       )
     }
+  }
+
+  @Test func aFullDatabaseIsHealedBeforeMembersChange() throws {
+    var found = Self.observation("ab", "abc")
+    (found.isFull, found.leader) = (true, "a")
+    let plan = try EtcdPlan(Self.cluster(["a", "b", "c"]), found)
+    #expect(plan.changes.first?.name == "etcd-database")
+    #expect(
+      plan.firstSteps(changing: ["c"]) == [
+        EtcdStep(.free(.compact), ["a"]), EtcdStep(.free(.defragment), ["b"]),
+        EtcdStep(.free(.defragment), ["a"]), EtcdStep(.free(.disarm), ["a"]),
+        EtcdStep(.remove(member: "99"), ["c"], asking: ["a", "b"]),
+      ]
+    )
+  }
+
+  @Test(
+    "the leader is defragmented last, and each member waits for quorum if etcd can keep it",
+    arguments: [("a", "a"), ("ab", "ba"), ("abc", "?bb?cc?aa")]
+  )
+  func defragmenting(members: String, order: String) {
+    let steps = EtcdStep.defragmenting(members.map(String.init), leader: "a", isFull: false)
+    #expect(steps.map { ($0.action == .awaitQuorum ? "?" : "") + $0.hosts[0] }.joined() == order)
   }
 
   @Test func aMemberLeavesUnderTheNewNameOfItsHost() throws {

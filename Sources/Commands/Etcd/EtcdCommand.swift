@@ -3,13 +3,16 @@
 import ArgumentParser
 import Engine
 import Operations
+import Planner
 import Spec
 
 struct EtcdCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "etcd",
-    abstract: "Show the members of etcd and their snapshots.",
-    subcommands: [MembersCommand.self, SnapshotsCommand.self, SnapshotCommand.self]
+    abstract: "Show the members of etcd and their snapshots, and free space.",
+    subcommands: [
+      MembersCommand.self, SnapshotsCommand.self, SnapshotCommand.self, DefragmentCommand.self,
+    ]
   )
 }
 
@@ -72,6 +75,36 @@ private struct SnapshotCommand: ConsoleCommand {
     try await arguments.spec.session(console, needsRelease: false) { session in
       try await EtcdOperation(session).save()
       await console.say("every member has a new snapshot; see `kubewright etcd snapshots`")
+    }
+  }
+}
+
+private struct DefragmentCommand: ConsoleCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "defragment",
+    abstract: "Shrink the members' databases, one at a time and the leader's last.",
+    discussion: """
+      A member does not answer while it is defragmented. If the database is full, the command also \
+      compacts its history and disarms the alarm.
+      """
+  )
+
+  static let runName: String? = "etcd defragment"
+
+  @OptionGroup var arguments: SpecArguments
+
+  @Flag(name: .shortAndLong, help: "Run the steps without asking.")
+  var yes = false
+
+  func run(_ console: Console) async throws {
+    try await arguments.spec.session(console, needsRelease: false) { session in
+      try await EtcdOperation(session).defragment(timeout: arguments.spec.healthLimit) { steps in
+        for (index, step) in steps.enumerated() {
+          await console.out("\(index + 1). \(step.hosts.joined()): \(step.summary)")
+        }
+        try await console.require("Run these steps?", yes)
+      }
+      await console.say("every member is defragmented; `kubewright etcd members` shows the sizes")
     }
   }
 }

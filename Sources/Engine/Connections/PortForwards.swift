@@ -7,7 +7,7 @@ import Values
 
 /// Connects this machine to ports of the hosts, if necessary with port forwards over SSH.
 package actor PortForwards {
-  private let fleet: Fleet
+  let fleet: Fleet
   /// Whether this machine reaches a port of a host directly, by `ADDRESS:PORT`.
   private var isDirect: [String: Bool] = [:]
 

@@ -56,6 +56,16 @@ package struct EtcdChange: Sendable {
       }
     case .checkpoint:
       try await gate.clients.checkpoint(name, before: Etcd.version(for: cluster), gate.events)
+    case .free(let task):
+      _ = try await gate.clients.forwards.fleet[name]?.run(
+        task.script,
+        or: "cannot \(step.summary)",
+        remedy: task == .disarm
+          ? "if the database is still full, delete objects that nobody needs, such as old events, "
+            + "and run the same command again"
+          : "the host needs etcdctl, and free space for a copy of the database"
+      )
+      await done("\(name): \(step.summary)")
     case .record:
       try state.record(etcd: try state.etcd().after(.serve))
     }

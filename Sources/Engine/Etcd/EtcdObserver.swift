@@ -58,7 +58,9 @@ package struct EtcdObserver: Sendable {
       }
       if status?.isLeader == true { found.leader = host }
       if status?.isFull == true { found.isFull = true }
-      if isHealthy { found.healthy.insert(host) }
+      if isHealthy || status?.isFull == true && status?.hasLeader == true {
+        found.healthy.insert(host)
+      }
       // The list of an unhealthy member may be outdated.
       guard found.members.isEmpty || isHealthy else { continue }
       found.connected = isHealthy ? connected ?? found.connected : nil

@@ -16,6 +16,7 @@ package struct EtcdObservation: Sendable {
   package var moved: Set<String> = []
   /// The member list of the current cluster; empty if no member answers.
   package var members: [EtcdMember] = []
+  /// Hosts whose members work, or would if the database were not full.
   package var healthy: Set<String> = []
   /// The IDs of the members that take part; nil if that is not known.
   package var connected: Set<String>?

@@ -7,8 +7,9 @@ import Values
 extension EtcdPlan {
   /// Compares the member list with the hosts, by peer URL; `holders` have data.
   mutating func compare(_ holders: [HostSpec], _ found: EtcdObservation) throws {
-    // Its members are not healthy then, which looks like a lost quorum.
-    guard !found.isFull else { throw EtcdRefusal.full }
+    if found.isFull {
+      healing = EtcdStep.defragmenting(found.healthy.sorted(), leader: leader, isFull: true)
+    }
     var members = sortOut(holders, found)
     for host in hosts {
       switch (members.first { $0.isOn(host) }, holders.contains(host)) {

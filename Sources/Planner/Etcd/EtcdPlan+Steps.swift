@@ -6,9 +6,9 @@ import Spec
 package import Values
 
 extension EtcdPlan {
-  /// Promotes learners and removes dead members, before any of `hosts` changes in etcd's stage.
+  /// Frees space, promotes learners and removes dead members, before any of `hosts` changes.
   package func firstSteps(changing hosts: [String]) -> [EtcdStep] {
-    moves + promotions(learners.filter { !hosts.contains($0) })
+    healing + moves + promotions(learners.filter { !hosts.contains($0) })
       + removals(leaving.filter(leavesFirst))
   }
 
@@ -114,6 +114,12 @@ extension EtcdPlan {
         "Its host has lost the role."
       ),
     ]
-    return (gone + others).flatMap(\.self)
+    let full = ObjectChange(
+      action: .update,
+      name: "etcd-database",
+      summary: "is full: compact it, defragment each member, disarm the alarm",
+      reason: "With the alarm NOSPACE, nothing in the cluster can change."
+    )
+    return (healing.isEmpty ? [] : [full]) + (gone + others).flatMap(\.self)
   }
 }

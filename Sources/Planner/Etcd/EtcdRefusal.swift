@@ -113,15 +113,6 @@ package enum EtcdRefusal {
     )
   }
 
-  static let full = Failure(
-    .state,
-    "etcd's database is full, so nothing in the cluster can change",
-    why: "etcd has the alarm NOSPACE",
-    remedy:
-      "compact its history, defragment its members and disarm the alarm, with the commands in "
-      + "docs/troubleshooting.md; then run the same command again"
-  )
-
   package static func resetMember(_ host: String) -> Remedy {
     "run \(.resetHost(host)), then `kubewright up`: the member rejoins without data"
   }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Components
+
 /// One thing that a run does to etcd. Each can run twice.
 package struct EtcdStep: Sendable, Equatable, Encodable {
   package enum Action: Sendable, Equatable, Encodable {
@@ -14,6 +16,7 @@ package struct EtcdStep: Sendable, Equatable, Encodable {
     case awaitQuorum
     /// Prepares a member's log for the next release of etcd.
     case checkpoint
+    case free(EtcdSpace)
     /// Records that etcd has data, which an interrupted run must not lose.
     case record
   }
@@ -28,6 +31,21 @@ package struct EtcdStep: Sendable, Equatable, Encodable {
     (self.action, self.hosts, self.asking) = (action, hosts, asking)
   }
 
+  /// Returns the steps that defragment `members` one at a time, and that heal a full database.
+  ///
+  /// The leader is last, because all writes wait for it. A full etcd has no quorum to protect.
+  package static func defragmenting(_ members: [String], leader: String?, isFull: Bool) -> [Self] {
+    let order = members.filter { $0 != leader } + members.filter { $0 == leader }
+    let waits = !isFull && Quorum(of: members.count).survivesOne
+    let steps = order.flatMap { host in
+      (waits ? [Self(.awaitQuorum, [host], asking: members)] : []) + [
+        Self(.free(.defragment), [host])
+      ]
+    }
+    guard isFull, let last = order.last else { return steps }
+    return [Self(.free(.compact), [last])] + steps + [Self(.free(.disarm), [last])]
+  }
+
   package var summary: String {
     switch action {
     case .add: "add the member to etcd"
@@ -36,6 +54,9 @@ package struct EtcdStep: Sendable, Equatable, Encodable {
     case .move: "give the member its new address"
     case .awaitQuorum: "wait until etcd has quorum without it"
     case .checkpoint: "save a checkpoint of etcd's log, if the new release needs one"
+    case .free(.compact): "compact etcd's history"
+    case .free(.defragment): "defragment the member"
+    case .free(.disarm): "disarm the alarm NOSPACE"
     case .record: "record that etcd has data"
     }
   }

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// What frees space in etcd's database.
+///
+/// It runs on a member's host, because it can take longer than a request may.
+package enum EtcdSpace: String, Sendable, Encodable {
+  /// Drops the history, which leaves free pages in the file.
+  case compact
+  /// Writes the file again without them; meanwhile the member does not answer.
+  case defragment
+  /// Ends the alarm NOSPACE, and checks that a write fits.
+  case disarm
+
+  package var script: String {
+    Shell.library(PackageResources.etcd_space_sh) + "\netcd_\(rawValue)\n"
+  }
+}

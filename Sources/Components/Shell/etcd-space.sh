@@ -1,0 +1,28 @@
+# shellcheck shell=sh
+# SPDX-License-Identifier: Apache-2.0
+# Frees space in the database of the member on this host.
+
+member() {
+  pki=/etc/etcd/pki
+  ETCDCTL_API=3 /usr/local/bin/etcdctl --endpoints https://127.0.0.1:2379 --cacert $pki/ca.crt \
+    --cert $pki/server.crt --key $pki/server.key --command-timeout 10m "$@"
+}
+
+# Drops the history of all members.
+etcd_compact() {
+  revision=$(member endpoint status -w fields | sed -n 's/^"Revision" : //p')
+  said=$(member compact --physical "$revision" 2>&1) && return 0
+  # An API server or an interrupted run has done it.
+  case $said in *'has been compacted'*) return 0 ;; esac
+  echo "$said" >&2
+  return 1
+}
+
+etcd_defragment() {
+  member defrag
+}
+
+# etcd raises the alarm again at the first write that does not fit.
+etcd_disarm() {
+  member alarm disarm && member put /kubewright/space '' && member del /kubewright/space
+}
