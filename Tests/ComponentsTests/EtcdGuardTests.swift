@@ -63,5 +63,8 @@ import Values
       try sandbox.write("#!/bin/sh\n\(answer)\n", to: "/local/bin/etcdctl", mode: 0o755)
       #expect(try await Self.start(on: sandbox).exitCode == code)
     }
+    #expect(
+      EtcdDisk(try await sandbox.run(EtcdDisk.script()).output).expected.replaced == [Self.id]
+    )
   }
 }

@@ -7,8 +7,10 @@ import Resources
 extension World {
   /// What `EtcdDisk.script` prints.
   func identity(on host: SimulatedHost) -> String {
-    let data = host.disk.member.map { "\(etcds[$0.cluster].id) \(String($0.member, radix: 16))" }
-    return "data \(data ?? "")\n" + host.etcdSettings
+    guard let data = host.disk.member else { return host.etcdSettings }
+    let id = etcds[data.cluster].id
+    return "data \(id) \(String(data.member, radix: 16))\n"
+      + (data.isMarkedReplaced ? "replaces \(id)\n" : "") + host.etcdSettings
   }
 
   /// Does what the unit does before etcd starts with `data`; returns whether it may.

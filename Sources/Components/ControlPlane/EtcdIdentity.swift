@@ -46,9 +46,15 @@ package struct EtcdDisk: Sendable, Equatable {
 
   /// Returns the script that reads it; `folder` is nil for the usual one.
   package static func script(folder: String? = nil) -> String {
-    EtcdGuard.reading
-      + "\necho data \"$(data_identity \(Shell.quote(folder ?? Layout.etcdData)))\"\n"
-      + "cat \(EtcdGuard.settings) 2>/dev/null || :\n"
+    """
+    \(EtcdGuard.reading)
+    folder=\(Shell.quote(folder ?? Layout.etcdData))
+    found=$(data_identity "$folder")
+    echo "data $found"
+    [ ! -s "$folder/member/replaced-by" ] || echo "replaces ${found% *}"
+    cat \(EtcdGuard.settings) 2>/dev/null || :
+
+    """
   }
 
   /// Reads the output of `script`.

@@ -33,7 +33,7 @@ varint() {
     while [ "$bits" -ge 4 ]; do
       number=$(printf %x $((rest % 16)))$number rest=$((rest / 16)) bits=$((bits - 4))
     done
-    [ "$byte" -ge 128 ] && [ "$used" -lt 10 ] || break
+    if [ "$byte" -lt 128 ] || [ "$used" -eq 10 ]; then break; fi
   done
   number=$(printf %x "$rest")$number
   number=${number#"${number%%[!0]*}"}
