@@ -9,7 +9,7 @@ import Values
 package struct EtcdIdentity: Sendable, Hashable, Codable {
   /// etcd's cluster ID; nil until a run has read it from the data.
   package var id: String?
-  /// The clusters from before each restore, sorted. Their members must never start again.
+  /// The clusters from before each restore, sorted; their members must never start again.
   package private(set) var replaced: [String]
 
   package init(id: String? = nil, replaced: some Sequence<String> = []) {

@@ -6,7 +6,7 @@ package import Planner
 package import Spec
 import Values
 
-/// Runs the steps of etcd. Each reads the member list first, so an interrupted run can continue.
+/// Runs the steps of etcd; each reads the member list first, so an interrupted run can continue.
 package struct EtcdChange: Sendable {
   private let cluster: ClusterSpec
   private let gate: Gate

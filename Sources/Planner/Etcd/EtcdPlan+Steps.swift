@@ -47,7 +47,7 @@ extension EtcdPlan {
     stage == .etcd ? promotions(batch.map(\.host).filter((joining + learners).contains)) : []
   }
 
-  /// Ends etcd's stage. Members outside the spec may be alive, and quorum may need them until now.
+  /// Ends etcd's stage; until now, quorum may need the members outside the spec.
   package var lastSteps: [EtcdStep] {
     moves + removals(leaving.filter { !leavesFirst($0) })
       + (record.phase == .running ? [] : [EtcdStep(.record)])

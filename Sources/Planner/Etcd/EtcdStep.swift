@@ -2,7 +2,7 @@
 
 package import Components
 
-/// One thing that a run does to etcd. Each can run twice.
+/// One thing that a run does to etcd; each can run twice.
 package struct EtcdStep: Sendable, Equatable, Encodable {
   package enum Action: Sendable, Equatable, Encodable {
     case add
