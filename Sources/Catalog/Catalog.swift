@@ -107,23 +107,9 @@ package struct Catalog: Sendable {
     SpanTable.proxyModes.names(at: minor)
   }
 
-  private func table(of program: ServerProgram) -> SpanTable {
-    switch program {
-    case .apiServer: .apiServer
-    case .controllerManager: .controllerManager
-    case .scheduler: .scheduler
-    case .kubelet: .kubelet
-    case .proxy: .proxy
-    }
-  }
+  private func table(of program: ServerProgram) -> SpanTable { SettingNames.flags(program).table }
 
-  private func table(of kind: ConfigKind) -> SpanTable {
-    switch kind {
-    case .kubelet: .kubeletFields
-    case .kubeProxy: .proxyFields
-    case .crio: .crioKeys
-    }
-  }
+  private func table(of kind: ConfigKind) -> SpanTable { SettingNames.fields(kind).table }
 }
 
 /// The Kubernetes components whose flags the catalog has.
@@ -139,6 +125,8 @@ package enum ServerProgram: String, Sendable, CaseIterable, Codable {
 package enum ConfigKind: String, Sendable, CaseIterable {
   case kubelet = "KubeletConfiguration"
   case kubeProxy = "KubeProxyConfiguration"
+  /// Its version v1, which Kubernetes has from 1.25 on.
+  case scheduler = "KubeSchedulerConfiguration"
   /// CRI-O silently ignores unknown keys, so a key of another version has no effect.
   ///
   /// Its minors match those of Kubernetes.

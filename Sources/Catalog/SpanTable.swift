@@ -38,10 +38,16 @@ struct SpanTable: Sendable {
   static let scheduler = Self(PackageResources.kube_scheduler_txt)
   static let kubelet = Self(PackageResources.kubelet_txt)
   static let proxy = Self(PackageResources.kube_proxy_txt)
+  static let etcd = Self(PackageResources.etcd_txt)
+
+  static let featureGates = Self(PackageResources.feature_gates_txt)
+  /// `GATE=VALUE`, for the minors that accept no other value.
+  static let lockedFeatureGates = Self(PackageResources.locked_feature_gates_txt)
 
   /// Fields of configuration files; a dot goes into a struct.
   static let kubeletFields = Self(PackageResources.KubeletConfiguration_txt)
   static let proxyFields = Self(PackageResources.KubeProxyConfiguration_txt)
+  static let schedulerFields = Self(PackageResources.KubeSchedulerConfiguration_txt)
   /// Keys of crio.conf without the leading `crio.`; `runtime.runtimes.KEY` stands for a key of each
   /// runtime's table.
   static let crioKeys = Self(PackageResources.crio_conf_txt)
@@ -117,9 +123,11 @@ struct SpanTable: Sendable {
   }
 
   private static func minor(_ text: Bytes) -> Minor? {
-    guard text.starts(with: "1.".utf8), (3...4).contains(text.count),
+    // Kubernetes has the major 1, and etcd 3.
+    guard let major = [1, 3].first(where: { text.starts(with: "\($0).".utf8) }),
+      (3...4).contains(text.count),
       text.dropFirst(2).allSatisfy({ (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) })
     else { return nil }
-    return Minor(1, text.dropFirst(2).reduce(0) { $0 * 10 + Int($1 - UInt8(ascii: "0")) })
+    return Minor(major, text.dropFirst(2).reduce(0) { $0 * 10 + Int($1 - UInt8(ascii: "0")) })
   }
 }

@@ -31,6 +31,44 @@ struct RealProgramsTests {
     #expect(refused.isEmpty, "in the catalog at \(minor), but the program does not know them")
   }
 
+  /// `--help` lists the gates in alpha and beta.
+  @Test(arguments: ServerProgram.allCases)
+  func theCatalogHasTheGatesOfTheProgram(program: ServerProgram) throws {
+    let programs = try #require(RealPrograms.folder.map(RealPrograms.init(folder:)))
+    let minor = try #require(programs.minor(of: program))
+    guard SettingNames.featureGates.areComplete(at: minor) else { return }
+    let shown = programs.output(of: program, ["--help"]).matches(of: /([A-Z]\w+)=true\|false/)
+    #expect(shown.count > 50)
+    #expect(
+      Set(shown.map { String($0.1) }).subtracting(SettingNames.featureGates.all(at: minor)).isEmpty
+    )
+  }
+
+  /// The kubelet accepts every gate of the catalog with each value that is not locked, and none of
+  /// those that the minor has removed.
+  @Test func theKubeletHasTheGatesOfTheCatalog() throws {
+    let programs = try #require(RealPrograms.folder.map(RealPrograms.init(folder:)))
+    let minor = try #require(programs.minor(of: .kubelet))
+    let gates = SettingNames.featureGates
+    guard gates.areComplete(at: minor) else { return }
+    func answer(_ settings: [String]) -> String {
+      // It sets the gates before it fails to read this file.
+      let flags = ["--feature-gates=" + settings.joined(separator: ","), "--config=/dev/null/none"]
+      return programs.output(of: .kubelet, flags)
+    }
+    for value in [true, false] {
+      let said = answer(
+        gates.all(at: minor).map {
+          "\($0)=\(Catalog.standard.lockedValue(ofGate: $0, at: minor) ?? value)"
+        }
+      )
+      #expect(said.contains("/dev/null/none"), "\(said.prefix(1000))")
+    }
+    for gate in gates.all(at: Minor(1, minor.minor - 1)).subtracting(gates.all(at: minor)) {
+      #expect(answer(["\(gate)=true"]).contains("unrecognized feature gate"), "\(gate)")
+    }
+  }
+
   /// The admission plugins that the API server lists are the catalog's, and so are the defaults.
   @Test func admissionPluginsAreThoseOfTheAPIServer() throws {
     let programs = try #require(RealPrograms.folder.map(RealPrograms.init(folder:)))

@@ -13,12 +13,13 @@ struct SpanTableTests {
     "kubelet fields": .kubeletFields, "kube-proxy fields": .proxyFields,
     "CRI-O keys": .crioKeys, "admission plugins": .admissionPlugins,
     "default admission plugins": .defaultAdmissionPlugins, "proxy modes": .proxyModes,
-    "features": .features,
+    "features": .features, "feature gates": .featureGates, "locked gates": .lockedFeatureGates,
+    "scheduler fields": .schedulerFields,
   ]
 
-  @Test(arguments: tables.keys.sorted())
+  @Test(arguments: tables.keys.sorted() + ["etcd"])
   func everyLineIsRead(name: String) throws {
-    let table = try #require(Self.tables[name])
+    let table = try #require(name == "etcd" ? .etcd : Self.tables[name])
     #expect(table.malformed.isEmpty)
     #expect(!table.records.isEmpty)
   }

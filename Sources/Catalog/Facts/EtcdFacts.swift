@@ -7,19 +7,8 @@ extension Catalog {
   /// Whether etcd has `--flag` at `version`; `flag` is written without dashes.
   package func etcdHas(flag: String, at version: KubernetesVersion) -> Bool {
     flag == "cipher-suites"
-      ? version >= KubernetesVersion(3, 3, 7) : Self.etcdFlags.contains(flag)
+      ? version >= KubernetesVersion(3, 3, 7) : SpanTable.etcd.has(flag, at: version.minor)
   }
-
-  /// The flags that we use and that every release has from 3.2 on.
-  ///
-  /// Source: help.go of etcd v3.2.18, v3.3.10, v3.4.13, v3.5.9, v3.6.8; upgrade_3_7.md.
-  private static let etcdFlags: Set = [
-    "name", "data-dir", "listen-client-urls", "advertise-client-urls", "listen-peer-urls",
-    "initial-advertise-peer-urls", "initial-cluster", "initial-cluster-token",
-    "initial-cluster-state", "cert-file", "key-file", "client-cert-auth", "trusted-ca-file",
-    "peer-cert-file", "peer-key-file", "peer-client-cert-auth", "peer-trusted-ca-file",
-    "auto-compaction-retention", "quota-backend-bytes", "listen-metrics-urls",
-  ]
 
   /// Returns the environment variable with which members do not compare the address of a peer with its
   /// certificate.

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+/// The flags, fields or feature gates that a program accepts, in all supported minors.
+package enum SettingNames: Sendable, Equatable {
+  case flags(ServerProgram)
+  /// They go by etcd's own minor, at its last patch release.
+  case etcdFlags
+  /// A dot separates levels.
+  case fields(ConfigKind)
+  /// All programs of Kubernetes have the same.
+  case featureGates
+
+  /// Why a minor does not have a name.
+  package enum Absence: Sendable, Equatable {
+    /// This minor is the first without it.
+    case removed(in: Minor)
+    case added(in: Minor)
+    /// No minor of the catalog has it.
+    case unknown(nearest: String?)
+  }
+
+  /// Returns nil if `minor` has the name, or without a minor, if any has it.
+  package func absence(of name: String, at minor: Minor?) -> Absence? {
+    guard let record = table.records[name] else {
+      let names = minor.map(table.names(at:)) ?? Set(table.records.keys)
+      return .unknown(nearest: NearestSpelling.of(name, among: names))
+    }
+    guard let minor else { return nil }
+    if let last = record.last, last < minor {
+      return .removed(in: Minor(last.major, last.minor + 1))
+    }
+    if let first = record.first, minor < first { return .added(in: first) }
+    return nil
+  }
+
+  /// Whether the catalog has all names of `minor`; if not, an unknown name may be right.
+  package func areComplete(at minor: Minor) -> Bool {
+    switch self {
+    case .flags, .fields: Catalog.standard.supported.contains(minor)
+    case .etcdFlags: (Minor(3, 2)...Minor(3, 7)).contains(minor)
+    // Those of 1.37 are from its release notes, which do not name all.
+    case .featureGates: (Minor(1, 20)...Minor(1, 36)).contains(minor)
+    }
+  }
+
+  /// Returns the names that `minor` has.
+  package func all(at minor: Minor) -> Set<String> { table.names(at: minor) }
+
+  /// Whether the field has fields of its own, and not a value or keys that users choose.
+  package func isStructure(_ field: String) -> Bool {
+    table.records.keys.contains { $0.hasPrefix("\(field).") }
+  }
+
+  var table: SpanTable {
+    switch self {
+    case .flags(.apiServer): .apiServer
+    case .flags(.controllerManager): .controllerManager
+    case .flags(.scheduler): .scheduler
+    case .flags(.kubelet): .kubelet
+    case .flags(.proxy): .proxy
+    case .etcdFlags: .etcd
+    case .fields(.kubelet): .kubeletFields
+    case .fields(.kubeProxy): .proxyFields
+    case .fields(.scheduler): .schedulerFields
+    case .fields(.crio): .crioKeys
+    case .featureGates: .featureGates
+    }
+  }
+}
+
+extension Catalog {
+  /// Returns the only value that programs of `minor` accept for a feature gate; nil if both work.
+  package func lockedValue(ofGate gate: String, at minor: Minor) -> Bool? {
+    [true, false].first { SpanTable.lockedFeatureGates.has("\(gate)=\($0)", at: minor) }
+  }
+}
