@@ -23,6 +23,7 @@ struct FactTests {
     let late: [FactKey: Int] = [
       .localPathProvisionerImage: 12, .runtimeClassAPIVersion: 14,
       .credentialProviderConfigAPIVersion: 20, .podSecurityAPIVersion: 23,
+      .schedulerConfigAPIVersion: 25,
       .kataVersion: 22, .ecrCredentialProviderVersion: 27,
       .crioRepository: 28, .crioSigner: 28, .authenticationConfigAPIVersion: 29,
     ]

@@ -134,9 +134,9 @@ import Values
   static let obstacles = [
     Obstacle(
       testDescription:
-        "its kube-apiserver has flags that no key of the spec sets: --event-ttl=24h",
+        "its kube-apiserver has flags that no key of the spec sets: --etcd-prefix=other",
       file: "service:kube-apiserver",
-      text: words(apiServer.replacing("--event-ttl=1h", with: "--event-ttl=24h"))
+      text: words(apiServer.replacing("--event-ttl=1h", with: "--etcd-prefix=other"))
     ),
     Obstacle(
       testDescription: "its kubelet has flags that no key of the spec sets: --root-dir=/data",

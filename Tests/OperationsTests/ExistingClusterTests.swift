@@ -114,17 +114,65 @@ import Values
     #expect(spec.network.nodePrefixes.description == "25,62")
   }
 
-  @Test func `settings of kubeadm's kube-proxy that are not taken over are shown`() throws {
+  @Test func `settings of kubeadm's kube-proxy stay`() throws {
     let file =
       "mode: ipvs\nipvs: {scheduler: lc, strictARP: false}\niptables: {masqueradeAll: false}"
     let cluster = try Self.cluster(others: [
       "kube-proxy": "{\"data\": {\"config.conf\": \(file.jsonQuoted)}}"
     ])
-    #expect(
-      cluster.losses(try cluster.spec()) == [
-        "kube-proxy on host-1, host-2 no longer has these settings: ipvs.scheduler: lc"
+    let spec = try cluster.spec()
+    #expect(spec.network.proxyConfig == ["ipvs": ["scheduler": "lc"]])
+    #expect(cluster.losses(spec) == [])
+  }
+
+  @Test func `a cluster without kube-proxy stays without`() throws {
+    #expect(try Self.cluster(others: ["kube-proxy": "{}"]).spec().network.proxyMode == .none)
+  }
+
+  @Test func `added flags and fields stay, under the keys that they have`() throws {
+    let cluster = try Self.cluster(
+      apiServer: Self.apiFlags + [
+        "--event-ttl=24h", "--watch-cache", "--feature-gates=TTLAfterFinished=true",
+        "--oidc-issuer-url=https://id.example", "--oidc-client-id=k", "--oidc-groups-claim=teams",
+        "--audit-policy-file=/etc/audit.yaml",
+      ],
+      others: ["pod:etcd": Self.pod("etcd", ["--heartbeat-interval=250"])],
+      worker: [
+        "kubelet-flags":
+          "KUBELET_KUBEADM_ARGS=\"--cloud-provider=external --max-pods=120 --v=2 "
+          + "--eviction-hard=memory.available<1Gi\"",
+        "config:kubelet": "cpuManagerPolicy: static\nmaxPods: 50\n",
       ]
     )
+    let spec = try cluster.spec()
+    #expect(spec.controlPlane.apiServerFlags == ["event-ttl": ["24h"], "watch-cache": ["true"]])
+    #expect(spec.etcd.flags == ["heartbeat-interval": ["250"]])
+    #expect(spec.kubernetes.featureGates == ["TTLAfterFinished": true])
+    #expect(spec.kubernetes.cloudProvider == .external)
+    // Users and groups keep the names that their bindings have.
+    #expect(spec.controlPlane.oidc?.usernamePrefix == "https://id.example#")
+    #expect(spec.controlPlane.oidc?.groupsPrefix == "")
+    #expect(
+      spec.hosts.map(\.kubelet) == [
+        ProgramSettings(),
+        ProgramSettings(
+          flags: ["v": ["2"]],
+          config: [
+            "cpuManagerPolicy": "static", "maxPods": 120,
+            "evictionHard": ["memory.available": "1Gi"],
+          ]
+        ),
+      ]
+    )
+    #expect(
+      cluster.losses(spec) == [
+        "API servers get audit-policy.yaml from the folder of the spec: copy /etc/audit.yaml of host-1 "
+          + "there first",
+        "all kubelets use the external cloud provider",
+        "all programs have the feature gate TTLAfterFinished=true, not only some",
+      ]
+    )
+    #expect(SpecReader.read(text: spec.text, file: "cluster.yaml").spec == spec)
   }
 
   @Test func `the issuer of tokens stays`() throws {
@@ -238,9 +286,9 @@ import Values
       try cluster(hosts: [2])
     },
     Obstacle(
-      "its kube-apiserver has flags that no key of the spec sets: --oidc-issuer-url=https://id"
+      "its kube-apiserver has flags that no key of the spec sets: --token-auth-file=/etc/tokens"
     ) {
-      try cluster(apiServer: apiFlags + ["--oidc-issuer-url=https://id"])
+      try cluster(apiServer: apiFlags + ["--token-auth-file=/etc/tokens"])
     },
     Obstacle("authorizes by Node,RBAC,Webhook, not Node,RBAC") {
       try cluster(apiServer: apiFlags + ["--authorization-mode=Node,RBAC,Webhook"])
@@ -277,16 +325,20 @@ import Values
       try cluster(others: ["pod:etcd.yaml.backup": pod("etcd", ["--name=one"])])
     },
     Obstacle(
-      "host-2: its kubelet has settings that no key of the spec sets: --cloud-provider=external"
+      "host-2: its kubelet has settings that no key of the spec sets: --cloud-provider=aws"
     ) {
       try cluster(worker: [
-        "kubelet-flags": "KUBELET_KUBEADM_ARGS=\"--node-ip=10.0.0.2 --cloud-provider=external\"\n"
+        "kubelet-flags": "KUBELET_KUBEADM_ARGS=\"--node-ip=10.0.0.2 --cloud-provider=aws\"\n"
       ])
     },
-    Obstacle("sets: cpuManagerPolicy: static featureGates maxPods: 250") {
-      try cluster(worker: [
-        "config:kubelet": "cpuManagerPolicy: static\nmaxPods: 250\nfeatureGates: {A: true}\n"
-      ])
+    Obstacle("some programs turn the feature gate TTLAfterFinished on, and others off") {
+      try cluster(
+        apiServer: apiFlags + ["--feature-gates=TTLAfterFinished=true"],
+        worker: ["config:kubelet": "featureGates: {TTLAfterFinished: false}\n"]
+      )
+    },
+    Obstacle("host-2: its kube-apiserver differs from that of host-1: --event-ttl") {
+      try cluster(worker: second(["--event-ttl=5h"]))
     },
     Obstacle(
       #"settings that would be lost: [plugins."cri".containerd.runtimes.nvidia]"#
@@ -334,7 +386,9 @@ import Values
           + ["--enable-admission-plugins=PodSecurityPolicy"]
       )
     },
-    Obstacle("the cluster runs without kube-proxy") { try cluster(others: ["kube-proxy": "{}"]) },
+    Obstacle("some nodes run without kube-proxy") {
+      try cluster(others: ["kube-proxy": "{}"], worker: ["service:kube-proxy": "kube-proxy"])
+    },
     Obstacle("the cluster's API does not answer") { try cluster(others: ["version": ""]) },
   ]
 

@@ -130,21 +130,34 @@ import Values
     #expect(spec.network.proxyMode == .ipvs)
   }
 
-  @Test func `settings that are not taken over are shown`() throws {
+  @Test func `settings stay, and those that cannot are shown`() throws {
     let cluster = try Self.cluster(worker: [
       "config:kubelet": Self.kubelet
         + "syncFrequency: 0s\nserializeImagePulls: false\nname: \"\\e\"\n"
         + "imageGCHighThresholdPercent: 70\n"
     ])
+    let spec = try cluster.spec()
     #expect(
-      cluster.losses(try cluster.spec()) == [
-        #"kubelet on node-2, node-3 no longer has these settings: imageGCHighThresholdPercent: 70, "#
-          + #"maxPods: 16, name: \u001b, serializeImagePulls: false"#,
+      spec.hosts.last?.kubelet.config
+        == ["imageGCHighThresholdPercent": 70, "maxPods": 16, "serializeImagePulls": false]
+    )
+    #expect(
+      cluster.losses(spec) == [
+        #"kubelet on node-2, node-3 no longer has these settings: name: \u001b"#,
         "programs in pods lose the API an hour after their start if they read their token only once; "
           + "there are some if the API servers' metric serviceaccount_stale_tokens_total is not 0",
         "the API serves only versions that are on by default, no alpha versions",
       ]
     )
+  }
+
+  @Test func `the files of kube-proxy and the scheduler stay`() throws {
+    let spec = try Self.cluster(
+      ["config:kube-scheduler": Self.scheduler + "profiles: [{schedulerName: packed}]\n"],
+      worker: ["config:kube-proxy": Self.proxy + "ipvs: {strictARP: true}\n"]
+    ).spec()
+    #expect(spec.controlPlane.scheduler.config == ["profiles": [["schedulerName": "packed"]]])
+    #expect(spec.network.proxyConfig == ["ipvs": ["strictARP": true]])
   }
 
   struct Obstacle: Sendable, CustomTestStringConvertible {
@@ -155,12 +168,9 @@ import Values
 
   static let obstacles = [
     Obstacle(
-      testDescription: "its kubelet has settings that no key of the spec sets: maxPods: 250",
-      worker: ["config:kubelet": kubelet.replacing("maxPods: 16", with: "maxPods: 250")]
-    ),
-    Obstacle(
-      testDescription: "sets: maxPods: 250 staticPodPath: /etc/pods",
-      worker: ["config:kubelet": kubelet.replacing("16", with: "250") + "staticPodPath: /etc/pods"]
+      testDescription:
+        "its kubelet has settings that no key of the spec sets: staticPodPath: /etc/pods",
+      worker: ["config:kubelet": kubelet + "staticPodPath: /etc/pods"]
     ),
     Obstacle(
       testDescription: "sets: staticPodURL\n",
@@ -175,17 +185,8 @@ import Values
       worker: ["config:kubelet": kubelet.replacing("10.0.0.10", with: "10.0.0.53")]
     ),
     Obstacle(
-      testDescription:
-        "its kube-proxy has settings that no key of the spec sets: nodePortAddresses",
-      worker: ["config:kube-proxy": proxy + "nodePortAddresses: [10.0.1.0/24]\n"]
-    ),
-    Obstacle(
-      testDescription: "ipvs.strictARP: true",
-      worker: ["config:kube-proxy": proxy + "ipvs: {strictARP: true}\n"]
-    ),
-    Obstacle(
-      testDescription: "its kube-scheduler has settings that no key of the spec sets: profiles",
-      control: ["config:kube-scheduler": scheduler + "profiles: [{schedulerName: packed}]\n"]
+      testDescription: "its kube-scheduler has settings that no key of the spec sets: extenders",
+      control: ["config:kube-scheduler": scheduler + "extenders: [{tlsConfig: {keyData: a2V5}}]\n"]
     ),
     Obstacle(
       testDescription: "has the configuration file /k/kubelet.yaml, which is missing or not YAML",

@@ -17,7 +17,7 @@ extension BadFile {
       expected: [
         "c.yaml:10:37: error: spec.controlPlane.admissionPlugins[1]: the API server of Kubernetes 1.30 has no admission plugin 'Initializers': it was removed after 1.13",
         "c.yaml:10:51: error: spec.controlPlane.admissionPlugins[2]: the API server of Kubernetes 1.30 has no admission plugin 'PodSecurityy'; did you mean 'PodSecurity'?",
-        "c.yaml:10:65: error: spec.controlPlane.admissionPlugins[3]: EventRateLimit needs a configuration file, which Kubewright does not support",
+        "c.yaml:10:65: error: spec.controlPlane.admissionPlugins[3]: EventRateLimit needs a configuration file: name it in the API server's flag admission-control-config-file",
         "c.yaml:10:81: error: spec.controlPlane.admissionPlugins[4]: the API server of Kubernetes 1.30 has no admission plugin 'PodTopologyLabels': it was added in 1.33",
       ]
     ),
@@ -224,9 +224,9 @@ extension BadFile {
       ]
     ),
     Self(
-      "node ports that contain used ports",
+      "node ports that contain used ports, in a minor that cannot reserve them",
       edits: [
-        ("30000-32767", "6000-11000")
+        ("30000-32767", "6000-11000"), ("v1.30.4", "v1.13.4"),
       ],
       expected: [
         "c.yaml:14:16: error: spec.network.nodePorts: 6000-11000 contains ports in use: 6443 (the API server), 10249 (kube-proxy), 10250 (kubelet), 10256 (kube-proxy), 10257 (kube-controller-manager), 10259 (kube-scheduler)"
@@ -353,7 +353,7 @@ extension BadFile {
       "static pods without a kubelet, and the API's port among the node ports",
       edits: [
         ("endpoint: api.example.com:6443", "staticPodPath: /etc/kubernetes/manifests"),
-        ("nodePorts: 30000-32767", "nodePorts: 6000-7000"),
+        ("nodePorts: 30000-32767", "nodePorts: 6000-7000"), ("v1.30.4", "v1.13.4"),
         ("roles: [etcd, control-plane, worker]", "roles: [etcd, control-plane]"),
       ],
       expected: [
@@ -380,8 +380,7 @@ extension BadFile {
         )
       ],
       expected: [
-        "c.yaml:28:16: error: spec.hosts[1].labels['node-role.kubernetes.io/worker']: a node may not set this label on itself: Kubernetes reserves names in kubernetes.io and k8s.io, except in node.kubernetes.io and kubelet.kubernetes.io",
-        "c.yaml:28:52: error: spec.hosts[1].labels['app.k8s.io/x']: a node may not set this label on itself: Kubernetes reserves names in kubernetes.io and k8s.io, except in node.kubernetes.io and kubelet.kubernetes.io",
+        "c.yaml:28:52: error: spec.hosts[1].labels['app.k8s.io/x']: Kubernetes reserves names in kubernetes.io and k8s.io, except in node-role.kubernetes.io, node-restriction.kubernetes.io, node.kubernetes.io and kubelet.kubernetes.io"
       ]
     ),
     Self(

@@ -20,7 +20,7 @@ extension BadFile {
         ("      mode: iptables", "      mode: iptables\n      colour: red")
       ],
       expected: [
-        "c.yaml:17:7: error: spec.network.proxy.colour: is unknown (allowed: mode, conntrack, conntrackBuckets)"
+        "c.yaml:17:7: error: spec.network.proxy.colour: is unknown (allowed: mode, conntrack, conntrackBuckets, config)"
       ]
     ),
     Self(
@@ -29,7 +29,7 @@ extension BadFile {
         ("podCIDR", "podCidr")
       ],
       expected: [
-        "c.yaml:11:5: error: spec.network.podCidr: is unknown (allowed: podCIDR, serviceCIDR, nodePrefix, nodePorts, dnsDomain, trustedSources, cni, proxy); did you mean 'podCIDR'?"
+        "c.yaml:11:5: error: spec.network.podCidr: is unknown (allowed: podCIDR, serviceCIDR, nodePrefix, nodePorts, dnsDomain, trustedSources, cni, proxy, httpProxy); did you mean 'podCIDR'?"
       ]
     ),
     Self(
@@ -83,7 +83,7 @@ extension BadFile {
       ],
       expected: [
         "c.yaml:1:1: error: apiVersion: is missing: it is kubewright/v1alpha1",
-        "c.yaml:6:5: error: spec.kubernetes.versio: is unknown (allowed: version); did you mean 'version'?",
+        "c.yaml:6:5: error: spec.kubernetes.versio: is unknown (allowed: version, featureGates, cloudProvider); did you mean 'version'?",
         "c.yaml:22:7: error: spec.hosts[1].nodeIP: is missing: it is an IP address, such as 192.0.2.11",
       ]
     ),

@@ -43,6 +43,8 @@ package enum FactKey: String, Sendable, CaseIterable {
   /// The API versions of the programs' configuration files.
   case kubeletConfigAPIVersion
   case kubeProxyConfigAPIVersion
+  /// Empty before the stable one.
+  case schedulerConfigAPIVersion
   /// The API version of the file of image credential providers; empty before there was one.
   case credentialProviderConfigAPIVersion
   /// The API version of roles and bindings.

@@ -41,6 +41,12 @@ extension Catalog {
     return Self.kubeletLabels.contains(label)
   }
 
+  /// Whether the label is for users: one that a kubelet may set, a role, or one that restricts nodes.
+  package func usersMaySet(label: String) -> Bool {
+    kubeletMaySet(label: label) || label.hasPrefix("node-role.kubernetes.io/")
+      || ".\(label)".contains(".node-restriction.kubernetes.io/")
+  }
+
   private static let kubeletLabels: Set<String> = [
     "kubernetes.io/hostname", "kubernetes.io/os", "kubernetes.io/arch",
     "beta.kubernetes.io/os", "beta.kubernetes.io/arch", "beta.kubernetes.io/instance-type",

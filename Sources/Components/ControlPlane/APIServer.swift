@@ -19,7 +19,7 @@ package enum APIServer: Component {
     let program = try context.binary(name, reason: "The API server.")
     let credentials = try CertificateFiles.apiServer(context)
     let files =
-      CertificateFiles.trustedByAPIServer(context)
+      try CertificateFiles.trustedByAPIServer(context)
       + [AuditPolicy.file(context), SecretsEncryption.file(context)]
       + (try Authentication.files(context)) + PodSecurityDefaults.files(context)
     let unit = try unit(context).serverFile(
@@ -58,7 +58,8 @@ package enum APIServer: Component {
     let flags =
       addresses(context) + identity(context) + authority(context) + storage(context)
       + tokens(context) + logging(context) + services(context) + DualStack.flags(context)
-    let arguments = try Arguments(.apiServer, at: context.minor, flags)
+    let user = UserSettings(context).flags(of: .apiServer)
+    let arguments = try Arguments(.apiServer, at: context.minor, flags, user: user)
     return UnitFile(
       name: "\(name).service",
       description: "Kubernetes API server",

@@ -48,7 +48,7 @@ package enum Admission {
 
   private static func needsPolicies(at minor: Minor, _ podSecurity: PodSecurity?) -> Bool {
     switch podSecurity {
-    case .baseline: Catalog.standard.fact(.podSecurityAPIVersion, at: minor).isEmpty
+    case .baseline, .restricted: Catalog.standard.fact(.podSecurityAPIVersion, at: minor).isEmpty
     case .privileged: false
     // Clusters of 1.22 have run without them, and their pods must not be refused.
     case nil: !Catalog.standard.defaultAdmissionPlugins(at: minor).contains("PodSecurity")

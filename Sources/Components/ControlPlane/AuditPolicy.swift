@@ -2,6 +2,7 @@
 
 import Catalog
 import Resources
+import Spec
 import Values
 
 /// The audit policy of the API server.
@@ -9,11 +10,12 @@ import Values
 /// It records who did what, but neither the contents of secrets nor the constant requests of the
 /// cluster's own components.
 enum AuditPolicy {
-  static func file(_ context: HostContext) -> Resource {
-    .file(
+  static func file(_ context: HostContext) throws -> Resource {
+    let own = try context.cluster.audit.policyFile.map(context.userFiles.bytes(of:))
+    return .file(
       File(
         path: Layout.auditPolicy,
-        text: document(context).yaml,
+        text: own.map(UserText.string) ?? document(context).yaml,
         mode: 0o600,
         reason: "Selects the requests to log; without a policy, nothing is logged (CIS 3.2.1)."
       )

@@ -29,7 +29,7 @@ package enum ClusterObjects {
     return [kubeletAccess(minor)]
       + RuntimeClasses.all(cluster)
       + (Admission.usesPodSecurityPolicy(cluster) ? PodSecurityPolicies.objects(minor) : [])
-      + InstalledPodNetwork.objects(cluster)
+      + InstalledPodNetwork.objects(cluster) + ReservedNodePorts.objects(cluster)
   }
 
   /// Gives the API server access to kubelets.
@@ -67,17 +67,13 @@ package enum ClusterObjects {
   ) -> [ClusterObject] {
     cluster.hosts(with: .worker).map { host in
       let labels = labels(of: host, in: cluster)
-      var members: [JSONValue.Entry] = [
-        (
-          "metadata",
-          [
-            "labels": .ordered(
-              labels.sorted { $0.key < $1.key }.map { (key: $0.key, value: .string($0.value)) }
-            )
-          ]
-        )
-      ]
+      var metadata: [JSONValue.Entry] = [("labels", .object(labels.mapValues(JSONValue.string)))]
       var summary = labels.count.counting("label")
+      if !host.annotations.isEmpty {
+        metadata.append(("annotations", .object(host.annotations.mapValues(JSONValue.string))))
+        summary += ", " + host.annotations.count.counting("annotation")
+      }
+      var members: [JSONValue.Entry] = [("metadata", .ordered(metadata))]
       if let subnet = podSubnets[host.name] {
         // The API server derives podCIDRs from one podCIDR.
         let first = ("podCIDR", JSONValue.string(subnet.first.description))

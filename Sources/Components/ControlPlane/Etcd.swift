@@ -211,7 +211,11 @@ package enum Etcd: Component {
       .set("quota-backend-bytes", String(sizeLimit(on: context.facts.architecture))),
     ]
     let metrics = Flag.set("listen-metrics-urls", "http://\(address):2381")
-    return try Arguments(etcd: version, flags + (context.cluster.showsMetrics ? [metrics] : []))
+    return try Arguments(
+      etcd: version,
+      flags + (context.cluster.showsMetrics ? [metrics] : []),
+      user: UserSettings(context).etcdFlags
+    )
   }
 
   /// The size limit of the database in bytes.

@@ -78,16 +78,23 @@ struct LeaderElected: Sendable {
       serves("tls-min-version", TLSPolicy.minimumVersion),
       serves("tls-cipher-suites", suites),
     ]
-    let arguments = try Arguments(program, at: context.minor, before + own + after)
+    let user = UserSettings(context).flags(of: program)
+    let hasSettings = !user.isEmpty || own.contains { $0.name == "config" }
+    let arguments = try Arguments(program, at: context.minor, before + own + after, user: user)
     return UnitFile(
       name: "\(name).service",
       description: "Kubernetes \(noun)",
       after: ["network.target", "kube-apiserver.service"],
       command: ["\(Layout.binaries)/\(name)"] + arguments.words,
       service: UnitFile.alwaysRestarted + [("LimitNOFILE", "65536")] + UnitFile.confined
-        + [("CapabilityBoundingSet", "")]
+        + [("CapabilityBoundingSet", "")] + (hasSettings ? [Self.trial] : [])
     )
   }
+
+  /// Makes the start fail if the program rejects a setting, so that `up` stops at the first host.
+  ///
+  /// The program does not tell systemd when it is ready, and the API works without it.
+  private static let trial = (key: "ExecStartPost", value: "/bin/sleep 5")
 
   /// Whether the port authenticates clients; otherwise it is disabled.
   private func asksWhoCalls(_ context: HostContext) -> Bool {

@@ -5,14 +5,14 @@ import Resources
 import Spec
 import Values
 
-/// The level baseline of the Pod Security Standards for all pods, if the spec asks for it.
+/// A level of the Pod Security Standards for all pods, if the spec asks for it.
 ///
 /// kube-system is an exception, and a namespace with the label
 /// `pod-security.kubernetes.io/enforce: privileged`. Before Kubernetes 1.23, `PodSecurityPolicies`
 /// do the same.
 enum PodSecurityDefaults {
   static func areSet(_ cluster: ClusterSpec) -> Bool {
-    cluster.controlPlane.podSecurity == .baseline && !version(cluster).isEmpty
+    [.baseline, .restricted].contains(cluster.controlPlane.podSecurity) && !version(cluster).isEmpty
   }
 
   static func flags(_ context: HostContext) -> [Flag] {
@@ -20,7 +20,8 @@ enum PodSecurityDefaults {
   }
 
   static func files(_ context: HostContext) -> [Resource] {
-    guard areSet(context.cluster) else { return [] }
+    guard areSet(context.cluster), let level = context.cluster.controlPlane.podSecurity?.rawValue
+    else { return [] }
     let document: JSONValue = [
       "apiVersion": "apiserver.config.k8s.io/v1", "kind": "AdmissionConfiguration",
       "plugins": [
@@ -29,7 +30,7 @@ enum PodSecurityDefaults {
           "configuration": [
             "apiVersion": .string(version(context.cluster)), "kind": "PodSecurityConfiguration",
             // The warnings are for those who create Deployments, which are not refused.
-            "defaults": ["enforce": "baseline", "warn": "baseline"],
+            "defaults": ["enforce": .string(level), "warn": .string(level)],
             "exemptions": ["namespaces": ["kube-system"]],
           ],
         ]

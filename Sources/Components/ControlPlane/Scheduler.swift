@@ -6,20 +6,44 @@ import Resources
 import Spec
 import Values
 
-/// The scheduler, with the defaults of its minor.
-///
-/// It has no configuration file, because in every minor it would then ignore these flags.
+/// The scheduler; it has a configuration file only if the spec has settings for one.
 package enum Scheduler: Component {
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
     guard context.isControlPlane else { return [] }
-    return try LeaderElected(
-      program: .scheduler,
-      noun: "scheduler",
-      purpose: "Assigns pods to nodes.",
-      kubeconfig: Layout.schedulerKubeconfig,
-      leaf: .scheduler(host: context.host.name),
-      port: "10259",
-      serving: .ifKnown
-    ).resources(context)
+    let files = configuration(context)
+    return try files.staged(.controlPlane)
+      + LeaderElected(
+        program: .scheduler,
+        noun: "scheduler",
+        purpose: "Assigns pods to nodes.",
+        kubeconfig: Layout.schedulerKubeconfig,
+        leaf: .scheduler(host: context.host.name),
+        port: "10259",
+        serving: .ifKnown,
+        own: files.isEmpty ? [] : [.set("config", Layout.schedulerConfig)],
+        reads: files
+      ).resources(context)
+  }
+
+  private static func configuration(_ context: HostContext) -> [Resource] {
+    let patch = UserSettings(context).patch(for: .scheduler)
+    guard !patch.entries.isEmpty else { return [] }
+    // With a file, it ignores the flags for these fields.
+    let own: JSONValue = [
+      "apiVersion": .string(Catalog.standard.fact(.schedulerConfigAPIVersion, at: context.minor)),
+      "kind": "KubeSchedulerConfiguration",
+      "clientConnection": ["kubeconfig": .string(Layout.schedulerKubeconfig)],
+      "enableProfiling": false,
+    ]
+    return [
+      .file(
+        File(
+          path: Layout.schedulerConfig,
+          text: own.merging(patch).yaml,
+          mode: 0o600,
+          reason: "The scheduler's settings."
+        )
+      )
+    ]
   }
 }

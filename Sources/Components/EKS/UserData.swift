@@ -65,6 +65,15 @@ package struct UserData: Sendable {
         remedy: "add `published` or `{mirror: URL}` to spec.artifacts.sources"
       )
     }
+    guard cluster.network.httpProxy?.login == nil else {
+      throw Failure(
+        .invalidInput,
+        host: host.name,
+        "user data would hold the password of the proxy",
+        why: "every process on the instance can read its user data",
+        remedy: "remove network.httpProxy.login from the spec, or bring this host up over SSH"
+      )
+    }
     var network = cluster.network
     // With EKS it follows from the control plane.
     network.cni = NetworkSpec().cni

@@ -84,16 +84,25 @@ struct ExplainedHost {
   private func contents(of path: String, _ text: String) -> [String] {
     if let program = Self.programs.first(where: { path.hasSuffix("/\($0).service") }) {
       return Self.arguments(in: text).map { flag, value in
-        let reason = FlagReasons.reason(for: flag, of: program)
-        return "  --\(flag)=\(value)" + Self.inOneLine(reason)
+        "  --\(flag)=\(value)" + Self.inOneLine(reason(for: flag, of: program))
       }
     }
     guard let (kind, _) = Self.configurations.first(where: { path.hasSuffix($0.path) }) else {
       return []
     }
-    return Self.fields(in: text).filter { !$0.name.contains(".") }.map {
-      "  \($0.name)" + Self.inOneLine(FlagReasons.reason(for: $0.name, of: kind))
+    return Self.fields(in: text).filter { $0.levels.count == 1 }.map {
+      "  \($0.name)" + Self.inOneLine(reason(for: $0, of: kind))
     }
+  }
+
+  private func reason(for flag: String, of program: String) -> FlagReason? {
+    UserSettings(context).key(ofFlag: flag, of: program).map(FlagReason.init(setBy:))
+      ?? FlagReasons.reason(for: flag, of: program)
+  }
+
+  private func reason(for field: Field, of kind: ConfigKind) -> FlagReason? {
+    UserSettings(context).key(ofField: field.levels, of: kind).map(FlagReason.init(setBy:))
+      ?? FlagReasons.reason(for: field.name, of: kind)
   }
 
   private static func inOneLine(_ reason: FlagReason?) -> String {
@@ -107,18 +116,19 @@ struct ExplainedHost {
 
   private static let configurations: [(kind: ConfigKind, path: String)] = [
     (.kubelet, Layout.kubeletConfig), (.kubeProxy, Layout.proxyConfig),
+    (.scheduler, Layout.schedulerConfig),
   ]
 
   /// All flags and fields with their values.
   var settings: [(name: String, value: String, reason: FlagReason)] {
     Self.programs.flatMap { program in
       Self.arguments(in: text("/\(program).service") ?? "").compactMap { flag, value in
-        FlagReasons.reason(for: flag, of: program).map { ("\(program) --\(flag)", value, $0) }
+        reason(for: flag, of: program).map { ("\(program) --\(flag)", value, $0) }
       }
     }
       + Self.configurations.flatMap { kind, path in
-        Self.fields(in: text(path) ?? "").filter { !$0.value.isEmpty }.compactMap { name, value in
-          FlagReasons.reason(for: name, of: kind).map { ("\(kind.rawValue) \(name)", value, $0) }
+        Self.fields(in: text(path) ?? "").filter { !$0.value.isEmpty }.compactMap { field in
+          reason(for: field, of: kind).map { ("\(kind.rawValue) \(field.name)", field.value, $0) }
         }
       }
   }
@@ -128,9 +138,10 @@ struct ExplainedHost {
       guard let unit = text("/\(program).service") else { return [] }
       let server = ServerProgram(rawValue: program)
       let record = server.flatMap { Catalog.standard.record(flag: name, of: $0) }
-      if let given = Self.arguments(in: unit).first(where: { $0.flag == name }) {
-        return ["\(program) --\(name)=\(given.value)"]
-          + Explain.lines(FlagReasons.reason(for: name, of: program), record)
+      let given = Self.arguments(in: unit).filter { $0.flag == name }
+      if !given.isEmpty {
+        return given.map { "\(program) --\(name)=\($0.value)" }
+          + Explain.lines(reason(for: name, of: program), record)
       }
       guard let server, let record else { return [] }
       if let field = FlagReasons.fieldOfFlag[server]?[name] {
@@ -153,7 +164,7 @@ struct ExplainedHost {
       else { return [] }
       return ["\(path): \(name)" + (field.value.isEmpty ? "" : ": \(field.value)")]
         + Explain.lines(
-          FlagReasons.reason(for: name, of: kind),
+          reason(for: field, of: kind),
           Catalog.standard.record(field: name, of: kind)
         )
     }
@@ -167,18 +178,27 @@ struct ExplainedHost {
     return nil
   }
 
-  /// Returns the flags of a unit file, which `UnitFile` writes on separate lines.
+  /// Returns the flags of a unit file.
   private static func arguments(in unit: String) -> [(flag: String, value: String)] {
-    unit.split(separator: "\n").compactMap { line in
-      guard line.hasPrefix("  --") else { return nil }
-      let word = line.dropFirst(4).prefix { $0 != " " }
-      let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+    UnitFile.command(in: unit).filter { $0.hasPrefix("--") }.map { word in
+      let parts = word.dropFirst(2).split(
+        separator: "=",
+        maxSplits: 1,
+        omittingEmptySubsequences: false
+      )
       return (String(parts[0]), parts.count > 1 ? String(parts[1]) : "true")
     }
   }
 
+  private struct Field {
+    let levels: [String]
+    let value: String
+
+    var name: String { levels.joined(separator: ".") }
+  }
+
   /// Returns the fields of a document that `JSONValue` wrote, with a dot for each level.
-  private static func fields(in yaml: String) -> [(name: String, value: String)] {
+  private static func fields(in yaml: String) -> [Field] {
     var path: [(indent: Int, key: String)] = []
     return yaml.split(separator: "\n").compactMap { line in
       let indent = line.prefix { $0 == " " }.count
@@ -187,7 +207,7 @@ struct ExplainedHost {
       path.removeAll { $0.indent >= indent }
       path.append((indent, String(rest[..<colon])))
       let value = rest[rest.index(after: colon)...].drop { $0 == " " }
-      return (path.map(\.key).joined(separator: "."), String(value))
+      return Field(levels: path.map(\.key), value: String(value))
     }
   }
 }

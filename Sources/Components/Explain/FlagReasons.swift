@@ -12,6 +12,13 @@ package struct FlagReason: Sendable, Equatable {
   package var specKey: String?
 }
 
+extension FlagReason {
+  /// The reason for what the spec sets in the program's own name.
+  init(setBy key: String) {
+    self.init(why: "The spec sets it.", cis: nil, specKey: key)
+  }
+}
+
 /// The reason for every flag and field that we set, from `reasons.txt`.
 package enum FlagReasons {
   /// Returns the reason for a flag, written without dashes, of `program` (`etcd`,

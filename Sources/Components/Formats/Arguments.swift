@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
+import Spec
 import Values
 
 /// A flag that a component may not have in every version.
@@ -32,20 +33,20 @@ struct Flag: Sendable {
 
 /// The command line of a component: only flags of its version, each with a reason for `explain`.
 struct Arguments: Sendable {
-  /// `--name=value`, in the order given.
+  /// `--name=value`, in the order given, and then those of the spec, which replace ours.
   let words: [String]
 
   /// - Throws: `Failure` (`internalError`) for a required flag that the minor lacks, a flag without a
   ///   reason, or one given twice.
-  init(_ program: ServerProgram, at minor: Minor, _ flags: [Flag]) throws {
-    try self.init(program: program.rawValue, version: minor.description, flags) {
+  init(_ program: ServerProgram, at minor: Minor, _ flags: [Flag], user: FlagValues = [:]) throws {
+    try self.init(program: program.rawValue, version: minor.description, flags, user) {
       Catalog.standard.has(flag: $0, of: program, at: minor)
     }
   }
 
   /// The same for etcd, whose flags depend on its own version.
-  init(etcd version: KubernetesVersion, _ flags: [Flag]) throws {
-    try self.init(program: "etcd", version: version.description, flags) {
+  init(etcd version: KubernetesVersion, _ flags: [Flag], user: FlagValues = [:]) throws {
+    try self.init(program: "etcd", version: version.description, flags, user) {
       Catalog.standard.etcdHas(flag: $0, at: version)
     }
   }
@@ -54,11 +55,12 @@ struct Arguments: Sendable {
     program: String,
     version: String,
     _ flags: [Flag],
+    _ user: FlagValues,
     knows: (String) -> Bool
   ) throws {
     var seen: Set<String> = []
     var words: [String] = []
-    for flag in flags {
+    for flag in flags where user[flag.name] == nil {
       guard seen.insert(flag.name).inserted || flag.isRepeated else {
         throw Failure(.internalError, "--\(flag.name) is given to \(program) twice")
       }
@@ -72,6 +74,9 @@ struct Arguments: Sendable {
         continue
       }
       words.append("--\(flag.name)=\(flag.value)")
+    }
+    for (name, values) in user.sorted(by: { $0.key < $1.key }) {
+      words += values.map { "--\(name)=\($0)" }
     }
     self.words = words
   }

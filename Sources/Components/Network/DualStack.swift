@@ -13,6 +13,10 @@ enum DualStack {
       && !Catalog.standard.has(.dualStackDefault, at: context.minor)
   }
 
+  static func gates(_ context: HostContext) -> [String: Bool] {
+    needsGate(context) ? [gate: true] : [:]
+  }
+
   static func flags(_ context: HostContext) -> [Flag] {
     needsGate(context) ? [.set("feature-gates", "\(gate)=true")] : []
   }

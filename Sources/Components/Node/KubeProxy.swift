@@ -106,6 +106,10 @@ package enum KubeProxy: Component {
     if network.proxyMode == .nftables, !Catalog.standard.has(.nftablesProxy, at: context.minor) {
       members.append(("featureGates", ["NFTablesProxyMode": true]))
     }
-    return .ordered(members + DualStack.fields(context))
+    let whole = JSONValue.ordered(members + DualStack.fields(context))
+      .merging(UserSettings(context).patch(for: .kubeProxy))
+    // One spec is for all hosts, and the kernels of some panic at another size.
+    return Conntrack.isLeftAlone(context)
+      ? whole.merging(["conntrack": ["maxPerCore": 0, "min": 0]]) : whole
   }
 }

@@ -102,7 +102,8 @@ package enum Kubelet: Component {
   }
 
   private static func unit(_ context: HostContext) throws -> UnitFile {
-    let arguments = try Arguments(.kubelet, at: context.minor, try flags(context))
+    let user = UserSettings(context).flags(of: .kubelet)
+    let arguments = try Arguments(.kubelet, at: context.minor, try flags(context), user: user)
     let runtime = KubeletRuntime(context)
     return UnitFile(
       name: "\(name).service",

@@ -17,10 +17,10 @@ enum KubeletConfiguration {
 
   static func document(_ context: HostContext) throws -> JSONValue {
     let node = context.eks == nil ? nil : try context.eksNode()
-    return .ordered(
+    return JSONValue.ordered(
       header(context) + access + certificate(context) + names(context, node)
         + limits(context, node) + kernel(context) + shutdown(context) + newer(context, node)
-    )
+    ).merging(UserSettings(context).patch(for: .kubelet))
   }
 
   /// Returns the domain of services in a configuration that is on a host.
@@ -88,7 +88,7 @@ enum KubeletConfiguration {
     _ context: HostContext,
     _ node: EKSNode?
   ) -> [JSONValue.Entry] {
-    let pods = node?.maxPods ?? maximumPods(context.cluster.network)
+    let pods = node?.maxPods ?? min(110, context.cluster.network.podsPerNode)
     // Pods of AWS's own nodes have no such limit, and no seccomp profile by default.
     let processes: [JSONValue.Entry] = node == nil ? [("podPidsLimit", 4096)] : []
     let others: [JSONValue.Entry] = [
@@ -102,12 +102,6 @@ enum KubeletConfiguration {
       ),
     ]
     return [("maxPods", .integer(pods))] + processes + others
-  }
-
-  /// Returns Kubernetes' default, or the number of pod addresses in the node's subnet: all but the
-  /// first (network), the second (bridge) and the last (broadcast).
-  private static func maximumPods(_ network: NetworkSpec) -> Int {
-    min(110, max(1, (1 << min(8, network.podCIDR.family.width - network.nodePrefix)) - 3))
   }
 
   private static func cgroupDriver(_ context: HostContext) -> String {
@@ -131,7 +125,9 @@ enum KubeletConfiguration {
   /// reload of a switch must not wait.
   private static func shutdown(_ context: HostContext) -> [JSONValue.Entry] {
     guard context.minor >= Catalog.firstWithGracefulShutdown, context.facts.delaysShutdown == true,
-      !context.isEOS
+      !context.isEOS,
+      // The kubelet refuses both ways together.
+      context.host.kubelet.config["shutdownGracePeriodByPodPriority"] == nil
     else { return [] }
     return [("shutdownGracePeriod", "30s"), ("shutdownGracePeriodCriticalPods", "10s")]
   }

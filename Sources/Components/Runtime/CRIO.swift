@@ -22,7 +22,7 @@ package enum CRIO: Component {
     guard context.isWorker, context.host.runtime.engine == .crio else { return [] }
     let repository = try CRIOPackages.repository(context)
     let packages = try CRIOPackages.packages(context)
-    let files = try CRIOFiles.resources(context)
+    let files = try CRIOFiles.resources(context) + HTTPProxy.runtimeFiles(context)
     let registries = CRIORegistries(context)
     let delivered = try PreloadedImages(context, engine: ContainerImage.crio)
     let skopeo = delivered.archives.isEmpty ? [] : CRIOPackages.skopeo(context)

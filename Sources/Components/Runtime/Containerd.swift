@@ -17,11 +17,13 @@ package enum Containerd: Component {
     let configuration = Resource.file(
       File(
         path: Layout.containerdConfig,
-        text: configuration(context),
+        text: try patched(configuration(context), context),
         reason: "Makes containerd agree with the kubelet: cgroup driver, CNI, pause image."
       )
     )
-    let files = [configuration] + place(context) + EKSPodSettings.containerdFiles(context)
+    let files =
+      try [configuration] + place(context) + EKSPodSettings.containerdFiles(context)
+      + HTTPProxy.runtimeFiles(context)
     let delivered = try PreloadedImages(context, engine: name)
     return
       (directories + package + client(context, for: delivered) + delivered.archives)
@@ -125,6 +127,29 @@ package enum Containerd: Component {
       guard let folder = facts.setup?.containerdFolders[key], folder != usual else { return "" }
       return "# Kept from this host's former file.\n\(key) = \(folder.jsonQuoted)\n"
     }.joined()
+  }
+
+  /// Returns the file with the settings of the spec.
+  /// - Throws: `Failure` (`preflight`) if containerd would lose track of running containers.
+  private static func patched(_ text: String, _ context: HostContext) throws -> String {
+    let (wanted, facts) = (context.host.runtime.containerd, context.facts)
+    var file = TOMLPatch(text)
+    for (keys, value) in wanted.settings { file.set(keys, to: value) }
+    guard let root = wanted.root else { return file.text }
+    let current = facts.setup?.containerdFolders["root"] ?? "/var/lib/containerd"
+    let users = facts.paths.filter(["\(Layout.kubelet)/pods", "/var/run/docker.sock"].contains)
+    guard root == current || users.isEmpty else {
+      throw Failure(
+        .preflight,
+        host: context.host.name,
+        "containerd cannot move from \(TerminalText.escape(current)) to \(root) while it has containers",
+        why: "it would lose track of them, and they would keep running",
+        remedy: "take out \(context.host.source(of: ["runtime", "containerd", "root"])), or run "
+          + "`kubewright reset --host \(context.host.name)` first; Docker must be stopped too"
+      )
+    }
+    file.set(["root"], to: .string(root))
+    return file.text
   }
 
   /// Version 2 of the file's format: containerd 1.3 to 1.7 read it, and 2.x migrates it when it

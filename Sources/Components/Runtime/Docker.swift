@@ -17,7 +17,8 @@ package enum Docker: Component {
     guard context.isWorker, context.host.runtime.engine == .docker else { return [] }
     let package = try package(context)
     let settings = settings(context)
-    let configuration = settings.map { [folder, Resource.file($0)] } ?? []
+    let configuration =
+      try (settings.map { [folder, Resource.file($0)] } ?? []) + HTTPProxy.runtimeFiles(context)
     let authorities = context.registryAuthorities(in: Layout.dockerAuthorities)
     let delivered = try PreloadedImages(context, engine: name)
     let driver = try usesShim(context) ? shimFolder : CRIDockerd.resources(context)

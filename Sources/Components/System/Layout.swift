@@ -17,6 +17,7 @@ enum Layout {
   static let balancer = "/etc/kubernetes/haproxy.cfg"
   static let controllerManagerKubeconfig = "/etc/kubernetes/controller-manager.conf"
   static let schedulerKubeconfig = "/etc/kubernetes/scheduler.conf"
+  static let schedulerConfig = "/etc/kubernetes/scheduler-config.yaml"
   static let kubeletKubeconfig = "/etc/kubernetes/kubelet.conf"
   static let proxyKubeconfig = "/etc/kubernetes/proxy.conf"
   static let kubelet = "/var/lib/kubelet"

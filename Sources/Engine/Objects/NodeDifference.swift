@@ -24,11 +24,17 @@ struct NodeDifference: Sendable, Equatable {
     taints: [Taint],
     managed: ManagedNodeLabels
   ) {
-    var labels = wanted["metadata"]?["labels"]?.object ?? [:]
-    let stale = managed.labels.filter { key in
-      labels[key] == nil && (node == nil || node?["metadata"]?["labels"]?[key] != nil)
+    /// Returns the patch for labels or annotations, and the keys that it removes.
+    func part(_ name: String, _ managed: [String]) -> ([String: JSONValue], stale: [String]) {
+      var members = wanted["metadata"]?[name]?.object ?? [:]
+      let stale = managed.filter { key in
+        members[key] == nil && (node == nil || node?["metadata"]?[name]?[key] != nil)
+      }
+      for key in stale { members[key] = .null }
+      return (members, stale)
     }
-    for key in stale { labels[key] = .null }
+    let (labels, stale) = part("labels", managed.labels)
+    var (annotations, staleAnnotations) = part("annotations", managed.annotations ?? [])
 
     let list = TaintList(node?["spec"]?["taints"]?.array ?? [])
     let kept = Set(taints.map(\.identity))
@@ -46,11 +52,13 @@ struct NodeDifference: Sendable, Equatable {
       (isClosed ? ["takes pods again"] : isMarked ? ["forget an interrupted drain"] : [])
       + (node?.satisfies(wanted) == true ? [] : [what]) + added.map { "taint \($0)" }
       + removed.map { "remove taint \($0)" } + stale.map { "remove label \($0)" }
+      + staleAnnotations.map { "remove annotation \($0)" }
     guard !parts.isEmpty else { return nil }
     summary = parts.joined(separator: "; ")
 
     var metadata: [String: JSONValue] = ["labels": .object(labels)]
-    if isMarked { metadata["annotations"] = .object([NodeStatus.drainMark: .null]) }
+    if isMarked { annotations[NodeStatus.drainMark] = .null }
+    if !annotations.isEmpty { metadata["annotations"] = .object(annotations) }
     metadata["resourceVersion"] = node?["metadata"]?["resourceVersion"]
     var spec = wanted["spec"]?.object ?? [:]
     if isClosed { spec["unschedulable"] = .null }

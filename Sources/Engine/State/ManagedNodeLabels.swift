@@ -4,7 +4,7 @@ import Components
 package import Spec
 import Values
 
-/// The labels and taints that Kubewright set on a node.
+/// The labels, taints and annotations that Kubewright set on a node.
 ///
 /// If a later spec lacks one of them, `up` removes it; others stay. The record is in the state folder
 /// and not on the node, because a kubelet may annotate its own node: it could make `up` remove a taint
@@ -14,8 +14,15 @@ package struct ManagedNodeLabels: Sendable, Equatable, Codable {
   package let labels: [String]
   /// The sorted identities: `key:Effect`.
   package let taints: [String]
+  /// The sorted keys; nil if there are none.
+  package let annotations: [String]?
 
-  package init(labels: some Sequence<String> = [], taints: some Sequence<String> = []) {
+  package init(
+    labels: some Sequence<String> = [],
+    taints: some Sequence<String> = [],
+    annotations: [String] = []
+  ) {
+    self.annotations = annotations.isEmpty ? nil : Set(annotations).sorted()
     self.labels = Set(labels).sorted()
     self.taints = Set(taints).sorted()
   }
@@ -25,14 +32,25 @@ package struct ManagedNodeLabels: Sendable, Equatable, Codable {
     Dictionary(
       cluster.hosts(with: .worker).map { host in
         let labels = ClusterObjects.labels(of: host, in: cluster)
-        return (host.name, Self(labels: labels.keys, taints: host.taints.map(\.identity)))
+        return (
+          host.name,
+          Self(
+            labels: labels.keys,
+            taints: host.taints.map(\.identity),
+            annotations: Array(host.annotations.keys)
+          )
+        )
       },
       uniquingKeysWith: { first, _ in first }
     )
   }
 
   package func union(_ other: Self) -> Self {
-    Self(labels: labels + other.labels, taints: taints + other.taints)
+    Self(
+      labels: labels + other.labels,
+      taints: taints + other.taints,
+      annotations: (annotations ?? []) + (other.annotations ?? [])
+    )
   }
 }
 

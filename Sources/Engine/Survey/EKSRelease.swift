@@ -22,7 +22,7 @@ extension ClusterSpec {
     var cluster = self
     if let recorded = try state.eks(), recorded.fits(spec), let chosen = recorded.version {
       cluster.kubernetes.version = chosen
-      return cluster
+      return try cluster.withKnownSettings()
     }
     guard spec.cluster != nil else {
       throw Failure(
@@ -47,6 +47,14 @@ extension ClusterSpec {
       sources: self.artifacts.sources.map(ArtifactSource.init),
       progress: progress
     )
-    return cluster
+    return try cluster.withKnownSettings()
+  }
+
+  private func withKnownSettings() throws -> ClusterSpec {
+    let faults = unknownSettings.map {
+      Failure(.invalidInput, $0, remedy: "correct the setting, or take it out")
+    }
+    guard faults.isEmpty else { throw Failures(faults) }
+    return self
   }
 }

@@ -34,7 +34,7 @@ package enum Probe {
       "/sys/kernel/security/apparmor", "/etc/apparmor.d/usr.sbin.haproxy",
       "/sys/module/nf_conntrack", "/sys/module/overlay",
       "/var/lib/cloud/scripts/per-boot/kubewright", "/var/lib/etcd/member", "/var/lib/etcd/aside",
-      "/etc/etcd/founded",
+      "/etc/etcd/founded", "/var/lib/kubelet/pods",
       "/var/lib/kubewright",
       "/var/run/docker.sock", "/etc/Eos-release", "/etc/arista-release", mountedPrograms,
     ] + kubeadmSettings + InterfaceManager.allCases.map(\.path)

@@ -31,7 +31,8 @@ extension ExistingCluster {
 
   private func flagFaults(_ host: Host) -> [Failure] {
     (Self.programs + (isByHand ? ["kubelet", "kube-proxy"] : [])).compactMap { program in
-      guard let foreign = host.flags(of: program)?.foreign, !foreign.isEmpty else { return nil }
+      let foreign = AdoptedFlags(host.flags(of: program)).refused
+      guard !foreign.isEmpty else { return nil }
       return fault(
         host,
         "its \(program) has flags that no key of the spec sets: \(Self.shown(foreign))",
@@ -92,7 +93,7 @@ extension ExistingCluster {
       fault(
         host,
         "its containerd has settings that would be lost: \(Self.shown(lost))",
-        "the spec has keys for registries and runtimes: take these settings out of "
+        "the spec has keys for them: take these settings out of "
           + "/etc/containerd first, and put them into the spec before you run `kubewright up`"
       )
     ]

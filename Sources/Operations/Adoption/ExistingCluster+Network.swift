@@ -38,6 +38,12 @@ extension ExistingCluster {
       configMap("kube-proxy", "config.conf")?["mode"]?.string
       ?? hosts.lazy.compactMap { $0.proxy("proxy-mode", or: "mode") }.first
     if let mode = mode.flatMap(ProxyMode.init) { network.proxyMode = mode }
+    // The hosts count too: the API may have failed to answer.
+    let hasProxy = hosts.contains { host in
+      host.flags(of: "kube-proxy") != nil
+        || host.facts.listening.contains { $0.program == "kube-proxy" }
+    }
+    if answer("kube-proxy")?["data"] == nil, !hasProxy { network.proxyMode = .none }
     return network
   }
 
@@ -108,13 +114,13 @@ extension ExistingCluster {
       ]
     }
     var faults: [Failure] = []
-    if configMap("kube-proxy", "config.conf") == nil,
+    if spec.network.proxyMode != .none, configMap("kube-proxy", "config.conf") == nil,
       zip(hosts, spec.hosts).contains(where: { host, node in
         node.roles.contains(.worker) && host.flags(of: "kube-proxy") == nil
       })
     {
       faults.append(
-        fault(nil, "the cluster runs without kube-proxy", "Kubewright runs one on every node")
+        fault(nil, "some nodes run without kube-proxy", "run it on all nodes first, or on none")
       )
     }
     for (key, text) in [("service", serviceNetworks), ("pod", podNetworks)]

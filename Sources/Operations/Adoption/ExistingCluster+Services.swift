@@ -48,7 +48,8 @@ extension ExistingCluster {
 
   /// What the cluster and its clients have now, and will not have any more; and what stays unsafe.
   package func losses(_ spec: ClusterSpec) -> [String] {
-    var losses = replacedSettings(spec) + expiringPods
+    var losses =
+      replacedSettings(spec) + AdoptedSettings(of: self, for: spec).changes + expiringPods
     if Catalog.standard.has(.boundTokens, at: spec.kubernetes.version.minor),
       apiServer["service-account-extend-token-expiration"] != "false"
     {
@@ -64,7 +65,8 @@ extension ExistingCluster {
       )
     }
     guard isByHand else { return losses }
-    if apiServer["runtime-config"] != nil {
+    if apiServer["runtime-config"] != nil, spec.controlPlane.apiServerFlags["runtime-config"] == nil
+    {
       losses.append("the API serves only versions that are on by default, no alpha versions")
     }
     if apiServer["insecure-port"] != "0", controllers["master"]?.hasPrefix("http:") == true {

@@ -39,9 +39,9 @@ extension ExistingCluster {
   func settingFaults(_ spec: ClusterSpec) -> [Failure] {
     let proxies = configMap("kube-proxy", "config.conf").map { [(nil as Host?, $0)] } ?? []
     return hosts.flatMap { host in
-      let flags = ProgramFlags(
-        kubeletEnvironment: host.files["kubelet-flags"]?.revealText() ?? ""
-      ).foreign
+      let flags = AdoptedFlags(
+        ProgramFlags(kubeletEnvironment: host.files["kubelet-flags"]?.revealText() ?? "")
+      ).refused
       return ["kubelet", "kube-proxy", "kube-scheduler"].compactMap { unreadableFault(host, $0) }
         + settingFault(host, "kubelet", host.configuration(of: "kubelet"), spec, flags)
         + settingFault(host, "kube-scheduler", host.configuration(of: "kube-scheduler"), spec)
@@ -56,7 +56,7 @@ extension ExistingCluster {
     _ spec: ClusterSpec,
     _ flags: [String] = []
   ) -> [Failure] {
-    let lost = flags + ForeignSettings(program, settings, spec.network).needed
+    let lost = flags + ForeignSettings(program, settings, spec).needed
     guard !lost.isEmpty else { return [] }
     let file = host?.flags(of: program)?["config"]
     return [
@@ -91,7 +91,7 @@ extension ExistingCluster {
         let settings =
           host.configuration(of: program)
           ?? (program == "kube-proxy" ? configMap(program, "config.conf") : nil)
-        let found = ForeignSettings(program, settings, spec.network).others
+        let found = ForeignSettings(program, settings, spec).others
           .map { TerminalText.escape($0) }.joined(separator: ", ")
         if !found.isEmpty { names[found, default: []].append(host.facts.hostname) }
       }

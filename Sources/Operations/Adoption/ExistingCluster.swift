@@ -131,7 +131,9 @@ package struct ExistingCluster: Sendable {
     if let issuer = apiServer["service-account-issuer"], issuer != spec.tokenIssuer {
       spec.controlPlane.tokenIssuer = issuer
     }
-    let faults = faults(spec)
+    let settings = AdoptedSettings(of: self, for: spec)
+    spec = settings.spec
+    let faults = faults(spec) + settings.faults
     guard faults.isEmpty else { throw Failures(faults) }
 
     spec.controlPlane.extraSANs =

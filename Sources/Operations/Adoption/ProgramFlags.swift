@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Manifests
+import Spec
 import Values
 
 /// The flags of a program in a cluster of kubeadm, or in one made by hand.
 struct ProgramFlags: Sendable {
   let program: String
-  /// The values by name; a flag without a value has an empty one.
+  /// The values by name; a flag without a value is `true`.
   private let values: [String: [String]]
   private let isByHand: Bool
 
@@ -27,46 +28,43 @@ struct ProgramFlags: Sendable {
 
   /// Reads the command line of a service, whose words end with a zero byte.
   init(program: String, command: Sensitive) {
-    var words: [String] = []
-    for word in command.revealText().split(separator: "\0").map(String.init) {
-      // `--name value` is the same as `--name=value`.
-      if !word.hasPrefix("-"), let last = words.last, last.hasPrefix("--"), !last.contains("=") {
-        words[words.count - 1] = "\(last)=\(word)"
-      } else {
-        words.append(word)
-      }
-    }
+    let words = command.revealText().split(separator: "\0").map(String.init)
     self.init(program: program, words: words, isByHand: true)
   }
 
   private init(program: String, words: [String], isByHand: Bool = false) {
     self.program = program
     self.isByHand = isByHand
-    values = Dictionary(
-      words.filter { $0.hasPrefix("--") }.map { word in
-        let parts = word.dropFirst(2).split(separator: "=", maxSplits: 1)
-        return (String(parts.first ?? ""), [parts.count > 1 ? String(parts[1]) : ""])
-      },
-      uniquingKeysWith: +
-    )
+    var values: FlagValues = [:]
+    for (word, next) in zip(words, words.dropFirst() + ["-"]) where word.hasPrefix("--") {
+      let parts = word.dropFirst(2).split(
+        separator: "=",
+        maxSplits: 1,
+        omittingEmptySubsequences: false
+      )
+      // `--name value` is the same as `--name=value`.
+      let value = parts.count > 1 ? String(parts[1]) : next.hasPrefix("-") ? "true" : next
+      values[String(parts[0]), default: []].append(value)
+    }
+    self.values = values
   }
 
   subscript(name: String) -> String? { values[name]?.last }
 
-  /// The flags that no key of the spec sets, as `--name=value`: those that neither kubeadm nor
-  /// guides set, those with several values, and those whose value matters.
-  var foreign: [String] {
+  /// The flags that somebody added: those that neither kubeadm nor guides set, those with several
+  /// values, and those whose value matters.
+  var foreign: FlagValues {
     // It then ignores the others.
-    if program == "kube-proxy", self["config"] != nil { return [] }
+    if program == "kube-proxy", self["config"] != nil { return [:] }
     let usual = (Self.usual[program] ?? []).union(isByHand ? Self.byHand[program] ?? [] : [])
-    return values.flatMap { name, found -> [String] in
+    return values.filter { name, found in
       let isUsual =
         usual.contains(name) && found.count == 1
         && (isByHand
           ? Self.harmless[name].map { $0.contains(found[0]) } ?? true
           : Self.files[name].map { found == [$0] } ?? true)
-      return isUsual ? [] : found.map { $0.isEmpty ? "--\(name)" : "--\(name)=\($0)" }
-    }.filter { $0 != Self.dualStack }.sorted()
+      return !isUsual && found != [Self.dualStack]
+    }
   }
 
   /// The flags for pod networks whose values `up` would replace by others.
@@ -83,7 +81,7 @@ struct ProgramFlags: Sendable {
   }
 
   /// Kubewright sets it too, if a cluster with IPv4 and IPv6 needs it.
-  private static let dualStack = "--feature-gates=IPv6DualStack=true"
+  private static let dualStack = "IPv6DualStack=true"
 
   private static let files = [
     "client-ca-file": "/etc/kubernetes/pki/ca.crt", "data-dir": "/var/lib/etcd",
@@ -94,7 +92,7 @@ struct ProgramFlags: Sendable {
   /// What Kubewright's own programs do, or what makes no difference to a cluster.
   private static let harmless: [String: Set<String>] = [
     "anonymous-auth": ["false"], "cloud-provider": [""], "event-ttl": ["1h", "1h0m0s"],
-    "kubelet-https": ["", "true"], "register-node": ["", "true"],
+    "kubelet-https": ["true"], "register-node": ["true"],
     "runtime-config": ["api/all", "api/all=true"],
   ]
 

@@ -98,7 +98,7 @@ struct DiscardedSettings {
     guard !keys.isEmpty else { return nil }
     return "`up` drops these settings of \(Self.containerdFile.name): "
       + keys.joined(separator: ", ")
-      + "; the spec has `registries` and `runtime.handlers` for mirrors, logins and runtimes"
+      + "; the spec has `registries`, `runtime.handlers` and `runtime.containerd.config` for them"
   }
 
   private var swap: String? {

@@ -83,6 +83,9 @@ package struct PackageUpgrade: Sendable, Equatable {
 extension Package: HostResource {
   package static let kind = "package"
 
+  /// The file with the variables of a proxy for the package manager; packages.sh reads it.
+  package static let proxySettings = "/etc/kubewright-proxy.env"
+
   package var id: ResourceID { ResourceID(kind: Self.kind, name: name) }
   package var manifestFields: [String] {
     ["manager=\(manager)"] + (idle.map { ["idle=\($0)"] } ?? [])

@@ -2,6 +2,14 @@
 # SPDX-License-Identifier: Apache-2.0
 # Installs and removes packages with apt, dnf, yum and zypper.
 
+# online COMMAND...: runs a command that downloads, with the proxy of the spec if it has one.
+online() (
+  set -a
+  # shellcheck disable=SC1091 # a file on the host
+  [ ! -f /etc/kubewright-proxy.env ] || . /etc/kubewright-proxy.env
+  exec env "$@"
+)
+
 # install_deb MANAGER NAME...: installs missing packages.
 install_deb() {
   shift
@@ -27,7 +35,7 @@ deb_names() {
 run_apt() {
   tries=60 updated=''
   while :; do
-    DEBIAN_FRONTEND=noninteractive apt-get -q -y --no-install-recommends \
+    online DEBIAN_FRONTEND=noninteractive apt-get -q -y --no-install-recommends \
       -o DPkg::Lock::Timeout=120 -o Dpkg::Options::=--force-confdef \
       -o Dpkg::Options::=--force-confold install "$@" >"$state/tmp/packages" 2>&1 && return
     apt_waited && continue
@@ -38,7 +46,7 @@ run_apt() {
     updated=1
     finish_dpkg
     # One dead source fails the update, but apt still gets the lists of the others.
-    until apt-get -q update >"$state/tmp/packages" 2>&1; do
+    until online apt-get -q update >"$state/tmp/packages" 2>&1; do
       apt_waited || break
     done
     # Its errors and warnings tell why a package may still be missing.
@@ -81,14 +89,14 @@ run_rpm() {
   shift
   case $manager in
     # 106: it has skipped a repository, such as one with a key that nobody has accepted.
-    zypper) ZYPP_LOCK_TIMEOUT=600 zypper -n install "$@" || [ $? -eq 106 ] ;;
-    *) "$manager" -y install "$@" ;;
+    zypper) online ZYPP_LOCK_TIMEOUT=600 zypper -n install "$@" || [ $? -eq 106 ] ;;
+    *) online "$manager" -y install "$@" ;;
   esac
 }
 
 # import_key FILE: trusts the key that the file of a repository names, and no other.
 import_key() {
-  rpm --import "$(sed -n -e "s/\$basearch/$(uname -m)/g" -e 's/^gpgkey=//p' "$1")"
+  online rpm --import "$(sed -n -e "s/\$basearch/$(uname -m)/g" -e 's/^gpgkey=//p' "$1")"
 }
 
 # upgrade_deb MANAGER NAME MINOR PROGRAM PROGRAM-MINOR: installs the newest release of the minor,
@@ -101,7 +109,7 @@ upgrade_rpm() {
   ! has_minor "$4" "$5" || return 0
   # It has the lists of the former minor's repository, which has the same name.
   case $1 in
-    zypper) zypper -n refresh; run_rpm zypper "$2>=$3" ;;
+    zypper) online zypper -n refresh; run_rpm zypper "$2>=$3" ;;
     *) "$1" -q clean expire-cache && run_rpm "$1" "$2-$3.*" ;;
   esac
 }

@@ -46,6 +46,7 @@ enum Choices {
 
   static let podSecurity = Form.choice(of: "a level") { (level: PodSecurity) in
     switch level {
+    case .restricted: "Like `baseline`, and containers run without root and drop all capabilities."
     case .baseline: "Ordinary containers, without privileges and without access to the node."
     case .privileged: "No restrictions: anyone who can create pods can become root on a node."
     }

@@ -68,7 +68,9 @@ enum ClusterModel {
       version,
       none: .unspecified,
       absent: "required; with EKS, the newest patch of the cluster's minor"
-    ) { "The release to install, or to upgrade to." }
+    ) { "The release to install, or to upgrade to." },
+    SettingsModel.featureGates,
+    SettingsModel.cloudProvider
   )
 
   private static let controlPlane: Field<ClusterSpec> = .group(
@@ -131,7 +133,10 @@ enum ClusterModel {
     ) {
       "The issuer in the tokens of service accounts. If it changes, pods lose access to the API "
         + "until they get new tokens, within an hour."
-    }
+    },
+    SettingsModel.apiServer,
+    SettingsModel.controllerManager,
+    SettingsModel.scheduler
   )
 
   private static let pki: Field<ClusterSpec> = .group(
@@ -174,7 +179,8 @@ enum ClusterModel {
     .defaulted("maxBackup", \.audit.maxBackup, .integer(0...1000)) {
       "Number of old files; 0 keeps all."
     },
-    .defaulted("maxSize", \.audit.maxSize, .integer(1...10240)) { "Size of a file in MiB." }
+    .defaulted("maxSize", \.audit.maxSize, .integer(1...10240)) { "Size of a file in MiB." },
+    SettingsModel.auditPolicy
   )
 
   private static let artifacts: Field<ClusterSpec> = .group(

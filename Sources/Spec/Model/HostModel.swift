@@ -76,7 +76,9 @@ enum HostModel {
       "Where files are on the host."
     },
     RuntimeModel.runtime,
+    SettingsModel.kubelet,
     .defaulted("labels", \.labels, .labels) { "Labels of the node." },
+    SettingsModel.annotations,
     .defaulted(
       "taints",
       \.taints,

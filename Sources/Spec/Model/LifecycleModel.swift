@@ -35,6 +35,7 @@ enum LifecycleModel {
       ),
       absent: "the release that fits the Kubernetes release"
     ) { "The release of etcd." },
+    SettingsModel.etcdFlags,
     .group(
       "snapshots",
       "Copies of the database that each member keeps in `/var/lib/etcd-snapshots`.",

@@ -51,7 +51,9 @@ enum NetworkModel {
         \.network.conntrackBuckets,
         .integer(1024...4_194_304, example: 32768),
         absent: "the kernel's default"
-      ) { "Buckets of the connection table, set when its kernel module loads." }
-    )
+      ) { "Buckets of the connection table, set when its kernel module loads." },
+      SettingsModel.proxyConfig
+    ),
+    SettingsModel.httpProxy
   )
 }

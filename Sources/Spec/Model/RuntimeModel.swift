@@ -17,6 +17,7 @@ enum RuntimeModel {
       .record(start: CRIOSpec(), crio),
       absent: "the defaults of its keys"
     ) { "How CRI-O is installed and configured." },
+    SettingsModel.containerd,
     handlers
   )
 

@@ -18,6 +18,8 @@ indirect enum Shape: Sendable {
   case record([FieldShape])
   /// The keys that hosts inherit.
   case hostKeys([FieldShape])
+  /// Settings of another program, in its own names; `values` is the JSON Schema of each.
+  case settings(_ noun: String, values: JSONValue, example: JSONValue)
   /// One of some words, or a mapping with one of some keys.
   case wordOrPair([Choice], [FieldShape])
 }
@@ -84,6 +86,7 @@ extension Shape {
         fields.filter(\.isRequired).map { (key: $0.key, value: $0.shape.example) }
       )
     case .hostKeys: ["labels": ["tier": "storage"]]
+    case .settings(_, _, let example): example
     case .wordOrPair(let choices, _): .string(choices.first?.word ?? "")
     }
   }

@@ -18,8 +18,8 @@ package enum SpecReference {
       reports all errors at once, and `kubewright schema` prints the JSON Schema for editors. Unknown \
       keys are errors. Anchors, aliases and merge keys (`<<: *name`) work, within [the limits](limits.md).
 
-      No key passes flags or feature gates to the programs of Kubernetes: Kubewright derives them \
-      from the keys below and the release. `kubewright explain HOST FLAG` names the key that sets a flag.
+      The keys `flags`, `config` and `featureGates` take the programs' own names: see \
+      [settings](settings.md). `kubewright explain HOST FLAG` names the key that sets a flag.
       """
     )
     page.section("The file", path: "", ClusterModel.shapes)
@@ -114,6 +114,7 @@ private struct Page {
     case .hostKeys: return "the keys of [a host](#spechosts), without its name and addresses"
     case .map(.text(let keys), .hostKeys(let fields)):
       return "a mapping of \(keys.noun) to \(value(of: .hostKeys(fields), at: path))"
+    case .settings(let noun, _, let example): return "\(noun), such as `\(example.flow)`"
     case .record, .map: return "[a mapping](#\(anchor(path)))"
     case .wordOrPair(let words, let pairs):
       return (words.map { "`\($0.word)`" } + pairs.map { "`{\($0.key): …}`" })

@@ -86,6 +86,8 @@ package enum SpecSchema {
         ("type", .string("object")), ("propertyNames", .ordered(members(of: keys))),
         ("additionalProperties", .ordered(members(of: values))),
       ]
+    case .settings(_, let values, _):
+      return [("type", .string("object")), ("additionalProperties", values)]
     case .map(let keys, let values):
       return [
         ("type", "object"), ("propertyNames", .ordered(members(of: keys))),

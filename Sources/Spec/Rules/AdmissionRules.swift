@@ -11,9 +11,11 @@ enum AdmissionRules {
   /// Source: plugin/pkg/admission/eventratelimit and imagepolicy of kubernetes.
   private static let configured: Set = ["EventRateLimit", "ImagePolicyWebhook"]
 
+  static let fileFlag = "admission-control-config-file"
+
   private static let plugins = Rule(
-    "The API server of that minor supports each admission plugin without a "
-      + "configuration file."
+    "The API server of that minor has each admission plugin, and a configuration file if one needs "
+      + "it."
   ) { spec, reading in
     let path = SpecPath("spec", "controlPlane", "admissionPlugins")
     guard reading.isSound(SpecPath("spec", "kubernetes", "version")), reading.isSound(path) else {
@@ -29,10 +31,10 @@ enum AdmissionRules {
           absence(of: plugin, at: minor),
           suggestion: NearestSpelling.of(plugin, among: known.sorted())
         )
-      } else if configured.contains(plugin) {
+      } else if configured.contains(plugin), spec.controlPlane.apiServerFlags[fileFlag] == nil {
         reading.error(
           path[index],
-          "\(plugin) needs a configuration file, which Kubewright does not support"
+          "\(plugin) needs a configuration file: name it in the API server's flag \(fileFlag)"
         )
       }
     }

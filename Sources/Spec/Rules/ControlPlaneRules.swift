@@ -20,6 +20,7 @@ enum ControlPlaneRules {
     }
     + [
       "extraSANs", "admissionPlugins", "disabledAdmissionPlugins", "podSecurity", "staticPodPath",
+      "apiServer", "controllerManager", "scheduler",
       "virtualIP", "oidc",
     ].map { SpecPath("spec", "controlPlane", $0) }
     + ["podCIDR", "serviceCIDR", "nodePrefix", "nodePorts", "proxy"].map {

@@ -61,14 +61,14 @@ enum HostRules {
 
   private static let labels = Rule(
     "Labels do not use names that Kubernetes reserves (`kubernetes.io`, `k8s.io`), except "
-      + "those that a node may set itself."
+      + "roles (`node-role.`), `node-restriction.` and those that a node may set itself."
   ) { spec, reading in
     for (path, host) in reading.hosts(of: spec, with: "labels") {
-      for key in host.labels.keys.sorted() where !Catalog.standard.kubeletMaySet(label: key) {
+      for key in host.labels.keys.sorted() where !Catalog.standard.usersMaySet(label: key) {
         reading.error(
           path[key],
-          "a node may not set this label on itself: Kubernetes reserves names in kubernetes.io and "
-            + "k8s.io, except in node.kubernetes.io and kubelet.kubernetes.io"
+          "Kubernetes reserves names in kubernetes.io and k8s.io, except in node-role.kubernetes.io, "
+            + "node-restriction.kubernetes.io, node.kubernetes.io and kubelet.kubernetes.io"
         )
       }
     }
@@ -80,7 +80,7 @@ enum HostRules {
     for (path, host) in reading.hosts(of: spec, with: "roles")
     where !host.roles.contains(.worker) {
       guard let host = path.parent else { continue }
-      for key in ["labels", "taints"] where reading.isOwn(host[key]) {
+      for key in ["labels", "annotations", "taints", "kubelet"] where reading.isOwn(host[key]) {
         reading.warning(host[key], "has no effect: without the role worker, the host is not a node")
       }
     }

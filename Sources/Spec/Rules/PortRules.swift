@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Values
 
 enum PortRules {
@@ -25,22 +26,24 @@ enum PortRules {
   }
 
   private static let nodePorts = Rule(
-    "The node ports contain neither the endpoint's port nor one of those."
+    "Before Kubernetes 1.14, the node ports contain neither the endpoint's port nor one of those. "
+      + "Later, Kubewright keeps services from getting them."
   ) { spec, reading in
     guard reading.isSound(nodePortsPath) else { return }
     let range = spec.network.nodePorts
-    var ports = used
-    if reading.isSound(NetworkRules.endpoint) {
-      ports.insert((spec.controlPlane.port, "the API server"), at: 0)
+    let text = "\(range.lowerBound)-\(range.upperBound)"
+    if let minor = reading.minor(of: spec), !Catalog.standard.has(.serviceProxyName, at: minor) {
+      let api = (port: spec.controlPlane.port, program: "the API server")
+      let taken = ((reading.isSound(NetworkRules.endpoint) ? [api] : []) + used)
+        .filter { range.contains($0.port) }.map { "\($0.port) (\($0.program))" }
+      guard !taken.isEmpty else { return }
+      reading.error(
+        nodePortsPath,
+        "\(text) contains ports in use: \(taken.joined(separator: ", "))"
+      )
+    } else if spec.freeNodePorts.isEmpty {
+      reading.error(nodePortsPath, "\(text) contains only ports that the hosts use themselves")
     }
-    let taken = ports.filter { range.contains($0.port) }
-      .map { "\($0.port) (\($0.program))" }
-    guard !taken.isEmpty else { return }
-    reading.error(
-      nodePortsPath,
-      "\(range.lowerBound)-\(range.upperBound) contains ports in use: "
-        + taken.joined(separator: ", ")
-    )
   }
 
   private static let ephemeral = Rule(

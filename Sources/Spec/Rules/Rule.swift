@@ -17,7 +17,7 @@ struct Rule: Sendable {
   static let all: [Self] =
     ControlPlaneRules.all + VersionRules.all + NetworkRules.all + PortRules.all + EndpointRules.all
     + HostRules.all + SystemRules.all + RoleRules.all + CRIORules.all + HandlerRules.all
-    + AdmissionRules.all
+    + AdmissionRules.all + SettingNameRules.all + SettingValueRules.all
     + SuppliedBinaryRules.all + RegistryRules.all + AddonRules.all + ChartRules.all
     + AccessRules.all
 }
@@ -28,12 +28,17 @@ extension ClusterSpec {
     var other = self
     other.kubernetes.version = release
     // Without a file, all keys count as missing, whatever the release is.
-    return other.brokenRules.filter { !brokenRules.contains($0) }
+    return other.broken(Rule.all).filter { !broken(Rule.all).contains($0) }
   }
 
-  private var brokenRules: [String] {
+  /// The flags, fields and gates that the release lacks, one sentence each.
+  ///
+  /// For a release that the file does not name.
+  package var unknownSettings: [String] { broken(SettingNameRules.all) }
+
+  private func broken(_ rules: [Rule]) -> [String] {
     var reading = Reading(start: SourcePosition(file: "", line: 1, column: 1))
-    for rule in Rule.all { rule.check(self, &reading) }
+    for rule in rules { rule.check(self, &reading) }
     return reading.diagnostics.filter { $0.severity == .error }
       .map { "\($0.keyPath): \($0.message)" }
   }

@@ -93,6 +93,9 @@ package struct ClusterSpec: Sendable, Equatable {
 
 package struct KubernetesSpec: Sendable, Equatable {
   package var version: KubernetesVersion
+  package var featureGates: [String: Bool] = [:]
+  package var cloudProvider = CloudProvider.none
+
   package init(version: KubernetesVersion) {
     self.version = version
   }
@@ -116,6 +119,9 @@ package struct ControlPlaneSpec: Sendable, Equatable {
   package var staticPodPath: String?
   /// The issuer of service accounts' tokens; nil: the name of the API's service.
   package var tokenIssuer: String?
+  package var apiServerFlags: FlagValues = [:]
+  package var controllerManagerFlags: FlagValues = [:]
+  package var scheduler = ProgramSettings()
   /// The address that keepalived keeps on a host with a ready API server; nil: none.
   package var virtualIP: IPAddress?
   /// The provider with which people log in; nil: none.
@@ -147,6 +153,7 @@ package struct ControlPlaneSpec: Sendable, Equatable {
 
 /// A level of Kubernetes' Pod Security Standards.
 package enum PodSecurity: String, Sendable, CaseIterable {
+  case restricted
   case baseline
   case privileged
 }
@@ -220,6 +227,9 @@ package struct AuditSpec: Sendable, Equatable {
   package var maxBackup: Int
   /// MiB a file.
   package var maxSize: Int
+  /// The user's policy, absolute or relative to the spec; nil: Kubewright's.
+  package var policyFile: String?
+
   package init(maxAge: Int = 30, maxBackup: Int = 10, maxSize: Int = 100) {
     self.maxAge = maxAge
     self.maxBackup = maxBackup
@@ -231,6 +241,7 @@ package struct EtcdSpec: Sendable, Equatable {
   /// nil: the default of the Kubernetes minor.
   package var version: KubernetesVersion?
   package var snapshots: SnapshotSpec
+  package var flags: FlagValues = [:]
 
   package init(version: KubernetesVersion? = nil, snapshots: SnapshotSpec = SnapshotSpec()) {
     self.version = version
@@ -294,6 +305,10 @@ extension ClusterSpec {
     func resolved(_ path: String) -> String { Self.resolved(path, besideSpec: file, home: home) }
     var spec = self
     spec.pki.userAuthorities = pki.userAuthorities.map(resolved)
+    spec.audit.policyFile = audit.policyFile.map(resolved)
+    if let login = network.httpProxy?.login {
+      spec.network.httpProxy?.login?.passwordFile = resolved(login.passwordFile)
+    }
     spec.controlPlane.oidc?.caFile = controlPlane.oidc?.caFile.map(resolved)
     spec.controlPlane.eks?.hybrid?.certificates =
       controlPlane.eks?.hybrid?.certificates.map(resolved)

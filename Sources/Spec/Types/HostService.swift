@@ -127,8 +127,8 @@ extension ClusterSpec {
   /// clusters.
   package func openPorts(of host: HostSpec) -> [OpenPort] {
     let open = services(on: host).flatMap(\.open)
-    let nodePorts = [false, true].map {
-      OpenPort(ports: network.nodePorts, isUDP: $0, use: "services, from their clients")
+    let nodePorts = [false, true].flatMap { isUDP in
+      freeNodePorts.map { OpenPort(ports: $0, isUDP: isUDP, use: "services, from their clients") }
     }
     return open.filter { !$0.isUDP } + (host.roles.contains(.worker) ? nodePorts : [])
       + open.filter(\.isUDP)

@@ -16,6 +16,8 @@ package struct HostSpec: Sendable, Equatable {
   package var taints: [Taint]
   package var system = SystemSpec()
   package var sources = HostSources()
+  package var annotations: [String: String] = [:]
+  package var kubelet = ProgramSettings()
 
   package init(
     name: String,
@@ -95,6 +97,7 @@ package struct RuntimeSpec: Sendable, Equatable {
   package var crio: CRIOSpec?
   /// Additional runtime handlers.
   package var handlers: [HandlerSpec]
+  package var containerd = ContainerdSpec()
 
   package init(
     engine: RuntimeEngine = .containerd,

@@ -19,6 +19,9 @@ package struct NetworkSpec: Sendable, Equatable {
   package var conntrackBuckets: Int?
   /// Networks outside the cluster for which firewalls open the ports of etcd and the kubelet.
   package var trustedSources: [CIDR] = []
+  /// A patch for kube-proxy's configuration.
+  package var proxyConfig: JSONValue = [:]
+  package var httpProxy: HTTPProxySpec?
 
   package init(
     podCIDR: CIDR = CIDR(base: IPAddress(raw: 0x0AF4_0000), prefix: 16),

@@ -47,15 +47,17 @@ package struct NamedFile: Sendable, Hashable {
 extension ClusterSpec {
   /// The files whose contents hosts get, each once.
   package var namedFiles: [NamedFile] {
-    var files = hosts.flatMap { host in
+    let files = hosts.flatMap { host in
       host.system.files.compactMap(\.from).map {
         NamedFile(path: $0, key: host.source(of: ["system", "files"]))
       }
     }
-    if let path = controlPlane.oidc?.caFile {
-      files.append(NamedFile(path: path, key: "spec.controlPlane.oidc.caFile"))
-    }
+    let others = [
+      (controlPlane.oidc?.caFile, "spec.controlPlane.oidc.caFile"),
+      (audit.policyFile, "spec.audit.policyFile"),
+      (network.httpProxy?.login?.passwordFile, "spec.network.httpProxy.login.passwordFile"),
+    ].compactMap { path, key in path.map { NamedFile(path: $0, key: key) } }
     var seen: Set<String> = []
-    return files.filter { seen.insert($0.path).inserted }
+    return (files + others).filter { seen.insert($0.path).inserted }
   }
 }

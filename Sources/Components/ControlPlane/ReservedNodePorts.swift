@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+import Values
+
+/// Keeps services from getting the ports of etcd, the API or the kubelet as node ports.
+///
+/// The API server picks node ports at random, and gives each to one service only. So a service holds
+/// them that kube-proxy ignores.
+enum ReservedNodePorts {
+  static func objects(_ cluster: ClusterSpec) -> [ClusterObject] {
+    let ports = cluster.reservedNodePorts.map { port -> JSONValue in
+      [
+        "name": "port-\(port)", "protocol": "TCP", "port": .integer(port),
+        "nodePort": .integer(port),
+      ]
+    }
+    guard !ports.isEmpty else { return [] }
+    let name = "kubewright-reserved-ports"
+    let collection = "/api/v1/namespaces/kube-system/services"
+    let service: JSONValue = [
+      "apiVersion": "v1", "kind": "Service",
+      "metadata": [
+        "name": .string(name), "namespace": "kube-system",
+        "labels": ["service.kubernetes.io/service-proxy-name": "none"],
+      ],
+      "spec": ["type": "NodePort", "ports": .array(ports)],
+    ]
+    return [
+      ClusterObject(
+        name: "service/\(name)",
+        path: "\(collection)/\(name)",
+        collection: collection,
+        content: service,
+        summary: "new",
+        reason: "Holds the node ports that the hosts use themselves, so that no service gets them."
+      )
+    ]
+  }
+}

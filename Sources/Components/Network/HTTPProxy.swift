@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Facts
+import Resources
+import Spec
+import Values
+
+/// The proxy for packages and images: one file of variables, which sh and systemd both read.
+///
+/// Only the package manager, while Kubewright runs it, and the container runtime get them. The
+/// programs of Kubernetes and the pods do not.
+enum HTTPProxy: Component {
+  static func resources(_ context: HostContext) throws -> [StagedResource] {
+    try variables(context).staged(.prepare)
+  }
+
+  /// Returns the files that make the host's runtime use the proxy; none without one.
+  static func runtimeFiles(_ context: HostContext) throws -> [Resource] {
+    guard context.cluster.network.httpProxy != nil else { return [] }
+    // Every user may read what `Environment` sets. The file goes before this one does.
+    let dropIn = File(
+      path: "\(UnitFile.directory)/\(context.host.runtime.engine.unit).d/82-kubewright-proxy.conf",
+      text: "# Written by kubewright.\n[Service]\nEnvironmentFile=-\(Package.proxySettings)\n",
+      reason: "The runtime pulls images through the proxy."
+    )
+    return try variables(context) + [.file(dropIn)]
+  }
+
+  private static func variables(_ context: HostContext) throws -> [Resource] {
+    guard let proxy = context.cluster.network.httpProxy else { return [] }
+    var url = proxy.url
+    if let login = proxy.login, let start = url.firstRange(of: "://")?.upperBound {
+      var password = UserText.utf8(try context.userFiles.bytes(of: login.passwordFile))
+      while password.last == 0x0A || password.last == 0x0D { password.removeLast() }
+      url.insert(contentsOf: "\(encoded(login.username.utf8)):\(encoded(password))@", at: start)
+    }
+    let direct = exceptions(context) + proxy.noProxy
+    let text = [
+      ("http_proxy", url), ("https_proxy", url), ("no_proxy", direct.joined(separator: ",")),
+    ]
+    .map { "\($0)='\($1)'\n\($0.uppercased())='\($1)'\n" }.joined()
+    return [
+      .file(
+        File(
+          path: Package.proxySettings,
+          content: proxy.login == nil ? .open(Array(text.utf8)) : .secret(Sensitive(text)),
+          mode: 0o600,
+          reason: "The proxy for the package manager and the container runtime."
+        )
+      )
+    ]
+  }
+
+  /// What the runtime and the CNI plugins that it starts reach directly.
+  ///
+  /// It names the host's subnet and not each host, so that a new worker restarts no runtime.
+  private static func exceptions(_ context: HostContext) -> [String] {
+    let (cluster, network) = (context.cluster, context.cluster.network)
+    let subnets = context.host.nodeIPs.all.map { address in
+      context.facts.subnets?.first { $0.contains(address) } ?? CIDR(only: address)
+    }
+    // EKS has its own, and the networks of the spec have no effect.
+    let inside = context.eks == nil ? network.podCIDRs.all + network.serviceCIDRs.all : []
+    let servers = cluster.hosts(with: .controlPlane).map(\.nodeIP)
+      .filter { address in !subnets.contains { $0.contains(address) } }
+    return ["localhost", "127.0.0.1", "::1", "169.254.169.254", ".svc", ".\(network.dnsDomain)"]
+      + (subnets + inside).map(\.description) + servers.map(\.description)
+      + [cluster.controlPlane.endpoint?.host].compactMap(\.self)
+  }
+
+  /// Returns the bytes as a part of a URL (RFC 3986, 2.1), without anything that quotes could end.
+  private static func encoded(_ bytes: some Sequence<UInt8>) -> String {
+    bytes.map { byte in
+      byte.isLetter || byte.isDigit || "-._".utf8.contains(byte)
+        ? String(UnicodeScalar(byte))
+        : (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
+    }.joined()
+  }
+}

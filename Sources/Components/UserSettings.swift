@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+import Spec
+import Values
+
+/// The flags and fields that the spec gives the programs of one host, and the keys that set them.
+///
+/// They win over Kubewright's own. The spec's rules have refused those that must not.
+struct UserSettings {
+  private let context: HostContext
+
+  init(_ context: HostContext) {
+    self.context = context
+  }
+
+  private var cluster: ClusterSpec { context.cluster }
+
+  private static let gatesKey = "spec.kubernetes.featureGates"
+
+  func flags(of program: ServerProgram) -> FlagValues {
+    let gates = DualStack.gates(context).merging(cluster.kubernetes.featureGates) { $1 }
+    var flags = written(for: program.rawValue)?.flags ?? [:]
+    // The others have them in their configuration files.
+    if !cluster.kubernetes.featureGates.isEmpty, ![.kubelet, .proxy].contains(program) {
+      flags["feature-gates"] = [gates.map { "\($0)=\($1)" }.sorted().joined(separator: ",")]
+    }
+    if cluster.kubernetes.cloudProvider == .external,
+      [.kubelet, .controllerManager].contains(program)
+    {
+      flags["cloud-provider"] = ["external"]
+    }
+    return flags
+  }
+
+  /// etcd takes several values as one with commas, and of a repeated flag only the last.
+  var etcdFlags: FlagValues { cluster.etcd.flags.mapValues { [$0.joined(separator: ",")] } }
+
+  /// Returns the merge patch for a configuration file.
+  func patch(for kind: ConfigKind) -> JSONValue {
+    let gates = cluster.kubernetes.featureGates
+    let shared: JSONValue = ["featureGates": .object(gates.mapValues(JSONValue.bool))]
+    let more = gates.isEmpty ? [] : shared.entries
+    return switch kind {
+    case .kubelet: .ordered(context.host.kubelet.config.entries + more)
+    case .kubeProxy: .ordered(cluster.network.proxyConfig.entries + more)
+    case .scheduler: cluster.controlPlane.scheduler.config
+    case .crio: [:]
+    }
+  }
+
+  /// Returns the key of the spec that sets a flag; nil if Kubewright sets it, or nothing does.
+  func key(ofFlag flag: String, of program: String) -> String? {
+    if let written = written(for: program), written.flags[flag] != nil { return written.key(flag) }
+    guard let server = ServerProgram(rawValue: program), flags(of: server)[flag] != nil else {
+      return nil
+    }
+    return flag == "feature-gates" ? Self.gatesKey : "spec.kubernetes.cloudProvider"
+  }
+
+  /// The same for a field, with the names of all its levels.
+  func key(ofField levels: [String], of kind: ConfigKind) -> String? {
+    // A list is one value, with all that is in it.
+    var (value, keys) = (patch(for: kind), [String]())
+    for level in levels {
+      guard case .object = value else { break }
+      guard let inner = value[level] else { return nil }
+      (value, keys) = (inner, keys + [level])
+    }
+    if keys.first == "featureGates" { return Self.gatesKey }
+    return switch kind {
+    case .kubelet: context.host.source(of: ["kubelet", "config"] + keys)
+    case .kubeProxy: (["spec.network.proxy.config"] + keys).joined(separator: ".")
+    case .scheduler: (["spec.controlPlane.scheduler.config"] + keys).joined(separator: ".")
+    case .crio: nil
+    }
+  }
+
+  private func written(for program: String) -> (flags: FlagValues, key: (String) -> String)? {
+    let (plane, host) = (cluster.controlPlane, context.host)
+    return switch ServerProgram(rawValue: program) {
+    case .apiServer: (plane.apiServerFlags, { "spec.controlPlane.apiServer.flags.\($0)" })
+    case .controllerManager:
+      (plane.controllerManagerFlags, { "spec.controlPlane.controllerManager.flags.\($0)" })
+    case .scheduler: (plane.scheduler.flags, { "spec.controlPlane.scheduler.flags.\($0)" })
+    case .kubelet: (host.kubelet.flags, { host.source(of: ["kubelet", "flags", $0]) })
+    case .proxy: nil
+    case nil: (cluster.etcd.flags, { "spec.etcd.flags.\($0)" })
+    }
+  }
+}

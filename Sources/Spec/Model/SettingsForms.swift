@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+import YAML
+
+extension Form where Value == FlagValues {
+  /// Flags by name; a value stays the text that was written, also `0755` and `1.10`.
+  static func flags(example: JSONValue) -> Self {
+    let scalars: [JSONValue] = ["string", "number", "boolean"]
+    let values: JSONValue = [
+      "type": .array(scalars + ["array"]), "items": ["type": .array(scalars)],
+    ]
+    return Self(
+      shape: .settings("flags, each with a value or a list", values: values, example: example),
+      read: { node, path, reading in
+        reading.members(of: node, path) { entry, path, reading in
+          guard !entry.key.hasPrefix("-"), !entry.key.contains("=") else {
+            let name = String(entry.key.drop { $0 == "-" }.prefix { $0 != "=" })
+            reading.reject(path, "write a flag without dashes, as 'name: value'", suggestion: name)
+            return nil
+          }
+          guard case .sequence(let items) = entry.value.content else {
+            return reading.flagValue(entry.value, path).map { [$0] }
+          }
+          if items.isEmpty { reading.reject(path, "is empty: give a value, or remove the key") }
+          return items.compactMap { reading.flagValue($0, path) }
+        }
+        .map { Dictionary($0) { first, _ in first } }
+      },
+      write: { .object($0.mapValues { $0.count == 1 ? .string($0[0]) : .strings($0) }) }
+    )
+  }
+}
+
+extension Form where Value == [String: Bool] {
+  static var featureGates: Self {
+    Self(
+      shape: .settings(
+        "feature gates, each `true` or `false`",
+        values: ["type": "boolean"],
+        example: ["RotateKubeletServerCertificate": true]
+      ),
+      read: { node, path, reading in
+        reading.members(of: node, path) { entry, path, reading in
+          if let scalar = reading.scalar(entry.value, path, expected: "true or false") {
+            if scalar.kind == .bool { return scalar.text.lowercased() == "true" }
+            reading.reject(path, at: entry.value.position, "must be true or false, without quotes")
+          }
+          return nil
+        }
+        .map { Dictionary($0) { first, _ in first } }
+      },
+      write: { .object($0.mapValues(JSONValue.bool)) }
+    )
+  }
+}
+
+extension Form where Value == JSONValue {
+  /// A part of a program's configuration file.
+  static func configuration(_ noun: String, example: JSONValue) -> Self {
+    Self(
+      shape: .settings(noun, values: [:], example: example),
+      read: { node, path, reading in reading.configuration(node, path) },
+      write: { $0 }
+    )
+  }
+}
+
+extension Reading {
+  /// Reads a mapping with keys of the user's own, and leaves out those that `value` rejects.
+  fileprivate mutating func members<Value>(
+    of node: YAMLNode,
+    _ path: SpecPath,
+    value: (YAMLEntry, SpecPath, inout Reading) -> Value?
+  ) -> [(String, Value)]? {
+    entries(of: node, path)?.compactMap { entry in
+      note(path[entry.key], at: entry.keyPosition)
+      return value(entry, path[entry.key], &self).map { (entry.key, $0) }
+    }
+  }
+
+  fileprivate mutating func flagValue(_ node: YAMLNode, _ path: SpecPath) -> String? {
+    guard let text = scalar(node, path, expected: "a value")?.text else { return nil }
+    guard !text.utf8.contains(where: { $0 < 0x20 || $0 == 0x7F }) else {
+      reject(path, at: node.position, "has a line break or another control character")
+      return nil
+    }
+    return text
+  }
+
+  fileprivate mutating func configuration(_ node: YAMLNode, _ path: SpecPath) -> JSONValue? {
+    members(of: node, path) { entry, path, reading -> JSONValue? in
+      if case .mapping = entry.value.content { return reading.configuration(entry.value, path) }
+      return entry.value.value
+    }
+    .map { .ordered($0.map { (key: $0.0, value: $0.1) }) }
+  }
+}

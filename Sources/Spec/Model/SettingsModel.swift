@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// The keys with settings of programs, in the names of those programs.
+enum SettingsModel {
+  static let featureGates: Field<ClusterSpec> = .defaulted(
+    "featureGates",
+    \.kubernetes.featureGates,
+    .featureGates
+  ) { "Feature gates for all programs of Kubernetes; with EKS, for the kubelets." }
+
+  static let cloudProvider: Field<ClusterSpec> = .defaulted(
+    "cloudProvider",
+    \.kubernetes.cloudProvider,
+    .choice(of: "a cloud provider") { (provider: CloudProvider) in
+      switch provider {
+      case .none: "Kubernetes knows no cloud."
+      case .external: "New nodes wait for a cloud controller manager, which you install."
+      }
+    }
+  ) { "What gives nodes the addresses and labels of their cloud." }
+
+  static let apiServer: Field<ClusterSpec> = .group(
+    "apiServer",
+    "Settings of kube-apiserver.",
+    flags(\.controlPlane.apiServerFlags, example: ["event-ttl": "2h"])
+  )
+
+  static let controllerManager: Field<ClusterSpec> = .group(
+    "controllerManager",
+    "Settings of kube-controller-manager.",
+    flags(\.controlPlane.controllerManagerFlags, example: ["node-monitor-grace-period": "60s"])
+  )
+
+  static let scheduler: Field<ClusterSpec> = .group(
+    "scheduler",
+    "Settings of kube-scheduler.",
+    flags(\.controlPlane.scheduler.flags, example: ["v": 2]),
+    .defaulted(
+      "config",
+      \.controlPlane.scheduler.config,
+      .configuration("fields of KubeSchedulerConfiguration", example: ["parallelism": 8])
+    ) { "Its configuration, such as `profiles`, from Kubernetes 1.25 on." }
+  )
+
+  static let etcdFlags = flags(\ClusterSpec.etcd.flags, example: ["snapshot-count": 5000])
+
+  static let auditPolicy: Field<ClusterSpec> = .optional(
+    "policyFile",
+    \.audit.policyFile,
+    .path("a file", example: "audit.yaml"),
+    absent: "who did what, without the contents of secrets"
+  ) { "The audit policy, which selects the requests to log: a file, relative to this file." }
+
+  static let proxyConfig: Field<ClusterSpec> = .defaulted(
+    "config",
+    \.network.proxyConfig,
+    .configuration("fields of KubeProxyConfiguration", example: ["ipvs": ["strictARP": true]])
+  ) { "More of its configuration." }
+
+  static let httpProxy: Field<ClusterSpec> = .optional(
+    "httpProxy",
+    \.network.httpProxy,
+    .record(start: HTTPProxySpec(url: ""), httpProxyFields),
+    absent: "the hosts' own settings"
+  ) { "The proxy through which hosts download packages and images." }
+
+  private static let httpProxyFields: [Field<HTTPProxySpec>] = [
+    .required("url", \.url, .proxyURL) { "The proxy, for HTTP and HTTPS." },
+    .optional("login", \.login, .record(start: RegistryLogin(), proxyLogin), absent: "none") {
+      "How hosts log in to the proxy."
+    },
+    .defaulted("noProxy", \.noProxy, .distinct(.proxyException)) {
+      "What hosts reach directly, in addition to the cluster and their own subnet."
+    },
+  ]
+
+  private static let proxyLogin: [Field<RegistryLogin>] = [
+    .required("username", \.username, .registryUser) { "The user." },
+    .required("passwordFile", \.passwordFile, .path("a file", example: "proxy.password")) {
+      "A file that holds only the password, relative to this file."
+    },
+  ]
+
+  static let kubelet: Field<HostSpec> = .group(
+    "kubelet",
+    "Settings of the kubelet.",
+    .defaulted(
+      "config",
+      \.kubelet.config,
+      .configuration("fields of KubeletConfiguration", example: ["containerLogMaxSize": "50Mi"])
+    ) { "More of its configuration." },
+    flags(\.kubelet.flags, example: ["v": 2])
+  )
+
+  static let annotations: Field<HostSpec> = .defaulted(
+    "annotations",
+    \.annotations,
+    .map(keys: .annotationKey, values: .annotationValue)
+  ) { "Annotations of the node. Annotations that others set are kept." }
+
+  static let containerd: Field<HostSpec> = .group(
+    "containerd",
+    "Settings of containerd.",
+    .optional(
+      "root",
+      \.runtime.containerd.root,
+      .hostPath(example: "/data/containerd"),
+      absent: "the host's, usually `/var/lib/containerd`"
+    ) { "The folder for images and containers. It cannot be changed while the host is a node." },
+    .defaulted(
+      "config",
+      \.runtime.containerd.config,
+      .configuration("tables and keys of config.toml", example: ["debug": ["level": "warn"]])
+    ) { "More of its configuration, in the names of the file's version 2." }
+  )
+
+  private static func flags<Root>(
+    _ target: any WritableKeyPath<Root, FlagValues> & Sendable,
+    example: JSONValue
+  ) -> Field<Root> {
+    .defaulted("flags", target, .flags(example: example)) {
+      "More flags, without their dashes."
+    }
+  }
+}
+
+extension Form where Value == String {
+  private static let proxyPattern =
+    "^https?://([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$"
+
+  fileprivate static var proxyURL: Self {
+    text("a proxy's URL", example: "http://proxy.example.com:3128", pattern: proxyPattern) {
+      (text) throws(Misfit) in
+      guard !text.contains("@") else {
+        throw Misfit("has a user or a password, and the spec is no secret: set httpProxy.login")
+      }
+      return (try? Regex(proxyPattern).wholeMatch(in: text)) == nil ? nil : text
+    }
+  }
+
+  fileprivate static var proxyException: Self {
+    word(
+      "one name, domain, address or network",
+      example: ".example.com",
+      pattern: "^[A-Za-z0-9.*_:/-]+$"
+    )
+  }
+
+  fileprivate static var annotationKey: Self {
+    text(
+      "an annotation's key",
+      example: "example.com/rack",
+      pattern: "^(\(TextFormat.subdomainPattern)/)?\(TextFormat.qualifiedPattern)$",
+      maximumLength: 317
+    ) { (text) throws(Misfit) in
+      guard !text.hasPrefix("kubewright/") else { throw Misfit("is Kubewright's own annotation") }
+      return NameSyntax.isKey(text) ? text : nil
+    }
+  }
+
+  fileprivate static var annotationValue: Self {
+    text("text", example: "north", pattern: "", maximumLength: 65536) { $0 }
+  }
+}

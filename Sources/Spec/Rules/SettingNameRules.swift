@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+import Values
+
+/// Rules for the names of flags, fields and feature gates.
+enum SettingNameRules {
+  static let all = [names, gates]
+
+  private static let names = Rule(
+    "The release has each flag and field, and it is none that has a key of its own or that the "
+      + "cluster depends on: see [settings](settings.md)."
+  ) { spec, reading in
+    let minor = reading.minor(of: spec)
+    func place(_ path: SpecPath, _ program: ServerProgram, _ names: SettingNames) -> Place {
+      Place(path: path, program: program.rawValue, minor: minor, names: names)
+    }
+    let plane = SpecPath("spec", "controlPlane")
+    let scheduler = spec.controlPlane.scheduler
+    for (key, program, flags) in [
+      ("apiServer", ServerProgram.apiServer, spec.controlPlane.apiServerFlags),
+      ("controllerManager", .controllerManager, spec.controlPlane.controllerManagerFlags),
+      ("scheduler", .scheduler, scheduler.flags),
+    ] {
+      place(plane[key]["flags"], program, .flags(program)).check(flags, &reading)
+    }
+    place(plane["scheduler"]["config"], .scheduler, .fields(.scheduler))
+      .check(scheduler.config, &reading)
+    place(SpecPath("spec", "network", "proxy", "config"), .proxy, .fields(.kubeProxy))
+      .check(spec.network.proxyConfig, &reading)
+    let etcd = spec.etcd.version ?? minor.map { Catalog.standard.release(.etcdVersion, at: $0) }
+    Place(
+      path: SpecPath("spec", "etcd", "flags"),
+      program: "etcd",
+      minor: etcd?.minor,
+      names: .etcdFlags
+    ).check(spec.etcd.flags, &reading)
+    for (path, host) in reading.hosts(of: spec, with: "kubelet") {
+      place(path["flags"], .kubelet, .flags(.kubelet)).check(host.kubelet.flags, &reading)
+      place(path["config"], .kubelet, .fields(.kubelet)).check(host.kubelet.config, &reading)
+    }
+  }
+
+  /// API servers refuse the authentication file without them.
+  private static let neededGates = [
+    "AnonymousAuthConfigurableEndpoints", "StructuredAuthenticationConfiguration", "AllBeta",
+  ]
+
+  private static let gates = Rule(
+    "The release has each feature gate, and has not locked it to the other value."
+  ) { spec, reading in
+    let minor = reading.minor(of: spec)
+    let place = Place(
+      path: SpecPath("spec", "kubernetes", "featureGates"),
+      program: "Kubernetes",
+      minor: minor,
+      names: .featureGates
+    )
+    for (gate, value) in spec.kubernetes.featureGates.sorted(by: { $0.key < $1.key }) {
+      let path = place.path[gate]
+      guard place.accepts(gate, at: path, &reading), let minor else { continue }
+      if Catalog.standard.lockedValue(ofGate: gate, at: minor) == !value {
+        reading.error(path, "Kubernetes \(minor) has locked this gate to \(!value)")
+      } else if !value, neededGates.contains(gate), Catalog.standard.has(.anonymousPaths, at: minor)
+      {
+        reading.error(path, "cannot be false: the API server's authentication depends on it")
+      }
+    }
+  }
+
+  /// A key of the spec that holds settings of one program.
+  private struct Place {
+    let path: SpecPath
+    let program: String
+    /// The program's minor; nil if it is not known yet.
+    let minor: Minor?
+    let names: SettingNames
+
+    func check(_ flags: FlagValues, _ reading: inout Reading) {
+      for flag in flags.keys.sorted() { _ = accepts(flag, at: path[flag], &reading) }
+    }
+
+    func check(_ fields: JSONValue, within keys: [String] = [], _ reading: inout Reading) {
+      for (key, value) in fields.entries {
+        let name = (keys + [key]).joined(separator: ".")
+        let path = (keys + [key]).reduce(path) { $0[$1] }
+        guard !key.contains(".") else {
+          reading.error(path, "write each level as a mapping of its own, without dots")
+          continue
+        }
+        guard accepts(name, at: path, &reading), names.isStructure(name) else { continue }
+        if case .object = value {
+          check(value, within: keys + [key], &reading)
+        } else {
+          reading.error(path, "must be a mapping of its fields")
+        }
+      }
+    }
+
+    /// Returns whether the program has the setting and the spec may set it, and reports it if not.
+    func accepts(_ name: String, at path: SpecPath, _ reading: inout Reading) -> Bool {
+      if let advice = OwnedSettings.advice(for: name, among: names) {
+        reading.error(path, "cannot be set here: \(advice)")
+        return false
+      }
+      guard let absence = names.absence(of: name, at: minor) else { return true }
+      let release = program + (minor.map { " \($0)" } ?? "")
+      let lacks = "\(release) has no \(noun) \(Excerpt.quoted(name))"
+      switch absence {
+      case .removed(let minor): reading.error(path, "\(lacks): it was removed in \(minor)")
+      case .added(let minor): reading.error(path, "\(lacks): it was added in \(minor)")
+      case .unknown(let nearest):
+        let isCertain = minor.map(names.areComplete(at:)) ?? (names != .featureGates)
+        reading.error(
+          path,
+          isCertain ? lacks : "Kubewright does not know whether \(release) has this \(noun)",
+          suggestion: nearest?.split(separator: ".").last.map(String.init),
+          severity: isCertain ? .error : .warning
+        )
+      }
+      return false
+    }
+
+    private var noun: String {
+      switch names {
+      case .flags, .etcdFlags: "flag"
+      case .fields: "field"
+      case .featureGates: "feature gate"
+      }
+    }
+  }
+}
+
+extension Reading {
+  /// Returns the spec's minor of Kubernetes; nil if it is invalid, or left to EKS.
+  func minor(of spec: ClusterSpec) -> Minor? {
+    isSound(VersionRules.version) ? spec.kubernetes.version.minor : nil
+  }
+}

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+import Values
+
+/// Rules for settings whose values must fit other keys.
+enum SettingValueRules {
+  static let all = [maxPods, softEviction, kubeProxy, podSecurity, cloudProvider, containerd]
+
+  private static let maxPods = Rule(
+    "A node's subnet (`nodePrefix`) has an address for each of the kubelet's `maxPods`."
+  ) { spec, reading in
+    let isKnown = ["podCIDR", "nodePrefix"].allSatisfy {
+      reading.isSound(SpecPath("spec", "network", $0))
+    }
+    for (path, host) in reading.hosts(of: spec, with: "kubelet") {
+      guard let value = host.kubelet.config["maxPods"] else { continue }
+      let path = path["config"]["maxPods"]
+      guard let pods = value.integer, pods > 0 else {
+        reading.error(path, "must be a number above 0")
+        continue
+      }
+      guard isKnown, pods > spec.network.podsPerNode else { continue }
+      reading.error(
+        path,
+        "\(pods) pods do not fit into a node's subnet: with network.nodePrefix "
+          + "\(spec.network.nodePrefixes), it has \(spec.network.podsPerNode) addresses for pods",
+        // Such a pod network may assign addresses by itself.
+        severity: spec.network.cni == .none ? .warning : .error
+      )
+    }
+  }
+
+  private static let softEviction = Rule(
+    "Each threshold in `evictionSoft` has an `evictionSoftGracePeriod`."
+  ) { spec, reading in
+    for (path, host) in reading.hosts(of: spec, with: "kubelet") {
+      let config = host.kubelet.config
+      for (signal, value) in config["evictionSoft"]?.entries ?? []
+      where value != .null && config["evictionSoftGracePeriod"]?[signal] == nil {
+        reading.error(
+          path["config"]["evictionSoft"][signal],
+          "has no grace period: add \(Excerpt.quoted(signal)) to evictionSoftGracePeriod"
+        )
+      }
+    }
+  }
+
+  private static let kubeProxy = Rule(
+    "kube-proxy's `config` needs a kube-proxy, and sets the size of the connection table only with "
+      + "`conntrack: proxy`."
+  ) { spec, reading in
+    let (path, config) = (SpecPath("spec", "network", "proxy", "config"), spec.network.proxyConfig)
+    if spec.network.proxyMode == .none, !config.entries.isEmpty {
+      reading.warning(path, "has no effect: with the mode none, no kube-proxy runs")
+    }
+    for field in ["max", "maxPerCore", "min"]
+    where config["conntrack"]?[field] != nil && spec.network.conntrack == .kernel {
+      reading.error(path["conntrack"][field], "needs network.proxy.conntrack: proxy")
+    }
+  }
+
+  private static let podSecurity = Rule(
+    "`podSecurity: restricted` needs Kubernetes 1.23. With the flag `admission-control-config-file`, "
+      + "the level belongs into that file."
+  ) { spec, reading in
+    let path = SpecPath("spec", "controlPlane", "podSecurity")
+    guard let level = spec.controlPlane.podSecurity, level != .privileged,
+      let minor = reading.minor(of: spec)
+    else { return }
+    if Catalog.standard.fact(.podSecurityAPIVersion, at: minor).isEmpty {
+      if level == .restricted { reading.error(path, "Kubernetes \(minor) has no level restricted") }
+    } else if spec.controlPlane.apiServerFlags[AdmissionRules.fileFlag] != nil {
+      reading.error(
+        path,
+        "cannot be combined with the flag \(AdmissionRules.fileFlag): set the level in that file"
+      )
+    }
+  }
+
+  private static let cloudProvider = Rule(
+    "`kubernetes.cloudProvider` is not for EKS, which has `eks.cloudProvider`."
+  ) { spec, reading in
+    guard spec.controlPlane.eks != nil, spec.kubernetes.cloudProvider != .none else { return }
+    reading.error(
+      SpecPath("spec", "kubernetes", "cloudProvider"),
+      "cannot be set with EKS: use controlPlane.eks.cloudProvider"
+    )
+  }
+
+  private static let containerd = Rule(
+    "`runtime.containerd` is for that engine only, and its `config` has nothing that has a key of "
+      + "its own or that the cluster depends on."
+  ) { spec, reading in
+    for (path, host) in reading.hosts(of: spec, with: "runtime")
+    where host.runtime.containerd != ContainerdSpec() && reading.isSound(path["engine"]) {
+      guard host.runtime.engine == .containerd else {
+        reading.error(
+          path["containerd"],
+          "has no effect with the engine \(host.runtime.engine.rawValue): remove it"
+        )
+        continue
+      }
+      for (keys, value) in host.runtime.containerd.settings {
+        let path = keys.reduce(path["containerd"]["config"]) { $0[$1] }
+        if let advice = OwnedSettings.advice(forContainerd: keys) {
+          reading.error(path, "cannot be set here: \(advice)")
+        } else if hasNull(value) {
+          reading.error(path, "is empty, and TOML has no null: give a value, or remove the key")
+        } else if keys.count > 1, keys[0] == "plugins", !isPluginOfVersion2(keys[1]) {
+          reading.error(
+            path,
+            "\(Excerpt.quoted(keys[1])) is not a plugin's name in version 2 of containerd's file, "
+              + "such as io.containerd.grpc.v1.cri"
+          )
+        }
+      }
+    }
+  }
+
+  private static func hasNull(_ value: JSONValue) -> Bool {
+    value == .null || (value.array + value.object.values).contains(where: hasNull)
+  }
+
+  /// Version 1 has short names, and version 3 has split the CRI plugin into io.containerd.cri.v1.*.
+  private static func isPluginOfVersion2(_ name: String) -> Bool {
+    name.split(separator: ".").count >= 4 && !name.hasPrefix("io.containerd.cri.v1.")
+  }
+}

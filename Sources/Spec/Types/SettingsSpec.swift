@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+/// Flags of a program by name, without dashes, each with one value or several.
+package typealias FlagValues = [String: [String]]
+
+/// The settings of a program that has flags and a configuration file.
+package struct ProgramSettings: Sendable, Equatable {
+  package var flags: FlagValues
+  /// A patch for the file that Kubewright writes: maps merge, lists replace, null removes.
+  package var config: JSONValue
+
+  package init(flags: FlagValues = [:], config: JSONValue = [:]) {
+    self.flags = flags
+    self.config = config
+  }
+}
+
+package struct ContainerdSpec: Sendable, Equatable {
+  /// The folder of images and containers; nil: it stays where it is.
+  package var root: String?
+  /// Settings for version 2 of containerd's file.
+  package var config: JSONValue = [:]
+
+  package init() {}
+
+  /// Each setting of `config`, with the names of its tables and its own key.
+  package var settings: [(keys: [String], value: JSONValue)] { Self.settings(in: config, at: []) }
+
+  private static func settings(
+    in table: JSONValue,
+    at keys: [String]
+  ) -> [(keys: [String], value: JSONValue)] {
+    guard case .object = table else { return [(keys, table)] }
+    return table.entries.flatMap { settings(in: $0.value, at: keys + [$0.key]) }
+  }
+}
+
+/// What gives nodes their cloud's addresses and labels.
+package enum CloudProvider: String, Sendable, CaseIterable {
+  case none
+  case external
+}
+
+/// The proxy through which hosts download packages and images.
+package struct HTTPProxySpec: Sendable, Equatable {
+  /// Without a user or a password.
+  package var url: String
+  package var login: RegistryLogin?
+  /// Names, domains and networks to reach directly, in addition to the cluster's own.
+  package var noProxy: [String] = []
+
+  package init(url: String) {
+    self.url = url
+  }
+}
+
+extension ClusterSpec {
+  /// The ports of the hosts' own services that lie among the node ports, ascending.
+  ///
+  /// No service may get one of them, because kube-proxy would send it their traffic.
+  package var reservedNodePorts: [Int] {
+    let own =
+      HostService.all(apiPort: controlPlane.port) + [network.podNetwork?.daemon].compactMap(\.self)
+    let ports =
+      own.flatMap { $0.open.flatMap(\.ports) + $0.local } + [22] + hosts.compactMap { $0.ssh?.port }
+    return Set(ports).filter(network.nodePorts.contains).sorted()
+  }
+
+  /// The node ports that services may get.
+  var freeNodePorts: [ClosedRange<Int>] {
+    var ranges: [ClosedRange<Int>] = []
+    var next = network.nodePorts.lowerBound
+    for port in reservedNodePorts + [network.nodePorts.upperBound + 1] {
+      if next < port { ranges.append(next...port - 1) }
+      next = port + 1
+    }
+    return ranges
+  }
+}
+
+extension NetworkSpec {
+  /// The number of pod addresses in a node's subnet: all but the first (network), the second
+  /// (bridge) and the last (broadcast).
+  package var podsPerNode: Int {
+    byFamily.map { max(1, (1 << min(24, $0.podCIDR.family.width - $0.nodePrefix)) - 3) }.min() ?? 1
+  }
+}
