@@ -17,7 +17,7 @@ class Proxy(BaseHTTPRequestHandler):
         self.send_response_only(HTTPStatus.FORBIDDEN)
         self.end_headers()
 
-    do_GET = do_CONNECT = refuse  # noqa: N815
+    do_GET = do_CONNECT = refuse
 
 
 ThreadingHTTPServer((sys.argv[1], int(sys.argv[2])), Proxy).serve_forever()
