@@ -57,6 +57,8 @@ let package = Package(
     .target(name: "Manifests", dependencies: ["Values", "YAML", crypto]),
     // The user's cluster.yaml: decoded and validated whole, with positions.
     .target(name: "Spec", dependencies: ["Values", "Catalog", "YAML"]),
+    // The files of other installers, as a spec.
+    .target(name: "Conversion", dependencies: ["Values", "Catalog", "YAML", "Spec"]),
     // What a probe found on a host.
     .target(name: "Facts", dependencies: ["Values"], resources: [.embedInCode("Shell")]),
     // Why a host does not become a node of an EKS cluster: asked on the host, told with the remedy.
@@ -155,7 +157,7 @@ let package = Package(
       dependencies: [
         "Values", "Catalog", "Manifests", "Spec", "PKI", "Facts", "Resources", "Components",
         "Planner", "Artifacts", "Transport", "ClusterAPI", "Engine", "Platform", "Verify", "Backup",
-        "YAML", "Addons", system, "Charts",
+        "YAML", "Addons", "Charts", "Conversion", system,
       ]
     ),
     // The state of a cluster as a web page.
@@ -183,7 +185,7 @@ let package = Package(
       dependencies: [
         "Values", "Spec", "Catalog", "Facts", "PKI", "Components", "Planner", "Artifacts",
         "ClusterAPI", "AWS", "Transport", "Engine", "Verify", "Operations", "Lab", "Report",
-        "Revision", "Platform", argumentParser, system,
+        "Revision", "Platform", "Conversion", argumentParser, system,
       ]
     ),
     .executableTarget(
@@ -238,6 +240,7 @@ let package = Package(
       name: "SpecTests",
       dependencies: ["Values", "YAML", "Platform", "Catalog", "Spec", "TestSupport"]
     ),
+    .testTarget(name: "ConversionTests", dependencies: ["Values", "Spec", "Conversion"]),
     .testTarget(name: "CatalogTests", dependencies: ["Values", "Platform", "Catalog"]),
     .testTarget(name: "FactsTests", dependencies: ["Values", "Facts", "TestSupport"]),
     .testTarget(

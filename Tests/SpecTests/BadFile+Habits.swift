@@ -21,7 +21,21 @@ extension BadFile {
       "flags",
       edits: [("  controlPlane:\n", "  controlPlane:\n    extraArgs: {v: 2}\n")],
       expected: [
-        "c.yaml:9:5: error: spec.controlPlane.extraArgs: flags cannot be set; see docs/spec.md"
+        "c.yaml:9:5: error: spec.controlPlane.extraArgs: is unknown here: use `flags` of apiServer, controllerManager or scheduler in spec.controlPlane, of spec.etcd, or of a host's kubelet"
+      ]
+    ),
+    Self(
+      "flags of one program",
+      edits: [("  controlPlane:\n", "  controlPlane:\n    apiServer: {extraArgs: {v: 2}}\n")],
+      expected: [
+        "c.yaml:9:17: error: spec.controlPlane.apiServer.extraArgs: is unknown (allowed: flags); did you mean 'flags'?"
+      ]
+    ),
+    Self(
+      "a key of k3s, in another place",
+      edits: [("  controlPlane:\n", "  kubelet-arg: [v=2]\n  controlPlane:\n")],
+      expected: [
+        "c.yaml:8:3: error: spec.kubelet-arg: is unknown here: use spec.hosts[].kubelet.flags"
       ]
     ),
     Self(

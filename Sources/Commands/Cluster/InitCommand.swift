@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import Catalog
+import Conversion
 import FoundationEssentials
 import Operations
 import Spec
@@ -18,7 +19,12 @@ struct InitCommand: ConsoleCommand {
 
         kubewright init ubuntu@192.0.2.11 ubuntu@node-2:2222 'ubuntu@[2001:db8::13]:22'
 
-      Without hosts, it prints an example that explains every key.
+      With --from, it converts the file of k0sctl or kubeadm, names what it cannot carry over, and \
+      logs in nowhere. kubeadm's file lists no hosts, so name them too.
+
+        kubewright init --from k0sctl.yaml
+
+      Without hosts or --from, it prints an example that explains every key.
       """
   )
 
@@ -30,11 +36,17 @@ struct InitCommand: ConsoleCommand {
   )
   var example: String?
 
+  @Option(help: ArgumentHelp("Convert this file of k0sctl or kubeadm.", valueName: "file"))
+  var from: String?
+
   @Option(
     name: .customLong("kubernetes"),
-    help: ArgumentHelp("Install this release of Kubernetes.", valueName: "version")
+    help: ArgumentHelp(
+      "Install this release of Kubernetes (default: \(Catalog.standard.proven)).",
+      valueName: "version"
+    )
   )
-  var release = Catalog.standard.proven.description
+  var release: String?
 
   @Option(help: "Give the cluster this name (default: my-cluster).")
   var name: String?
@@ -76,8 +88,11 @@ struct InitCommand: ConsoleCommand {
     guard example == nil || hosts.isEmpty else {
       throw ValidationError("--example cannot be combined with hosts")
     }
-    guard !hosts.isEmpty || [name, file, identityFile, jump, sshConfig].allSatisfy({ $0 == nil })
-    else {
+    guard from == nil || example == nil && sshConfig == nil else {
+      throw ValidationError("--from cannot be combined with --example or --ssh-config")
+    }
+    let unused = [identityFile, jump] + (from == nil ? [name, file, sshConfig] : [])
+    guard !hosts.isEmpty || unused.allSatisfy({ $0 == nil }) else {
       throw ValidationError("name the hosts, or print an example: kubewright init > cluster.yaml")
     }
     if let name, !ClusterSpec.isName(name) {
@@ -89,6 +104,7 @@ struct InitCommand: ConsoleCommand {
   }
 
   private func version() throws -> KubernetesVersion {
+    guard let release else { return Catalog.standard.proven }
     let minors = Catalog.standard.installable
     guard let version = KubernetesVersion(release), minors.contains(version.minor) else {
       throw ValidationError(
@@ -100,6 +116,7 @@ struct InitCommand: ConsoleCommand {
   }
 
   func run(_ console: Console) async throws {
+    if let from { return try await convert(from, console) }
     guard !hosts.isEmpty else {
       let name = example ?? SpecExample.names[0]
       await console.out(SpecExample.text(named: name, release: try version()) ?? "")
@@ -111,11 +128,7 @@ struct InitCommand: ConsoleCommand {
       (timeout ?? patience).map { "--timeout=\($0)" },
     ].compactMap(\.self)
     let spec = try SpecOptions.parse(options)
-    var members = try HostArguments.parse(hosts)
-    for index in members.indices {
-      members[index].ssh?.identityFile = identityFile.map(Self.independentOfSpec)
-      members[index].ssh?.jump = jump
-    }
+    let members = try members()
     let progress = Progress(console: console)
     let operation = InitOperation(
       name: name ?? "my-cluster",
@@ -133,6 +146,30 @@ struct InitCommand: ConsoleCommand {
     let next = (["kubewright", "up"] + options).joined(separator: " ")
     await console.say(
       "wrote \(spec.path); `\(next)` shows the plan and asks before it changes anything"
+    )
+  }
+
+  private func members() throws -> [HostSpec] {
+    var members = try HostArguments.parse(hosts)
+    for index in members.indices {
+      members[index].ssh?.identityFile = identityFile.map(Self.independentOfSpec)
+      members[index].ssh?.jump = jump
+    }
+    return members
+  }
+
+  private func convert(_ source: String, _ console: Console) async throws {
+    var choices = Conversion.Choices()
+    choices.name = name
+    choices.release = try release.map { _ in try version() }
+    choices.logins = try members().compactMap(\.ssh)
+    let path = file ?? "cluster.yaml"
+    let (conversion, errors) = try ConvertOperation(from: source, to: path).run(choices)
+    for line in conversion.notes + errors { await console.say(line.description) }
+    let written = ([path] + conversion.files.keys.sorted()).joined(separator: ", ")
+    let next = errors.isEmpty ? "read it" : "correct its \(counted(errors.count, "error"))"
+    await console.say(
+      "wrote \(written); \(next), then run `kubewright validate\(file.map { " -f \($0)" } ?? "")`"
     )
   }
 

@@ -33,7 +33,7 @@ package struct InitOperation: Sendable {
   /// Writes the spec for the hosts of `fleet`, and closes the connections to them.
   /// - Throws: `Failure` or `Failures` with everything that prevents it; nothing is written then.
   package func run(on fleet: Fleet) async throws -> NewCluster {
-    try checkFile()
+    try Self.requireFree(file)
     let hosts: [NewCluster.Host]
     do {
       hosts = try await read(fleet)
@@ -54,13 +54,13 @@ package struct InitOperation: Sendable {
       )
     }
     // The logins may have taken minutes.
-    try checkFile()
+    try Self.requireFree(file)
     try AtomicFile.write(Array(cluster.text.utf8), to: file, mode: 0o644)
     return cluster
   }
 
   /// Allows an empty file, because the shell makes one for `kubewright init HOST > cluster.yaml`.
-  private func checkFile() throws {
+  static func requireFree(_ file: String) throws {
     guard let found = try? FileManager.default.attributesOfItem(atPath: file) else { return }
     let isEmpty = found[.type] as? FileAttributeType == .typeRegular && found[.size] as? UInt64 == 0
     guard isEmpty else {

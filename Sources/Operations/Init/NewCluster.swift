@@ -30,15 +30,13 @@ package struct NewCluster: Sendable {
     guard faults.isEmpty else { throw Failures(faults) }
     let addresses = try NodeAddresses.choose(for: hosts)
     let names = HostNames.choose(for: hosts.map { ($0.facts.hostname, $0.ssh.address) })
-    // Two members of etcd survive no more failures than one, and five slow down each write.
-    let controlPlanes = hosts.count < 3 ? 1 : 3
     var spec = SpecExample.spec(
       hosts: hosts.enumerated().map { index, host in
         HostSpec(
           name: names[index],
           ssh: host.ssh,
           nodeIP: addresses[index],
-          roles: index < controlPlanes ? Set(Role.allCases) : [.worker]
+          roles: SpecExample.roles(ofHost: index, among: hosts.count)
         )
       }
     )

@@ -225,11 +225,12 @@ extension Reading {
       error(path, at: entry.keyPosition, "put a space after the colon of '\(key):'")
       return key
     }
-    if OtherNames.setsFlags(entry.key) {
-      error(path[entry.key], at: entry.keyPosition, "flags cannot be set; see docs/spec.md")
+    let same = OtherNames.key(entry.key, among: keys)
+    if same == nil, let place = OtherNames.place(of: entry.key) {
+      error(path[entry.key], at: entry.keyPosition, "is unknown here: use \(place)")
       return nil
     }
-    let near = OtherNames.key(entry.key, among: keys) ?? NearestSpelling.of(entry.key, among: keys)
+    let near = same ?? NearestSpelling.of(entry.key, among: keys)
     let home = near == nil ? ClusterModel.home(of: entry.key) : nil
     report(home.map { "is unknown here: it belongs in \($0)" } ?? "is unknown", suggestion: near)
     return near

@@ -103,6 +103,12 @@ package enum SpecExample {
     return spec
   }()
 
+  /// Returns the roles of a host in a new cluster of `count` hosts.
+  package static func roles(ofHost index: Int, among count: Int) -> Set<Role> {
+    // Two members of etcd survive no more failures than one, and five slow down each write.
+    index < (count < 3 ? 1 : 3) ? Set(Role.allCases) : [.worker]
+  }
+
   /// Returns a spec with the settings that every new cluster should have, and without a release.
   package static func spec(hosts: [HostSpec]) -> ClusterSpec {
     ClusterSpec(

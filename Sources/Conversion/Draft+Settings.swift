@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+import Values
+import YAML
+
+/// The settings of Kubernetes' own programs, which all installers pass on alike.
+extension Draft {
+  static let controlPlane = SpecPath("controlPlane")
+  static let network = SpecPath("network")
+  static let controlPlaneTaint: JSONValue = "node-role.kubernetes.io/control-plane:NoSchedule"
+  static let mirrorAdvice = "name mirrors in spec.registries and spec.artifacts.sources"
+
+  /// Sets flags; those that have a key of the spec become that key.
+  ///
+  /// `host` is the host, group or defaults for a kubelet.
+  mutating func set(flags: [Flag], of program: SpecPath, host: SpecPath? = nil) {
+    setOIDC(flags)
+    for flag in flags where !flag.name.hasPrefix("oidc-") {
+      if let host, setNodeKey(flag, host) { continue }
+      if setClusterKey(flag) { continue }
+      let values = flags.filter { $0.name == flag.name }.map(\.value)
+      let value = values.count > 1 ? .strings(values) : Self.scalar(flag.value)
+      set(program["flags"][flag.name], value, from: flag.source)
+    }
+  }
+
+  /// Returns a number or a Boolean without quotes, if it reads the same then.
+  static func scalar(_ text: String) -> JSONValue {
+    if let number = Int32(text), "\(number)" == text { return .integer(Int(number)) }
+    return Bool(text).map(JSONValue.bool) ?? .string(text)
+  }
+
+  private static let keysOfFlags = [
+    "service-node-port-range": network["nodePorts"],
+    "node-cidr-mask-size": network["nodePrefix"],
+    "service-account-issuer": controlPlane["tokenIssuer"],
+    "cloud-provider": SpecPath("kubernetes", "cloudProvider"),
+    "audit-log-maxage": SpecPath("audit", "maxAge"),
+    "audit-log-maxbackup": SpecPath("audit", "maxBackup"),
+    "audit-log-maxsize": SpecPath("audit", "maxSize"),
+  ]
+
+  private mutating func setClusterKey(_ flag: Flag) -> Bool {
+    switch flag.name {
+    case "feature-gates":
+      for (gate, value) in flag.pairs { set(gate: gate, Self.scalar(value), from: flag.source) }
+    case "enable-admission-plugins", "disable-admission-plugins":
+      let key = flag.name.hasPrefix("enable") ? "admissionPlugins" : "disabledAdmissionPlugins"
+      for name in flag.list { add(Self.controlPlane[key], .string(name), from: flag.source) }
+    case "audit-policy-file": setFile(SpecPath("audit", "policyFile"), flag)
+    default:
+      guard let path = Self.keysOfFlags[flag.name] else { return false }
+      set(path, Self.scalar(flag.value), from: flag.source)
+    }
+    return true
+  }
+
+  private mutating func setNodeKey(_ flag: Flag, _ host: SpecPath) -> Bool {
+    switch flag.name {
+    case "node-ip": set(host["nodeIP"], .string(flag.value), from: flag.source, .kept)
+    case "hostname-override": set(host["name"], .string(flag.value), from: flag.source, .kept)
+    case "node-labels":
+      for (key, value) in flag.pairs { set(host["labels"][key], .string(value), from: flag.source) }
+    case "register-with-taints":
+      for taint in flag.list { add(host["taints"], .string(taint), from: flag.source) }
+    default: return false
+    }
+    return true
+  }
+
+  mutating func set(gate: String, _ value: JSONValue, from source: Source) {
+    set(SpecPath("kubernetes", "featureGates", gate), value, from: source)
+  }
+
+  /// Sets a key for a file beside the spec, from a flag that names a file on the hosts.
+  private mutating func setFile(_ path: SpecPath, _ flag: Flag) {
+    let name = String(flag.value.split(separator: "/").last ?? "")
+    set(path, .string(name), from: flag.source)
+    say(flag.source, "copy \(flag.value) from a control-plane host to \(name), beside the spec")
+  }
+
+  /// The flags have other defaults than the spec, and people must keep their names in RBAC.
+  ///
+  /// Source: the help of kube-apiserver for --oidc-username-prefix.
+  private mutating func setOIDC(_ flags: [Flag]) {
+    func flag(_ name: String) -> Flag? { flags.last { $0.name == "oidc-\(name)" } }
+    guard let issuer = flag("issuer-url") else { return }
+    let oidc = Self.controlPlane["oidc"]
+    let usual = flag("username-claim")?.value == "email" ? "" : issuer.value + "#"
+    let keys: [(String, String, String?)] = [
+      ("issuer-url", "issuerURL", nil), ("client-id", "clientID", nil),
+      ("username-claim", "usernameClaim", nil), ("username-prefix", "usernamePrefix", usual),
+      ("groups-claim", "groupsClaim", nil),
+      ("groups-prefix", "groupsPrefix", flag("groups-claim") == nil ? nil : ""),
+    ]
+    for (name, key, usual) in keys {
+      guard let value = flag(name)?.value ?? usual else { continue }
+      set(oidc[key], .string(value == "-" ? "" : value), from: flag(name)?.source, .kept)
+    }
+    if let file = flag("ca-file") { setFile(oidc["caFile"], file) }
+    for flag in flags where flag.name == "oidc-required-claim" {
+      for (claim, value) in flag.pairs {
+        set(oidc["requiredClaims"][claim], .string(value), from: flag.source, .kept)
+      }
+    }
+  }
+
+  /// Sets the fields of a configuration file, one by one, so that a refused one takes no other.
+  mutating func set(fields source: Source?, at path: SpecPath, except others: String...) {
+    for (key, field) in source?.members ?? [] where !others.contains(key) {
+      if key == "featureGates" {
+        for (gate, value) in field.members { set(gate: gate, value.node.value, from: value) }
+      } else if !["apiVersion", "kind"].contains(key), let value = Self.setPart(field.node.value) {
+        set(path[key], value, from: field)
+      } else {
+        use(field)
+      }
+    }
+  }
+
+  /// Returns a value without what Go prints for fields that are not set.
+  private static func setPart(_ value: JSONValue) -> JSONValue? {
+    guard case .object = value else { return [.null, "", "0s", []].contains(value) ? nil : value }
+    let entries = value.entries.compactMap { key, inner in setPart(inner).map { (key, $0) } }
+    return entries.isEmpty ? nil : .ordered(entries)
+  }
+
+  /// Sets a network, or a pair; the installers ignore bits of a host in it.
+  mutating func set(network key: String, _ sources: Source?..., usual: String? = nil) {
+    let texts = sources.compactMap { take($0) }.flatMap { $0.split(separator: ",") }
+    let networks = (sources.first??.text == nil ? usual.map { [$0[...]] } ?? [] : []) + texts
+    guard !networks.isEmpty else { return }
+    let masked = networks.map { text in
+      let parts = text.split(separator: "/")
+      guard parts.count == 2, let base = IPAddress(String(parts[0])), let prefix = Int(parts[1]),
+        (0...base.family.width).contains(prefix)
+      else { return String(text) }
+      return CIDR(base: base, prefix: prefix).description
+    }
+    set(Self.network[key], .string(masked.joined(separator: ",")), .kept)
+  }
+
+  mutating func add(names: Source?) {
+    for name in names?.items ?? [] {
+      if let text = name.text { add(Self.controlPlane["extraSANs"], .string(text), from: name) }
+    }
+  }
+}

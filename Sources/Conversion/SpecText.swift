@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+import YAML
+
+/// Writes a converted spec as a person would: short, and without repetition.
+enum SpecText {
+  private static let width = 100
+
+  /// The keys below `spec` that come first, and those that come last.
+  private static let order = (
+    first: ["kubernetes", "controlPlane", "network"], last: ["hostDefaults", "groups", "hosts"]
+  )
+
+  static func text(name: String, spec: JSONValue) -> String {
+    let others = spec.entries.map(\.key).filter { !(order.first + order.last).contains($0) }
+    let sorted = JSONValue.object(spec.object, order: order.first + others + order.last)
+    let start = [
+      "apiVersion: kubewright/v1alpha1", "kind: Cluster",
+      "metadata: \(JSONValue.ordered([("name", .string(name))]).flow)", "spec:",
+    ]
+    return (start + lines(sorted, indent: "  ")).map { $0 + "\n" }.joined()
+  }
+
+  /// Returns the members or items of `value`, each on one line if it fits.
+  private static func lines(_ value: JSONValue, indent: String) -> [String] {
+    let members = value.entries.flatMap { key, inner -> [String] in
+      let start = "\(indent)\(JSONValue.string(key).flow):"
+      let line = "\(start) \(inner.flow)"
+      let below = lines(inner, indent: indent + "  ")
+      return below.isEmpty || line.count <= width && key != "hosts" ? [line] : [start] + below
+    }
+    return members
+      + value.array.flatMap { item -> [String] in
+        let line = "\(indent)- \(item.flow)"
+        let below = lines(item, indent: indent + "  ")
+        guard line.count > width, let first = below.first else { return [line] }
+        return ["\(indent)- \(first.dropFirst(indent.count + 2))"] + below.dropFirst()
+      }
+  }
+
+  /// Moves what all hosts have in common to `hostDefaults`.
+  static func withDefaults(_ spec: JSONValue) -> JSONValue {
+    let hosts = spec["hosts"]?.array ?? []
+    guard hosts.count > 1, let first = hosts.first else { return spec }
+    let own: JSONValue = [
+      "name": .null, "group": .null, "nodeIP": .null, "ssh": ["address": .null],
+    ]
+    guard let shared = hosts.reduce(first.merging(own), common) else { return spec }
+    return spec.merging([
+      "hostDefaults": shared, "hosts": .array(hosts.map { without(shared, $0) ?? [:] }),
+    ])
+  }
+
+  private static func common(_ left: JSONValue?, _ right: JSONValue?) -> JSONValue? {
+    guard let left, case .object = left else { return left == right ? left : nil }
+    let entries = left.entries.compactMap { key, value in
+      common(value, right?[key]).map { (key, $0) }
+    }
+    return entries.isEmpty ? nil : .ordered(entries)
+  }
+
+  private static func without(_ shared: JSONValue?, _ value: JSONValue) -> JSONValue? {
+    guard let shared else { return value }
+    let entries = value.entries.compactMap { key, inner in
+      without(shared[key], inner).map { (key, $0) }
+    }
+    return entries.isEmpty ? nil : .ordered(entries)
+  }
+}
