@@ -34,7 +34,7 @@ enum RealAPIServer {
       --cert-dir . --token-auth-file tokens --service-account-key-file accounts.key \\
       --service-account-signing-key-file accounts.key --service-account-issuer https://test \\
       --service-cluster-ip-range 10.96.0.0/24 --advertise-address 192.0.2.1 \\
-      --endpoint-reconciler-type none ${insecure:+$insecure=0} >api.log 2>&1 &
+      --endpoint-reconciler-type none --allow-privileged ${insecure:+$insecure=0} >api.log 2>&1 &
     processes="$processes $!"
     until curl -sfk --noproxy '*' -o /dev/null -H 'Authorization: Bearer secret' \\
       https://127.0.0.1:$1/api/v1/namespaces/kube-public; do

@@ -167,6 +167,21 @@ import Values
     #expect(plan([host]).stages.map(\.stage) == [.controlPlane])
   }
 
+  /// The chart that replaces it comes first.
+  @Test func kubeProxyLeavesInTheLastStage() {
+    var host = host("a", stage: .workers, unit: "kubelet.service", runs: true, changed: false)
+    let late = [
+      unit("kube-proxy.service").id, file("/var/lib/kube-proxy/config.yaml").id,
+      ResourceID(kind: Binary.kind, name: "/usr/local/bin/kube-proxy"),
+      ResourceID(kind: Package.kind, name: "ipset"),
+    ]
+    let other = file("/etc/other").id
+    host.changes = (late + [other]).map { Change(id: $0, action: .remove, summary: "", reason: "") }
+    let stages = plan([host]).stages
+    #expect(stages.map(\.stage) == [.prepare, .addons])
+    #expect(stages.map { $0.hosts.flatMap(\.changes).map(\.id) } == [[other], late])
+  }
+
   /// Other hosts have the role by then, even if another service replaces it on this host.
   @Test func hostsThatLoseARoleComeLast() {
     let api = "kube-apiserver.service"

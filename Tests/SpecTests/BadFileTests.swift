@@ -14,7 +14,7 @@ struct BadFileTests {
   @Test(
     arguments:
       BadFile.structure + BadFile.values + BadFile.hosts + BadFile.rules + BadFile.yaml
-      + BadFile.eks + BadFile.habits
+      + BadFile.eks + BadFile.habits + BadFile.charts
   )
   func isDiagnosedExactly(file: BadFile) {
     let result = SpecFixture.read(file.text)

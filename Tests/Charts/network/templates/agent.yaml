@@ -52,7 +52,7 @@ spec:
               mkdir -p /opt/cni/bin /etc/cni/net.d
               cp -f /opt/stand-in/plugins/* /opt/cni/bin
               echo '{"cniVersion": "1.0.0", "name": "stand-in", "plugins": [
-                {"type": "bridge", "isDefaultGateway": true, "hairpinMode": true,
+                {"type": "bridge", "isDefaultGateway": true, "ipMasq": true, "hairpinMode": true,
                   "ipam": {"type": "host-local", "subnet": "{{ .Values.podCIDR }}"}},
                 {"type": "portmap", "capabilities": {"portMappings": true}}]}' >/etc/cni/net.d/10.conflist
               {{- if .Values.replacesProxy }}
