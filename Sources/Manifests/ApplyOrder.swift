@@ -22,6 +22,11 @@ package enum ApplyOrder {
       .map(\.element)
   }
 
+  /// Returns the kinds in the order of deletion: a webhook without its pods could block the others.
+  package static func forRemoval(_ kinds: [GroupKind]) -> [GroupKind] {
+    kinds.filter { last.contains($0.kind) } + kinds.filter { !last.contains($0.kind) }
+  }
+
   /// Whether the object may need a running pod: to serve it, or to define its kind.
   package static func needsPods(_ object: APIObject) -> Bool { rank(object) > first.count }
 

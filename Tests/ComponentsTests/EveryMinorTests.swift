@@ -85,6 +85,20 @@ import Values
     #expect(text.contains("NFTablesProxyMode: true") == (mode == .nftables && minor < Minor(1, 31)))
   }
 
+  @Test(arguments: [Minor(1, 20), Catalog.standard.newest.minor])
+  func allThatKubeProxyReadsStaysUntilItLeaves(_ minor: Minor) throws {
+    var fixture = Fixture(minor)
+    fixture.cluster.network.cni = .none
+    let before = try fixture.resources("gamma").map(\.resource)
+    fixture.cluster.network.proxyMode = .none
+    let after = Set(try fixture.resources("gamma").map(\.resource.id))
+    let late = KubeProxy.leaving(among: before.map(\.id).filter { !after.contains($0) })
+    let unit = try #require(before.first { $0.id.name == "kube-proxy.service" })
+    guard case .unit(let proxy) = unit else { throw Failure(.internalError, "not a unit") }
+    #expect(Set([unit.id] + proxy.dependsOn + proxy.follows).subtracting(after).isSubset(of: late))
+    #expect(late.contains(unit.id))
+  }
+
   @Test(arguments: Catalog.standard.minors)
   func renderingTwiceIsTheSameAndNamesAreUnique(_ minor: Minor) throws {
     for (host, resources) in try Fixture(minor).everything() {

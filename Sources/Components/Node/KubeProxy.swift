@@ -19,11 +19,13 @@ package enum KubeProxy: Component {
   /// kube-proxy: its own resources, and the packages and modules that it may use.
   package static func leaving(among removals: [ResourceID]) -> Set<ResourceID> {
     guard removals.contains(ResourceID(kind: Unit.kind, name: "\(name).service")) else { return [] }
-    return Set(
-      removals.filter {
-        $0.name.contains(name) || [Package.kind, KernelModule.kind].contains($0.kind)
-      }
-    )
+    let credentials = [
+      Layout.proxyKubeconfig, "\(Layout.pki)/proxy.crt", "\(Layout.pki)/proxy.key",
+    ]
+    return Set(removals).filter { id in
+      id.name.contains(name) || credentials.contains(id.name)
+        || [Package.kind, KernelModule.kind].contains(id.kind)
+    }
   }
 
   package static func resources(_ context: HostContext) throws -> [StagedResource] {

@@ -80,7 +80,7 @@ struct ObjectComparison: Sendable {
     if case .none = pruning {
     } else {
       present = try await api.get(ApplySet.path)
-      if case .now = pruning { kinds = ApplySet.kinds(of: present) }
+      if case .now = pruning { kinds = ApplyOrder.forRemoval(ApplySet.kinds(of: present)) }
       let parent = ApplySet.parent(of: wanted.values.flatMap(\.self), present: present)
       wanted[.objects, default: []].insert(parent, at: 0)
     }
