@@ -97,6 +97,8 @@ import Values
     guard case .unit(let proxy) = unit else { throw Failure(.internalError, "not a unit") }
     #expect(Set([unit.id] + proxy.dependsOn + proxy.follows).subtracting(after).isSubset(of: late))
     #expect(late.contains(unit.id))
+    let services = fixture.cluster.hosts.flatMap(fixture.cluster.services)
+    #expect(!services.contains { $0.program == KubeProxy.name })
   }
 
   @Test(arguments: Catalog.standard.minors)

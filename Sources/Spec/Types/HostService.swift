@@ -105,7 +105,7 @@ extension ClusterSpec {
     let engine = host.runtime.engine
     var services = HostService.all(apiPort: controlPlane.port)
     // EKS runs kube-proxy as a DaemonSet.
-    if isEKS { services.removeAll { $0.program == "kube-proxy" } }
+    if isEKS || network.proxyMode == .none { services.removeAll { $0.program == "kube-proxy" } }
     services.append(HostService(role: .worker, program: engine.rawValue))
     if engine == .docker, !Catalog.standard.has(.dockershim, at: kubernetes.version.minor) {
       services.append(HostService(role: .worker, program: "cri-dockerd"))
