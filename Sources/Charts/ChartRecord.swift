@@ -32,7 +32,7 @@ package struct ChartRecord: Sendable {
     return ["data": .object([key(of: release.spec): .string(entry)])]
   }
 
-  /// Returns the recorded releases that are not among `wanted`, each with the patch that forgets it.
+  /// Returns the recorded releases besides `wanted`, each with the patch that forgets it.
   package func stale(besides wanted: [ChartSpec]) -> [(title: String, patch: JSONValue)] {
     Set(entries.keys).subtracting(wanted.map(Self.key)).sorted().compactMap { key in
       let parts = key.split(separator: ".").map { TerminalText.escape(String($0)) }

@@ -6,7 +6,7 @@ import Values
 
 /// Keeps the passwords, keys and certificates that a chart generates anew at each rendering.
 ///
-/// A value is generated if two renderings differ in it. It then gets the value that the cluster has.
+/// A value is generated if two renderings differ in it. It then keeps what the cluster has.
 struct GeneratedValues {
   /// An object in both renderings, and in the cluster.
   struct Versions: Sendable {

@@ -48,7 +48,7 @@ struct Helm: Sendable {
     let folder = try PrivateFolder()
     defer { withExtendedLifetime(folder) {} }
     let output = "\(folder.path)/output"
-    // With --output-dir, Helm does not ask the cluster for the kinds that the chart has yet to define.
+    // With --output-dir, Helm does not insist on the kinds that the chart has yet to define.
     var words = [
       path, "template", chart.spec.name, chart.path, "--namespace", chart.spec.namespace,
       "--values", "-", "--include-crds", "--skip-tests", "--output-dir", output,

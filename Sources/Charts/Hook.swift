@@ -3,7 +3,7 @@
 package import Manifests
 package import Values
 
-/// An object that a chart creates before or after its other objects, for one installation or upgrade.
+/// An object that an installation or upgrade creates before or after the chart's other objects.
 ///
 /// Source: helm/helm, pkg/action/hooks.go.
 package struct Hook: Sendable {

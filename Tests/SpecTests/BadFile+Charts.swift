@@ -9,7 +9,7 @@ extension BadFile {
     ),
     chart(
       "chart: a, repository: 'https://r', version: '^1.2'",
-      "60: error: spec.charts[0].version: '^1.2' is not an exact version, such as 1.20.0"
+      "61: error: spec.charts[0].version: '^1.2' is not an exact version, such as 1.20.0"
     ),
     chart(
       "chart: r/a, repository: 'https://r', version: 1.0.0",

@@ -47,7 +47,7 @@ package enum HelmProgram {
 }
 
 extension ArtifactStore {
-  /// Returns the path of Helm for `machine`: from a folder or bundle, the cache, or a download site.
+  /// Returns the path of Helm for `machine`: from a folder, a bundle, the cache or a site.
   ///
   /// `release` selects the folder of a bundle.
   /// - Throws: `Failure(.artifact)` with the reason of each source.
