@@ -78,7 +78,8 @@ private struct Shop {
         "configmap/kubewright -n kube-system", "namespace/shop", "chart/shop -n shop",
         "customresourcedefinition/shelves.shop.example", "job/b-backup -n shop",
         "secret/first-key -n shop", "secret/shop -n shop", "configmap/receipts -n shop",
-        "service/shop -n shop", "deployment/shop -n shop", "shelf/shop", "job/announce -n shop", "shelf/mine",
+        "service/shop -n shop", "deployment/shop -n shop", "shelf/shop", "job/announce -n shop",
+        "shelf/mine",
       ]
     )
     #expect(try await cluster.up([chart], beside: shelf) == ["b-backup", "shop", "announce"])
