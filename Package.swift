@@ -92,7 +92,7 @@ let package = Package(
     // Desired minus observed: stages, gates, order across hosts, diffs.
     .target(
       name: "Planner",
-      dependencies: ["Values", "Catalog", "Spec", "Facts", "Resources", "Components"]
+      dependencies: ["Values", "Catalog", "Spec", "Facts", "PKI", "Resources", "Components"]
     ),
     // Whom this machine trusts for HTTPS, and why a server's certificate was not taken.
     .target(

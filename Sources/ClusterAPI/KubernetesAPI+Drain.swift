@@ -12,15 +12,15 @@ extension KubernetesAPI {
   /// Asks a pod to leave; returns why it may not leave now, for example because of its disruption
   /// budget.
   ///
-  /// A trial changes nothing.
+  /// A dry run changes nothing.
   /// - Throws: `Failure` if the server cannot be reached, or does not let the user evict pods.
-  package func evict(_ pod: NodePod, isTrial: Bool = false) async throws -> String? {
+  package func evict(_ pod: NodePod, isDryRun: Bool = false) async throws -> String? {
     let path = "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)/eviction"
     // Without a version, the server takes the one that it has.
     var eviction: [String: JSONValue] = [
       "metadata": ["name": .string(pod.name), "namespace": .string(pod.namespace)]
     ]
-    if isTrial { eviction["deleteOptions"] = ["dryRun": ["All"]] }
+    if isDryRun { eviction["deleteOptions"] = ["dryRun": ["All"]] }
     let reply = try await send("POST", path, .object(eviction), contentType: "application/json")
     guard !reply.succeeded, reply.status != 404 else { return nil }
     let answer = JSONValue.parse(reply.body)
@@ -31,7 +31,7 @@ extension KubernetesAPI {
       throw refused("POST", path, reply)
     }
     let refusal = ApplyResult.Refusal(status: reply.status, message: message)
-    guard !isTrial || !refusal.isUntriable else { return nil }
+    guard !isDryRun || !refusal.isUntriable else { return nil }
     return TerminalText.escape(answer?["details"]?["causes"]?[0]?["message"]?.string ?? message)
   }
 
@@ -41,18 +41,18 @@ extension KubernetesAPI {
     return (status?["volumesInUse"]?.array ?? []).compactMap(\.string)
   }
 
-  /// Closes a node for new pods, unless somebody else did; returns whether it is ours to open.
-  package func close(_ node: NodeStatus) async throws -> Bool {
-    guard node.isSchedulable else { return node.isDrained }
-    return try await mark(
+  /// Cordons a node, unless somebody has done so.
+  package func cordon(_ node: NodeStatus) async throws {
+    guard node.isSchedulable else { return }
+    _ = try await mark(
       node.name,
       ["annotations": .object([NodeStatus.drainMark: "true"])],
       unschedulable: true
     )
   }
 
-  /// Opens a node for new pods again.
-  package func open(_ node: String) async throws {
+  /// Uncordons a node.
+  package func uncordon(_ node: String) async throws {
     _ = try await mark(
       node,
       ["annotations": .object([NodeStatus.drainMark: .null])],

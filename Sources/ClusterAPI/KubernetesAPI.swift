@@ -175,7 +175,7 @@ package struct NodeStatus: Sendable, Equatable, Codable {
   package var isSchedulable: Bool
   /// The taints that keep pods away: `key=value:NoSchedule`.
   package var taints: Set<String>
-  /// Whether Kubewright closed it for new pods, and has to open it again.
+  /// Whether Kubewright cordoned it, and has to uncordon it.
   package var isDrained: Bool
 
   /// Whether only its pod network is missing.

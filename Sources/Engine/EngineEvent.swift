@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Components
+package import Planner
 
 /// The progress of an operation.
 package enum EngineEvent: Sendable {
   /// A phase without changes: `connect and probe`, `observe`, …
   case phase(String)
   case hostDone(phase: String, host: String)
+  /// A plan that runs without a question, and that the user has not seen yet.
+  case follows(ClusterPlan)
+  /// A step of a plan begins.
+  case step(Step)
   /// `steps` is how many `stepDone` follow on hosts.
   case stageBegan(Stage, hosts: [String], steps: Int)
   /// A removal begins on hosts, with this many steps.

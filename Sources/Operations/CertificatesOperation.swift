@@ -3,6 +3,7 @@
 import Engine
 import FoundationEssentials
 import PKI
+import Planner
 import Spec
 import Values
 
@@ -78,10 +79,9 @@ package struct CertificatesOperation: Sendable {
     let chosen = leaves.filter { names.isEmpty || names.contains("\($0)") }
     try await requireSigner(of: chosen)
     return try await session.exclusively {
-      try await session.requireMatch()
+      _ = try await session.surveyor.plan(for: .rotate)
       try PKIStore(directory: session.state.pki).removeCertificates(chosen)
-      return try await ApplyOperation(session, timeout: timeout, verifies: true) { _ in true }
-        .run()
+      return try await ApplyOperation(session, timeout: timeout, verifies: true).run()
     }
   }
 
@@ -103,7 +103,7 @@ package struct CertificatesOperation: Sendable {
 
   /// Returns when the certificates expire, for users who run `up` only to change something.
   package func reminder() async throws -> String? {
-    guard !session.cluster.isEKS,
+    guard session.cluster.manages(.keys),
       let first = try await run().filter({ $0.daysToRenewal != nil })
         .min(by: { $0.daysLeft < $1.daysLeft }),
       let renewal = first.daysToRenewal

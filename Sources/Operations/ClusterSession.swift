@@ -2,7 +2,6 @@
 
 package import Artifacts
 package import Engine
-import Planner
 package import Spec
 package import Transport
 import Values
@@ -12,7 +11,7 @@ package struct ClusterSession: Sendable {
   package let cluster: ClusterSpec
   package let state: StateFolder
   package let fleet: Fleet
-  package var surveyor: Surveyor
+  package let surveyor: Surveyor
   package let events: EventSink
   /// Raises the time limits of the checks, as it does those of the fleet's connections.
   package let patience: Patience
@@ -79,19 +78,5 @@ package struct ClusterSession: Sendable {
       "the spec has no host '\(unknown)'",
       remedy: "its hosts are \(known.joined(separator: ", "))"
     )
-  }
-
-  /// Checks that the cluster matches its spec, so that a command changes nothing else than it says.
-  /// - Throws: `Failure` (`state`) with what `up` would change.
-  func requireMatch() async throws {
-    let plan = try await surveyor.survey().plan
-    guard plan.isEmpty else {
-      throw Failure(
-        .state,
-        "\(cluster.name) does not match its spec, and this command would change that too",
-        why: PlanText.summary(plan),
-        remedy: "run `kubewright up` first"
-      )
-    }
   }
 }

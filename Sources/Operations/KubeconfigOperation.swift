@@ -18,7 +18,7 @@ package struct KubeconfigOperation: Sendable {
   /// Returns the operator's kubeconfig.
   /// - Throws: `Failure` (`state`) if `up` has never run with this state folder.
   package func run() async throws -> Sensitive {
-    if !session.cluster.isEKS { _ = try await session.recordedKeys() }
+    if session.cluster.manages(.keys) { _ = try await session.recordedKeys() }
     return try await session.surveyor.recordedControlPlane().kubeconfig()
   }
 

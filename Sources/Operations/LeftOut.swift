@@ -2,6 +2,8 @@
 
 import Engine
 import Planner
+import Spec
+import Values
 
 /// The workers that a run has left out, because they do not work.
 package struct LeftOut: Sendable {
@@ -28,9 +30,9 @@ package struct LeftOut: Sendable {
 extension LeftOut {
   init(_ survey: Survey) {
     self.init(
-      reasons: survey.plan.skipped,
+      reasons: survey.cluster.hosts.compactMap { survey.skipped[$0.name]?.description },
       absent: survey.absent.sorted(),
-      unchanged: survey.skipped.subtracting(survey.absent).sorted()
+      unchanged: Set(survey.skipped.keys).subtracting(survey.absent).sorted()
     )
   }
 }

@@ -29,11 +29,11 @@ package struct RenderOperation: Sendable {
   package func run(facts: HostFacts?, isScriptOnly: Bool) async throws -> (
     hosts: Int, hasSampleKeys: Bool
   ) {
-    let (controlPlane, contexts) = try await session.surveyor.draft(given: facts)
+    let (contexts, save) = try await session.surveyor.draft(given: facts)
     _ = try await contexts.concurrentMap { try render($0, isScriptOnly: isScriptOnly) }
     // The cluster may exist, with its keys on another machine.
-    let hasSampleKeys = controlPlane.authority != nil && !session.state.hasAuthorities
-    if !hasSampleKeys { try controlPlane.save(in: session.state) }
+    let hasSampleKeys = session.cluster.manages(.keys) && !session.state.hasAuthorities
+    if !hasSampleKeys { try save() }
     return (contexts.count, hasSampleKeys)
   }
 

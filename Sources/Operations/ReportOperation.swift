@@ -18,15 +18,14 @@ package struct ReportOperation: Sendable {
   /// - Throws: `Failure` (`state`) if the cluster was never created.
   package func run() async throws -> ClusterReport {
     let cluster = session.cluster
-    let certificates = cluster.isEKS ? [] : try await CertificatesOperation(session).run()
+    let certificates = cluster.manages(.keys) ? try await CertificatesOperation(session).run() : []
     let network = cluster.network
     return ClusterReport(
       name: cluster.name,
       version: cluster.kubernetes.version.description,
       time: Self.text(of: Date()),
-      networks: cluster.isEKS
-        ? []
-        : ["Pods use \(network.podCIDRs), and services \(network.serviceCIDRs)."],
+      networks: cluster.manages(.servers)
+        ? ["Pods use \(network.podCIDRs), and services \(network.serviceCIDRs)."] : [],
       groups: groups,
       hosts: try await StatusOperation(session).run(),
       certificates: certificates,
@@ -39,7 +38,7 @@ package struct ReportOperation: Sendable {
   private var groups: [ClusterReport.Group] {
     let cluster = session.cluster
     let workers = cluster.hosts(with: .worker).map(\.name)
-    guard !cluster.isEKS else {
+    guard cluster.manages(.servers) else {
       return [
         ClusterReport.Group(title: "Workers", members: workers, connection: "TCP 443"),
         ClusterReport.Group(title: "Amazon EKS", members: [cluster.name]),
@@ -60,7 +59,7 @@ package struct ReportOperation: Sendable {
   /// What `up` would change, or why it refuses; nil if nothing.
   private func difference() async throws -> String? {
     do {
-      let plan = try await session.surveyor.survey().plan
+      let plan = try await session.surveyor.plan()
       return plan.isEmpty && plan.skipped.isEmpty ? nil : PlanText.render(plan, .brief)
     } catch let failure as Failure {
       return failure.description

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import Engine
-import Facts
+import Engine
 import Planner
 import Spec
 import Values
@@ -11,7 +10,7 @@ package struct ResetOperation: Sendable {
   private let session: ClusterSession
   private let hosts: [String]
   private let losesKeys: Bool
-  private let agrees: @Sendable (HostRemoval) async throws -> Bool
+  private let agrees: ApplyOperation.Consent
 
   /// An empty list of `hosts` means all hosts; `agrees` asks the user to confirm the removal.
   ///
@@ -20,7 +19,7 @@ package struct ResetOperation: Sendable {
     _ session: ClusterSession,
     hosts: [String],
     losesKeys: Bool = false,
-    agrees: @escaping @Sendable (HostRemoval) async throws -> Bool
+    agrees: @escaping ApplyOperation.Consent
   ) {
     self.session = session
     self.hosts = hosts
@@ -36,17 +35,13 @@ package struct ResetOperation: Sendable {
   private func remove() async throws -> [String]? {
     try session.requireHosts(hosts)
     let leaving = hosts.isEmpty ? session.cluster.hosts.map(\.name) : hosts
-    let probes = try await session.surveyor.probe(of: leaving)
-    // Without the keys, a host could not leave etcd and the API, which the others would go on to use.
-    if leaving.count < session.cluster.hosts.count, !session.cluster.isEKS {
-      try session.surveyor.requireKeys(probes.mapValues(\.facts))
+    let found = try await session.surveyor.observer(for: .reset).observe(leaving: leaving)
+    let plan = try Planner.plan(found.survey, for: .reset)
+    if !plan.isEmpty {
+      guard try await agrees(plan) else { return nil }
+      try await Applier(found, session.surveyor, timeout: Gate.defaultTimeout).run(plan.steps)
     }
-    let removal = try await session.surveyor.removal(of: leaving, probes)
-    if !removal.hosts.isEmpty {
-      guard try await agrees(removal) else { return nil }
-      try await removal.run()
-    }
-    if losesKeys, removal.hosts.isEmpty, try session.state.etcd().isFormed {
+    if losesKeys, plan.isEmpty, try session.state.etcd().isFormed {
       throw Failure(
         .state,
         "none of these hosts has \(session.cluster.name), so its keys stay in \(session.state.path)",
@@ -55,7 +50,7 @@ package struct ResetOperation: Sendable {
       )
     }
     try forget(leaving)
-    return removal.hosts.map(\.name)
+    return plan.leaving.map(\.host)
   }
 
   /// Records that hosts hold no data of etcd any more, so that `up` may create the cluster again.

@@ -4,6 +4,7 @@ package import ClusterAPI
 import Components
 import Engine
 import Facts
+import Planner
 import Spec
 import Transport
 import Values
@@ -98,11 +99,11 @@ package struct StatusOperation: Sendable {
     guard hosts.contains(where: \.runsKubernetes) else {
       return hosts.allSatisfy { $0.fault == nil } ? "no cluster yet: run `kubewright up`" : nil
     }
-    guard !session.cluster.isEKS else {
+    guard session.cluster.manages(.keys) else {
       return "\(session.state.path) does not exist, so the nodes are unknown: run `kubewright up`"
     }
     return "the keys are not in \(session.state.path), so the nodes are unknown: "
-      + StateFolder.waysToGetKeys
+      + KeyChecks.waysToGetKeys
   }
 
   /// The containers of every worker, in the order of the spec.
@@ -166,13 +167,9 @@ package struct StatusOperation: Sendable {
       units.map {
         "printf '%s %s\\n' \(Shell.quote($0)) \"$(systemctl is-active \(Shell.quote($0)) 2>/dev/null)\"\n"
       }.joined() + "exit 0\n"
-    let result = try await member.transport.run(
-      script: script,
-      deadline: .seconds(30),
-      onLine: { _ in }
-    )
+
     var states: [String: String] = [:]
-    for line in result.standardOutput.split(separator: "\n") {
+    for line in try await member.output(of: script).split(separator: "\n") {
       let words = line.split(separator: " ").map(String.init)
       if words.count == 2 { states[words[0]] = words[1] }
     }

@@ -41,8 +41,8 @@ package struct UserDataOperation: Sendable {
     var facts = try session.state.facts()
     for host in cluster.hosts { facts[host.name] = facts[host.name] ?? given }
     // Like `up`, this asks EKS for its present release, which no earlier run knows.
-    let membership = try await session.surveyor.eksMembership(facts)
-    if let fault = Preflight.newerWorkers(membership) { throw fault }
+    let membership = try await session.surveyor.discovery.membership(facts)
+    if let fault = EKSChecks.newerWorkers(membership) { throw fault }
     var sources: [Architecture: UserData.Program] = [:]
     for architecture in Set(cluster.hosts.map { facts[$0.name]?.architecture ?? .amd64 }) {
       sources[architecture] = try await source(program, for: architecture)

@@ -29,12 +29,12 @@ package struct VerifyOperation: Sendable {
         remedy: "run `kubewright up` first"
       )
     }
-    return try await run(session.surveyor.recordedControlPlane())
+    return try await run(session.surveyor.recordedControlPlane().clients)
   }
 
   /// Checks the cluster without the nodes of the hosts in `skipped`.
   func run(
-    _ controlPlane: any ControlPlane,
+    _ clients: ClusterClients,
     without skipped: Set<String> = []
   ) async throws -> [Check] {
     var working = session.cluster
@@ -46,7 +46,7 @@ package struct VerifyOperation: Sendable {
     let hosts = Dictionary(zip(cluster.hosts.map(\.name), working.hosts.map(\.name))) { $1 }
     let checks = try await Verifier(
       cluster: cluster,
-      clients: controlPlane.clients,
+      clients: clients,
       patience: timeout,
       others: Set(left.namedAsNodes(facts).hosts.map(\.name))
     ) { nodes in
@@ -61,7 +61,7 @@ package struct VerifyOperation: Sendable {
     let failed = Set(checks.filter { $0.area == "node" && !$0.passed }.map(\.subject))
     var reasons: [Check] = []
     for (host, node) in zip(working.hosts, cluster.hosts) where failed.contains(node.name) {
-      reasons += try await whyNotJoined(host.name, controlPlane)
+      reasons += try await whyNotJoined(host.name, as: node.name, clients)
     }
     let strays = try await EtcdObserver(
       cluster: working,
@@ -75,7 +75,7 @@ package struct VerifyOperation: Sendable {
   }
 
   /// Returns the host's own reasons why its node is not Ready.
-  private func whyNotJoined(_ host: String, _ controlPlane: any ControlPlane) async throws
+  private func whyNotJoined(_ host: String, as node: String, _ clients: ClusterClients) async throws
     -> [Check]
   {
     func failed(_ failure: Failure) -> Check {
@@ -83,7 +83,7 @@ package struct VerifyOperation: Sendable {
     }
     guard let member = session.fleet[host] else { return [] }
     do {
-      return try await controlPlane.joinCheck(on: member)?.findings.map(failed) ?? []
+      return try await JoinCheck(on: member, clients, nodeName: node)?.findings.map(failed) ?? []
     } catch let failure as Failure {
       return [failed(failure)]
     }

@@ -60,8 +60,8 @@ package struct Change: Sendable, Equatable, Encodable {
 /// cluster have gigabytes.
 package struct ContentChange: Sendable, Equatable, Encodable {
   /// nil for a new file.
-  var old: [UInt8]?
-  var new: [UInt8]
+  package let old: [UInt8]?
+  package let new: [UInt8]
   var path: String
 
   package init(old: [UInt8]?, new: [UInt8], path: String) {

@@ -14,7 +14,7 @@ struct AddonChecks: Sendable {
   let retries: RetryWindow
 
   func run() async throws -> [Check] {
-    guard !cluster.isEKS, !cluster.hosts(with: .worker).isEmpty else { return [] }
+    guard cluster.manages(.addons), !cluster.hosts(with: .worker).isEmpty else { return [] }
     var checks: [Check] = []
     if cluster.addons.metrics == .metricsServer { checks.append(try await metrics()) }
     if cluster.addons.storage == .localPath { checks.append(try await volume()) }

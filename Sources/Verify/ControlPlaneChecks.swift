@@ -14,7 +14,7 @@ struct ControlPlaneChecks: Sendable {
 
   /// Checks `/readyz`, `/livez` and the version of every API server.
   func apiServers() async throws -> [Check] {
-    if cluster.isEKS { return try await apiServerOfEKS() }
+    if !cluster.manages(.servers) { return try await apiServerOfEKS() }
     var checks: [Check] = []
     for host in cluster.hosts(with: .controlPlane) {
       for path in ["/readyz", "/livez"] {
@@ -106,7 +106,7 @@ struct ControlPlaneChecks: Sendable {
     do {
       try await retries.run {
         nodes =
-          !cluster.isEKS
+          cluster.manages(.allNodes)
           ? try await clients.withAnyAPI { try await $0.nodes() }
           : try await clients.nodes(hosts.map(\.name))
         // A kubelet that has just started again may not have reported its state yet.

@@ -20,7 +20,7 @@ struct NameQuery: Sendable, Equatable {
   /// Returns queries for the services in `namespace` and for the API, over UDP and TCP.
   static func all(in cluster: ClusterSpec, namespace: String) -> [Self] {
     // EKS has its own DNS, and the user may install another one later.
-    guard !cluster.isEKS, cluster.addons.dns.type != DNSType.none else { return [] }
+    guard cluster.manages(.addons), cluster.addons.dns.type != DNSType.none else { return [] }
     let domain = "svc.\(cluster.network.dnsDomain)"
     let names = [
       ("a service", "servers.\(namespace).\(domain)"),

@@ -40,7 +40,7 @@ struct SourceAddressCheck {
         return (false, "not tried: the pod on \(node) does not tell the address: \(answer.text)")
       }
       guard addresses.contains(address) else {
-        let isOurs = !cluster.isEKS && !cluster.needsPodNetwork
+        let isOurs = cluster.manages(.podNetwork)
         return (!isOurs, "the pod on \(node) sees \(address) instead (source NAT); \(remedy)")
       }
       seen = address
@@ -56,7 +56,7 @@ struct SourceAddressCheck {
   }
 
   private var remedy: String {
-    if cluster.isEKS, !cluster.isHybrid {
+    if !cluster.manages(.podNetwork), !cluster.needsPodNetwork {
       return "add the pods' subnets to AWS_VPC_K8S_CNI_EXCLUDE_SNAT_CIDRS of the VPC CNI"
     }
     return cluster.needsPodNetwork

@@ -108,7 +108,7 @@ package struct Verifier: Sendable {
     }
     var checks = [created]
     do {
-      if !cluster.isEKS {
+      if cluster.manages(.keys) {
         checks.append(try await control.encryption(namespace: namespace))
       }
       let pods = TestPods(

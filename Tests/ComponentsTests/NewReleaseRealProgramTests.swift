@@ -63,7 +63,7 @@ struct NewReleaseRealProgramTests {
   @Test func aFlagMayHaveBecomeAField() async throws {
     var command = try command(.kubelet)
     command.arguments.append("--node-lease-duration=40s")
-    let field = Refusal.Setting.field("nodeLeaseDurationSeconds")
+    let field = RejectedSetting.Setting.field("nodeLeaseDurationSeconds")
     #expect(
       try await command.refusals() == [.unknown(.flag("node-lease-duration"), successor: field)]
     )

@@ -56,7 +56,7 @@ import Values
       events: { _ in },
       artifactEvents: { _ in }
     )
-    return try await surveyor.probe()["a"]?.facts.etcdData
+    return try await surveyor.probe.all()["a"]?.facts.etcdData
   }
 
   private static func record(_ state: EtcdInitialCluster.State?, isFormed: Bool = true)

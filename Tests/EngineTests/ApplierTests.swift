@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Artifacts
 import ClusterAPI
 import Components
 import PKI
-import Planner
 import Spec
 import TestSupport
 import Testing
@@ -11,6 +11,7 @@ import Transport
 import Values
 
 @testable import Engine
+@testable import Planner
 @testable import Resources
 
 /// How a run handles the answers of hosts.
@@ -27,6 +28,19 @@ import Values
     )
   )
 
+  /// A run of one batch in each stage.
+  private struct Run {
+    let applier: Applier
+    let health: StageHealth
+    let steps: [Step]
+
+    func apply() async throws { try await applier.run(steps) }
+
+    func wait(_ condition: Step.Condition, _ hosts: [String]) async throws {
+      try await applier.run([Step(action: .wait(condition), hosts: hosts)])
+    }
+  }
+
   private func applier(
     _ transports: [ScriptedTransport],
     resources: [Resource],
@@ -38,7 +52,7 @@ import Values
     roles: Set<Role> = [.worker],
     servers: ClusterClients.SimulatedServers? = nil,
     events: @escaping EventSink = { _ in }
-  ) -> Applier {
+  ) -> Run {
     let cluster = ClusterSpec(
       name: "test",
       kubernetes: KubernetesSpec(version: KubernetesVersion(1, 20, 2)),
@@ -54,55 +68,47 @@ import Values
     let fleet = Fleet(
       members: zip(cluster.hosts, transports).map { Fleet.Member(spec: $0, transport: $1) }
     )
-    let plan = ClusterPlan(
-      cluster: "test",
-      version: "v1.20.2",
-      credentials: [],
-      stages: stages.map { stage in
-        PlannedStage(
-          stage: stage,
-          batches: [transports.map { HostPlan(host: $0.host, changes: changes) }]
-        )
-      }
-    )
+    let hosts = transports.map(\.host)
+    let batch = hosts.map { HostPlan(host: $0, changes: changes) }
+    let binaries = Dictionary(uniqueKeysWithValues: hosts.map { ($0, resources.map(\.id)) })
+    var steps = stages.map { Step(action: .change(batch), hosts: hosts, stage: $0) }
+    if resources.contains(where: { $0.id.kind == Binary.kind }) {
+      steps.insert(Step(action: .sendBinaries(binaries), hosts: hosts), at: 0)
+    }
     let clients = ClusterClients(
       cluster: cluster,
       pki: pki,
       forwards: PortForwards(fleet: fleet),
       simulated: servers
     )
-    return Applier(
-      survey: Survey(
-        cluster: cluster,
-        facts: [:],
-        manifests: [:],
-        controlPlane: OwnControlPlane(
-          cluster: cluster,
-          credentials: PKIOutcome(bundle: PKIBundle(), changes: []),
-          podSubnets: [:],
-          otherNodes: [],
-          etcd: nil,
-          steps: [cluster],
-          etcdRecord: EtcdRecord(),
-          clients: clients,
-          store: PKIStore(directory: state.pki)
-        ),
-        hosts: transports.map {
-          HostState(
-            host: $0.host,
-            desired: resources.map { StagedResource(.prepare, $0) },
-            observed: [:],
-            changes: changes
-          )
-        },
-        objects: ObjectPlanner(cluster: cluster, podSubnets: [:], clients: clients),
-        plan: plan
+    var survey = Survey(cluster)
+    survey.hosts = hosts.map {
+      HostState(
+        host: $0,
+        desired: resources.map { StagedResource(.prepare, $0) },
+        observed: [:],
+        changes: changes
+      )
+    }
+    let applier = Applier(
+      Findings(
+        survey: survey,
+        objects: ObjectPlanner(cluster: cluster, podSubnets: [:], clients: clients)
       ),
-      fleet: fleet,
-      gate: Gate(clients: clients, timeout: timeout, events: { _ in }),
-      state: state,
-      journal: Journal(folder: state, run: "1"),
-      events: events
+      Surveyor(
+        cluster: cluster,
+        state: state,
+        fleet: fleet,
+        artifacts: ArtifactStore(cache: state.path),
+        events: events,
+        artifactEvents: { _ in }
+      ),
+      timeout: timeout
+    )
+    return Run(
+      applier: applier,
+      health: StageHealth(survey: survey, fleet: fleet, gate: applier.gate),
+      steps: steps
     )
   }
 
@@ -111,7 +117,7 @@ import Values
     _ hosts: [ScriptedTransport],
     state: StateFolder,
     answering objects: [String: [JSONValue]]
-  ) -> Applier {
+  ) -> Run {
     applier(hosts, state: state, api: ClusterClients.answering(objects))
   }
 
@@ -119,7 +125,7 @@ import Values
     _ hosts: [ScriptedTransport],
     state: StateFolder,
     api: @escaping ClusterClients.SimulatedServers
-  ) -> Applier {
+  ) -> Run {
     let admin = Credential(certificate: "", key: Sensitive(""))
     return applier(
       hosts,
@@ -200,7 +206,7 @@ import Values
         )
         // The stand-in never becomes ready.
         do {
-          try await applier.confirmCertificates(of: ["a"])
+          try await applier.wait(.newCertificate, ["a"])
           #expect(isServed)
         } catch is Failure {
           #expect(!isServed)
@@ -291,28 +297,8 @@ import Values
     }
   }
 
-  @Test func nodesThatNoGateCheckedAreCheckedBeforeTheyChange() async throws {
-    try await with { state in
-      let hosts = ["a", "b"].map { ScriptedTransport(host: $0) }
-      let objects = [
-        ObjectChange(action: .update, name: "node/b", summary: "1 label", reason: "a test"),
-        ObjectChange(action: .create, name: "clusterrole/a", summary: "new", reason: "a test"),
-      ]
-      func unchecked(_ stages: [Stage]) -> [String] {
-        applier(hosts, resources: [Self.first], stages: stages, state: state)
-          .uncheckedNodes(of: objects)
-      }
-      #expect(unchecked([.nodes]) == ["b"])
-      #expect(unchecked([.workers, .nodes]) == [])
-    }
-  }
-
-  @Test(
-    "no worker changes if an unfinished run has broken another",
-    arguments: [true, false],
-    [nil, "ok", "done"]
-  )
-  func brokenWorker(_ isReady: Bool, _ last: String?) async throws {
+  @Test("a run waits for the workers that the last one has broken", arguments: [true, false])
+  func brokenWorker(_ isReady: Bool) async throws {
     try await with { state in
       let hosts = ["a", "b"].map { ScriptedTransport(host: $0) }
       let applier = applier(
@@ -328,27 +314,9 @@ import Values
           }
         ]
       )
-      let isBroken = !isReady && last == "ok"
-      if let last {
-        try state.update { $0.add(changedWorkers: ["b"]) }
-        if last == "done" { try state.update { $0.forgetChangedWorkers() } }
-      }
-      func stage(_ action: Change.Action, of hosts: [String]) -> PlannedStage {
-        let change = Change(
-          id: ResourceID(kind: Unit.kind, name: "kubelet.service"),
-          action: action,
-          summary: "",
-          reason: ""
-        )
-        return PlannedStage(
-          stage: .workers,
-          batches: [hosts.map { HostPlan(host: $0, changes: [change]) }]
-        )
-      }
-      try await applier.awaitChanged(before: stage(.create, of: ["a"]))
-      try await applier.awaitChanged(before: stage(.restart, of: ["a", "b"]))
+      let isBroken = !isReady
       do {
-        try await applier.awaitChanged(before: stage(.restart, of: ["a"]))
+        try await applier.wait(.recovered, ["a", "b"])
         #expect(!isBroken)
       } catch let failure as Failure {
         #expect(isBroken && failure.kind == .deadline)
@@ -386,7 +354,7 @@ import Values
         }
       }
       do {
-        try await applier.awaitReports(of: ["a"])
+        try await NodeHealth(health: applier.health).awaitReports(of: ["a"])
         #expect(passes)
       } catch let failure as Failure {
         #expect(!passes && failure.why?.hasPrefix("a: its new kubelet has not reported") == true)
@@ -408,7 +376,7 @@ import Values
   )
   func podAfterRestart(_ wasReady: Bool, _ status: JSONValue?, _ stops: Bool) async throws {
     try await with { state in
-      func run(with status: JSONValue?) -> Applier {
+      func run(with status: JSONValue?) -> Run {
         let pod: JSONValue = [
           "metadata": ["name": "web", "namespace": "shop", "uid": "1"], "spec": ["nodeName": "a"],
         ]
@@ -416,12 +384,15 @@ import Values
         let host = ScriptedTransport(host: "a")
         return applier([host], state: state, answering: ["/api/v1/pods": pods])
       }
-      let kubelet = ResourceID(kind: Unit.kind, name: "kubelet.service")
-      let restart = Change(id: kubelet, action: .restart, summary: "", reason: "")
+
       let before = run(with: ["conditions": [["type": "Ready", "status": wasReady ? "True" : ""]]])
-      let pods = try await before.readyPods(restarting: [HostPlan(host: "a", changes: [restart])])
+      var noted = NotedHealth()
+      try await noted.add(["a"], before.health.gate)
+      let after = run(with: status).health
       do {
-        try await run(with: status).awaitReturn(of: pods)
+        try await WorkloadHealth(survey: after.survey, gate: after.gate).awaitReturn(
+          of: noted.pods["a"] ?? []
+        )
         #expect(!stops)
       } catch let failure as Failure {
         #expect(stops && failure.why == "not ready: shop/web on a")
@@ -444,17 +415,17 @@ import Values
     #expect(pod(readySince: time).awaitsProbe(since: pod(readySince: "1")) == waits)
   }
 
-  @Test(arguments: [(true, "0", true), (true, "1.7e+09", false), (false, "0", false)])
-  func nodesWaitForTheirOwnProxy(_ isOurs: Bool, _ time: String, _ stops: Bool) async throws {
+  @Test(arguments: [("0", true), ("1.7e+09", false)])
+  func nodesWaitForTheirProxy(_ time: String, _ stops: Bool) async throws {
     try await with { state in
       let answer = "answered\nkubeproxy_sync_proxy_rules_last_timestamp_seconds \(time)\n"
       let host = ScriptedTransport(host: "a") { _ in
         ScriptResult(exitCode: 0, standardOutput: answer, standardError: "")
       }
       let unit = Resource.unit(Unit(name: "kube-proxy.service", reason: "a test"))
-      let applier = applier([host], resources: isOurs ? [unit] : [], state: state, timeout: .zero)
+      let applier = applier([host], resources: [unit], state: state, timeout: .zero)
       do {
-        try await applier.awaitProxies(on: ["a"])
+        try await applier.wait(.proxySynced, ["a"])
         #expect(!stops)
       } catch let failure as Failure {
         #expect(stops && failure.why?.hasPrefix("a: it has not synced yet") == true)

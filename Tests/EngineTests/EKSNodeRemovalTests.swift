@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Facts
+import Spec
 import TestSupport
 import Testing
 import Values
@@ -19,10 +20,6 @@ import Values
       address: IPAddress(raw: 1),
       hostname: name
     )
-  }
-
-  private static func facts(_ instance: InstanceIdentity?) -> HostFacts {
-    HostFacts(hostname: "h", instance: instance)
   }
 
   /// An API with five nodes: `plain` has no provider ID, and `kept` must not be deleted.
@@ -61,7 +58,7 @@ import Values
         let api = KubernetesAPI(client: client)
         func delete(_ name: String) async throws -> String {
           let instance = Self.instance("i-1", name)
-          return try await EKSNodeRemoval.delete(instance.nodeName, of: instance.id, api)
+          return try await Remover.delete(instance.nodeName, of: instance.id, api)
         }
         var said: [String] = []
         for name in ["Mine", "mine", "plain", "others"] { said.append(try await delete(name)) }
@@ -71,7 +68,7 @@ import Values
             "the node others stays, because it belongs to another instance now: aws:///eu-west-1a/i-2",
           ]
         )
-        let hybrid = try await EKSNodeRemoval.delete("rack-1", of: "rack-1", api)
+        let hybrid = try await Remover.delete("rack-1", of: "rack-1", api)
         #expect(hybrid == "its node rack-1 is deleted")
         let others = try await api.get("/api/v1/nodes/others")
         #expect(others != nil)
@@ -83,66 +80,18 @@ import Values
   }
 
   @Test func withoutAccessTheCommandIsShown() async throws {
-    let removal = EKSNodeRemoval(
-      found: ["a": Self.facts(Self.instance("i-1", "node-a"))],
-      recorded: [:],
-      clients: .failure(Failure(.state, "no way in", why: "none known"))
-    )
+    let failure = Failure(.state, "no way in", why: "none known")
+    let notes = Recording()
+    let remover = Remover(
+      clients: ClusterClients(cluster: EKSWorkers().cluster, unavailable: failure)
+    ) {
+      if case .note(let text) = $0 { await notes.add(text) }
+    }
+    await remover.delete("node-a", of: "a", machine: "i-1")
     #expect(
-      await removal.finish("a")
-        == "cannot delete its node: no way in, none known; run `kubectl delete node node-a`"
+      await notes.entries == [
+        "a: cannot delete its node: no way in, none known; run `kubectl delete node node-a`"
+      ]
     )
-    #expect(await removal.finish("b") == nil)
-  }
-
-  /// Their provider ID ends with the name of the node.
-  @Test func hybridNodesHaveTheNamesOfTheirHosts() async throws {
-    let removal = EKSNodeRemoval(
-      found: ["rack-1": Self.facts(nil)],
-      recorded: [:],
-      hybrid: ["rack-1"],
-      clients: .failure(Failure(.state, "no way in"))
-    )
-    #expect(
-      removal.consequences(of: "rack-1")
-        == ["the node rack-1 in the cluster, if you have permission"]
-    )
-    #expect(await removal.finish("rack-1")?.hasSuffix("run `kubectl delete node rack-1`") == true)
-  }
-
-  @Test func registeredHostsHaveNodesOfOtherNames() throws {
-    func facts(_ id: String) -> HostFacts {
-      var facts = Self.facts(nil)
-      facts.managedInstance = ManagedInstance(id: id, region: "eu-west-1")
-      return facts
-    }
-    let (old, new) = ("mi-0123456789abcdef0", "mi-0123456789abcdef1")
-    #expect(["rack-1": facts(new), "rack-2": Self.facts(nil)].nodeNames == ["rack-1": new])
-    for (recorded, name) in [([:], new), (["rack-1": facts(old)], old)] {
-      let removal = EKSNodeRemoval(
-        found: ["rack-1": facts(new)],
-        recorded: recorded,
-        hybrid: ["rack-1"],
-        clients: .failure(Failure(.state, "not needed"))
-      )
-      #expect(
-        removal.consequences(of: "rack-1")
-          == ["the node \(name) in the cluster, if you have permission"]
-      )
-    }
-  }
-
-  @Test func recordedNodeNamesHavePrecedence() {
-    let (old, new) = (Self.instance("i-1", "by-ec2"), Self.instance("i-1", "by-metadata"))
-    let other = Self.instance("i-2", "other")
-    func name(_ found: InstanceIdentity?, _ recorded: InstanceIdentity?) -> String? {
-      EKSNodeRemoval(
-        found: ["a": Self.facts(found)],
-        recorded: recorded.map { ["a": Self.facts($0)] } ?? [:],
-        clients: .failure(Failure(.state, "not needed"))
-      ).instances["a"]?.nodeName
-    }
-    #expect(name(new, old) == "by-ec2" && name(new, nil) == "by-metadata")
-    #expect(name(nil, old) == "by-ec2" && name(other, old) == "other" && name(nil, nil) == nil)
   }
 }

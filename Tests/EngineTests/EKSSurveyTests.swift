@@ -174,7 +174,7 @@ import Values
       certificateAuthority: workers.membership.authority
     )
     let surveyor = workers.surveyor(in: scratch)
-    #expect(try await surveyor.eksMembership([:]).serviceNetwork?.description == network)
+    #expect(try await surveyor.discovery.membership([:]).serviceNetwork?.description == network)
   }
 
   @Test("nodes take the IPv6 address of their instance if the cluster has IPv6")

@@ -45,19 +45,11 @@ struct EKSWorkers {
     )
   }
 
-  var controlPlane: EKSControlPlane {
-    EKSControlPlane(
+  var clients: ClusterClients {
+    ClusterClients(
       cluster: cluster,
-      membership: membership,
-      hosts: [:],
-      certificates: [:],
-      nodeNames: [:],
-      clients: ClusterClients(
-        cluster: cluster,
-        eks: EKSCredentials(membership, spec: EKSSpec()),
-        forwards: PortForwards(fleet: fleet)
-      ),
-      isBoot: false
+      eks: EKSCredentials(membership, spec: EKSSpec()),
+      forwards: PortForwards(fleet: fleet)
     )
   }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
-import Planner
 import Resources
 import Spec
 import TestSupport
@@ -9,6 +8,7 @@ import Testing
 import Values
 
 @testable import Engine
+@testable import Planner
 
 @Suite("Changes that would make a running worker of EKS another node") struct JoinedNodeTests {
   private static let kubeconfig = "/etc/kubernetes/kubelet.conf"
@@ -118,17 +118,15 @@ import Values
     let host = HostState(host: "w", desired: [], observed: [:], changes: [change])
     for (minor, count) in [(32, 1), (33, 0), (34, 0)] {
       workers.membership.clusterMinor = Minor(1, minor)
-      let faults = workers.controlPlane.faults(of: host, isNode: false)
+      let faults = EKSChecks.faults(of: host, in: workers.membership, isNode: false)
       #expect(faults.count == (program == "kubelet" ? count : 0))
     }
   }
 
   @Test("a survey checks hosts whose kubelet has run", arguments: [true, false])
-  func survey(hasRun: Bool) throws {
-    let scratch = try Scratch()
-    defer { scratch.remove() }
+  func survey(hasRun: Bool) {
     let workers = EKSWorkers()
-    let surveyor = workers.surveyor(in: scratch)
+    var survey = Survey(workers.cluster)
     var host = Self.host([
       "/etc/kubernetes/pki/ca.crt": (Self.certificate("a"), Self.certificate("b")),
       Self.kubeconfig: ("server: \"https://a\"\n", "server: \"https://b\"\n"),
@@ -137,8 +135,9 @@ import Values
       ResourceID(kind: "unit", name: $0)
     }
     host.observed[units[1]] = Observation(exists: true, attributes: hasRun ? ["stamp": "1"] : [:])
-    let manifests = ["w": units.map { ManifestEntry(id: $0) }]
-    let faults = surveyor.establishedFaults([host], manifests, workers.controlPlane)
+    survey.manifests = ["w": units.map { ManifestEntry(id: $0) }]
+    (survey.hosts, survey.eks) = ([host], workers.membership)
+    let faults = EstablishedChecks.hostFaults(survey)
     #expect(faults.count == (hasRun ? 1 : 0))
   }
 }

@@ -5,6 +5,7 @@ import ClusterAPI
 import Facts
 import FoundationEssentials
 import PKI
+import Planner
 import Spec
 import TestSupport
 import Transport
@@ -72,8 +73,7 @@ struct LivingCluster {
     try answer("/api/v1/nodes", #"{"items": [\#(items.joined(separator: ","))]}"#)
   }
 
-  /// A survey of the cluster, which sends its messages to `notes`.
-  func surveyor(notes: Recording = Recording()) throws -> Surveyor {
+  func surveyor() throws -> Surveyor {
     let state = StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: cluster.name)
     try state.create()
     return Surveyor(
@@ -91,9 +91,24 @@ struct LivingCluster {
         }
       ),
       artifacts: ArtifactStore(cache: "\(scratch.path)/cache"),
-      events: { if case .note(let text) = $0 { await notes.add(text) } },
+      events: { _ in },
       artifactEvents: { _ in }
     )
+  }
+
+  /// Reads the running cluster, and checks the spec against it.
+  func survey() async throws -> Survey {
+    let surveyor = try surveyor()
+    var survey = Survey(cluster)
+    survey.facts = facts
+    survey.running = try await ClusterReader(
+      cluster: cluster,
+      facts: facts,
+      fleet: surveyor.fleet,
+      clients: try clients(surveyor)
+    ).read()
+    try Refusal.check(.runningCluster, of: survey, for: .up)
+    return survey
   }
 
   func clients(_ surveyor: Surveyor) throws -> ClusterClients {

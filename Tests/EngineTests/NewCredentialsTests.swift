@@ -14,8 +14,6 @@ import Values
 @Suite struct NewCredentialsTests {
   @Test("a host tries its new AWS credentials at once", arguments: [0, 1])
   func tried(exitCode: Int) async throws {
-    let scratch = try Scratch()
-    defer { scratch.remove() }
     let scripts = Recording()
     let workers = EKSWorkers([
       ScriptedTransport(host: "a", record: scripts) { _ in
@@ -26,45 +24,14 @@ import Values
         )
       }
     ])
-    let controlPlane = workers.controlPlane
-    let state = StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "workers")
-    let applier = Applier(
-      survey: Survey(
-        cluster: workers.cluster,
-        facts: [:],
-        manifests: [:],
-        controlPlane: controlPlane,
-        hosts: [],
-        objects: ObjectPlanner(
-          cluster: workers.cluster,
-          podSubnets: [:],
-          clients: controlPlane.clients
-        ),
-        plan: ClusterPlan(cluster: "workers", version: "", credentials: [], stages: [])
-      ),
-      fleet: workers.fleet,
-      gate: Gate(clients: controlPlane.clients, grace: .zero, events: { _ in }),
-      state: state,
-      journal: Journal(folder: state, run: "1"),
-      events: { _ in }
-    )
-    func confirm(_ paths: String...) async throws {
-      let changes = paths.map { path in
-        let parts = path.split(separator: ":").map(String.init)
-        let id = ResourceID(kind: parts[0], name: parts[1])
-        return Change(id: id, action: .update, summary: "", reason: "")
-      }
-      try await applier.confirmCredentials(of: [HostPlan(host: "a", changes: changes)])
-    }
-    let file = "file:/etc/kubernetes/aws-config"
-    // The gate tests a kubelet that restarts.
-    try await confirm(file, "unit:kubelet.service")
-    try await confirm("file:/etc/kubernetes/kubelet.conf")
-    #expect(await scripts.entries == [])
+    let gate = Gate(clients: workers.clients, grace: .zero, events: { _ in })
+    let health = StageHealth(survey: Survey(workers.cluster), fleet: workers.fleet, gate: gate)
     if exitCode == 0 {
-      try await confirm(file)
+      try await health.confirmCredentials(of: ["a"])
     } else {
-      let failures = try await #require(throws: Failures.self) { try await confirm(file) }
+      let failures = try await #require(throws: Failures.self) {
+        try await health.confirmCredentials(of: ["a"])
+      }
       #expect(failures.failures.last?.what.contains("the credential command fails") == true)
     }
     #expect(await scripts.entries == ["a run"])
@@ -93,8 +60,8 @@ import Values
     }
     var workers = EKSWorkers([host("a", isNode: true), host("b", isNode: isNode)])
     workers.cluster.controlPlane.eks?.hybrid = HybridSpec(certificates: folder.path)
-    let (found, skipped) = try await workers.surveyor(in: folder).probeAvailable()
-    #expect(found.keys.sorted() == (isNode ? ["a"] : ["a", "b"]))
+    let probe = workers.surveyor(in: folder).probe
+    let skipped = try probe.skipped(by: try await probe.each())
     #expect(skipped.mapValues(\.what) == (isNode ? ["b": "\(folder.path)/b.crt is missing"] : [:]))
   }
 }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Artifacts
 import Catalog
 import Components
 import Resources
@@ -45,22 +44,18 @@ import Values
       text: "[Service]\nExecStart=\(binary.path) \\\n  \(flag)\n\n",
       reason: ""
     )
-    let surveyor = Surveyor(
+    let release = NewRelease(
       cluster: ClusterSpec(
         name: "test",
         kubernetes: KubernetesSpec(version: KubernetesVersion(1, known + wanted, 0)),
         controlPlane: ControlPlaneSpec(),
         hosts: [HostSpec(name: "a", ssh: nil, nodeIP: IPAddress(raw: 1), roles: [.controlPlane])]
       ),
-      state: StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "test"),
-      fleet: Fleet(members: []),
-      artifacts: ArtifactStore(cache: "\(scratch.path)/cache"),
-      events: { _ in },
-      artifactEvents: { _ in }
+      events: { _ in }
     )
     let desired = [Resource.binary(binary), .file(unit)].map { StagedResource(.controlPlane, $0) }
     do {
-      try await surveyor.askNewPrograms(["a": desired])
+      try await release.askPrograms(["a": desired])
       #expect(error == nil)
     } catch let failure {
       #expect(error.map { "\(failure)".contains($0) } == true, "\(failure)")

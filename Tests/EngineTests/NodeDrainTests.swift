@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Components
 import PKI
-import Planner
 import Resources
 import Spec
 import Synchronization
@@ -10,6 +10,7 @@ import Testing
 import Values
 
 @testable import Engine
+@testable import Planner
 
 @Suite("Draining nodes") struct NodeDrainTests {
   /// An API with one node and its pods, of which a budget protects those in `kept`.
@@ -22,8 +23,9 @@ import Values
       /// These have ended, but the kubelet has not deleted them yet.
       var ended: Set<String> = []
       var isOpen = true
+      var isMarked = false
       var isReady = true
-      var trials = 0
+      var dryRuns = 0
       /// How often the node still reports a volume.
       var volumeReports = 0
     }
@@ -64,6 +66,19 @@ import Values
             ])
           }
           return Self.reply(200, ["items": .array(pods)])
+        case ("GET", "/api/v1/nodes"):
+          let ready: JSONValue = ["status": ["conditions": [["type": "Ready", "status": "True"]]]]
+          let own: JSONValue = [
+            "metadata": [
+              "name": "a",
+              "annotations": contents.isMarked ? .object([NodeStatus.drainMark: "true"]) : [:],
+            ],
+            "spec": ["unschedulable": .bool(!contents.isOpen)],
+          ]
+          return Self.reply(
+            200,
+            ["items": [ready.merging(own), ready.merging(["metadata": ["name": "b"]])]]
+          )
         case ("GET", "/api/v1/nodes/a"):
           contents.volumeReports -= 1
           let volumes: JSONValue = contents.volumeReports < 0 ? [] : ["kubernetes.io/csi/data"]
@@ -71,6 +86,7 @@ import Values
           return Self.reply(200, ["status": ["volumesInUse": volumes, "conditions": [ready]]])
         case ("PATCH", "/api/v1/nodes/a"):
           contents.isOpen = sent?["spec"]?["unschedulable"] == .null
+          contents.isMarked = !contents.isOpen
           return Self.reply(200, [:])
         case ("POST", let path):
           let name = String(path.split(separator: "/")[5])
@@ -85,7 +101,7 @@ import Values
             )
           }
           if sent?["deleteOptions"]?["dryRun"] != nil {
-            contents.trials += 1
+            contents.dryRuns += 1
           } else {
             contents.pods.removeAll { $0 == name }
           }
@@ -104,49 +120,46 @@ import Values
     )
   }
 
-  private let node = NodeStatus(["metadata": ["name": "a"]])
+  private let leaving = Drain(nodes: ["a": .lostRole], leaving: ["a"])
+  private let staying = Drain(nodes: ["a": .restart], leaving: [])
 
-  @Test func aNodeClosesAndOpens() async throws {
+  @Test("only a node that the drain has cordoned is uncordoned", arguments: [true, false])
+  func cordon(wasOpen: Bool) async throws {
     let server = Server(pods: [])
-    #expect(try await drain(server).empty(node))
+    server.contents.withLock { $0.isOpen = wasOpen }
+    #expect(try await drain(server).run(staying) == ["a"])
     #expect(!server.state.isOpen)
-    try await drain(server).open("a")
-    #expect(server.state.isOpen)
+    try await drain(server).uncordon(["a"])
+    #expect(server.state.isOpen == wasOpen)
   }
 
-  @Test("a node that somebody else closed stays closed")
-  func foreignCordon() async throws {
-    let closed = NodeStatus(["metadata": ["name": "a"], "spec": ["unschedulable": true]])
-    #expect(try await !drain(Server(pods: [])).empty(closed))
-  }
-
-  @Test("a budget keeps a pod, and the node opens again")
+  @Test("a budget keeps a pod, and the node is uncordoned")
   func budget() async throws {
     let server = Server(pods: ["web-1", "web-2"], kept: ["web-2"])
-    let failure = try await #require(throws: Failure.self) { try await drain(server).empty(node) }
+    let failure = try await #require(throws: Failure.self) { try await drain(server).run(leaving) }
     #expect(failure.host == "a" && failure.kind == .deadline)
     #expect(failure.why?.contains("default/web-2: The disruption budget web needs 2") == true)
     #expect(server.state.pods == ["web-2"] && server.state.isOpen)
   }
 
   @Test(
-    "the node opens again after a refused eviction",
+    "the node is uncordoned after a refused eviction",
     arguments: [(403, Failure.Kind.deadline), (401, .unauthenticated)]
   )
   func refusal(status: Int, kind: Failure.Kind) async throws {
     let server = Server(pods: ["web-1"], kept: ["web-1"], refusal: status)
-    let failure = try await #require(throws: Failure.self) { try await drain(server).empty(node) }
+    let failure = try await #require(throws: Failure.self) { try await drain(server).run(leaving) }
     #expect(failure.kind == kind && server.state.isOpen)
   }
 
   /// Otherwise `plan` has no warnings about pods at all.
-  @Test("a refused trial is a reason", arguments: [(403, "not now"), (400, "no"), (404, nil)])
-  func trials(status: Int, reason: String?) async throws {
+  @Test("a refused dry run is a reason", arguments: [(403, "not now"), (400, "no"), (404, nil)])
+  func dryRuns(status: Int, reason: String?) async throws {
     let client = SecureClient(base: "") { _, _, _ in
       let message: JSONValue = ["message": .string(reason ?? "")]
       return SecureClient.Reply(status: status, body: message.encoded)
     }
-    let found = try await KubernetesAPI(client: client).evict(NodePod([:]), isTrial: true)
+    let found = try await KubernetesAPI(client: client).evict(NodePod([:]), isDryRun: true)
     #expect(found == reason)
   }
 
@@ -166,18 +179,18 @@ import Values
   @Test("only a node that leaves waits for the records of ended pods")
   func endedPods() async throws {
     let server = Server(pods: ["web-1"], ended: ["web-1"])
-    #expect(try await drain(server).empty(node, stays: true))
-    let failure = try await #require(throws: Failure.self) { try await drain(server).empty(node) }
-    #expect(failure.why == "default/web-1 is ending")
+    #expect(try await drain(server).run(staying) == ["a"])
+    let failure = try await #require(throws: Failure.self) { try await drain(server).run(leaving) }
+    #expect(failure.why == "default/web-1 is terminating")
   }
 
   @Test("a node that fails while it leaves does not wait for pods that end, but for budgets")
   func failedNode() async throws {
     let server = Server(pods: ["web-1", "web-2"], kept: ["web-2"], ended: ["web-1"])
     server.contents.withLock { $0.isReady = false }
-    await #expect(throws: Failure.self) { try await drain(server).empty(node) }
+    await #expect(throws: Failure.self) { try await drain(server).run(leaving) }
     server.contents.withLock { $0.kept = [] }
-    #expect(try await drain(server).empty(node))
+    #expect(try await drain(server).run(leaving) == ["a"])
   }
 
   /// Otherwise other nodes wait six minutes for them.
@@ -185,7 +198,7 @@ import Values
   func volumes(stays: Bool) async throws {
     let server = Server(pods: [])
     server.contents.withLock { $0.volumeReports = 1 }
-    try await drain(server, timeout: .seconds(60)).empty(node, stays: stays)
+    _ = try await drain(server, timeout: .seconds(60)).run(stays ? staying : leaving)
     #expect(server.state.volumeReports == (stays ? 1 : -1))
   }
 
@@ -201,7 +214,9 @@ import Values
     }
     let tainted = node("control", [["key": "control-plane", "effect": "NoSchedule"]])
     func drained(_ name: String, _ nodes: [NodeStatus]) -> [String] {
-      nodes.drained(among: [name], for: KubernetesVersion(1, 30, 1), leaving: []).map(\.name)
+      Drain(nodes: [name: .upgrade(Minor(1, 30))], leaving: []).due(
+        among: nodes.map(RunningCluster.Node.init)
+      )
     }
     #expect(drained("a", [node("a"), tainted]) == [])
     #expect(drained("control", [node("a"), tainted]) == ["control"])
@@ -266,6 +281,6 @@ import Values
       contents: ContentChange(old: Array(old.utf8), new: file.bytes, path: file.path),
       reason: ""
     )
-    #expect(HostPlan(host: "a", changes: [change]).endsPods == endsPods)
+    #expect(change.disruptions.isEmpty != endsPods)
   }
 }

@@ -3,57 +3,50 @@
 import Components
 import Facts
 import PKI
-import Planner
 import Resources
 import Spec
 import Testing
 import Values
 
 @testable import Engine
+@testable import Planner
 
 /// What a survey learns from the API of a running cluster.
 @Suite struct RunningClusterSurveyTests {
   @Test("a node that left the spec keeps its routes, until the API no longer lists it")
   func otherNodes() async throws {
     try await LivingCluster.with { living in
-      let surveyor = try living.surveyor()
-      let clients = try living.clients(surveyor)
-      let facts = living.facts
-      func known() async throws -> [String] {
-        let running = try await surveyor.runningCluster(facts, clients)
-        let nodes = try surveyor.otherNodes(facts: facts, running: running)
-        try surveyor.state.record(otherNodes: nodes)
-        return nodes.map { "\($0.name) \($0.podSubnet) \($0.address)" }
+      let state = try living.surveyor().state
+      func known(_ living: LivingCluster) async throws -> [String] {
+        var survey = try await living.survey()
+        try survey.addPodSubnets(state)
+        try state.record(otherNodes: survey.otherNodes)
+        return survey.otherNodes.map { "\($0.name) \($0.podSubnet) \($0.address)" }
       }
       try living.list(nodes: ["a": 1, "b": 2, "gone": 9])
       let gone = ["gone 10.244.9.0/24 10.0.0.9"]
-      #expect(try await known() == gone)
-      let running = try await surveyor.runningCluster(facts, clients)
-      let subnets = try surveyor.podSubnets(facts: facts, running: running)
-      #expect(subnets["gone"] == PerFamily(text: "10.244.9.0/24"))
+      #expect(try await known(living) == gone)
+      var survey = try await living.survey()
+      try survey.addPodSubnets(state)
+      #expect(survey.podSubnets["gone"] == PerFamily(text: "10.244.9.0/24"))
 
       // A stopped API lists nothing.
-      let stopped = facts.mapValues { facts in
-        var facts = facts
-        facts.listening = []
-        return facts
-      }
-      let silent = try await surveyor.runningCluster(stopped, clients)
-      #expect(try surveyor.otherNodes(facts: stopped, running: silent).map(\.name) == ["gone"])
+      var stopped = living
+      stopped.facts["a"]?.listening = []
+      #expect(try await known(stopped) == gone)
 
       try living.list(nodes: ["a": 1, "b": 2])
-      #expect(try await known() == [])
+      #expect(try await known(living) == [])
     }
   }
 
   @Test("only control planes can tell of a newer shared state") func newerState() async throws {
     try await LivingCluster.with { living in
-      let surveyor = try living.surveyor()
-      var facts = living.facts
-      facts["b"]?.sharedState = 9
-      try surveyor.requireNewestState(facts)
-      facts["a"]?.sharedState = 9
-      #expect(throws: Failure.self) { try surveyor.requireNewestState(facts) }
+      var survey = try await living.survey()
+      survey.facts["b"]?.sharedState = 9
+      #expect(KeyChecks.outdatedState(survey).isEmpty)
+      survey.facts["a"]?.sharedState = 9
+      #expect(KeyChecks.outdatedState(survey).count == 1)
     }
   }
 
@@ -63,9 +56,7 @@ import Values
       var living = living
       living.cluster.network.podCIDR = try #require(CIDR("10.244.0.0/22"))
       try living.list(nodes: ["a": 1, "node": 3])
-      let surveyor = try living.surveyor()
-      let clients = try living.clients(surveyor)
-      let state = surveyor.state
+      let state = try living.surveyor().state
       let recorded = ["a": 1, "node": 3, "gone": 0, "known": 2].compactMapValues {
         PerFamily<CIDR>(text: "10.244.\($0).0/24")
       }
@@ -77,13 +68,15 @@ import Values
         roles: []
       )
       try state.record(knownHosts: [known].compactMap(KnownHost.init))
-      let running = try await surveyor.runningCluster(living.facts, clients)
-      let subnets = try surveyor.podSubnets(facts: living.facts, running: running)
+      var survey = try await living.survey()
+      try survey.addPodSubnets(state)
+      let subnets = survey.podSubnets
       #expect(Set(subnets.keys) == ["a", "b", "node", "known"])
       #expect(subnets["b"]?.description == "10.244.0.0/24")
 
       // Without an answer, nobody knows which nodes there are.
-      #expect(throws: Failure.self) { try surveyor.podSubnets(facts: living.facts) }
+      survey.running = nil
+      #expect(throws: Failure.self) { try survey.addPodSubnets(state) }
     }
   }
 
@@ -93,15 +86,14 @@ import Values
       var living = living
       living.cluster.controlPlane.endpoint?.port = 7443
       living.cluster.kubernetes.version = KubernetesVersion(1, 20 + minorsAhead, 0)
-      let surveyor = try living.surveyor()
-      let clients = try living.clients(surveyor)
+
       guard minorsAhead < 0 else {
-        let running = try await surveyor.runningCluster(living.facts, clients)
+        let running = try await living.survey().running
         #expect(running?.releases == ["a": KubernetesVersion(1, 20, 2)])
         return
       }
       let failures = try await #require(throws: Failures.self) {
-        try await surveyor.runningCluster(living.facts, clients)
+        try await living.survey().running
       }
       #expect(
         failures.failures.map(\.what) == [
@@ -118,15 +110,14 @@ import Values
       living.output = "Kubernetes v1.21.9\netcd Version: 3.4.13\nGit SHA: ae9734e\n"
       living.facts["a"]?.listening = []
       living.facts["a"]?.paths = hasData ? ["/var/lib/etcd/member"] : []
-      let surveyor = try living.surveyor()
-      let clients = try living.clients(surveyor)
+
       guard hasData else {
-        let running = try await surveyor.runningCluster(living.facts, clients)
+        let running = try await living.survey().running
         #expect(running == RunningCluster())
         return
       }
       let failures = try await #require(throws: Failures.self) {
-        try await surveyor.runningCluster(living.facts, clients)
+        try await living.survey().running
       }
       #expect(failures.failures.map(\.host) == ["a"])
       let what = failures.failures.first?.what ?? ""
@@ -149,10 +140,7 @@ import Values
         "/api/v1/namespaces/default/endpoints/kubernetes",
         #"{"subsets": [{"addresses": [{"ip": "10.0.0.1"}, {"ip": "10.0.0.7"}]}]}"#
       )
-      let notes = Recording()
-      let surveyor = try living.surveyor(notes: notes)
-      _ = try await surveyor.runningCluster(living.facts, try living.clients(surveyor))
-      let warnings = await notes.entries
+      let warnings = try await living.survey().running?.warnings(of: living.cluster) ?? []
       #expect(warnings.count == 1)
       #expect(warnings.first?.contains("an API server of the cluster runs on 10.0.0.7") == true)
     }
@@ -187,28 +175,9 @@ import Values
       )
       // kubeadm's own becomes a service.
       let pod = ResourceID(kind: StaticPod.kind, name: "etcd")
-      var plan = ClusterPlan(
-        cluster: "test",
-        version: "v1.20.2",
-        credentials: [],
-        stages: [
-          PlannedStage(
-            stage: .etcd,
-            batches: [
-              [
-                HostPlan(
-                  host: "a",
-                  changes: [Change(id: pod, action: .remove, summary: "", reason: "")]
-                )
-              ]
-            ]
-          ),
-          PlannedStage(
-            stage: .workers,
-            batches: [[HostPlan(host: "a", changes: [configuration])]]
-          ),
-        ]
-      )
+      var survey = Survey(living.cluster)
+      let changes = [Change(id: pod, action: .remove, summary: "", reason: ""), configuration]
+      survey.hosts = [HostState(host: "a", desired: [], observed: [:], changes: changes)]
       let surveyor = try living.surveyor()
       let admin = Credential(certificate: "", key: Sensitive(""))
       let clients = ClusterClients(
@@ -217,8 +186,8 @@ import Values
         forwards: PortForwards(fleet: surveyor.fleet),
         simulated: ClusterClients.answering(["/api/v1/pods": pods])
       )
-      try await surveyor.addMoves(to: &plan, clients)
-      let named = plan.warnings.filter { $0.hasPrefix("these static pods end") }
+      try await Consequences(clients: clients).add(to: &survey)
+      let named = survey.warnings.filter { $0.hasPrefix("these static pods end") }
         .compactMap { $0.split(separator: ": ").last.map(String.init) }
       #expect(named == ending)
     }
@@ -243,8 +212,9 @@ import Values
         summary: "",
         reason: ""
       )
-      var plan = ClusterPlan(cluster: "test", version: "v1.19.1", credentials: [], stages: [])
-      plan.later = [
+      var survey = Survey(living.cluster)
+      survey.hosts = [HostState(host: "b", desired: [], observed: [:], changes: [])]
+      survey.later = [
         LaterUpgrade(
           kubernetes: living.cluster.kubernetes.version,
           etcd: KubernetesVersion(3, 4, 13),
@@ -258,8 +228,8 @@ import Values
         forwards: PortForwards(fleet: surveyor.fleet),
         simulated: ClusterClients.answering(["/api/v1/nodes": nodes, "/api/v1/pods": [pod]])
       )
-      try await surveyor.addMoves(to: &plan, clients)
-      #expect(plan.warnings.contains { $0.contains("no controller") && $0.contains("x/alone") })
+      try await Consequences(clients: clients).add(to: &survey)
+      #expect(survey.warnings.contains { $0.contains("no controller") && $0.contains("x/alone") })
     }
   }
 }

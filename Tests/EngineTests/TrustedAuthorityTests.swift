@@ -2,13 +2,13 @@
 
 import Components
 import FoundationEssentials
-import Planner
 import Resources
 import TestSupport
 import Testing
 import Values
 
 @testable import Engine
+@testable import Planner
 
 @Suite("An old state folder after its CA was replaced") struct TrustedAuthorityTests {
   private static func host(_ name: String, has present: String?, gets wanted: String) -> HostState {

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Artifacts
+import Facts
 import PKI
+import Planner
 import Spec
 import TestSupport
 import Testing
@@ -53,8 +55,10 @@ import Values
       events: { _ in },
       artifactEvents: { _ in }
     )
-    guard key == .other else { return try await surveyor.requireUsedKeys() }
-    let failure = await #expect(throws: Failure.self) { try await surveyor.requireUsedKeys() }
+    let facts = try await surveyor.probe.each().compactMapValues { try? $0.get().facts }
+    let observer = surveyor.observer(for: .backUp)
+    guard key == .other else { return try await observer.checkKeys(with: facts) }
+    let failure = await #expect(throws: Failure.self) { try await observer.checkKeys(with: facts) }
     #expect(failure?.kind == .state && failure?.host == "a")
   }
 }

@@ -19,14 +19,11 @@ import Testing
     )
     var node = ObjectChange(action: .update, name: "node/n", summary: "", reason: "")
     node.unregisteredHost = missing
-    let plan = Planner.plan(
-      cluster: "test",
-      version: "v1.34.3",
-      credentials: [],
+    let stages = Planner.stages(
       hosts: [host],
       objects: [.nodes: [node]]
     )
-    return plan.stages.flatMap(\.hosts).flatMap(\.changes).map { "\($0.action) \($0.id.name)" }
+    return stages.flatMap(\.hosts).flatMap(\.changes).map { "\($0.action) \($0.id.name)" }
   }
 
   @Test(

@@ -105,7 +105,7 @@ private let key: String = "kubernetes.io/cluster/prod"
     for part in example.says {
       #expect(found.first?.description.contains(part) == true, "\(found)")
     }
-    #expect(Preflight.eksWarnings(cluster: cluster(), facts: ["w1": facts(profile: .absent)]) == [])
+    #expect(EKSChecks.eksWarnings(cluster: cluster(), facts: ["w1": facts(profile: .absent)]) == [])
   }
 
   @Test("it is a warning if the user's own program gets the tokens")
@@ -113,8 +113,8 @@ private let key: String = "kubernetes.io/cluster/prod"
     let own = cluster(1, EKSSpec(cluster: "prod", authenticator: .program("/bin/token")))
     let facts = ["w1": facts(profile: .absent)]
     #expect(Preflight.faults(cluster: own, facts: facts) == [])
-    #expect(Preflight.eksWarnings(cluster: own, facts: facts).count == 1)
-    #expect(Preflight.eksWarnings(cluster: own, facts: ["w1": self.facts()]) == [])
+    #expect(EKSChecks.eksWarnings(cluster: own, facts: facts).count == 1)
+    #expect(EKSChecks.eksWarnings(cluster: own, facts: ["w1": self.facts()]) == [])
   }
 
   @Test("the role's ARN has the account of the profile")
@@ -137,7 +137,7 @@ private let key: String = "kubernetes.io/cluster/prod"
     var membership = membership(.external)
     membership.version = KubernetesVersion(1, workers, 1)
     membership.clusterMinor = cluster.map { Minor(1, $0) }
-    let warning = Preflight.releaseWarning(membership)
+    let warning = EKSChecks.releaseWarning(membership)
     #expect((warning == nil) == (message == nil))
     if let message { #expect(warning?.description.contains(message) == true) }
   }
@@ -163,7 +163,7 @@ private let key: String = "kubernetes.io/cluster/prod"
     membership.serviceNetwork = services.flatMap { CIDR($0) }
     facts.instance?.address = try #require(IPAddress(address))
     if let nodeIP { cluster.hosts[0].nodeIP = try #require(IPAddress(nodeIP)) }
-    let found = Preflight.familyFaults(
+    let found = EKSChecks.familyFaults(
       cluster: cluster,
       facts: ["w1": facts],
       membership: membership
@@ -177,8 +177,8 @@ private let key: String = "kubernetes.io/cluster/prod"
     let cluster = cluster(2, EKSSpec(cluster: "prod", hybrid: HybridSpec()))
     var membership = membership(.external)
     func faults() -> [Failure] {
-      Preflight.familyFaults(cluster: cluster, facts: [:], membership: membership)
-        + Preflight.hybridFaults(cluster: cluster, membership: membership)
+      EKSChecks.familyFaults(cluster: cluster, facts: [:], membership: membership)
+        + HybridChecks.hybridFaults(cluster: cluster, membership: membership)
     }
     membership.remoteNodeNetworks = []
     #expect(faults().count == 2 && faults()[0].what.contains("is not in a remote node network"))
@@ -198,9 +198,9 @@ private let key: String = "kubernetes.io/cluster/prod"
     cluster.hosts[0].nodeIP = IPAddress(raw: 0x0A50_0001)
     cluster.hosts[1].nodeIP = IPAddress(raw: 0x0A51_0001)
     var membership = membership(.external)
-    #expect(Preflight.hybridFaults(cluster: cluster, membership: membership) == [])
+    #expect(HybridChecks.hybridFaults(cluster: cluster, membership: membership) == [])
     membership.remoteNodeNetworks = [CIDR(base: IPAddress(raw: 0x0A50_0000), prefix: 16)]
-    let faults = Preflight.hybridFaults(cluster: cluster, membership: membership)
+    let faults = HybridChecks.hybridFaults(cluster: cluster, membership: membership)
     let text = try #require(faults.first).description
     #expect(faults.count == 1)
     for part in [
@@ -209,7 +209,7 @@ private let key: String = "kubernetes.io/cluster/prod"
       "'remoteNodeNetworks=[{cidrs=[10.80.0.0/16,NETWORK]}]'",
     ] { #expect(text.contains(part), "\(text)") }
     membership.remoteNodeNetworks = []
-    #expect(Preflight.hybridFaults(cluster: cluster, membership: membership).count == 2)
+    #expect(HybridChecks.hybridFaults(cluster: cluster, membership: membership).count == 2)
   }
 
   @Test("without certificates, hosts must be registered in the cluster's region")
@@ -223,7 +223,7 @@ private let key: String = "kubernetes.io/cluster/prod"
       facts[host]?.managedInstance = ManagedInstance(id: "mi-0123456789abcdef0", region: region)
     }
     func faults(_ cluster: ClusterSpec) -> [Failure] {
-      Preflight.registrationFaults(cluster: cluster, facts: facts, membership: membership)
+      HybridChecks.registrationFaults(cluster: cluster, facts: facts, membership: membership)
     }
     let found = faults(cluster)
     #expect(found.map(\.host) == ["w2", "w3"])
@@ -324,7 +324,7 @@ private let key: String = "kubernetes.io/cluster/prod"
 
   @Test("wrong tags are errors or warnings", arguments: tags)
   func tagged(_ example: Tags) {
-    let report = Preflight.tags(
+    let report = TagChecks.tags(
       cluster: cluster(),
       facts: ["w1": facts(tags: example.tags)],
       membership: membership(example.provider),
@@ -340,7 +340,7 @@ private let key: String = "kubernetes.io/cluster/prod"
   func shownTags() throws {
     var shown = facts(tags: nil)
     shown.instance?.showsTags = true
-    let report = Preflight.tags(
+    let report = TagChecks.tags(
       cluster: cluster(2),
       facts: ["w1": shown, "w2": facts(2, tags: nil)],
       membership: membership(.external),
@@ -358,7 +358,7 @@ private let key: String = "kubernetes.io/cluster/prod"
 
   @Test("instances without the tag cause one warning with one command")
   func together() throws {
-    let report = Preflight.tags(
+    let report = TagChecks.tags(
       cluster: cluster(3),
       facts: ["w1": facts(1, tags: [:]), "w2": facts(2), "w3": facts(3, tags: [:])],
       membership: membership(.external),

@@ -47,7 +47,7 @@ import Values
       hosts: []
     )
     if isEKS { cluster.controlPlane.eks = EKSSpec() }
-    return Preflight.faults(
+    return EstablishedChecks.faults(
       of: "a",
       in: cluster,
       from: host(old, domain: domain),
@@ -68,7 +68,7 @@ import Values
       observed: [link.id: Observation(exists: true, attributes: ["type": "directory"])],
       changes: isOurs ? [Change(id: folder, action: .remove, summary: "", reason: "")] : []
     )
-    let faults = Preflight.folderFaults(of: state).map(\.description)
+    let faults = EstablishedChecks.folderFaults(of: state).map(\.description)
     #expect(faults.count == (isOurs ? 0 : 1))
     #expect(faults.allSatisfy { $0.contains("run `ln -s /mnt/flash/etcd /etc/etcd`") })
   }

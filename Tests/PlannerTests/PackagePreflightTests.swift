@@ -24,7 +24,7 @@ import Values
   ) -> [String?] {
     let changes = ids.map { Change(id: $0, action: action, summary: "", reason: "") }
     let facts = HostFacts(hostname: "a", packageManager: manager, readOnlyFolders: folders)
-    return Preflight.readOnlyFaults(
+    return PackageChecks.readOnlyFaults(
       of: [HostState(host: "a", desired: [], observed: [:], changes: changes)],
       facts: ["a": facts]
     ).map(\.remedy)
@@ -82,7 +82,7 @@ import Values
       changes: [Change(id: id, action: action, summary: "", reason: "")]
     )
     let time = try #require(Timestamp(rfc3339: now))
-    let faults = Preflight.expiredKeyFaults(of: [host], at: time)
+    let faults = PackageChecks.expiredKeyFaults(of: [host], at: time)
     #expect(faults.map(\.why) == (isFault ? ["it was valid until 2027-01-01T00:00:00Z"] : []))
   }
 
@@ -101,7 +101,7 @@ import Values
     }
     var facts = HostFacts(hostname: "a", osID: "rocky", packageManager: .dnf)
     spoil(&facts)
-    return Preflight.containerdWarning(
+    return PackageChecks.containerdWarning(
       cluster: ClusterSpec(
         name: "test",
         kubernetes: KubernetesSpec(version: KubernetesVersion(1, 36, 2)),
@@ -134,7 +134,7 @@ import Values
       nodeIP: IPAddress(raw: 0x0A00_0001),
       roles: [.worker]
     )
-    let warning = Preflight.kernelWarning(
+    let warning = PackageChecks.kernelWarning(
       cluster: ClusterSpec(
         name: "test",
         kubernetes: KubernetesSpec(version: KubernetesVersion(1, minor, 0)),

@@ -2,10 +2,11 @@
 
 import Components
 import FoundationEssentials
-import Planner
 import Resources
 import Testing
 import Values
+
+@testable import Planner
 
 @Suite struct PlannerTests {
   private func file(_ path: String) -> Resource {
@@ -53,14 +54,11 @@ import Values
     joining: [String] = [],
     joinLast: Bool = false
   ) -> ClusterPlan {
-    Planner.plan(
+    ClusterPlan(
       cluster: "test",
       version: "v1.20.2",
       credentials: [],
-      hosts: hosts,
-      objects: objects,
-      joining: joining,
-      joinLast: joinLast
+      stages: Planner.stages(hosts: hosts, objects: objects, joining: joining, joinLast: joinLast)
     )
   }
 
@@ -132,10 +130,10 @@ import Values
     )
     let lines = PlanText.render(plan, .brief).split(separator: "\n").map(String.init)
     #expect(
-      lines.dropFirst().prefix(6) == [
+      lines.dropFirst().prefix(5) == [
         "Stage 1: etcd", "    - etcd-member/c  gone", "  a",
         "    ~ file:/etc/etcd.service  content",
-        "    > unit:etcd.service  ", "  then wait until all members are healthy",
+        "    > unit:etcd.service  ",
       ]
     )
     #expect(lines.contains("    - etcd-member/c  gone"))
@@ -307,7 +305,6 @@ import Values
           a
             - file:/var/lib/cloud/scripts/per-boot/kubewright  of user data
                 why it goes
-          then wait until all hosts are prepared
 
         1 host: 1 to remove
 
@@ -344,15 +341,12 @@ import Values
           + etcd-server@a: new key and certificate
 
         Stage 1: etcd
-          in this order: a; then b
           a, b
             ~ file:/etc/etcd.service  content
             ! unit:etcd.service  \n\
-          then wait until all members are healthy
 
         Stage 2: API objects
             + clusterrole/x  new
-          then wait until the API has accepted the objects
 
         2 hosts: 2 to change, 2 units to restart, 1 API object
 
@@ -395,7 +389,11 @@ import Values
       )
     ]
     // Users agree to these too.
-    #expect(plan.replacedObjects == ["~ deployment/coredns"])
+    plan.next = .upgrade
+    var next = plan
+    #expect(!next.needsConsent(after: [plan]))
+    next.later[0].objects[1].action = .remove
+    #expect(next.needsConsent(after: [plan]))
     #expect(
       PlanText.render(plan, .changes) == """
         Plan for test (v1.20.2 -> v1.21.14)
@@ -403,10 +401,9 @@ import Values
         warning: a pod is alone
 
         Stage 1: runtime, network and kubelets
-          pods move to other nodes first: 3 from a
           a
             ~ binary:/usr/local/bin/kubelet  another release
-          then wait until all nodes are registered
+          pods move to other nodes first: 3 from a
 
         Then the upgrade to v1.22.17, with etcd v3.5.6
           a, b
@@ -469,7 +466,6 @@ import Values
                 +++ /etc/old
                 @@ -0,0 +1 @@
                 +b
-          then wait until all hosts are prepared
 
         Leaving the cluster, because the spec no longer has them
           w0
@@ -494,16 +490,13 @@ import Values
       leader: String? = nil,
       atOnce: Int? = nil
     ) -> [[String]] {
-      Planner.plan(
-        cluster: "test",
-        version: "v1.20.2",
-        credentials: [],
+      Planner.stages(
         hosts: hosts,
         objects: [:],
         unhealthy: unhealthy,
         leader: leader,
         workersAtOnce: atOnce
-      ).stages.first?.batches.map { $0.map(\.host) } ?? []
+      ).first?.batches.map { $0.map(\.host) } ?? []
     }
     #expect(batches(etcd, leader: "a") == [["b"], ["c"], ["a"]])
     #expect(batches(etcd, unhealthy: ["c"], leader: "a") == [["c"], ["b"], ["a"]])

@@ -65,7 +65,7 @@ import Values
       cluster.addons.storage = .localPath
       return Preflight.faults(cluster: cluster, facts: [:]).map(\.what)
     }
-    #expect(faults([switchHost]) == ["no worker can keep volumes of the storage local-path"])
+    #expect(faults([switchHost]) == ["no worker has persistent storage for local-path volumes"])
     #expect(faults([switchHost, other]) == [])
   }
 

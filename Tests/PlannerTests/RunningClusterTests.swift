@@ -66,7 +66,7 @@ import Values
         facts.clusterCA = Digest(of: ca)
         return facts
       }
-      return Preflight.foreignCA(Self.cluster(), facts: facts, ca: Digest(of: "ours"))?.host
+      return KeyChecks.foreignCA(Self.cluster(), facts: facts, ca: Digest(of: "ours"))?.host
     }
     #expect(fault([:]) == nil)
     #expect(fault(["a": "ours", "b": "ours"]) == nil)
@@ -87,8 +87,8 @@ import Values
       let cluster = Self.cluster { $0.hosts[1].roles = [.controlPlane] }
       let keys = [Digest(of: "new"), Digest(of: "old")]
       return signsTokens
-        ? Preflight.lostTokenKey(cluster, facts: facts, keys: keys)?.host
-        : Preflight.lostSecretsKey(cluster, facts: facts, keys: keys)?.host
+        ? KeyChecks.lostTokenKey(cluster, facts: facts, keys: keys)?.host
+        : KeyChecks.lostSecretsKey(cluster, facts: facts, keys: keys)?.host
     }
     #expect(fault([:]) == nil)
     #expect(fault(["a": "old", "b": "new"]) == nil)
@@ -111,11 +111,11 @@ import Values
       return facts
     }
     var cluster = Self.cluster { $0.hosts[1].roles = [.controlPlane] }
-    #expect(Preflight.missingSecretsKey(cluster, facts: facts, isKeyNew: isNew)?.host == refused)
+    #expect(KeyChecks.missingSecretsKey(cluster, facts: facts, isKeyNew: isNew)?.host == refused)
     let alone = facts.filter { $0.key == "a" }
-    #expect(Preflight.missingSecretsKey(Self.cluster(), facts: alone, isKeyNew: isNew) == nil)
+    #expect(KeyChecks.missingSecretsKey(Self.cluster(), facts: alone, isKeyNew: isNew) == nil)
     cluster.secretsEncryption.provider = .identity
-    #expect(Preflight.missingSecretsKey(cluster, facts: facts, isKeyNew: isNew) == nil)
+    #expect(KeyChecks.missingSecretsKey(cluster, facts: facts, isKeyNew: isNew) == nil)
   }
 
   @Test func anUnchangedSpecIsAccepted() {

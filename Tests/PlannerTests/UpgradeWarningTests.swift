@@ -23,7 +23,7 @@ import Values
       controlPlane: controlPlane,
       hosts: [host]
     )
-    return Preflight.upgradeWarnings(cluster, from: Minor(1, from))
+    return UpgradeChecks.upgradeWarnings(cluster, from: Minor(1, from))
   }
 
   @Test(

@@ -57,13 +57,9 @@ enum Scale {
           )
         )
       }
-      return Planner.plan(
-        cluster: cluster.name,
-        version: cluster.kubernetes.version.description,
-        credentials: [],
-        hosts: states,
-        objects: [:]
-      )
+      var survey = Survey(cluster)
+      survey.hosts = states
+      return try Planner.plan(survey, for: .up)
     }
     let text = PlanText.render(plan, .brief)
     print(

@@ -64,7 +64,7 @@ struct PlanCommand: AsyncParsableCommand {
   private func printPlan(_ console: Console) async throws -> Bool {
     try await arguments.spec.session(console, showsWarnings: true) { session in
       try session.requireHosts(host)
-      var plan = try await session.surveyor.survey().plan
+      var plan = try await session.surveyor.plan()
       if !host.isEmpty { plan = plan.part(of: host) }
       let detail: PlanDetail = verbose ? .everything : brief ? .brief : .changes
       switch output {

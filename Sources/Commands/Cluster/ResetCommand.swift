@@ -4,6 +4,7 @@ import ArgumentParser
 import Engine
 import FoundationEssentials
 import Operations
+import Planner
 import Spec
 
 struct ResetCommand: ConsoleCommand {
@@ -68,16 +69,16 @@ struct ResetCommand: ConsoleCommand {
   }
 
   private func agrees(
-    to proposal: HostRemoval,
+    to proposal: ClusterPlan,
     in cluster: ClusterSpec,
     _ console: Console
   ) async throws -> Bool {
-    if !host.isEmpty, let loss = proposal.loss { await console.say(loss) }
-    for host in proposal.hosts {
-      await console.say("\(host.name): " + host.lines.joined(separator: "\n  "))
+    for loss in proposal.warnings where !host.isEmpty { await console.say("warning: \(loss)") }
+    for host in proposal.leaving {
+      await console.say("\(host.host): " + host.removals.joined(separator: "\n  "))
     }
     guard !yes else { return true }
-    let names = proposal.hosts.map(\.name)
+    let names = proposal.leaving.map(\.host)
     let hosts = cluster.hosts.filter { names.contains($0.name) }.map { host in
       "\(host.name) (\(host.ssh?.address ?? "this host"))"
     }

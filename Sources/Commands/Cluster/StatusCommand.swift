@@ -70,7 +70,7 @@ struct StatusCommand: ConsoleCommand {
 
   /// The cluster's certificates; none on EKS, or if `up` has yet to make some.
   private func certificates(_ session: ClusterSession) async throws -> [CertificateStatus] {
-    guard session.state.hasAuthorities, !session.cluster.isEKS else { return [] }
+    guard session.state.hasAuthorities, session.cluster.manages(.keys) else { return [] }
     do { return try await CertificatesOperation(session).run() } catch is Failure { return [] }
   }
 

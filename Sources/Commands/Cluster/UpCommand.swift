@@ -67,7 +67,7 @@ extension ApplyOperation.Outcome {
       if output == .json { await console.out(try jsonText(plan)) }
       if !checks.isEmpty { try await report.show(console, output == .json ? nil : .text) }
       // kubectl needs the new certificate.
-      if report.hasPassed, plan.credentials.contains(where: { $0.hasPrefix("admin:") }) {
+      if report.hasPassed, plan.renewsAdmin {
         await console.say("for kubectl, run `kubewright kubeconfig --merge`")
       }
       if left.summary != nil {

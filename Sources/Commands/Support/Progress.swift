@@ -3,6 +3,7 @@
 import Artifacts
 import Components
 import Engine
+import Planner
 
 extension Console {
   /// Shows events of an artifact store.
@@ -33,7 +34,11 @@ actor Progress {
     case .phase(let name):
       await console.log(name)
       await console.continues("\(name): still running")
-    case .hostDone: return
+    case .hostDone, .step: return
+    case .follows(let plan):
+      guard !plan.isEmpty else { return }
+      await console.log("plan: \(PlanText.summary(plan))")
+      for line in StepText.lines(plan.steps) { await console.log(line) }
     case .stageBegan(let stage, let hosts, let steps):
       done = [:]
       self.steps = StepProgress(total: steps)

@@ -25,7 +25,7 @@ package enum ClusterObjects {
   package static func all(_ cluster: ClusterSpec) -> [ClusterObject] {
     let minor = cluster.kubernetes.version.minor
     // EKS has its own RBAC rules and policies.
-    if cluster.isEKS { return RuntimeClasses.all(cluster) }
+    if !cluster.manages(.servers) { return RuntimeClasses.all(cluster) }
     return [kubeletAccess(minor)]
       + RuntimeClasses.all(cluster)
       + (Admission.usesPodSecurityPolicy(cluster) ? PodSecurityPolicies.objects(minor) : [])
@@ -96,7 +96,7 @@ package enum ClusterObjects {
   package static func labels(of host: HostSpec, in cluster: ClusterSpec) -> [String: String] {
     var labels = host.labels.merging(RuntimeClasses.labels(of: host)) { own, _ in own }
     // On EKS, the owner of the cluster labels the roles of nodes.
-    if cluster.isEKS { return labels }
+    if !cluster.manages(.servers) { return labels }
     let minor = cluster.kubernetes.version.minor
     labels["node-role.kubernetes.io/worker"] = ""
     if host.roles.contains(.controlPlane) {

@@ -60,7 +60,7 @@ extension HostContext {
   /// Kubewright knows neither the addresses of EKS's control plane nor the pod addresses of a pod
   /// network that the user installs.
   fileprivate func clients(of port: OpenPort) -> OpenPort.Clients {
-    port.clients == .cluster && (cluster.isEKS || cluster.network.cni == .none)
+    port.clients == .cluster && !cluster.manages(.podNetwork)
       ? .anyone : port.clients
   }
 }

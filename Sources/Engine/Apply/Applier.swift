@@ -1,310 +1,117 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
-import Planner
-import Resources
+import FoundationEssentials
+package import Planner
 import Spec
-import Transport
 import Values
 
-/// Applies a plan by stages and batches, and waits after each until it is healthy.
+/// Runs steps, one after the other. It decides nothing: the findings only supply contents and
+/// clients.
 package struct Applier: Sendable {
-  package let survey: Survey
-  package let fleet: Fleet
+  private let found: Findings
+  private let fleet: Fleet
+  private let state: StateFolder
+  private let journal: Journal
   package let gate: Gate
-  let state: StateFolder
-  package let journal: Journal
-  package let events: EventSink
 
-  package init(
-    survey: Survey,
-    fleet: Fleet,
-    gate: Gate,
-    state: StateFolder,
-    journal: Journal,
-    events: @escaping EventSink
-  ) {
-    self.survey = survey
-    self.fleet = fleet
-    self.gate = gate
-    self.state = state
-    self.journal = journal
-    self.events = events
+  /// `timeout` is the time limit of each wait.
+  package init(_ found: Findings, _ surveyor: Surveyor, timeout: Duration) {
+    self.found = found
+    state = surveyor.state
+    fleet = Fleet(
+      members: surveyor.fleet.members + surveyor.former.members,
+      width: surveyor.fleet.width
+    )
+    journal = Journal(folder: state, run: String(Int(Date().timeIntervalSince1970)))
+    gate = Gate(
+      clients: found.objects.clients,
+      timeout: timeout,
+      nodeNames: found.survey.facts.nodeNames,
+      awaitsNetwork: found.objects.awaitsNetwork,
+      events: surveyor.events
+    )
   }
-
-  var objects: ObjectPlanner { survey.objects }
 
   static let continueRemedy =
     "fix the cause, then run the same command again: it continues where it stopped"
 
-  /// Applies the whole plan; after a failure, the next run continues where this one stopped.
-  /// - Throws: `Failure` or `Failures` with the host, the step and its error.
-  package func apply() async throws {
-    try await sendBinaries()
-    var isSaved = !changesMinor
-    var hasSuccessors = false
-    for stage in survey.plan.stages {
+  private var survey: Survey { found.survey }
+  private var health: StageHealth { StageHealth(survey: survey, fleet: fleet, gate: gate) }
+
+  /// - Throws: `Failure` or `Failures`; the next run continues where this one stopped.
+  package func run(_ steps: [Step]) async throws {
+    var noted = NotedHealth()
+    for step in steps {
       try Task.checkCancellation()
-      if !isSaved, stage.stage >= .etcd {
-        try await saveEtcd()
-        isSaved = true
-      }
-      // Add-ons and manifests need Ready nodes, unless they contain the pod network.
-      if stage.stage == .addons, !objects.bringsNetwork { try await awaitNodes() }
-      let hosts = stage.hosts.map(\.host)
-      let changing = survey.cluster.hosts.map(\.name).filter(hosts.contains)
-      let steps = stage.hosts.reduce(0) { $0 + $1.changes.count }
-      await events(.stageBegan(stage.stage, hosts: changing, steps: steps))
-      await journal.add("stage", stage: stage.stage.rawValue)
-      if stage.stage == .workers { try await awaitChanged(before: stage) }
-      let etcd = stage.stage == .etcd ? survey.controlPlane.etcd : nil
-      try await run(etcd?.firstSteps(changing: hosts))
-      for batch in stage.batches {
-        try await run(etcd?.steps(before: batch, in: .etcd))
-        // The others may have been left broken by an earlier run that has already changed them.
-        if stage.stage == .controlPlane, batch.contains(where: \.removesAPIServer) {
-          try await pass(
-            .controlPlane,
-            hosts: survey.cluster.hosts(with: .controlPlane).map(\.name)
-          )
-        }
-        if !hasSuccessors, batch.contains(where: \.removesKubelet) {
-          try await awaitSuccessors()
-          hasSuccessors = true
-        }
-        let nodes = stage.stage == .workers ? try await readyNodes(restarting: batch) : []
-        let drained = try await drain(batch)
-        let pods = try await readyPods(restarting: batch)
-        if stage.stage == .controlPlane {
-          try await run(survey.controlPlane.etcd?.steps(before: batch, in: .controlPlane))
-        }
-        if stage.stage == .workers {
-          try state.update { $0.add(changedWorkers: batch.map(\.host)) }
-        }
-        try await change(batch, in: stage.stage)
-        try await run(etcd?.steps(after: batch, in: .etcd))
-        try await pass(stage.stage, hosts: part(of: batch, in: stage.stage))
-        try await awaitReports(of: nodes)
-        try await awaitProxies(on: batch.filter { $0.proxyAction == .restart }.map(\.host))
-        if stage.stage == .workers { try await confirmCredentials(of: batch) }
-        try await open(drained)
-        try await awaitReturn(of: pods)
-      }
-      if stage.stage == .controlPlane {
-        try await confirmCertificates(of: part(of: stage.hosts, in: .controlPlane))
-      }
-      try await run(etcd?.lastSteps)
-      let isServed = survey.plan.stages.contains { $0.stage == .controlPlane }
-      // No earlier stage has checked the API servers.
-      if stage.stage == .objects, !isServed {
-        try await pass(.controlPlane, hosts: survey.cluster.hosts(with: .controlPlane).map(\.name))
-      }
-      if !stage.objects.isEmpty, stage.stage != .etcd {
-        let unchecked = stage.stage == .nodes ? uncheckedNodes(of: stage.objects) : []
-        if !unchecked.isEmpty { try await pass(.workers, hosts: unchecked) }
-        try await objects.apply(
-          stage.stage,
-          agreed: stage.objects,
-          timeout: gate.timeout,
-          events: events
-        )
-        if stage.stage == .objects { await events(.gatePassed(stage.stage.rawValue)) }
-      }
-    }
-    if objects.bringsNetwork || survey.plan.stages.last?.stage != .addons { try await awaitNodes() }
-    try await awaitRollouts()
-    try state.update { $0.forgetChangedWorkers() }
-    await journal.add("done")
-  }
-
-  /// Makes only the changes of the first stage, which start no component of Kubernetes.
-  package func prepare() async throws {
-    try await sendBinaries()
-    for stage in survey.plan.stages where stage.stage == .prepare {
-      for batch in stage.batches { try await change(batch, in: .prepare) }
+      await gate.events(.step(step))
+      try await run(step, &noted)
     }
   }
 
-  private func change(_ batch: [HostPlan], in stage: Stage) async throws {
-    _ = try await fleet.all(of: batch.map(\.host)) { member in
-      guard let plan = batch.first(where: { $0.host == member.spec.name }) else { return }
-      try await apply(plan, stage: stage, on: member)
-    }
-  }
-
-  /// The hosts of a batch that the stage's gate checks: not those that lost the stage's role.
-  private func part(of batch: [HostPlan], in stage: Stage) -> [String] {
-    let hosts = batch.map(\.host)
-    guard let role = stage.role else { return hosts }
-    return survey.cluster.hosts(with: role).map(\.name).filter(hosts.contains)
-  }
-
-  private func run(_ steps: [EtcdStep]?) async throws {
-    let change = EtcdChange(cluster: survey.cluster, gate: gate, state: state)
-    for step in steps ?? [] { try await change.run(step) }
-  }
-
-  /// The remedy for a member that cannot start, because it left etcd while its disk was away.
-  private func remedy(for subject: String?, on host: String) -> String {
-    guard subject == "unit:etcd.service" else { return "" }
-    if let advice = survey.controlPlane.etcd?.advice { return "; \(advice.text)" }
-    let start = "; if the log says that the member was removed, "
-    let reset = "run `kubewright reset --host \(host)` first: it rejoins without data"
-    if survey.cluster.hosts(with: .etcd).count > 1 { return start + reset }
-    // `reset` asks only hosts with the role to remove a member.
-    guard let other = survey.controlPlane.etcd?.retiring.first?.name else { return "" }
-    return start + "give \(other) the role etcd in the spec for now, and " + reset
-  }
-
-  /// Sends the binaries of all stages to the hosts' caches.
-  ///
-  /// Only the transfer happens ahead. Each host installs a binary together with the unit that
-  /// starts it, because after an interruption the host may boot with what it has.
-  private func sendBinaries() async throws {
-    let plans = Dictionary(grouping: survey.plan.stages.flatMap(\.hosts), by: \.host)
-    let missing = try await fleet.all(of: Array(plans.keys)) { member -> [Binary] in
-      let changed = Set(plans[member.spec.name]?.flatMap(\.changes).map(\.id) ?? [])
-      let desired = (survey.host(member.spec.name)?.desired ?? []).map(\.resource)
-      var binaries: [Digest: Binary] = [:]
-      for case .binary(let binary) in desired where changed.contains(binary.id) {
-        binaries[binary.digest] = binary
-      }
-      guard !binaries.isEmpty else { return [] }
-      let ordered = binaries.values.sorted { $0.path < $1.path }
-      return try await member.access.missing(ordered, desired: desired)
-    }
-    let cluster = survey.cluster.withAddresses(survey.facts)
-    try await BinaryDelivery(missing, cluster: cluster, fleet: fleet, events: events).run()
-  }
-
-  /// Waits until all workers are Ready nodes, even if nothing was changed.
-  /// - Throws: `Failure` or `Failures` with the reason why a host has not joined.
-  package func awaitJoined() async throws {
-    try await pass(.nodes, hosts: survey.workers)
-  }
-
-  /// Waits until all workloads of add-ons and manifests run, even if nothing was changed.
-  /// - Throws: `Failure` (`deadline`) with the pod, its problem and a remedy.
-  package func awaitRollouts() async throws {
-    guard try await !gate.lacksNetwork(survey.workers) else {
-      await events(
-        .note(
-          "the nodes become Ready after you install a pod network"
-            + (survey.cluster.isHybrid
-              ? " for hybrid nodes in the cluster, such as Cilium"
-              : ", by hand or in spec.charts (network.cni.type is none)")
-        )
-      )
-      return
-    }
-    // All workers may have been left out.
-    guard !survey.workers.isEmpty || survey.skipped.isEmpty else { return }
-    let watch = RolloutWatch(clients: gate.clients, objects: try await objects.workloads())
-    guard await !watch.isEmpty else { return }
-    do {
-      try await gate.until("add-ons and manifests run", host: nil, watch.problem, watch.check)
-    } catch let failure as Failure where failure.kind == .deadline {
-      let explained = try await watch.explained(failure)
-      // Workloads may wait for a worker that does not work.
-      guard !survey.skipped.isEmpty else { throw explained }
-      await events(.note("warning: \(explained)"))
-      return
-    }
-    await events(.gatePassed(Stage.addons.rawValue))
-  }
-
-  /// The nodes that are about to change and that no gate has checked.
-  ///
-  /// They may not have registered yet: somebody may have just repaired a kubelet, and EKS may
-  /// reject a host that needed no change.
-  func uncheckedNodes(of objects: [ObjectChange]) -> [String] {
-    let workers = survey.workers
-    guard !survey.cluster.isEKS else { return workers }
-    let passed = survey.plan.stages.first { $0.stage == .workers }?.hosts.map(\.host) ?? []
-    return workers.filter { worker in
-      !passed.contains(worker) && objects.contains { $0.name == "node/\(worker)" }
-    }
-  }
-
-  /// Waits until the nodes are Ready whose hosts or objects were changed.
-  private func awaitNodes() async throws {
-    let stages = survey.plan.stages.filter { $0.stage >= .controlPlane }
-    let touched = Set(stages.flatMap(\.hosts).map(\.host))
-    let patched = stages.contains { $0.stage == .nodes }
-    let nodes = survey.workers.filter { patched || touched.contains($0) }
-    if !nodes.isEmpty { try await pass(.nodes, hosts: nodes) }
-    // A new kube-proxy holds up no other host, so it may start while the run goes on.
-    let started = stages.flatMap(\.hosts).filter { [.create, .start].contains($0.proxyAction) }
-    try await awaitProxies(on: started.map(\.host))
-  }
-
-  private func apply(_ plan: HostPlan, stage: Stage, on member: Fleet.Member) async throws {
-    guard let host = survey.host(plan.host) else { return }
-    let request = ApplyRequest(
-      cluster: survey.cluster.name,
-      authority: survey.controlPlane.authority,
-      host: plan.host,
-      stage: stage.rawValue,
-      desired: host.desired.map(\.resource),
-      changes: plan.changes,
-      manifest: survey.manifests[plan.host] ?? []
+  private func run(_ step: Step, _ noted: inout NotedHealth) async throws {
+    let (hosts, stage, clients, events) = (
+      step.hosts, step.stage ?? .prepare, gate.clients, gate.events
     )
-    let steps = StepRecord()
-    let result = try await member.access.apply(request, events) { event in
-      switch event.phase {
-      case .begin:
-        let activity = StepActivity.of(event.id, in: request)
-        await events(.stepBegan(host: plan.host, activity: activity))
-      case .ok:
-        await steps.done(event.id)
-        await journal.add(
-          "ok",
-          host: plan.host,
-          stage: stage.rawValue,
-          subject: event.id.description
-        )
-        await events(.stepDone(host: plan.host, step: event.id.description))
-        if !event.message.isEmpty { await events(.note("\(plan.host): \(event.message)")) }
-      case .fail:
-        await steps.failed(event)
-        await journal.add(
-          "fail",
-          host: plan.host,
-          stage: stage.rawValue,
-          subject: event.id.description,
-          detail: event.message
-        )
-        await events(
-          .stepFailed(host: plan.host, step: event.id.description, message: event.message)
-        )
-      }
+    let changer = HostChanger(survey: survey, fleet: fleet, journal: journal, events: events)
+    let drainTimeout = Duration.seconds(survey.cluster.upgrade.drainTimeout)
+    let drainer = NodeDrain(clients: clients, timeout: drainTimeout, events: events)
+    let remover = Remover(clients: clients, events: events)
+    switch step.action {
+    case .begin where step.stage == nil:
+      await events(.phase("remove \(hosts.joined(separator: ", "))"))
+    case .begin(let changes):
+      await events(.stageBegan(stage, hosts: hosts, steps: changes))
+      await journal.add("stage", stage: stage.rawValue)
+    case .record(let milestone):
+      try found.record(milestone, hosts, in: state)
+      if milestone == .applied { await journal.add("done") }
+    case .sendBinaries(let binaries): try await changer.send(binaries)
+    case .saveEtcd(let release): try await changer.saveEtcd(on: hosts, before: release)
+    case .etcd(let step):
+      try await EtcdChange(cluster: survey.cluster, gate: gate, state: state).run(step)
+    case .cordon: try await drainer.cordon(hosts.map(gate.nodeName))
+    case .drain(let drain): noted.nodes.formUnion(try await drainer.run(drain))
+    case .noteHealth: try await noted.add(hosts, gate)
+    case .change(let batch): try await changer.change(batch, in: stage)
+    case .wait(let condition): try await wait(until: condition, on: hosts, noted)
+    case .uncordon: try await drainer.uncordon(hosts.map(gate.nodeName))
+    case .patchNodes:
+      _ = try await clients.withAnyAPI { try await found.objects.nodes.patch($0, events: events) }
+    case .applyObjects(let changes):
+      try await found.objects.apply(stage, agreed: changes, timeout: gate.timeout, events: events)
+      if stage == .objects { await events(.gatePassed(stage.rawValue)) }
+    case .deleteLostNodes:
+      try await remover.deleteNodes(except: survey.cluster.hosts.map(\.name), timeout: gate.timeout)
+    case .endRestore: try await changer.endRestore(on: hosts)
+    case .leaveEtcd(let url, let others):
+      try await remover.removeMember(of: hosts.joined(), at: url, asking: others)
+    case .reset: try await changer.reset(hosts)
+    case .deleteNode(let node, let machine):
+      await remover.delete(node, of: hosts.joined(), machine: machine)
     }
-    if result.exitCode == HostScript.foreignExitCode {
-      throw Preflight.foreignCA(survey.cluster.name, host: plan.host, why: result.standardError)
-    }
-    let undone = await steps.missing(of: plan.changes.map(\.id))
-    guard result.exitCode != 0 || !undone.isEmpty else { return }
-    let event = await steps.failure
-    let subject = event?.id.description ?? undone.first?.description
-    throw Failure(
-      .step,
-      host: plan.host,
-      "\(subject ?? "the script of stage \(stage.rawValue)") failed",
-      why: event.map { ([$0.message] + $0.log).joined(separator: "\n") } ?? result.standardError,
-      remedy: Self.continueRemedy + remedy(for: subject, on: plan.host)
-    )
   }
-}
 
-/// The steps that a script has reported.
-private actor StepRecord {
-  private(set) var failure: StepEvent?
-  private var finished: Set<ResourceID> = []
-
-  func done(_ step: ResourceID) { finished.insert(step) }
-
-  func failed(_ event: StepEvent) { failure = event }
-
-  /// The steps without a success report, which count as failed even if the script succeeded.
-  func missing(of steps: [ResourceID]) -> [ResourceID] { steps.filter { !finished.contains($0) } }
+  private func wait(until condition: Step.Condition, on hosts: [String], _ noted: NotedHealth)
+    async throws
+  {
+    let (servers, nodes) = (ServerHealth(health: health), NodeHealth(health: health))
+    let workloads = WorkloadHealth(survey: survey, gate: gate)
+    let names = hosts.map(gate.nodeName)
+    switch condition {
+    case .etcdHealthy: try await health.pass(.etcd, hosts: hosts)
+    case .apiReady: try await health.pass(.controlPlane, hosts: hosts)
+    case .newCertificate: try await servers.confirmCertificates(of: hosts)
+    case .nodesFollow: try await servers.awaitClients(of: hosts)
+    case .registered: try await health.pass(.workers, hosts: hosts)
+    case .ready: try await health.pass(.nodes, hosts: hosts)
+    case .readyAgain:
+      try await nodes.awaitReports(of: hosts.filter { noted.nodes.contains(gate.nodeName(of: $0)) })
+    case .recovered: try await nodes.awaitRecovery(of: hosts)
+    case .proxySynced: try await nodes.awaitProxies(on: hosts)
+    case .credentialsAccepted: try await health.confirmCredentials(of: hosts)
+    case .podsReady: try await workloads.awaitReturn(of: names.flatMap { noted.pods[$0] ?? [] })
+    case .rolledOut: try await workloads.awaitRollouts(of: found.objects)
+    }
+  }
 }

@@ -19,21 +19,13 @@ package actor Journal {
     package var detail: String?
   }
 
-  private let descriptor: Int32
+  private let path: String
   private let run: String
 
-  /// Opens the journal of a state folder; if the folder is not writable, entries are dropped.
+  /// If the state folder is not writable, entries are dropped.
   package init(folder: StateFolder, run: String) {
-    descriptor = open(
-      folder.path + "/journal.jsonl",
-      O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC,
-      0o600
-    )
+    path = folder.path + "/journal.jsonl"
     self.run = run
-  }
-
-  deinit {
-    if descriptor >= 0 { close(descriptor) }
   }
 
   package func add(
@@ -43,7 +35,9 @@ package actor Journal {
     subject: String? = nil,
     detail: String? = nil
   ) {
+    let descriptor = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
     guard descriptor >= 0 else { return }
+    defer { close(descriptor) }
     var entry: [String: JSONValue] = [
       "time": .number(Date().timeIntervalSince1970), "run": .string(run), "event": .string(event),
     ]

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import ClusterAPI
+import Components
 package import PKI
 package import Spec
 import TLS
@@ -12,6 +13,7 @@ package struct ClusterClients: Sendable {
   private enum Login: Sendable {
     case certificates(PKIBundle)
     case tokens(EKSCredentials)
+    case unavailable(Failure)
   }
 
   /// Returns a simulated server at an `ADDRESS:PORT`, for a client that has `certificate` and
@@ -44,6 +46,12 @@ package struct ClusterClients: Sendable {
     self.forwards = forwards
     simulated = nil
     login = .tokens(eks)
+  }
+
+  /// Clients that reach nothing, for this reason.
+  init(cluster: ClusterSpec, unavailable failure: Failure) {
+    (self.cluster, forwards, simulated) = (cluster, PortForwards(fleet: Fleet(members: [])), nil)
+    login = .unavailable(Failure(.unreachable, failure.what, why: failure.why))
   }
 
   /// The cluster's keys; nil if Amazon EKS keeps them.
@@ -90,11 +98,12 @@ package struct ClusterClients: Sendable {
   package func withAnyAPI<Result: Sendable>(
     _ body: (KubernetesAPI) async throws -> Result
   ) async throws -> Result {
+    if case .unavailable(let failure) = login { throw failure }
     if let eks {
       return try await eks.explaining {
         try await SecureClient.with(
-          base: eks.endpoint,
-          authority: eks.authority,
+          base: eks.membership.endpoint,
+          authority: eks.membership.authority,
           identity: .token(try await eks.token())
         ) { try await body(KubernetesAPI(client: $0)) }
       }
@@ -125,6 +134,7 @@ package struct ClusterClients: Sendable {
     of host: String,
     _ body: (EtcdAPI) async throws -> Result
   ) async throws -> Result {
+    if case .unavailable(let failure) = login { throw failure }
     let address = try await forwards.address(of: host, port: 2379)
     return try await with(address, authority: .etcd, leaf: .etcdHealthcheckClient) {
       try await body(EtcdAPI(client: $0))

@@ -10,12 +10,9 @@ package import Values
 
 /// Authenticates the operator to an EKS cluster, with tokens for the available AWS credentials.
 package struct EKSCredentials: Sendable {
+  let membership: EKSMembership
   /// `https://….eks.amazonaws.com`.
-  package let endpoint: String
-  /// PEM.
-  package let authority: String
-  private let cluster: String
-  private let region: String
+  package var endpoint: String { membership.endpoint }
   private let tokens: TokenCache
 
   /// - Parameters:
@@ -41,10 +38,7 @@ package struct EKSCredentials: Sendable {
     token: @escaping @Sendable () async throws -> Sensitive,
     caller: @escaping @Sendable () async throws -> CallerARN
   ) {
-    endpoint = membership.endpoint
-    authority = membership.authority
-    cluster = membership.cluster
-    region = membership.region
+    self.membership = membership
     tokens = TokenCache(make: token, ask: caller)
   }
 
@@ -73,7 +67,11 @@ package struct EKSCredentials: Sendable {
 
   private func explained(_ failure: Failure) async -> Failure {
     var why = failure.what + (failure.why.map { ": \($0)" } ?? "")
-    let mapping = AccessMapping(cluster: cluster, region: region, part: .administrator)
+    let mapping = AccessMapping(
+      cluster: membership.cluster,
+      region: membership.region,
+      part: .administrator
+    )
     let isKnown = failure.kind == .forbidden
     let (identity, remedy): (String, String)
     switch await tokens.caller() {
@@ -95,8 +93,8 @@ package struct EKSCredentials: Sendable {
     }
     let what =
       isKnown
-      ? "the cluster \(cluster) denies this request to \(identity)"
-      : "the cluster \(cluster) does not know \(identity)"
+      ? "the cluster \(membership.cluster) denies this request to \(identity)"
+      : "the cluster \(membership.cluster) does not know \(identity)"
     return Failure(failure.kind, what, why: why, remedy: remedy)
   }
 }

@@ -8,6 +8,13 @@ extension Fleet.Member {
   /// How long a script may run that copies or restores etcd's data.
   private static let deadline = Duration.seconds(900)
 
+  /// Runs a script, and returns its output whatever its exit code.
+  package func output(of script: String, within deadline: Duration = .seconds(30)) async throws
+    -> String
+  {
+    try await transport.run(script: script, deadline: deadline, onLine: { _ in }).standardOutput
+  }
+
   /// Runs a script that must succeed, and returns its output.
   ///
   /// `what` fails if the script does: `cannot restore etcd`.

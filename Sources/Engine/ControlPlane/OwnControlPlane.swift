@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Artifacts
 import Components
 import Facts
 import PKI
@@ -9,51 +10,129 @@ import Values
 
 /// A control plane on hosts of the spec, whose keys are in the state folder.
 struct OwnControlPlane: ControlPlane {
-  let cluster: ClusterSpec
-  let credentials: PKIOutcome
-  let podSubnets: [String: PerFamily<CIDR>]
-  let otherNodes: [OtherNode]
-  let etcd: EtcdPlan?
-  var release: KubernetesVersion?
-  let steps: [ClusterSpec]
-  let etcdRecord: EtcdRecord
   let clients: ClusterClients
-  let store: any CredentialStore
-  var hasExpired = false
-  var hasHiddenMember = false
-  var nodes: Set<String>?
+  private let credentials: PKIOutcome
+  private let surveyor: Surveyor
 
-  var authority: Digest? { credentials.bundle.owner }
-  var newCredentials: [String] { credentials.changes.map(\.description) }
+  private var cluster: ClusterSpec { surveyor.cluster }
+
+  init(_ source: ControlPlaneSource, _ survey: inout Survey, _ surveyor: Surveyor) async throws {
+    let (cluster, state, store, events) = (
+      surveyor.cluster, surveyor.state, surveyor.store, surveyor.events
+    )
+    if case .live = source { await events(.phase("credentials")) }
+    self.surveyor = surveyor
+    credentials =
+      try await source == .recorded ? store.load(cluster: cluster) : store.draft(cluster: cluster)
+    clients = ClusterClients(
+      cluster: cluster,
+      pki: credentials.bundle,
+      forwards: PortForwards(fleet: surveyor.fleet),
+      simulated: surveyor.inputs.servers
+    )
+    survey.add(credentials)
+    guard source != .recorded else { return }
+    for warning in credentials.warnings { await events(.note("warning: \(warning)")) }
+    if case .live(let intent) = source {
+      try Refusal.check(.keys, of: survey, for: intent)
+      survey.hasExpiredCA = try !store.expiredAuthorities(isReplaced: true).isEmpty
+      try await addRunningCluster(to: &survey, for: intent)
+    } else {
+      try Refusal.check(.keys, of: survey, for: .up)
+    }
+    try survey.addPodSubnets(state)
+  }
+
+  private func addRunningCluster(to survey: inout Survey, for intent: Intent) async throws {
+    let (state, fleet, events, facts) = (
+      surveyor.state, surveyor.fleet, surveyor.events, survey.facts
+    )
+    let reader = ClusterReader(cluster: cluster, facts: facts, fleet: fleet, clients: clients)
+    survey.running = try await reader.read(
+      recorded: survey.etcdRecord.release,
+      isRestored: intent == .startRestored
+    )
+    try Refusal.check(.runningCluster, of: survey, for: intent)
+    let endpoint = try await EndpointCheck(cluster: cluster, fleet: fleet)
+      .warning(survey.running?.nodes == nil ? nil : clients, facts: facts)
+    // `FormerHosts` looks at those that have left the spec.
+    var known = cluster
+    known.hosts += surveyor.former.members.map(\.spec)
+    for warning in [endpoint?.description].compactMap(\.self)
+      + (survey.running?.warnings(of: known) ?? [])
+    {
+      await events(.note("warning: \(warning)"))
+    }
+    if let running = survey.running {
+      let workers = Set(survey.names(with: .worker).filter { facts[$0] != nil })
+      var releases: [KubernetesVersion] = []
+      for minor in running.minors(to: cluster.kubernetes.version.minor, workers: workers).dropLast()
+      {
+        releases.append(try await release(of: minor, running))
+      }
+      survey.route = running.steps(to: cluster, through: releases)
+      try Refusal.check(.route, of: survey, for: intent)
+    }
+    let members = try await EtcdObserver(cluster: cluster, state: state, fleet: fleet).observe(
+      facts,
+      clients,
+      events
+    )
+    let etcd = try EtcdPlan(survey.route[0], members, forRestore: intent == .prepareRestore)
+    (survey.etcd, survey.etcdRecord, survey.isPartial) = (etcd, etcd.record, etcd.isUnknown)
+  }
+
+  /// Returns the release of a minor that an upgrade passes.
+  private func release(of minor: Minor, _ running: RunningCluster) async throws -> KubernetesVersion
+  {
+    // An interrupted upgrade ends with the release that it began with.
+    if let begun = running.releases.values.filter({ $0.minor == minor }).max() { return begun }
+    if let newestPatch = surveyor.inputs.newestPatch { return newestPatch(minor) }
+    do {
+      return try await surveyor.artifacts.newestPatch(
+        of: minor,
+        sources: cluster.artifacts.sources.map(ArtifactSource.init),
+        progress: surveyor.artifactEvents
+      )
+    } catch var failure as Failure where failure.kind == .artifact {
+      failure.why = "Kubernetes is upgraded one minor at a time"
+      failure.recommend(
+        "add a source that has \(minor) to spec.artifacts.sources, or \(.setRelease(minor)) and run up first"
+      )
+      throw failure
+    }
+  }
 
   func context(
     of host: HostSpec,
-    in cluster: ClusterSpec,
+    in survey: Survey,
     facts: HostFacts,
     shared: SharedFiles,
     binaries: [String: BinaryFile],
     registryFiles: RegistryFiles
   ) -> HostContext {
     HostContext(
-      cluster: cluster,
+      cluster: survey.cluster,
       host: host,
       facts: facts,
       pki: credentials.bundle,
-      podSubnets: podSubnets,
+      podSubnets: survey.podSubnets,
       shared: shared,
       binaries: binaries,
-      etcdInitialCluster: etcdRecord.initialClusters[host.name],
-      etcdIdentity: etcdRecord.phase == .none ? nil : etcdRecord.identity,
-      hasHiddenMember: hasHiddenMember,
+      etcdInitialCluster: survey.etcdRecord.initialClusters[host.name],
+      etcdIdentity: survey.etcdRecord.phase == .none ? nil : survey.etcdRecord.identity,
+      hasHiddenMember: survey.hasHiddenMember,
       registryFiles: registryFiles
     )
   }
 
-  func save(in state: StateFolder) throws {
-    try store.save(credentials)
-    try state.record(podSubnets: podSubnets)
-    try state.record(otherNodes: otherNodes)
-    if let etcd { try state.record(etcd: etcd.record) }
+  func save(_ survey: Survey, in state: StateFolder) throws {
+    try surveyor.store.save(credentials)
+    try state.update {
+      ($0.podSubnets, $0.otherNodes, $0.etcd) = (
+        survey.podSubnets, survey.otherNodes, survey.etcdRecord
+      )
+    }
     try state.write(try kubeconfig().reveal(), to: "admin.conf")
   }
 
@@ -73,119 +152,45 @@ struct OwnControlPlane: ControlPlane {
       credential: admin
     )
   }
-
-  func connectionCheck(of host: String) -> ConnectionCheck? { nil }
-
-  func faults(of host: HostState, isNode: Bool) -> [Failure] { [] }
-
-  func joinCheck(on member: Fleet.Member) async throws -> JoinCheck? { nil }
 }
 
-extension Surveyor {
-  func ownControlPlane(_ facts: [String: HostFacts]) async throws -> OwnControlPlane {
-    await events(.phase("credentials"))
-    let credentials = try await credentials(facts)
-    let clients = clients(credentials)
-    let running = try await runningCluster(facts, clients)
-    let steps = try await steps(from: running, facts)
-    let found = try await EtcdObserver(cluster: cluster, state: state, fleet: fleet)
-      .observe(facts, clients, events)
-    let etcd = try EtcdPlan(steps[0], found, forRestore: acceptsLostData)
-    return OwnControlPlane(
-      cluster: cluster,
-      credentials: credentials,
-      podSubnets: try podSubnets(facts: facts, running: running),
-      otherNodes: try otherNodes(facts: facts, running: running),
-      etcd: etcd,
-      release: running?.releases.values.min(),
-      steps: steps,
-      etcdRecord: etcd.record,
-      clients: clients,
-      store: inputs.credentials,
-      hasExpired: try !inputs.credentials.expiredAuthorities(isReplaced: true).isEmpty,
-      hasHiddenMember: hasHiddenMember(facts),
-      nodes: running?.nodes.map { Set($0.map(\.name)) }
-    )
-  }
-
-  /// The control plane for hosts with these facts, without contacting them or the cluster.
-  func draftedOwn(_ facts: [String: HostFacts]) async throws -> OwnControlPlane {
-    let credentials = try await credentials(facts)
-    return OwnControlPlane(
-      cluster: cluster,
-      credentials: credentials,
-      podSubnets: try podSubnets(facts: facts),
-      otherNodes: try otherNodes(facts: facts),
-      etcd: nil,
-      steps: [cluster],
-      etcdRecord: try state.etcd(),
-      clients: clients(credentials),
-      store: inputs.credentials,
-      hasHiddenMember: hasHiddenMember(facts)
-    )
-  }
-
-  private func hasHiddenMember(_ facts: [String: HostFacts]) -> Bool {
-    cluster.hosts(with: .etcd).contains { host in
-      facts[host.name]?.hiddenAddresses?.contains(host.nodeIP) == true
+extension Survey {
+  fileprivate mutating func add(_ credentials: PKIOutcome) {
+    authority = credentials.bundle.owner
+    secretsKeys = credentials.bundle.encryptionKeys.map { Digest(of: $0.secret.reveal()) }
+    tokenKeys = credentials.bundle.tokenKeys.map { Digest(of: $0) }
+    newCredentials = credentials.changes.map(\.description)
+    for change in credentials.changes {
+      switch change {
+      case .newEncryptionKey: isSecretsKeyNew = true
+      case .newLeaf(.admin, _), .reissuedLeaf(.admin, _): renewsAdmin = true
+      default: continue
+      }
     }
   }
 
-  /// Drafts the credentials, unless the hosts already trust others.
-  private func credentials(_ facts: [String: HostFacts]) async throws -> PKIOutcome {
-    try requireKeys(facts)
-    let credentials = try await inputs.credentials.draft(cluster: cluster)
-    for warning in credentials.warnings { await events(.note("warning: \(warning)")) }
-    let ca = credentials.bundle.owner
-    if let fault = Preflight.foreignCA(cluster, facts: facts, ca: ca) { throw fault }
-    // A restore brings the keys of its data.
-    guard !acceptsLostData, !hasRestoredData else { return credentials }
-    try requireUsedKeys(credentials.bundle, facts)
-    let isNew = credentials.changes.contains {
-      if case .newEncryptionKey = $0 { true } else { false }
-    }
-    if let fault = Preflight.missingSecretsKey(cluster, facts: facts, isKeyNew: isNew) {
-      throw fault
-    }
-    return credentials
-  }
-
-  /// Checks that the state folder has the keys which the control planes use, as far as they answer.
-  /// - Throws: `Failure` (`state`).
-  package func requireUsedKeys() async throws {
-    let servers = cluster.hosts(with: .controlPlane).map(\.name)
-    let facts = try await fleet.each(of: servers, read).compactMapValues { try? $0.get().facts }
-    try requireUsedKeys(try await inputs.credentials.load(cluster: cluster).bundle, facts)
-  }
-
-  private func requireUsedKeys(_ bundle: PKIBundle, _ facts: [String: HostFacts]) throws {
-    let keys = bundle.encryptionKeys.map { Digest(of: $0.secret.reveal()) }
-    if let fault = Preflight.lostSecretsKey(cluster, facts: facts, keys: keys) { throw fault }
-    let tokenKeys = bundle.tokenKeys.map { Digest(of: $0) }
-    if let fault = Preflight.lostTokenKey(cluster, facts: facts, keys: tokenKeys) { throw fault }
-  }
-
-  func recordedOwn() async throws -> OwnControlPlane {
-    let credentials = try await inputs.credentials.load(cluster: cluster)
-    return OwnControlPlane(
-      cluster: cluster,
-      credentials: credentials,
-      podSubnets: try state.podSubnets(),
-      otherNodes: try state.otherNodes(),
-      etcd: nil,
-      steps: [cluster],
-      etcdRecord: EtcdRecord(),
-      clients: clients(credentials),
-      store: inputs.credentials
+  /// Adds the pod subnets of the hosts, and the other nodes.
+  ///
+  /// Subnets stay the same while any host belongs to the cluster, or its data waits to be restored.
+  /// After a reset, they are assigned again.
+  mutating func addPodSubnets(_ state: StateFolder) throws {
+    let record = try state.read()
+    let isInstalled = facts.values.contains { $0.manifestCluster == cluster.name }
+    let recorded = isInstalled || record.etcd.isFormed ? record.podSubnets : [:]
+    let present = Set(cluster.hosts.map(\.name) + (running?.nodes ?? []).map(\.name))
+    let gone = running?.nodes == nil ? [] : recorded.keys.sorted().filter { !present.contains($0) }
+    // Recorded hosts lose their subnets last, because their machines may come back.
+    let known = Set(record.hosts.map(\.name))
+    podSubnets = try PodSubnets.allocate(
+      for: cluster,
+      recorded: recorded.merging(running?.podSubnets ?? [:]) { $1 },
+      gone: gone.filter { !known.contains($0) } + gone.filter(known.contains)
     )
-  }
-
-  private func clients(_ credentials: PKIOutcome) -> ClusterClients {
-    ClusterClients(
-      cluster: cluster,
-      pki: credentials.bundle,
-      forwards: PortForwards(fleet: fleet),
-      simulated: inputs.servers
-    )
+    let nodes = running?.nodes?.compactMap { node -> OtherNode? in
+      guard let address = node.address, let subnet = node.podSubnet else { return nil }
+      return OtherNode(name: node.name, address: address, podSubnet: subnet)
+    }
+    // While no API server answers, the recorded nodes keep their routes.
+    otherNodes = isInstalled ? cluster.otherNodes(in: nodes ?? record.otherNodes) : []
   }
 }

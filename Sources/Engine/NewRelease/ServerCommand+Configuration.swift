@@ -27,12 +27,12 @@ extension ServerCommand {
     try await read(header + "kubewright: 1\n").unknown.contains("kubewright")
   }
 
-  func refusedFields() async throws -> [Refusal] {
+  func refusedFields() async throws -> [RejectedSetting] {
     guard let configuration else { return [] }
     let found = try await read(configuration)
     // What it also says without settings is about this machine, or about the way to stop it.
     let empty = try await read(header)
-    var refusals: [Refusal] = []
+    var refusals: [RejectedSetting] = []
     for field in found.unknown where !empty.unknown.contains(field) {
       refusals.append(.unknown(.field(field), successor: try await successor(ofField: field)))
     }
@@ -44,7 +44,7 @@ extension ServerCommand {
   ///
   /// No program lists its fields. But Go keeps the tags of all structures in the binary, so these are
   /// the candidates.
-  func successor(ofField field: String) async throws -> Refusal.Setting? {
+  func successor(ofField field: String) async throws -> RejectedSetting.Setting? {
     guard configuration != nil, try await namesUnknownFields() else { return nil }
     var levels = field.split(separator: ".").map(String.init)
     let name = levels.popLast() ?? ""

@@ -19,7 +19,7 @@ extension ServerCommand {
 
   /// Returns all flags and fields that the program refuses.
   /// - Throws: `Failure` if it does not run, or does not end.
-  package func refusals() async throws -> [Refusal] {
+  package func refusals() async throws -> [RejectedSetting] {
     try await refusedFlags() + refusedFields()
   }
 
@@ -27,8 +27,8 @@ extension ServerCommand {
   var flags: [String] { arguments.map { String($0.dropFirst(2).prefix { $0 != "=" }) } }
 
   /// With `--help`, the program only reads the other flags.
-  private func refusedFlags() async throws -> [Refusal] {
-    var refusals: [Refusal] = []
+  private func refusedFlags() async throws -> [RejectedSetting] {
+    var refusals: [RejectedSetting] = []
     var rest = self
     while true {
       let answer = try await run(rest.arguments + ["--help"])
@@ -47,7 +47,7 @@ extension ServerCommand {
   }
 
   /// Many flags of the kubelet have become fields of its configuration file.
-  private func successor(ofFlag flag: String) async throws -> Refusal.Setting? {
+  private func successor(ofFlag flag: String) async throws -> RejectedSetting.Setting? {
     if let field = try await successor(ofField: flag) { return field }
     let shown = try await run(["--help"]).output.split(separator: "\n").compactMap { line in
       let word = line.split(separator: " ").first ?? ""

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Planner
 import Values
 
 /// Moves the pods of nodes to other nodes, as far as their disruption budgets allow.
@@ -13,48 +14,110 @@ struct NodeDrain: Sendable {
   let timeout: Duration
   let events: EventSink
 
-  /// Closes `node` for new pods, and waits until its pods have left.
+  /// Drains those of the nodes that still need it, all at once; returns their names.
   ///
-  /// If they do not leave in time, or after another error, the node opens again.
-  /// - Parameters:
-  ///   - node: The node.
-  ///   - stays: Its kubelet only restarts. Then it suffices that no container of the pods runs any more.
-  /// - Returns: whether to open it afterwards; not if somebody else closed it.
+  /// If one cannot be drained, all are uncordoned again.
   /// - Throws: `Failure` (`deadline`) with the pods that are left, and the budgets that keep them.
-  @discardableResult
-  func empty(_ node: NodeStatus, stays: Bool = false) async throws -> Bool {
-    let isOurs = try await clients.withAnyAPI { try await $0.close(node) }
+  func run(_ drain: Drain) async throws -> [String] {
+    let isReset = drain.nodes.values.contains(.reset)
+    let nodes: [NodeStatus]
     do {
-      try await awaitDeparture(from: node.name, stays: stays)
-      if !stays { try await awaitVolumes(of: node.name) }
-    } catch {
-      // If this fails too, the next run opens it.
-      if isOurs { try? await open(node.name) }
-      throw error
+      nodes = try await clients.withAnyAPI { try await $0.nodes() }
+    } catch let failure as Failure
+      where failure.kind.isAccessDenied
+      || isReset && (failure.kind == .unreachable || clients.eks != nil)
+    {
+      await events(.note("the pods stay on their nodes: \(failure.what)"))
+      return []
     }
-    await events(.stepDone(host: node.name, step: "its pods have left"))
-    return isOurs
+    let due = drain.due(among: nodes.map(RunningCluster.Node.init))
+    let errors = await withTaskGroup(of: [any Error].self) { group in
+      for node in nodes where due.contains(node.name) {
+        group.addTask {
+          do { try await self.drain(node, stays: drain.nodes[node.name]?.stays == true) } catch {
+            return [error]
+          }
+          return []
+        }
+      }
+      return await group.reduce([], +)
+    }
+    guard let error = errors.first else { return due }
+    // If this fails too, the next run uncordons them.
+    try? await uncordon(due)
+    // An operator of EKS may lack permission to evict pods.
+    guard isReset, clients.eks != nil, let failure = error as? Failure, failure.kind != .deadline
+    else { throw error }
+    await events(.note("the pods of \(due.joined()) end with it: \(failure.cause)"))
+    return []
+  }
+
+  /// Cordons `node`, and waits until its pods have left.
+  ///
+  /// If it `stays`, its kubelet only restarts. Then it suffices that none of their containers runs.
+  private func drain(_ node: NodeStatus, stays: Bool) async throws {
+    try await clients.withAnyAPI { try await $0.cordon(node) }
+    try await awaitDeparture(from: node.name, stays: stays)
+    if !stays { try await awaitVolumes(of: node.name) }
+    await events(.stepDone(host: node.name, step: "drained"))
+  }
+
+  func cordon(_ names: [String]) async throws {
+    for node in try await clients.nodes(names) where node.ready {
+      try await clients.withAnyAPI { try await $0.cordon(node) }
+    }
+  }
+
+  /// Nodes that somebody else has cordoned stay so.
+  func uncordon(_ names: [String]) async throws {
+    do {
+      for node in try await clients.nodes(names) where node.isDrained {
+        try await clients.withAnyAPI { try await $0.uncordon(node.name) }
+        await events(.stepDone(host: node.name, step: "uncordoned"))
+      }
+    } catch let failure as Failure where failure.kind.isAccessDenied {
+      // Then this operator could not have drained them either.
+    }
   }
 
   private func awaitDeparture(from node: String, stays: Bool) async throws {
     let poll = Poll(until: "the pods of \(node) have left", timeout: timeout, events)
-    // Some pods may run on closed nodes, so that their successors come back.
+    // Some pods may run on cordoned nodes, so that their successors come back.
     var first: Set<String>?
     while true {
-      var kept: [String] = []
+      var (ending, kept) = ([String](), [String]())
       do {
         let pods = try await clients.withAnyAPI { try await $0.pods(on: node) }
           .filter { $0.moves && first?.contains($0.uid) != false && !(stays && $0.hasEnded) }
         first = first ?? Set(pods.map(\.uid))
-        kept = try await clients.withAnyAPI { try await evict(pods, $0) }
-        if kept.isEmpty { return }
+        try await clients.withAnyAPI { api in
+          for pod in pods {
+            if !pod.isLeaving, let why = try await api.evict(pod) {
+              kept.append("\(pod.title): \(why)")
+            } else {
+              ending.append("\(pod.title) is terminating")
+            }
+          }
+        }
+        if pods.isEmpty { return }
         // Only the kubelet confirms the end of a pod, and its machine may have failed just before.
-        if !stays, Self.areEnding(kept), await hasFailed(node) { return }
+        if !stays, kept.isEmpty, await hasFailed(node) { return }
       } catch let failure as Failure where failure.kind == .unreachable || failure.kind == .step {
         // API servers restart during an upgrade.
         kept = [failure.why ?? failure.what]
       }
-      guard try await poll.again(kept[0]) else { throw Self.stuck(node, kept, after: timeout) }
+      guard try await poll.again((kept + ending)[0]) else {
+        throw Failure(
+          .deadline,
+          host: node,
+          "its pods did not leave within \(timeout.components.seconds) s, so it stays as it is",
+          why: (kept + ending).prefix(10).joined(separator: "\n"),
+          remedy: kept.isEmpty
+            ? "set upgrade.drainTimeout to more seconds, then run the same command again"
+            : "start more pods or change their budget, then run the same command again; to move no "
+              + "pods, set upgrade.pods to stay"
+        )
+      }
     }
   }
 
@@ -75,60 +138,5 @@ struct NodeDrain: Sendable {
       let volumes = try? await clients.withAnyAPI { try await $0.volumesInUse(on: node) }
       guard volumes != [], try await poll.again(volumes?.first ?? "") else { return }
     }
-  }
-
-  /// Moves the pods of a node that is about to be removed, if other nodes stay.
-  ///
-  /// Does nothing for a node that does not work, and if the user may not list the nodes.
-  func empty(_ name: String, leaving: Set<String>) async throws {
-    let found: [NodeStatus]
-    do {
-      found = try await clients.withAnyAPI { try await $0.nodes() }
-    } catch let failure as Failure
-      where failure.kind == .unreachable || failure.kind.isAccessDenied
-    {
-      return
-    }
-    guard let node = found.first(where: { $0.name == name && $0.ready }),
-      found.contains(where: { $0.ready && $0.isSchedulable && !leaving.contains($0.name) })
-    else { return }
-    try await empty(node)
-  }
-
-  private static let ending = " is ending"
-
-  private static func areEnding(_ kept: [String]) -> Bool {
-    kept.allSatisfy { $0.hasSuffix(ending) }
-  }
-
-  /// Asks all pods to leave; returns those that are still there, and why.
-  private func evict(_ pods: [NodePod], _ api: KubernetesAPI) async throws -> [String] {
-    var kept: [String] = []
-    for pod in pods {
-      guard !pod.isLeaving, let why = try await api.evict(pod) else {
-        kept.append(pod.title + Self.ending)
-        continue
-      }
-      kept.insert("\(pod.title): \(why)", at: 0)
-    }
-    return kept
-  }
-
-  func open(_ node: String) async throws {
-    try await clients.withAnyAPI { try await $0.open(node) }
-    await events(.stepDone(host: node, step: "takes pods again"))
-  }
-
-  private static func stuck(_ node: String, _ kept: [String], after timeout: Duration) -> Failure {
-    Failure(
-      .deadline,
-      host: node,
-      "its pods did not leave within \(timeout.components.seconds) s, so it stays as it is",
-      why: kept.prefix(10).joined(separator: "\n"),
-      remedy: areEnding(kept)
-        ? "set upgrade.drainTimeout to more seconds, then run the same command again"
-        : "start more pods or change their budget, then run the same command again; to move no "
-          + "pods, set upgrade.pods to stay"
-    )
   }
 }

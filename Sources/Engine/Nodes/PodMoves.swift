@@ -53,7 +53,7 @@ struct PodMoves: Sendable, Equatable {
     }
     if !tight.isEmpty {
       warnings.append(
-        "the other nodes have too little room for the pods of \(Self.list(tight)): some will wait"
+        "the other nodes have too little room for the pods of \(ShortList.of(tight)): some will wait"
           + (ending.isSuperset(of: tight) ? "" : " until their node is back")
       )
     }
@@ -61,13 +61,7 @@ struct PodMoves: Sendable, Equatable {
 
   private mutating func warn(_ what: String, _ pods: [String]) {
     guard !pods.isEmpty else { return }
-    warnings.append("these pods \(what): \(Self.list(pods.sorted()))")
-  }
-
-  /// `a, b and 3 more`.
-  static func list(_ names: [String]) -> String {
-    let shown = names.prefix(5).joined(separator: ", ")
-    return names.count > 5 ? "\(shown) and \(names.count - 5) more" : shown
+    warnings.append("these pods \(what): \(ShortList.of(pods.sorted()))")
   }
 }
 
@@ -92,8 +86,8 @@ extension ClusterClients {
       let doubtful = pods.filter {
         $0.moves && nodes.contains($0.node) && strict.contains($0.namespace)
       }
-      for pod in try await api.acceptsTrials() ? doubtful.prefix(Self.mostTrials) : [] {
-        blocked[pod.title] = try await api.evict(pod, isTrial: true)
+      for pod in try await api.supportsDryRuns() ? doubtful.prefix(Self.mostDryRuns) : [] {
+        blocked[pod.title] = try await api.evict(pod, isDryRun: true)
       }
       let free = Dictionary(
         room.filter { $0.0.ready && $0.0.isSchedulable && !ending.contains($0.0.name) }
@@ -115,12 +109,12 @@ extension ClusterClients {
     }
   }
 
-  private static let mostTrials = 100
+  private static let mostDryRuns = 100
 }
 
 extension KubernetesAPI {
-  /// Whether the server accepts requests that change nothing.
-  func acceptsTrials() async throws -> Bool {
+  /// Whether the API server supports dry runs.
+  func supportsDryRuns() async throws -> Bool {
     try await release().map { Catalog.standard.has(.trialRequests, at: $0.minor) } ?? true
   }
 

@@ -44,12 +44,12 @@ struct NodeDifference: Sendable, Equatable {
         && (node == nil || list.identities.contains(identity))
     }
 
-    // An interrupted run left it closed for new pods. If somebody has opened it since, the mark must not
-    // make the next person's closing look like ours.
-    let isClosed = node.map { NodeStatus($0).isDrained } == true
+    // An interrupted run left it cordoned. If somebody has uncordoned it since, the mark must not
+    // make the next person's cordon look like Kubewright's.
+    let isCordoned = node.map { NodeStatus($0).isDrained } == true
     let isMarked = node?["metadata"]?["annotations"]?[NodeStatus.drainMark] != nil
     let parts =
-      (isClosed ? ["takes pods again"] : isMarked ? ["forget an interrupted drain"] : [])
+      (isCordoned ? ["uncordon"] : isMarked ? ["forget an interrupted drain"] : [])
       + (node?.satisfies(wanted) == true ? [] : [what]) + added.map { "taint \($0)" }
       + removed.map { "remove taint \($0)" } + stale.map { "remove label \($0)" }
       + staleAnnotations.map { "remove annotation \($0)" }
@@ -61,7 +61,7 @@ struct NodeDifference: Sendable, Equatable {
     if !annotations.isEmpty { metadata["annotations"] = .object(annotations) }
     metadata["resourceVersion"] = node?["metadata"]?["resourceVersion"]
     var spec = wanted["spec"]?.object ?? [:]
-    if isClosed { spec["unschedulable"] = .null }
+    if isCordoned { spec["unschedulable"] = .null }
     if !added.isEmpty || !removed.isEmpty {
       spec["taints"] = list.with(added, without: Set(removed))
     }

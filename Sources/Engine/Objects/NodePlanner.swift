@@ -82,7 +82,7 @@ struct NodePlanner: Sendable {
 
   /// The registered nodes, by name.
   private func nodes(_ api: KubernetesAPI) async throws -> [String: JSONValue] {
-    if cluster.isEKS {
+    if !cluster.manages(.allNodes) {
       // The credentials of an EKS node may read only that node.
       var found: [String: JSONValue] = [:]
       for host in hosts { found[host.name] = try await api.get(host.patch.path) }
@@ -105,9 +105,8 @@ struct NodePlanner: Sendable {
         summary: difference.summary,
         reason: host.patch.reason
       )
-      if let nodes, nodes[host.name] == nil {
-        change.unregisteredHost = hostNames[host.name] ?? host.name
-      }
+      change.host = hostNames[host.name] ?? host.name
+      if let nodes, nodes[host.name] == nil { change.unregisteredHost = change.host }
       return change
     }
       + former.filter { nodes?[$0] != nil }.map { name in

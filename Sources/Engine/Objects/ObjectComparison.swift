@@ -94,7 +94,7 @@ struct ObjectComparison: Sendable {
     resources.expect(objects)
     let known = resources
     let runs = JobRuns(parent: present)
-    let trialMethod = try await api.acceptsTrials() ? method : nil
+    let trialMethod = try await api.supportsDryRuns() ? method : nil
     let found = try await objects.concurrentMap { object -> ObjectTrial.Outcome in
       guard let resource = known[object] else { return .unknownKind(object) }
       let run = runs.state(of: object)

@@ -50,7 +50,7 @@ package struct ObjectPlanner: Sendable {
     self.keepsOthers = keepsOthers
     // A host that is left out still needs kubeadm's. On EKS, kube-proxy belongs to AWS.
     hasOwnProxies =
-      !cluster.isEKS && skipped.isEmpty && cluster.network.proxyMode != .none
+      cluster.manages(.addons) && skipped.isEmpty && cluster.network.proxyMode != .none
       && facts.values.contains { $0.paths.contains(where: Probe.kubeadmSettings.contains) }
     self.cluster = cluster
     self.manifests = manifests
@@ -83,14 +83,16 @@ package struct ObjectPlanner: Sendable {
 
   /// Whether the spec's manifests or charts contain the pod network.
   var bringsNetwork: Bool {
-    cluster.needsPodNetwork && !cluster.isEKS && (manifests?.isEmpty == false || !charts.isEmpty)
+    cluster.needsPodNetwork && cluster.manages(.addons)
+      && (manifests?.isEmpty == false || !charts.isEmpty)
   }
 
   /// Whether the user installs the pod network later, so that nodes cannot be Ready before.
   ///
   /// On EKS the manifests of the spec have no effect.
   package var awaitsNetwork: Bool {
-    cluster.needsPodNetwork && (cluster.isEKS || manifests?.isEmpty == true && charts.isEmpty)
+    cluster.needsPodNetwork
+      && (!cluster.manages(.addons) || manifests?.isEmpty == true && charts.isEmpty)
   }
 
   /// Returns the differences by stage, or all objects if no API server runs yet.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import FoundationEssentials
+import Planner
 import Platform
 package import Values
 
@@ -41,13 +42,7 @@ extension StateFolder {
   /// Checks that this machine has the newest version, which is that of a host.
   /// - Throws: `Failure` (`state`).
   package func requireNewest(_ version: Int) throws {
-    guard try version > shared()?.version ?? 0 else { return }
-    throw Failure(
-      .state,
-      "the keys and records on the hosts are newer than those in \(path)",
-      why: "somebody else has changed the cluster",
-      remedy: "run `kubewright state pull`"
-    )
+    if try version > shared()?.version ?? 0 { throw KeyChecks.outdated(path) }
   }
 
   package func record(shared: SharedRecord) throws {

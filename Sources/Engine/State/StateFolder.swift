@@ -59,11 +59,6 @@ package struct StateFolder: Sendable {
   /// Whether the folder has the keys of the certificate authorities.
   package var hasAuthorities: Bool { access(pki + "/authorities", F_OK) == 0 }
 
-  /// The remedy for a machine without the keys of a cluster that exists.
-  package static let waysToGetKeys =
-    "run `kubewright state pull` if the state is shared; or copy the state folder from the machine "
-    + "that created the cluster; or run `kubewright restore BACKUP --keys-only`"
-
   /// The digest of the cluster CA's certificate; nil if there is none yet.
   var authority: Digest? {
     (try? Data(contentsOf: URL(filePath: pki + "/authorities/cluster.crt"))).map { Digest(of: $0) }

@@ -32,11 +32,7 @@ struct EndpointCheck: Sendable {
         return nil
       }
     }
-    let answer = try await member.transport.run(
-      script: Self.script(endpoint),
-      deadline: .seconds(30),
-      onLine: { _ in }
-    ).standardOutput.split(separator: "\n")
+    let answer = try await member.output(of: Self.script(endpoint)).split(separator: "\n")
     if answer.contains("unresolved") { status = .unresolved }
     guard let failure = status.failure(of: endpoint, seenBy: member.spec.name) else { return nil }
     let isInUse = answer.contains("server \(endpoint.url)")

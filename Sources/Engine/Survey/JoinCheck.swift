@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import Components
+import Components
 import EKSJoin
 import Facts
 import FoundationEssentials
@@ -17,22 +17,19 @@ package struct JoinCheck: Sendable, Equatable {
   /// Why the cluster does not accept the host's AWS credentials.
   let rejections: [Failure]
 
+  /// Returns nil for other clusters.
   /// - Throws: `Failure` if the host does not answer, or its answer is incomplete.
-  package init(
-    on member: Fleet.Member,
-    membership: EKSMembership,
-    nodeName: String
-  ) async throws {
+  package init?(on member: Fleet.Member, _ clients: ClusterClients, nodeName: String) async throws {
+    guard let membership = clients.eks?.membership else { return nil }
     let probe = JoinProbe(
       membership,
       nodeName: nodeName,
       runtimeUnit: member.spec.runtime.engine.unit
     )
-    let output = try await member.transport.run(
-      script: probe.program,
-      deadline: JoinProbe.longest + .seconds(10),
-      onLine: { _ in }
-    ).standardOutput
+    let output = try await member.output(
+      of: probe.program,
+      within: JoinProbe.longest + .seconds(10)
+    )
     let evidence = try JoinEvidence.parse(output)
     isReady = evidence.isReady
     let expected = JoinExpectations(

@@ -2,13 +2,9 @@
 
 import Components
 package import Facts
+import Planner
 package import Spec
 import Values
-
-extension HostFacts {
-  /// The name that EKS gives the host's node; nil if the node has the host's name.
-  fileprivate var nodeName: String? { managedInstance?.id ?? instance?.nodeName }
-}
 
 extension [String: HostFacts] {
   /// The names of nodes that differ from their host's name, by host name.

@@ -3,7 +3,9 @@
 import Backup
 import ClusterAPI
 import Engine
+import Facts
 import FoundationEssentials
+import Planner
 import Spec
 import SystemPackage
 package import Values
@@ -22,12 +24,17 @@ package struct BackupOperation: Sendable {
   /// - Throws: `Failure`: `invalidInput` for an EKS cluster, `unreachable` if no member of etcd works,
   ///   `state` if a file cannot be written.
   package func run(to path: String, passphrase: Sensitive) async throws {
-    guard !session.cluster.isEKS else {
+    guard session.cluster.manages(.servers) else {
       throw Failure(.invalidInput, "Amazon EKS keeps the data of this cluster, and saves it")
     }
     // Old keys cannot read the secrets in the new data.
     try await SharedState(session).requireNewest()
-    try await session.surveyor.requireUsedKeys()
+    let servers = try await session.surveyor.probe.each(
+      session.cluster.hosts(with: .controlPlane).map(\.name)
+    )
+    try await session.surveyor.observer(for: .backUp).checkKeys(
+      with: servers.compactMapValues { try? $0.get().facts }
+    )
     try await session.state.locked(onlyReads: true) {
       try await SecretFolder.with(besideSpec: spec) { folder in
         try FileManager.default.copyItem(

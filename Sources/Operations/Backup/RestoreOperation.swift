@@ -29,7 +29,6 @@ package struct RestoreOperation: Sendable {
   private let verifies: Bool
   private let stamp: String
 
-  /// Without timeout, as in simulations, nothing happens at the same time.
   package init(
     _ session: ClusterSession,
     from source: Source,
@@ -54,12 +53,15 @@ package struct RestoreOperation: Sendable {
   private func restore() async throws -> [Check] {
     try await prepareState()
     let first = try firstMember()
-    let facts = try await requireOwnHosts()
-    try await requireTool(on: first, facts)
+    // Whatever could end the restore must do so before the cluster has stopped.
+    let observer = session.surveyor.observer(for: .prepareRestore)
+    let survey = try await observer.hosts()
+    try await observer.checkKeys(with: survey.facts)
+    try await requireTool(on: first, survey)
     try await requireSnapshot(on: first)
     // The data names hosts of the past, which may run the original cluster.
     try session.state.record(knownHosts: cluster.hosts.compactMap(KnownHost.init))
-    let former = try await clusters(facts)
+    let former = try await clusters(survey.facts)
     // Each restore makes a cluster with another ID, also within one second.
     let token = "\(cluster.name)-\(stamp)-\(former.count)"
     try await setAside()
@@ -67,18 +69,14 @@ package struct RestoreOperation: Sendable {
     try session.state.record(
       etcd: record.after(.restore(seed: first, token: token, replacing: former))
     )
-    try await prepareHosts()
+    try await apply(.prepareRestore)
     await session.events(.phase("restore etcd on \(first.name)"))
     try await restore(on: first, token: token)
-    var restored = session
-    restored.surveyor.keepsObjects = true
-    let settled = restored
-    restored.surveyor.hasRestoredData = true
-    let hadLostNodes = try await start(restored)
+    try await apply(.startRestored)
     let clients = try await session.surveyor.recordedControlPlane().clients
-    let restartsDNS = try await clients.restartDNS(cluster.addons.dns)
+    _ = try await clients.restartDNS(cluster.addons.dns)
     // The hosts forget the routes to lost nodes, and the new pods of the DNS become ready.
-    if hadLostNodes || restartsDNS { _ = try await apply(settled).run() }
+    try await apply(.finishRestore)
     // Also on hosts that were members before: they must not continue with this old data some day.
     _ = try await session.fleet.each { try await run(EtcdRestore.end, on: $0) }
     await session.events(
@@ -89,20 +87,8 @@ package struct RestoreOperation: Sendable {
     return try await VerifyOperation(session).run()
   }
 
-  /// Starts the cluster with the restored data; returns whether it had lost nodes.
-  private func start(_ restored: ClusterSession) async throws -> Bool {
-    guard timeout > .zero else {
-      _ = try await apply(restored).run()
-      return try await removeLostNodes()
-    }
-    // Add-ons wait for their pods on lost nodes, until those are deleted.
-    async let hasLostNodes = removeLostNodes()
-    _ = try await apply(restored).run()
-    return try await hasLostNodes
-  }
-
-  private func apply(_ session: ClusterSession) -> ApplyOperation {
-    ApplyOperation(session, timeout: timeout, verifies: false) { _ in true }
+  private func apply(_ intent: Intent) async throws {
+    _ = try await ApplyOperation(session, for: intent, timeout: timeout, verifies: false).run()
   }
 
   // MARK: The state folder
@@ -141,39 +127,13 @@ package struct RestoreOperation: Sendable {
 
   // MARK: The hosts
 
-  /// Checks that no host belongs to another cluster, and all else that could end the restore after the
-  /// cluster has stopped; returns their facts.
-  private func requireOwnHosts() async throws -> [String: HostFacts] {
-    let facts = try await session.surveyor.probeAvailable().found.mapValues(\.facts)
-    let foreign = cluster.hosts.filter { host in
-      facts[host.name]?.manifestCluster.map { $0 != cluster.name } == true
-    }
-    guard foreign.isEmpty else {
-      throw Failures(
-        foreign.map {
-          Failure(.preflight, host: $0.name, "belongs to another cluster", remedy: "reset it first")
-        }
-      )
-    }
-    try session.surveyor.requireNewestState(facts)
-    let faults = Preflight.faults(cluster: cluster, facts: facts, instanceProblems: [:])
-    guard faults.isEmpty else { throw Failures(faults) }
-    let keys = try await session.surveyor.recordedControlPlane()
-    if let ca = keys.authority, let fault = Preflight.foreignCA(cluster, facts: facts, ca: ca) {
-      throw fault
-    }
-    return facts
-  }
-
   /// Checks that a source or the host has the program that restores a snapshot.
-  private func requireTool(on host: HostSpec, _ facts: [String: HostFacts]) async throws {
+  private func requireTool(on host: HostSpec, _ survey: Survey) async throws {
     let tool = EtcdSnapshots.restoringTool(of: cluster)
-    let contexts = try await session.surveyor.contexts(
-      try await session.surveyor.recordedControlPlane(),
-      facts: facts.filter { $0.key == host.name },
-      registryFiles: try RegistryFiles(readFor: cluster.registries)
-    )
-    guard contexts.contains(where: { $0.binaries[tool] == nil }) else { return }
+    let programs = try await session.surveyor.renderer.programs(for: survey)
+    guard let facts = survey.facts[host.name], programs[facts.architecture]?[tool] == nil else {
+      return
+    }
     _ = try await session.fleet[host.name]?.run(
       "[ -x \(EtcdRestore.tool(of: cluster)) ]\n",
       or: "cannot restore etcd without \(tool), so nothing was changed",
@@ -213,13 +173,6 @@ package struct RestoreOperation: Sendable {
     guard failures.isEmpty else { throw Failures(failures) }
   }
 
-  /// Installs what the first member needs before it can start.
-  private func prepareHosts() async throws {
-    var surveyor = session.surveyor
-    surveyor.acceptsLostData = true
-    try await apply(session).prepare(try await surveyor.survey())
-  }
-
   private func restore(on host: HostSpec, token: String) async throws {
     guard let member = session.fleet[host.name] else { return }
     let snapshot: String
@@ -251,41 +204,5 @@ package struct RestoreOperation: Sendable {
       or: "cannot restore etcd",
       remedy: "fix the cause, then run restore again"
     )
-  }
-
-  // MARK: Nodes that are gone
-
-  /// How long the controller manager needs to find out that a node is gone, and some more.
-  private static let nodeTimeout = Duration.seconds(90)
-
-  /// Deletes nodes that are no hosts of the spec, and that no kubelet serves any more; returns whether
-  /// there were any.
-  private func removeLostNodes() async throws -> Bool {
-    let clients = try await session.surveyor.recordedControlPlane().clients
-    let hosts = Set(cluster.hosts.map(\.name))
-    var end: Duration?
-    var isAny = false
-    while end.map({ Time.now < $0 }) != false {
-      do {
-        let others = try await clients.withAnyAPI { api in
-          let others = try await api.nodes().filter { !hosts.contains($0.name) }
-          for node in others where !node.ready {
-            try await api.delete("/api/v1/nodes/\(node.name)")
-          }
-          return others
-        }
-        for node in others where !node.ready {
-          isAny = true
-          await session.events(.stepDone(host: "api", step: "deleted the lost node \(node.name)"))
-        }
-        guard others.contains(where: \.ready) else { break }
-        guard timeout > .zero else { break }
-        end = end ?? Time.now + min(timeout, Self.nodeTimeout)
-      } catch is Failure {
-        // The API servers have not started yet, or restart.
-      }
-      try await Time.sleep(for: .seconds(2))
-    }
-    return isAny
   }
 }

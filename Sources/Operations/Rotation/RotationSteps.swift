@@ -7,7 +7,7 @@ package import Planner
 import Spec
 import Values
 
-/// What the commands that replace credentials do between their steps: bring each to the hosts.
+/// Rolls out each phase of a credential rotation to the hosts.
 package struct RotationSteps: Sendable {
   let session: ClusterSession
   let timeout: Duration
@@ -32,7 +32,7 @@ package struct RotationSteps: Sendable {
   func run<Result: Sendable>(
     _ body: () async throws -> Result
   ) async throws -> Result {
-    guard !session.cluster.isEKS else {
+    guard session.cluster.manages(.keys) else {
       throw Failure(
         .invalidInput,
         "Kubewright cannot replace the keys of \(session.cluster.name)",
@@ -56,7 +56,7 @@ package struct RotationSteps: Sendable {
   /// all of them.
   func begin(at phase: RotationPhase) async throws {
     guard phase != .none else {
-      try await session.requireMatch()
+      _ = try await session.surveyor.plan(for: .rotate)
       return try await requireOwnServers()
     }
     await session.events(.note("this continues an interrupted run"))
@@ -130,7 +130,7 @@ package struct RotationSteps: Sendable {
   /// - Throws: `Failure` or `Failures`; with `needsAll` also if workers were left out.
   func apply(
     needsAll: Bool = false,
-    agrees: @escaping @Sendable (ClusterPlan) async throws -> Bool = { _ in true }
+    agrees: ApplyOperation.Consent? = nil
   ) async throws {
     let operation = ApplyOperation(session, timeout: timeout, verifies: false, agrees: agrees)
     let skipped: [String] =

@@ -32,7 +32,7 @@ package struct SharedState: Sendable {
   }
 
   private func share(passphrase: Sensitive) async throws {
-    guard state.hasAuthorities, !session.cluster.isEKS else {
+    guard state.hasAuthorities, session.cluster.manages(.keys) else {
       throw Failure(
         .state,
         "\(state.path) has no keys to share",

@@ -2,12 +2,24 @@
 
 package import Components
 package import Resources
+import Spec
 package import Values
 
 /// Everything that `up` will change, in order.
 ///
 /// Users confirm exactly the plan that is applied.
 package struct ClusterPlan: Sendable, Equatable, Encodable {
+  /// What follows a plan in the same run.
+  package enum Next: String, Sendable, Encodable {
+    case done
+    /// The first of the `later` upgrades.
+    case upgrade
+    /// The hosts that stay forget those that have left, or have lost a role.
+    case afterDepartures
+    /// Parts of the cluster do not answer yet, and are compared with the spec afterwards.
+    case afterRepair
+  }
+
   package var cluster: String
   package var version: String
   /// The release that the cluster has before an upgrade.
@@ -21,7 +33,13 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
   package var skipped: [String] = []
   /// What users should know before they agree.
   package var warnings: [String] = []
+  /// Whether the operator's own certificate is among the credentials.
+  package var renewsAdmin = false
+  /// What differs from the spec.
   package var stages: [PlannedStage]
+  /// What the run does about it, and nothing else.
+  package var steps: [Step] = []
+  package var next = Next.done
   /// The upgrades that follow in the same run.
   package var later: [LaterUpgrade] = []
   /// Hosts that have left the spec, which leave the cluster when everything else works.
@@ -47,10 +65,32 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
   }
 
   /// The add-ons and objects of manifests that this run changes or deletes, after all upgrades.
-  package var replacedObjects: Set<String> {
+  private var replacedObjects: Set<String> {
     let objects =
       stages.filter { $0.stage == .addons }.flatMap(\.objects) + later.flatMap(\.objects)
     return Set(objects.filter { $0.action != .create }.map { "\($0.action.symbol) \($0.name)" })
+  }
+
+  /// Whether the user has yet to agree to this plan, after the run has applied the plans `earlier`.
+  ///
+  /// Users agree to all upgrades at once, but somebody may have changed more objects since.
+  package func needsConsent(after earlier: [Self]) -> Bool {
+    switch earlier.last?.next {
+    case .afterDepartures: false
+    case .upgrade: !replacedObjects.isSubset(of: earlier.flatMap(\.replacedObjects))
+    case .afterRepair, .done, nil: !isEmpty
+    }
+  }
+
+  /// Says why another plan follows this one; nil if none does.
+  package var announcement: String? {
+    switch next {
+    case .done: nil
+    case .upgrade: "now the upgrade to \(later.first?.kubernetes.description ?? version)"
+    case .afterDepartures:
+      "now the remaining hosts drop their routes and firewall rules for removed ones"
+    case .afterRepair: "the cluster works again, so all of it can be compared with the spec"
+    }
   }
 
   /// The changes of these hosts alone.
@@ -66,8 +106,13 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
       var upgrade = upgrade
       upgrade.hosts = upgrade.hosts.filter(isPart)
       upgrade.objects = []
+      upgrade.drained = upgrade.drained.filter(hosts.contains)
       return upgrade
     }
+    part.steps = steps.map {
+      Step(action: $0.action, hosts: $0.hosts.filter(hosts.contains), stage: $0.stage)
+    }
+    .filter { !$0.hosts.isEmpty }
     part.leaving = leaving.filter { hosts.contains($0.host) }
     return part
   }
@@ -80,11 +125,6 @@ package struct LeavingHost: Sendable, Equatable, Encodable {
   package var host: String
   /// What is removed, one line each.
   package var removals: [String]
-
-  package init(host: String, removals: [String]) {
-    self.host = host
-    self.removals = removals
-  }
 }
 
 /// A stage of the plan.
@@ -109,42 +149,6 @@ package struct PlannedStage: Sendable, Equatable, Encodable {
   }
 }
 
-package struct HostPlan: Sendable, Equatable, Encodable {
-  package var host: String
-  /// The number of pods that move to other nodes before the host changes.
-  package var leavingPods = 0
-  package var changes: [Change]
-
-  package init(host: String, changes: [Change]) {
-    self.host = host
-    self.changes = changes
-  }
-
-  /// Whether services that run now stop for a moment or for good.
-  package var restartsServices: Bool {
-    changes.contains { $0.id.kind == Unit.kind && [.restart, .remove].contains($0.action) }
-  }
-
-  /// Whether a kubelet that keeps running gets other AWS credentials.
-  ///
-  /// It uses them only when its present token expires, up to 15 minutes later.
-  package var renewsCredentials: Bool {
-    changes.contains { HybridNode.isCredential($0.id) }
-      && !changes.contains { $0.id == Planner.kubeletUnit }
-  }
-
-  /// Whether the host loses its API server.
-  package var removesAPIServer: Bool {
-    let unit = ResourceID(kind: Unit.kind, name: "\(APIServer.name).service")
-    return changes.contains { $0.id == unit && $0.action == .remove }
-  }
-
-  /// Whether the host stops being a node.
-  package var removesKubelet: Bool {
-    changes.contains { $0.id == Planner.kubeletUnit && $0.action == .remove }
-  }
-}
-
 /// An upgrade that follows the planned one, when all nodes work.
 package struct LaterUpgrade: Sendable, Equatable, Encodable {
   package var kubernetes: KubernetesVersion
@@ -152,18 +156,21 @@ package struct LaterUpgrade: Sendable, Equatable, Encodable {
   /// What is different on each host then; the exact plan follows when its turn comes.
   package var hosts: [HostPlan]
   /// How add-ons and manifests change, if this is the last upgrade.
-  package var objects: [ObjectChange]
+  package var objects: [ObjectChange] = []
+  /// The hosts that are drained before they change.
+  package var drained: [String] = []
+}
 
-  package init(
-    kubernetes: KubernetesVersion,
-    etcd: KubernetesVersion,
-    hosts: [HostPlan],
-    objects: [ObjectChange] = []
-  ) {
-    self.kubernetes = kubernetes
-    self.etcd = etcd
-    self.hosts = hosts
-    self.objects = objects
+extension LaterUpgrade {
+  /// The upgrade to the survey's release, with the changes of its hosts.
+  package init(_ survey: Survey) {
+    self.init(
+      kubernetes: survey.cluster.kubernetes.version,
+      etcd: Etcd.version(for: survey.cluster),
+      hosts: survey.hosts.filter { !$0.changes.isEmpty }.map {
+        HostPlan(host: $0.host, changes: $0.changes)
+      }
+    )
   }
 }
 
@@ -175,6 +182,8 @@ package struct ObjectChange: Sendable, Equatable, Encodable {
   /// The difference as text, without secrets.
   package var diff: String?
   package var reason: String
+  /// The host whose node this is, if it stays one.
+  package var host: String?
   /// The host whose node this is, if the cluster answers and does not have it.
   package var unregisteredHost: String?
 

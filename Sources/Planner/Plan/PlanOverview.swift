@@ -9,8 +9,6 @@ import Values
 /// It names services and packages, and counts the other new things. Whatever changes something that
 /// the hosts have already keeps its own line.
 package enum PlanOverview {
-  private static let width = 80
-
   package static func render(_ plan: ClusterPlan) -> String {
     let hosts = plan.stages.flatMap(\.hosts)
     let objects = plan.stages.flatMap { stage in
@@ -62,8 +60,8 @@ package enum PlanOverview {
       let services = own.filter { $0.kind == Unit.kind }.map {
         String($0.name.dropLast(service.count))
       }
-      return ["  " + HostLines.names(group)] + wrapped("    + packages: ", packages)
-        + wrapped("    + services: ", services)
+      return ["  " + HostLines.names(group)] + PlanText.wrapped("    + packages: ", packages)
+        + PlanText.wrapped("    + services: ", services)
     }
   }
 
@@ -83,22 +81,7 @@ package enum PlanOverview {
     let counts =
       nouns.map { kind, noun in (ids.count { $0.kind == kind }, noun) } + [(objects, "API object")]
     let keys = "  + \(credentials) keys and certificates, made on this machine"
-    return wrapped("  + ", counts.filter { $0.0 > 0 }.map { $0.counting($1) })
+    return PlanText.wrapped("  + ", counts.filter { $0.0 > 0 }.map { $0.counting($1) })
       + (credentials > 0 ? [keys] : [])
-  }
-
-  /// Returns a list after `start`, in lines that fit a terminal; none if it is empty.
-  private static func wrapped(_ start: String, _ items: [String]) -> [String] {
-    var lines: [String] = []
-    for item in items {
-      guard let last = lines.popLast() else {
-        lines.append(start + item)
-        continue
-      }
-      let fits = last.count + item.count + 3 <= width
-      let indent = String(repeating: " ", count: start.count)
-      lines += fits ? ["\(last), \(item)"] : ["\(last),", indent + item]
-    }
-    return lines
   }
 }

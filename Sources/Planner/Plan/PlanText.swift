@@ -43,15 +43,21 @@ package enum PlanText {
       lines.append("")
     }
     for (index, stage) in plan.stages.enumerated() {
-      lines += render(stage, number: index + 1, detail, reasons: reasons)
+      lines +=
+        ["Stage \(index + 1): \(title(stage.stage))"] + render(stage, detail, reasons: reasons)
+      lines +=
+        steps(plan.steps.filter { $0.stage == stage.stage }, "  in this order", detail) + [""]
     }
     if !plan.leaving.isEmpty {
       lines.append("Leaving the cluster, because the spec no longer has them")
       for host in plan.leaving { lines += ["  \(host.host)"] + host.removals.map { "    - \($0)" } }
       lines.append("")
     }
+    let last = steps(plan.steps.filter { $0.stage == nil }, "At the end", detail)
+    if !last.isEmpty { lines += last + [""] }
     for upgrade in plan.later {
       lines.append("Then the upgrade to \(upgrade.kubernetes), with etcd \(upgrade.etcd)")
+      if !upgrade.drained.isEmpty { lines.append("  drains \(HostLines.names(upgrade.drained))") }
       lines += HostLines(upgrade.hosts, detail).text
       lines += objectLines(upgrade.objects, detail, reasons: reasons) + [""]
     }
@@ -104,18 +110,20 @@ package enum PlanText {
     return clauses.isEmpty ? "no changes on hosts" : clauses.joined(separator: "; ")
   }
 
-  private static func render(
-    _ stage: PlannedStage,
-    number: Int,
-    _ detail: PlanDetail,
-    reasons: Bool
-  ) -> [String] {
+  private static func render(_ stage: PlannedStage, _ detail: PlanDetail, reasons: Bool) -> [String]
+  {
     let objects = objectLines(stage.objects, detail, reasons: reasons)
-    let hosts = order(stage) + HostLines(stage.hosts, detail, reasons: reasons).text
-    return ["Stage \(number): \(title(stage.stage))"]
-      // etcd members change before their hosts; objects of other stages need the hosts first.
-      + (stage.stage == .etcd ? objects + hosts : hosts + objects)
-      + ["  then wait until \(gate(stage.stage))", ""]
+    let hosts = HostLines(stage.hosts, detail, reasons: reasons).text
+    let moves = stage.hosts.filter { $0.leavingPods > 0 }.map {
+      "\($0.leavingPods) from \($0.host)"
+    }
+    return objects + hosts
+      + (moves.isEmpty ? [] : ["  pods move to other nodes first: \(HostLines.names(moves))"])
+  }
+
+  private static func steps(_ steps: [Step], _ title: String, _ detail: PlanDetail) -> [String] {
+    let lines = StepText.lines(steps, isComplete: detail == .everything)
+    return lines.isEmpty ? [] : [title] + lines
   }
 
   static func objectLines(
@@ -132,21 +140,16 @@ package enum PlanText {
     }
   }
 
-  /// Which hosts change before which, and how many pods leave them.
-  private static func order(_ stage: PlannedStage) -> [String] {
-    var lines: [String] = []
-    let batches = stage.batches.map { HostLines.names($0.map(\.host)) }
-    if batches.count > 1 {
-      let first = batches.prefix(5).joined(separator: "; then ")
-      let rest = batches.count > 5 ? "; then \(batches.count - 5) more groups" : ""
-      lines.append("  in this order: \(first)\(rest)")
+  /// Returns a list after `start`, in lines that fit a terminal; none if it is empty.
+  static func wrapped(_ start: String, _ items: [String], width: Int = 80, indent: Int? = nil)
+    -> [String]
+  {
+    let indent = String(repeating: " ", count: indent ?? start.count)
+    return items.dropFirst().reduce(into: items.prefix(1).map { start + $0 }) { lines, item in
+      let last = lines.removeLast()
+      lines +=
+        last.count + item.count + 3 <= width ? ["\(last), \(item)"] : ["\(last),", indent + item]
     }
-    let moves = stage.hosts.filter { $0.leavingPods > 0 }
-      .map { "\($0.leavingPods) from \($0.host)" }
-    if !moves.isEmpty {
-      lines.append("  pods move to other nodes first: \(HostLines.names(moves))")
-    }
-    return lines
   }
 
   /// A line of the plan with what belongs to it.
@@ -166,18 +169,6 @@ package enum PlanText {
     case .workers: "runtime, network and kubelets"
     case .nodes: "nodes"
     case .addons: "add-ons and manifests"
-    }
-  }
-
-  private static func gate(_ stage: Stage) -> String {
-    switch stage {
-    case .prepare: "all hosts are prepared"
-    case .etcd: "all members are healthy"
-    case .controlPlane: "all API servers are ready"
-    case .objects: "the API has accepted the objects"
-    case .workers: "all nodes are registered"
-    case .nodes: "all nodes are Ready"
-    case .addons: "all workloads are rolled out"
     }
   }
 }

@@ -1,51 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Components
-package import Resources
+import Resources
 import Spec
 import Values
 
-/// The desired and observed state of one host, and the changes between them.
-package struct HostState: Sendable {
-  package var host: String
-  package var desired: [StagedResource]
-  package var observed: [ResourceID: Observation]
-  /// All changes of the host in the order to apply them, removals first.
-  package var changes: [Change]
-
-  package init(
-    host: String,
-    desired: [StagedResource],
-    observed: [ResourceID: Observation],
-    changes: [Change]
-  ) {
-    self.host = host
-    self.desired = desired
-    self.observed = observed
-    self.changes = changes
-  }
-
-  /// Returns the state without the changes of `stage`, which another run makes.
-  package func without(_ stage: Stage) -> HostState {
-    let later = Set(desired.filter { $0.stage == stage }.map(\.resource.id))
-    var state = self
-    state.changes.removeAll { later.contains($0.id) }
-    return state
-  }
-}
-
 /// Orders the changes of all hosts into stages and batches.
 package enum Planner {
-  /// Returns the plan for `hosts`, without empty stages.
+  /// Returns the stages in which something changes.
   ///
   /// Hosts that are `joining` a running etcd cluster change one at a time, before its members do, or
   /// after them with `joinLast`. Of the members, `unhealthy` ones change first, and the `leader` last.
   /// With `restartsTogether`, control planes and members do not wait for each other. `workersAtOnce` is
   /// nil for a tenth of the workers.
-  package static func plan(
-    cluster: String,
-    version: String,
-    credentials: [String],
+  package static func stages(
     hosts: [HostState],
     objects: [Stage: [ObjectChange]],
     joining: [String] = [],
@@ -54,11 +22,11 @@ package enum Planner {
     leader: String? = nil,
     restartsTogether: Bool = false,
     workersAtOnce: Int? = nil
-  ) -> ClusterPlan {
+  ) -> [PlannedStage] {
     let unregistered = Set((objects[.nodes] ?? []).compactMap(\.unregisteredHost))
     let hosts = hosts.map { unregistered.contains($0.host) ? $0.registeringAgain() : $0 }
     let changes = hosts.map(changesByStage)
-    let stages = Stage.allCases.map { stage in
+    return Stage.allCases.map { stage in
       var pending = zip(hosts, changes).compactMap { host, changes in
         changes[stage].map { (host, HostPlan(host: host.host, changes: $0)) }
       }
@@ -82,13 +50,7 @@ package enum Planner {
         ),
         objects: objects[stage] ?? []
       )
-    }
-    return ClusterPlan(
-      cluster: cluster,
-      version: version,
-      credentials: credentials,
-      stages: stages.filter { $0.changeCount > 0 }
-    )
+    }.filter { $0.changeCount > 0 }
   }
 
   /// Returns the units that must not stop on two hosts at once.
@@ -114,7 +76,7 @@ package enum Planner {
     restartsTogether: Bool,
     workersAtOnce: Int?
   ) -> [[HostPlan]] {
-    if stage == .workers { return workerBatches(of: hosts, size: workersAtOnce) }
+    if stage >= .workers { return workerBatches(of: hosts, size: workersAtOnce) }
     let guarded = guardedUnits(of: stage).map { ResourceID(kind: Unit.kind, name: $0) }
     var together: [HostPlan] = []
     var oneByOne: [HostPlan] = []

@@ -79,7 +79,7 @@ struct HostConflicts {
     var hosts = Dictionary(grouping: texts, by: \.text)
     return texts.compactMap { _, text in
       hosts.removeValue(forKey: text).map {
-        TerminalText.escape("\(Preflight.list($0.map(\.host))): \(text)")
+        TerminalText.escape("\(PackageChecks.list($0.map(\.host))): \(text)")
       }
     }
   }

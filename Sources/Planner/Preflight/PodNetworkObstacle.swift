@@ -44,12 +44,10 @@ package enum PodNetworkObstacle: Sendable, Equatable {
     }
     return nil
   }
-}
 
-extension Preflight {
   /// Returns a warning before the first `up` if the default pod network will probably not work.
-  static func podNetworkWarning(cluster: ClusterSpec, facts: [String: HostFacts]) -> String? {
-    guard cluster.network.routesPods, !cluster.isEKS,
+  static func warning(cluster: ClusterSpec, facts: [String: HostFacts]) -> String? {
+    guard cluster.network.routesPods, cluster.manages(.podNetwork),
       facts.values.allSatisfy({ $0.manifestCluster == nil && $0.foreign.isEmpty }),
       let obstacle = PodNetworkObstacle(cluster: cluster, facts: facts)
     else { return nil }

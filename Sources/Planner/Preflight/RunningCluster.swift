@@ -16,6 +16,11 @@ package struct RunningCluster: Sendable, Equatable {
     /// The release of its kubelet.
     package var kubelet: KubernetesVersion?
     package var isReady: Bool
+    /// The taints that keep pods away, without those of Kubernetes itself.
+    package var taints: Set<String> = []
+    package var isSchedulable = true
+    /// Whether Kubewright has cordoned it.
+    package var isCordonedByRun = false
 
     package init(
       name: String,
@@ -150,7 +155,7 @@ package struct RunningCluster: Sendable, Equatable {
         nodes?.contains(where: { $0.name == host.name }) == false,
         let former = unknownNodes(cluster).first(where: { $0.address?.first == host.nodeIP })
       else { return nil }
-      return Preflight.renamed(former.name, to: host.name)
+      return EstablishedChecks.renamed(former.name, to: host.name)
     }
   }
 

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Resources
+
+/// What a change of a node does to its pods. A plan drains the node, or warns.
+package enum Disruption: Sendable {
+  /// The kubelet gets another release. Another minor needs a drain, and a patch does not.
+  ///
+  /// Source: kubernetes.io, version skew policy.
+  case kubeletRelease
+  /// The kubelet may reject some of its pods.
+  case podLimit
+  /// All pods are terminated, for example after an upgrade of the distribution to cgroup version 2.
+  case cgroupDriver
+  /// The kubelet no longer reads the manifests of its static pods.
+  case staticPods
+  /// The container runtime restarts all containers.
+  case runtimeMinor
+  /// The host stops being a node.
+  case lostRole
+
+  /// The fields of the kubelet's configuration that disrupt pods, with their defaults.
+  ///
+  /// A field without a default disrupts nothing when it is set for the first time.
+  fileprivate static let kubeletFields: [(name: String, default: String?, effect: Self)] = [
+    ("maxPods", "110", .podLimit), ("cgroupDriver", nil, .cgroupDriver),
+    ("staticPodPath", nil, .staticPods),
+  ]
+}
+
+extension Change {
+  package var disruptions: [Disruption] {
+    switch (id.kind, action) {
+    case (Binary.kind, .update) where id.name.hasSuffix("/\(Kubelet.name)"): [.kubeletRelease]
+    case (Package.kind, .update) where id.name == CRIO.packageName: [.runtimeMinor]
+    case (Unit.kind, .remove) where id.name == "\(Kubelet.name).service": [.lostRole]
+    case (File.kind, .update) where id.name.hasSuffix("/kubelet/config.yaml"):
+      Disruption.kubeletFields.filter { contents?.changes($0.name, default: $0.default) == true }
+        .map(\.effect)
+    default: []
+    }
+  }
+}
+
+extension ContentChange {
+  /// Whether a field at the top of a YAML file loses the value that it had.
+  fileprivate func changes(_ field: String, default standard: String?) -> Bool {
+    func value(in file: [UInt8]) -> String? {
+      let start = Array("\(field): ".utf8)
+      let line = file.split(separator: 0x0A).first { $0.starts(with: start) }
+      // kubeadm writes text without quotes.
+      let value = line?.dropFirst(start.count).filter { $0 != 0x22 }
+      return value.map { String(decoding: $0, as: UTF8.self) } ?? standard
+    }
+    return old.flatMap(value).map { $0 != value(in: new) } ?? false
+  }
+}

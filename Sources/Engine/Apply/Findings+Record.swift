@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Planner
+import Spec
+
+extension Findings {
+  /// Stores how far a run has come, so that an interrupted one can continue.
+  func record(_ milestone: Step.Milestone, _ hosts: [String], in state: StateFolder) throws {
+    switch milestone {
+    case .agreed, .unchanged:
+      try state.create()
+      for (host, facts) in survey.facts { try state.record(facts, of: host) }
+      try controlPlane?.save(survey, in: state)
+      try recordNodes(isDone: milestone == .unchanged, in: state)
+    case .changing: try state.update { $0.add(changedWorkers: hosts) }
+    case .applied:
+      try state.update { $0.forgetChangedWorkers() }
+      if let etcd = survey.etcd { try state.record(etcd: etcd.recordWhenDone(survey.cluster)) }
+      try recordNodes(isDone: true, in: state)
+    case .leaving: try state.recordLeaving(hosts)
+    case .left: try state.forgetHosts(hosts)
+    }
+  }
+
+  /// Old labels and taints stay on record until they are removed from the nodes.
+  private func recordNodes(isDone: Bool, in state: StateFolder) throws {
+    let old = try state.managedNodeLabels().filter { !isDone || survey.skipped[$0.key] != nil }
+    let wanted = ManagedNodeLabels.wanted(by: survey.cluster)
+    try state.record(managedNodeLabels: wanted.merging(old) { $0.union($1) })
+    if survey.cluster.manages(.allNodes) {
+      try state.recordHosts(of: survey.cluster, isDone: isDone)
+    }
+  }
+}

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Planner
+import Resources
+import Spec
+import Transport
+import Values
+
+/// Runs the steps that are scripts on hosts.
+struct HostChanger: Sendable {
+  let survey: Survey
+  let fleet: Fleet
+  let journal: Journal
+  let events: EventSink
+
+  /// Sends those of the binaries that the hosts' caches lack.
+  func send(_ binaries: [String: [ResourceID]]) async throws {
+    let missing = try await fleet.all(of: Array(binaries.keys)) { member -> [Binary] in
+      let desired = survey.desired(on: member.spec.name).map(\.resource)
+      var wanted: [Digest: Binary] = [:]
+      for case .binary(let binary) in desired
+      where binaries[member.spec.name, default: []].contains(binary.id) {
+        wanted[binary.digest] = binary
+      }
+      return try await member.access.missing(
+        wanted.values.sorted { $0.path < $1.path },
+        desired: desired
+      )
+    }
+    let cluster = survey.cluster.withAddresses(survey.facts)
+    try await BinaryDelivery(missing, cluster: cluster, fleet: fleet, events: events).run()
+  }
+
+  /// The snapshot from before the whole upgrade stays longer than others, even after an
+  /// interruption.
+  func saveEtcd(on hosts: [String], before release: KubernetesVersion) async throws {
+    let keep = max(1, survey.cluster.etcd.snapshots.keep)
+    for member in hosts.compactMap({ fleet[$0] }) {
+      let output = try await member.run(
+        Shell.command([EtcdSnapshots.script, "\(keep)", "", "\(release)"]) + "\n",
+        or: "cannot save etcd before the upgrade, so nothing was upgraded",
+        remedy: Applier.continueRemedy
+      )
+      let path = TerminalText.escape(String(output.prefix { $0 != "\n" }))
+      await events(.stepDone(host: member.spec.name, step: "saved etcd in \(path)"))
+    }
+  }
+
+  func endRestore(on hosts: [String]) async throws {
+    _ = try await fleet.all(of: hosts) {
+      try await $0.run(
+        EtcdRestore.end,
+        or: "cannot end the restore",
+        remedy: Applier.continueRemedy
+      )
+    }
+  }
+
+  func change(_ batch: [HostPlan], in stage: Stage) async throws {
+    _ = try await fleet.all(of: batch.map(\.host)) { member in
+      guard let plan = batch.first(where: { $0.host == member.spec.name }) else { return }
+      try await change(plan, in: stage, member.access)
+    }
+  }
+
+  private func change(_ plan: HostPlan, in stage: Stage, _ access: any HostAccess) async throws {
+    let request = ApplyRequest(
+      cluster: survey.cluster.name,
+      authority: survey.authority,
+      host: plan.host,
+      stage: stage.rawValue,
+      desired: survey.desired(on: plan.host).map(\.resource),
+      changes: plan.changes,
+      manifest: survey.manifests[plan.host] ?? []
+    )
+    let reports = Reports()
+    let result = try await access.apply(request, events) { event in
+      await show(event, on: plan.host, StepActivity.of(event.id, in: request))
+      guard event.phase != .begin else { return }
+      await reports.add(event)
+      await journal.add(
+        event.phase == .ok ? "ok" : "fail",
+        host: plan.host,
+        stage: stage.rawValue,
+        subject: event.id.description,
+        detail: event.phase == .ok ? nil : event.message
+      )
+    }
+    if result.exitCode == HostScript.foreignExitCode {
+      throw KeyChecks.foreignCA(survey.cluster.name, host: plan.host, why: result.standardError)
+    }
+    // A change without a report of success has failed, even if the script has not.
+    let (done, failure) = await (reports.done, reports.failure)
+    let undone = plan.changes.first { !done.contains($0.id) }?.id
+    guard result.exitCode != 0 || undone != nil else { return }
+    let subject = failure?.id ?? undone
+    let advice =
+      subject == ResourceID(kind: Unit.kind, name: "etcd.service") ? advice(for: plan.host) : ""
+    throw Failure(
+      .step,
+      host: plan.host,
+      "\(subject?.description ?? "the script of stage \(stage.rawValue)") failed",
+      why: failure.map { ([$0.message] + $0.log).joined(separator: "\n") } ?? result.standardError,
+      remedy: Remedy("\(Applier.continueRemedy)\(advice)")
+    )
+  }
+
+  /// The remedy for a member that cannot start, because it left etcd while its disk was away.
+  private func advice(for host: String) -> Remedy {
+    if let advice = survey.etcd?.advice { return "; \(advice)" }
+    let start = "; if the log says that the member was removed, "
+    let reset: Remedy = "run \(.resetHost(host)) first: it rejoins without data"
+    if survey.names(with: .etcd).count > 1 { return "\(start)\(reset)" }
+    // `reset` asks only hosts with the role to remove a member.
+    guard let other = survey.etcd?.retiring.first?.name else { return "" }
+    return "\(start)\(.giveEtcdRole([other])) in the spec for now, and \(reset)"
+  }
+
+  /// Removes everything that the hosts' manifests list.
+  func reset(_ hosts: [String]) async throws {
+    let manifests = Dictionary(survey.departures.map { ($0.host.name, $0.manifest) }) { $1 }
+    await events(.removalBegan(steps: manifests.values.reduce(0) { $0 + $1.count }))
+    _ = try await fleet.all(of: hosts) { member in
+      let host = member.spec.name
+      let result = try await member.access.reset(
+        manifests[host] ?? [],
+        of: survey.cluster.name,
+        events
+      ) {
+        await show($0, on: host, StepActivity.of($0.id, .remove))
+      }
+      guard result.exitCode == 0 else {
+        throw Failure(
+          .step,
+          "reset did not finish (exit \(result.exitCode))",
+          why: result.standardError.isEmpty ? result.standardOutput : result.standardError,
+          remedy: "fix the cause, then run the same command again"
+        )
+      }
+      await events(.note("\(host): everything is removed"))
+    }
+  }
+
+  private func show(_ event: StepEvent, on host: String, _ activity: @autoclosure () -> String)
+    async
+  {
+    let step = event.id.description
+    switch event.phase {
+    case .begin: await events(.stepBegan(host: host, activity: activity()))
+    case .ok:
+      await events(.stepDone(host: host, step: step))
+      if !event.message.isEmpty { await events(.note("\(host): \(event.message)")) }
+    case .fail: await events(.stepFailed(host: host, step: step, message: event.message))
+    }
+  }
+}
+
+/// What a script has reported.
+private actor Reports {
+  private(set) var failure: StepEvent?
+  private(set) var done: Set<ResourceID> = []
+
+  func add(_ event: StepEvent) {
+    if event.phase == .ok { done.insert(event.id) } else { failure = event }
+  }
+}

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Components
+import Planner
+import Spec
+import Values
+
+/// Waits for nodes whose services have changed.
+///
+/// Each wait throws `Failure` (`deadline`) with the reason and the services' logs.
+struct NodeHealth {
+  let health: StageHealth
+
+  private var gate: Gate { health.gate }
+
+  private static func subject(_ hosts: [String]) -> String {
+    "\(hosts.joined(separator: ", ")) \(hosts.count == 1 ? "is" : "are")"
+  }
+
+  /// Waits until the nodes are Ready that an unfinished run has changed.
+  func awaitRecovery(of hosts: [String]) async throws {
+    let awaitsNetwork = gate.awaitsNetwork || health.survey.bringsNetwork
+    func problems(_ nodes: [String: NodeStatus]) -> [(host: String, text: String)] {
+      nodes.filter { !$1.ready && !(awaitsNetwork && $1.lacksNetwork) }.sorted { $0.key < $1.key }
+        .map { ($0, "\($0): \($1.reason)") }
+    }
+    // Without the API, or permission for it, a later wait finds nodes that do not work.
+    let broken = problems((try? await gate.nodes(of: hosts)) ?? [:]).map(\.host)
+    guard !broken.isEmpty else { return }
+    let what = "\(Self.subject(broken)) Ready, which the last run has changed"
+    try await health.watching(.workers, broken) { watch in
+      try await gate.until(what, nodesOf: broken, watch) { problems($0).map(\.text).reason }
+    }
+  }
+
+  /// Waits until the new kubelets of `hosts` report that they are Ready.
+  ///
+  /// In the API, a node stays Ready for 40 s after its kubelet has died.
+  func awaitReports(of hosts: [String]) async throws {
+    guard !hosts.isEmpty else { return }
+    let starts = try await health.fleet.all(of: hosts) {
+      try await $0.access.start(of: Kubelet.name)
+    }
+    .compactMapValues(\.self)
+    let what = "\(Self.subject(hosts)) Ready again"
+    var doubtful: [String: ServiceStart] = [:]
+    func problem(_ nodes: [String: NodeStatus]) -> String? {
+      doubtful = starts.filter { $1.mayFollow(report: nodes[$0]?.reported ?? "") }
+      return hosts.compactMap { host -> String? in
+        guard let node = nodes[host] else { return "\(host) has no node" }
+        guard node.ready else { return "\(host): \(node.reason)" }
+        guard let start = starts[host] else { return "\(host): the kubelet does not run" }
+        return (node.reported ?? "") < start.earliest ? Self.silent(host) : nil
+      }.reason
+    }
+    try await health.watching(.workers, hosts) { watch in
+      try await gate.until(what, nodesOf: hosts, watch, problem)
+      guard !doubtful.isEmpty else { return }
+      try await gate.until(what, host: nil, watch) { try await leaseProblem(doubtful) }
+      // A kubelet has reported its node this long after its first lease.
+      try await Time.sleep(for: min(.seconds(1), gate.timeout))
+      try await gate.until(what, nodesOf: hosts, watch, problem)
+    }
+    await gate.events(.gatePassed(what))
+  }
+
+  private static func silent(_ host: String) -> String {
+    "\(host): its new kubelet has not reported"
+  }
+
+  /// Names the hosts whose kubelets have not renewed their leases since they started.
+  ///
+  /// Reports have whole seconds, so the last one of the former kubelet can look like the first one
+  /// of the new kubelet. Leases have microseconds.
+  private func leaseProblem(_ starts: [String: ServiceStart]) async throws -> String? {
+    do {
+      return try await gate.clients.withAnyAPI { api in
+        var waiting: [String] = []
+        for (host, start) in starts.sorted(by: { $0.key < $1.key }) {
+          let renewal = try await api.leaseRenewal(of: gate.nodeName(of: host))
+          if let renewal, renewal < start.latest { waiting.append(Self.silent(host)) }
+        }
+        return waiting.reason
+      }
+    } catch let failure as Failure where failure.kind.isAccessDenied {
+      // An operator of EKS may have permission for nodes only.
+      return nil
+    }
+  }
+
+  /// Waits until kube-proxy has written its rules: a node is Ready even while it reaches no
+  /// service.
+  func awaitProxies(on hosts: [String]) async throws {
+    var (waiting, unknown) = (hosts, [String]())
+    let network = health.survey.cluster.network
+    func problem() async throws -> String? {
+      let answers = try await health.fleet.each(of: waiting) {
+        try await $0.access.proxySync(in: network)
+      }
+      var problems: [String: [String]] = [:]
+      for host in waiting {
+        switch answers[host] {
+        case .success(.synced), nil: continue
+        case .success(.unknown): unknown.append(host)
+        case .success(.pending): problems["it has not synced yet", default: []].append(host)
+        case .success(.silent): problems["it does not answer yet", default: []].append(host)
+        case .failure(let failure): problems[failure.what, default: []].append(host)
+        }
+      }
+      waiting = problems.values.flatMap(\.self).sorted()
+      return problems.map { "\(ShortList.of($0.value)): \($0.key)" }.sorted().reason
+    }
+    try await health.watching(.workers, hosts, blamed: { waiting }) {
+      try await gate.until("kube-proxy has written its rules", host: nil, $0, problem)
+    }
+    guard !unknown.isEmpty else { return }
+    let lack = "cannot check kube-proxy without systemd and curl, bash or wget"
+    await gate.events(.note("\(ShortList.of(unknown)): \(lack)"))
+  }
+}

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import PKI
+import Planner
+import Spec
+import Transport
+import Values
+
+/// Waits for API servers that have changed.
+struct ServerHealth {
+  let health: StageHealth
+
+  private var gate: Gate { health.gate }
+
+  /// Waits until the servers show the certificates of the state folder in a TLS handshake, and
+  /// restarts those that do not, one at a time.
+  func confirmCertificates(of hosts: [String]) async throws {
+    // Some releases read their files again once a minute.
+    let limit = min(gate.timeout, .seconds(75))
+    let poll = Poll(
+      until: "the API servers serve their new certificates",
+      timeout: limit,
+      gate.events
+    )
+    for host in hosts {
+      while try await !serves(host) {
+        if try await poll.again("\(host) still serves the former one") { continue }
+        await gate.events(.note("the API server on \(host) restarts for its new certificate"))
+        _ = try await health.fleet.all(of: [host]) {
+          try await $0.output(
+            of: "systemctl restart \(APIServer.name).service",
+            within: .seconds(150)
+          )
+        }
+        try await health.pass(.controlPlane, hosts: [host])
+        break
+      }
+    }
+  }
+
+  private func serves(_ host: String) async throws -> Bool {
+    do {
+      let port = health.survey.cluster.controlPlane.port
+      return try await gate.clients.serves(.apiServer(host: host), on: host, port: port)
+    } catch let failure as Failure where failure.kind == .unreachable {
+      // The server has just been ready, so this ends soon.
+      return false
+    }
+  }
+
+  /// Waits until kubelets and kube-proxies follow the servers that have restarted.
+  ///
+  /// They try to connect again after up to 60 s. Until then a proxy sends requests to pods that
+  /// have moved, and a kubelet does not terminate them. Source: the backoff in reflector.go of
+  /// client-go.
+  func awaitClients(of hosts: [String]) async throws {
+    let starts = try await health.fleet.each(of: hosts) {
+      try await $0.access.start(of: APIServer.name)
+    }
+    let youngest = starts.values.compactMap { try? $0.get()?.age }.min()
+    let rest = min(.seconds(60), gate.timeout) - (youngest ?? .seconds(60))
+    let poll = Poll(until: "all nodes follow the new API servers", timeout: rest, gate.events)
+    _ = try await poll.again("up to 60 s", after: rest)
+  }
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Planner
+import Resources
+import Spec
+import Transport
+import Values
+
+/// Waits until hosts pass the health checks of a stage, and finds out why if they do not.
+struct StageHealth: Sendable {
+  let survey: Survey
+  let fleet: Fleet
+  let gate: Gate
+
+  /// - Throws: `Failure` or `Failures` with the hosts' own reports.
+  func pass(_ stage: Stage, hosts: [String]) async throws {
+    guard let eks = gate.clients.eks else {
+      return try await watching(stage, hosts) {
+        try await gate.pass(stage, hosts: hosts, watch: $0)
+      }
+    }
+    // An operator of EKS may lack permission to see nodes, but the hosts see their own.
+    let poll = Poll(
+      until: "the hosts report that they are Ready",
+      timeout: gate.timeout,
+      gate.events
+    )
+    do {
+      try await gate.pass(stage, hosts: hosts, watch: watch(stage, hosts).check)
+    } catch let failure as Failure where failure.kind == .deadline || failure.kind.isAccessDenied {
+      let isDenied = failure.kind.isAccessDenied
+      if isDenied, await eks.isFirstReport() {
+        await gate.events(
+          .note("\(failure)\n  until then, Kubewright asks the hosts whether they are Ready")
+        )
+      }
+      while case let found = try await joinProblems(after: failure, hosts), let first = found.first
+      {
+        guard isDenied, try await poll.again(first.what, after: .seconds(3)) else {
+          throw Failures(found)
+        }
+      }
+      await gate.events(
+        .note("the hosts report that they are Ready, but you cannot see it: \(failure.why ?? "")")
+      )
+    }
+  }
+
+  /// Returns why the hosts have not joined, as they report it; `failure` if they find no reason.
+  private func joinProblems(after failure: Failure, _ hosts: [String]) async throws -> [Failure] {
+    let answers = try await fleet.each(of: hosts, joinCheck)
+    return hosts.flatMap { host -> [Failure] in
+      switch answers[host] {
+      case .success(let check?) where check.isReady: []
+      case .success(let check?) where !check.findings.isEmpty: check.findings
+      case .failure(let noAnswer): [failure, noAnswer]
+      default: [failure]
+      }
+    }.distinct
+  }
+
+  private func joinCheck(on member: Fleet.Member) async throws -> JoinCheck? {
+    try await JoinCheck(on: member, gate.clients, nodeName: gate.nodeName(of: member.spec.name))
+  }
+
+  /// Checks that EKS accepts the new AWS credentials of kubelets that do not use them yet.
+  /// - Throws: `Failures` with the hosts' own reports.
+  func confirmCredentials(of hosts: [String]) async throws {
+    let poll = Poll(until: "EKS accepts the new AWS credentials", timeout: gate.grace, gate.events)
+    while true {
+      let answers = try await fleet.all(of: hosts) { try await joinCheck(on: $0)?.rejections ?? [] }
+      let faults = hosts.flatMap { answers[$0] ?? [] }
+      guard let first = faults.first else { return }
+      if try await poll.again(first.what, after: .seconds(3)) { continue }
+      await gate.events(
+        .note(
+          "warning: \(hosts.joined(separator: ", ")) can work for 15 minutes at most without valid "
+            + "AWS credentials; to keep the former ones, restore the certificates and the settings in "
+            + "controlPlane.eks.hybrid, and run `kubewright up` again"
+        )
+      )
+      throw Failures(faults)
+    }
+  }
+
+  /// Runs a wait with a check for crash loops of the stage's units.
+  /// - Throws: after a timeout, the failure with the last log lines of the hosts that are `blamed`.
+  func watching(
+    _ stage: Stage,
+    _ hosts: [String],
+    blamed: () -> [String]? = { nil },
+    _ wait: (@escaping @Sendable () async throws -> String?) async throws -> Void
+  ) async throws {
+    do {
+      try await wait(watch(stage, hosts).check)
+    } catch var failure as Failure where failure.kind == .deadline {
+      if stage <= .controlPlane, let advice = survey.etcd?.advice { failure.recommend(advice) }
+      var report = [failure.why ?? ""]
+      for name in await gate.suspects(among: blamed() ?? hosts, in: stage) {
+        let script = units(of: stage, on: name).map(\.name).map { unit in
+          "printf '%s\\n' \(Shell.quote("--- \(name) \(unit)"))\n"
+            + "systemctl is-active \(Shell.quote(unit)) 2>/dev/null\n"
+            + "journalctl -u \(Shell.quote(unit)) -n 8 --no-pager -o cat 2>/dev/null\n"
+        }.joined()
+        report.append((try? await fleet[name]?.output(of: script)) ?? "--- \(name) does not answer")
+      }
+      failure.why = report.joined(separator: "\n")
+      throw failure
+    }
+  }
+
+  /// The scheduler and the controller manager may crash until the API server is ready.
+  private func watch(_ stage: Stage, _ hosts: [String]) -> CrashWatch {
+    var watched: [String: [String]] = [:]
+    for host in hosts {
+      watched[host] = units(of: stage, on: host).filter { !$0.waitsByRestarting }.map(\.name)
+        .filter { stage != .controlPlane || $0 == "\(APIServer.name).service" }
+    }
+    return CrashWatch(fleet: fleet, units: watched)
+  }
+
+  private func units(of stage: Stage, on host: String) -> [Unit] {
+    survey.desired(on: host).compactMap { item in
+      guard item.stage == min(stage, .workers), case .unit(let unit) = item.resource else {
+        return nil
+      }
+      return unit
+    }
+  }
+}

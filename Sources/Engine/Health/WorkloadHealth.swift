@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Components
+import Planner
+import Spec
+import Values
+
+/// What was ready before hosts changed, by node name.
+struct NotedHealth {
+  var nodes: Set<String> = []
+  var pods: [String: [NodePod]] = [:]
+
+  /// Without the API, or permission for it, a later stage finds what does not work.
+  mutating func add(_ hosts: [String], _ gate: Gate) async throws {
+    let found = try await unlessDown { try await gate.nodes(of: hosts) } ?? [:]
+    nodes.formUnion(found.values.filter(\.ready).map(\.name))
+    let names = hosts.map(gate.nodeName)
+    let ready = try await unlessDown { try await gate.clients.pods(on: names).filter(\.isReady) }
+    pods = Dictionary(grouping: ready ?? [], by: \.node)
+  }
+}
+
+/// Waits for pods.
+struct WorkloadHealth {
+  let survey: Survey
+  let gate: Gate
+
+  /// Waits until pods are ready again after their kubelets have restarted, unless they have left or
+  /// keep crashing.
+  ///
+  /// Their containers keep running, but services leave them out for some seconds: a new kubelet
+  /// reports them as not ready until their next probe, and the node controller does so if it sees
+  /// the node before it is Ready. If the next nodes followed at once, a service could lose all its
+  /// pods. Source: kubernetes/kubernetes issue 100277.
+  /// - Throws: `Failure` (`deadline`) with the pods that are not ready.
+  func awaitReturn(of ready: [NodePod]) async throws {
+    guard !ready.isEmpty else { return }
+    // A new kubelet reports the pods between 3 and 20 s after the node.
+    let end = Time.now + min(.seconds(20), gate.timeout / 2)
+    try await Time.sleep(for: min(.seconds(3), gate.timeout))
+    let known = Dictionary(ready.map { ($0.uid, $0) }) { first, _ in first }
+    var nodes = Set(ready.map(\.node))
+    do {
+      try await gate.until("the pods are ready again", host: nil) {
+        let waiting = try await gate.clients.pods(on: nodes.sorted()).filter { pod in
+          guard let former = known[pod.uid], !(pod.isLeaving || pod.isFinished || pod.isCrashing)
+          else { return false }
+          return !pod.isReady || pod.awaitsProbe(since: former) && Time.now < end
+        }
+        nodes = Set(waiting.map(\.node))
+        let names = waiting.prefix(10).map { "\($0.title) on \(TerminalText.escape($0.node))" }
+        return waiting.isEmpty ? nil : "not ready: " + names.joined(separator: ", ")
+      }
+    } catch var failure as Failure where failure.kind == .deadline {
+      failure.recommend(
+        """
+        find the cause with `kubectl describe pod` before you \(.runAgain): it continues with the \
+        next nodes
+        """
+      )
+      throw failure
+    }
+  }
+
+  /// Waits until all workloads of add-ons and manifests run.
+  /// - Throws: `Failure` (`deadline`) with the pod, its problem and a remedy.
+  func awaitRollouts(of objects: ObjectPlanner) async throws {
+    guard try await !gate.lacksNetwork(survey.workers) else {
+      let how =
+        survey.cluster.isHybrid
+        ? " for hybrid nodes in the cluster, such as Cilium"
+        : ", by hand or in spec.charts (network.cni.type is none)"
+      return await gate.events(
+        .note("the nodes become Ready after you install a pod network\(how)")
+      )
+    }
+    // All workers may have been left out.
+    guard !survey.workers.isEmpty || survey.skipped.isEmpty else { return }
+    let watch = RolloutWatch(clients: gate.clients, objects: try await objects.workloads())
+    guard await !watch.isEmpty else { return }
+    do {
+      try await gate.until("add-ons and manifests run", host: nil, watch.problem, watch.check)
+      await gate.events(.gatePassed(Stage.addons.rawValue))
+    } catch let failure as Failure where failure.kind == .deadline {
+      let explained = try await watch.explained(failure)
+      // Workloads may wait for a worker that does not work.
+      guard !survey.skipped.isEmpty else { throw explained }
+      await gate.events(.note("warning: \(explained)"))
+    }
+  }
+}
+
+extension ClusterClients {
+  func pods(on nodes: [String]) async throws -> [NodePod] {
+    try await nodes.concurrentMap { node in try await withAnyAPI { try await $0.pods(on: node) } }
+      .flatMap(\.self)
+  }
+}

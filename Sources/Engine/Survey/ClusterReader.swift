@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Components
+import Facts
+import Planner
+import Spec
+import Values
+
+/// Reads the releases, networks and nodes of a running cluster.
+///
+/// API servers that do not answer are skipped, because this run may repair them. If none answers,
+/// the programs and files on the hosts count.
+struct ClusterReader {
+  private let cluster: ClusterSpec
+  /// The facts of the hosts that belong to the cluster.
+  private let facts: [String: HostFacts]
+  private let fleet: Fleet
+  private let clients: ClusterClients
+
+  init(cluster: ClusterSpec, facts: [String: HostFacts], fleet: Fleet, clients: ClusterClients) {
+    (self.cluster, self.fleet, self.clients) = (cluster, fleet, clients)
+    self.facts = facts.filter { $1.manifestCluster == cluster.name }
+  }
+
+  /// Returns nil if no host belongs to the cluster yet.
+  ///
+  /// `recorded` is the release of the last run. If the data `isRestored`, only servers that answer
+  /// count.
+  func read(recorded: KubernetesVersion? = nil, isRestored: Bool = false) async throws
+    -> RunningCluster?
+  {
+    guard !facts.isEmpty else { return nil }
+    var running = RunningCluster()
+    for host in cluster.hosts(with: .controlPlane).map(\.name) {
+      running = try await unlessDown { try await ask(host, running) } ?? running
+    }
+    running.etcd = try await etcdReleases(on: cluster.hosts(with: .etcd))
+    guard !isRestored else { return running }
+    if running.etcd.isEmpty {
+      // All members may move to other hosts.
+      running.etcd = try await etcdReleases(on: cluster.hosts.filter { !$0.roles.contains(.etcd) })
+    }
+    // Before etcd has data, no API server has run, and any spec will do.
+    if running.releases.isEmpty,
+      facts.values.contains(where: { $0.paths.contains("/var/lib/etcd/member") })
+    {
+      let installed = try await installations(on: Array(facts.keys))
+      running.add(installed, of: cluster)
+      if installed.values.allSatisfy({ $0.apiServer == nil }) { running.recorded = recorded }
+    }
+    // An interrupted upgrade may have reached only a host that loses its role now.
+    let unasked = facts.filter { host, found in
+      running.releases[host] == nil && found.listening.contains { $0.program == APIServer.name }
+    }
+    guard let newest = running.releases.values.max()?.minor else { return running }
+    for (host, found) in try await installations(on: Array(unasked.keys)) {
+      if let release = found.apiServer, release.minor > newest { running.releases[host] = release }
+    }
+    return running
+  }
+
+  /// Adds the answers of the host's API server; only its release is not the same on all of them.
+  private func ask(_ host: String, _ known: RunningCluster) async throws -> RunningCluster {
+    // The port of the spec may be a new one. It only counts if the host does not name its programs.
+    let ports = facts[host]?.listening ?? []
+    let port =
+      ports.first { $0.program == APIServer.name }
+      ?? ports.first { $0.port == cluster.controlPlane.port }
+    guard let port = port?.port else { return known }
+    return try await clients.withAPI(at: try await clients.forwards.address(of: host, port: port)) {
+      api in
+      var running = known
+      running.releases[host] = try await api.get("/version")?["gitVersion"]?.string.flatMap(
+        KubernetesVersion.reported
+      )
+      guard running.nodes == nil else { return running }
+      let service = try await api.get("/api/v1/namespaces/default/services/kubernetes")
+      running.apiService = service?["spec"]?["clusterIP"]?.string.flatMap(IPAddress.init)
+      running.apiServers = try await api.serverAddresses()
+      running.nodes = try await api.nodes().map(RunningCluster.Node.init)
+      return running
+    }
+  }
+
+  /// Returns the release of each member on `hosts` that answers.
+  private func etcdReleases(on hosts: [HostSpec]) async throws -> [String: KubernetesVersion] {
+    var releases: [String: KubernetesVersion] = [:]
+    for host in hosts.map(\.name)
+    where (facts[host]?.listening ?? []).contains(where: { $0.port == 2379 }) {
+      let version = try await unlessDown {
+        try await clients.withEtcd(of: host) { try await $0.version() }
+      }
+      releases[host] = version.flatMap { KubernetesVersion($0) }
+    }
+    return releases
+  }
+
+  private func installations(on hosts: [String]) async throws -> [String: Installation] {
+    try await fleet.each(of: hosts) {
+      Installation(try await $0.output(of: EstablishedHost.installationScript))
+    }
+    .compactMapValues { try? $0.get() }
+  }
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Components
+import Planner
+import Resources
+import Spec
+import Values
+
+/// Asks the API what the changes of a survey mean for pods and clients.
+///
+/// This includes the later upgrades, because users agree to all at once. An API that does not
+/// answer is skipped: the run may repair it.
+struct Consequences {
+  let clients: ClusterClients
+
+  func add(to survey: inout Survey) async throws {
+    let disrupted = survey.disrupted
+    try await addEndingStaticPods(disrupted, to: &survey)
+    if !disrupted.isEmpty || !survey.departures.isEmpty {
+      try await addMoves(disrupted, to: &survey)
+    }
+    try await addRemovedAPIs(to: &survey)
+  }
+
+  private func addMoves(_ disrupted: [HostPlan], to survey: inout Survey) async throws {
+    guard survey.cluster.upgrade.pods == .move else { return }
+    survey.nodes = try await unlessDown {
+      try await clients.withAnyAPI { try await $0.nodes().map(RunningCluster.Node.init) }
+    }
+    let drains = Drains(survey)
+    let release = (survey.route.last ?? survey.cluster).kubernetes.version
+    let hosts = drains.hosts(among: disrupted, at: release) + drains.leaving
+    let staying = survey.names(with: .worker).map(survey.nodeName)
+    guard survey.nodes != nil, !hosts.isEmpty, !staying.isEmpty else { return }
+    let nodes = hosts.map(survey.nodeName).distinct
+    let moves = try await unlessDown {
+      try await clients.podMoves(of: nodes, ending: Set(drains.leaving), to: staying)
+    }
+    survey.movingPods = moves?.leaving.mapValues(\.count) ?? [:]
+    survey.warnings += moves?.warnings ?? []
+  }
+
+  /// Those of kubeadm's control plane become services.
+  private func addEndingStaticPods(_ plans: [HostPlan], to survey: inout Survey) async throws {
+    var pods: [String] = []
+    for plan in plans where plan.disruptions.contains(.staticPods) {
+      let services = plan.changes.filter { $0.id.kind == StaticPod.kind }.map {
+        "\($0.id.name)-\(plan.host)"
+      }
+      let found = try await unlessDown { try await clients.pods(on: [plan.host]) } ?? []
+      pods += found.filter { $0.isStatic && !services.contains($0.name) }.map(\.title)
+    }
+    guard !pods.isEmpty else { return }
+    survey.warnings.append(
+      "these static pods end, because their kubelets no longer read the folder of their manifests: "
+        + ShortList.of(pods.sorted())
+    )
+  }
+
+  private func addRemovedAPIs(to survey: inout Survey) async throws {
+    let cluster = survey.route.last ?? survey.cluster
+    let wanted = cluster.kubernetes.version.minor
+    guard let former = survey.release?.minor, former < wanted else { return }
+    var found: Set<RemovedAPI> = []
+    for host in survey.names(with: .controlPlane) {
+      let used = try await unlessDown {
+        try await clients.withAPI(of: host) { try await $0.removedAPIs() }
+      }
+      found.formUnion(used ?? [])
+    }
+    survey.warnings += UpgradeChecks.upgradeWarnings(cluster, from: former)
+    survey.warnings += found.filter { $0.removedIn > former && $0.removedIn <= wanted }.sorted()
+      .map { "clients use \($0.name), which Kubernetes \($0.removedIn) no longer has" }
+  }
+}
+
+extension RunningCluster.Node {
+  init(_ node: NodeStatus) {
+    self.init(
+      name: node.name,
+      address: node.internalIP.flatMap { PerFamily(text: $0) },
+      podSubnet: node.podCIDR.flatMap { PerFamily(text: $0) },
+      kubelet: KubernetesVersion.reported(node.kubeletVersion),
+      isReady: node.ready
+    )
+    (taints, isSchedulable, isCordonedByRun) = (node.taints, node.isSchedulable, node.isDrained)
+  }
+}
+
+/// Returns nil instead of an error.
+/// - Throws: only cancellation.
+func unlessDown<Result: Sendable>(_ ask: () async throws -> Result) async throws -> Result? {
+  do { return try await ask() } catch  where !(error is CancellationError) { return nil }
+}

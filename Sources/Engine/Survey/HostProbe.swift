@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+package import Facts
+import PKI
+import Planner
+import Resources
+import Spec
+import Values
+
+/// Reads the facts of hosts.
+package struct HostProbe: Sendable {
+  let cluster: ClusterSpec
+  let state: StateFolder
+  let fleet: Fleet
+  let events: EventSink
+
+  /// - Throws: `Failures` if a host does not answer.
+  package func all(_ hosts: [String]? = nil) async throws -> [String: ProbeResult] {
+    await events(.phase("connect and probe"))
+    return try await fleet.all(of: hosts, read)
+  }
+
+  package func each(_ hosts: [String]? = nil) async throws -> Fleet.Outcomes<ProbeResult> {
+    await events(.phase("connect and probe"))
+    return try await fleet.each(of: hosts, read)
+  }
+
+  /// Returns the workers that a run leaves out, with the reason.
+  ///
+  /// A worker that is broken must not keep others from their new certificates. Other roles and new
+  /// clusters need all their hosts.
+  /// - Throws: `Failures` if another host does not answer.
+  func skipped(by answers: Fleet.Outcomes<ProbeResult>) throws -> [String: Failure] {
+    let isRunning = answers.values.contains {
+      (try? $0.get())?.facts.manifestCluster == cluster.name
+    }
+    var (skipped, others) = ([String: Failure](), [Failure]())
+    for host in cluster.hosts {
+      let isOptional = isRunning && host.roles == [.worker]
+      switch answers[host.name] {
+      case .failure(let failure)
+      where isOptional && [.unreachable, .deadline].contains(failure.kind):
+        skipped[host.name] = failure
+      case .failure(let failure): others.append(failure)
+      case .success(let probe) where try isOptional && isOnlyWorker(probe):
+        skipped[host.name] =
+          MachineChecks.spaceFault(of: host, facts: probe.facts) ?? certificateFault(host)
+      default: continue
+      }
+    }
+    guard others.isEmpty else { throw Failures(others) }
+    return skipped
+  }
+
+  /// Returns why a hybrid node would get no AWS credentials for its certificate.
+  private func certificateFault(_ host: HostSpec) -> Failure? {
+    guard let folder = cluster.controlPlane.eks?.hybrid?.certificates else { return nil }
+    do {
+      _ = try HostCertificate(of: host.name, in: folder)
+      return nil
+    } catch { return error as? Failure }
+  }
+
+  /// Whether a host has been nothing else than a worker of this cluster.
+  ///
+  /// One that loses another role may have the only copy of etcd's data.
+  private func isOnlyWorker(_ probe: ProbeResult) throws -> Bool {
+    guard probe.facts.manifestCluster == cluster.name, !probe.facts.holdsEtcdData else {
+      return false
+    }
+    let server = ResourceID(kind: Resources.Unit.kind, name: "\(APIServer.name).service")
+    return try !Manifest.parse(probe.manifest).entries.contains { $0.id == server }
+  }
+
+  /// Reads the facts of a host, and corrects those that only the state folder can tell.
+  private func read(_ member: Fleet.Member) async throws -> ProbeResult {
+    var probe = try await member.access.probe()
+    try await findAdoptedData(of: member, &probe.facts)
+    // The file of an adopted cluster may have another form.
+    if probe.facts.tokenKey != nil,
+      probe.manifest.firstRange(of: APIServer.tokenKeysPath) == nil
+    {
+      probe.facts.tokenKey = nil
+    }
+    if let eks = cluster.controlPlane.eks, eks.hybrid == nil {
+      try await member.addInstance(to: &probe, eks)
+    }
+    // Hosts of other clusters may be registered too, but it does not name their nodes.
+    if cluster.controlPlane.eks?.hybrid?.usesSystemsManager != true {
+      probe.facts.managedInstance = nil
+    }
+    // A host that `kubewright adopt` took over has no manifest yet, but trusts the CA of this
+    // cluster.
+    if probe.facts.manifestCluster == nil, !probe.facts.foreign.isEmpty,
+      let authority = state.authority, probe.facts.clusterCA == authority
+    {
+      probe.facts.manifestCluster = cluster.name
+      probe.facts.foreign = []
+    }
+    await events(.hostDone(phase: "probe", host: member.spec.name))
+    return probe
+  }
+
+  /// Corrects the folder where a host has the data of an adopted cluster's etcd.
+  ///
+  /// A reload of a switch deletes the service that names the folder, but not what is on flash.
+  private func findAdoptedData(of member: Fleet.Member, _ facts: inout HostFacts) async throws {
+    let record = try state.etcd()
+    if let found = facts.etcdData {
+      // Nobody else's data may get into the cluster, and no former data of a host that was reset.
+      if record.adoptedData(of: member.spec.name) != found { facts.etcdData = nil }
+      return
+    }
+    guard facts.foreign.isEmpty, !facts.holdsEtcdData,
+      let folder = record.adoptedData(of: member.spec.name)
+    else { return }
+    // A switch may have it on flash already, and have lost the link to it.
+    let folders = [folder, "/mnt/flash/kubernetes\(folder)"]
+    let answer = try await member.run(
+      """
+      for folder in \(Shell.command(folders)); do
+        [ ! -d "$folder/member" ] || printf '%s\\n' "$folder"
+      done
+
+      """,
+      or: "cannot look for etcd's data in \(folder)",
+      remedy: "run the same command again"
+    )
+    let found = answer.split(separator: "\n").map(String.init)
+    facts.etcdData = folders.first(where: found.contains)
+  }
+}

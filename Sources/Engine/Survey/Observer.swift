@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Charts
+import Components
+package import Facts
+import Manifests
+import PKI
+package import Planner
+import Resources
+import Spec
+import Values
+
+/// Reads the state folder, the hosts and the cluster into a `Survey`, and changes nothing.
+///
+/// Each reading needs the earlier ones, so a `Refusal` ends it early. Each host is contacted twice:
+/// a probe reads its facts, and an observation reads its resources.
+package struct Observer: Sendable {
+  let surveyor: Surveyor
+  let intent: Intent
+
+  private var cluster: ClusterSpec { surveyor.cluster }
+  private var state: StateFolder { surveyor.state }
+  private var events: EventSink { surveyor.events }
+
+  /// - Throws: `Failure` or `Failures`.
+  package func observe() async throws -> Findings {
+    let manifests = try await ManifestFiles.read(cluster.manifests, artifacts: surveyor.artifacts)
+    let charts = try await cluster.loadCharts(
+      from: surveyor.artifacts,
+      progress: surveyor.artifactEvents
+    )
+    let files = try RegistryFiles(readFor: cluster.registries)
+    var survey = try await hosts()
+    try await surveyor.fleet.requireFreeVirtualIP(of: cluster, facts: survey.facts)
+    let controlPlane = try await cluster.controlPlaneType.init(.live(intent), &survey, surveyor)
+    let clients = controlPlane.clients
+    var objects: ObjectPlanner
+    // A node may not have reported its new release yet, so that a finished upgrade is on the route.
+    repeat {
+      survey.cluster = survey.route.removeFirst()
+      survey.hosts = try await resources(try await desired(survey, controlPlane, files), survey)
+      try Refusal.check(.resources, of: survey, for: intent)
+      objects = try objectPlanner(survey, manifests, charts, clients)
+      survey.objects = try await changes(objects, survey)
+    } while !survey.hasDifferences && !survey.route.isEmpty
+    survey.bringsNetwork = objects.bringsNetwork
+    var next = survey
+    while !next.route.isEmpty {
+      next.cluster = next.route.removeFirst()
+      next.hosts = try next.upgraded(to: try await desired(next, controlPlane, files))
+      var upgrade = LaterUpgrade(next)
+      if next.route.isEmpty {
+        upgrade.objects = try await objectPlanner(next, manifests, charts, clients)
+          .laterChanges(from: survey.release ?? survey.cluster.kubernetes.version)
+      }
+      survey.later.append(upgrade)
+    }
+    try await FormerHosts(state: state, fleet: surveyor.former, clients: clients, events: events)
+      .add(to: &survey)
+    try await Consequences(clients: clients).add(to: &survey)
+    return Findings(survey: survey, objects: objects, controlPlane: controlPlane)
+  }
+
+  /// Reads the hosts that are to be reset, which works without keys and without the cluster.
+  package func observe(leaving hosts: [String]) async throws -> Findings {
+    var survey = try records()
+    let probes = try await surveyor.probe.all(hosts)
+    survey.facts = probes.mapValues(\.facts)
+    try Refusal.check(.answers, of: survey, for: intent)
+    survey.authority = try? PKIStore(directory: state.pki).owner()
+    survey.departures = try state.departures(of: cluster.hosts, probes)
+    let clients: ClusterClients
+    do {
+      clients = try await surveyor.recordedControlPlane().clients
+    } catch  where !(error is CancellationError) {
+      let failure = error as? Failure ?? Failure(.step, "\(error)")
+      clients = ClusterClients(cluster: cluster, unavailable: failure)
+    }
+    return Findings(
+      survey: survey,
+      objects: ObjectPlanner(cluster: cluster, podSubnets: [:], clients: clients)
+    )
+  }
+
+  /// Checks the keys of the state folder against the facts of hosts.
+  package func checkKeys(with facts: [String: HostFacts]) async throws {
+    var survey = Survey(cluster)
+    _ = try await cluster.controlPlaneType.init(.recorded, &survey, surveyor)
+    survey.facts = facts
+    try Refusal.check(.keys, of: survey, for: intent)
+  }
+
+  func records() throws -> Survey {
+    var survey = Survey(cluster)
+    survey.stateFolder = state.path
+    survey.lacksKeys = cluster.manages(.keys) && !state.hasAuthorities
+    survey.etcdRecord = try state.etcd()
+    survey.changedWorkers = try state.read().changedWorkers
+    return survey
+  }
+
+  /// Reads and checks only the records and the facts of the hosts.
+  package func hosts() async throws -> Survey {
+    var survey = try records()
+    survey.sharedVersion = try state.shared()?.version ?? 0
+    let answers = try await surveyor.probe.each()
+    let probes = answers.compactMapValues { try? $0.get() }
+    survey.facts = probes.mapValues(\.facts)
+    try Refusal.check(.answers, of: survey, for: intent)
+    survey.skipped = try surveyor.probe.skipped(by: answers)
+    for host in survey.skipped.keys { survey.facts[host] = nil }
+    survey.instanceProblems = probes.compactMapValues(\.instanceProblem)
+    try Refusal.check(.hosts, of: survey, for: intent)
+    survey.manifests = try probes.filter { survey.skipped[$0.key] == nil }
+      .mapValues { try Manifest.parse($0.manifest).entries }
+    return survey
+  }
+
+  /// Returns what each host should have.
+  private func desired(_ survey: Survey, _ controlPlane: any ControlPlane, _ files: RegistryFiles)
+    async throws -> [String: [StagedResource]]
+  {
+    await events(.phase("binaries"))
+    let contexts = try await surveyor.renderer.contexts(survey, controlPlane, files)
+    let pairs = try await contexts.concurrentMap {
+      ($0.host.name, try surveyor.inputs.resources($0))
+    }
+    let desired = Dictionary(uniqueKeysWithValues: pairs)
+    try await NewRelease(cluster: survey.cluster, events: events).askPrograms(desired)
+    return desired
+  }
+
+  /// Reads the state of each host's resources, and checks the connection of EKS workers.
+  private func resources(_ desired: [String: [StagedResource]], _ survey: Survey) async throws
+    -> [HostState]
+  {
+    await events(.phase("observe"))
+    let seen = try await surveyor.fleet.all(of: Array(desired.keys)) { member in
+      let host = member.spec.name
+      let answer = try await member.access.observe(
+        (desired[host] ?? []).map(\.resource),
+        survey.eks.map { ConnectionCheck(of: host, $0) }
+      )
+      await events(.hostDone(phase: "observe", host: host))
+      return answer
+    }
+    let hosts = cluster.hosts.map(\.name).filter { desired[$0] != nil }
+    let faults = hosts.flatMap { seen[$0]?.faults ?? [] }
+    guard faults.isEmpty else { throw Failures(faults) }
+    return try await hosts.concurrentMap { host in
+      HostState(host, desired[host] ?? [], seen[host]?.found ?? [:], survey.manifests[host] ?? [])
+    }
+  }
+
+  /// Add-ons and manifests are for the last upgrade only: they may need APIs of the spec's release.
+  private func objectPlanner(
+    _ survey: Survey,
+    _ manifests: [APIObject],
+    _ charts: [Chart],
+    _ clients: ClusterClients
+  )
+    throws -> ObjectPlanner
+  {
+    ObjectPlanner(
+      cluster: survey.cluster,
+      manifests: survey.route.isEmpty ? manifests : nil,
+      charts: charts,
+      podSubnets: survey.podSubnets,
+      managed: try state.managedNodeLabels(),
+      clients: clients,
+      facts: survey.facts,
+      hosts: survey.hosts,
+      skipped: Set(survey.skipped.keys),
+      absent: survey.absent,
+      keepsOthers: intent == .startRestored || intent == .finishRestore
+    )
+  }
+
+  /// Operators who join workers to EKS may lack permission for its API, so its objects are
+  /// optional.
+  private func changes(_ objects: ObjectPlanner, _ survey: Survey) async throws -> [Stage:
+    [ObjectChange]]
+  {
+    let isForeign = survey.eks != nil
+    do {
+      var changes = try await objects.changes(
+        apiMayRun: isForeign || survey.hosts.contains(where: \.mayRunAPIServer)
+      )
+      changes[.etcd] = survey.etcd?.changes
+      return changes
+    } catch let failure as Failure
+      where isForeign && (failure.kind == .step || failure.kind.isAccessDenied)
+    {
+      let names = ClusterObjects.all(cluster).map(\.name) + ["labels and taints of nodes"]
+      await events(
+        .note(
+          "skipped, because a request to the API failed: \(names.joined(separator: ", ")); "
+            + "\(failure.what): \(failure.why ?? "")"
+        )
+      )
+      return [:]
+    }
+  }
+}

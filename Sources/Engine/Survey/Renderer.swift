@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Artifacts
+package import Components
+import Facts
+package import Planner
+import Resources
+import Spec
+package import Values
+
+/// Gathers what the components of hosts are rendered from.
+package struct Renderer: Sendable {
+  let state: StateFolder
+  let artifacts: ArtifactStore
+  let artifactEvents: @Sendable (ArtifactEvent) async -> Void
+  let inputs: SurveyInputs
+
+  /// Returns the context of each host whose facts the survey has.
+  func contexts(_ survey: Survey, _ controlPlane: any ControlPlane, _ registryFiles: RegistryFiles)
+    async throws -> [HostContext]
+  {
+    let (cluster, facts) = (survey.cluster, survey.facts)
+    let userFiles = try UserFiles(reading: cluster.namedFiles)
+
+    let programs = try await programs(for: survey)
+    let formerHosts = try state.formerHosts(of: cluster).map(\.spec)
+    // Firewalls also stay open for hosts that this run does not read.
+    let isPartial = facts.count < cluster.hosts.count + formerHosts.count
+    let recorded =
+      isPartial && facts.values.contains(where: \.hasFirewall) ? try state.facts() : [:]
+    let shared = SharedFiles(
+      cluster,
+      podSubnets: survey.podSubnets,
+      otherNodes: survey.otherNodes,
+      formerHosts: formerHosts,
+      facts: recorded.merging(facts) { $1 }
+    )
+    return cluster.hosts.compactMap { host in
+      facts[host.name].map { found in
+        var context = controlPlane.context(
+          of: host,
+          in: survey,
+          facts: found,
+          shared: shared,
+          binaries: programs[found.architecture] ?? [:],
+          registryFiles: registryFiles
+        )
+        context.userFiles = userFiles
+        return context
+      }
+    }
+  }
+
+  /// Returns the binaries for each architecture of the hosts.
+  package func programs(for survey: Survey) async throws -> [Architecture: [String: BinaryFile]] {
+    let (cluster, facts) = (survey.cluster, survey.facts)
+    if let binaries = inputs.binaries { return binaries(cluster) }
+    var programs: [Architecture: [String: BinaryFile]] = [:]
+    for architecture in Set(facts.values.map(\.architecture)) {
+      let request = cluster.artifactRequest(for: architecture, facts: facts)
+      let sources = cluster.artifacts.sources.map(ArtifactSource.init)
+      var stored = try await artifacts.ensure(request, sources: sources, progress: artifactEvents)
+      if stored[.pause] == nil, cluster.takesBuiltInPauseImage(facts) {
+        stored[.pause] = try artifacts.builtInPauseImage(for: request)
+      }
+      let images = try await artifacts.images(
+        for: architecture,
+        release: cluster.kubernetes.version,
+        sources: sources
+      )
+      programs[architecture] = Dictionary(
+        uniqueKeysWithValues: stored.map { name, artifact in
+          (
+            name.rawValue,
+            BinaryFile(
+              digest: artifact.digest,
+              size: artifact.size,
+              source: artifact.path,
+              url: artifact.url
+            )
+          )
+        }
+          + images.map { image in
+            (
+              image.references[0].fileName + ".tar",
+              BinaryFile(
+                digest: image.digest,
+                size: image.size,
+                source: image.path,
+                images: image.references,
+                isOCILayout: image.isOCILayout
+              )
+            )
+          }
+      )
+    }
+    return programs
+  }
+}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Components
+package import Resources
+
+/// The changes of one host in one stage.
+package struct HostPlan: Sendable, Equatable, Encodable {
+  package var host: String
+  /// The number of pods that move to other nodes before the host changes.
+  package var leavingPods = 0
+  package var changes: [Change]
+
+  package init(host: String, changes: [Change]) {
+    self.host = host
+    self.changes = changes
+  }
+
+  /// Whether services that run now stop for a moment or for good.
+  package var restartsServices: Bool {
+    changes.contains { $0.id.kind == Unit.kind && [.restart, .remove].contains($0.action) }
+  }
+
+  /// Whether a kubelet that keeps running gets other AWS credentials.
+  ///
+  /// It uses them only when its present token expires, up to 15 minutes later.
+  package var renewsCredentials: Bool {
+    changes.contains { HybridNode.isCredential($0.id) }
+      && !changes.contains { $0.id == Planner.kubeletUnit }
+  }
+
+  /// What the changes do to pods.
+  package var disruptions: Set<Disruption> { Set(changes.flatMap(\.disruptions)) }
+
+  static let proxyUnit = ResourceID(kind: Unit.kind, name: "\(KubeProxy.name).service")
+
+  var proxyAction: Change.Action? { action(of: KubeProxy.name) }
+  var removesAPIServer: Bool { action(of: APIServer.name) == .remove }
+  var removesKubelet: Bool { action(of: Kubelet.name) == .remove }
+  var restartsKubelet: Bool { action(of: Kubelet.name) == .restart }
+  /// Whether the host restarts a service, and stays a node.
+  var restartsNode: Bool { restartsServices && !removesKubelet }
+
+  private func action(of service: String) -> Change.Action? {
+    let unit = ResourceID(kind: Unit.kind, name: "\(service).service")
+    return changes.first { $0.id == unit }?.action
+  }
+}
+
+extension [HostPlan] {
+  func hosts(where test: (HostPlan) -> Bool) -> [String] { filter(test).map(\.host) }
+}

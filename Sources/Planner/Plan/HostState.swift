@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Components
+package import Resources
+import Spec
+import Values
+
+/// The desired and observed state of one host, and the changes between them.
+package struct HostState: Sendable {
+  package var host: String
+  package var desired: [StagedResource]
+  package var observed: [ResourceID: Observation]
+  /// All changes of the host in the order to apply them, removals first.
+  package var changes: [Change]
+
+  package init(
+    host: String,
+    desired: [StagedResource],
+    observed: [ResourceID: Observation],
+    changes: [Change]
+  ) {
+    self.host = host
+    self.desired = desired
+    self.observed = observed
+    self.changes = changes
+  }
+
+  /// Returns the state without the changes of `stage`, which another run makes.
+  package func without(_ stage: Stage) -> HostState {
+    let later = Set(desired.filter { $0.stage == stage }.map(\.resource.id))
+    var state = self
+    state.changes.removeAll { later.contains($0.id) }
+    return state
+  }
+}
+
+extension HostState {
+  /// The services that write to their node only when they start: the kubelet creates it, and the
+  /// daemon of a pod network adds its address.
+  private static let registering = Set(
+    (CNIType.allCases.compactMap { NetworkSpec(cni: $0).podNetwork?.daemon?.unit })
+      .map { ResourceID(kind: Unit.kind, name: $0) } + [Planner.kubeletUnit]
+  )
+
+  /// Returns the state with the restarts that bring back a node which somebody has deleted.
+  func registeringAgain() -> HostState {
+    var state = self
+    for id in desired.map(\.resource.id) where Self.registering.contains(id) {
+      guard !changes.contains(where: { $0.id == id && $0.action != .update }) else { continue }
+      state.changes.removeAll { $0.id == id }
+      state.changes.append(
+        Change(
+          id: id,
+          action: .restart,
+          summary: "the cluster does not have its node",
+          reason: "A node registers only when its services start."
+        )
+      )
+    }
+    return state
+  }
+
+  /// Compares what a host should have with what it has, and with what its manifest lists.
+  package init(
+    _ host: String,
+    _ desired: [StagedResource],
+    _ observed: [ResourceID: Observation],
+    _ manifest: [ManifestEntry]
+  ) {
+    let wanted = desired.map {
+      StagedResource($0.stage, $0.resource.keeping(observed[$0.resource.id]))
+    }
+    let changes = HostScript.changes(
+      desired: wanted.map(\.resource),
+      observed: observed,
+      manifest: manifest
+    )
+    self.init(host: host, desired: wanted, observed: observed, changes: changes)
+  }
+
+  /// Whether an API server runs on the host, as a service or still as a static pod of kubeadm.
+  package var mayRunAPIServer: Bool {
+    observed[ResourceID(kind: Unit.kind, name: "\(APIServer.name).service")]?.attributes["active"]
+      == "active"
+      || changes.contains { $0.id == ResourceID(kind: StaticPod.kind, name: APIServer.name) }
+  }
+}

@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Components
+import Facts
+import Resources
+package import Spec
+package import Values
+
+/// Rejects changes that would end all pods of a host, cut them off, or delete etcd's data.
+///
+/// `up` would remove the old part from all hosts before they get the new one.
+package enum EstablishedChecks {
+  /// Returns the errors of a host that has `former` and would get `wanted`.
+  package static func faults(
+    of host: String,
+    in cluster: ClusterSpec,
+    from former: EstablishedHost,
+    to wanted: EstablishedHost
+  ) -> [Failure] {
+    var faults: [Failure] = []
+    if let old = former.etcdFolder, let new = wanted.etcdFolder, old != new {
+      faults.append(
+        Failure(
+          .preflight,
+          host: host,
+          "its profile cannot change while it is a member of etcd",
+          why: "etcd's data are in \(old), and would be in \(new)",
+          remedy: "restore the host's profile, or run `kubewright reset --host \(host)` first"
+        )
+      )
+    }
+    if !cluster.manages(.servers), former.etcdFolder != nil {
+      faults.append(
+        Failure(
+          .preflight,
+          host: host,
+          "has the data of a cluster of its own, which would be deleted",
+          why: "controlPlane.eks makes it a worker of Amazon EKS",
+          remedy: "use other hosts, or run `kubewright reset` with the former spec first"
+        )
+      )
+    }
+    guard let old = former.engine, let new = wanted.engine else { return faults }
+    if old != new {
+      let isAlone = former.etcdFolder != nil && cluster.hosts(with: .etcd).count < 2
+      faults.append(
+        Failure(
+          .preflight,
+          host: host,
+          "its pods run in \(old.rawValue), and would all end if \(new.rawValue) replaced it",
+          remedy: isAlone
+            ? "this host has the cluster's only data: give another host the role etcd first, or use "
+              + "`kubewright backup`, `kubewright reset` and `kubewright restore`"
+            : "change one host at a time, and restore the others in the spec: run `kubewright reset "
+              + "--host \(host)`, which moves its pods away, and then `kubewright up`"
+        )
+      )
+    }
+    guard cluster.manages(.allNodes) else { return faults }
+    if let name = former.nodeName, name != host {
+      var fault = renamed(name, to: host)
+      fault.why = "its kubelet.service has this name in --hostname-override"
+      fault.remedy = "if somebody has edited that file, correct it; otherwise \(fault.remedy ?? "")"
+      faults.append(fault)
+    }
+    return faults + networkFaults(of: cluster, from: former, to: wanted)
+  }
+
+  /// A renamed node would keep the pod bridge of the old one, and no pod would start.
+  static func renamed(_ node: String, to host: String) -> Failure {
+    Failure(
+      .preflight,
+      host: host,
+      "is the node \(TerminalText.escape(node)) of this cluster, and a node cannot be renamed",
+      remedy:
+        "restore its former name; or run `kubewright reset --host` with that name, and rename it then"
+    )
+  }
+
+  /// These are the same for all hosts.
+  private static func networkFaults(
+    of cluster: ClusterSpec,
+    from former: EstablishedHost,
+    to wanted: EstablishedHost
+  ) -> [Failure] {
+    var faults: [Failure] = []
+    if former.podNetwork != wanted.podNetwork {
+      faults.append(
+        Failure(
+          .preflight,
+          "network.cni.type \(wanted.podNetwork.rawValue) is not the cluster's pod network",
+          why: former.podNetwork == .none
+            ? "its nodes wait for a network that you install, or have one"
+            : "running pods are connected by the type \(former.podNetwork.rawValue)",
+          remedy:
+            "restore the former cni.type: the pod network of a running cluster cannot change; a "
+            + "cluster without data is quickly made again with `kubewright reset` and `kubewright up`"
+        )
+      )
+    }
+    if let domain = former.domain, domain != cluster.network.dnsDomain {
+      faults.append(
+        Failure(
+          .preflight,
+          "network.dnsDomain \(cluster.network.dnsDomain) is not the cluster's domain",
+          why: "running pods look for services in \(TerminalText.escape(domain))",
+          remedy: "restore the former dnsDomain: the domain of a running cluster cannot change"
+        )
+      )
+    }
+    return faults
+  }
+
+  /// Returns an error for each folder in the place of a link: `up` would stop there, because it never
+  /// deletes a folder of somebody else.
+  package static func folderFaults(of host: HostState) -> [Failure] {
+    let removed = host.changes.filter { $0.action == .remove }.map(\.id)
+    return host.desired.compactMap { item in
+      guard case .link(let link) = item.resource,
+        host.observed[link.id]?.attributes["type"] == Directory.kind,
+        !removed.contains(ResourceID(kind: Directory.kind, name: link.path))
+      else { return nil }
+      return Failure(
+        .preflight,
+        host: host.host,
+        "\(link.path) is a folder, and Kubewright needs a link to \(link.target) there",
+        why: item.resource.reason,
+        remedy:
+          "stop the programs that use the folder, move it to \(link.target), and run "
+          + "`ln -s \(link.target) \(link.path)`; if nobody needs it, delete it"
+      )
+    }
+  }
+
+  /// Returns the errors of all hosts that would lose their pods or data.
+  package static func hostFaults(_ survey: Survey) -> [Failure] {
+    survey.hosts.flatMap { host -> [Failure] in
+      let former = EstablishedHost(
+        (survey.manifests[host.host] ?? []).map(\.id),
+        observed: host.observed
+      )
+      let wanted = EstablishedHost(host.desired.map(\.resource.id))
+      return faults(of: host.host, in: survey.cluster, from: former, to: wanted)
+        + (survey.eks.map { EKSChecks.faults(of: host, in: $0, isNode: former.engine != nil) } ?? [])
+    }.distinct
+  }
+
+  /// Returns the changes in the spec that would break the running cluster.
+  static func clusterFaults(_ survey: Survey) -> [Failure] {
+    // Adopted hosts have no manifest yet, but a kubelet.
+    let new = survey.facts.filter { _, found in
+      found.manifestCluster == nil
+        && !found.listening.contains { OpenPort.kubelet.ports.contains($0.port) }
+    }
+    let holders = survey.facts.filter { $1.manifestCluster == survey.cluster.name }
+    return survey.running?.faults(
+      of: survey.cluster,
+      holders: Set(holders.keys),
+      new: Set(new.keys)
+    ) ?? []
+  }
+}

@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+package import Facts
+package import Spec
+package import Values
+
+/// Checks that the state folder has the keys of the cluster.
+package enum KeyChecks {
+  /// The remedy for a machine without the keys of a cluster that exists.
+  package static let waysToGetKeys =
+    "run `kubewright state pull` if the state is shared; or copy the state folder from the machine "
+    + "that created the cluster; or run `kubewright restore BACKUP --keys-only`"
+
+  /// New keys would lock out the hosts of an existing cluster.
+  static func missingKeys(_ survey: Survey) -> [Failure] {
+    let (name, facts) = (survey.cluster.name, survey.facts)
+    guard survey.lacksKeys,
+      let host = survey.cluster.hosts.first(where: { facts[$0.name]?.manifestCluster == name })
+    else { return [] }
+    let isShared = facts.values.contains { $0.sharedState != nil }
+    let what =
+      "already belongs to \(name), but the keys of that cluster are not in \(survey.stateFolder)/pki"
+    let remedy = isShared ? "run `kubewright state pull`" : waysToGetKeys
+    return [Failure(.state, host: host.name, what, remedy: remedy)]
+  }
+
+  /// Only control planes keep the shared state, and no worker may hold up a run.
+  static func outdatedState(_ survey: Survey) -> [Failure] {
+    let isOutdated = survey.names(with: .controlPlane).compactMap { survey.facts[$0] }.contains {
+      $0.manifestCluster == survey.cluster.name && $0.sharedState ?? 0 > survey.sharedVersion
+    }
+    return isOutdated ? [outdated(survey.stateFolder)] : []
+  }
+
+  /// The error for a state folder that lacks what others have shared since.
+  package static func outdated(_ folder: String) -> Failure {
+    Failure(
+      .state,
+      "the keys and records on the hosts are newer than those in \(folder)",
+      why: "somebody else has changed the cluster",
+      remedy: "run `kubewright state pull`"
+    )
+  }
+
+  /// Returns why this state folder must not change the cluster: its hosts trust another cluster CA.
+  ///
+  /// New certificates would lock out every host. A single host with another file is drift, which
+  /// `up` repairs.
+  ///
+  /// - Parameters:
+  ///   - cluster: the cluster.
+  ///   - facts: the facts about its hosts, by host name.
+  ///   - ca: the digest of the cluster CA's certificate in the state folder.
+  /// - Returns: nil if the hosts trust the CA, or if they do not belong to the cluster yet.
+  package static func foreignCA(
+    _ cluster: ClusterSpec,
+    facts: [String: HostFacts],
+    ca: Digest
+  ) -> Failure? {
+    let trusted = cluster.hosts.compactMap { host -> (host: String, ca: Digest)? in
+      guard let found = facts[host.name], found.manifestCluster == cluster.name else { return nil }
+      return found.clusterCA.map { (host.name, $0) }
+    }
+    guard let first = trusted.first, !trusted.contains(where: { $0.ca == ca }) else { return nil }
+    return foreignCA(
+      cluster.name,
+      host: first.host,
+      why: "the host trusts the CA \(first.ca.short), not \(ca.short)"
+    )
+  }
+
+  /// Returns why this state folder must not change the cluster: it lacks the key of its secrets.
+  ///
+  /// A copy from before a new key, or one that is not complete, would make all secrets unreadable.
+  /// `keys` are the digests of the keys in the state folder.
+  package static func lostSecretsKey(
+    _ cluster: ClusterSpec,
+    facts: [String: HostFacts],
+    keys: [Digest]
+  ) -> Failure? {
+    lostKey(cluster, facts, \.secretsKey, keys).map { host in
+      Failure(
+        .state,
+        host: host,
+        "encrypts secrets with a key that this state folder does not have",
+        why: "without it, nobody could read the cluster's secrets any more",
+        remedy:
+          "use the newest state folder, or put pki/encryption back from a backup; the host has the "
+          + "key in /etc/kubernetes/encryption-config.yaml" + missedKey
+      )
+    }
+  }
+
+  /// Returns why encryption cannot begin in this run: a running API server has no key yet.
+  ///
+  /// API servers restart one at a time, so it could not read what the first one encrypts.
+  /// `isKeyNew` tells that this run makes the cluster's first key.
+  package static func missingSecretsKey(
+    _ cluster: ClusterSpec,
+    facts: [String: HostFacts],
+    isKeyNew: Bool
+  ) -> Failure? {
+    guard cluster.secretsEncryption.provider != .identity else { return nil }
+    let running = cluster.hosts.map(\.name).filter { host in
+      facts[host]?.manifestCluster == cluster.name
+        && facts[host]?.listening.contains { $0.program == APIServer.name } == true
+    }
+    guard Set(running + cluster.hosts(with: .controlPlane).map(\.name)).count > 1,
+      let host = running.first(where: { isKeyNew || facts[$0]?.lacksSecretsKey == true })
+    else { return nil }
+    return Failure(
+      .state,
+      host: host,
+      "its API server has no key for encrypted secrets yet",
+      why: "it could not read the secrets that another API server encrypts",
+      remedy:
+        "set secretsEncryption.provider to identity and run `kubewright up`, which gives all API "
+        + "servers the key; then set it to \(cluster.secretsEncryption.provider.rawValue)"
+    )
+  }
+
+  /// Returns why this state folder must not change the cluster: it lacks the key of its tokens.
+  ///
+  /// A copy from before a new key would make the tokens of all pods invalid, and those of the old
+  /// key valid again. `keys` are the digests of the public keys in the state folder.
+  package static func lostTokenKey(
+    _ cluster: ClusterSpec,
+    facts: [String: HostFacts],
+    keys: [Digest]
+  ) -> Failure? {
+    lostKey(cluster, facts, \.tokenKey, keys).map { host in
+      Failure(
+        .state,
+        host: host,
+        "signs the tokens of service accounts with a key that this state folder does not have",
+        why: "without it, pods could not use the API any more",
+        remedy:
+          "use the newest state folder; if it is lost, copy /etc/kubernetes/pki/sa.key of the host "
+          + "to pki/service-account.key" + missedKey
+      )
+    }
+  }
+
+  /// The facts of hosts do not tell whose key is the newer one, so the user has to.
+  private static let missedKey =
+    "; but if the host was away while you replaced the key, restore the former roles in the spec "
+    + "and run `kubewright up` first"
+
+  /// Returns the first control plane that uses a key which is not one of `keys`.
+  ///
+  /// If any other uses one of them, it has returned from the past, and `up` repairs it.
+  private static func lostKey(
+    _ cluster: ClusterSpec,
+    _ facts: [String: HostFacts],
+    _ key: KeyPath<HostFacts, Digest?>,
+    _ keys: [Digest]
+  ) -> String? {
+    let used = cluster.hosts(with: .controlPlane).compactMap {
+      host -> (host: String, key: Digest)? in
+      guard let found = facts[host.name], found.manifestCluster == cluster.name else { return nil }
+      return found[keyPath: key].map { (host.name, $0) }
+    }
+    return used.contains { keys.contains($0.key) } ? nil : used.first?.host
+  }
+
+  /// The error for a host that another state folder manages.
+  package static func foreignCA(_ cluster: String, host: String, why: String) -> Failure {
+    Failure(
+      .state,
+      host: host,
+      "belongs to a cluster '\(cluster)' with another CA than the one in this state folder",
+      why: why,
+      remedy: "copy the state folder from the machine that created the cluster, or delete that "
+        + "cluster first with `kubewright reset`"
+    )
+  }
+}

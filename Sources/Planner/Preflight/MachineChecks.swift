@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+package import Facts
+import Resources
+package import Spec
+package import Values
+
+/// Checks what every host needs, whatever runs on it.
+package enum MachineChecks {
+  /// Returns what users should know about their hosts before they agree to a plan.
+  static func warnings(_ survey: Survey) -> [String] {
+    let (cluster, facts) = (survey.cluster, survey.facts)
+    return [
+      PodNetworkObstacle.warning, PackageChecks.containerdWarning,
+      PackageChecks.oldContainerdWarning,
+      PackageChecks.kernelWarning,
+    ].compactMap { $0(cluster, facts) } + HostConflicts(cluster: cluster, facts: facts).warnings
+      + DiscardedSettings.warnings(of: survey.hosts, facts: facts, manifests: survey.manifests)
+      + HandlerFiles(survey.hosts).warnings
+  }
+
+  /// Returns the hosts that belong to other clusters.
+  static func foreignHosts(_ survey: Survey) -> [Failure] {
+    survey.facts.compactMap { host, facts in
+      guard let owner = facts.manifestCluster, owner != survey.cluster.name else { return nil }
+      let remedy = "reset it with that cluster's spec"
+      return Failure(.preflight, host: host, "belongs to the cluster '\(owner)'", remedy: remedy)
+    }
+  }
+
+  static func faults(
+    of host: HostSpec,
+    in cluster: ClusterSpec,
+    facts: HostFacts
+  ) -> [Failure] {
+    var faults: [Failure] = []
+    func fault(_ what: String, why: String? = nil, remedy: String) {
+      faults.append(Failure(.preflight, host: host.name, what, why: why, remedy: remedy))
+    }
+    if facts.initSystem != "systemd" || facts.systemdVersion < 219 {
+      fault(
+        "needs systemd 219 or newer as process 1",
+        why: "found \(facts.initSystem) \(facts.systemdVersion)",
+        remedy: "use a host that boots with systemd"
+      )
+    }
+    if let owner = facts.manifestCluster, owner != cluster.name {
+      fault(
+        "belongs to the cluster '\(owner)' already",
+        why: "its manifest says so",
+        remedy: "reset the host with that cluster's spec first"
+      )
+    }
+    if facts.manifestCluster == nil, !facts.foreign.isEmpty {
+      fault(
+        "has a cluster that Kubewright did not install",
+        why: facts.foreign.joined(separator: ", "),
+        remedy:
+          "`kubewright adopt` takes over a cluster of kubeadm, or one made by hand; remove another one "
+          + "with its own tool first, and delete these paths if they stay"
+      )
+    }
+    for address in host.nodeIPs.all
+    where address != .unspecified && !facts.addresses.isEmpty && !facts.addresses.contains(address)
+    {
+      fault(
+        "does not have its nodeIP \(address)",
+        why: "its addresses are " + facts.addresses.map(\.description).joined(separator: ", "),
+        remedy: "correct nodeIP in the spec, or give the host that address"
+      )
+    }
+    if cluster.network.hasIPv6, case .advertised(let interface)? = facts.ipv6Route {
+      fault(
+        "would lose its default route for IPv6",
+        why: "a router advertises it on \(TerminalText.escape(interface)), and the kernel ignores "
+          + "advertisements on hosts that forward packets",
+        remedy:
+          "set net.ipv6.conf.\(TerminalText.escape(interface)).accept_ra=2, now and for each boot"
+      )
+    }
+    if abs(facts.clockSkewSeconds) > maximumClockSkew {
+      fault(
+        "its clock is \(abs(facts.clockSkewSeconds)) s "
+          + (facts.clockSkewSeconds > 0 ? "ahead of" : "behind") + " this machine's",
+        remedy: "set both clocks (chronyc makestep): new certificates are not valid in the past"
+      )
+    }
+    return faults
+  }
+
+  static func portFaults(of host: HostSpec, in cluster: ClusterSpec, facts: HostFacts) -> [Failure]
+  {
+    guard facts.manifestCluster == nil else { return [] }
+    return cluster.services(on: host).flatMap { service in
+      facts.listening.filter { service.ports.contains($0.port) }.map { holder in
+        Failure(
+          .preflight,
+          host: host.name,
+          "port \(holder.port) (\(service.program)) is in use",
+          why: holder.program.isEmpty ? nil : "by \(holder.program)",
+          remedy: "stop the program that uses the port"
+        )
+      }
+    }
+  }
+
+  /// Returns an error if the host's disk is too full for a change.
+  package static func spaceFault(of host: HostSpec, facts: HostFacts) -> Failure? {
+    let needed = host.profile(by: facts) == .eos ? minimumFreeInMemoryMiB : minimumFreeMiB
+    guard facts.freeMiB < needed else { return nil }
+    return Failure(
+      .preflight,
+      host: host.name,
+      "has too little space: \(facts.freeMiB) MiB free under /var/lib, \(needed) needed",
+      remedy: "free some disk space"
+    )
+  }
+
+  /// Seconds that a host's clock may differ from the operator's.
+  package static let maximumClockSkew = 60
+
+  /// MiB of disk space for binaries, images and a new etcd.
+  package static let minimumFreeMiB = 1024
+
+  /// The same for a root file system in memory, if binaries and etcd's data are on flash.
+  package static let minimumFreeInMemoryMiB = 256
+}

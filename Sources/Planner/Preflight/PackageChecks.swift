@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+import Components
+package import Facts
+import Resources
+package import Spec
+package import Values
+
+/// Programs and packages that a host cannot install.
+package enum PackageChecks {
+  /// Returns an error for each host that would change on a read-only file system.
+  package static func readOnlyFaults(
+    of hosts: [HostState],
+    facts: [String: HostFacts]
+  ) -> [Failure] {
+    hosts.compactMap { host in
+      facts[host.host].flatMap { readOnlyFault(of: host, facts: $0) }
+    }
+  }
+
+  private static func readOnlyFault(of host: HostState, facts: HostFacts) -> Failure? {
+    let folders = facts.readOnlyFolders ?? []
+    let places = [("/opt", "/opt"), ("/usr/local/bin", "/usr/local")]
+    let place = places.first { folder, place in
+      folders.contains(folder) && (place == "/opt" || !facts.mountsPrograms)
+        && host.changes.contains { $0.id.name.hasPrefix(place + "/") }
+    }
+    if let (_, place) = place {
+      return Failure(
+        .preflight,
+        host: host.host,
+        "cannot install programs in \(place)",
+        why: "its file system is read-only",
+        remedy: "make it writable, or use another distribution"
+      )
+    }
+    let packages = host.changes.filter { $0.id.kind == Package.kind && $0.action != .remove }
+    // On Debian, settings of apt can make /usr writable while it works.
+    guard folders.contains("/usr"), !packages.isEmpty, let manager = facts.packageManager,
+      manager != .apt
+    else { return nil }
+    let command = manager == .zypper ? "transactional-update pkg install" : "rpm-ostree install"
+    return Failure(
+      .preflight,
+      host: host.host,
+      "cannot install packages with \(manager.rawValue)",
+      why: "/usr is read-only",
+      remedy: "run `\(command) \(packages.map(\.id.name).joined(separator: " "))` on the host, "
+        + "and restart it"
+    )
+  }
+
+  /// Returns an error for each host that would get CRI-O from a repository whose key has expired.
+  package static func expiredKeyFaults(
+    of hosts: [HostState],
+    at now: Timestamp = .now()
+  ) -> [Failure] {
+    let package = ResourceID(kind: Package.kind, name: CRIO.packageName)
+    return hosts.compactMap { host in
+      guard host.changes.contains(where: { $0.id == package && $0.action != .remove }),
+        let end = CRIOPackages.aptKeyExpiry(in: host.desired), end < now
+      else { return nil }
+      return Failure(
+        .preflight,
+        host: host.host,
+        "apt cannot install CRI-O: the signing key of its repository has expired",
+        why: "it was valid until \(end)",
+        remedy: "replace it in runtime.crio.repository.key by the Release.key that is beside the "
+          + "packages now"
+      )
+    }
+  }
+
+  /// Returns a warning if workers need containerd, but their distribution does not have it.
+  package static func containerdWarning(
+    cluster: ClusterSpec,
+    facts: [String: HostFacts]
+  ) -> String? {
+    let hosts = cluster.hosts(with: .worker).filter { host in
+      guard host.runtime.engine == .containerd, let facts = facts[host.name] else { return false }
+      return facts.tools["containerd"] == nil && withoutContainerd.contains(facts.osID)
+        && (facts.packageManager == .dnf || facts.packageManager == .yum)
+    }.map(\.name)
+    guard !hosts.isEmpty else { return nil }
+    return "no containerd on \(list(hosts)), and RHEL and its "
+      + "relatives have no package for it: run `curl -o /etc/yum.repos.d/docker-ce.repo "
+      + "https://download.docker.com/linux/centos/docker-ce.repo` there to install Docker's, or set "
+      + "runtime.engine to crio"
+  }
+
+  /// Returns a warning if workers have an older containerd than its project tests with the minor.
+  static func oldContainerdWarning(cluster: ClusterSpec, facts: [String: HostFacts]) -> String? {
+    let minor = cluster.kubernetes.version.minor
+    guard let oldest = Catalog.standard.testedContainerd(at: minor) else { return nil }
+    let hosts = cluster.hosts(with: .worker).compactMap { host -> String? in
+      guard host.runtime.engine == .containerd, let facts = facts[host.name],
+        let version = KubernetesVersion(facts.containerdVersion ?? facts.offeredContainerd ?? ""),
+        version.minor < oldest
+      else { return nil }
+      return "\(host.name) (\(version.minor))"
+    }
+    guard !hosts.isEmpty else { return nil }
+    return "Kubernetes \(minor) is tested with containerd \(oldest) or later, and some features of "
+      + "pods need that; install a newer one, such as Docker's containerd.io, on \(list(hosts))"
+  }
+
+  /// Returns a warning if hosts have an older kernel than Kubernetes is tested with.
+  package static func kernelWarning(
+    cluster: ClusterSpec,
+    facts: [String: HostFacts]
+  ) -> String? {
+    let minor = cluster.kubernetes.version.minor
+    let oldest = Catalog.standard.release(.kernelMinimum, at: minor)
+    let hosts = cluster.hosts.compactMap { host -> String? in
+      guard let facts = facts[host.name], let kernel = facts.kernelVersion,
+        KubernetesVersion(kernel.major, kernel.minor, 0) < oldest
+      else { return nil }
+      return "\(host.name) (\(TerminalText.escape(facts.kernel)))"
+    }
+    guard !hosts.isEmpty else { return nil }
+    return
+      "Kubernetes \(minor) is tested with Linux \(oldest.minor) or later; upgrade the kernel of "
+      + list(hosts)
+  }
+
+  /// `a, b, c and 2 more`.
+  static func list(_ hosts: [String]) -> String {
+    hosts.prefix(3).joined(separator: ", ")
+      + (hosts.count > 3 ? " and \(hosts.count - 3) more" : "")
+  }
+
+  /// The `ID` in os-release of distributions without a package `containerd`.
+  private static let withoutContainerd: Set = ["almalinux", "centos", "ol", "rhel", "rocky"]
+}

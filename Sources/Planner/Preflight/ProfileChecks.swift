@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Facts
+import Spec
+import Values
+
+/// Checks that hosts have the programs and storage that their profile needs.
+enum ProfileChecks {
+  /// Returns the errors of a host that does not meet the needs of its profile.
+  static func profileFaults(
+    of host: HostSpec,
+    in cluster: ClusterSpec,
+    facts: HostFacts
+  ) -> [Failure] {
+    guard host.profile(by: facts) == .eos else {
+      return facts.packageManager == nil ? missing(of: host, in: cluster, facts: facts) : []
+    }
+    var faults = missing(of: host, in: cluster, facts: facts)
+    if cluster.network.isDualStack {
+      faults.append(
+        fault(
+          host,
+          "is a switch, which cannot join a cluster with IPv4 and IPv6",
+          why: "Kubewright routes only IPv4 or IPv6 pods on Arista EOS",
+          remedy: "give all hosts one address, or replace the switch by another host"
+        )
+      )
+    }
+    guard let flash = facts.flash else {
+      return faults + [
+        fault(
+          host,
+          "has no /mnt/flash, where the profile eos stores files that must survive a reload",
+          remedy: "set the host's profile to generic, or mount its flash there"
+        )
+      ]
+    }
+    if withoutOwners.contains(flash.fileSystem) {
+      faults.append(
+        fault(
+          host,
+          "its /mnt/flash supports neither owners nor links",
+          why: "its file system is \(flash.fileSystem)",
+          remedy: "use a Linux file system there (EOS formats flash as ext4), or mount one at "
+            + "/mnt/flash/kubernetes at the start of /mnt/flash/rc.eos"
+        )
+      )
+    }
+    if flash.freeMiB < MachineChecks.minimumFreeMiB {
+      faults.append(
+        fault(
+          host,
+          "has too little space: \(flash.freeMiB) MiB free on /mnt/flash, \(MachineChecks.minimumFreeMiB) needed",
+          remedy: "remove EOS images that the switch does not boot"
+        )
+      )
+    }
+    return faults
+  }
+
+  private static let withoutOwners: Set = ["exfat", "msdos", "vfat"]
+
+  /// Returns an error for each missing program that Kubewright cannot install.
+  private static func missing(
+    of host: HostSpec,
+    in cluster: ClusterSpec,
+    facts: HostFacts
+  ) -> [Failure] {
+    var named: Set<String> = []
+    return host.requiredPrograms(in: cluster, on: facts).compactMap { program, need in
+      guard facts.tools[program] == nil, named.insert(program).inserted else { return nil }
+      return fault(
+        host,
+        "has no program `\(program)`: \(need)",
+        why:
+          "Kubewright installs no packages there: the host has no package manager, or loses packages at a reload",
+        remedy: "install \(program) there"
+      )
+    }
+  }
+
+  /// Returns an error if pods need volumes on nodes, but every worker loses its disk.
+  static func storageFaults(of cluster: ClusterSpec, facts: [String: HostFacts]) -> [Failure] {
+    guard cluster.addons.storage == .localPath, cluster.manages(.addons),
+      cluster.hosts(with: .worker).allSatisfy({ $0.losesDisk(by: facts[$0.name]) })
+    else { return [] }
+    return [
+      Failure(
+        .preflight,
+        "no worker has persistent storage for local-path volumes",
+        why: "every worker runs EOS, which loses its file system at each reload",
+        remedy: "add a worker that is not a switch, or remove spec.addons.storage"
+      )
+    ]
+  }
+
+  /// Returns an error if the host's kernel does not support the mode of kube-proxy.
+  static func proxyFaults(
+    of host: HostSpec,
+    in cluster: ClusterSpec,
+    facts: HostFacts
+  ) -> [Failure] {
+    guard host.roles.contains(.worker) else { return [] }
+    guard !facts.lacksForProxy.contains("br_netfilter") else {
+      return [
+        fault(
+          host,
+          "its kernel has no module br_netfilter",
+          why: "without it, services do not work between pods of the same host",
+          remedy: "install it for the running kernel; on RHEL 10 and its relatives, the package is "
+            + "kernel-modules-extra-$(uname -r)"
+        )
+      ]
+    }
+    let mode = cluster.network.proxyMode
+    var why: String?
+    // The mode userspace uses iptables too.
+    if facts.lacksForProxy.contains(mode == .userspace ? "iptables" : mode.rawValue) {
+      why = "a test on the host failed"
+    }
+    if mode == .nftables, let kernel = facts.kernelVersion, kernel < (5, 13) {
+      why = "the kernel is \(facts.kernel), and kube-proxy needs 5.13 or later"
+    }
+    guard let why else { return [] }
+    let others = ProxyMode.allCases.filter {
+      ![mode, .userspace, .none].contains($0) && !facts.lacksForProxy.contains($0.rawValue)
+    }
+    return [
+      fault(
+        host,
+        "its kernel does not support kube-proxy's mode \(mode.rawValue)",
+        why: why,
+        remedy: "load the kernel modules of this mode, or set spec.network.proxy.mode to one of: "
+          + others.map(\.rawValue).joined(separator: ", ")
+      )
+    ]
+  }
+
+  private static func fault(
+    _ host: HostSpec,
+    _ what: String,
+    why: String? = nil,
+    remedy: String
+  ) -> Failure {
+    Failure(.preflight, host: host.name, what, why: why, remedy: remedy)
+  }
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+import Facts
+import Spec
+import Values
+
+/// Checks that the runtimes can take the settings of registries.
+enum RegistryChecks {
+  /// Returns an error if a worker's runtime does not support the settings of the spec's registries.
+  static func registryFaults(
+    of host: HostSpec,
+    in cluster: ClusterSpec,
+    facts: HostFacts
+  ) -> [Failure] {
+    guard host.roles.contains(.worker) else { return [] }
+    switch host.runtime.engine {
+    case .containerd: return containerdFaults(of: host, in: cluster, facts: facts)
+    case .docker: return dockerFaults(of: host, in: cluster, facts: facts)
+    case .crio: return []
+    }
+  }
+
+  private static func containerdFaults(
+    of host: HostSpec,
+    in cluster: ClusterSpec,
+    facts: HostFacts
+  ) -> [Failure] {
+    // The kubelet passes logins to every version of containerd.
+    let needsFiles = cluster.registries.contains {
+      $0.caFile != nil || !$0.mirrors.isEmpty || $0.protocol == .http
+    }
+    let first = Catalog.firstContainerdWithHosts
+    guard needsFiles, let version = facts.containerdVersion.flatMap(KubernetesVersion.init),
+      version.minor < first
+    else { return [] }
+    return [
+      Failure(
+        .preflight,
+        host: host.name,
+        "its containerd \(version) does not support the settings of spec.registries",
+        why: "mirrors, CAs and plain HTTP need containerd \(first) or newer",
+        remedy: "upgrade containerd on the host, or leave only logins in spec.registries"
+      )
+    ]
+  }
+
+  private static func dockerFaults(
+    of host: HostSpec,
+    in cluster: ClusterSpec,
+    facts: HostFacts
+  ) -> [Failure] {
+    let needsSettings = cluster.registries.contains { registry in
+      registry.protocol == .http
+        || registry.mirrors.contains { cluster.reasonDockerIgnores($0, of: registry) == nil }
+    }
+    guard needsSettings, facts.foreignDockerDriver != nil else { return [] }
+    return [
+      Failure(
+        .preflight,
+        host: host.name,
+        "has its own /etc/docker/daemon.json, which kubewright does not change",
+        why: "mirrors and plain HTTP of spec.registries are settings of that file",
+        remedy:
+          "remove the file, so that kubewright writes its own, or remove mirrors and plain HTTP "
+          + "from the spec"
+      )
+    ]
+  }
+}

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+import Facts
+import Spec
+import Values
+
+/// Checks that hosts can run their kubelet and container runtime.
+enum RuntimeChecks {
+  /// Returns the errors of a worker that does not meet the needs of its runtime and handlers.
+  static func runtimeFaults(
+    of host: HostSpec,
+    in cluster: ClusterSpec,
+    facts: HostFacts
+  ) -> [Failure] {
+    guard host.roles.contains(.worker) else { return [] }
+    return kubeletFaults(of: host, at: cluster.kubernetes.version.minor, facts: facts)
+      + crioFaults(of: host, facts: facts) + HandlerNeeds(host, in: cluster, facts: facts).faults
+      + storageFaults(of: host, facts: facts)
+  }
+
+  /// Returns the errors of a host that the kubelet of `minor` does not support.
+  private static func kubeletFaults(
+    of host: HostSpec,
+    at minor: Minor,
+    facts: HostFacts
+  ) -> [Failure] {
+    var faults: [Failure] = []
+    if facts.cgroup == .v2, let first = Catalog.standard.record(of: .cgroupV2)?.first,
+      minor < first
+    {
+      faults.append(
+        Failure(
+          .preflight,
+          host: host.name,
+          "uses cgroup version 2, which Kubernetes \(minor) does not support",
+          remedy:
+            "boot it with systemd.unified_cgroup_hierarchy=0 on the kernel command line, or set "
+            + "kubernetes.version to a release of \(first) or later"
+        )
+      )
+    }
+    guard host.runtime.engine == .containerd,
+      let version = facts.containerdVersion ?? facts.offeredContainerd,
+      let containerd = KubernetesVersion(version)
+    else { return faults }
+    let whose = facts.containerdVersion == nil ? "its distribution's" : "its"
+    let oldest = Catalog.standard.release(.containerdMinimum, at: minor)
+    if containerd < oldest {
+      faults.append(
+        Failure(
+          .preflight,
+          host: host.name,
+          "\(whose) containerd \(containerd) is too old for Kubernetes \(minor)",
+          why: "the kubelet needs containerd \(oldest) or later",
+          remedy: "install a newer containerd on the host"
+        )
+      )
+    }
+    if containerd.minor.major >= 2, let first = Catalog.standard.record(of: .criV1)?.first,
+      minor < first
+    {
+      faults.append(
+        Failure(
+          .preflight,
+          host: host.name,
+          "\(whose) containerd \(containerd) is too new for Kubernetes \(minor)",
+          why: "containerd 2 lacks the interface that this kubelet uses",
+          remedy: "install containerd 1.7 on the host, or set kubernetes.version to a release of "
+            + "\(first) or later"
+        )
+      )
+    }
+    return faults
+  }
+
+  /// Returns an error if the runtime's file system is XFS without file types, which older CentOS 7
+  /// created.
+  ///
+  /// There, overlays show deleted files again, and runtimes reject or corrupt images.
+  private static func storageFaults(of host: HostSpec, facts: HostFacts) -> [Failure] {
+    let runtime = host.runtime
+    let isCRIO = runtime.engine == .crio
+    if isCRIO, runtime.crio?.storageDriver ?? .overlay != .overlay { return [] }
+    let folder =
+      switch runtime.engine {
+      case .containerd: "/var/lib/containerd"
+      case .crio: "/var/lib/containers/storage"
+      case .docker: "/var/lib/docker"
+      }
+    guard facts.withoutFileTypes?.contains(folder) == true else { return [] }
+    return [
+      Failure(
+        .preflight,
+        host: host.name,
+        "the file system of \(folder) does not support overlays",
+        why: "it is XFS with ftype=0, without file types in directories",
+        remedy: "mount a file system there that was created with mkfs.xfs -n ftype=1 or mkfs.ext4"
+          + (isCRIO ? ", or set runtime.crio.storageDriver to vfs" : "")
+      )
+    ]
+  }
+
+  private static func crioFaults(of host: HostSpec, facts: HostFacts) -> [Failure] {
+    let crio = host.runtime.crio ?? CRIOSpec()
+    guard host.runtime.engine == .crio, crio.source == .host else { return [] }
+    let hasRuntime = facts.tools["runc"] != nil || facts.tools["crun"] != nil
+    let missing =
+      ["crio", "conmon"].filter { facts.tools[$0] == nil } + (hasRuntime ? [] : ["runc or crun"])
+    guard !missing.isEmpty else { return [] }
+    return [
+      Failure(
+        .preflight,
+        host: host.name,
+        "has no \(missing.joined(separator: ", no ")) in PATH",
+        why: "runtime.crio.source is host, so Kubewright does not install it",
+        remedy: "install it on the host, or set runtime.crio.source to repository or distribution"
+      )
+    ]
+  }
+}

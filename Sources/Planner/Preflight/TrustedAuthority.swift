@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import FoundationEssentials
+import PKI
+import Resources
+import Values
+
+/// Checks that the hosts trust a CA of this state folder.
+///
+/// An old copy of the folder, or an old backup, has only the CA from before `certs rotate-ca`. `up`
+/// would bring that back, and every host and pod would reject the others.
+enum TrustedAuthority {
+  private static let file = ResourceID(kind: File.kind, name: "/etc/kubernetes/pki/ca.crt")
+
+  /// Returns an error if no host of the cluster trusts what this folder would give it.
+  ///
+  /// A single host with another file is drift, which `up` repairs. So are CAs that have expired.
+  static func fault(
+    of hosts: [HostState],
+    _ manifests: [String: [ManifestEntry]],
+    now: Date = Date()
+  ) -> Failure? {
+    var first: String?
+    for host in hosts where manifests[host.host]?.contains(where: { $0.id == file }) == true {
+      // Contents are read only if they differ.
+      guard let present = host.observed[file]?.content else { return nil }
+      let wanted = host.desired.lazy.compactMap { item -> [UInt8]? in
+        if case .file(let file) = item.resource, file.id == Self.file { return file.bytes }
+        return nil
+      }.first
+      guard let wanted, isNewer(certificates(present), than: certificates(wanted), now) else {
+        return nil
+      }
+      first = first ?? host.host
+    }
+    return first.map {
+      Failure(
+        .state,
+        host: $0,
+        "trusts a newer CA than this state folder has",
+        why: "somebody has replaced the cluster's CA since",
+        remedy: "use the newest state folder: copy it from the machine that replaced the CA, run "
+          + "`kubewright state pull`, or restore the keys from a newer backup"
+      )
+    }
+  }
+
+  /// Whether `present` has living certificates, none of them older than `wanted`.
+  ///
+  /// An older one shows that the host has returned from the past, and `up` repairs it.
+  private static func isNewer(_ present: Set<String>, than wanted: Set<String>, _ now: Date) -> Bool
+  {
+    func facts(_ texts: Set<String>) -> [CertificateFacts] {
+      texts.compactMap { CertificateFacts(pem: Array($0.utf8)) }
+    }
+    let living = facts(present).filter { $0.notAfter > now }
+    guard !living.isEmpty, present.isDisjoint(with: wanted),
+      let newest = facts(wanted).map(\.notBefore).max()
+    else { return false }
+    return living.allSatisfy { $0.notBefore >= newest }
+  }
+
+  /// Returns the certificates in a file, without the text that people write before them.
+  static func certificates(_ text: [UInt8]) -> Set<String> {
+    let (begin, end) = ("-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE-----")
+    let parts = String(decoding: text, as: UTF8.self).split(separator: end)
+    return Set(
+      parts.compactMap { part in
+        part.firstRange(of: begin).map { part[$0.lowerBound...] + end + "\n" }
+      }
+    )
+  }
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+import Components
+package import Spec
+package import Values
+
+/// Checks each release that an upgrade passes.
+package enum UpgradeChecks {
+  /// Returns what the upgrade from `former` to the release of the spec changes for those who use the
+  /// cluster.
+  package static func upgradeWarnings(_ cluster: ClusterSpec, from former: Minor) -> [String] {
+    let wanted = cluster.kubernetes.version.minor
+    func brings(_ feature: Feature) -> Bool {
+      !Catalog.standard.has(feature, at: former) && Catalog.standard.has(feature, at: wanted)
+    }
+    var warnings: [String] = []
+    if let endpoint = cluster.controlPlane.endpoint, brings(.anonymousPaths),
+      !cluster.hosts.contains(where: { $0.nodeIP.description == endpoint.host })
+    {
+      warnings.append(
+        "API servers will answer health checks without credentials with 200, no longer with 401: if "
+          + "the load balancer \(endpoint) expects 401, let it accept both first, or it will lose all "
+          + "servers"
+      )
+    }
+    if brings(.boundTokens) {
+      warnings.append(
+        "the tokens of pods will expire after an hour: programs with old client libraries, which read "
+          + "their token only once, will then lose the API; update them first"
+      )
+    }
+    var before = cluster
+    before.kubernetes.version = KubernetesVersion(former.major, former.minor, 0)
+    if Admission.restrictsPods(before), !Admission.restrictsPods(cluster) {
+      warnings.append(
+        "pods will no longer be restricted: anyone who can create them can become root on "
+          + "nodes; to prevent that, set controlPlane.podSecurity to baseline"
+      )
+    } else if Admission.usesPodSecurityPolicy(before), !Admission.usesPodSecurityPolicy(cluster) {
+      warnings.append(
+        "PodSecurityPolicies will have no effect: outside of kube-system, pods with privileges will be "
+          + "refused, unless you run `kubectl label namespace NAME "
+          + "pod-security.kubernetes.io/enforce=privileged` first"
+      )
+    }
+    let denial = "DenyServiceExternalIPs"
+    if Admission.plugins(cluster).contains(denial), !Admission.plugins(before).contains(denial) {
+      warnings.append(
+        "services will get no new externalIPs; to allow them, add \(denial) to "
+          + "controlPlane.disabledAdmissionPlugins"
+      )
+    }
+    return warnings
+  }
+
+  /// Returns why a release on the way would not work, before the first upgrade begins.
+  static func routeFaults(_ survey: Survey) throws -> [Failure] {
+    // Those that lose the role have no kubelet when the next release comes.
+    var faults =
+      survey.running?.nodesLeftBehind(
+        by: survey.cluster.kubernetes.version.minor,
+        workers: Set(survey.facts.keys)
+      ) ?? []
+    for step in survey.route.dropLast() {
+      let release = step.kubernetes.version
+      faults += survey.cluster.rulesBroken(by: release).map { rule in
+        Failure(
+          .preflight,
+          "the upgrade passes \(release), which does not work with this spec",
+          why: rule,
+          remedy: "set kubernetes.version to a release before it and run up, then change the spec"
+        )
+      }
+      var passing = survey
+      passing.cluster = step
+      faults += try Refusal.failures(.hosts, of: passing, for: .up)
+    }
+    return faults
+  }
+}

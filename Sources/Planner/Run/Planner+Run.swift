@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Facts
+import Spec
+import Values
+
+extension Planner {
+  /// Returns what a run does about a survey, after it has applied the plans `earlier`.
+  /// - Throws: `Failure` or `Failures` if a `Refusal` applies, or if an upgrade makes no progress.
+  package static func plan(
+    _ survey: Survey,
+    for intent: Intent,
+    after earlier: [ClusterPlan] = []
+  ) throws -> ClusterPlan {
+    var plan = differences(survey)
+    let isRestored = intent == .startRestored && earlier.isEmpty
+    let order = RunOrder(survey, plan.stages, isRestored: isRestored)
+    switch intent {
+    case .reset:
+      plan.steps = Removal(survey).steps
+      plan.warnings = Removal(survey).loss
+    case .prepareRestore: plan.steps = order.preparation
+    case _ where plan.isEmpty: plan.steps = order.noChanges
+    default:
+      plan.steps = order.changes
+      plan.next = next(after: earlier, plan, survey)
+    }
+    countMovingPods(of: &plan, survey)
+    try Refusal.check(.plan, of: survey, plan, for: intent)
+    if let last = earlier.last, last.next == .upgrade, plan.later.count >= last.later.count {
+      throw Failure(
+        .step,
+        "the upgrade to \(plan.version) is not complete: some host changed in the meantime",
+        why: PlanText.summary(plan),
+        remedy: Remedy("\(.runAgain)")
+      )
+    }
+    return plan
+  }
+
+  /// Returns the plan without its steps.
+  private static func differences(_ survey: Survey) -> ClusterPlan {
+    let (cluster, etcd) = (survey.cluster, survey.etcd)
+    let postponed = etcd?.postponed ?? []
+    var plan = ClusterPlan(
+      cluster: cluster.name,
+      version: cluster.kubernetes.version.description,
+      credentials: survey.newCredentials,
+      stages: stages(
+        hosts: survey.hosts.map { postponed.contains($0.host) ? $0.without(.etcd) : $0 },
+        objects: survey.objects,
+        // etcd allows one learner at a time.
+        joining: (etcd?.learners ?? []) + (etcd?.joining ?? []),
+        // A member that was alone refuses them until it has restarted.
+        joinLast: survey.hasHiddenMember && etcd?.present.count == 1,
+        unhealthy: etcd?.unhealthy ?? [],
+        leader: etcd?.leader,
+        // As long as etcd works, one host at a time does too.
+        restartsTogether: survey.hasExpiredCA && etcd?.isUnknown == true,
+        workersAtOnce: cluster.upgrade.maxUnavailable
+      )
+    )
+    let drains = Drains(survey)
+    if survey.release != cluster.kubernetes.version { plan.former = survey.release }
+    plan.isFirst = survey.facts.values.allSatisfy { $0.manifestCluster == nil }
+    plan.renewsAdmin = survey.renewsAdmin
+    plan.skipped = cluster.hosts.compactMap { survey.skipped[$0.name]?.description }
+    plan.warnings = MachineChecks.warnings(survey) + drains.warnings + survey.warnings
+    plan.leaving = Removal(survey).leaving
+    plan.later = survey.later
+    for (index, upgrade) in survey.later.enumerated() {
+      plan.later[index].drained = drains.hosts(among: upgrade.hosts, at: upgrade.kubernetes)
+    }
+    return plan
+  }
+
+  private static func next(
+    after earlier: [ClusterPlan],
+    _ plan: ClusterPlan,
+    _ survey: Survey
+  ) -> ClusterPlan.Next {
+    // Firewalls and keepalived still count a host that stops being a server during the plan.
+    let leavesPortsOpen =
+      (survey.facts.values.contains(where: \.hasFirewall)
+        || survey.cluster.controlPlane.virtualIP != nil)
+      && survey.cluster.hosts.contains { $0.servedRoles(by: survey.facts[$0.name]) != $0.roles }
+    let hasForgotten = earlier.contains { $0.next == .afterDepartures }
+    if !hasForgotten, leavesPortsOpen || !plan.leaving.isEmpty { return .afterDepartures }
+    if !plan.later.isEmpty { return .upgrade }
+    // A second look is enough: the first plan repairs the cluster, or fails.
+    return earlier.isEmpty && survey.isPartial ? .afterRepair : .done
+  }
+
+  private static func countMovingPods(of plan: inout ClusterPlan, _ survey: Survey) {
+    for step in plan.steps {
+      guard case .drain = step.action,
+        let stage = plan.stages.firstIndex(where: { $0.stage == step.stage })
+      else { continue }
+      for (batch, hosts) in plan.stages[stage].batches.enumerated() {
+        for (index, host) in hosts.enumerated()
+        where step.hosts.contains(host.host) && !host.disruptions.isEmpty {
+          plan.stages[stage].batches[batch][index].leavingPods =
+            survey.movingPods[survey.nodeName(of: host.host)] ?? 0
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Facts
+import Resources
+import Spec
+import Values
+
+/// A reason to change nothing.
+///
+/// Readings refuse too, where only the other side can tell: etcd's members (`EtcdPlan`), the
+/// endpoint, the programs of an unknown release, and the API server's dry runs.
+package struct Refusal: Sendable {
+  /// How much must have been read. The reading stops after the first phase with a refusal.
+  package enum Phase: Sendable {
+    /// The facts of all hosts that answer, also of the workers that are left out.
+    case answers
+    case hosts, keys, eks, runningCluster, route, resources, plan
+  }
+
+  private static let changing = Set(Intent.allCases).subtracting([.reset, .backUp])
+  /// A restore brings the keys of its data, and has stopped the cluster already.
+  private static let unrestored = changing.subtracting([.prepareRestore, .startRestored])
+
+  static let all: [Self] = [
+    Self(.answers, changing, KeyChecks.missingKeys),
+    // Without the keys, a host could not leave etcd and the API, which the others go on to use.
+    Self(.answers, [.reset]) {
+      $0.facts.count < $0.cluster.hosts.count ? KeyChecks.missingKeys($0) : []
+    },
+    Self(.answers, [.reset], MachineChecks.foreignHosts),
+    Self(eachHost: MachineChecks.faults),
+    Self(eachHost: ProfileChecks.profileFaults),
+    Self(eachHost: ProfileChecks.proxyFaults),
+    Self(eachHost: FilterChecks.filterFaults),
+    Self(eachHost: { list(LocalLoadBalancer.fault(of: $0, in: $1, facts: $2)) }),
+    Self(eachHost: { list(MachineChecks.spaceFault(of: $0, facts: $2)) }),
+    Self(eachHost: RuntimeChecks.runtimeFaults),
+    Self(eachHost: RegistryChecks.registryFaults),
+    Self(eachHost: MachineChecks.portFaults),
+    Self(.hosts, changing, EKSChecks.instanceFaults),
+    Self(.hosts, changing) { HostConflicts(cluster: $0.cluster, facts: $0.facts).faults },
+    Self(.hosts, changing) { ProfileChecks.storageFaults(of: $0.cluster, facts: $0.facts) },
+    Self(.hosts, changing) { VirtualIPConflicts(cluster: $0.cluster, facts: $0.facts).faults },
+    Self(.hosts, changing, KeyChecks.outdatedState),
+    Self(.keys, changing) { survey in
+      list(
+        survey.authority.flatMap {
+          KeyChecks.foreignCA(survey.cluster, facts: survey.facts, ca: $0)
+        }
+      )
+    },
+    Self(.keys, unrestored.union([.backUp])) {
+      list(KeyChecks.lostSecretsKey($0.cluster, facts: $0.facts, keys: $0.secretsKeys))
+    },
+    Self(.keys, unrestored.union([.backUp])) {
+      list(KeyChecks.lostTokenKey($0.cluster, facts: $0.facts, keys: $0.tokenKeys))
+    },
+    Self(.keys, unrestored) {
+      list(KeyChecks.missingSecretsKey($0.cluster, facts: $0.facts, isKeyNew: $0.isSecretsKeyNew))
+    },
+    Self(.eks, changing, EKSChecks.clusterFaults),
+    Self(.runningCluster, changing, EstablishedChecks.clusterFaults),
+    Self(.route, changing, UpgradeChecks.routeFaults),
+    Self(.resources, unrestored) { survey in
+      list(
+        survey.authority == nil ? nil : TrustedAuthority.fault(of: survey.hosts, survey.manifests)
+      )
+    },
+    Self(.resources, changing) { PackageChecks.readOnlyFaults(of: $0.hosts, facts: $0.facts) },
+    Self(.resources, changing) { PackageChecks.expiredKeyFaults(of: $0.hosts) },
+    Self(.resources, unrestored, EstablishedChecks.hostFaults),
+    Self(.resources, unrestored) { $0.hosts.flatMap(EstablishedChecks.folderFaults) },
+    Self(.resources, unrestored) { HandlerFiles($0.hosts).faults },
+    Self(changing) { survey, plan in try survey.etcd?.requireStart(in: plan) },
+    Self([.rotate]) { survey, plan in
+      guard !plan.isEmpty else { return }
+      throw Failure(
+        .state,
+        "\(survey.cluster.name) does not match its spec, and this command would change that too",
+        why: PlanText.summary(plan),
+        remedy: "run `kubewright up` first"
+      )
+    },
+  ]
+
+  private let phase: Phase
+  private let intents: Set<Intent>
+  private let find: @Sendable (Survey, ClusterPlan?) throws -> [Failure]
+
+  private init(
+    _ phase: Phase,
+    _ intents: Set<Intent>,
+    _ find: @escaping @Sendable (Survey) throws -> [Failure]
+  ) {
+    (self.phase, self.intents) = (phase, intents)
+    self.find = { survey, _ in try find(survey) }
+  }
+
+  private init(eachHost find: @escaping @Sendable (HostSpec, ClusterSpec, HostFacts) -> [Failure]) {
+    self.init(.hosts, Self.changing) { survey in
+      survey.cluster.hosts.flatMap { host in
+        survey.facts[host.name].map { find(host, survey.cluster, $0) } ?? []
+      }
+    }
+  }
+
+  private init(
+    _ intents: Set<Intent>,
+    ofPlan require: @escaping @Sendable (Survey, ClusterPlan) throws -> Void
+  ) {
+    (phase, self.intents) = (.plan, intents)
+    find = { survey, plan in
+      if let plan { try require(survey, plan) }
+      return []
+    }
+  }
+
+  private static func list(_ failure: Failure?) -> [Failure] { failure.map { [$0] } ?? [] }
+
+  /// - Throws: `Failures` with all refusals of a phase, in the order of the spec's hosts. A wrong state
+  ///   folder is reported alone, as a `Failure`, because it may cause all others.
+  package static func check(
+    _ phase: Phase,
+    of survey: Survey,
+    _ plan: ClusterPlan? = nil,
+    for intent: Intent
+  ) throws {
+    let found = try failures(phase, of: survey, plan, for: intent)
+    if let wrong = found.first(where: { $0.kind == .state }) { throw wrong }
+    guard found.isEmpty else { throw Failures(found) }
+  }
+
+  static func failures(
+    _ phase: Phase,
+    of survey: Survey,
+    _ plan: ClusterPlan? = nil,
+    for intent: Intent
+  ) throws -> [Failure] {
+    let found = try all.filter { $0.phase == phase && $0.intents.contains(intent) }
+      .flatMap { try $0.find(survey, plan) }
+    let byHost = Dictionary(grouping: found) { $0.host }
+    let names = survey.cluster.hosts.map(\.name)
+    return names.flatMap { byHost[$0] ?? [] } + found.filter { !names.contains($0.host ?? "") }
+  }
+}

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Resources
+import Spec
+
+/// The order of a run.
+///
+/// `RunParts`, `EtcdPlan`, `Drains` and `Removal` say which hosts each step is for.
+struct RunOrder {
+  private let survey: Survey
+  private let stages: [PlannedStage]
+  private let parts: RunParts
+  private let drains: Drains
+  /// Whether this is the first plan after a restore.
+  private let isRestored: Bool
+
+  init(_ survey: Survey, _ stages: [PlannedStage], isRestored: Bool) {
+    (self.survey, self.stages, self.isRestored) = (survey, stages, isRestored)
+    parts = RunParts(survey: survey, stages: stages)
+    drains = Drains(survey)
+  }
+
+  @StepList var changes: [Step] {
+    Step.Action.record(.agreed)
+    parts.sendBinaries.within(stages.first?.stage)
+    for stage in stages { steps(of: stage).within(stage.stage) }
+    if isRestored, stages.last?.stage != .addons { Step.Action.deleteLostNodes }
+    if survey.bringsNetwork || stages.last?.stage != .addons { parts.awaitNodes }
+    Step.Action.wait(.rolledOut)
+    Step.Action.record(.applied)
+    parts.endRestore
+    Removal(survey).departure
+  }
+
+  /// Hosts can match the spec and still not work.
+  @StepList var noChanges: [Step] {
+    Step.Action.record(.unchanged)
+    on(parts.mayBeRejected, .wait(.ready))
+    if isRestored { Step.Action.deleteLostNodes }
+    Step.Action.wait(.rolledOut)
+    parts.endRestore
+  }
+
+  /// Only the first stage, which starts no component of Kubernetes.
+  @StepList var preparation: [Step] {
+    Step.Action.record(.agreed)
+    parts.sendBinaries
+    for stage in stages where stage.stage == .prepare { steps(of: stage).within(.prepare) }
+  }
+
+  @StepList private func steps(of planned: PlannedStage) -> [Step] {
+    let stage = planned.stage
+    if stage == stages.first(where: { $0.stage >= .etcd })?.stage { parts.saveEtcd }
+    // Add-ons wait for their pods on lost nodes, and need Ready ones unless they are the network.
+    if stage == .addons, isRestored { Step.Action.deleteLostNodes }
+    if stage == .addons, !survey.bringsNetwork { parts.awaitNodes }
+    parts.begin(planned)
+    if stage == .etcd { survey.etcd?.firstSteps(changing: planned.hosts.map(\.host)) }
+    if stage == .objects, parts.hosts(in: .controlPlane).isEmpty { parts.awaitServers }
+    if stage == .workers { parts.awaitLastRun(before: planned) }
+    if stage == .nodes { on(parts.uncheckedNodes, .wait(.registered)) }
+    if stage != .etcd, !planned.objects.isEmpty { Step.Action.applyObjects(planned.objects) }
+    // Hosts lose a service only when the workload that replaces it runs.
+    if stage == .addons, !planned.batches.isEmpty { Step.Action.wait(.rolledOut) }
+    for batch in planned.batches { steps(of: batch, in: stage) }
+    if stage == .etcd { survey.etcd?.lastSteps }
+    if stage == .controlPlane { on(parts.hosts(planned.hosts, of: stage), .wait(.newCertificate)) }
+  }
+
+  @StepList private func steps(of batch: [HostPlan], in stage: Stage) -> [Step] {
+    let hosts = batch.map(\.host)
+    let nodes = stage == .workers ? batch.hosts(where: \.restartsNode) : []
+    // After a CA has expired, pods may work only when they have restarted, which comes later.
+    let pods = survey.hasExpiredCA ? [] : batch.hosts(where: \.restartsKubelet)
+    let drain = drains.steps(for: batch, in: stages)
+    // An earlier run may have left the other servers broken.
+    if stage == .controlPlane, batch.contains(where: \.removesAPIServer) { parts.awaitServers }
+    drain.before
+    on(hosts.filter { nodes.contains($0) || pods.contains($0) }, .noteHealth)
+    survey.etcd?.steps(before: batch, in: stage)
+    if stage == .workers { on(hosts, .record(.changing)) }
+    on(hosts, .change(batch))
+    survey.etcd?.steps(after: batch, in: stage)
+    parts.awaitHealth(of: batch, in: stage)
+    on(nodes, .wait(.readyAgain))
+    on(batch.hosts { $0.proxyAction == .restart }, .wait(.proxySynced))
+    if stage == .workers {
+      on(batch.hosts(where: \.renewsCredentials), .wait(.credentialsAccepted))
+    }
+    drain.after
+    on(pods, .wait(.podsReady))
+  }
+}
+
+extension [Step] {
+  fileprivate func within(_ stage: Stage?) -> [Step] {
+    map { Step(action: $0.action, hosts: $0.hosts, stage: stage) }
+  }
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Facts
+import Resources
+import Spec
+import Values
+
+/// The hosts that the steps around the changes are for.
+struct RunParts {
+  let survey: Survey
+  let stages: [PlannedStage]
+
+  func hosts(in stage: Stage) -> [HostPlan] { stages.first { $0.stage == stage }?.hosts ?? [] }
+
+  /// Returns the hosts that a stage's health check is for: not those that lose its role.
+  func hosts(_ plans: [HostPlan], of stage: Stage) -> [String] {
+    let hosts = plans.map(\.host)
+    return stage.role.map { survey.names(with: $0).filter(Set(hosts).contains) } ?? hosts
+  }
+
+  /// The workers whose nodes change in the API.
+  private var patched: Set<String> { Set((survey.objects[.nodes] ?? []).compactMap(\.host)) }
+
+  /// The workers that EKS may reject, even if they match the spec.
+  var mayBeRejected: [String] { survey.eks == nil ? [] : survey.workers }
+
+  /// The nodes that are about to change, and that no earlier step has waited for.
+  ///
+  /// They may not have registered yet: somebody may have just repaired a kubelet.
+  var uncheckedNodes: [String] {
+    let unchecked = patched.subtracting(hosts(in: .workers).map(\.host)).union(mayBeRejected)
+    return survey.workers.filter(unchecked.contains)
+  }
+
+  var sendBinaries: [Step] {
+    let binaries = Dictionary(grouping: stages.flatMap(\.hosts), by: \.host).mapValues { plans in
+      plans.flatMap(\.changes).filter { $0.id.kind == Binary.kind && $0.action != .remove }.map(
+        \.id
+      )
+    }.filter { !$0.value.isEmpty }
+    return on(survey.hosts.map(\.host).filter { binaries[$0] != nil }, .sendBinaries(binaries))
+  }
+
+  /// Only a restore can undo an upgrade to another minor.
+  var saveEtcd: [Step] {
+    let wanted = survey.cluster.kubernetes.version
+    let script = ResourceID(kind: File.kind, name: EtcdSnapshots.script)
+    let host = survey.etcd?.present.first { host in
+      survey.desired(on: host).contains { $0.resource.id == script }
+    }
+    guard let host, let former = survey.release, former.minor != wanted.minor else { return [] }
+    return on([host], .saveEtcd(before: survey.later.last?.kubernetes ?? wanted))
+  }
+
+  func begin(_ stage: PlannedStage) -> [Step] {
+    let changing = Set(stage.hosts.map(\.host))
+    let hosts = survey.cluster.hosts.map(\.name).filter(changing.contains)
+    return [Step(action: .begin(changes: stage.changeCount - stage.objects.count), hosts: hosts)]
+  }
+
+  func awaitHealth(of batch: [HostPlan], in stage: Stage) -> [Step] {
+    let conditions: [Stage: Step.Condition] = [
+      .etcd: .etcdHealthy, .controlPlane: .apiReady, .workers: .registered,
+    ]
+    return conditions[stage].map { on(hosts(batch, of: stage), .wait($0)) } ?? []
+  }
+
+  var awaitServers: [Step] { on(survey.names(with: .controlPlane), .wait(.apiReady)) }
+
+  /// If a change has broken the first worker, the next run must not break another.
+  func awaitLastRun(before stage: PlannedStage) -> [Step] {
+    guard stage.hosts.contains(where: \.restartsNode) else { return [] }
+    // Those that are patched may wait for their pod subnets.
+    let changed = Set(survey.changedWorkers).subtracting(stage.hosts.map(\.host)).subtracting(
+      patched
+    )
+    let hosts = survey.workers.filter(changed.contains)
+    let proxies = hosts.filter { host in
+      survey.desired(on: host).contains { $0.resource.id == HostPlan.proxyUnit }
+    }
+    return on(proxies, .wait(.proxySynced)) + on(hosts, .wait(.recovered))
+  }
+
+  /// Waits for the nodes whose hosts or objects were changed.
+  var awaitNodes: [Step] {
+    let changed = stages.filter { $0.stage >= .controlPlane }.flatMap(\.hosts)
+    let touched = Set(changed.map(\.host))
+    let isPatched = stages.contains { $0.stage == .nodes }
+    // A new kube-proxy holds up no other host, so it may start while the run goes on.
+    return on(survey.workers.filter { isPatched || touched.contains($0) }, .wait(.ready))
+      + on(changed.hosts { [.create, .start].contains($0.proxyAction) }, .wait(.proxySynced))
+  }
+
+  /// etcd works without the data that was moved aside, so no later restore may continue with it.
+  var endRestore: [Step] {
+    on(survey.facts.filter { $1.paths.contains(EtcdRestore.aside) }.keys.sorted(), .endRestore)
+  }
+}

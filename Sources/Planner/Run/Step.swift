@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Components
+package import Resources
+package import Values
+
+/// One thing that a run does. Each step can run twice, and does nothing if its work is done.
+package struct Step: Sendable, Equatable {
+  package enum Action: Sendable, Equatable {
+    /// Announces the stage, or else a removal, with the number of changes on hosts.
+    case begin(changes: Int)
+    /// Writes to the state folder.
+    case record(Milestone)
+    /// Fills the hosts' caches. A host installs a binary only together with the unit that starts
+    /// it.
+    case sendBinaries([String: [ResourceID]])
+    case saveEtcd(before: KubernetesVersion)
+    case etcd(EtcdStep)
+    case cordon
+    case drain(Drain)
+    /// Notes which nodes and pods are ready, for the conditions `readyAgain` and `podsReady`.
+    case noteHealth
+    case change([HostPlan])
+    case wait(Condition)
+    /// Uncordons the nodes that Kubewright has cordoned.
+    case uncordon
+    /// Gives the workers' nodes their labels, taints and pod subnets.
+    case patchNodes
+    case applyObjects([ObjectChange])
+    /// Deletes the nodes that a restore has brought back, and that no kubelet serves.
+    case deleteLostNodes
+    /// Lets members forget the data that an interrupted restore has moved out of the way.
+    case endRestore
+    /// Removes the member of a host that is about to be reset, through one on the other hosts.
+    case leaveEtcd(peerURL: String, asking: [String])
+    case reset
+    /// With `machine`, the node stays if its provider ID names another one.
+    case deleteNode(String, machine: String?)
+  }
+
+  /// What a step waits for. The raw value follows "wait until".
+  package enum Condition: String, Sendable {
+    case etcdHealthy = "etcd is healthy"
+    case apiReady = "the API server is ready"
+    /// An API server that does not read it by itself restarts.
+    case newCertificate = "it serves its current certificate"
+    case nodesFollow = "all nodes are connected"
+    case registered = "the node is registered"
+    case ready = "the node is Ready"
+    case readyAgain = "the node is Ready again"
+    case recovered = "the node is Ready after the last run"
+    case proxySynced = "kube-proxy has synced"
+    case credentialsAccepted = "EKS accepts the credentials"
+    case podsReady = "the pods are ready again"
+    case rolledOut = "all workloads are rolled out"
+  }
+
+  package enum Milestone: String, Sendable {
+    /// The user has agreed, so the keys and the survey are kept.
+    case agreed
+    /// The same, if everything matches the spec already.
+    case unchanged
+    /// These workers are about to change.
+    case changing
+    case applied
+    case leaving
+    case left
+  }
+
+  package var action: Action
+  /// Empty for a step in the whole cluster.
+  package var hosts: [String] = []
+  /// nil before and after the stages.
+  package var stage: Stage?
+}
+
+extension Step: Encodable {
+  /// The name in JSON, and the words for people; bookkeeping has none.
+  var description: (name: String, words: String?) {
+    switch action {
+    case .begin: ("begin", nil)
+    case .record: ("record", nil)
+    case .noteHealth: ("noteHealth", nil)
+    case .sendBinaries: ("sendBinaries", "send the binaries")
+    case .saveEtcd: ("saveEtcd", "save a snapshot of etcd")
+    case .etcd(let step): ("etcd", step.action == .record ? nil : step.summary)
+    case .leaveEtcd: ("leaveEtcd", "remove the member from etcd")
+    case .cordon: ("cordon", "cordon")
+    case .drain: ("drain", "drain")
+    case .change: ("change", "change")
+    case .wait(let condition): ("wait", "wait until \(condition.rawValue)")
+    case .uncordon: ("uncordon", "uncordon")
+    case .patchNodes: ("patchNodes", "patch the nodes")
+    case .applyObjects: ("applyObjects", "apply the objects")
+    case .deleteLostNodes: ("deleteLostNodes", "delete the nodes that are lost")
+    case .endRestore: ("endRestore", "end the interrupted restore")
+    case .reset: ("reset", "reset")
+    case .deleteNode: ("deleteNode", "delete the node")
+    }
+  }
+
+  private enum CodingKeys: CodingKey { case step, stage, hosts, summary, condition, milestone }
+
+  /// The changes themselves are in the plan's `stages`.
+  package func encode(to encoder: any Encoder) throws {
+    var container = encoder.container(keyedBy: CodingKeys.self)
+    try container.encode(description.name, forKey: .step)
+    try container.encodeIfPresent(stage, forKey: .stage)
+    try container.encode(hosts, forKey: .hosts)
+    try container.encodeIfPresent(description.words, forKey: .summary)
+    if case .wait(let condition) = action {
+      try container.encode("\(condition)", forKey: .condition)
+    }
+    if case .record(let mark) = action { try container.encode(mark.rawValue, forKey: .milestone) }
+  }
+}
+
+/// Builds a list of steps with `if` and `for`.
+@resultBuilder enum StepList {
+  static func buildExpression(_ action: Step.Action) -> [Step] { [Step(action: action)] }
+  static func buildExpression(_ steps: [Step]) -> [Step] { steps }
+  static func buildExpression(_ steps: [EtcdStep]?) -> [Step] {
+    (steps ?? []).map { Step(action: .etcd($0), hosts: $0.hosts) }
+  }
+  static func buildBlock(_ parts: [Step]...) -> [Step] { parts.flatMap(\.self) }
+  static func buildArray(_ parts: [[Step]]) -> [Step] { parts.flatMap(\.self) }
+  static func buildOptional(_ steps: [Step]?) -> [Step] { steps ?? [] }
+}
+
+/// Returns a step for these hosts; none if there are none.
+func on(_ hosts: [String], _ action: Step.Action) -> [Step] {
+  hosts.isEmpty ? [] : [Step(action: action, hosts: hosts)]
+}

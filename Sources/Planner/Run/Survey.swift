@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Components
+package import Facts
+package import Resources
+package import Spec
+package import Values
+
+/// Why a cluster is read and changed.
+package enum Intent: Sendable, CaseIterable {
+  case up
+  /// Credentials are about to be replaced, and nothing else may change with them.
+  case rotate
+  case backUp
+  case reset
+  /// A restore follows, so etcd may have no data.
+  case prepareRestore
+  /// No API server has used etcd's data since a restore, so any release will do.
+  case startRestored
+  /// The restored cluster runs. It keeps the objects that the spec no longer has.
+  case finishRestore
+}
+
+/// Everything that was read from the state folder, the hosts and the cluster.
+///
+/// The properties are in the order in which they are read. Dictionaries are by host name.
+package struct Survey: Sendable {
+  /// The spec, at the release that this plan brings.
+  package var cluster: ClusterSpec
+
+  package var stateFolder = ""
+  /// Whether the cluster needs keys that the state folder does not have.
+  package var lacksKeys = false
+  /// The version of the shared state in the state folder.
+  package var sharedVersion = 0
+  /// As `etcd` leaves it, once that is known.
+  package var etcdRecord = EtcdRecord()
+  /// The workers that an unfinished run has changed.
+  package var changedWorkers: [String] = []
+
+  package var facts: [String: HostFacts] = [:]
+  package var manifests: [String: [ManifestEntry]] = [:]
+  /// Why the EC2 instance of a host is unknown.
+  package var instanceProblems: [String: String] = [:]
+  /// The workers that this run leaves out, because they do not work.
+  package var skipped: [String: Failure] = [:]
+
+  /// The digest of the CA that all hosts must trust; nil if Amazon EKS has it.
+  package var authority: Digest?
+  package var secretsKeys: [Digest] = []
+  package var tokenKeys: [Digest] = []
+  package var isSecretsKeyNew = false
+  /// Whether a CA had expired before it was replaced, so that services may not work together until
+  /// all have restarted.
+  package var hasExpiredCA = false
+  /// New and renewed credentials, as lines of the plan.
+  package var newCredentials: [String] = []
+  package var renewsAdmin = false
+  package var eks: EKSMembership?
+  /// Why EC2 did not describe some instances.
+  package var undescribed: String?
+
+  /// nil if no host belongs to the cluster yet, or if EKS runs it.
+  package var running: RunningCluster?
+  /// The specs of the upgrades that are still ahead; the last is the user's.
+  package var route: [ClusterSpec]
+  package var etcd: EtcdPlan?
+  package var podSubnets: [String: PerFamily<CIDR>] = [:]
+  /// The nodes that are not hosts of the spec.
+  package var otherNodes: [OtherNode] = []
+
+  package var hosts: [HostState] = []
+  package var objects: [Stage: [ObjectChange]] = [:]
+  /// Whether the spec's own objects contain the pod network.
+  package var bringsNetwork = false
+  package var later: [LaterUpgrade] = []
+  /// The hosts that leave the cluster.
+  package var departures: [Departure] = []
+  /// The nodes of former hosts whose machines are gone.
+  package var lostNodes: [String] = []
+  /// Whether a part of the cluster does not answer, so that a later survey may find more.
+  package var isPartial = false
+  /// The nodes in the API, if pods may have to move; nil if it does not answer.
+  package var nodes: [RunningCluster.Node]?
+  /// How many pods a drain would move, by node name.
+  package var movingPods: [String: Int] = [:]
+  /// What the API tells about the consequences for pods and clients.
+  package var warnings: [String] = []
+
+  package init(_ cluster: ClusterSpec) {
+    self.cluster = cluster
+    route = [cluster]
+  }
+}
+
+extension Survey {
+  /// The workers that this run changes and waits for.
+  package var workers: [String] { names(with: .worker).filter { skipped[$0] == nil } }
+
+  /// The skipped workers that are known to have no node.
+  package var absent: Set<String> {
+    running?.nodes.map { Set(skipped.keys).subtracting($0.map(\.name)) } ?? []
+  }
+
+  /// The release that the cluster runs; nil if that is unknown.
+  package var release: KubernetesVersion? { running?.releases.values.min() }
+
+  /// Whether a member of etcd connects to the others from another address than its own.
+  package var hasHiddenMember: Bool {
+    cluster.hosts(with: .etcd).contains {
+      facts[$0.name]?.hiddenAddresses?.contains($0.nodeIP) == true
+    }
+  }
+
+  /// Whether anything differs from `cluster`.
+  package var hasDifferences: Bool {
+    !newCredentials.isEmpty || hosts.contains { !$0.changes.isEmpty }
+      || objects.values.contains { !$0.isEmpty }
+  }
+
+  package func names(with role: Role) -> [String] { cluster.hosts(with: role).map(\.name) }
+
+  package func nodeName(of host: String) -> String { facts[host]?.nodeName ?? host }
+
+  /// Returns how the hosts change when they have what they should now, and then get `desired`.
+  /// - Throws: `Failures` if their packages could not be installed.
+  package func upgraded(to desired: [String: [StagedResource]]) throws -> [HostState] {
+    let states = hosts.map { host in
+      let wanted = desired[host.host] ?? []
+      let changes = HostScript.changes(
+        from: host.desired.map(\.resource),
+        to: wanted.map(\.resource)
+      )
+      return HostState(host: host.host, desired: wanted, observed: [:], changes: changes)
+    }
+    let faults = PackageChecks.expiredKeyFaults(of: states)
+    guard faults.isEmpty else { throw Failures(faults) }
+    return states
+  }
+
+  /// Returns the resources that a host should have.
+  package func desired(on host: String) -> [StagedResource] {
+    hosts.first { $0.host == host }?.desired ?? []
+  }
+}
+
+extension HostFacts {
+  /// The name that EKS gives the host's node; nil if the node has the host's name.
+  package var nodeName: String? { managedInstance?.id ?? instance?.nodeName }
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Facts
+import Resources
+import Spec
+import Values
+
+@testable import Planner
+
+/// What `up` says about hosts with these facts.
+enum Preflight {
+  static func faults(
+    cluster: ClusterSpec,
+    facts: [String: HostFacts],
+    instanceProblems: [String: String] = [:]
+  ) -> [Failure] {
+    var survey = Survey(cluster)
+    (survey.facts, survey.instanceProblems) = (facts, instanceProblems)
+    do { return try Refusal.failures(.hosts, of: survey, for: .up) } catch {
+      return [Failure(.internalError, "\(error)")]
+    }
+  }
+
+  static func warnings(
+    cluster: ClusterSpec,
+    facts: [String: HostFacts],
+    hosts: [HostState] = [],
+    manifests: [String: [ManifestEntry]] = [:]
+  ) -> [String] {
+    var survey = Survey(cluster)
+    (survey.facts, survey.hosts, survey.manifests) = (facts, hosts, manifests)
+    return MachineChecks.warnings(survey)
+  }
+}

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Facts
+import Resources
+import Spec
+import Testing
+import Values
+
+@testable import Planner
+
+/// The steps of `reset`.
+@Suite struct RemovalTests {
+  private func plan(
+    _ leaving: String,
+    isFormed: Bool = true,
+    eks: EKSSpec? = nil,
+    facts: HostFacts = HostFacts(hostname: "h"),
+    recorded: HostFacts? = nil
+  ) throws -> ClusterPlan {
+    let hosts = ["a", "b", "c"].map { name in
+      let roles: Set<Role> = name == "c" || eks != nil ? [.worker] : Set(Role.allCases)
+      return HostSpec(name: name, ssh: nil, nodeIP: IPAddress(raw: 1), roles: roles)
+    }
+    var survey = Survey(
+      ClusterSpec(
+        name: "test",
+        kubernetes: KubernetesSpec(version: KubernetesVersion(1, 30, 2)),
+        controlPlane: ControlPlaneSpec(eks: eks),
+        hosts: hosts
+      )
+    )
+    if isFormed { survey.etcdRecord = survey.etcdRecord.after(.serve) }
+    let manifest = [ManifestEntry(id: ResourceID(kind: File.kind, name: "/etc/x"))]
+    survey.departures = hosts.filter { leaving.contains($0.name) }
+      .map { Departure($0, facts: facts, recorded: recorded, manifest: manifest) }
+    return try Planner.plan(survey, for: .reset)
+  }
+
+  @Test(arguments: [
+    ("a", true, "drain leaveEtcd reset deleteNode", false),
+    ("c", true, "drain reset deleteNode", false),
+    ("ab", true, "reset", true), ("abc", true, "reset", true), ("a", false, "reset", false),
+  ])
+  func hostsLeaveAClusterThatContinues(
+    _ hosts: String,
+    _ isFormed: Bool,
+    _ steps: String,
+    _ loses: Bool
+  ) throws {
+    let plan = try plan(hosts, isFormed: isFormed)
+    #expect(plan.steps.map(\.description.name).joined(separator: " ") == steps)
+    #expect(plan.warnings.isEmpty != loses)
+  }
+
+  @Test func recordedNodeNamesHavePrecedence() throws {
+    func facts(_ id: String, _ name: String) -> HostFacts {
+      let instance = InstanceIdentity(
+        id: id,
+        type: "",
+        zone: "",
+        region: "",
+        address: IPAddress(raw: 1),
+        hostname: name
+      )
+      return HostFacts(hostname: "h", instance: instance)
+    }
+    func last(_ found: HostFacts, _ recorded: HostFacts?) throws -> Step.Action? {
+      try plan("a", eks: EKSSpec(), facts: found, recorded: recorded).steps.last?.action
+    }
+    let (old, new, none) = (
+      facts("i-1", "by-ec2"), facts("i-1", "by-metadata"), HostFacts(hostname: "h")
+    )
+    #expect(try last(new, old) == .deleteNode("by-ec2", machine: "i-1"))
+    #expect(try last(new, nil) == .deleteNode("by-metadata", machine: "i-1"))
+    #expect(try last(none, old) == .deleteNode("by-ec2", machine: "i-1"))
+    #expect(try last(facts("i-2", "other"), old) == .deleteNode("other", machine: "i-2"))
+    #expect(try last(none, nil) == .reset)
+  }
+
+  @Test(
+    arguments: [(nil, nil, "a"), ("mi-2", nil, "mi-2"), ("mi-2", "mi-1", "mi-1")]
+      as [(String?, String?, String)]
+  )
+  func hybridNodesHaveTheNamesOfTheirHostsOrRegistrations(
+    _ now: String?,
+    _ former: String?,
+    _ node: String
+  ) throws {
+    func facts(_ id: String?) -> HostFacts {
+      var facts = HostFacts(hostname: "h")
+      facts.managedInstance = id.flatMap { ManagedInstance(id: Self.long($0), region: "eu-west-1") }
+      return facts
+    }
+    var eks = EKSSpec()
+    eks.hybrid = HybridSpec()
+    let plan = try plan("a", eks: eks, facts: facts(now), recorded: facts(former))
+    #expect(plan.steps.last?.action == .deleteNode(Self.long(node), machine: Self.long(node)))
+    #expect(
+      plan.leaving.first?.removals.last
+        == "the node \(Self.long(node)) in the cluster, if you have permission"
+    )
+  }
+
+  private static func long(_ id: String) -> String {
+    id.replacing("mi-", with: "mi-0123456789abcdef")
+  }
+}

@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Facts
+import FoundationEssentials
+import Spec
+import Testing
+import Values
+
+@testable import Planner
+@testable import Resources
+
+/// The steps that follow from a survey.
+@Suite struct RunOrderTests {
+  private static func change(_ kind: String, _ name: String, _ action: Change.Action) -> Change {
+    Change(id: ResourceID(kind: kind, name: name), action: action, summary: "", reason: "")
+  }
+
+  private static let restart = change(Unit.kind, "kubelet.service", .restart)
+  private static let binary = change(Binary.kind, "/usr/local/bin/kubelet", .update)
+
+  private static func configuration(_ old: String, _ new: String) -> Change {
+    var change = change(File.kind, "/var/lib/kubelet/config.yaml", .update)
+    change.contents = ContentChange(old: Array(old.utf8), new: Array(new.utf8), path: "")
+    return change
+  }
+
+  /// A running cluster of 1.30 whose worker `a` has `changes`; its kubelets have `minor`.
+  private func survey(_ changes: [Change], isEKS: Bool = false, minor: Int = 30) -> Survey {
+    let roles: [(String, Set<Role>)] =
+      (isEKS ? [] : [("cp", [.etcd, .controlPlane])]) + [("a", [.worker]), ("b", [.worker])]
+    var survey = Survey(
+      ClusterSpec(
+        name: "test",
+        kubernetes: KubernetesSpec(version: KubernetesVersion(1, 30, 2)),
+        controlPlane: ControlPlaneSpec(eks: isEKS ? EKSSpec() : nil),
+        hosts: roles.map { HostSpec(name: $0, ssh: nil, nodeIP: IPAddress(raw: 1), roles: $1) }
+      )
+    )
+    let desired: [Resource] = [
+      .unit(Unit(name: "kubelet.service", reason: "")),
+      .file(File(path: "/var/lib/kubelet/config.yaml", text: "", reason: "")),
+    ]
+    let observed = [Self.restart.id: Observation(exists: true)]
+    survey.hosts = [
+      HostState(
+        host: "a",
+        desired: desired.map { StagedResource(.workers, $0) },
+        observed: observed,
+        changes: changes
+      )
+    ]
+    survey.nodes = ["a", "b"].map {
+      .init(name: $0, kubelet: KubernetesVersion(1, minor, 1), isReady: true)
+    }
+    return survey
+  }
+
+  private func steps(_ survey: Survey, _ intent: Intent = .up) throws -> [String] {
+    try Planner.plan(survey, for: intent).steps.compactMap { step in
+      step.description.words.map { (step.hosts + [$0]).joined(separator: " ") }
+    }
+  }
+
+  @Test func thePrintedStepsAreThoseOfTheJSON() throws {
+    var survey = survey([Self.binary, Self.restart], minor: 29)
+    survey.movingPods = ["a": 3]
+    let plan = try Planner.plan(survey, for: .up)
+    #expect(
+      PlanText.render(plan, .brief).contains(
+        """
+          pods move to other nodes first: 3 from a
+          in this order
+            a: send the binaries
+            cp: wait until all nodes are connected
+            a: drain, change, wait until the node is registered, the node is Ready again, uncordon,
+              wait until the pods are ready again
+
+        At the end
+            a: wait until the node is Ready
+            wait until all workloads are rolled out
+
+        """
+      )
+    )
+    let json = try #require(JSONValue.parse(Array(try JSONEncoder().encode(plan))))
+    #expect(
+      json["steps"]?.array.compactMap { $0["step"]?.string }.joined(separator: " ")
+        == "record sendBinaries begin wait drain noteHealth record change wait wait uncordon wait wait wait record"
+    )
+    #expect(json["next"]?.string == "done" && json["stages"]?.array.count == 1)
+  }
+
+  @Test(
+    "a change of the kubelet's settings shows its drain, also on EKS",
+    arguments: [
+      ("maxPods: 29\n", "maxPods: 17\n", true), ("", "maxPods: 61\n", true),
+      ("", "maxPods: 110\n", false),
+      ("cgroupDriver: \"cgroupfs\"\n", "cgroupDriver: \"systemd\"\n", true),
+      ("cgroupDriver: systemd\n", "cgroupDriver: \"systemd\"\n", false),
+      ("maxPods: 9\na: 1\n", "a: 2\nmaxPods: 9\n", false), ("x:\n  maxPods: 9\n", "x: {}\n", false),
+    ],
+    [true, false]
+  )
+  func settings(_ file: (old: String, new: String, drains: Bool), isEKS: Bool) throws {
+    let found = try steps(
+      survey([Self.configuration(file.old, file.new), Self.restart], isEKS: isEKS)
+    )
+    #expect(found.contains("a drain") == file.drains && found.contains("a uncordon") == file.drains)
+  }
+
+  @Test func onlyAnotherMinorDrainsAndOnlyIfPodsCanMove() throws {
+    func drains(minor: Int = 29, _ edit: (inout Survey) -> Void) throws -> Bool {
+      var survey = survey([Self.binary, Self.restart], minor: minor)
+      edit(&survey)
+      return try steps(survey).contains("a drain")
+    }
+    #expect(try drains { _ in })
+    #expect(try !drains(minor: 30) { _ in })
+    #expect(try !drains { $0.cluster.upgrade.pods = .stay })
+    #expect(try !drains { $0.nodes?[1].taints = ["dedicated:NoSchedule"] })
+    // This run may repair the API, or the other node.
+    #expect(try drains { $0.nodes = nil })
+    #expect(try drains { $0.nodes?[1].isReady = false })
+  }
+
+  @Test func anInterruptedRunIsFinishedBeforeTheNextNode() throws {
+    var survey = survey([Self.binary, Self.restart], minor: 29)
+    survey.changedWorkers = ["a", "b"]
+    survey.nodes?[1].isSchedulable = false
+    survey.nodes?[1].isCordonedByRun = true
+    let before = try steps(survey).prefix { $0 != "a drain" }.filter { $0.hasPrefix("b ") }
+    #expect(before == ["b wait until the node is Ready after the last run", "b uncordon"])
+  }
+
+  @Test(arguments: [("a", false), ("b", true)])
+  func nodesThatNoStepCheckedAreCheckedBeforeTheyChange(_ host: String, _ waits: Bool) throws {
+    var survey = survey([Self.restart])
+    var patch = ObjectChange(action: .update, name: "node/\(host)", summary: "", reason: "")
+    patch.host = host
+    survey.objects = [.nodes: [patch]]
+    let steps = try Planner.plan(survey, for: .up).steps.filter { $0.stage == .nodes }
+    #expect(steps.contains { $0.action == .wait(.registered) && $0.hosts == [host] } == waits)
+  }
+
+  @Test(arguments: [true, false])
+  func newAWSCredentialsAreTriedUnlessTheKubeletRestarts(_ restarts: Bool) throws {
+    let file = File(path: "/etc/kubernetes/aws-config", text: "", reason: "")
+    var survey = survey(
+      [Self.change(File.kind, file.path, .update)] + (restarts ? [Self.restart] : []),
+      isEKS: true
+    )
+    survey.hosts[0].desired.append(StagedResource(.workers, .file(file)))
+    #expect(try steps(survey).contains("a wait until EKS accepts the credentials") == !restarts)
+  }
+
+  @Test func aPlanSaysWhatFollowsIt() throws {
+    var survey = survey([Self.restart])
+    survey.isPartial = true
+    let repair = try Planner.plan(survey, for: .up)
+    #expect(repair.next == .afterRepair && repair.needsConsent(after: [repair]))
+    #expect(try Planner.plan(survey, for: .up, after: [repair]).next == .done)
+    survey.later = [LaterUpgrade(survey)]
+    let upgrade = try Planner.plan(survey, for: .up)
+    #expect(upgrade.next == .upgrade)
+    #expect(throws: Failure.self) { try Planner.plan(survey, for: .up, after: [upgrade]) }
+    survey.lostNodes = ["gone"]
+    let removal = try Planner.plan(survey, for: .up)
+    #expect(removal.next == .afterDepartures && !removal.needsConsent(after: [removal]))
+    #expect(try Planner.plan(survey, for: .up, after: [removal]).next == .upgrade)
+  }
+
+  @Test func theIntentChoosesStepsAndRefusals() throws {
+    let changing = survey([Self.restart])
+    #expect(try steps(changing, .prepareRestore) == [])
+    #expect(try steps(changing, .startRestored).contains("delete the nodes that are lost"))
+    #expect(throws: Failure.self) { try steps(changing, .rotate) }
+    #expect(try Planner.plan(survey([]), for: .rotate).isEmpty)
+  }
+}
