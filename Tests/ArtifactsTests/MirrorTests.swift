@@ -263,6 +263,31 @@ import Values
     }
   }
 
+  @Test func onlyTheSourceOfTheRunningReleaseIsAskedForAPatch() async throws {
+    try await FakeUpstream.with { upstream in
+      let store = try upstream.store()
+      func patch(_ sources: [ArtifactSource]) async -> KubernetesVersion? {
+        await store.announcedPatch(
+          after: KubernetesVersion(1, 20, 2),
+          sources: sources,
+          within: .seconds(600)
+        )
+      }
+      let mirror = ArtifactSource.mirror(upstream.base + "/other")
+      try upstream.put(Array("v1.20.15\n".utf8), at: "release/stable-1.20.txt")
+      for first in [.bundle("/none.tar"), .build, .mirror("http://127.0.0.1:1"), mirror] {
+        #expect(await patch([first, .published]) == nil, "\(first)")
+      }
+      #expect(upstream.requests.count == 1, "only the mirror without a list was asked, once")
+      try await withScratchFolder { folder in
+        #expect(await patch([.folder(folder), .published]) == nil)
+        try upstream.put(binary("kubelet"), as: "kubelet")
+        _ = try await store.ensure(request(.kubelet), sources: [.published]) { _ in }
+        #expect(await patch([.folder(folder), .published]) == KubernetesVersion(1, 20, 15))
+      }
+    }
+  }
+
   private func expectNothingCached(_ upstream: FakeUpstream, says text: String) async throws {
     try await withScratchFolder { cache in
       let failure = await #expect(throws: Failure.self) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Platform
 package import Values
 
 extension ArtifactStore {
@@ -36,6 +37,34 @@ extension ArtifactStore {
           + "(\(obstacles.joined(separator: "; ")))",
       remedy: "set spec.kubernetes.version to a complete version, such as v1.20.2"
     )
+  }
+
+  /// Returns the newest patch release at the site that `version` comes from, if it answers in time.
+  ///
+  /// That is the first of `sources` that has delivered its kubelet, or else the first one. No other
+  /// is asked: a cluster that is fed by a mirror or a bundle must not reach for the internet.
+  package func announcedPatch(
+    after version: KubernetesVersion,
+    sources: [ArtifactSource],
+    within limit: Duration
+  ) async -> KubernetesVersion? {
+    let requests = Architecture.allCases.map {
+      ArtifactRequest(version: version, architecture: $0, needed: [.kubelet])
+    }
+    let origin = sources.first { source in
+      if case .bundle = source { return true }
+      return requests.contains {
+        artifactCache.find(.kubelet, $0, from: source, records: false) != nil
+      }
+    }
+    guard let source = origin ?? sources.first,
+      (try? downloader(for: source, progress: { _ in })) != nil
+    else { return nil }
+    var store = self
+    store.download.pauses = []
+    return try? await withDeadline(limit) { [store] in
+      try await store.newestPatch(of: version.minor, sources: [source]) { _ in }
+    }
   }
 
   /// Returns the newest Kubernetes release that this computer can download or build.

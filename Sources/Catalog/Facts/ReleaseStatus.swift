@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+/// Whether a release of Kubernetes still gets fixes, and which patch release is newer.
+package struct ReleaseStatus: Sendable, Equatable {
+  package let version: KubernetesVersion
+  /// nil if there is none, or if no source has said so.
+  package let newerPatch: KubernetesVersion?
+
+  /// For how many days before the end of life `notes` announces it.
+  private static let noticeDays: Int64 = 60
+
+  package init(_ version: KubernetesVersion, newestPatch: KubernetesVersion? = nil) {
+    self.version = version
+    newerPatch = newestPatch.flatMap { $0 > version ? $0 : nil }
+  }
+
+  /// The start of that day in UTC; nil for a minor that is newer than the catalog.
+  package var endOfLife: Timestamp? {
+    let lines = String(decoding: PackageResources.end_of_life_txt, as: UTF8.self)
+    return lines.split(separator: "\n").first { $0.hasPrefix("\(version.minor) ") }
+      .flatMap { Timestamp(rfc3339: "\($0.suffix(10))T00:00:00Z") }
+  }
+
+  /// Returns what an operator should know, with what to do about it.
+  package func notes(at now: Timestamp) -> [String] {
+    var notes: [String] = []
+    if let end = endOfLife, end <= now.advanced(bySeconds: Self.noticeDays * 86_400) {
+      let (name, day) = ("Kubernetes \(version.minor)", end.description.prefix(10))
+      notes.append(
+        end <= now
+          ? "\(name) reached its end of life on \(day), and gets no security fixes. Upgrade it."
+          : "\(name) reaches its end of life on \(day). Plan an upgrade."
+      )
+    }
+    if let newerPatch {
+      notes.append(
+        "\(newerPatch) is newer than \(version). Set kubernetes.version, and run `kubewright up`."
+      )
+    }
+    return notes
+  }
+}
