@@ -160,10 +160,19 @@ let package = Package(
         "YAML", "Addons", "Charts", "Conversion", system,
       ]
     ),
-    // The state of a cluster as a web page.
+    // Logs of hosts, and a bundle of all that helps to find a fault, without secrets.
+    .target(
+      name: "Diagnosis",
+      dependencies: [
+        "Values", "Platform", "YAML", "Spec", "Facts", "Planner", "Transport", "ClusterAPI",
+        "Engine", "Verify", "Operations",
+      ],
+      resources: [.embedInCode("Shell")]
+    ),
+    // The state of a cluster as a web page, and as metrics.
     .target(
       name: "Report",
-      dependencies: ["Values", "ClusterAPI", "Operations"],
+      dependencies: ["Values", "Catalog", "ClusterAPI", "Operations"],
       resources: [.embedInCode("report.css")]
     ),
     // Machines to try it all on, from a topology file, on one computer.
@@ -185,7 +194,7 @@ let package = Package(
       dependencies: [
         "Values", "Spec", "Catalog", "Facts", "PKI", "Components", "Planner", "Artifacts",
         "ClusterAPI", "AWS", "Transport", "Engine", "Verify", "Operations", "Lab", "Report",
-        "Revision", "Platform", "Conversion", argumentParser, system,
+        "Revision", "Platform", "Conversion", "Diagnosis", argumentParser, system,
       ]
     ),
     .executableTarget(
@@ -227,7 +236,8 @@ let package = Package(
     ),
     .testTarget(name: "SimulationTests", dependencies: ["Values", "Spec", "PKI", "Simulation"]),
 
-    .testTarget(name: "ReportTests", dependencies: ["Operations", "Report"]),
+    .testTarget(name: "ReportTests", dependencies: ["Values", "Catalog", "Operations", "Report"]),
+    .testTarget(name: "DiagnosisTests", dependencies: ["Values", "Diagnosis", "TestSupport"]),
     .testTarget(name: "ValuesTests", dependencies: ["Values", "Platform", "TestSupport"]),
     .testTarget(name: "PlatformTests", dependencies: ["Values", "Platform", "TestSupport"]),
     .testTarget(name: "YAMLTests", dependencies: ["Values", "YAML", "TestSupport"]),

@@ -26,3 +26,4 @@ jobs:
           --skip InstanceShellTests --skip KernelRuntimeTests --skip LabTests
           --skip ResourcesTests --skip ShellQuotingTests --skip ShellTextTests --skip TransportTests
           --skip ClientScriptTests --skip InitCommandTests --skip ProxySyncTests
+          --skip HostFilesTests

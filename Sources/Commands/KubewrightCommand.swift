@@ -31,6 +31,7 @@ package struct KubewrightCommand: AsyncParsableCommand {
           AdoptCommand.self,
         ]
       ),
+      CommandGroup(name: "Diagnosis", subcommands: [LogsCommand.self, SupportBundleCommand.self]),
       CommandGroup(
         name: "Data",
         subcommands: [BackupCommand.self, RestoreCommand.self, EtcdCommand.self]

@@ -42,10 +42,13 @@ package struct ClusterReport: Sendable {
   /// The newest comes first.
   package var runs: [Run]
   package var settings: [Setting]
+  /// The end of life of the release, and a newer patch.
+  package var releaseNotes: [String] = []
 
   /// What somebody should look at.
   package var problems: [String] {
     hosts.compactMap { host in host.problem.map { "\(host.name): \($0)" } } + certificates.problems
       + (difference == nil ? [] : ["The cluster differs from its spec."])
+      + hosts.compactMap(\.rebootNote) + releaseNotes
   }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Components
 import Engine
 import FoundationEssentials
@@ -20,6 +21,8 @@ package struct ReportOperation: Sendable {
     let cluster = session.cluster
     let certificates = cluster.manages(.keys) ? try await CertificatesOperation(session).run() : []
     let network = cluster.network
+    let status = StatusOperation(session)
+    let hosts = try await status.run()
     return ClusterReport(
       name: cluster.name,
       version: cluster.kubernetes.version.description,
@@ -27,11 +30,12 @@ package struct ReportOperation: Sendable {
       networks: cluster.manages(.servers)
         ? ["Pods use \(network.podCIDRs), and services \(network.serviceCIDRs)."] : [],
       groups: groups,
-      hosts: try await StatusOperation(session).run(),
+      hosts: hosts,
       certificates: certificates,
       difference: try await difference(),
       runs: Self.runs(Journal.recent(in: session.state.path)),
-      settings: try await settings()
+      settings: try await settings(),
+      releaseNotes: await status.release(hosts)?.notes(at: .now()) ?? []
     )
   }
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Artifacts
+package import Catalog
 package import ClusterAPI
 import Components
 import Engine
@@ -24,6 +26,16 @@ package struct HostStatus: Codable, Sendable {
   /// Why the host does not answer.
   package var fault: String?
   package var worker: Bool
+  /// Why the host needs a reboot; nil if it needs none.
+  package var rebootReasons: [String]?
+  /// When its newest snapshot of etcd was made, in seconds since 1970; 0 if it has none, and nil
+  /// if the host keeps no snapshots.
+  package var snapshotTime: Int64?
+
+  /// Says that the host needs a reboot, and why.
+  package var rebootNote: String? {
+    rebootReasons.map { "\(name) needs a reboot: \($0.joined(separator: "; "))." }
+  }
 
   package var isHealthy: Bool { problem == nil }
 
@@ -52,19 +64,13 @@ package struct StatusOperation: Sendable {
   package func run() async throws -> [HostStatus] {
     let cluster = session.cluster
     let answers = try await session.fleet.each { member in
-      var units = try await Self.units(
-        cluster.services(on: member.spec).map(\.unit) + [EtcdSnapshots.service],
-        on: member
-      )
-      // It runs at times only.
-      if units[EtcdSnapshots.service] != "failed" { units[EtcdSnapshots.service] = nil }
-      return units
+      try await HostSample(of: cluster.services(on: member.spec), on: member)
     }
     let facts = try session.state.facts()
     let named = cluster.namedAsNodes(facts).hosts
     let nodes = try await nodes(named.map(\.name))
     let members = cluster.hosts(with: .etcd).map(\.name).filter { host in
-      (try? answers[host]?.get())?[Self.etcd] == "active"
+      (try? answers[host]?.get())?.units[Self.etcd] == "active"
     }
     let crowded = try await crowded(members, facts)
     let strays = try await EtcdObserver(
@@ -82,8 +88,10 @@ package struct StatusOperation: Sendable {
         worker: host.roles.contains(.worker)
       )
       switch answers[host.name] {
-      case .success(let units):
-        status.units = units
+      case .success(let sample):
+        status.units = sample.units
+        status.rebootReasons = sample.rebootReasons?.map(\.description)
+        status.snapshotTime = sample.snapshotTime
         if let state = crowded[host.name] { status.units[Self.etcd] = state }
         if let stray = strays[host.name] { status.units[Self.etcd] = stray }
       case .failure(let failure): status.fault = failure.what
@@ -91,6 +99,21 @@ package struct StatusOperation: Sendable {
       }
       return status
     }
+  }
+
+  /// Returns the oldest release on the nodes, or else that of the spec; nil if there is no cluster.
+  package func release(_ hosts: [HostStatus]) async -> ReleaseStatus? {
+    let cluster = session.cluster
+    let version =
+      hosts.compactMap(\.node).compactMap { KubernetesVersion.reported($0.kubeletVersion) }.min()
+      ?? cluster.kubernetes.version
+    guard version != .unspecified, hosts.contains(where: \.runsKubernetes) else { return nil }
+    let newest = await session.surveyor.artifacts.announcedPatch(
+      after: version,
+      sources: cluster.artifacts.sources.map(ArtifactSource.init),
+      within: session.patience.limit(.seconds(3))
+    )
+    return ReleaseStatus(version, newestPatch: newest)
   }
 
   /// Says why nothing is known about the nodes, if this machine has no state of the cluster.
@@ -157,22 +180,5 @@ package struct StatusOperation: Sendable {
       }
     }
     return found
-  }
-
-  private static func units(
-    _ units: [String],
-    on member: Fleet.Member
-  ) async throws -> [String: String] {
-    let script =
-      units.map {
-        "printf '%s %s\\n' \(Shell.quote($0)) \"$(systemctl is-active \(Shell.quote($0)) 2>/dev/null)\"\n"
-      }.joined() + "exit 0\n"
-
-    var states: [String: String] = [:]
-    for line in try await member.output(of: script).split(separator: "\n") {
-      let words = line.split(separator: " ").map(String.init)
-      if words.count == 2 { states[words[0]] = words[1] }
-    }
-    return states
   }
 }

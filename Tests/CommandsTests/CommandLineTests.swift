@@ -37,7 +37,9 @@ import Testing
   @Test(arguments: [
     ["frobnicate"], ["plan", "--no-such-flag"], ["init", "--example", "nothing"],
     ["artifacts", "fetch", "--kubernetes", "v1.99.0"], ["artifacts", "build"],
-    ["reset", "--host", "node-1", "--forget"],
+    ["reset", "--host", "node-1", "--forget"], ["status", "-o", "prometheus", "--watch"],
+    ["logs", "node-1"], ["logs", "node-1", "*"], ["logs", "node-1", "etcd", "--since=soon"],
+    ["support-bundle", "--lines=-1"], ["support-bundle", "--lines=1", "--since=1h"],
   ])
   func wrongUsageExits64(arguments: [String]) async throws {
     let kubewright = try Program()

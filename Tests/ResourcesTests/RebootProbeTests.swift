@@ -66,6 +66,17 @@ struct RebootProbeTests {
     #expect(try await Self.probe(.dash, files: files).rebootReasons?.map(\.description) == [reason])
   }
 
+  @Test(arguments: Userland.allCases) func theScriptWorksAlone(_ userland: Userland) async throws {
+    let sandbox = try await Sandbox(userland)
+    let updates = "sleep 1; mkdir /boot; touch /boot/vmlinuz-99.1 /run/reboot-needed\n"
+    let output = try await sandbox.run(updates + RebootReason.script).output
+    #expect(
+      RebootReason.all(in: output) == [
+        .kernel(release: "99.1"), .marker(path: "/run/reboot-needed"),
+      ]
+    )
+  }
+
   @Test(arguments: Userland.wrappable) func packagesOfRPM(_ userland: Userland) async throws {
     let rpm = """
       #!/bin/sh

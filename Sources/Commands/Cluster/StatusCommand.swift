@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Catalog
 import ClusterAPI
 import Engine
 import Operations
+import Planner
+import Report
 import Spec
 import Values
 import Verify
@@ -14,14 +17,23 @@ struct StatusCommand: ConsoleCommand {
     abstract: "Show the services and the node of each host; exit 1 if any is not healthy.",
     discussion: """
       It also says when certificates are due for renewal, and exits 1 if they are long overdue. A \
-      timer that runs it can tell you when the cluster needs you.
+      timer that runs it can tell you when the cluster needs you. Pending reboots, the release's end \
+      of life and a newer patch release are noted, and do not change the exit code.
+
+      With -o prometheus it also makes a plan, to find drift, and exits 0 whatever the metrics say.
       """
   )
 
+  enum Format: String, ExpressibleByArgument, CaseIterable {
+    case text
+    case json
+    case prometheus
+  }
+
   @OptionGroup var arguments: SpecArguments
 
-  @Option(name: .shortAndLong, help: "Print text or json.")
-  var output: OutputFormat = .text
+  @Option(name: .shortAndLong, help: "Print text, json, or metrics for prometheus.")
+  var output = Format.text
 
   @Flag(help: "Show the containers on each node instead, like crictl ps on a host.")
   var containers = false
@@ -31,10 +43,14 @@ struct StatusCommand: ConsoleCommand {
 
   func validate() throws {
     if watch, containers { throw ValidationError("--watch cannot be combined with --containers") }
+    if output == .prometheus, watch || containers {
+      throw ValidationError("-o prometheus cannot be combined with --watch or --containers")
+    }
   }
 
   func run(_ console: Console) async throws {
-    try await arguments.spec.session(console, needsRelease: false) { session in
+    try await arguments.spec.session(console, needsRelease: output == .prometheus) { session in
+      if output == .prometheus { return await console.out(try await metrics(session, console)) }
       let operation = StatusOperation(session)
       if containers {
         let containers = try await operation.containers()
@@ -43,18 +59,22 @@ struct StatusCommand: ConsoleCommand {
             ? try jsonText(containers) : table(NodeContainers.rows(containers))
         )
       }
+      var release: ReleaseStatus?
       while true {
         let hosts = try await operation.run()
         let heading = "HOST ADDRESS ROLES NODE VERSION RUNTIME UNITS"
-        let text = try listing(hosts, output, heading, row: Self.row)
+        let text = try listing(hosts, output == .json ? .json : .text, heading, row: Self.row)
         await console.out(text, replacing: watch)
         try await console.requireOutput()
         if let note = operation.missingState(hosts) { await console.say(note) }
         let certificates = try await certificates(session)
         let own = [CertificateStatus](ofHybridNodes: session.cluster)
         let renewal = "Save new ones there, and run `kubewright up`."
-        for problem in certificates.problems + own.problems(renewal: renewal) {
-          await console.say(problem)
+        // A download site must not get a request every five seconds.
+        if release == nil { release = await operation.release(hosts) }
+        let notes = hosts.compactMap(\.rebootNote) + (release?.notes(at: .now()) ?? [])
+        for note in certificates.problems + own.problems(renewal: renewal) + notes {
+          await console.say(note)
         }
         guard watch else {
           guard hosts.allSatisfy(\.isHealthy), !(certificates + own).contains(where: \.isLate)
@@ -66,6 +86,24 @@ struct StatusCommand: ConsoleCommand {
         try await Task.sleep(for: .seconds(5))
       }
     }
+  }
+
+  private func metrics(_ session: ClusterSession, _ console: Console) async throws -> String {
+    let (cluster, operation) = (session.cluster, StatusOperation(session))
+    let hosts = try await operation.run()
+    let snapshots = cluster.etcd.snapshots
+    var metrics = ClusterMetrics(cluster: cluster.name, time: .now())
+    metrics.add(hosts, snapshotHours: snapshots.keep > 0 ? snapshots.hours : nil)
+    metrics.add(try await certificates(session) + [CertificateStatus](ofHybridNodes: cluster))
+    if let release = await operation.release(hosts) { metrics.add(release) }
+    do {
+      let plan = try await session.surveyor.plan()
+      metrics.add(changes: plan.changeCount + plan.leaving.count)
+    } catch  where error is Failure || error is Failures {
+      await console.say("no plan, so drift is unknown: \(error)")
+      metrics.add(changes: nil)
+    }
+    return metrics.text
   }
 
   /// The cluster's certificates; none on EKS, or if `up` has yet to make some.

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Values
+
 /// Why a host needs a reboot.
 package enum RebootReason: Sendable, Hashable, Codable, CustomStringConvertible {
   /// A kernel that is newer than the running one was installed since the boot.
@@ -21,6 +23,27 @@ package enum RebootReason: Sendable, Hashable, Codable, CustomStringConvertible 
   }
 }
 
+extension RebootReason {
+  /// The part of the probe that finds the reasons, for those who need no other facts.
+  package static let script = """
+    \(Shell.library(PackageResources.reboot_sh))
+    printf 'kernel %s\\n' "$(uname -r)"
+    reboot_reasons
+
+    """
+
+  /// Returns the reasons in the output of `script`, which is untrusted; nil if there are none.
+  package static func all(in output: String) -> [Self]? {
+    var (reader, running) = (RebootReader(), "")
+    for line in output.split(separator: "\n") {
+      let words = line.split(separator: " ", maxSplits: 1).map { ProbeReader.printable("\($0)") }
+      guard words.count == 2 else { continue }
+      if words[0] == "kernel" { running = words[1] } else { reader.read(words[0], words[1]) }
+    }
+    return reader.reasons(running: running)
+  }
+}
+
 extension HostFacts {
   package var needsReboot: Bool { rebootReasons != nil }
 }
@@ -36,7 +59,8 @@ struct RebootReader {
     switch key {
     case "reboot-kernel": ProbeReader.append(value, to: &kernels)
     case "reboot-package": ProbeReader.append(value, to: &packages)
-    default: marker = value
+    case "reboot-marker": marker = value
+    default: return
     }
   }
 

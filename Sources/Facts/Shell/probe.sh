@@ -75,6 +75,7 @@ main() {
   first_line hostname /proc/sys/kernel/hostname
   first_line kernel /proc/sys/kernel/osrelease
   first_line machine-id /etc/machine-id
+  first_line boot-id /proc/sys/kernel/random/boot_id
   first_line init /proc/1/comm
   os_release
   printf 'elf %s\n' "$(od -An -v -tx1 -N 20 <"/proc/$$/exe" | tr -d ' \n')"

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # SPDX-License-Identifier: Apache-2.0
-# Prints the boot ID, and the updates that take effect only with a reboot.
+# Prints the updates that take effect only with a reboot.
 
 # since_boot KEY: prints the names in lines "TIME NAME" whose time is after the start of process 1.
 # What was installed earlier has had its reboot: a host that is pinned to an old kernel needs none.
@@ -14,7 +14,6 @@ since_boot() {
 }
 
 reboot_reasons() {
-  first_line boot-id /proc/sys/kernel/random/boot_id
   # The first is Debian's and Ubuntu's, the second zypper's.
   for file in /run/reboot-required /run/reboot-needed; do
     [ ! -e "$file" ] || printf 'reboot-marker %s\n' "$file"

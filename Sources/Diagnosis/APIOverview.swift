@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// What a support bundle keeps of API objects: their state, and never their spec or annotations.
+enum APIOverview: String, CaseIterable {
+  case nodes
+  case pods = "kube-system-pods"
+  case events = "warning-events"
+
+  var path: String {
+    switch self {
+    case .nodes: "/api/v1/nodes?limit=5000"
+    case .pods: "/api/v1/namespaces/kube-system/pods?limit=2000"
+    case .events: "/api/v1/events?fieldSelector=type%3DWarning&limit=2000"
+    }
+  }
+
+  /// The fields to keep.
+  private var fields: [String] {
+    switch self {
+    case .nodes:
+      [
+        "metadata.name", "metadata.labels", "spec.unschedulable", "spec.taints", "spec.podCIDRs",
+        "status.conditions", "status.addresses", "status.allocatable", "status.nodeInfo",
+      ]
+    case .pods:
+      [
+        "metadata.name", "spec.nodeName", "status.phase", "status.conditions",
+        "status.initContainerStatuses", "status.containerStatuses",
+      ]
+    case .events:
+      [
+        "lastTimestamp", "count", "involvedObject.kind", "involvedObject.namespace",
+        "involvedObject.name", "reason", "message",
+      ]
+    }
+  }
+
+  func summary(of list: JSONValue) -> JSONValue {
+    .array(
+      (list["items"]?.array ?? []).map { item in
+        .ordered(
+          fields.compactMap { field in
+            let keys = field.split(separator: ".").map(String.init)
+            let value = keys.reduce(Optional(item)) { $0?[$1] }
+            return value.map { (key: keys.last ?? field, value: $0) }
+          }
+        )
+      }
+    )
+  }
+}

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Engine
+import FoundationEssentials
+import Spec
+import Values
+
+/// The secrets of a cluster that are on this machine.
+///
+/// It reads the files without parsing them, so that one damaged key does not hide the others.
+struct ClusterSecrets {
+  private(set) var values: [Sensitive] = []
+  /// The files with secrets that cannot be read.
+  private(set) var unreadable: [String] = []
+
+  init(of cluster: ClusterSpec, state: StateFolder) {
+    let folders = [state.pki] + [cluster.controlPlane.eks?.hybrid?.certificates].compactMap(\.self)
+    for folder in folders {
+      for name in (try? FileManager.default.subpathsOfDirectory(atPath: folder)) ?? []
+      where name.hasSuffix(".key") || name.hasPrefix("encryption/") {
+        if let bytes = read("\(folder)/\(name)") { add(line: bytes) }
+      }
+    }
+    let logins = cluster.registries.map(\.login) + [cluster.network.httpProxy?.login]
+    for login in logins.compactMap(\.self) {
+      if let bytes = read(login.passwordFile) { add(line: bytes) }
+    }
+    if let shared = try? state.shared() { values.append(Sensitive(Array(shared.key))) }
+    var seen: Set<String> = []
+    for file in cluster.hosts.flatMap(\.system.files) where file.isSecret {
+      guard seen.insert(file.from ?? file.content ?? "").inserted else { continue }
+      add(settings: file.from.flatMap { read($0) } ?? Array((file.content ?? "").utf8))
+    }
+  }
+
+  private mutating func read(_ path: String) -> [UInt8]? {
+    if let data = FileManager.default.contents(atPath: path) { return UserText.utf8(Array(data)) }
+    unreadable.append(path)
+    return nil
+  }
+
+  /// Adds a file's contents without the line breaks at its end.
+  private mutating func add(line bytes: [UInt8]) {
+    values.append(Sensitive(bytes.reversed().drop { $0 == 0x0A || $0 == 0x0D }.reversed()))
+  }
+
+  /// Adds a file of any format, and the last word of each line, which is the value of a setting.
+  private mutating func add(settings bytes: [UInt8]) {
+    add(line: bytes)
+    for line in bytes.split(separator: 0x0A) {
+      let last = line.split { $0 <= 0x20 || "=:,\"'".utf8.contains($0) }.last ?? []
+      if last.count >= 6 { values.append(Sensitive(Array(last))) }
+    }
+  }
+}

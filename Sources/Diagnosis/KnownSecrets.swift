@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import FoundationEssentials
+import Values
+
+/// Finds given secrets in text: also parts of them, and in the encodings that programs log.
+struct KnownSecrets: Sendable {
+  /// Pieces of the secrets, by their first four bytes.
+  private var pieces: [UInt32: Set<[UInt8]>] = [:]
+
+  /// Longer secrets are cut into overlapping pieces, because logs cut and wrap their lines.
+  private static let pieceSize = 16
+
+  /// A secret of less than four bytes is ignored: it would match everywhere.
+  init(_ secrets: [Sensitive]) {
+    for secret in Set(secrets) {
+      let bytes = secret.reveal()
+      // Runs of spaces in a secret file are no secret.
+      let lines = bytes.split { $0 == 0x0A || $0 == 0x0D }.map { Array($0.drop { $0 <= 0x20 }) }
+      for line in lines where lines.count == 1 || line.count >= 8 {
+        for form in Set([line, Self.quoted(line), Self.percentEncoded(line)]) { add(form) }
+      }
+      for form in Self.base64Forms(bytes) where form.count >= 6 { add(form) }
+    }
+  }
+
+  private mutating func add(_ form: [UInt8]) {
+    guard form.count >= 4 else { return }
+    let last = max(0, form.count - Self.pieceSize)
+    for start in Array(stride(from: 0, to: last, by: 4)) + [last] {
+      let piece = Array(form[start...].prefix(Self.pieceSize))
+      pieces[piece.prefix(4).reduce(0) { $0 << 8 | UInt32($1) }, default: []].insert(piece)
+    }
+  }
+
+  /// Returns the places of all pieces; they may overlap.
+  func ranges(in text: [UInt8]) -> [Range<Int>] {
+    var found: [Range<Int>] = []
+    var (head, end) = (UInt32(0), 0)
+    while end < text.count {
+      head = head << 8 | UInt32(text[end])
+      end += 1
+      guard end >= 4, let candidates = pieces[head] else { continue }
+      for piece in candidates where text[(end - 4)...].starts(with: piece) {
+        found.append((end - 4)..<(end - 4 + piece.count))
+      }
+    }
+    return found
+  }
+
+  /// As in a string of JSON or Go.
+  private static func quoted(_ bytes: [UInt8]) -> [UInt8] {
+    bytes.flatMap { $0 == 0x22 || $0 == 0x5C ? [0x5C, $0] : [$0] }
+  }
+
+  /// As in a URL.
+  private static func percentEncoded(_ bytes: [UInt8]) -> [UInt8] {
+    bytes.flatMap { byte in
+      byte.isLetterOrDigit || "-._~".utf8.contains(byte)
+        ? [byte] : Array(("%" + String(0x100 + Int(byte), radix: 16).dropFirst()).uppercased().utf8)
+    }
+  }
+
+  /// The base64 of a secret inside a longer text, such as `user:password`, at each alignment.
+  private static func base64Forms(_ bytes: [UInt8]) -> [[UInt8]] {
+    (0..<3).map { offset in
+      let encoded = Data([UInt8](repeating: 0, count: offset) + bytes).base64EncodedData()
+      // The characters at both ends also depend on the text around the secret.
+      return Array(encoded.prefix((offset + bytes.count) * 8 / 6).dropFirst((offset * 8 + 5) / 6))
+    }
+  }
+}
+
+extension UInt8 {
+  var isUppercase: Bool { self >= 0x41 && self <= 0x5A }
+  var isLowercase: Bool { self >= 0x61 && self <= 0x7A }
+  var isDigit: Bool { self >= 0x30 && self <= 0x39 }
+  var isLetterOrDigit: Bool { isLowercase || isUppercase || isDigit }
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// Removes secrets from text: those that it is given, and what looks like one.
+struct Redactor: Sendable {
+  static let mark = "[redacted]"
+
+  private let known: KnownSecrets
+
+  init(_ secrets: [Sensitive]) {
+    known = KnownSecrets(secrets)
+  }
+
+  func redact(_ text: String) -> String {
+    let bytes = Array(text.utf8)
+    let ranges = known.ranges(in: bytes) + SecretShapes.ranges(in: bytes)
+    var kept: [UInt8] = []
+    var end = 0
+    for range in ranges.sorted(by: { $0.lowerBound < $1.lowerBound }) {
+      if range.lowerBound > end || kept.isEmpty {
+        kept += bytes[end..<range.lowerBound] + Self.mark.utf8
+      }
+      end = max(end, range.upperBound)
+    }
+    return String(decoding: kept + bytes[end...], as: UTF8.self)
+  }
+
+  /// The keys of a spec whose values are files and commands of the user.
+  private static let freeText: Set = ["content", "copy", "command"]
+
+  /// Returns a spec without the values that can hold any secret.
+  static func withoutFreeText(_ spec: JSONValue) -> JSONValue {
+    switch spec {
+    case .array(let items): .array(items.map(withoutFreeText))
+    case .object:
+      .ordered(
+        spec.entries.map { key, value in
+          (key, freeText.contains(key) ? .string(mark) : withoutFreeText(value))
+        }
+      )
+    default: spec
+    }
+  }
+}

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Finds secrets that Kubewright does not know, by their form or by the name before them.
+struct SecretShapes {
+  private let text: [UInt8]
+
+  /// The ends of names whose values are always secret, in lower case.
+  private static let passwordNames = bytes("password passwd passphrase activation-code")
+  /// Those that also occur in sentences: `cannot get token: connection refused`.
+  private static let tokenNames = bytes(
+    "token secret authorization auth credential credentials signature key-data access_key "
+      + "access-key accesskey secret_key secret-key secretkey api_key api-key apikey"
+  )
+  /// The schemes of HTTP's header Authorization.
+  private static let schemes = bytes("bearer basic")
+  /// The beginnings of JSON in base64 (JSON web tokens), of EKS tokens, and of age's keys.
+  private static let prefixes = bytes("eyJ k8s-aws-v1. AGE-SECRET-KEY-")
+
+  private static func bytes(_ words: String) -> [[UInt8]] {
+    words.split(separator: " ").map { Array($0.utf8) }
+  }
+
+  /// Returns the places of secrets; they may overlap.
+  static func ranges(in text: [UInt8]) -> [Range<Int>] {
+    let shapes = Self(text: text)
+    var found: [Range<Int>] = []
+    var start = 0
+    while start < text.count {
+      let end = shapes.skip(from: start, while: isWordByte)
+      guard end > start else {
+        // The letter of an escape such as \n is no part of the next word.
+        let isEscape = text[start] == 0x5C && "nrt\\".utf8.contains(shapes[start + 1])
+        start += isEscape ? 2 : 1
+        continue
+      }
+      let word = start..<end
+      if word.count >= 20 { found += shapes.tokens(in: word) }
+      if let value = shapes.enclosed(after: word) ?? shapes.value(after: word), !value.isEmpty {
+        found.append(value)
+      }
+      start = end
+    }
+    return found
+  }
+
+  /// Letters, digits, and `+-./_`.
+  private static func isWordByte(_ byte: UInt8) -> Bool {
+    byte.isLetterOrDigit || byte >= 0x2D && byte <= 0x2F || byte == 0x2B || byte == 0x5F
+  }
+
+  /// A line feed stands for the end of the text.
+  private subscript(index: Int) -> UInt8 { index < text.count ? text[index] : 0x0A }
+
+  private func skip(from start: Int, while holds: (UInt8) -> Bool) -> Int {
+    var end = start
+    while end < text.count, holds(text[end]) { end += 1 }
+    return end
+  }
+
+  private func has(_ part: String, at index: Int) -> Bool {
+    index >= 0 && index < text.count && text[index...].starts(with: part.utf8)
+  }
+
+  // MARK: Words that are secrets
+
+  private func tokens(in word: Range<Int>) -> [Range<Int>] {
+    if Self.prefixes.contains(where: text[word].starts) { return [word] }
+    let parts = text[word].split(separator: 0x2E, omittingEmptySubsequences: false)
+    // A bootstrap token of kubeadm: abcdef.0123456789abcdef.
+    if parts.count >= 2, parts[0].count == 6, parts[1].count == 16,
+      parts.dropFirst(2).allSatisfy(\.isEmpty),
+      parts.joined().allSatisfy({ $0.isLowercase || $0.isDigit })
+    {
+      return [word]
+    }
+    guard word.count >= 32 else { return [] }
+    // Random bytes in base64. Digests have one case, and names and paths few capitals.
+    return parts.filter { part in
+      part.count >= 32 && part.count(where: \.isUppercase) * 6 >= part.count
+        && part.count(where: \.isLowercase) * 6 >= part.count
+        && (part.contains { $0.isDigit || $0 == 0x2B } || self[part.endIndex] == 0x3D)
+    }.map(\.indices)
+  }
+
+  // MARK: Secrets between two marks
+
+  private func enclosed(after word: Range<Int>) -> Range<Int>? {
+    let start = word.upperBound
+    if text[word.lowerBound] == 0x4B, has("PRIVATE KEY-----", at: word.lowerBound - 8) {
+      // A key in PEM, whose lines may have prefixes or be joined.
+      let begin = word.lowerBound + 8
+      let before = text[max(0, word.lowerBound - 36)..<word.lowerBound]
+      guard before.firstRange(of: "BEGIN".utf8) != nil else { return nil }
+      let end = text[begin...].prefix(16_384).firstRange(of: "-----END".utf8)?.lowerBound
+      return begin..<(end ?? skip(from: begin) { $0 != 0x0A })
+    }
+    guard self[start] == 0x3A else { return nil }
+    if has("://", at: start) {
+      // The user and password of a URL.
+      let end = skip(from: start + 3) { $0 > 0x20 && $0 != 0x2F && $0 != 0x22 }
+      return text[(start + 3)..<end].lastIndex(of: 0x40).map { (start + 3)..<$0 }
+    }
+    guard has(",Value:", at: word.lowerBound - 1) else { return nil }
+    // The kubelet logs the environment of a container that does not start.
+    let line = text[(start + 1)..<skip(from: start) { $0 != 0x0A }]
+    return (start + 1)..<(line.firstRange(of: ",ValueFrom:".utf8)?.lowerBound ?? line.endIndex)
+  }
+
+  // MARK: Values of names
+
+  /// Returns the value in `name=value`, `name: value`, `"name":"value"` and `--name value`.
+  private func value(after word: Range<Int>) -> Range<Int>? {
+    let sign = skip(from: word.upperBound) { $0 == 0x22 || $0 == 0x27 || $0 == 0x5C }
+    let next = skip(from: sign) { $0 == 0x20 }
+    let isAssigned = self[next] == 0x3D || self[next] == 0x3A
+    let isScheme = word.count <= 6 && ends(word, in: Self.schemes)
+    guard isAssigned || sign == word.upperBound && (isScheme || has("--", at: word.lowerBound))
+    else { return nil }
+    let isPassword = ends(word, in: Self.passwordNames)
+    guard isPassword || isScheme || ends(word, in: Self.tokenNames) else { return nil }
+    var start = skip(from: isAssigned ? next + 1 : next) { $0 == 0x20 }
+    let quote = skip(from: start) { $0 == 0x5C }
+    if self[quote] == 0x22 || self[quote] == 0x27 { return quoted(by: start...quote) }
+    // Go prints a header as map[Name:[value]].
+    if self[start] == 0x5B, self[start + 1].isLetterOrDigit { start += 1 }
+    guard self[start] != 0x7B, self[start] != 0x5B else { return nil }
+    var end = skip(from: start) { $0 > 0x20 && $0 != 0x22 }
+    while end > start, ",\\".utf8.contains(text[end - 1]) { end -= 1 }
+    let isWord = text[start..<end].dropFirst().allSatisfy { $0.isLowercase || $0 == 0x3A }
+    return isPassword || self[next] == 0x3D || !isWord || end - start > 16 ? start..<end : nil
+  }
+
+  /// Returns the text up to the quote that is escaped like the opening one, or to the line's end.
+  private func quoted(by opening: ClosedRange<Int>) -> Range<Int> {
+    let start = opening.upperBound + 1
+    var end = start
+    while self[end] != 0x0A {
+      let quote = skip(from: end) { $0 == 0x5C }
+      if self[quote] == 0x0A { return start..<quote }
+      // Each level of quoting doubles the backslashes of the text.
+      if self[quote] == text[opening.upperBound],
+        (quote - end) % (2 * opening.count) == opening.count - 1
+      {
+        return start..<(quote - opening.count + 1)
+      }
+      end = quote + 1
+    }
+    return start..<end
+  }
+
+  private func ends(_ word: Range<Int>, in names: [[UInt8]]) -> Bool {
+    let last = text[word.upperBound - 1] | 0x20
+    return names.contains { name in
+      name[name.count - 1] == last && name.count <= word.count
+        && text[word].suffix(name.count).elementsEqual(name) { $0 | 0x20 == $1 | 0x20 }
+    }
+  }
+}

@@ -1,0 +1,55 @@
+# shellcheck shell=sh disable=SC2154 # HostFiles sets $boundary and $units
+# SPDX-License-Identifier: Apache-2.0
+# Prints the logs and the state of a host, and changes nothing. It reads no configuration file, no
+# environment and no arguments of processes, because they hold secrets.
+
+# file NAME: begins a file of the bundle.
+file() { printf '\n%s %s\n' "$boundary" "$1"; }
+
+# last COMMAND...: prints the last 2 MiB of its output, in whole lines. A broken host may hang.
+last() {
+  if timeout 1 true 2>/dev/null; then set -- timeout 20 "$@"; fi
+  { echo; "$@" 2>&1 || echo "($* ended with status $?)"; } | tail -c 2097152 | sed 1d
+}
+
+# show COMMAND...: prints the command and its output, if the host has the program.
+show() {
+  command -v "$1" >/dev/null 2>&1 || return 0
+  printf '$ %s\n' "$*"
+  last "$@"
+  echo
+}
+
+# collect OPTION...: the options are for journalctl.
+collect() {
+  for path in /etc/systemd/system/kubewright*.service; do
+    case " $units " in *" ${path##*/} "*) continue ;; esac
+    [ ! -e "$path" ] || units="$units ${path##*/}"
+  done
+  file units.txt
+  # shellcheck disable=SC2086 # one word for each unit
+  show systemctl show -p Id,LoadState,ActiveState,SubState,UnitFileState,Result,NRestarts \
+    -p ExecMainStatus,ActiveEnterTimestamp,DropInPaths $units
+  show systemctl list-units --failed --no-pager
+  show systemctl list-timers --all --no-pager
+  file system.txt
+  show date -u
+  show cat /proc/version /proc/uptime /proc/loadavg /proc/meminfo
+  show df -Pk / /var/lib /var/log
+  show df -Pi / /var/lib /var/log
+  show ps -e -o pid,ppid,rss,stat,comm
+  file network.txt
+  show ip address
+  show ip route
+  show ip -6 route
+  show ss -lntup
+  show iptables-save
+  show ip6tables-save
+  for unit in $units; do
+    file "$unit.log"
+    last journalctl --unit="$unit" "$@"
+  done
+  # Unlike --dmesg, this includes the boot before a crash.
+  file kernel.log
+  last journalctl "$@" _TRANSPORT=kernel
+}

@@ -1,0 +1,14 @@
+# shellcheck shell=sh
+# SPDX-License-Identifier: Apache-2.0
+
+# unit_log UNIT OPTION...: prints the log of a unit, also of one that was removed. journalctl prints
+# nothing for a wrong name, so the exit code 64 tells it from an empty log.
+unit_log() {
+  unit=$1
+  shift
+  if [ -z "$(journalctl --quiet --no-pager --lines=1 --unit="$unit")" ]; then
+    case $unit in *.*) ;; *) unit=$unit.service ;; esac
+    [ "$(systemctl show -p LoadState -- "$unit")" != LoadState=not-found ] || return 64
+  fi
+  journalctl --unit="$unit" "$@"
+}

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Engine
+import Facts
+import FoundationEssentials
+package import Operations
+import Planner
+import Platform
+import Spec
+import Transport
+import Values
+import Verify
+import YAML
+
+/// Collects what is needed to find a cluster's fault into one file without secrets.
+///
+/// A part that cannot be collected is noted, and never keeps the others out.
+package struct SupportBundle: Sendable {
+  private let session: ClusterSession
+  private let name: String
+  private let files: BundleFolder
+  private let unreadable: [String]
+
+  package init(_ session: ClusterSession) throws {
+    let secrets = ClusterSecrets(of: session.cluster, state: session.state)
+    self.session = session
+    name = "\(session.cluster.name)-support-\(Timestamp.now().basic)"
+    files = try BundleFolder(name: name, redactor: Redactor(secrets.values))
+    unreadable = secrets.unreadable
+  }
+
+  /// A name with the cluster and the time.
+  package var fileName: String { name + ".tar.gz" }
+
+  /// Writes the file, and returns what it lacks, with the reasons.
+  ///
+  /// `program` is the version of Kubewright. The checks (`verifies`) start test pods; nothing else
+  /// changes the cluster.
+  /// - Throws: `Failure` if the file cannot be written.
+  package func write(to path: String, spec: String, program: String, logs: LogRange, verifies: Bool)
+    async throws -> [String]
+  {
+    var gaps = unreadable.map { "\($0) cannot be read, so its secret is found only by its form" }
+    // The logs come first, before the checks add to them.
+    gaps += try await hosts(logs)
+    for (file, text) in parts(spec: spec, verifies: verifies) {
+      await session.events(.phase("collect \(file)"))
+      gaps += try await collect(file, text)
+    }
+    let summary =
+      ["Support bundle of \(session.cluster.name), \(Timestamp.now()), by Kubewright \(program)"]
+      + ["", gaps.isEmpty ? "Everything was collected." : "Missing:"] + gaps
+    try files.add(summary.joined(separator: "\n") + "\n", as: "README.txt")
+    try await files.pack(to: path)
+    return gaps
+  }
+
+  private typealias Part = @Sendable () async throws -> String
+
+  private func parts(spec: String, verifies: Bool) -> [(String, Part)] {
+    var parts: [(String, Part)] = [
+      ("cluster.yaml", { try Self.document(spec) }),
+      ("state.json", { try BundleFolder.json(session.state.read()) }),
+      ("journal.json", { try BundleFolder.json(Journal.recent(in: session.state.path)) }),
+      ("status.json", { try BundleFolder.json(await StatusOperation(session).run()) }),
+      // Without diffs: the user's files and objects may hold any secret.
+      ("plan.txt", { PlanText.render(try await session.surveyor.plan(), .brief) }),
+    ]
+    if session.cluster.manages(.keys) {
+      let list: Part = { try BundleFolder.json(await CertificatesOperation(session).run()) }
+      parts.append(("certificates.json", list))
+    }
+    for overview in APIOverview.allCases {
+      parts.append(("api/\(overview.rawValue).json", { try await read(overview) }))
+    }
+    if verifies {
+      parts.append(("checks.json", { try BundleFolder.json(await VerifyOperation(session).run()) }))
+    }
+    return parts
+  }
+
+  /// Adds a file, or returns why not.
+  private func collect(_ file: String, _ part: @escaping Part) async throws -> [String] {
+    let limit = session.patience.limit(.seconds(600))
+    let text: String?
+    do {
+      text = try await withDeadline(limit, part)
+    } catch {
+      try Task.checkCancellation()
+      return ["\(file): \(error)"]
+    }
+    guard let text else { return ["\(file): timeout; raise it with --timeout"] }
+    try files.add(text, as: file)
+    return []
+  }
+
+  private func hosts(_ logs: LogRange) async throws -> [String] {
+    await session.events(.phase("collect logs"))
+    let outcomes = try await session.fleet.each { member in
+      let folder = "hosts/\(member.spec.name)"
+      let units = session.cluster.services(on: member.spec).map(\.unit)
+      let host = HostFiles(units: units, range: logs)
+      let output = try await member.output(of: host.script, within: .seconds(600))
+      for (name, text) in host.parse(output) { try files.add(text, as: "\(folder)/\(name)") }
+      let gaps = try await collect("\(folder)/facts.json") {
+        try BundleFolder.json(await member.access.probe().facts)
+      }
+      await session.events(.hostDone(phase: "collect logs", host: member.spec.name))
+      return gaps
+    }
+    let recorded = (try? session.state.facts()) ?? [:]
+    var gaps: [String] = []
+    for host in session.cluster.hosts.map(\.name) {
+      switch outcomes[host] {
+      case .success(let more): gaps += more
+      case .failure(let failure):
+        gaps.append("hosts/\(failure)")
+        guard let facts = recorded[host] else { continue }
+        try files.add(BundleFolder.json(facts), as: "hosts/\(host)/recorded-facts.json")
+      case nil: continue
+      }
+    }
+    return gaps
+  }
+
+  private func read(_ overview: APIOverview) async throws -> String {
+    let clients = try await session.surveyor.recordedControlPlane().clients
+    let list = try await clients.withAnyAPI { try await $0.get(overview.path) }
+    return overview.summary(of: list ?? .null).json
+  }
+
+  /// Returns the spec without its comments, and without the user's files and commands.
+  private static func document(_ path: String) throws -> String {
+    let text = try UserFile.text(path, limit: .spec, what: "spec", remedy: "run the command again")
+    return Redactor.withoutFreeText(try YAMLReader.document(text, file: path)?.value ?? .null).yaml
+  }
+}

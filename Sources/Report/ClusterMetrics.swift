@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Catalog
+package import Operations
+package import Values
+
+/// The state of a cluster in the text format of Prometheus.
+///
+/// Samples have no timestamps, which the node exporter's textfile collector rejects. A value that is
+/// not known has no sample.
+package struct ClusterMetrics {
+  private let cluster: String
+  package private(set) var text = ""
+
+  private typealias Sample = (labels: [String: String], value: Int64)
+
+  package init(cluster: String, time: Timestamp) {
+    self.cluster = cluster
+    add("status_timestamp_seconds", "When these metrics were collected.", [([:], time.seconds)])
+  }
+
+  /// `snapshotHours` is nil if the members make no snapshots by themselves.
+  package mutating func add(_ hosts: [HostStatus], snapshotHours: Int?) {
+    func each(_ value: (HostStatus) -> Int64?) -> [Sample] {
+      hosts.compactMap { host in value(host).map { (["host": host.name], $0) } }
+    }
+    add("host_reachable", "Whether the host answers.", each { $0.fault == nil ? 1 : 0 })
+    add("host_healthy", "Whether its services and its node work.", each { $0.isHealthy ? 1 : 0 })
+    add(
+      "host_reboot_required",
+      "Whether updates wait for a reboot.",
+      each { $0.fault != nil ? nil : $0.rebootReasons == nil ? 0 : 1 }
+    )
+    add(
+      "etcd_snapshot_timestamp_seconds",
+      "When the host's newest snapshot of etcd was made; 0 if it has none.",
+      each(\.snapshotTime)
+    )
+    guard hosts.contains(where: { $0.snapshotTime != nil }) else { return }
+    add(
+      "etcd_snapshot_interval_seconds",
+      "The time between two snapshots.",
+      snapshotHours.map { [([:], Int64($0) * 3600)] } ?? []
+    )
+  }
+
+  package mutating func add(_ certificates: [CertificateStatus]) {
+    func each(_ value: (CertificateStatus) -> Int) -> [Sample] {
+      certificates.map {
+        let kind = $0.daysToRenewal == nil ? "authority" : "leaf"
+        return (["certificate": $0.name, "kind": kind], Int64(value($0)))
+      }
+    }
+    add("certificate_days_left", "Whole days until the certificate expires.", each(\.daysLeft))
+    add("certificate_due", "Whether it is time to renew it.", each { $0.isDue ? 1 : 0 })
+    add("certificate_overdue", "Whether half of that time has passed.", each { $0.isLate ? 1 : 0 })
+  }
+
+  /// `changes` is nil if there is no plan.
+  package mutating func add(changes: Int?) {
+    add("plan_success", "Whether a plan could be made.", [([:], changes == nil ? 0 : 1)])
+    add("drift_changes", "The changes in that plan.", changes.map { [([:], Int64($0))] } ?? [])
+  }
+
+  package mutating func add(_ release: ReleaseStatus) {
+    let version = release.version.description
+    add(
+      "release_end_of_life_timestamp_seconds",
+      "When the running minor of Kubernetes stops getting fixes.",
+      release.endOfLife.map { [(["version": version], $0.seconds)] } ?? []
+    )
+    add(
+      "release_newer_patch_info",
+      "A patch release that is newer than the running one.",
+      release.newerPatch.map { [(["version": version, "newer": $0.description], 1)] } ?? []
+    )
+  }
+
+  private mutating func add(_ name: String, _ help: String, _ samples: [Sample]) {
+    guard !samples.isEmpty else { return }
+    text += "# HELP kubewright_\(name) \(help)\n# TYPE kubewright_\(name) gauge\n"
+    for (labels, value) in samples {
+      let pairs = ([(key: "cluster", value: cluster)] + labels.sorted { $0.key < $1.key }).map {
+        key,
+        value in
+        let escaped = value.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"")
+        return "\(key)=\"\(escaped.replacing("\n", with: "\\n"))\""
+      }
+      text += "kubewright_\(name){\(pairs.joined(separator: ","))} \(value)\n"
+    }
+  }
+}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+import Report
+import Testing
+import Values
+
+@testable import Operations
+
+struct ClusterMetricsTests {
+  @Test func whatIsNotKnownHasNoSample() {
+    var server = HostStatus(name: "a", address: "", roles: [], units: [:], worker: false)
+    var lost = server
+    (server.rebootReasons, server.snapshotTime) = (["glibc was updated"], 50)
+    (lost.name, lost.fault) = ("b", "no answer")
+    var metrics = ClusterMetrics(cluster: "c", time: Timestamp(seconds: 100))
+    metrics.add([server, lost], snapshotHours: 6)
+    metrics.add([CertificateStatus(name: "\"d\\\n", signedBy: "", daysLeft: 99, daysToRenewal: -1)])
+    metrics.add(
+      ReleaseStatus(KubernetesVersion(1, 99, 0), newestPatch: KubernetesVersion(1, 99, 1))
+    )
+    metrics.add(changes: nil)
+    let samples = metrics.text.split(separator: "\n").filter { !$0.hasPrefix("#") }
+    #expect(
+      samples.joined(separator: "\n") == #"""
+        kubewright_status_timestamp_seconds{cluster="c"} 100
+        kubewright_host_reachable{cluster="c",host="a"} 1
+        kubewright_host_reachable{cluster="c",host="b"} 0
+        kubewright_host_healthy{cluster="c",host="a"} 1
+        kubewright_host_healthy{cluster="c",host="b"} 0
+        kubewright_host_reboot_required{cluster="c",host="a"} 1
+        kubewright_etcd_snapshot_timestamp_seconds{cluster="c",host="a"} 50
+        kubewright_etcd_snapshot_interval_seconds{cluster="c"} 21600
+        kubewright_certificate_days_left{cluster="c",certificate="\"d\\\n",kind="leaf"} 99
+        kubewright_certificate_due{cluster="c",certificate="\"d\\\n",kind="leaf"} 1
+        kubewright_certificate_overdue{cluster="c",certificate="\"d\\\n",kind="leaf"} 0
+        kubewright_release_newer_patch_info{cluster="c",newer="v1.99.1",version="v1.99.0"} 1
+        kubewright_plan_success{cluster="c"} 0
+        """#
+    )
+  }
+}
