@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# Every end-to-end scenario, each on a runner of its own, and the fuzzers with new seeds.
+# Every end-to-end scenario, each on a runner of its own, and the fuzzers and the simulation
+# with new seeds.
 name: Scenarios
 on:
   schedule:
@@ -40,3 +41,10 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - run: sudo env "PATH=$PATH" KUBEWRIGHT_FUZZ_SECONDS=600 scripts/test --filter FuzzTests
+
+  simulate:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+      - run: sudo env "PATH=$PATH" scripts/simulate 100000

@@ -4,9 +4,8 @@ import FoundationEssentials
 import Platform
 import Simulation
 
-/// `simulate COUNT [FIRST-SEED]` runs sequences on all cores, and prints those that break a rule.
-///
-/// Each seed gives 30 sequences, which share their beginnings.
+/// `simulate COUNT [FIRST-SEED]` runs at least so many sequences on all cores, and prints those that
+/// break an invariant. Without a seed, it begins with a random one.
 ///
 /// `simulate script SEED` prints a sequence for `scripts/simulate-on-lab`.
 @main
@@ -17,36 +16,31 @@ enum Simulate {
       for line in await Simulation.labScript(seed: arguments.first ?? 1) { print(line) }
       return
     }
-    let perSeed = Simulation.sequencesPerSeed
-    let seeds = ((arguments.first ?? 1000) + perSeed - 1) / perSeed
-    let first = arguments.dropFirst().first ?? 1
+    let wanted = arguments.first ?? 1000
+    let first = arguments.dropFirst().first ?? .random(in: 1000..<1 << 40)
+    print("first seed: \(first)")
     let start = ContinuousClock.now
     var count = 0
     var findings = 0
     var refusals: [String: Int] = [:]
-    await withTaskGroup(of: (Int, [Simulation.Finding], [String]).self) { group in
+    await withTaskGroup(of: Simulation.Outcome.self) { group in
       var next = first
-      let width = UInt64(max(2, ProcessInfo.processInfo.activeProcessorCount))
       func add() {
-        guard next < first + seeds else { return }
-        let seed = next
+        guard count < wanted else { return }
+        group.addTask { [next] in await Simulation.explore(seed: next) }
         next += 1
-        group.addTask(executorPreference: Lane()) {
-          // Some seeds show that the files keep all that matters.
-          await Simulation.$keepsRecordsInMemory.withValue(!seed.isMultiple(of: 10)) {
-            await Simulation.explore(seed: seed)
-          }
-        }
       }
-      for _ in 0..<width { add() }
-      while let (done, found, errors) = await group.next() {
+      for _ in 0..<min(wanted / 30 + 1, UInt64(ProcessInfo.processInfo.activeProcessorCount)) {
         add()
-        count += done
-        for error in errors { refusals[String(error.prefix(160)), default: 0] += 1 }
-        for finding in found.prefix(max(0, 20 - findings)) { print(finding) }
+      }
+      while let outcome = await group.next() {
+        count += outcome.count
+        add()
+        for error in outcome.refusals { refusals[String(error.prefix(160)), default: 0] += 1 }
+        for finding in outcome.findings.prefix(max(0, 20 - findings)) { print(finding) }
         // A run that takes hours may be stopped.
-        findings += found.count
-        if count % 10_000 < done { print("\(count) sequences so far, \(findings) failed") }
+        findings += outcome.findings.count
+        if count % 1000 < outcome.count { print("\(count) sequences so far, \(findings) failed") }
         fflush(nil)
       }
     }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import FoundationEssentials
 import PKI
 import Spec
 import Values
@@ -19,7 +18,7 @@ extension Play {
         outcome = await up(.up, World.Faults())
       }
       switch outcome {
-      case .failed(let error):
+      case .failed(let error, let actions):
         result.refusals.append(error)
         // Only a backup brings back data that the majority has lost.
         if await world.etcds.contains(where: { $0.isDestroyed && !$0.isReplaced }) {
@@ -29,17 +28,17 @@ extension Play {
           continue
         }
         // Another run may know more, but not forever.
-        let isNew = error != last && error.contains("run the same command again")
+        let isNew = error != last && actions.contains(.runAgain)
         last = error
-        guard await follow(error, &wanted) || isNew else {
-          result.violations.append("up cannot finish: \(error)")
+        guard await follow(actions, &wanted) || isNew else {
+          violate(.finishes, error)
           return
         }
       // After `applied`, a second run has found nothing to do.
       case .unchanged, .applied, nil:
         let workers = roles.filter { $0.value.contains(.worker) }
         let closed = await world.closedNodes.filter { workers[$0] != nil }
-        if outcome != nil, !closed.isEmpty { result.violations.append("\(closed) take no pods") }
+        if outcome != nil, !closed.isEmpty { violate(.nodesMatchSpec, "\(closed) are cordoned") }
         let left = await world.registered(spec: Set(roles.keys)).filter {
           workers[$0] == nil && !forgotten.contains($0)
         }
@@ -53,16 +52,12 @@ extension Play {
           }
           continue
         }
-        if outcome != nil, !left.isEmpty { result.violations.append("\(left) are still nodes") }
+        if outcome != nil, !left.isEmpty { violate(.nodesMatchSpec, "\(left) are still nodes") }
         if outcome != nil, let command = owner.interrupted {
           let end = await up(.run(command, killedAfter: nil), World.Faults(), command)
-          if case .failed(let error) = end, error.contains("reset --host "),
-            await follow(error, &wanted)
-          {
-            continue
-          }
+          if case .failed(_, let actions) = end, await follow(actions, &wanted) { continue }
           guard end == .applied else {
-            result.violations.append("\(command) cannot finish: \(end.map { "\($0)" } ?? "")")
+            violate(.finishes, "\(command): \(end.map { "\($0)" } ?? "")")
             return
           }
           continue
@@ -72,46 +67,53 @@ extension Play {
       default: continue
       }
     }
-    result.violations.append("the remedies of up do not help")
+    violate(.finishes, "the remedies do not help")
   }
 
-  /// Does what an error recommends; returns false if it recommends nothing.
+  /// Does the first thing that an error recommends and that is possible; returns false if none is.
   private mutating func follow(
-    _ error: String,
+    _ actions: [Remedy.Action],
     _ wanted: inout ([String: Set<Role>], Int)
   ) async -> Bool {
-    if let start = error.firstRange(of: "give ")?.upperBound,
-      let end = error[start...].firstRange(of: " the role etcd")?.lowerBound
-    {
-      for name in error[start..<end].split(separator: ", ").map(String.init) {
-        roles[name, default: []].insert(.etcd)
-      }
-    } else if error.contains("restore the former roles") {
+    for action in actions where await follow(action, &wanted) {
+      return true
+    }
+    return false
+  }
+
+  private mutating func follow(
+    _ action: Remedy.Action,
+    _ wanted: inout ([String: Set<Role>], Int)
+  ) async -> Bool {
+    switch action {
+    // `finish` does these anyway.
+    case .runAgain, .repeatRestore: return false
+    case .giveEtcdRole(let names):
+      for name in names { roles[name, default: []].insert(.etcd) }
+    case .restoreFormerRoles:
       roles = applied.isEmpty ? first : applied
-    } else if let next = number(after: "release of 1.", in: error) {
+    case .setRelease(let release):
       // Without a way back, the user keeps what runs.
-      if next >= wanted.1 { wanted.1 = next }
-      minor = next
-    } else if error.contains("certs rotate-ca") {
-      let command = Command.replaceAuthority(.cluster)
+      wanted.1 = max(wanted.1, release.minor)
+      minor = release.minor
+    case .replaceAuthority(let name):
+      guard let command = AuthorityName(rawValue: name).map(Command.replaceAuthority) else {
+        return false
+      }
       await up(.run(command, killedAfter: nil), World.Faults(), command)
-    } else if error.contains("put the hosts that held it back") {
+    case .returnHosts(let names):
       roles.merge(applied) { $0.union($1) }
       // An interrupted run may have moved the data.
-      if let start = error.firstRange(of: "data; ")?.upperBound,
-        let end = error[start...].firstRange(of: " held it:")?.lowerBound
-      {
-        for name in error[start..<end].split(separator: ", ").map(String.init) {
-          roles[name, default: []].insert(.etcd)
-        }
-      }
+      for name in names { roles[name, default: []].insert(.etcd) }
       wanted.0 = roles
-    } else if let range = error.firstRange(of: "restore --from ") {
-      let host = String(error[range.upperBound...].prefix(1))
+    case .restoreFrom(let host):
       let command = Command.restoreFrom(host, snapshot: false)
       let marks = await world.marks(on: host) ?? []
       await restore(command, with: marks, as: .run(command, killedAfter: nil))
-    } else if error.contains("name a host whose member has survived") {
+    case .restoreBackup:
+      guard let backup = owner.backup else { return false }
+      await restore(.restoreBackup, with: backup.marks, as: .run(.restoreBackup, killedAfter: nil))
+    case .nameSurvivor:
       // The restore says what to do with a host that has lost the role.
       let members = Simulation.hosts.filter { roles[$0]?.contains(.etcd) == true }
       for host in members + Simulation.hosts {
@@ -120,17 +122,10 @@ extension Play {
         return true
       }
       return false
-    } else if let range = error.firstRange(of: "reset --host ") {
-      let host = String(error[range.upperBound...].prefix(1))
+    case .resetHost(let host):
       await world.reset(host)
       result.script.append("reset|\(host)")
-    } else {
-      return false
     }
     return true
-  }
-
-  private func number(after text: String, in error: String) -> Int? {
-    error.firstRange(of: text).flatMap { Int(error[$0.upperBound...].prefix { $0.isNumber }) }
   }
 }

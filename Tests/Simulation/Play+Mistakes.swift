@@ -34,9 +34,9 @@ extension Play {
     mistake.make(in: &cluster, host: index)
     // This run clears the warnings of the last one, so the next `up` has to run again.
     last = nil
-    let (outcome, wroteNothing) = await owner.run(.up, cluster)
+    let (outcome, wroteNothing, _) = await owner.run(.up, cluster)
     result.log.append("\(step): \(outcome)")
     if case .failed = outcome, wroteNothing { return }
-    result.violations.append("up accepted \(mistake.rawValue)")
+    violate(.mistakesRefused, mistake.rawValue)
   }
 }

@@ -31,6 +31,10 @@ struct Play {
   var interrupted: (command: Command, marks: Set<Int>)?
   /// The owner's last run if it wrote nothing: in the same state, `up` ends in the same way.
   var last: (state: World.State, cluster: ClusterSpec, outcome: SimulatedOperator.Outcome)?
+  /// How much the first run did since this was last set to nil.
+  var extent: Fuse.Extent?
+  /// All copies of a play share it.
+  private(set) var settled = SettledStates()
   var result = Simulation.Result()
 
   init(folder: String) {
@@ -67,7 +71,8 @@ struct Play {
 
   mutating func take(_ step: Step) async {
     if let event = step.labEvent { result.script.append(event) }
-    switch step {
+    let faults = World.Faults(of: step, minor: minor)
+    switch step.uncut {
     case .roles(let host, let new): roles[host] = new.isEmpty ? nil : new
     case .minor(let new): minor = new
     case .lifetime(let days): pki.leafHours = days * 24
@@ -83,11 +88,8 @@ struct Play {
     case .unmount(let host): await world.mount(host, false)
     case .mount(let host): await world.mount(host, true)
     case .pass(let days): clock.pass(hours: days * 24)
-    case .up: await up(step, World.Faults())
-    case .upKilled(let count): await up(step, World.Faults(killsAfter: count))
-    case .upWithPowerCut(let number): await up(step, World.Faults(cutsPowerAt: number))
-    case .upWithCutConnection(let number): await up(step, World.Faults(cutsConnectionAt: number))
-    case .upWithBrokenKubelet: await up(step, World.Faults(brokenKubelet: minor))
+    case .up, .upKilled, .upWithPowerCut, .upWithCutConnection, .upWithBrokenKubelet, .cutOff:
+      await up(step, faults)
     case .upWith(let mistake, let host): await up(with: mistake, host: host, as: step)
     case .upByStranger:
       strangers += 1
@@ -101,9 +103,9 @@ struct Play {
       let isRunning = await world.hosts.values.contains {
         roles[$0.name] != nil && $0.isUp && $0.disk.cluster != nil
       }
-      if isRunning { await up(step, World.Faults(), by: stranger) }
-    case .run(let command, let limit): await run(command, killedAfter: limit, as: step)
-    case .restoreElsewhere(let limit):
+      if isRunning { await up(step, faults, by: stranger) }
+    case .run(let command, _): await run(command, faults, as: step)
+    case .restoreElsewhere:
       guard let backup = owner.backup else { break }
       strangers += 1
       owner = SimulatedOperator(
@@ -114,15 +116,13 @@ struct Play {
         backup: backup
       )
       last = nil
-      let faults = World.Faults(killsAfter: limit)
       let outcome = await restore(.restoreBackup, with: backup.marks, faults, as: step)
       // The keys of this state folder may be older than those of the running cluster.
       if outcome != .applied { interrupted = (.restoreBackup, backup.marks) }
     }
   }
 
-  mutating func run(_ command: Command, killedAfter limit: Int?, as step: Step) async {
-    let faults = World.Faults(killsAfter: limit)
+  mutating func run(_ command: Command, _ faults: World.Faults, as step: Step) async {
     switch command {
     case .up, .replaceAuthority, .replaceSecretsKey, .replaceTokenKey:
       await up(step, faults, command)
@@ -174,12 +174,11 @@ struct Play {
       if await world.etcds.contains(where: { $0.isDestroyed && !$0.isReplaced }) { kept = [] }
       await world.checkData(on: members, has: kept)
     }
-    if case .broken(let error) = outcome {
-      result.violations.append("\(command) failed with \(error)")
-    }
-    if person == nil, faults.isEmpty, outcome == .applied {
+    if person == nil, faults == World.Faults(), outcome == .applied,
+      await settled.isNew(self, cluster)
+    {
       let again = await run(.up, cluster)
-      if again != .unchanged { result.violations.append("a second up: \(again)") }
+      if again != .unchanged { violate(.idempotent, "\(again)") }
     }
     return outcome
   }
@@ -191,13 +190,17 @@ struct Play {
   ) async -> SimulatedOperator.Outcome {
     let credentials = (person ?? owner).credentials
     let before = credentials.present.secrets
-    let (outcome, wroteNothing) = await (person ?? owner).run(command, cluster)
+    let (outcome, wroteNothing, extent) = await (person ?? owner).run(command, cluster)
+    self.extent = self.extent ?? extent
+    if case .broken(let invariant, let error) = outcome {
+      violate(invariant, "\(command): \(error)")
+    }
     // Only the first run of the owner makes keys by itself.
     if command == .up, person != nil || !before.isEmpty, credentials.present.secrets != before {
-      result.violations.append("up made keys or CAs that nobody asked for")
+      violate(.noUnaskedKeys, "\(outcome)")
     }
     // Each run clears the warnings, so `up` has to run again after another operator's run.
-    let repeats = person == nil && command == .up && wroteNothing
+    let repeats = person == nil && command == .up && wroteNothing && outcome != .killed
     last = repeats ? (await world.state, cluster, outcome) : nil
     return outcome
   }
@@ -234,8 +237,21 @@ struct Play {
   }
 }
 
+extension Step {
+  fileprivate var uncut: Step { if case .cutOff(let step, _) = self { step } else { self } }
+}
+
 extension World.Faults {
-  fileprivate var isEmpty: Bool {
-    killsAfter == nil && cutsPowerAt == nil && cutsConnectionAt == nil && brokenKubelet == nil
+  fileprivate init(of step: Step, minor: Int) {
+    self.init()
+    switch step {
+    case .upKilled(let count): killsAfter = count
+    case .run(_, let count), .restoreElsewhere(let count): killsAfter = count
+    case .cutOff(_, .kill(let number)): killsBeforeEffect = number
+    case .upWithPowerCut(let number), .cutOff(_, .power(let number)): cutsPowerAt = number
+    case .upWithCutConnection(let number): cutsConnectionAt = number
+    case .upWithBrokenKubelet: brokenKubelet = minor
+    default: break
+    }
   }
 }

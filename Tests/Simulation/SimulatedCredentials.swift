@@ -71,6 +71,11 @@ final class SimulatedCredentials: CredentialStore {
 
   var present: State { state.withLock { $0 } }
 
+  private func change(_ body: (inout State) -> Void) throws {
+    try Fuse.pass()
+    state.withLock { body(&$0) }
+  }
+
   func draft(cluster: ClusterSpec) async throws -> PKIOutcome {
     let now = clock.hour
     return try state.withLock { state in
@@ -80,7 +85,7 @@ final class SimulatedCredentials: CredentialStore {
         throw Failure(
           .state,
           "the \(name.rawValue) CA has expired",
-          remedy: "run `kubewright certs rotate-ca \(name.rawValue)`, which replaces it"
+          remedy: Remedy("run \(.replaceAuthority(name.rawValue)), which replaces it")
         )
       }
       var changes: [PKIChange] = []
@@ -115,6 +120,7 @@ final class SimulatedCredentials: CredentialStore {
 
   func save(_ outcome: PKIOutcome) throws {
     guard !outcome.changes.isEmpty else { return }
+    try Fuse.pass()
     for path in [folder, folder + "/authorities"] { mkdir(path, 0o700) }
     let now = clock.hour
     state.withLock { state in
@@ -188,22 +194,22 @@ final class SimulatedCredentials: CredentialStore {
     }
   }
 
-  func trustNew(_ name: AuthorityName, in cluster: ClusterSpec) {
-    state.withLock { state in
+  func trustNew(_ name: AuthorityName, in cluster: ClusterSpec) throws {
+    try change { state in
       let next = state.newAuthority(clock)
       state.authorities[name]?.next = next
     }
   }
 
-  func signWithNew(_ name: AuthorityName) {
-    state.withLock { state in
+  func signWithNew(_ name: AuthorityName) throws {
+    try change { state in
       guard let authority = state.authorities[name], let next = authority.next else { return }
       state.authorities[name] = Authority(present: next, old: authority.old ?? authority.present)
     }
   }
 
-  func distrustOld(_ name: AuthorityName) {
-    state.withLock { $0.authorities[name]?.old = nil }
+  func distrustOld(_ name: AuthorityName) throws {
+    try change { $0.authorities[name]?.old = nil }
   }
 
   func expiredAuthorities(isReplaced: Bool) -> [AuthorityName] {
@@ -215,14 +221,14 @@ final class SimulatedCredentials: CredentialStore {
 
   func encryptionKeyRotation() -> RotationPhase { state.withLock { $0.keyRotation } }
 
-  func addEncryptionKey() {
-    state.withLock { state in
+  func addEncryptionKey() throws {
+    try change { state in
       state.keys.append((state.keys.last ?? 0) + 1)
       state.keyRotation = .trusted
     }
   }
 
-  func useNewEncryptionKey() { state.withLock { $0.keyRotation = .signing } }
+  func useNewEncryptionKey() throws { try change { $0.keyRotation = .signing } }
 
   func addEncryptionKeys(ofBackup folder: String) -> Bool {
     state.withLock { state in
@@ -231,8 +237,8 @@ final class SimulatedCredentials: CredentialStore {
     }
   }
 
-  func removeOldEncryptionKeys() {
-    state.withLock { state in
+  func removeOldEncryptionKeys() throws {
+    try change { state in
       state.keys = state.keys.suffix(1)
       state.keyRotation = .none
     }
@@ -248,19 +254,19 @@ extension SimulatedCredentials {
     }
   }
 
-  func addTokenKey(in cluster: ClusterSpec) {
+  func addTokenKey(in cluster: ClusterSpec) throws {
     let number = clock.newAuthority() + 1
-    state.withLock { $0.tokens.next = number }
+    try change { $0.tokens.next = number }
   }
 
-  func signWithNewTokenKey() {
-    state.withLock { state in
+  func signWithNewTokenKey() throws {
+    try change { state in
       guard let next = state.tokens.next else { return }
       state.tokens = Authority(present: next, old: state.tokens.old ?? state.tokens.present)
     }
   }
 
-  func removeOldTokenKey() { state.withLock { $0.tokens.old = nil } }
+  func removeOldTokenKey() throws { try change { $0.tokens.old = nil } }
 }
 
 /// The time in the simulated world, in hours.

@@ -39,16 +39,27 @@ struct SimulatedBackup {
 
 /// Somebody who runs commands with a state folder of their own.
 struct SimulatedOperator {
-  enum Outcome: Equatable {
+  enum Outcome: Equatable, CustomStringConvertible {
     case applied
     case unchanged
     /// The operator was killed.
     case killed
-    /// `up` refused or failed, with its error.
-    case failed(String)
+    /// It refused or failed, with its error and what that recommends.
+    case failed(String, [Remedy.Action])
     /// An error that no user should see.
-    case broken(String)
+    case broken(Invariant, String)
+
+    var description: String {
+      switch self {
+      case .applied: "applied"
+      case .unchanged: "unchanged"
+      case .killed: "killed"
+      case .failed(let error, _), .broken(_, let error): "failed: \(error)"
+      }
+    }
   }
+
+  private static let timeout = Duration.seconds(60)
 
   let world: World
   let credentials: SimulatedCredentials
@@ -123,7 +134,8 @@ struct SimulatedOperator {
 
   /// A restore moves files out of the folder with the unpacked backup.
   private func restore(_ session: ClusterSession, _ source: RestoreOperation.Source) async throws {
-    _ = try await RestoreOperation(session, from: source, timeout: .zero, verifies: false).run()
+    _ = try await RestoreOperation(session, from: source, timeout: Self.timeout, verifies: false)
+      .run()
   }
 
   private func unpacked() throws -> String {
@@ -134,11 +146,16 @@ struct SimulatedOperator {
   }
 
   /// Runs a command as the command line does, against the simulated hosts.
-  /// - Returns: how it ended, and whether there was no plan to agree to, so that it wrote nothing.
-  func run(_ command: Command, _ cluster: ClusterSpec) async -> (Outcome, wroteNothing: Bool) {
+  /// - Returns: how it ended, whether there was no plan to agree to, and how much it did.
+  func run(_ command: Command, _ cluster: ClusterSpec) async
+    -> (Outcome, wroteNothing: Bool, Fuse.Extent)
+  {
     let hasAgreed = Atomic(false)
-    let outcome = await attempt(command, cluster) { hasAgreed.store(true, ordering: .relaxed) }
-    return (outcome, !hasAgreed.load(ordering: .relaxed))
+    let fuse = await Fuse(killsBefore: world.faults.killsBeforeEffect)
+    let outcome = await Fuse.$current.withValue(fuse) {
+      await attempt(command, cluster) { hasAgreed.store(true, ordering: .relaxed) }
+    }
+    return (fuse.isBlown ? .killed : outcome, !hasAgreed.load(ordering: .relaxed), fuse.extent)
   }
 
   private func attempt(
@@ -160,8 +177,9 @@ struct SimulatedOperator {
         }
       }
     )
+    let shown = ShownPlan()
     @Sendable func work(_ session: ClusterSession) async throws -> Outcome {
-      try await perform(command, session, onAgreement)
+      try await perform(command, session, shown, onAgreement)
     }
     await world.beginNotes()
     do {
@@ -171,6 +189,7 @@ struct SimulatedOperator {
         artifacts: ArtifactStore(cache: state.path + "/artifacts"),
         fleet: fleet,
         events: { event in
+          if let step = shown.surprise(in: event) { await world.violate(.stepsWereShown, step) }
           guard case .note(let text) = event else { return }
           if Self.isShown { print(text) }
           await world.read(text)
@@ -186,7 +205,7 @@ struct SimulatedOperator {
     } catch let failures as Failures {
       return Self.outcome(of: failures.failures)
     } catch {
-      return .broken("\(error)")
+      return .broken(.errorsAreForUsers, "\(error)")
     }
   }
 
@@ -196,13 +215,14 @@ struct SimulatedOperator {
   private func perform(
     _ command: Command,
     _ session: ClusterSession,
+    _ shown: ShownPlan,
     _ onAgreement: @escaping @Sendable () -> Void
   ) async throws -> Outcome {
-    let steps = RotationSteps(session, timeout: .zero) { _ in }
+    let steps = RotationSteps(session, timeout: Self.timeout) { shown.show($0) }
     switch command {
     case .up:
-      let operation = ApplyOperation(session, timeout: .zero, verifies: false) { plan in
-        if Self.isShown { print(PlanText.render(plan, .changes)) }
+      let operation = ApplyOperation(session, timeout: Self.timeout, verifies: false) { plan in
+        shown.show(plan)
         onAgreement()
         return true
       }
@@ -246,8 +266,10 @@ struct SimulatedOperator {
 
   private static func outcome(of failures: [Failure]) -> Outcome {
     let text = failures.map(\.description).joined(separator: "\n")
+    let kinds = failures.map(\.kind)
+    if kinds.contains(.internalError) { return .broken(.errorsAreForUsers, text) }
     // Runs follow each other, so a lock that is taken was leaked.
-    let isBroken = failures.contains { [.internalError, .locked].contains($0.kind) }
-    return isBroken ? .broken(text) : .failed(text)
+    if kinds.contains(.locked) { return .broken(.locksReleased, text) }
+    return .failed(text, failures.flatMap(\.actions))
   }
 }

@@ -24,6 +24,8 @@ final class SimulatedRecords: RecordStore {
   func update(_ change: (inout StateRecord) throws -> Void) throws {
     var record = read()
     try change(&record)
+    guard record != read() else { return }
+    try Fuse.pass()
     records.withLock { $0.record = record }
   }
 

@@ -2,6 +2,7 @@
 
 import Spec
 import TestSupport
+import Values
 
 extension Simulation {
   /// Runs the sequence of a seed without the steps that lab hosts cannot take.
@@ -18,7 +19,7 @@ extension Simulation {
     var off: Set<String> = []
     return steps.flatMap { step -> [Step] in
       switch step {
-      case .minor, .lifetime, .pass, .run, .restoreElsewhere, .move, .upWith: return []
+      case .minor, .lifetime, .pass, .run, .restoreElsewhere, .move, .upWith, .cutOff: return []
       case .powerOff(let host): return off.insert(host).inserted ? [step] : []
       case .powerOn, .replace:
         let booting = off.sorted().map { Step.powerOn($0) }
@@ -71,18 +72,9 @@ extension SimulatedOperator.Outcome {
     switch self {
     case .applied, .unchanged: return "done|"
     case .killed: return "killed|"
-    case .broken(let error): return "broken|\(error.prefix { $0 != "\n" })"
-    case .failed(let error):
-      if let start = error.firstRange(of: "give ")?.lowerBound,
-        let end = error.firstRange(of: " the role etcd")?.upperBound, start < end
-      {
-        return "refused|\(error[start..<end])"
-      }
-      if let range = error.firstRange(of: "reset --host ") {
-        return "refused|\(error[range.lowerBound...].prefix(14))"
-      }
-      let advice = ["restore the former roles", "put the hosts that held it back"]
-      return "refused|" + (advice.first { error.contains($0) } ?? "")
+    case .broken(_, let error): return "broken|\(error.prefix { $0 != "\n" })"
+    case .failed(_, let actions):
+      return "refused|" + (actions.first { $0 != .runAgain }.map { Remedy("\($0)").text } ?? "")
     }
   }
 }

@@ -11,8 +11,7 @@ import Values
 package enum Simulation {
   /// The result of a sequence.
   package struct Result: Sendable {
-    /// What must never happen, and did.
-    package var violations: [String] = []
+    package var violations: [Violation] = []
     /// Each run of `up`, with its outcome.
     package var log: [String] = []
     /// The errors of the runs after all machines worked again, which were followed.
@@ -21,16 +20,36 @@ package enum Simulation {
     package var script: [String] = []
   }
 
-  /// A sequence that broke a rule, as short as possible.
+  /// A sequence that broke an invariant, as short as possible.
   package struct Finding: Sendable, CustomStringConvertible {
-    package var seed: UInt64
+    package var seed: UInt64?
     package var steps: [Step]
     package var result: Result
 
     package var description: String {
-      (["seed \(seed): \(result.violations.joined(separator: "; "))"]
+      ((seed.map { ["seed \($0):"] } ?? []) + result.violations.map(\.description)
         + steps.map { "  \($0)" } + ["  log:"] + result.log.map { $0.indented(by: 4) })
         .joined(separator: "\n")
+    }
+  }
+
+  /// What many sequences have found.
+  package struct Outcome: Sendable {
+    package var count = 0
+    package var findings: [Finding] = []
+    /// The errors that remained at their ends.
+    package var refusals: [String] = []
+
+    mutating func add(_ result: Result, of steps: [Step], seed: UInt64?) async {
+      count += 1
+      refusals += result.refusals
+      if !result.violations.isEmpty { findings.append(await shortest(steps, result, seed: seed)) }
+    }
+
+    package mutating func add(_ other: Outcome) {
+      count += other.count
+      findings += other.findings
+      refusals += other.refusals
     }
   }
 
@@ -39,34 +58,35 @@ package enum Simulation {
 
   package static let hosts = ["a", "b", "c", "d", "e"]
 
-  /// How many sequences begin with each cluster: two after each round of changes, four rounds long.
+  /// Runs the random sequences of a seed, and brings each to an end.
   ///
-  /// They are fewer if one breaks a rule, because nothing follows it.
-  package static let sequencesPerSeed: UInt64 = 30
-
-  /// Runs sequences that share their beginnings, and brings each to an end.
-  /// - Returns: how many ran, those that broke a rule, and the errors that remained at the ends.
-  package static func explore(
-    seed: UInt64
-  ) async -> (count: Int, findings: [Finding], refusals: [String]) {
-    var generator = SeededGenerator(seed: seed)
-    let folder = scratch()
-    defer { try? FileManager.default.removeItem(atPath: folder) }
-    var tree = Tree(seed: seed, folder: folder)
-    var play = Play(folder: "\(folder)/0")
-    let steps = Step.beginning(hosts, using: &generator)
-    for step in steps { await play.take(step) }
-    await tree.grow(from: play, after: steps, rounds: 4, using: &generator)
-    return (tree.count, tree.findings, tree.refusals)
+  /// 30 of them share their beginnings: two follow each round of changes, four rounds long. Every
+  /// other seed also cuts a random operation off at each of its steps.
+  package static func explore(seed: UInt64) async -> Outcome {
+    // Some seeds show that the files keep all that matters.
+    await $keepsRecordsInMemory.withValue(!seed.isMultiple(of: 10)) {
+      var outcome = await inScratch { folder in
+        var generator = SeededGenerator(seed: seed)
+        var tree = Tree(seed: seed, folder: folder)
+        var play = Play(folder: "\(folder)/0")
+        let steps = Step.beginning(hosts, using: &generator)
+        for step in steps { await play.take(step) }
+        await tree.grow(from: play, after: steps, rounds: 4, using: &generator)
+        return tree.outcome
+      }
+      guard !seed.isMultiple(of: 2) else { return outcome }
+      var generator = SeededGenerator(seed: ~seed)
+      let (before, operation, after) = Step.aroundOperation(hosts, using: &generator)
+      outcome.add(await cutEverywhere(operation, following: before, followedBy: after, seed: seed))
+      return outcome
+    }
   }
 
   /// The sequences of a seed.
   private struct Tree {
     let seed: UInt64
     let folder: String
-    var count = 0
-    var findings: [Finding] = []
-    var refusals: [String] = []
+    var outcome = Outcome()
 
     mutating func grow(
       from play: Play,
@@ -78,34 +98,31 @@ package enum Simulation {
       // The last user of a play needs no copy.
       for isLast in [false, true] {
         let round = Step.round(hosts, using: &generator)
-        count += 1
+        let count = outcome.count + 1
         var next = isLast ? play : await play.copy(in: "\(folder)/\(count)")
         for step in round { await next.take(step) }
         let ending = rounds == 1 ? next : await next.copy(in: "\(folder)/\(count)-end")
         let result = await ending.end()
-        refusals += result.refusals
-        if result.violations.isEmpty {
-          await grow(from: next, after: steps + round, rounds: rounds - 1, using: &generator)
-        } else {
-          findings.append(await shortest(steps + round, result, seed: seed))
-        }
+        await outcome.add(result, of: steps + round, seed: seed)
+        guard result.violations.isEmpty else { continue }
+        await grow(from: next, after: steps + round, rounds: rounds - 1, using: &generator)
       }
     }
   }
 
-  /// Leaves out steps as long as the sequence still breaks a rule.
-  private static func shortest(_ steps: [Step], _ result: Result, seed: UInt64) async -> Finding {
+  /// Leaves out steps as long as the sequence still breaks the same invariant.
+  private static func shortest(_ steps: [Step], _ result: Result, seed: UInt64?) async -> Finding {
     var finding = Finding(seed: seed, steps: steps, result: result)
     var index = 0
     while index < finding.steps.count {
       var fewer = finding.steps
       fewer.remove(at: index)
       let again = await run(fewer)
-      if again.violations.isEmpty {
-        index += 1
-      } else {
+      if again.violations.first?.invariant == result.violations.first?.invariant {
         finding.steps = fewer
         finding.result = again
+      } else {
+        index += 1
       }
     }
     if getenv("SHOW") != nil {
@@ -116,16 +133,20 @@ package enum Simulation {
 
   /// Runs a sequence; afterwards all machines work, and `up` must come to an end.
   package static func run(_ steps: [Step]) async -> Result {
-    let folder = scratch()
-    defer { try? FileManager.default.removeItem(atPath: folder) }
-    var play = Play(folder: folder)
-    for step in steps { await play.take(step) }
-    return await play.end()
+    await inScratch { folder in
+      var play = Play(folder: folder)
+      for step in steps { await play.take(step) }
+      return await play.end()
+    }
   }
 
-  /// In memory if possible, because runs write many small files.
-  private static func scratch() -> String {
+  /// Runs `body` on a lane, with a folder that is in memory if possible: runs write many small files.
+  static func inScratch<Value: Sendable>(
+    _ body: @escaping @Sendable (String) async -> Value
+  ) async -> Value {
     let base = access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "/tmp"
-    return "\(base)/kubewright-simulation-\(getpid())-\(UInt64.random(in: 0 ... .max))"
+    let folder = "\(base)/kubewright-simulation-\(getpid())-\(UInt64.random(in: 0 ... .max))"
+    defer { try? FileManager.default.removeItem(atPath: folder) }
+    return await Lane.run { await body(folder) }
   }
 }

@@ -44,13 +44,14 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
   case run(Command, killedAfter: Int?)
   /// The same on a new computer, where the backup is all that is left.
   case restoreElsewhere(killedAfter: Int?)
+  /// `up`, another command or a restore elsewhere does not come to its end.
+  indirect case cutOff(Step, Cut)
 
   /// Whether somebody runs `up`.
   package var runsUp: Bool {
     switch self {
     case .up, .upKilled, .upWithPowerCut, .upWithCutConnection, .upWithBrokenKubelet, .upByStranger,
-      .upWith, .run,
-      .restoreElsewhere:
+      .upWith, .run, .restoreElsewhere, .cutOff:
       true
     default: false
     }
@@ -85,6 +86,7 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
     case .restoreElsewhere(let limit):
       "restore on a new computer"
         + (limit.map { ", killed after \($0) changes of hosts" } ?? "")
+    case .cutOff(let step, let cut): "\(step), \(cut)"
     }
   }
 
@@ -98,6 +100,30 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
       steps += round(hosts, using: &generator)
     }
     return steps
+  }
+
+  /// Returns a random operation, what leads to it, and what happens after it is cut off.
+  static func aroundOperation(
+    _ hosts: [String],
+    using generator: inout some RandomNumberGenerator
+  ) -> (before: [Step], operation: Step, after: [Step]) {
+    func changes(_ counts: ClosedRange<Int>) -> [Step] {
+      (0..<Int.random(in: counts, using: &generator)).map { _ in change(hosts, using: &generator) }
+    }
+    let commands: [Command] = [
+      .replaceAuthority(.cluster), .replaceAuthority(.etcd), .replaceSecretsKey, .replaceTokenKey,
+      .restoreBackup, .restoreBackup, .restoreFrom("a", snapshot: false),
+      .restoreFrom("a", snapshot: true),
+    ]
+    let others = commands.map { Step.run($0, killedAfter: nil) }
+    let all = others + [.restoreElsewhere(killedAfter: nil)] + others.map { _ in .up }
+    let operation = all.randomElement(using: &generator) ?? .up
+    var before = beginning(hosts, using: &generator)
+    before += [.run(.backUp, killedAfter: nil), .run(.saveSnapshots, killedAfter: nil)]
+    before += changes(1...3)
+    // Only a cluster that matches its spec gets new keys.
+    if others.prefix(4).contains(operation) { before.append(.up) }
+    return (before, operation, changes(0...3))
   }
 
   /// Returns the steps that make a first cluster.

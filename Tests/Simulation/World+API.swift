@@ -38,6 +38,7 @@ extension World {
       guard let answer = try answerEtcd(bare, sent, on: host) else { return Self.reply(404, [:]) }
       return Self.reply(answer["error"] == nil ? 200 : 412, answer)
     }
+    if method != "GET", !path.contains("dryRun") { try Fuse.pass() }
     return answerAPI(method, path, bare, sent, on: host)
   }
 

@@ -140,9 +140,9 @@ extension World {
         hosts[name].flatMap { $0.runs("etcd") ? $0.disk.member?.cluster : nil }
       }
     )
-    if clusters.count > 1 { violate("there are \(clusters.count) clusters of etcd") }
+    if clusters.count > 1 { violate(.oneEtcd, "there are \(clusters.count)") }
     for cluster in clusters where !etcds[cluster].marks.isSuperset(of: marks) {
-      violate("etcd lacks writes that were saved")
+      violate(.savedWritesReturn, "cluster \(cluster)")
     }
   }
 }

@@ -87,7 +87,7 @@ extension World {
     guard areComplete, voters.count > 2, hasMajority(data.cluster),
       !hasMajority(data.cluster, without: name)
     else { return }
-    violate("etcd on \(name) stopped although the majority needed it")
+    violate(.quorumStays, name)
   }
 
   /// A client writes to every cluster that can; nothing that was acknowledged may be missing.
@@ -97,7 +97,7 @@ extension World {
       let owners = alive.compactMap { host(of: $0, in: cluster)?.name }
       let newest = owners.compactMap { hosts[$0]?.disk.member?.index }.max() ?? 0
       if newest < etcds[cluster].acknowledged, !etcds[cluster].isGone {
-        violate("etcd lost acknowledged writes")
+        violate(.writesStay, "cluster \(cluster)")
       }
       // No write changes who works.
       let before = derived
@@ -152,7 +152,7 @@ extension World {
     for (index, etcd) in etcds.enumerated() where etcd.acknowledged > 0 && !etcd.isGone {
       let ids = Set(etcd.members.map(\.id))
       let kept = holders(of: index).filter { ids.contains($0.value.member) }.keys.sorted()
-      if !kept.isEmpty { violate("an empty etcd started on \(name), but \(kept) have data") }
+      if !kept.isEmpty { violate(.noEmptyEtcd, "on \(name), while \(kept) have data") }
     }
     etcds.append(new)
     guard let member = etcds[etcds.count - 1].members.first(where: { $0.peerURL == url }) else {
@@ -202,6 +202,7 @@ extension World {
     default: break
     }
     guard isHealthy else { return Self.refusal("etcdserver: request timed out") }
+    if path.hasPrefix("/v3/cluster/") { try Fuse.pass() }
     let id = body?["ID"]?.string.flatMap(Int.init)
     switch path {
     case "/v3/kv/range": return secret(body?["key"]?.string ?? "", in: cluster)
@@ -227,7 +228,7 @@ extension World {
       }
       etcds[cluster].members[index].peerURL = body?["peerURLs"]?[0]?.string ?? ""
       // The member list forgets that, but a learner still cannot vote.
-      if etcds[cluster].members[index].isLearner { violate("the address of a learner changed") }
+      if etcds[cluster].members[index].isLearner { violate(.learnersKeepAddresses, host.name) }
     case "/v3/cluster/member/remove":
       var after = etcds[cluster]
       after.members.removeAll { $0.id == id }

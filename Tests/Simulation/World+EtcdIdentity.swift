@@ -44,7 +44,7 @@ extension World {
         && etcds[cluster].tookOver[peer.name] == data.cluster
     }
     let tookPart = etcds[(data.cluster + 1)...].contains { $0.tookOver[host.name] != nil }
-    if tookPart || canAsk { violate("a replaced etcd cluster starts again on \(host.name)") }
+    if tookPart || canAsk { violate(.replacedEtcdStaysDown, host.name) }
   }
 
   /// The other hosts whose members answer `host`, with their clusters.

@@ -23,7 +23,7 @@ extension World {
     guard let newest = minors.map(\.minor).max() else { return }
     let used = minors.filter(\.isUsed).map(\.minor).max() ?? newest
     guard !(used...newest + 1).contains(new) else { return }
-    violate("the cluster went from 1.\(newest) to 1.\(new) on \(name)")
+    violate(.minorsInOrder, "from 1.\(newest) to 1.\(new) on \(name)")
   }
 
   /// Returns what a host prints about its programs and their settings while the API is down.

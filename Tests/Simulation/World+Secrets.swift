@@ -22,7 +22,7 @@ extension World {
         let key = host.services["kube-apiserver"]?.secretKeys.first
       else { continue }
       if !readsSecrets(host) {
-        violate("the API server of \(name) cannot read secrets after \(what)")
+        violate(.secretsReadable, "\(name) after \(what)")
       }
       guard etcds[store].secrets["busy"] != key else { continue }
       etcds[store].secrets["quiet"] = etcds[store].secrets["quiet"] ?? key
@@ -37,7 +37,7 @@ extension World {
     let servers = readers.sorted().compactMap { hosts[$0]?.services["kube-apiserver"] }
     for signer in servers
     where !servers.allSatisfy({ $0.validTokens.contains(signer.tokenKey) }) {
-      violate("not all API servers accept tokens of key \(signer.tokenKey) after \(what)")
+      violate(.tokensAccepted, "key \(signer.tokenKey) after \(what)")
     }
   }
 

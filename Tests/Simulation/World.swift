@@ -11,9 +11,11 @@ import Values
 /// change the world checks what must never happen to a running cluster.
 actor World {
   /// What goes wrong during a run.
-  struct Faults {
+  struct Faults: Equatable {
     /// After how many changes of hosts the operator is killed.
     var killsAfter: Int?
+    /// Before which effect the operator is killed.
+    var killsBeforeEffect: Int?
     /// During which change of a host it loses power.
     var cutsPowerAt: Int?
     /// During which change of a host the connection breaks, while its script runs to its end.
@@ -29,8 +31,8 @@ actor World {
   var snapshots: [SimulatedEtcd] = []
   var lastMark = 0
   let clock: SimulatedClock
-  private(set) var violations: [String] = []
-  private var faults = Faults()
+  private(set) var violations: [Violation] = []
+  private(set) var faults = Faults()
   /// The names of the hosts in the spec.
   private(set) var specHosts: Set<String> = []
   /// The addresses of the members that the spec wants.
@@ -41,9 +43,9 @@ actor World {
   /// The hosts outside the spec that stay in the cluster, as the last run has warned.
   var leftBehind: Set<String> = []
   /// Hosts that lost power in the middle of a change, until a run has ended well.
-  private var interrupted: Set<String> = []
+  private(set) var interrupted: Set<String> = []
   /// The nodes that were Ready when the run began.
-  private var readyBefore: Set<String> = []
+  private(set) var readyBefore: Set<String> = []
   /// The clusters of etcd that had a majority when the run began.
   private(set) var workingEtcds: Set<Int> = []
 
@@ -72,7 +74,7 @@ actor World {
   private init(
     hosts: [String: SimulatedHost],
     etcds: [SimulatedEtcd],
-    _ violations: [String],
+    _ violations: [Violation],
     _ interrupted: Set<String>,
     _ clock: SimulatedClock
   ) {
@@ -101,8 +103,9 @@ actor World {
     }
   }
 
-  func violate(_ what: String) {
-    if !violations.contains(what) { violations.append(what) }
+  func violate(_ invariant: Invariant, _ detail: String) {
+    let violation = Violation(invariant: invariant, detail: detail)
+    if !violations.contains(violation) { violations.append(violation) }
   }
 
   // MARK: What a run does
@@ -130,6 +133,7 @@ actor World {
 
   /// Counts a change of a host, which may be the last one.
   func count(_ name: String) throws {
+    try Fuse.pass(changesHost: true)
     changes += 1
     if let limit = faults.killsAfter, changes > limit { throw CancellationError() }
     guard hosts[name]?.isUp == true else { throw Self.unreachable(name) }
@@ -184,7 +188,7 @@ actor World {
     if id.name == "/var/lib/etcd", let data = hosts[name]?.disk.member {
       let etcd = etcds[data.cluster]
       if !etcd.isGone, etcd.members.contains(where: { $0.id == data.member }) {
-        violate("the data of a member was deleted on \(name)")
+        violate(.memberDataStays, name)
       }
       hosts[name]?.disk.member = nil
     }
@@ -270,27 +274,5 @@ actor World {
         $0.services["kube-apiserver"]?.trusted.accepts(kubelet.certificate, at: clock.hour) == true
           && kubelet.trusted.accepts($0.certificates(Self.serverCertificate), at: clock.hour)
       }
-  }
-
-  // MARK: What must never happen
-
-  private func check(after what: String) {
-    for host in hosts.values.sorted(by: { $0.name < $1.name })
-    where !interrupted.contains(host.name) {
-      for service in ["kube-apiserver", "kubelet"] {
-        guard let unit = host.unit(service), let binary = version(of: service, on: host) else {
-          continue
-        }
-        if unit.version != binary.description {
-          violate("\(service) \(binary) has the unit of another version after \(what)")
-        }
-      }
-    }
-    let broken = readyBefore.filter { name in hosts[name].map { $0.isUp && !isReady($0) } == true }
-      .filter { hosts[$0]?.disk.resources.keys.contains { $0.name == "kubelet.service" } == true }
-    if broken.count > 1 { violate("\(broken.sorted()) do not work after \(what)") }
-    write()
-    writeSecret(after: what)
-    checkTokens(after: what)
   }
 }

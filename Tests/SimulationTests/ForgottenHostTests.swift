@@ -30,17 +30,6 @@ import Testing
     #expect(result.log[4].hasSuffix("applied"), "\(result)")
   }
 
-  /// The certificates expire, so that the restored member does not answer.
-  @Test("disks return after a restore that was cut off", arguments: 1...16)
-  func returningDisk(changes: Int) async {
-    let result = await Simulation.run([
-      .roles("a", Self.all), .roles("b", Self.all), .roles("c", Self.all), .up,
-      .run(.backUp, killedAfter: nil), .unmount("b"), .unmount("c"),
-      .run(.restoreBackup, killedAfter: changes), .pass(days: 400), .mount("b"), .mount("c"), .up,
-    ])
-    #expect(result.violations.isEmpty, "\(result)")
-  }
-
   @Test(arguments: [Command.replaceTokenKey, .replaceSecretsKey, .replaceAuthority(.cluster)])
   func keysStayWhileItsAPIServerServesTheCluster(_ command: Command) async {
     let result = await Simulation.run([

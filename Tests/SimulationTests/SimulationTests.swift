@@ -451,11 +451,7 @@ import Values
     #expect(result.log[runs - 1].contains(story.end), "\(result.log[runs - 1])")
   }
 
-  /// 2,010 sequences.
-  @Test func randomSequencesBreakNoRule() async throws {
-    let findings = try await Array(1...67).concurrentMap { seed in
-      await Simulation.explore(seed: UInt64(seed)).findings
-    }
-    for finding in findings.joined().prefix(3) { Issue.record("\(finding)") }
+  @Test(arguments: UInt64(1)...8) func randomSequencesBreakNoInvariant(seed: UInt64) async {
+    for finding in await Simulation.explore(seed: seed).findings { Issue.record("\(finding)") }
   }
 }

@@ -33,8 +33,8 @@ package struct Applier: Sendable {
     )
   }
 
-  static let continueRemedy =
-    "fix the cause, then run the same command again: it continues where it stopped"
+  static let continueRemedy: Remedy =
+    "fix the cause, then \(.runAgain): it continues where it stopped"
 
   private var survey: Survey { found.survey }
   private var health: StageHealth { StageHealth(survey: survey, fleet: fleet, gate: gate) }

@@ -135,7 +135,7 @@ struct HostChanger: Sendable {
           .step,
           "reset did not finish (exit \(result.exitCode))",
           why: result.standardError.isEmpty ? result.standardOutput : result.standardError,
-          remedy: "fix the cause, then run the same command again"
+          remedy: Remedy("fix the cause, then \(.runAgain)")
         )
       }
       await events(.note("\(host): everything is removed"))

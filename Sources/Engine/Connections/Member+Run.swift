@@ -2,7 +2,7 @@
 
 import Spec
 import Transport
-import Values
+package import Values
 
 extension Fleet.Member {
   /// How long a script may run that copies or restores etcd's data.
@@ -19,7 +19,7 @@ extension Fleet.Member {
   ///
   /// `what` fails if the script does: `cannot restore etcd`.
   /// - Throws: `Failure` (`step`) with the script's errors, and the errors of `Transport.run`.
-  package func run(_ script: String, or what: String, remedy: String) async throws -> String {
+  package func run(_ script: String, or what: String, remedy: Remedy) async throws -> String {
     let result = try await transport.run(
       script: script,
       deadline: Self.deadline,

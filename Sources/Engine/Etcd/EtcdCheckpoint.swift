@@ -28,7 +28,7 @@ extension ClusterClients {
             host: host,
             "etcd has saved no checkpoint of its log after \(written) more entries",
             why: "without one, etcd \(wanted) may not start",
-            remedy: "run the same command again: it continues"
+            remedy: Remedy("\(.runAgain): it continues")
           )
         }
         await events(

@@ -94,7 +94,7 @@ package struct EtcdObserver: Sendable {
       try await member.run(
         EtcdDisk.script(folder: folder),
         or: "cannot read etcd's cluster ID",
-        remedy: "run the same command again"
+        remedy: "\(.runAgain)"
       )
     )
   }

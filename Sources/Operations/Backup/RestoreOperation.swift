@@ -111,17 +111,17 @@ package struct RestoreOperation: Sendable {
 
   private func firstMember() throws -> HostSpec {
     let members = cluster.hosts(with: .etcd)
-    var advice = ""
+    var advice: Remedy = ""
     switch source {
     case .backup: if let first = members.first { return first }
     case .host(let name, _):
       if let host = members.first(where: { $0.name == name }) { return host }
-      advice = "; if \(name) has the data, first give \(name) the role etcd in the spec"
+      advice = "; if \(name) has the data, first \(.giveEtcdRole([name])) in the spec"
     }
     throw Failure(
       .invalidInput,
       "only hosts with the role etcd have its data",
-      remedy: "name one of \(members.map(\.name).joined(separator: ", "))" + advice
+      remedy: Remedy("name one of \(members.map(\.name).joined(separator: ", "))\(advice)")
     )
   }
 
@@ -146,8 +146,9 @@ package struct RestoreOperation: Sendable {
     _ = try await member.run(
       path.map { "[ -s \(Shell.quote($0)) ]\n" } ?? EtcdRestore.hasData,
       or: path.map { "the snapshot \($0) is not there" } ?? "this host has no data of etcd",
-      remedy: "name a host whose member has survived"
-        + (path == nil ? "" : ", without --snapshot; or a file from `kubewright etcd snapshots`")
+      remedy: path == nil
+        ? "\(.nameSurvivor)"
+        : "\(.nameSurvivor), without --snapshot; or a file from `kubewright etcd snapshots`"
     )
   }
 

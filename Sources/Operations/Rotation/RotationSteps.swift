@@ -95,8 +95,12 @@ package struct RotationSteps: Sendable {
       .state,
       "these nodes would lose the API with the old CA: \(others.joined(separator: ", "))",
       why: "their hosts are not in the spec, so they get no new certificates",
-      remedy: "put each into the spec, or remove it: run `kubewright reset --host \(first)` with a "
-        + "spec that has it, or stop its kubelet and run `kubectl delete node \(first)`"
+      remedy: Remedy(
+        """
+        put each into the spec, or remove it: run \(.resetHost(first)) with a spec that has it, or \
+        stop its kubelet and run `kubectl delete node \(first)`
+        """
+      )
     )
   }
 

@@ -85,9 +85,10 @@ package enum KeyChecks {
         host: host,
         "encrypts secrets with a key that this state folder does not have",
         why: "without it, nobody could read the cluster's secrets any more",
-        remedy:
+        remedy: unlessMissed(
           "use the newest state folder, or put pki/encryption back from a backup; the host has the "
-          + "key in /etc/kubernetes/encryption-config.yaml" + missedKey
+            + "key in /etc/kubernetes/encryption-config.yaml"
+        )
       )
     }
   }
@@ -135,17 +136,21 @@ package enum KeyChecks {
         host: host,
         "signs the tokens of service accounts with a key that this state folder does not have",
         why: "without it, pods could not use the API any more",
-        remedy:
+        remedy: unlessMissed(
           "use the newest state folder; if it is lost, copy /etc/kubernetes/pki/sa.key of the host "
-          + "to pki/service-account.key" + missedKey
+            + "to pki/service-account.key"
+        )
       )
     }
   }
 
   /// The facts of hosts do not tell whose key is the newer one, so the user has to.
-  private static let missedKey =
-    "; but if the host was away while you replaced the key, restore the former roles in the spec "
-    + "and run `kubewright up` first"
+  private static func unlessMissed(_ remedy: String) -> Remedy {
+    """
+    \(remedy); but if the host was away while you replaced the key, \(.restoreFormerRoles) and run \
+    `kubewright up` first
+    """
+  }
 
   /// Returns the first control plane that uses a key which is not one of `keys`.
   ///

@@ -104,8 +104,12 @@ package struct RunningCluster: Sendable, Equatable {
           + " Kubernetes \(running), which cannot go back to \(wanted)",
         why: "an older minor does not read what a newer one wrote to etcd"
           + (host == nil ? "; the release is from state.json in the state folder" : ""),
-        remedy: "set kubernetes.version to a release of \(running.minor) or later, or run "
-          + "`kubewright restore` with a backup from before the upgrade"
+        remedy: Remedy(
+          """
+          \(.setRelease(running.minor)) or later, or run `kubewright restore` with a backup from \
+          before the upgrade
+          """
+        )
       )
     }
     let faults = releases.sorted { $0.key < $1.key }.compactMap { fault($0, $1) }

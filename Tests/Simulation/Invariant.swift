@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Everything that the simulation demands.
+package enum Invariant: String, Sendable, CaseIterable {
+  // etcd, at any moment.
+  case writesStay = "etcd loses no acknowledged write"
+  case memberDataStays = "no member's data is deleted"
+  case noEmptyEtcd = "an empty etcd never replaces one with data"
+  case replacedEtcdStaysDown = "an etcd cluster that a restore has replaced does not start"
+  case quorumStays = "no member stops while the quorum needs it"
+  case learnersKeepAddresses = "a learner keeps its address"
+
+  // Kubernetes, after each change of a host.
+  case unitsMatchBinaries = "no binary has the unit of another version"
+  case oneNodeFails = "no second node fails after a first one"
+  case minorsInOrder = "no API server skips a minor or goes back"
+  case secretsReadable = "every API server can read all secrets"
+  case tokensAccepted = "every API server accepts the tokens of the others"
+
+  // Each run.
+  case stepsWereShown = "every step that runs was in a plan that was shown"
+  case locksReleased = "a run that has ended holds no lock"
+  case errorsAreForUsers = "no run ends with an internal error"
+  case noUnaskedKeys = "only the first `up` makes keys"
+  case mistakesRefused = "`up` refuses renamed nodes and other networks, and writes nothing"
+
+  // After a run that succeeds.
+  case oneEtcd = "the members are one cluster"
+  case savedWritesReturn = "etcd has the writes that were saved or restored"
+  case idempotent = "a second `up` changes nothing"
+
+  // In the end, when all machines work again.
+  case finishes = "each operation can finish, with the remedies of its errors"
+  case nodesMatchSpec = "the nodes are the workers of the spec, and none is cordoned"
+}
+
+/// An invariant that did not hold.
+package struct Violation: Sendable, Equatable, CustomStringConvertible {
+  package let invariant: Invariant
+  let detail: String
+
+  package var description: String { "broken: \(invariant.rawValue) (\(detail))" }
+}
+
+extension Play {
+  mutating func violate(_ invariant: Invariant, _ detail: String) {
+    result.violations.append(Violation(invariant: invariant, detail: detail))
+  }
+}

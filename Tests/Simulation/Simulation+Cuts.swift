@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// How a run is cut off; the numbers count from 1.
+package enum Cut: Sendable, Equatable, CustomStringConvertible {
+  /// The operator is killed before this effect, as `Fuse` counts them.
+  case kill(before: Int)
+  /// A host loses power in the middle of this change of hosts.
+  case power(at: Int)
+
+  package var description: String {
+    switch self {
+    case .kill(let number): "killed before effect \(number)"
+    case .power(let number): "with a power cut during change \(number)"
+    }
+  }
+}
+
+extension Simulation {
+  /// Cuts `operation` off at each of its steps, and brings each of these sequences to an end.
+  ///
+  /// The steps in `after` follow the cut. It stops at the first sequence that breaks an invariant.
+  package static func cutEverywhere(
+    _ operation: Step,
+    following before: [Step],
+    followedBy after: [Step] = [],
+    seed: UInt64? = nil
+  ) async -> Outcome {
+    await inScratch { folder in
+      var play = Play(folder: "\(folder)/0")
+      for step in before { await play.take(step) }
+      var whole = await play.copy(in: "\(folder)/whole")
+      whole.extent = nil
+      await whole.take(operation)
+      let extent = whole.extent ?? Fuse.Extent()
+      // For the hosts, a cut connection is a kill before the next effect.
+      let cuts =
+        (0..<extent.effects).map { Cut.kill(before: $0 + 1) }
+        + (0..<extent.hostChanges).map { Cut.power(at: $0 + 1) }
+      var outcome = Outcome()
+      for cut in cuts where outcome.findings.isEmpty {
+        let steps = [.cutOff(operation, cut)] + after
+        var next = await play.copy(in: "\(folder)/cut-\(outcome.count)")
+        for step in steps { await next.take(step) }
+        await outcome.add(await next.end(), of: before + steps, seed: seed)
+      }
+      return outcome
+    }
+  }
+}

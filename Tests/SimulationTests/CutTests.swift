@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import PKI
+import Simulation
+import Spec
+import Testing
+
+/// Each operation, cut off at each of its steps.
+@Suite struct CutTests {
+  struct Case: Sendable, CustomTestStringConvertible {
+    let testDescription: String
+    let before: [Step]
+    let operation: Step
+    let after: [Step]
+
+    init(_ name: String, _ before: [Step], _ operation: Step = .up, after: [Step] = []) {
+      testDescription = name
+      self.before = before
+      self.operation = operation
+      self.after = after
+    }
+  }
+
+  private static let all: Set<Role> = [.etcd, .controlPlane, .worker]
+  private static let one: [Step] = [.roles("a", all), .roles("d", [.worker]), .up]
+  private static let three: [Step] = ["a", "b", "c"].map { .roles($0, all) } + [.up]
+
+  private static func run(_ command: Command) -> Step { .run(command, killedAfter: nil) }
+
+  static let cases = [
+    Case("a new cluster", three.dropLast()),
+    Case("an upgrade", one + [.minor(31)]),
+    Case("a member is replaced by another host", three + [.roles("c", []), .roles("d", all)]),
+    Case("the only member moves", one + [.roles("a", [.worker]), .roles("d", all)]),
+    Case("expired certificates", three + [.pass(days: 400)]),
+    Case("a new CA for the cluster", one, run(.replaceAuthority(.cluster))),
+    Case("a new CA for etcd", three, run(.replaceAuthority(.etcd))),
+    Case("a new key for secrets", one + [.roles("d", all), .up], run(.replaceSecretsKey)),
+    Case("a new key for tokens", one + [.roles("d", all), .up], run(.replaceTokenKey)),
+    Case(
+      "a restore from the only survivor",
+      three + [.replace("b"), .replace("c")],
+      run(.restoreFrom("a", snapshot: false))
+    ),
+    Case(
+      "a restore on a new computer",
+      one + [run(.backUp), .replace("a")],
+      .restoreElsewhere(killedAfter: nil)
+    ),
+    // The certificates expire, so that the restored member does not answer.
+    Case(
+      "former disks return after a restore",
+      three + [run(.backUp), .unmount("b"), .unmount("c")],
+      run(.restoreBackup),
+      after: [.pass(days: 400), .mount("b"), .mount("c"), .up]
+    ),
+  ]
+
+  @Test(arguments: cases) func noCutBreaksAnInvariant(_ item: Case) async {
+    let outcome = await Simulation.$keepsRecordsInMemory.withValue(true) {
+      await Simulation.cutEverywhere(item.operation, following: item.before, followedBy: item.after)
+    }
+    for finding in outcome.findings { Issue.record("\(finding)") }
+    #expect(outcome.count > 8 || !outcome.findings.isEmpty, "the operation did almost nothing")
+  }
+}
