@@ -335,8 +335,7 @@ let package = Package(
       name: "OperationsTests",
       dependencies: [
         "Values", "Spec", "Facts", "PKI", "Artifacts", "Backup", "Transport", "Engine",
-        "Operations",
-        "TestSupport",
+        "Operations", "Components", "Planner", "TestSupport",
       ]
     ),
     .testTarget(

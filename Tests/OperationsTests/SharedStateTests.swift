@@ -98,6 +98,30 @@ import Values
     #expect(failure?.why?.contains("this machine has a newer one") == true)
   }
 
+  @Test(arguments: StateFormatTests.formats)
+  func `a copy of each format opens whole`(format: Int) async throws {
+    let file = StateFormatTests.fixture("shared.age", of: format)
+    try offer(try Data(contentsOf: URL(filePath: file)), as: 1)
+    try await with("bob") { session in
+      _ = try await SharedState(session).pull(passphrase: StateFormatTests.passphrase)
+      try await SharedState(session).push()
+    }
+    #expect(try state(of: "bob").hasAuthorities && state(of: "bob").shared()?.version == 1)
+    StateFormatTests.expectWhole(try state(of: "bob").read())
+  }
+
+  @Test func `an operation holds the lock from its start to its end`() async throws {
+    let alice = state(of: "alice")
+    try await with("alice") { session in
+      try await session.exclusively {
+        try await session.exclusively {}
+        let failure = await #expect(throws: Failure.self) { try await alice.locked {} }
+        #expect(failure?.kind == .locked)
+      }
+    }
+    try await alice.locked {}
+  }
+
   @Test func `copies without a version can still be read`() async throws {
     let alice = state(of: "alice")
     try await makeKeys(in: alice)
