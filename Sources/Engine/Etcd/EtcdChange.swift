@@ -61,8 +61,10 @@ package struct EtcdChange: Sendable {
         task.script,
         or: "cannot \(step.summary)",
         remedy: task == .disarm
-          ? "if the database is still full, delete objects that nobody needs, such as old events, "
-            + "and run the same command again"
+          ? """
+          if the database is still full, delete objects that nobody needs, such as old events, and \
+          \(.runAgain)
+          """
           : "the host needs etcdctl, and free space for a copy of the database"
       )
       await done("\(name): \(step.summary)")
