@@ -84,11 +84,17 @@ prepare() {
   for name in kubelet kubeadm kubectl; do
     on "$1" sh -c "cat >/usr/bin/$name && chmod 0755 /usr/bin/$name" <"$(program $name)"
   done
-  # kubeadm asks the runtime by crictl, which Debian does not have.
-  on "$1" sh -c 'printf "#!/bin/sh\nexit 0\n" >/usr/bin/crictl && chmod 0755 /usr/bin/crictl && mkdir -p /opt/cni/bin'
+  configure "$1"
   for name in bridge host-local loopback portmap; do
     on "$1" sh -c "cat >/opt/cni/bin/$name && chmod 0755 /opt/cni/bin/$name" <"$(program $name)"
   done
+  for file in "$work"/images/*.tar; do on "$1" ctr -n k8s.io images import --all-platforms - <"$file"; done
+}
+
+# configure HOST: the units and settings of those packages.
+configure() {
+  # kubeadm asks the runtime by crictl, which Debian does not have.
+  on "$1" sh -c 'printf "#!/bin/sh\nexit 0\n" >/usr/bin/crictl && chmod 0755 /usr/bin/crictl && mkdir -p /opt/cni/bin'
   on "$1" sh -s "$pause_image" <<'END'
 set -e
 mkdir -p /etc/containerd /etc/systemd/system/kubelet.service.d
@@ -121,7 +127,6 @@ systemctl daemon-reload
 systemctl enable kubelet
 systemctl restart containerd
 END
-  for file in "$work"/images/*.tar; do on "$1" ctr -n k8s.io images import --all-platforms - <"$file"; done
 }
 
 # subnet HOST prints the pod network of its node.
