@@ -16,8 +16,7 @@ package enum EngineEvent: Sendable {
   case stageBegan(Stage, hosts: [String], steps: Int)
   /// A removal begins on hosts, with this many steps.
   case removalBegan(steps: Int)
-  /// How many bytes of all programs for a host it has received.
-  case uploading(host: String, sent: Int, total: Int)
+  case transferring(TransferProgress)
   case uploadDone(host: String, name: String)
   /// What a host does until its next `stepDone` or `stepFailed`: `installing iptables (apt)`.
   case stepBegan(host: String, activity: String)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Artifacts
 import Resources
 import Spec
 import Testing
@@ -14,19 +15,31 @@ struct BinaryDeliveryTests {
 
   @Test(
     arguments: [
-      (nil, "", "abc", "would upload 4 GiB less"),
-      (10222, "", "b", "2 of 2 hosts copied binaries from b"),
+      (.download, "abc", "", "", "a, b, c: downloaded the programs"),
+      (.download, "a", "", "", "2 of 2 hosts copied binaries from a"),
       (
-        10222, "c", "bc",
+        .download, "", "", "b",
+        "a, b, c: cannot download, and get a copy (a: there is no connection)"
+      ),
+      (.copy, "abc", "", "b", "2 of 2 hosts copied binaries from b"),
+      (
+        .copy, "", "c", "bc",
         "1 of 2 hosts copied binaries from b, so this machine uploads the rest (c: no)"
       ),
       (
-        10222, "b", "abc",
+        .copy, "", "b", "abc",
         "b cannot serve binaries at port 10222, so this machine uploads the rest (no)"
       ),
-    ] as [(Int?, String, String, String)]
+      (.upload, "abc", "", "abc", nil),
+    ] as [(ArtifactsSpec.Delivery, String, String, String, String?)]
   )
-  func uploads(port: Int?, broken: String, receivers: String, note: String) async throws {
+  func uploads(
+    way: ArtifactsSpec.Delivery,
+    online: String,
+    broken: String,
+    receivers: String,
+    note: String?
+  ) async throws {
     let (record, notes) = (Recording(), Recording())
     let hosts = ["a", "b", "c"].map {
       HostSpec(name: $0, ssh: nil, nodeIP: IPAddress(raw: 1), roles: [$0 == "a" ? .etcd : .worker])
@@ -37,24 +50,40 @@ struct BinaryDeliveryTests {
       controlPlane: ControlPlaneSpec(),
       hosts: hosts
     )
-    cluster.artifacts.relayPort = port
+    cluster.artifacts.delivery = way
     let members = hosts.map { host in
       let transport = ScriptedTransport(host: host.name, record: record) { script in
         guard host.name != broken else {
           return ScriptResult(exitCode: 1, standardOutput: "", standardError: "no\nmore")
         }
-        let output = script.contains("\nserve /") ? "relay a b" : Self.digest.hex
+        let fails = script.contains("(download ") && !online.contains(host.name)
+        let output =
+          script.contains("\nserve /")
+          ? "relay a b 10223" : fails ? "failed curl 7" : Self.digest.hex
         return ScriptResult(exitCode: 0, standardOutput: output, standardError: "")
       }
       return Fleet.Member(spec: host, transport: transport)
     }
-    let binary = Binary(path: "/x", digest: Self.digest, size: 2 << 30, source: "x", reason: "")
-    let missing = ["a": [binary], "b": [binary], "c": [binary]]
-    try await BinaryDelivery(missing, cluster: cluster, fleet: Fleet(members: members)) { event in
-      if case .note(let text) = event { await notes.add(text) }
-    }.run()
+    let url = "https://site.example/x"
+    let binary = Binary(
+      path: "/x",
+      digest: Self.digest,
+      size: 1 << 30,
+      source: "x",
+      url: url,
+      reason: ""
+    )
+    try await BinaryDelivery(
+      cluster: cluster,
+      fleet: Fleet(members: members),
+      store: ArtifactStore(cache: "/nonexistent"),
+      storeEvents: { _ in },
+      events: { if case .note(let text) = $0 { await notes.add(text) } },
+      desired: { _ in [] }
+    ).deliver(["a": [binary], "b": [binary], "c": [binary]])
     let uploads = await record.entries.filter { $0.contains("upload") }
     #expect(String(uploads.compactMap(\.first).sorted()) == receivers)
-    #expect(await notes.entries.map { $0.hasSuffix(note) } == [true])
+    let said = await notes.entries
+    #expect(note.map { note in said.contains { $0.hasSuffix(note) } } ?? said.isEmpty, "\(said)")
   }
 }

@@ -26,7 +26,11 @@ struct RelayTests {
     serving content: String = "a",
     in sandbox: Sandbox
   ) async throws -> Command.Result {
-    let relay = try #require(Relay(line: "relay SERVER CLIENT", address: Self.address, port: 2222))
+    // Another server has the first port.
+    let ports = 2221...2223
+    let relay = try #require(
+      Relay(line: "relay SERVER CLIENT 2222", address: Self.address, ports: ports)
+    )
     let receive = relay.receive([Self.binary])
       .replacing(" SERVER CLIENT ", with: " $SERVER $CLIENT ")
       .replacing(HostScript.stateFolder, with: "/var/other")
@@ -40,11 +44,15 @@ struct RelayTests {
       ip link set lo up
       mkdir /run/sshd
       echo 'sshd:x:100:65534::/run/sshd:/bin/false' >>/etc/passwd
+      ssh-keygen -q -t ecdsa -N '' -f /tmp/other
+      /usr/sbin/sshd -f /dev/null -h /tmp/other -p 2221 -o PidFile=/tmp/other.pid
+      until [ -s /tmp/other.pid ]; do sleep 0.1; done
       receive() (\(receive))
-      (\(Relay.serve([Self.binary], at: Self.address, port: 2222))) </dev/null | {
-        while read -r _ SERVER CLIENT && [ -z "$CLIENT" ]; do :; done
+      (\(Relay.serve([Self.binary], at: Self.address, ports: ports))) </dev/null | {
+        while read -r _ SERVER CLIENT _ && [ -z "$CLIENT" ]; do :; done
         { \(commands); } </dev/null
       }
+      kill $(cat /tmp/other.pid)
       ls /run | grep relay
       """
     )
@@ -105,8 +113,11 @@ struct RelayTests {
     #expect(result.output == "nobody get /\(Self.binary.digest) /tmp/a\n", "\(result.error)")
   }
 
-  @Test(arguments: ["", "relay a", "other a b", "relay a $(id)", "relay a\rb c", "relay a b c"])
+  @Test(arguments: [
+    "", "relay a 1", "other a b 1", "relay a $(id) 1", "relay a\rb c 1", "relay a b c",
+    "relay a b 22",
+  ])
   func otherLinesAreIgnored(line: String) {
-    #expect(Relay(line: line, address: Self.address, port: 1) == nil)
+    #expect(Relay(line: line, address: Self.address, ports: 1...2) == nil)
   }
 }

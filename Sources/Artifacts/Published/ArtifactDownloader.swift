@@ -79,7 +79,12 @@ struct ArtifactDownloader: Sendable {
     _ release: DownloadSite.Release,
     _ request: ArtifactRequest
   ) async throws -> (outcome: Download.Outcome, result: SourceResult) {
-    switch try await verified(release) {
+    let expectation = try await download.expectation(of: release)
+    if let remote = try await describe(release, request, expectation) {
+      try remote.write()
+      return (.done, SourceResult(stored: [remote.artifact.name: remote.artifact]))
+    }
+    switch try await verified(release, expectation) {
     case .missing(let outcome, let reason): return (outcome, SourceResult(reasons: [reason]))
     case .file(let path, let digest):
       let stored = try await store(release, path, request, published: digest)
@@ -96,6 +101,12 @@ struct ArtifactDownloader: Sendable {
   /// Fetches and verifies one file.
   /// - Throws: `Failure(.artifact)` if it does not match its digest.
   func verified(_ release: DownloadSite.Release) async throws -> Verified {
+    try await verified(release, download.expectation(of: release))
+  }
+
+  private func verified(_ release: DownloadSite.Release, _ expectation: Download.Expectation)
+    async throws -> Verified
+  {
     func failed(_ outcome: Download.Outcome, _ reason: String) -> Verified {
       guard case .unreachable(let why) = outcome else { return .missing(outcome, reason: reason) }
       return .missing(outcome, reason: "\(release.url.urlHost) cannot be reached: \(why)")
@@ -103,7 +114,7 @@ struct ArtifactDownloader: Sendable {
     let absence = "\(release.url) does not exist"
     let expected: Checksum
     let origin: String
-    switch try await download.expectation(of: release) {
+    switch expectation {
     case .published(let checksum): (expected, origin) = (checksum, "its published digest")
     case .pinned(let checksum): (expected, origin) = (checksum, "the digest that Kubewright knows")
     case .none(.absent):
@@ -142,6 +153,31 @@ struct ArtifactDownloader: Sendable {
       purpose: "unpacking \(release.url)"
     )
     return folder
+  }
+
+  /// Returns what hosts need to download a binary; nil if this computer must fetch it.
+  private func describe(
+    _ release: DownloadSite.Release,
+    _ request: ArtifactRequest,
+    _ expectation: Download.Expectation
+  ) async throws -> RemoteFile? {
+    guard request.needs == .digests, release.members.isEmpty, let name = release.names.first,
+      name.family != .image, let digest = expectation.sha256,
+      let size = try await download.size(of: release.url)
+    else { return nil }
+    return RemoteFile(
+      StoredArtifact(
+        name: name,
+        version: request.version(of: name),
+        architecture: request.architecture,
+        digest: digest,
+        size: size,
+        path: artifactCache.cachedPath(name, request, source),
+        source: source.label,
+        url: release.url,
+        published: digest
+      )
+    )
   }
 
   private func store(

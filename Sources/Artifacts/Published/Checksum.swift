@@ -87,6 +87,13 @@ extension Download {
     case pinned(Checksum)
     /// `absent` if neither has one.
     case none(Outcome)
+
+    var sha256: Values.Digest? {
+      switch self {
+      case .published(let checksum), .pinned(let checksum): Values.Digest(hex: checksum.description)
+      case .none: nil
+      }
+    }
   }
 
   /// Returns the checksum that verifies `release`: the site's, or else the catalog's.

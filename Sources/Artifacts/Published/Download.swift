@@ -79,6 +79,20 @@ struct Download: Sendable {
     return transfer?.exitCode == Self.tooLarge && transfer?.isSuccess == true ? .done : outcome
   }
 
+  /// Asks for the first byte of `url`, and returns the size of the file; nil if the site does not say.
+  func size(of url: String) async throws -> Int? {
+    let (outcome, transfer) = try await curl(url) {
+      ["--fail", "--max-time", "30", "--range", "0-0", "--max-filesize", "65536"]
+        + ["--dump-header", "-", "--output", "/dev/null"]
+    }
+    guard outcome == .done, transfer?.status == 206 else { return nil }
+    // RFC 9110, 14.4.
+    let start = "content-range: bytes 0-0/"
+    return transfer?.output.lowercased().split(whereSeparator: \.isNewline)
+      .last { $0.hasPrefix(start) }.flatMap { Int($0.dropFirst(start.count)) }
+      .flatMap { (1...1 << 40).contains($0) ? $0 : nil }
+  }
+
   /// Fetches a small answer of any status, with its headers.
   ///
   /// `headers` may contain secrets. curl does not send Authorization to another host.

@@ -36,7 +36,9 @@ struct ArtifactCache: Sendable {
       return inPlace(name, request, source, records: records)
     }
     let path = cachedPath(name, request, source)
-    guard var record = record(at: path), let status = FileStatus(of: path) else { return nil }
+    guard var record = record(at: path), let status = FileStatus(of: path) else {
+      return request.needs == .digests ? RemoteFile(at: path)?.artifact : nil
+    }
     // The cache may have moved, with the user's home for example.
     record.artifact.path = path
     if status == record.status {
@@ -65,31 +67,48 @@ struct ArtifactCache: Sendable {
     url: String? = nil,
     published: Digest? = nil
   ) throws -> StoredArtifact {
-    if !name.isArchive { try ELFHeader.check(temporary, is: request.architecture, name: name) }
     let path = cachedPath(name, request, source)
+    return try put(
+      temporary,
+      as: StoredArtifact(
+        name: name,
+        version: version,
+        architecture: request.architecture,
+        digest: Digest(of: ""),
+        size: 0,
+        path: path,
+        source: source.label,
+        url: url,
+        published: published
+      )
+    )
+  }
+
+  /// Moves the file at `temporary` to the path of `artifact`, which gets its digest and size.
+  func put(_ temporary: String, as artifact: StoredArtifact) throws -> StoredArtifact {
+    var artifact = artifact
+    let (name, path, remote) = (artifact.name, artifact.path, RemoteFile(at: artifact.path))
+    artifact.digest = try LocalFile.digest(of: temporary)
+    do {
+      try remote?.require(artifact.digest)
+    } catch {
+      try LocalFile.remove(temporary)
+      throw error
+    }
+    if !name.isArchive { try ELFHeader.check(temporary, is: artifact.architecture, name: name) }
     try LocalFile.makeFolder(path.parentFolder)
     guard chmod(temporary, name.isArchive ? 0o644 : 0o755) == 0 else {
       throw Failure(.state, "cannot set the mode of \(temporary)")
     }
-    let digest = try LocalFile.digest(of: temporary)
     // A file without a record counts as missing, so a run may be killed between these steps.
     try LocalFile.remove(path + ".json")
     try LocalFile.settle(temporary, at: path)
     guard let status = FileStatus(of: path) else {
       throw Failure(.state, "\(path) disappeared while it was added to the cache")
     }
-    let artifact = StoredArtifact(
-      name: name,
-      version: version,
-      architecture: request.architecture,
-      digest: digest,
-      size: status.size,
-      path: path,
-      source: source.label,
-      url: url,
-      published: published
-    )
+    artifact.size = status.size
     try write(Record(artifact: artifact, status: status), beside: path)
+    try remote?.remove()
     return artifact
   }
 

@@ -20,6 +20,15 @@ package struct ArtifactRequest: Sendable, Equatable {
   package var needed: [ArtifactName]
   /// The etcd to use if no source has `etcdVersion`; nil if only that one will do.
   package var formerEtcdVersion: String?
+  package var needs = Need.files
+
+  /// What this computer needs of the binaries.
+  package enum Need: Sendable {
+    case files
+    /// Hosts download them. Archives are fetched all the same: no site has the digests of their
+    /// members.
+    case digests
+  }
 
   package init(
     version: KubernetesVersion,
@@ -112,7 +121,7 @@ package struct StoredArtifact: Sendable, Equatable, Codable {
   package var digest: Digest
   /// In bytes.
   package var size: Int
-  /// Absolute.
+  /// Absolute. After a request for digests, the file may need `fetchRemote`.
   package var path: String
   /// `published`, `mirror URL`, `folder PATH`, `this program` or `build`.
   package var source: String

@@ -19,8 +19,6 @@ actor Progress {
   private var done: [String: Int] = [:]
   /// The steps on hosts in the current stage.
   private var steps = StepProgress()
-  /// The bytes that each host has received, and all that it needs.
-  private var uploads: [String: (sent: Int, total: Int)] = [:]
   /// When each transfer or build began.
   private var begins: [String: ContinuousClock.Instant] = [:]
   private var wait = Wait()
@@ -42,7 +40,6 @@ actor Progress {
     case .stageBegan(let stage, let hosts, let steps):
       done = [:]
       self.steps = StepProgress(total: steps)
-      uploads = [:]
       begins = [:]
       wait = Wait()
       await console.log(
@@ -50,14 +47,17 @@ actor Progress {
       )
     case .removalBegan(let steps):
       self.steps = StepProgress(total: steps)
-    case .uploading(let host, let sent, let total):
-      uploads[host] = (sent, total)
-      let bytes = uploads.values.reduce(into: (sent: 0, total: 0)) {
-        $0 = ($0.sent + $1.sent, $0.total + $1.total)
-      }
+    case .transferring(let transfer):
+      let verb =
+        switch transfer.way {
+        case .download: "downloading programs on"
+        case .upload: "sending programs to"
+        case .copy: "copying programs to"
+        }
       await console.status(
-        "sending \(bytes.total / 1_048_576) MiB of programs to \(counted(uploads.count, "host"))",
-        meter("uploads", bytes.sent, of: bytes.total)
+        "\(verb) \(counted(transfer.hosts, "host")): \(transfer.done >> 20) of "
+          + "\(transfer.total >> 20) MiB",
+        meter("\(verb) \(transfer.total)", transfer.done, of: transfer.total)
       )
     case .uploadDone(let host, let name):
       await console.log("  \(host): uploaded \(name)")

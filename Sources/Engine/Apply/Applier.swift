@@ -11,19 +11,19 @@ import Values
 package struct Applier: Sendable {
   private let found: Findings
   private let fleet: Fleet
-  private let state: StateFolder
+  private let surveyor: Surveyor
   private let journal: Journal
   package let gate: Gate
 
   /// `timeout` is the time limit of each wait.
   package init(_ found: Findings, _ surveyor: Surveyor, timeout: Duration) {
     self.found = found
-    state = surveyor.state
+    self.surveyor = surveyor
     fleet = Fleet(
       members: surveyor.fleet.members + surveyor.former.members,
       width: surveyor.fleet.width
     )
-    journal = Journal(folder: state, run: String(Int(Date().timeIntervalSince1970)))
+    journal = Journal(folder: surveyor.state, run: String(Int(Date().timeIntervalSince1970)))
     gate = Gate(
       clients: found.objects.clients,
       timeout: timeout,
@@ -37,6 +37,7 @@ package struct Applier: Sendable {
     "fix the cause, then \(.runAgain): it continues where it stopped"
 
   private var survey: Survey { found.survey }
+  private var state: StateFolder { surveyor.state }
   private var health: StageHealth { StageHealth(survey: survey, fleet: fleet, gate: gate) }
 
   /// - Throws: `Failure` or `Failures`; the next run continues where this one stopped.
@@ -66,7 +67,7 @@ package struct Applier: Sendable {
     case .record(let milestone):
       try found.record(milestone, hosts, in: state)
       if milestone == .applied { await journal.add("done") }
-    case .sendBinaries(let binaries): try await changer.send(binaries)
+    case .sendBinaries(let binaries): try await changer.send(binaries, with: surveyor)
     case .saveEtcd(let release): try await changer.saveEtcd(on: hosts, before: release)
     case .etcd(let step):
       try await EtcdChange(cluster: survey.cluster, gate: gate, state: state).run(step)

@@ -15,7 +15,7 @@ struct HostChanger: Sendable {
   let events: EventSink
 
   /// Sends those of the binaries that the hosts' caches lack.
-  func send(_ binaries: [String: [ResourceID]]) async throws {
+  func send(_ binaries: [String: [ResourceID]], with surveyor: Surveyor) async throws {
     let missing = try await fleet.all(of: Array(binaries.keys)) { member -> [Binary] in
       let desired = survey.desired(on: member.spec.name).map(\.resource)
       var wanted: [Digest: Binary] = [:]
@@ -28,8 +28,14 @@ struct HostChanger: Sendable {
         desired: desired
       )
     }
-    let cluster = survey.cluster.withAddresses(survey.facts)
-    try await BinaryDelivery(missing, cluster: cluster, fleet: fleet, events: events).run()
+    try await BinaryDelivery(
+      cluster: survey.cluster.withAddresses(survey.facts),
+      fleet: fleet,
+      store: surveyor.artifacts,
+      storeEvents: surveyor.artifactEvents,
+      events: events,
+      desired: { survey.desired(on: $0).map(\.resource) }
+    ).deliver(missing)
   }
 
   /// The snapshot from before the whole upgrade stays longer than others, even after an

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Artifacts
+import Catalog
 package import Components
 import Facts
 package import Planner
@@ -57,7 +58,10 @@ package struct Renderer: Sendable {
     if let binaries = inputs.binaries { return binaries(cluster) }
     var programs: [Architecture: [String: BinaryFile]] = [:]
     for architecture in Set(facts.values.map(\.architecture)) {
-      let request = cluster.artifactRequest(for: architecture, facts: facts)
+      var request = cluster.artifactRequest(for: architecture, facts: facts)
+      // The programs of a release that the catalog does not know are asked here for their flags.
+      let isKnown = request.version.minor <= Catalog.standard.newest.minor
+      if cluster.artifacts.delivery == .download, isKnown { request.needs = .digests }
       let sources = cluster.artifacts.sources.map(ArtifactSource.init)
       var stored = try await artifacts.ensure(request, sources: sources, progress: artifactEvents)
       if stored[.pause] == nil, cluster.takesBuiltInPauseImage(facts) {

@@ -16,16 +16,25 @@ package struct Relay: Sendable {
     PackageResources.environment_sh, PackageResources.sha256_sh, PackageResources.relay_sh,
   ].map { Shell.library($0) + "\n" }.joined()
 
-  /// Returns a script that serves `binaries` until its connection ends.
-  package static func serve(_ binaries: [Binary], at address: IPAddress, port: Int) -> String {
-    let words = ["serve", cache, "\(address.host):\(port)"] + binaries.map(\.digest.hex)
+  /// The ports that are tried if the spec names none.
+  package static let defaultPorts = 10222...10229
+
+  /// Returns a script that serves `binaries` at the first free port, until its connection ends.
+  package static func serve(_ binaries: [Binary], at address: IPAddress, ports: ClosedRange<Int>)
+    -> String
+  {
+    let words =
+      ["serve", cache, address.host, "\(ports.lowerBound)", "\(ports.upperBound)"]
+      + binaries.map(\.digest.hex)
     return functions + Shell.command(words) + "\n"
   }
 
   /// Reads the line that the script of `serve` prints when it listens; returns nil for other lines.
-  package init?(line: String, address: IPAddress, port: Int) {
+  package init?(line: String, address: IPAddress, ports: ClosedRange<Int>) {
     let words = line.split(separator: " ").map(String.init)
-    guard words.count == 3, words[0] == "relay", words.allSatisfy(Self.isKey) else { return nil }
+    guard words.count == 4, words[0] == "relay", words.allSatisfy(Self.isKey),
+      let port = Int(words[3]), ports.contains(port)
+    else { return nil }
     self.address = address
     self.port = port
     serverKey = words[1]

@@ -8,11 +8,23 @@ use_folder() {
   trap 'exit 1' HUP INT PIPE TERM
 }
 
-# serve CACHE ADDRESS:PORT DIGEST...: lets other hosts read these files until the operator's
-# connection ends. One line of its output has the server's public key and the clients' key.
+# listens: starts sshd at $port, and succeeds once it listens.
+listens() {
+  "$sshd" -D -e -f "$folder/config" -o "ListenAddress=$address:$port" >"$folder/log" 2>&1 &
+  server=$!
+  until [ -s "$folder/pid" ]; do
+    kill -0 "$server" 2>/dev/null || { server=''; return 1; }
+    echo || exit 1
+    sleep 0.1 2>/dev/null || sleep 1
+  done
+}
+
+# serve CACHE ADDRESS FIRST-PORT LAST-PORT DIGEST...: lets other hosts read these files until the
+# operator's connection ends. One line of its output has the server's public key, the clients' key
+# and the port.
 serve() {
-  cache=$1 listen=$2 server=''
-  shift 2
+  cache=$1 address=$2 port=$3 last=$4 server=''
+  shift 4
   sshd=$(command -v sshd) || { echo "sshd is not installed" >&2; exit 1; }
   use_folder
   # Clients that are still connected can open nothing after that.
@@ -23,7 +35,6 @@ serve() {
   # Other users of this host cannot pass the folder above the cache.
   (cd "$cache" && chmod a+r "$@" "$folder/client.pub" && chmod 0711 . "$folder") || exit 1
   cat >"$folder/config" <<END || exit 1
-ListenAddress $listen
 HostKey $folder/server
 PidFile $folder/pid
 AllowUsers nobody
@@ -41,16 +52,14 @@ AllowTcpForwarding no
 PermitTTY no
 PermitUserRC no
 END
-  "$sshd" -D -e -f "$folder/config" >"$folder/log" 2>&1 &
-  server=$!
-  until [ -s "$folder/pid" ]; do
-    kill -0 "$server" 2>/dev/null || { cat "$folder/log" >&2; exit 1; }
-    echo || exit 1
-    sleep 0.1 2>/dev/null || sleep 1
+  until listens; do
+    [ "$port" -lt "$last" ] || { cat "$folder/log" >&2; exit 1; }
+    port=$((port + 1))
   done
   read -r _ public _ <"$folder/server.pub"
   printf 'relay %s ' "$public"
   base64 <"$folder/client" | tr -d '\n'
+  printf ' %s' "$port"
   # This fails when the connection ends, also if the operator is killed.
   while echo; do sleep 1; done
 }
@@ -89,7 +98,7 @@ END
     exec sftp -F /dev/null -b "$folder/batch" -i "$folder/key" -P "$port" -o IdentitiesOnly=yes \
       -o HostKeyAlias=relay -o CheckHostIP=no -o StrictHostKeyChecking=yes \
       -o "UserKnownHostsFile=$folder/known" -o GlobalKnownHostsFile=/dev/null \
-      -o ConnectTimeout=10 -o ServerAliveInterval=10 "nobody@$address" >/dev/null
+      -o ConnectTimeout=5 -o ServerAliveInterval=10 "nobody@$address" >/dev/null
   ) &
   client=$!
   end_if_slow "$client" >/dev/null 2>&1 &
@@ -102,6 +111,7 @@ END
     [ -f "$part" ] && sum=$(sha256 <"$part") || exit 1
     [ "${sum%% *}" = "$digest" ] || { echo "a file has another digest" >&2; exit 1; }
     chmod 0600 "$part" && { sync "$part" 2>/dev/null || sync; } && mv -f "$part" "$digest" || exit 1
+    rm -f "$digest".*
     echo "$digest"
   done
 }

@@ -24,6 +24,15 @@ enum Choices {
     }
   }
 
+  static let delivery = Form.choice(of: "a way to deliver binaries") {
+    (delivery: ArtifactsSpec.Delivery) in
+    switch delivery {
+    case .download: "Hosts download them from their source."
+    case .copy: "Your machine uploads each of them once, and hosts copy them from each other."
+    case .upload: "Your machine uploads them to each host."
+    }
+  }
+
   static let proxyMode = Form.choice(of: "a mode of kube-proxy") { (mode: ProxyMode) in
     switch mode {
     case .userspace: "Every connection passes through kube-proxy; up to Kubernetes 1.25."

@@ -191,14 +191,16 @@ enum ClusterModel {
       \.artifacts.sources,
       .list(of: .artifactSource, minimum: 1, identity: identity)
     ) { "Where binaries come from, in the order in which they are tried." },
+    .defaulted("delivery", \.artifacts.delivery, Choices.delivery) {
+      "How binaries reach the hosts. If that fails, the next way of this list is tried."
+    },
     .optional(
       "relayPort",
       \.artifacts.relayPort,
       .integer(1...65535),
-      absent: "your machine uploads them to each host"
+      absent: "the first free one from 10222 to 10229"
     ) {
-      "A free TCP port at which hosts copy binaries from each other, so that your machine uploads "
-        + "each of them once."
+      "The TCP port at which hosts copy binaries from each other."
     }
   )
 

@@ -281,7 +281,14 @@ package struct ArtifactsSpec: Sendable, Equatable {
     case build
   }
   package var sources: [Source]
-  /// The port at which hosts copy binaries from each other; nil if each gets its own upload.
+  /// The first way that is tried to bring binaries to hosts; the later ones follow.
+  package enum Delivery: String, Sendable, CaseIterable, Codable {
+    case download
+    case copy
+    case upload
+  }
+  package var delivery = Delivery.download
+  /// The port at which hosts copy binaries from each other; nil for the first free one of some.
   package var relayPort: Int?
 
   package init(sources: [Source] = [.published, .build]) {

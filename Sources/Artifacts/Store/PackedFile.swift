@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import FoundationEssentials
+import Platform
+import SystemPackage
+package import Values
+
+/// A binary in pieces, so that an upload that is cut loses little.
+package struct PackedFile: Sendable, Equatable {
+  package struct Piece: Sendable, Equatable {
+    package var path: String
+    package var digest: Values.Digest
+    package var size: Int
+  }
+
+  package var pieces: [Piece]
+  /// Whether the pieces together are a gzip file of the binary, and not the binary itself.
+  package var isCompressed: Bool
+
+  package static let pieceSize = 4 << 20
+}
+
+extension ArtifactStore {
+  /// How long pieces that nobody has used stay in the cache.
+  private static let piecesLifetime = 7 * 24 * 3600
+
+  /// Returns the pieces of the file at `path`, which are cached for some days.
+  ///
+  /// An archive that is compressed already is only cut.
+  package func packed(_ path: String, digest: Values.Digest, compressing: Bool) async throws
+    -> PackedFile
+  {
+    let isCompressed = compressing && !Self.isCompressed(path)
+    let all = "\(cache)/pieces"
+    let folder = "\(all)/\(digest.hex)" + (isCompressed ? ".gz" : "")
+    if utimes(folder, nil) != 0 {
+      try LocalFile.makeFolder(all)
+      Self.removeUnused(in: all)
+      try await Self.cut(path, into: folder, compressing: isCompressed)
+    }
+    let pieces = try LocalFile.names(in: folder).map { name in
+      guard let digest = Values.Digest(hex: String(name.suffix(64))),
+        let status = FileStatus(of: "\(folder)/\(name)")
+      else { throw Failure(.state, "\(folder) is damaged", remedy: "rm -r \(Shell.quote(folder))") }
+      return PackedFile.Piece(path: "\(folder)/\(name)", digest: digest, size: status.size)
+    }
+    return PackedFile(pieces: pieces, isCompressed: isCompressed)
+  }
+
+  /// Removes the pieces of a file, for example because they did not give that file.
+  package func discard(_ packed: PackedFile) {
+    guard let first = packed.pieces.first else { return }
+    try? LocalFile.remove(first.path.parentFolder)
+  }
+
+  /// Writes the pieces under a temporary name, because another run may do the same.
+  private static func cut(_ path: String, into folder: String, compressing: Bool) async throws {
+    let work = "\(folder).\(UUID().uuidString)"
+    try LocalFile.makeFolder(work)
+    defer { try? LocalFile.remove(work) }
+    // The fastest level keeps up with a line of some 100 Mbit/s, and its files are an eighth larger.
+    let packing = compressing ? #"gzip -1 -n -c <"$0" >all && set -- all &&"# : #"set -- "$0" &&"#
+    _ = try await Tool.output(
+      "sh",
+      ["-c", #"\#(packing) split -b \#(PackedFile.pieceSize) -a 4 "$1" && rm -f all"#, path],
+      folder: work,
+      purpose: "packing \(path)"
+    )
+    for name in LocalFile.names(in: work) {
+      let digest = try LocalFile.digest(of: "\(work)/\(name)")
+      try LocalFile.move("\(work)/\(name)", to: "\(work)/\(name).\(digest.hex)")
+    }
+    do {
+      try LocalFile.move(work, to: folder)
+    } catch  where LocalFile.exists(folder) {
+      return
+    }
+  }
+
+  private static func removeUnused(in folder: String) {
+    for name in LocalFile.names(in: folder) {
+      var status = stat()
+      guard stat("\(folder)/\(name)", &status) == 0,
+        Int(Date().timeIntervalSince1970) - status.modified / 1_000_000_000 > piecesLifetime
+      else { continue }
+      try? LocalFile.remove("\(folder)/\(name)")
+    }
+  }
+
+  /// Whether a file begins as gzip or Zstandard do (RFC 1952 and 8878).
+  private static func isCompressed(_ path: String) -> Bool {
+    guard let file = try? FileDescriptor.open(path, .readOnly) else { return false }
+    defer { try? file.close() }
+    var start = [UInt8](repeating: 0, count: 4)
+    _ = try? start.withUnsafeMutableBytes { try file.read(into: $0) }
+    return start.starts(with: [0x1f, 0x8b]) || start == [0x28, 0xb5, 0x2f, 0xfd]
+  }
+}

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Artifacts
+import Resources
+import Spec
+import Transport
+import Values
+
+/// Fills the caches of hosts with the binaries that they lack.
+///
+/// Hosts download what they can. Of the rest, each binary is uploaded once, and other hosts copy it.
+/// What has not arrived by then is uploaded to each host. Hosts verify every file by its digest.
+struct BinaryDelivery: Sendable {
+  let cluster: ClusterSpec
+  let fleet: Fleet
+  let store: ArtifactStore
+  let storeEvents: ArtifactEventSink
+  let events: EventSink
+  /// Returns all resources of a host.
+  let desired: @Sendable (String) -> [Resource]
+
+  /// The binaries of each host.
+  typealias Binaries = [String: [Binary]]
+
+  /// Below this many bytes, further uploads take less time than starting a relay.
+  private static let worthCopying = 16 << 20
+
+  /// - Throws: `Failures` if an upload fails.
+  func deliver(_ wanted: Binaries) async throws {
+    let way = cluster.artifacts.delivery
+    var missing = wanted.filter { !$0.value.isEmpty }
+    if way == .download { missing = missing.without(try await download(missing)) }
+    if way != .upload {
+      let sources = sources(of: missing, having: wanted.without(missing.digests))
+      let repeated = missing.without(sources.digests)
+      if Array(repeated.values.joined()).size >= Self.worthCopying {
+        try await upload(missing.without(repeated.digests))
+        let relays = RelayCopy(cluster: cluster, fleet: fleet, events: events)
+        missing = repeated.without(try await relays.copy(repeated, from: sources))
+      }
+    }
+    try await upload(missing)
+  }
+
+  /// Returns the host that passes each missing binary on: one that has it, or else one that needs it.
+  ///
+  /// Members of etcd come last, because a busy network delays their heartbeats.
+  private func sources(of missing: Binaries, having arrived: Binaries) -> Binaries {
+    var open = Set(missing.values.joined().map(\.digest))
+    var sources: Binaries = [:]
+    let hosts = cluster.hosts.filter { !$0.roles.contains(.etcd) } + cluster.hosts(with: .etcd)
+    for binaries in [arrived, missing] {
+      for host in hosts.map(\.name) {
+        sources[host, default: []] += binaries[host, default: []].filter {
+          open.remove($0.digest) != nil
+        }
+      }
+    }
+    return sources.filter { !$0.value.isEmpty }
+  }
+
+  /// Lets hosts download, and returns what has arrived.
+  private func download(_ missing: Binaries) async throws -> [String: Set<Digest>] {
+    let wanted = missing.mapValues { $0.filter(CacheTransfer.canDownload) }
+      .filter { !$0.value.isEmpty }
+    let meter = TransferMeter(.download, wanted.mapValues(\.size), events: events)
+    let outcomes = try await fleet.each(of: Array(wanted.keys)) { member in
+      let (host, binaries) = (member.spec.name, wanted[member.spec.name] ?? [])
+      let result = try await member.transport.run(
+        script: CacheTransfer.download(binaries, desired: desired(host)),
+        deadline: binaries.deadline
+      ) { line in
+        switch CacheTransfer.Report(line: line) {
+        case .received(let bytes): await meter.set(unfinished: bytes, of: host)
+        case .verified(let digest):
+          await meter.finish(binaries.first { $0.digest == digest }?.size ?? 0, of: host)
+        case .failed, nil: break
+        }
+      }
+      return result.standardOutput.split(separator: "\n").compactMap {
+        CacheTransfer.Report(line: String($0))
+      }
+    }
+    var arrived: [String: Set<Digest>] = [:]
+    var reasons: [String: String] = [:]
+    for (host, outcome) in outcomes {
+      if case .failure(let failure) = outcome { reasons[host] = failure.what }
+      for report in (try? outcome.get()) ?? [] {
+        if case .verified(let digest) = report { arrived[host, default: []].insert(digest) }
+        if case .failed(let reason) = report { reasons[host] = reason }
+      }
+    }
+    let failed = wanted.without(arrived).keys.sorted()
+    if wanted.count > failed.count {
+      let hosts = wanted.keys.sorted().filter { !failed.contains($0) }
+      await events(.note("  \(ShortList.of(hosts)): downloaded the programs"))
+    }
+    if let first = failed.first {
+      let reason = reasons[first].map { " (\(first): \($0))" } ?? ""
+      await events(.note("  \(ShortList.of(failed)): cannot download, and get a copy\(reason)"))
+    }
+    return arrived
+  }
+
+  private func upload(_ binaries: Binaries) async throws {
+    try await store.fetchRemote(binaries.values.joined().map(\.source), progress: storeEvents)
+    let upload = PackedUpload(
+      store: store,
+      meter: TransferMeter(.upload, binaries.mapValues(\.size), events: events),
+      events: events
+    )
+    _ = try await fleet.all(of: Array(binaries.keys)) { member in
+      try await upload.send(binaries[member.spec.name] ?? [], to: member)
+    }
+  }
+}
+
+extension [Binary] {
+  /// The size of all of them in bytes.
+  var size: Int { reduce(0) { $0 + $1.size } }
+
+  /// How long a transfer of all of them may take: at least 100 kB/s must arrive.
+  var deadline: Duration { .seconds(60 + size / 100_000) }
+}
+
+extension [String: [Binary]] {
+  fileprivate var digests: [String: Set<Digest>] { mapValues { Set($0.map(\.digest)) } }
+
+  /// Returns the other binaries, and only the hosts that have some.
+  fileprivate func without(_ digests: [String: Set<Digest>]) -> Self {
+    var rest = self
+    for (host, some) in digests { rest[host]?.removeAll { some.contains($0.digest) } }
+    return rest.filter { !$0.value.isEmpty }
+  }
+}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// How far binaries have come on their way to hosts.
+package struct TransferProgress: Sendable, Equatable {
+  package enum Way: Sendable {
+    case download
+    case upload
+    case copy
+  }
+
+  package var way: Way
+  package var hosts: Int
+  /// Bytes of binaries, however well they are compressed.
+  package var done: Int
+  package var total: Int
+}
+
+/// Adds up the progress of all hosts.
+actor TransferMeter {
+  private let totals: [String: Int]
+  private let events: EventSink
+  private var progress: TransferProgress
+  private var counts: [String: (finished: Int, unfinished: Int)] = [:]
+
+  init(_ way: TransferProgress.Way, _ totals: [String: Int], events: @escaping EventSink) {
+    self.totals = totals
+    self.events = events
+    let total = totals.values.reduce(0, +)
+    progress = TransferProgress(way: way, hosts: totals.count, done: 0, total: total)
+  }
+
+  /// Counts bytes that have arrived, and that are not a part of any later count.
+  func finish(_ bytes: Int, of host: String) async {
+    let (finished, unfinished) = counts[host] ?? (0, 0)
+    await set((finished + bytes, max(0, unfinished - bytes)), of: host)
+  }
+
+  func set(unfinished bytes: Int, of host: String) async {
+    await set((counts[host]?.finished ?? 0, bytes), of: host)
+  }
+
+  /// A host may report any number.
+  private func set(_ count: (finished: Int, unfinished: Int), of host: String) async {
+    let (total, before) = (totals[host] ?? 0, counts[host] ?? (0, 0))
+    let finished = min(total, count.finished)
+    let unfinished = min(total - finished, count.unfinished)
+    counts[host] = (finished, unfinished)
+    progress.done += finished + unfinished - before.0 - before.1
+    await events(.transferring(progress))
+  }
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+/// Scripts that fill a host's cache of binaries. Each prints the digests of the files that it has
+/// verified.
+package enum CacheTransfer {
+  private static let functions =
+    [PackageResources.environment_sh, PackageResources.sha256_sh, PackageResources.transfers_sh]
+    .map { Shell.library($0) + "\n" }.joined() + "cache=\(HostScript.stateFolder)/cache\n"
+
+  // MARK: Downloads
+
+  /// A line of the script that downloads.
+  package enum Report: Sendable, Equatable {
+    case verified(Digest)
+    /// The bytes of the downloads that are not finished.
+    case received(Int)
+    case failed(String)
+
+    package init?(line: String) {
+      let words = line.split(separator: " ", maxSplits: 2).map(String.init)
+      switch (words.first, words.dropFirst().first, words.last.flatMap { Int($0) }) {
+      case ("bytes", _, let count?) where count >= 0: self = .received(count)
+      case ("failed", "digest", _): self = .failed("a download has another digest")
+      case ("failed", "wget", 127): self = .failed("it has neither curl nor wget")
+      case ("failed", "wget", let code?): self = .failed("wget exited with code \(code)")
+      case ("failed", "curl", let code?):
+        self = .failed(Self.curlErrors[code] ?? "curl exited with code \(code)")
+      default:
+        guard let digest = Digest(hex: line) else { return nil }
+        self = .verified(digest)
+      }
+    }
+
+    /// curl's own words may contain the password of a proxy. Source: curl(1), EXIT CODES.
+    private static let curlErrors = [
+      5: "the name of the proxy does not resolve", 6: "the name of the site does not resolve",
+      7: "there is no connection", 22: "the site answers with an error",
+      23: "the file cannot be written", 28: "the site is too slow, or does not answer",
+      60: "the host does not trust the site's certificate",
+    ]
+  }
+
+  /// Whether hosts may try to download a binary.
+  ///
+  /// A mirror without TLS is on the operator's machine, and a mirror's password stays there.
+  package static func canDownload(_ binary: Binary) -> Bool {
+    guard let url = binary.url, url.hasPrefix("https://") else { return false }
+    return !url.dropFirst("https://".count).prefix { $0 != "/" }.contains("@")
+  }
+
+  /// Returns a script that downloads all `binaries` at the same time, and prints `Report`s.
+  ///
+  /// It uses the proxy that `desired` sets for packages, which the host may not have yet.
+  package static func download(_ binaries: [Binary], desired: [Resource]) -> String {
+    var proxy = ""
+    for case .file(let file) in desired where file.path == Package.proxySettings {
+      proxy = "set -a\n\(String(decoding: file.bytes, as: UTF8.self))\nset +a\n"
+    }
+    var files: [String: [String]] = [:]
+    for binary in binaries {
+      guard let parts = binary.url?.split(separator: "#", maxSplits: 1), let url = parts.first
+      else { continue }
+      files[String(url), default: []] += [binary.digest.hex, parts.count > 1 ? "\(parts[1])" : "-"]
+    }
+    // No site may fill the disk. An archive may hold much more than its wanted members.
+    let blocks = ((binaries.map(\.size).max() ?? 0) + 256 << 20) / 512
+    let downloads = files.sorted { $0.key < $1.key }.map {
+      "download \(Shell.command([$0.key] + $0.value)) &\n"
+    }
+    return functions + proxy + """
+      mkdir -p "$cache" || exit 1
+      ulimit -c 0
+      ulimit -f \(blocks)
+      show_progress &
+      progress=$!
+      (\(downloads.joined())wait)
+      kill "$progress"
+
+      """
+  }
+
+  // MARK: Uploads in pieces
+
+  /// A script whose output `Pieces` reads.
+  package static let listPieces = functions + "list_pieces\n"
+
+  /// What a host has of earlier uploads, and whether it can decompress.
+  package struct Pieces: Sendable {
+    private let names: Set<String>
+
+    package init(output: String) { names = Set(output.byteLines.map { String($0) }) }
+
+    package var hasGzip: Bool { names.contains("gzip") }
+
+    package func contains(_ piece: Digest, of binary: Digest) -> Bool {
+      names.contains("\(binary.hex).\(piece.hex)")
+    }
+  }
+
+  /// Where a piece of a binary is uploaded to.
+  package static func path(of piece: Digest, of binary: Digest) -> String {
+    "\(HostScript.cachePath(binary)).\(piece.hex)"
+  }
+
+  /// The exit code of `join` if the pieces give a file with another digest.
+  package static let otherDigest: Int32 = 3
+
+  /// Returns a script that makes a binary of its uploaded pieces.
+  package static func join(_ pieces: [Digest], into binary: Digest, isCompressed: Bool) -> String {
+    let names = pieces.map { "\(binary.hex).\($0.hex)" }
+    return functions
+      + Shell.command(["join_pieces", binary.hex, isCompressed ? "gzip" : "none"] + names) + "\n"
+  }
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Platform
+import Testing
+import Values
+
+@testable import Artifacts
+
+/// For hosts that download their binaries, this computer gets only the digests.
+@Suite struct RemoteFileTests {
+  private static let path = "v1.20.2/bin/linux/amd64/kubelet"
+  private static let kubelet = binary("kubelet")
+
+  private static func ensure(_ upstream: FakeUpstream, _ needs: ArtifactRequest.Need = .digests)
+    async throws -> StoredArtifact
+  {
+    var wanted = request(.kubelet)
+    wanted.needs = needs
+    let stored = try await upstream.store().ensure(wanted, sources: [.published]) { _ in }
+    return try #require(stored[.kubelet])
+  }
+
+  @Test func theDigestIsAskedOnceAndTheFileFollowsOnDemand() async throws {
+    try await FakeUpstream.with { upstream in
+      try upstream.put(Self.kubelet, as: "kubelet")
+      let remote = try await Self.ensure(upstream)
+      #expect(remote.digest == Digest(of: Self.kubelet) && remote.size == Self.kubelet.count)
+      #expect(!LocalFile.exists(remote.path))
+      let asked = upstream.requests
+      #expect(try await Self.ensure(upstream) == remote && upstream.requests == asked)
+
+      try await upstream.store().fetchRemote([remote.path]) { _ in }
+      #expect(try LocalFile.read(remote.path) == Self.kubelet)
+      #expect(try await Self.ensure(upstream, .files) == remote)
+      #expect(upstream.requests == asked + ["/\(Self.path)"])
+    }
+  }
+
+  @Test func aSiteWithoutRangesSendsTheFile() async throws {
+    try await FakeUpstream.with { upstream in
+      try upstream.put(Self.kubelet, as: "kubelet")
+      try upstream.mark(Self.path, "no-range")
+      #expect(try await LocalFile.read(Self.ensure(upstream).path) == Self.kubelet)
+    }
+  }
+
+  @Test(arguments: [true, false]) func aFileThatChangesLaterIsRefused(onDemand: Bool) async throws {
+    try await FakeUpstream.with { upstream in
+      try upstream.put(Self.kubelet, as: "kubelet")
+      let remote = try await Self.ensure(upstream)
+      try upstream.put(binary("changed"), as: "kubelet")
+      let failure = await #expect(throws: Failure.self) {
+        if onDemand {
+          try await upstream.store().fetchRemote([remote.path]) { _ in }
+        } else {
+          _ = try await Self.ensure(upstream, .files)
+        }
+      }
+      #expect(failure?.why?.contains(remote.digest.hex) == true)
+      #expect(try await Self.ensure(upstream) == remote && !LocalFile.exists(remote.path))
+    }
+  }
+
+  @Test(arguments: [true, false]) func piecesGiveTheFileAgain(compressing: Bool) async throws {
+    try await withScratchFolder { folder in
+      _ = try await Tool.output("sh", ["-c", "seq 2500000 >file"], folder: folder, purpose: "seq")
+      let (file, store) = ("\(folder)/file", ArtifactStore(cache: "\(folder)/cache"))
+      let digest = try LocalFile.digest(of: file)
+      let packed = try await store.packed(file, digest: digest, compressing: compressing)
+      #expect(packed.isCompressed == compressing && packed.pieces.count == (compressing ? 2 : 5))
+      #expect(try packed.pieces.allSatisfy { try LocalFile.digest(of: $0.path) == $0.digest })
+      let join = #"cat "$@" | \#(compressing ? "gzip -d" : "cat") | cmp - "$0""#
+      _ = try await Tool.output(
+        "sh",
+        ["-c", join, file] + packed.pieces.map(\.path),
+        purpose: "cmp"
+      )
+      try LocalFile.remove(file)
+      #expect(try await store.packed(file, digest: digest, compressing: compressing) == packed)
+    }
+  }
+}
