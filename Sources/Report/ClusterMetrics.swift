@@ -51,7 +51,11 @@ package struct ClusterMetrics {
         return (["certificate": $0.name, "kind": kind], Int64(value($0)))
       }
     }
-    add("certificate_days_left", "Whole days until the certificate expires.", each(\.daysLeft))
+    add(
+      "certificate_remaining_seconds",
+      "The time until the certificate expires, rounded down to whole days.",
+      each { $0.daysLeft * 86_400 }
+    )
     add("certificate_due", "Whether it is time to renew it.", each { $0.isDue ? 1 : 0 })
     add("certificate_overdue", "Whether half of that time has passed.", each { $0.isLate ? 1 : 0 })
   }

@@ -8,8 +8,8 @@ tests:
       - {series: 'kubewright_status_timestamp_seconds{cluster="good"}', values: 0+300x2100}
       - {series: 'kubewright_host_healthy{cluster="good",host="a"}', values: 1 0x12 1x2100}
       - {series: 'kubewright_host_reboot_required{cluster="good",host="a"}', values: 1x1000 0x1100}
-      - series: kubewright_certificate_days_left{cluster="good",certificate="admin",kind="leaf"}
-        values: 121x2100
+      - series: kubewright_certificate_remaining_seconds{cluster="good",certificate="admin",kind="leaf"}
+        values: 10454400x2100
       - series: kubewright_certificate_due{cluster="good",certificate="admin",kind="leaf"}
         values: 1x280 0x1820
       - series: kubewright_certificate_overdue{cluster="good",certificate="admin",kind="leaf"}
@@ -29,8 +29,8 @@ tests:
       - {series: 'kubewright_status_timestamp_seconds{cluster="bad"}', values: 0+300x288 86400x1812}
       - {series: 'kubewright_host_healthy{cluster="bad",host="a"}', values: 0x2100}
       - {series: 'kubewright_host_reboot_required{cluster="bad",host="a"}', values: 1x2100}
-      - series: kubewright_certificate_days_left{cluster="bad",certificate="admin",kind="leaf"}
-        values: 20x2100
+      - series: kubewright_certificate_remaining_seconds{cluster="bad",certificate="admin",kind="leaf"}
+        values: 1728000x2100
       - series: kubewright_certificate_due{cluster="bad",certificate="admin",kind="leaf"}
         values: 1x2100
       - series: kubewright_certificate_overdue{cluster="bad",certificate="admin",kind="leaf"}

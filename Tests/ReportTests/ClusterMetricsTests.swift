@@ -31,7 +31,7 @@ struct ClusterMetricsTests {
         kubewright_host_reboot_required{cluster="c",host="a"} 1
         kubewright_etcd_snapshot_timestamp_seconds{cluster="c",host="a"} 50
         kubewright_etcd_snapshot_interval_seconds{cluster="c"} 21600
-        kubewright_certificate_days_left{cluster="c",certificate="\"d\\\n",kind="leaf"} 99
+        kubewright_certificate_remaining_seconds{cluster="c",certificate="\"d\\\n",kind="leaf"} 8553600
         kubewright_certificate_due{cluster="c",certificate="\"d\\\n",kind="leaf"} 1
         kubewright_certificate_overdue{cluster="c",certificate="\"d\\\n",kind="leaf"} 0
         kubewright_release_newer_patch_info{cluster="c",newer="v1.99.1",version="v1.99.0"} 1

@@ -4,7 +4,9 @@ import Facts
 import TestSupport
 import Testing
 
-/// Whether the probe finds that a host needs a reboot. Each run in the sandbox is a boot.
+/// Whether the probe finds that a host needs a reboot.
+///
+/// Each run in the sandbox is a boot.
 struct RebootProbeTests {
   private static func probe(
     _ userland: Userland,

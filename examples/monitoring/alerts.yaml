@@ -41,7 +41,7 @@ groups:
       - alert: KubewrightCertificatesOverdue
         expr: |
           min by (cluster, kind) (
-            kubewright_certificate_days_left and kubewright_certificate_overdue == 1
+            kubewright_certificate_remaining_seconds / 86400 and kubewright_certificate_overdue == 1
           )
         labels: {severity: critical}
         annotations:
