@@ -78,7 +78,8 @@ struct FormerHosts {
 extension StateFolder {
   /// Returns the departures of those of `hosts` that were probed.
   func departures(of hosts: [HostSpec], _ probes: [String: ProbeResult]) throws -> [Departure] {
-    let recorded = try facts()
+    // A damaged record must not keep a host from being reset.
+    let recorded = (try? facts()) ?? [:]
     return try hosts.compactMap { host in
       try probes[host.name].map { probe in
         let manifest = try Manifest.parse(probe.manifest).entries

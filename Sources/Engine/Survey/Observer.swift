@@ -24,14 +24,8 @@ package struct Observer: Sendable {
 
   /// - Throws: `Failure` or `Failures`.
   package func observe() async throws -> Findings {
-    let manifests = try await ManifestFiles.read(cluster.manifests, artifacts: surveyor.artifacts)
-    let charts = try await cluster.loadCharts(
-      from: surveyor.artifacts,
-      progress: surveyor.artifactEvents
-    )
-    let files = try RegistryFiles(readFor: cluster.registries)
+    let (manifests, charts, files) = try await namedFiles()
     var survey = try await hosts()
-    try await surveyor.fleet.requireFreeVirtualIP(of: cluster, facts: survey.facts)
     let controlPlane = try await cluster.controlPlaneType.init(.live(intent), &survey, surveyor)
     let clients = controlPlane.clients
     var objects: ObjectPlanner
@@ -99,8 +93,25 @@ package struct Observer: Sendable {
     return survey
   }
 
+  /// Reads and checks what does not depend on a running cluster: files, hosts and keys.
+  package func preflight() async throws -> Survey {
+    _ = try await namedFiles()
+    _ = try UserFiles(reading: cluster.namedFiles)
+    let survey = try await hosts()
+    try await checkKeys(with: survey.facts)
+    return survey
+  }
+
+  private func namedFiles() async throws -> ([APIObject], [Chart], RegistryFiles) {
+    (
+      try await ManifestFiles.read(cluster.manifests, artifacts: surveyor.artifacts),
+      try await cluster.loadCharts(from: surveyor.artifacts, progress: surveyor.artifactEvents),
+      try RegistryFiles(readFor: cluster.registries)
+    )
+  }
+
   /// Reads and checks only the records and the facts of the hosts.
-  package func hosts() async throws -> Survey {
+  private func hosts() async throws -> Survey {
     var survey = try records()
     survey.sharedVersion = try state.shared()?.version ?? 0
     let answers = try await surveyor.probe.each()
@@ -111,6 +122,7 @@ package struct Observer: Sendable {
     for host in survey.skipped.keys { survey.facts[host] = nil }
     survey.instanceProblems = probes.compactMapValues(\.instanceProblem)
     try Refusal.check(.hosts, of: survey, for: intent)
+    try await surveyor.fleet.requireFreeVirtualIP(of: cluster, facts: survey.facts)
     survey.manifests = try probes.filter { survey.skipped[$0.key] == nil }
       .mapValues { try Manifest.parse($0.manifest).entries }
     return survey

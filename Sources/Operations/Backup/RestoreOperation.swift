@@ -54,9 +54,7 @@ package struct RestoreOperation: Sendable {
     try await prepareState()
     let first = try firstMember()
     // Whatever could end the restore must do so before the cluster has stopped.
-    let observer = session.surveyor.observer(for: .prepareRestore)
-    let survey = try await observer.hosts()
-    try await observer.checkKeys(with: survey.facts)
+    let survey = try await session.surveyor.observer(for: .prepareRestore).preflight()
     try await requireTool(on: first, survey)
     try await requireSnapshot(on: first)
     // The data names hosts of the past, which may run the original cluster.

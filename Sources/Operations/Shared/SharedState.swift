@@ -28,7 +28,7 @@ package struct SharedState: Sendable {
   /// Begins to share the state of this machine.
   /// - Throws: `Failure` (`state`) if there is none, or if others share a newer one already.
   package func begin(passphrase: Sensitive) async throws {
-    try await session.exclusively { try await share(passphrase: passphrase) }
+    try await session.exclusively(createsState: false) { try await share(passphrase: passphrase) }
   }
 
   private func share(passphrase: Sensitive) async throws {
