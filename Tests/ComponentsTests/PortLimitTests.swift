@@ -124,6 +124,34 @@ import Values
     #expect(try await Self.reached(fixture, from: expected.keys.sorted(), own: own) == expected)
   }
 
+  @Test(arguments: [true, false])
+  func onlyTheClusterReachesMetrics(_ hasFirewall: Bool) async throws {
+    var fixture = Fixture(Minor(1, 34))
+    fixture.cluster.addons.componentMetrics = ComponentMetricsSpec()
+    fixture.cluster.network.cni = .none
+    fixture.cluster.network.trustedSources = [try #require(CIDR("192.0.2.8/32"))]
+    let ports = "2381 10249"
+    let expected = ["10.0.0.13": ports, "10.244.0.7": ports, "192.0.2.8": ports, "10.0.0.99": ""]
+    let reached = try await Self.reached(
+      fixture,
+      from: expected.keys.sorted(),
+      own: "-A INPUT -j ACCEPT",
+      ports: ports,
+      isDetected: hasFirewall
+    )
+    #expect(reached == expected)
+    let unit = try fixture.resources("alpha").text("/etc/systemd/system/\(PodRoutes.unit)")
+    #expect(unit.contains("\nBefore=etcd.service kube-proxy.service\n"))
+  }
+
+  @Test func rulesEndWithTheirKey() throws {
+    var fixture = Fixture(Minor(1, 34))
+    fixture.facts.paths.append("\(Self.folder)/kubewright-nodes")
+    let script = try fixture.resources("gamma").text("\(Self.folder)/kubewright-network")
+    #expect(script.contains("\n:KUBEWRIGHT-INPUT - ") && !script.contains("-A KUBEWRIGHT-INPUT"))
+    #expect(script.contains("drop filter INPUT KUBEWRIGHT-INPUT") && script.contains(" stop_nodes"))
+  }
+
   private static func input(_ fixture: Fixture, _ host: String) throws -> [Substring] {
     var fixture = fixture
     fixture.facts.filtersInput = true

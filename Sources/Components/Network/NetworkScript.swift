@@ -215,7 +215,7 @@ struct NetworkScript {
       context.portsToOpen.map { FilterRule(port: $0, verdict: .accept) }
       + peers.filter { $0.family == pods.family }
       .map { FilterRule(source: CIDR(only: $0), isVRRP: true, verdict: .accept) }
-    if !(guarded + opened).isEmpty {
+    if !(guarded + opened).isEmpty || context.needsNodeList {
       filters.append(
         FilterTable(
           table: "filter",

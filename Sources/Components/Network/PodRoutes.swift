@@ -81,7 +81,7 @@ package enum PodRoutes: Component {
   static func filters(_ context: HostContext) -> Bool {
     let isOurs = context.cluster.network.cni != .none
     return isOurs && (context.isWorker || context.isEtcd) || forwardsAll(context)
-      || !context.portsToOpen.isEmpty
+      || !context.portsToOpen.isEmpty || isOurs && context.needsNodeList
   }
 
   /// Returns the stage, because ports must be open before other hosts connect to them.

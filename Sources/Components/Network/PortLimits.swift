@@ -53,8 +53,12 @@ extension HostContext {
   var metricsAddress: IPAddress { cluster.showsMetrics ? host.nodeIP : IPAddress(raw: 0x7F00_0001) }
 
   /// Whether the network script reads the addresses of all nodes.
+  ///
+  /// A host that has the list keeps it, because the script empties and removes only the chains that
+  /// it still names.
   var needsNodeList: Bool {
-    portsToOpen.contains { [.cluster, .clusterAlone, .tunnelEnds].contains(clients(of: $0)) }
+    facts.paths.contains(Layout.nodeList)
+      || portsToOpen.contains { [.cluster, .clusterAlone, .tunnelEnds].contains(clients(of: $0)) }
   }
 
   /// Kubewright knows neither the addresses of EKS's control plane nor the pod addresses of a pod

@@ -35,7 +35,7 @@ package enum Probe {
       "/sys/module/nf_conntrack", "/sys/module/overlay",
       "/var/lib/cloud/scripts/per-boot/kubewright", "/var/lib/etcd/member", "/var/lib/etcd/aside",
       "/etc/etcd/founded", "/var/lib/kubelet/pods",
-      "/var/lib/kubewright",
+      "/var/lib/kubewright", "/usr/local/libexec/kubewright-nodes",
       "/var/run/docker.sock", "/etc/Eos-release", "/etc/arista-release", mountedPrograms,
     ] + kubeadmSettings + InterfaceManager.allCases.map(\.path)
 
