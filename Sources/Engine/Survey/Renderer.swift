@@ -27,8 +27,8 @@ package struct Renderer: Sendable {
     let formerHosts = try state.formerHosts(of: cluster).map(\.spec)
     // Firewalls also stay open for hosts that this run does not read.
     let isPartial = facts.count < cluster.hosts.count + formerHosts.count
-    let recorded =
-      isPartial && facts.values.contains(where: \.hasFirewall) ? try state.facts() : [:]
+    let hasRules = cluster.showsMetrics || facts.values.contains(where: \.hasFirewall)
+    let recorded = isPartial && hasRules ? try state.facts() : [:]
     let shared = SharedFiles(
       cluster,
       podSubnets: survey.podSubnets,

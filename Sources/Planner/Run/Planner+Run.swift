@@ -83,7 +83,7 @@ extension Planner {
     // Firewalls and keepalived still count a host that stops being a server during the plan.
     let leavesPortsOpen =
       (survey.facts.values.contains(where: \.hasFirewall)
-        || survey.cluster.controlPlane.virtualIP != nil)
+        || survey.cluster.controlPlane.virtualIP != nil || survey.cluster.showsMetrics)
       && survey.cluster.hosts.contains { $0.servedRoles(by: survey.facts[$0.name]) != $0.roles }
     let hasForgotten = earlier.contains { $0.next == .afterDepartures }
     if !hasForgotten, leavesPortsOpen || !plan.leaving.isEmpty { return .afterDepartures }
