@@ -67,7 +67,10 @@ package struct SigningOperation: Sendable {
     let failures = try await clients.withAnyAPI { api in
       var failures: [Failure] = []
       for (request, content) in valid {
-        if try await api.issue(signer.certificate(for: content), for: request.object) { continue }
+        if try await api.issue(signer.certificate(for: content), for: request.object) {
+          await session.events(.note("signed \(Excerpt.quoted(request.name))"))
+          continue
+        }
         failures.append(Self.unsigned(request, "it has changed meanwhile", "run the command again"))
       }
       for (request, reason) in invalid {

@@ -40,6 +40,9 @@ import Testing
     ["reset", "--host", "node-1", "--forget"], ["status", "-o", "prometheus", "--watch"],
     ["logs", "node-1"], ["logs", "node-1", "*"], ["logs", "node-1", "etcd", "--since=soon"],
     ["support-bundle", "--lines=-1"], ["support-bundle", "--lines=1", "--since=1h"],
+    ["kubeconfig", "--group", "a"], ["kubeconfig", "--scope", "a"], ["kubeconfig", "--user", ""],
+    ["kubeconfig", "--user=a", "--hours=0"], ["kubeconfig", "--user=a", "--merge"],
+    ["kubeconfig", "--user=a", "--oidc"], ["kubeconfig", "--user=a\nb"],
   ])
   func wrongUsageExits64(arguments: [String]) async throws {
     let kubewright = try Program()

@@ -31,11 +31,7 @@ struct SignCommand: ConsoleCommand {
         await console.say(proposals.map(\.text).joined())
         try await console.require("Sign?", yes)
       }
-      await console.say(
-        signed.isEmpty
-          ? "no approved request waits for a certificate"
-          : "signed \(signed.joined(separator: ", "))"
-      )
+      if signed.isEmpty { await console.say("no approved request waits for a certificate") }
     }
   }
 }
