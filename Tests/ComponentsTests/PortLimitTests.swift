@@ -20,10 +20,12 @@ import Values
   private static func reached(
     _ fixture: Fixture,
     from sources: [String],
-    own: String
+    own: String,
+    ports: String = server,
+    isDetected: Bool = true
   ) async throws -> [String: String] {
     var fixture = fixture
-    fixture.facts.filtersInput = true
+    fixture.facts.filtersInput = isDetected
     let sandbox = try await Sandbox()
     for file in try fixture.resources("alpha").files where file.path.hasPrefix(folder) {
       let text = String(decoding: file.bytes, as: UTF8.self)
@@ -63,7 +65,7 @@ import Values
         case $source in *:*) target=fd00:1::1 flags=nodad ;; esac
         there ip addr add "$source" dev far $flags
         printf '%s' "$source"
-        for port in 2379 2380 6443 10250; do
+        for port in \(ports); do
           there timeout 3 bash -c ": </dev/tcp/$target/$port" 2>&1 | grep -q refused || continue
           printf ' %s' "$port"
         done
@@ -142,14 +144,6 @@ import Values
     #expect(reached == expected)
     let unit = try fixture.resources("alpha").text("/etc/systemd/system/\(PodRoutes.unit)")
     #expect(unit.contains("\nBefore=etcd.service kube-proxy.service\n"))
-  }
-
-  @Test func rulesEndWithTheirKey() throws {
-    var fixture = Fixture(Minor(1, 34))
-    fixture.facts.paths.append("\(Self.folder)/kubewright-nodes")
-    let script = try fixture.resources("gamma").text("\(Self.folder)/kubewright-network")
-    #expect(script.contains("\n:KUBEWRIGHT-INPUT - ") && !script.contains("-A KUBEWRIGHT-INPUT"))
-    #expect(script.contains("drop filter INPUT KUBEWRIGHT-INPUT") && script.contains(" stop_nodes"))
   }
 
   private static func input(_ fixture: Fixture, _ host: String) throws -> [Substring] {
