@@ -18,6 +18,14 @@ struct Credentials: Sendable {
   var files: [Resource] { followed + read }
 }
 
+extension Resource {
+  fileprivate var asCredential: Resource {
+    guard case .file(var file) = self else { return self }
+    file.isCredential = true
+    return .file(file)
+  }
+}
+
 extension HostContext {
   var isEtcd: Bool { host.roles.contains(.etcd) }
   var isControlPlane: Bool { host.roles.contains(.controlPlane) }
@@ -63,7 +71,7 @@ extension HostContext {
     reason: String
   ) -> [Resource] {
     [
-      .file(
+      Resource.file(
         File(
           path: "\(base).crt",
           text: credential.certificate,
@@ -82,7 +90,7 @@ extension HostContext {
           reason: "Private key of \(reason.lowercasedFirst)"
         )
       ),
-    ]
+    ].map(\.asCredential)
   }
 
   /// Returns the certificate of a CA, whose key stays with the operator.
@@ -158,7 +166,7 @@ extension HostContext {
     reason: String
   ) throws -> Resource {
     let credential = try credential(leaf)
-    return .file(
+    return Resource.file(
       File(
         path: path,
         content: .secret(
@@ -173,7 +181,7 @@ extension HostContext {
         mode: 0o600,
         reason: reason
       )
-    )
+    ).asCredential
   }
 
   /// Returns a binary from the artifact store.

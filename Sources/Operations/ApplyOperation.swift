@@ -57,9 +57,11 @@ package struct ApplyOperation: Sendable {
     if !plan.isEmpty {
       try session.createState()
       if verifies { try session.state.record(hasPendingChecks: true) }
+      try recordSpec()
     }
     let applier = Applier(found, session.surveyor, timeout: timeout)
     try await applier.run(plan.steps)
+    try recordSpec()
     if let note = plan.announcement {
       await session.events(.note(note))
       return try await run(after: earlier + [plan])
@@ -68,6 +70,11 @@ package struct ApplyOperation: Sendable {
     return plan.isEmpty && earlier.isEmpty
       ? .unchanged(plan, checks: checks, leftOut)
       : .applied(earlier.first ?? plan, checks: checks, leftOut)
+  }
+
+  private func recordSpec() throws {
+    guard let text = session.specText, try session.state.read().agreedSpec != text else { return }
+    try session.state.update { $0.agreedSpec = text }
   }
 
   /// Runs the checks, unless they have passed since the last change.

@@ -9,6 +9,8 @@ import Values
 /// The spec, the state folder and the connections that every operation uses.
 package struct ClusterSession: Sendable {
   package let cluster: ClusterSpec
+  /// The text that `cluster` was read from; nil in simulations.
+  package let specText: String?
   package let state: StateFolder
   package let fleet: Fleet
   package let surveyor: Surveyor
@@ -23,6 +25,7 @@ package struct ClusterSession: Sendable {
   /// simulations.
   package static func with<Result: Sendable>(
     _ spec: ClusterSpec,
+    text: String? = nil,
     state: StateFolder,
     artifacts: ArtifactStore,
     needsRelease: Bool = true,
@@ -41,6 +44,7 @@ package struct ClusterSession: Sendable {
     let fleet = fleet(cluster.hosts)
     let session = ClusterSession(
       cluster: cluster,
+      specText: text,
       state: state,
       fleet: fleet,
       surveyor: Surveyor(

@@ -48,10 +48,10 @@ struct Authority: Sendable {
   func sign(
     _ request: LeafRequest,
     publicKey: Certificate.PublicKey,
-    hours: Int,
+    minutes: Int,
     issuance: Issuance
   ) throws -> ParsedCertificate? {
-    try sign(request.content(for: publicKey), seconds: hours * 3600, issuance: issuance)
+    try sign(request.content(for: publicKey), seconds: minutes * 60, issuance: issuance)
   }
 
   func sign(_ leaf: LeafContent, seconds: Int, issuance: Issuance) throws -> ParsedCertificate? {

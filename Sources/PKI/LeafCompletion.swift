@@ -151,13 +151,13 @@ extension PKIRun {
   }
 
   private mutating func sign(_ leaves: [KeyedLeaf]) async throws -> [Credential] {
-    let (hours, issuance) = (cluster.pki.leafHours, issuance)
+    let (minutes, issuance) = (cluster.pki.leafMinutes ?? cluster.pki.leafHours * 60, issuance)
     let certificates = try await leaves.concurrentMap { leaf in
       try Self.making(leaf.request.name) {
         try leaf.pending.authority.sign(
           leaf.request,
           publicKey: leaf.key.publicKey,
-          hours: hours,
+          minutes: minutes,
           issuance: issuance
         )
       }

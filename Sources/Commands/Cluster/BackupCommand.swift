@@ -32,16 +32,57 @@ struct BackupCommand: ConsoleCommand {
   )
   var output: String?
 
+  @Option(
+    help: ArgumentHelp(
+      "Afterwards, delete all but this many of the cluster's backups in the folder.",
+      valueName: "count"
+    )
+  )
+  var keep: Int?
+
+  func validate() throws {
+    guard let keep else { return }
+    guard keep > 0 else { throw ValidationError("--keep must be at least 1") }
+    guard output == nil || isFolder else {
+      throw ValidationError("--keep needs a folder that exists as --output")
+    }
+  }
+
+  private var isFolder: Bool {
+    var isFolder = false
+    if let output { _ = FileManager.default.fileExists(atPath: output, isDirectory: &isFolder) }
+    return isFolder
+  }
+
+  /// Returns the backups of a cluster beyond the `newest` and those that stay with it.
+  ///
+  /// Only files with the names that this command gives them count.
+  static func surplus(among files: [String], of cluster: String, newest: String, keep: Int)
+    -> [String]
+  {
+    let own = files.filter { file in
+      let time = file.dropFirst(cluster.count + 1).dropLast(".backup".count)
+      return file == "\(cluster)-\(time).backup" && file != newest
+        && time.map { $0.isASCII && $0.isNumber ? "0" : $0 } == Array("00000000T000000Z")
+    }
+    return Array(own.sorted().dropLast(keep - 1))
+  }
+
   func run(_ console: Console) async throws {
     let spec = arguments.spec
     try await spec.session(console, needsRelease: false) { session in
       let secret = try passphrase.new()
       let name = "\(session.cluster.name)-\(Timestamp.now().basic).backup"
-      var isFolder = false
-      if let output { _ = FileManager.default.fileExists(atPath: output, isDirectory: &isFolder) }
       let path = output.map { isFolder ? "\($0)/\(name)" : $0 } ?? name
       try await BackupOperation(session, spec: spec.path).run(to: path, passphrase: secret)
       await console.out(path)
+      guard let keep else { return }
+      let folder = output ?? "."
+      let files = try FileManager.default.contentsOfDirectory(atPath: folder)
+      for file in Self.surplus(among: files, of: session.cluster.name, newest: name, keep: keep) {
+        try FileManager.default.removeItem(atPath: "\(folder)/\(file)")
+        await console.say("deleted \(folder)/\(file)")
+      }
     }
   }
 }

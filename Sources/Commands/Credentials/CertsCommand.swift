@@ -4,6 +4,7 @@ import ArgumentParser
 import Engine
 import Operations
 import PKI
+import Planner
 import Spec
 import Values
 
@@ -54,7 +55,8 @@ private struct RenewCommand: ConsoleCommand {
     abstract: "Renew certificates now, for the same keys.",
     discussion: """
       Services that do not read the new certificates by themselves restart, host by host. \
-      `kubewright up` does all this in time.
+      `kubewright up` does all this in time. With --due, it renews only what is due, asks nothing, \
+      and applies no edit of the spec, so that a timer can run it.
       """
   )
 
@@ -68,7 +70,35 @@ private struct RenewCommand: ConsoleCommand {
   @Flag(name: .shortAndLong, help: "Renew without asking.")
   var yes = false
 
+  @Flag(help: "Renew those with less than a third of their lifetime left, and change nothing else.")
+  var due = false
+
+  func validate() throws {
+    guard !due || names.isEmpty else {
+      throw ValidationError("--due cannot be combined with names")
+    }
+  }
+
+  private func renewDue(_ console: Console) async throws {
+    try await spec.agreedSession(console) { session in
+      let outcome = try await ApplyOperation(
+        session,
+        for: .renew,
+        timeout: spec.healthLimit,
+        verifies: false
+      ) { plan in
+        await console.propose(plan)
+        return true
+      }.run()
+      guard case .unchanged(_, _, let leftOut) = outcome, leftOut.summary == nil else {
+        return try await outcome.report(.text, console)
+      }
+      await console.out("No certificate of \(session.cluster.name) is due.")
+    }
+  }
+
   func run(_ console: Console) async throws {
+    guard !due else { return try await renewDue(console) }
     try await spec.session(console) { session in
       let what = names.isEmpty ? "all certificates" : names.joined(separator: ", ")
       try await console.require("Renew \(what) of \(session.cluster.name)?", yes)

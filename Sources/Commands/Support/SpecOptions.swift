@@ -55,12 +55,21 @@ struct SpecOptions: ParsableArguments {
   ///
   /// - Throws: `ExitCode(2)` if there are errors.
   func read(_ console: Console, showsWarnings: Bool = false) async throws -> ClusterSpec {
-    let text = try UserFile.text(
+    try await read(text(), console, showsWarnings: showsWarnings)
+  }
+
+  private func text() throws -> String {
+    try UserFile.text(
       path,
       limit: .spec,
       what: "spec",
       remedy: "create one with `kubewright init > cluster.yaml`, or name yours with -f FILE"
     )
+  }
+
+  private func read(_ text: String, _ console: Console, showsWarnings: Bool) async throws
+    -> ClusterSpec
+  {
     let result = SpecReader.read(text: text, file: path)
     for diagnostic in result.diagnostics where showsWarnings || diagnostic.severity == .error {
       await console.say(diagnostic.description)
@@ -84,11 +93,41 @@ struct SpecOptions: ParsableArguments {
     showsWarnings: Bool = false,
     _ body: (ClusterSession) async throws -> Result
   ) async throws -> Result {
-    let spec = try await read(console, showsWarnings: showsWarnings)
+    let text = try text()
+    let spec = try await read(text, console, showsWarnings: showsWarnings)
+    return try await session(spec, text: text, console, needsRelease: needsRelease, body)
+  }
+
+  /// Runs `body` with the spec that the user last agreed to apply, without its manifests and charts.
+  func agreedSession<Result: Sendable>(
+    _ console: Console,
+    _ body: (ClusterSession) async throws -> Result
+  ) async throws -> Result {
+    let state = StateFolder(besideSpec: path, cluster: try await read(console).name)
+    guard let text = try state.read().agreedSpec else {
+      throw Failure(
+        .state,
+        "\(state.path) does not say which spec was applied last",
+        remedy: "run `kubewright up` once, or `kubewright state pull`"
+      )
+    }
+    var spec = try await read(text, console, showsWarnings: false)
+    (spec.manifests, spec.charts) = ([], [])
+    return try await session(spec, text: text, console, needsRelease: true, body)
+  }
+
+  private func session<Result: Sendable>(
+    _ spec: ClusterSpec,
+    text: String,
+    _ console: Console,
+    needsRelease: Bool,
+    _ body: (ClusterSession) async throws -> Result
+  ) async throws -> Result {
     let progress = Progress(console: console)
     let passwords = SudoPasswords(of: spec.hosts)
     return try await ClusterSession.with(
       spec,
+      text: text,
       state: StateFolder(besideSpec: path, cluster: spec.name),
       artifacts: ArtifactStore(cache: cacheFolder() + "/artifacts", own: ownProgram()),
       needsRelease: needsRelease,

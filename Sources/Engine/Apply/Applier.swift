@@ -82,6 +82,7 @@ package struct Applier: Sendable {
     case .applyObjects(let changes):
       try await found.objects.apply(stage, agreed: changes, timeout: gate.timeout, events: events)
       if stage == .objects { await events(.gatePassed(stage.rawValue)) }
+    case .renewSecrets: try await found.objects.renewSecrets()
     case .deleteLostNodes:
       try await remover.deleteNodes(except: survey.cluster.hosts.map(\.name), timeout: gate.timeout)
     case .endRestore: try await changer.endRestore(on: hosts)

@@ -186,6 +186,22 @@ package struct ObjectPlanner: Sendable {
     }
   }
 
+  /// Writes the data of the add-ons' secrets, if they exist.
+  func renewSecrets() async throws {
+    let secrets = try wanted(hasForeignDNS: false)[.addons, default: []].filter {
+      $0.kind == "Secret"
+    }
+    try await clients.withAnyAPI { api in
+      for secret in secrets {
+        let path = "/api/v1/namespaces/\(secret.namespace ?? "default")/secrets/\(secret.name)"
+        guard let data = secret.content["data"], let present = try await api.get(path),
+          present["data"] != data
+        else { continue }
+        _ = try await api.merge(["data": data], into: path)
+      }
+    }
+  }
+
   /// The objects whose pods must run before `up` is done.
   func workloads() async throws -> [APIObject] {
     guard try wanted(hasForeignDNS: false)[.addons]?.isEmpty == false || !charts.isEmpty else {

@@ -35,7 +35,7 @@ package struct Observer: Sendable {
       survey.hosts = try await resources(try await desired(survey, controlPlane, files), survey)
       try Refusal.check(.resources, of: survey, for: intent)
       objects = try objectPlanner(survey, manifests, charts, clients)
-      survey.objects = try await changes(objects, survey)
+      if intent != .renew { survey.objects = try await changes(objects, survey) }
     } while !survey.hasDifferences && !survey.route.isEmpty
     survey.bringsNetwork = objects.bringsNetwork
     var next = survey

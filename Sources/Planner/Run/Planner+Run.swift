@@ -13,6 +13,7 @@ extension Planner {
     for intent: Intent,
     after earlier: [ClusterPlan] = []
   ) throws -> ClusterPlan {
+    let survey = intent == .renew ? Renewal.narrowed(survey) : survey
     var plan = differences(survey)
     let isRestored = intent == .startRestored && earlier.isEmpty
     let order = RunOrder(survey, plan.stages, isRestored: isRestored)
@@ -21,6 +22,7 @@ extension Planner {
       plan.steps = Removal(survey).steps
       plan.warnings = Removal(survey).loss
     case .prepareRestore: plan.steps = order.preparation
+    case .renew: plan.steps = plan.isEmpty ? order.addonCredentials : order.renewal
     case _ where plan.isEmpty: plan.steps = order.noChanges
     default:
       plan.steps = order.changes

@@ -72,6 +72,7 @@ package struct Refusal: Sendable {
     Self(.resources, unrestored, EstablishedChecks.hostFaults),
     Self(.resources, unrestored) { $0.hosts.flatMap(EstablishedChecks.folderFaults) },
     Self(.resources, unrestored) { HandlerFiles($0.hosts).faults },
+    Self(.plan, [.renew], Renewal.unfinishedRun),
     Self(changing) { survey, plan in try survey.etcd?.requireStart(in: plan) },
     Self([.rotate]) { survey, plan in
       guard !plan.isEmpty else { return }

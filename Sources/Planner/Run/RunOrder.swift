@@ -42,6 +42,18 @@ struct RunOrder {
     parts.endRestore
   }
 
+  @StepList var renewal: [Step] {
+    Step.Action.record(.agreed)
+    for stage in stages { steps(of: stage).within(stage.stage) }
+    Step.Action.record(.applied)
+    addonCredentials
+  }
+
+  /// Nothing tells whether an interrupted renewal has come this far, so each one does it.
+  @StepList var addonCredentials: [Step] {
+    if survey.cluster.addons.metrics != .none { Step.Action.renewSecrets }
+  }
+
   /// Only the first stage, which starts no component of Kubernetes.
   @StepList var preparation: [Step] {
     Step.Action.record(.agreed)

@@ -27,6 +27,8 @@ package struct Step: Sendable, Equatable {
     /// Gives the workers' nodes their labels, taints and pod subnets.
     case patchNodes
     case applyObjects([ObjectChange])
+    /// Gives add-ons their current certificates, and changes no other object.
+    case renewSecrets
     /// Deletes the nodes that a restore has brought back, and that no kubelet serves.
     case deleteLostNodes
     /// Lets members forget the data that an interrupted restore has moved out of the way.
@@ -92,6 +94,7 @@ extension Step: Encodable {
     case .uncordon: ("uncordon", "uncordon")
     case .patchNodes: ("patchNodes", "patch the nodes")
     case .applyObjects: ("applyObjects", "apply the objects")
+    case .renewSecrets: ("renewSecrets", "give add-ons their certificates")
     case .deleteLostNodes: ("deleteLostNodes", "delete the nodes that are lost")
     case .endRestore: ("endRestore", "end the interrupted restore")
     case .reset: ("reset", "reset")

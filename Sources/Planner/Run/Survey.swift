@@ -11,6 +11,8 @@ package enum Intent: Sendable, CaseIterable {
   case up
   /// Credentials are about to be replaced, and nothing else may change with them.
   case rotate
+  /// Certificates that are due are renewed, and nothing else changes.
+  case renew
   case backUp
   case reset
   /// A restore follows, so etcd may have no data.

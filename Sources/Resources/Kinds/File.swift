@@ -24,6 +24,8 @@ package struct File: Sendable, Equatable {
   ///
   /// So a new format restarts no program of a cluster that exists.
   package var former: Content?
+  /// Whether it has a certificate that Kubewright renews, or the key of one.
+  package var isCredential = false
 
   package init(
     path: String,

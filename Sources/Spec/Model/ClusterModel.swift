@@ -150,6 +150,10 @@ enum ClusterModel {
       "How long other certificates are valid, in hours. `up` renews them when a third of that "
         + "is left."
     },
+    // Clients of Kubernetes read a new certificate within five minutes, which must fit into a third.
+    .optional("leafMinutes", \.pki.leafMinutes, .integer(20...60), absent: "leafHours counts") {
+      "How long they are valid in minutes instead, to try unattended renewal."
+    },
     .optional(
       "userAuthorities",
       \.pki.userAuthorities,

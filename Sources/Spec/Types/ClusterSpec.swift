@@ -179,6 +179,8 @@ package struct PKISpec: Sendable, Equatable {
   package var authorityHours: Int
   /// The validity of all other certificates in hours.
   package var leafHours: Int
+  /// A shorter lifetime, to try renewals.
+  package var leafMinutes: Int?
   /// A folder with the user's own CAs (ca.crt, ca.key, …), absolute or relative to the spec.
   package var userAuthorities: String?
   package var requestSigner = RequestSigner.operator
