@@ -4,6 +4,7 @@ import ArgumentParser
 import Engine
 import Operations
 import Planner
+import Values
 
 struct PlanCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -23,8 +24,17 @@ struct PlanCommand: AsyncParsableCommand {
   @Flag(help: "Exit 0 if there is nothing to do, 2 if there are changes, 1 on any error.")
   var detailedExitcode = false
 
-  @Option(name: .shortAndLong, help: "Print text or json.")
-  var output: OutputFormat = .text
+  enum Format: String, ExpressibleByArgument, CaseIterable {
+    case text
+    case json
+    case markdown
+  }
+
+  @Option(name: .shortAndLong, help: "Print text, json, or markdown for a pull request.")
+  var output = Format.text
+
+  @Option(help: ArgumentHelp("Also write the plan to a file for `up --plan`.", valueName: "file"))
+  var save: String?
 
   @Flag(help: "Leave out how files change.")
   var brief = false
@@ -43,6 +53,9 @@ struct PlanCommand: AsyncParsableCommand {
   var yes = false
 
   func validate() throws {
+    guard save == nil || host.isEmpty else {
+      throw ValidationError("--save cannot be combined with --host: `up` applies a whole plan")
+    }
     guard !brief || !verbose else {
       throw ValidationError("--brief cannot be combined with --verbose")
     }
@@ -65,10 +78,17 @@ struct PlanCommand: AsyncParsableCommand {
     try await arguments.spec.session(console, showsWarnings: true) { session in
       try session.requireHosts(host)
       var plan = try await session.surveyor.plan()
+      if let save {
+        // A second plan shows which contents each run makes anew.
+        let spec = Digest(of: session.specText ?? "")
+        let again = plan.isEmpty ? plan : try await session.surveyor.plan()
+        try SavedPlan(plan, spec: spec).withoutChance(SavedPlan(again, spec: spec)).write(to: save)
+      }
       if !host.isEmpty { plan = plan.part(of: host) }
       let detail: PlanDetail = verbose ? .everything : brief ? .brief : .changes
       switch output {
       case .json: await console.out(try jsonText(plan))
+      case .markdown: await console.out(PlanMarkdown.render(plan, detail, reasons: why))
       case .text where plan.isFirst && !plan.isEmpty && !verbose && !why && host.isEmpty:
         await console.show(plan: PlanOverview.render(plan), isResult: true)
       case .text:

@@ -3,6 +3,7 @@
 import ArgumentParser
 import Operations
 import Planner
+import Values
 
 struct UpCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
@@ -30,15 +31,27 @@ struct UpCommand: ConsoleCommand {
   @Flag(name: .shortAndLong, help: "List each change of a new cluster, and show how files change.")
   var verbose = false
 
+  @Option(
+    name: .customLong("plan"),
+    help: ArgumentHelp(
+      "Apply without asking, but only if the plan is still the one that `plan --save` wrote.",
+      valueName: "file"
+    )
+  )
+  var planFile: String?
+
   func run(_ console: Console) async throws {
+    let saved = try planFile.map { (file: $0, plan: try SavedPlan(file: $0)) }
     try await arguments.spec.session(console, showsWarnings: true) { session in
+      let spec = Digest(of: session.specText ?? "")
       let operation = ApplyOperation(
         session,
         timeout: arguments.spec.healthLimit,
         verifies: !noVerify
       ) { plan in
+        if let saved { try saved.plan.require(plan, spec: spec, from: saved.file) }
         await console.propose(plan, isVerbose: verbose)
-        return try await yes
+        return try await yes || saved != nil
           ? true : console.confirm("Apply this plan?", flag: "--yes")
       }
       let outcome = try await operation.run()

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import FoundationEssentials
+import Planner
+import Platform
+import Values
+
+extension SavedPlan {
+  private struct Header: Decodable {
+    var format: Int
+  }
+
+  /// - Throws: `Failure` (`invalidInput`) if the file has no plan of a format that this program knows.
+  init(file: String) throws {
+    let remedy = "write one with `kubewright plan --save FILE`"
+    let data = Data(try UserFile.text(file, limit: .manifest, what: "plan", remedy: remedy).utf8)
+    if let format = try? JSONDecoder().decode(Header.self, from: data).format, format > Self.format
+    {
+      throw Failure(
+        .invalidInput,
+        "a newer Kubewright has written \(file)",
+        remedy: "apply a plan with the program that saved it"
+      )
+    }
+    do {
+      self = try JSONDecoder().decode(Self.self, from: data)
+    } catch {
+      let why = Failure.reason(of: error)
+      throw Failure(.invalidInput, "\(file) is not a saved plan", why: why, remedy: remedy)
+    }
+  }
+
+  func write(to file: String) throws {
+    try AtomicFile.write(Array((try jsonText(self) + "\n").utf8), to: file, mode: 0o644)
+  }
+
+  /// - Throws: `Failure` (`state`) with the differences, unless `plan` is still this one.
+  func require(_ plan: ClusterPlan, spec: Digest, from file: String) throws {
+    let lines = differences(to: SavedPlan(plan, spec: spec))
+    guard !lines.isEmpty else { return }
+    let rest = lines.count > 40 ? ["and \(lines.count - 40) more"] : []
+    throw Failure(
+      .state,
+      "the plan is no longer the one in \(file), so it was not applied",
+      why: (lines.prefix(40) + rest).joined(separator: "\n"),
+      remedy: "review the new plan: kubewright plan --save \(Shell.quote(file))"
+    )
+  }
+}

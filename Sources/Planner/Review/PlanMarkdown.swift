@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Renders a plan as a comment on a pull request.
+package enum PlanMarkdown {
+  /// GitHub takes comments of up to 65,536 characters.
+  private static let longest = 60_000
+
+  /// Returns the summary and the warnings, and the plan in a part that readers unfold.
+  package static func render(_ plan: ClusterPlan, _ detail: PlanDetail, reasons: Bool) -> String {
+    let former = plan.former.map { "\($0) → " } ?? ""
+    var parts = ["### Plan for \(plan.cluster) (\(former)\(plan.version))"]
+    parts.append(plan.isEmpty ? "No changes." : "**\(PlanText.summary(plan))**")
+    let notes = plan.skipped.map { "skipped: \($0)" } + plan.warnings.map { "warning: \($0)" }
+    if !notes.isEmpty { parts.append(fenced(notes.joined(separator: "\n"), as: "text")) }
+    guard !plan.isEmpty else { return parts.joined(separator: "\n\n") + "\n" }
+    var changes = plan
+    (changes.skipped, changes.warnings) = ([], [])
+    var text = PlanText.render(changes, detail, reasons: reasons)
+    if text.utf8.count > longest { text = PlanText.render(changes, .brief) }
+    let lines = text.split(separator: "\n", omittingEmptySubsequences: false).dropFirst(2)
+      .dropLast()
+    var size = 0
+    let shown = lines.map(marked).prefix { line in
+      size += line.utf8.count + 1
+      return size <= longest
+    }
+    let rest = lines.count > shown.count ? ["… and \(lines.count - shown.count) more lines"] : []
+    parts += [
+      "<details><summary>Changes and steps</summary>",
+      fenced((shown + rest).joined(separator: "\n"), as: "diff"), "</details>",
+    ]
+    return parts.joined(separator: "\n\n") + "\n"
+  }
+
+  /// Moves a leading sign to the first column, where it colors the line.
+  private static func marked(_ line: Substring) -> String {
+    let indent = line.prefix { $0 == " " }
+    let rest = line.dropFirst(indent.count)
+    guard let sign = rest.first, "+-!".contains(sign) else { return String(line) }
+    return "\(sign)\(indent)\(rest.dropFirst())"
+  }
+
+  /// The fence is longer than any in the text, so text from hosts and users stays text.
+  private static func fenced(_ text: String, as language: String) -> String {
+    let longest = text.utf8.split { $0 != UInt8(ascii: "`") }.map(\.count).max() ?? 0
+    let fence = String(repeating: "`", count: max(3, longest + 1))
+    return "\(fence)\(language)\n\(text)\n\(fence)"
+  }
+}
