@@ -27,7 +27,8 @@ package struct KubewrightCommand: AsyncParsableCommand {
         name: "Cluster",
         subcommands: [
           RenderCommand.self, PlanCommand.self, UpCommand.self, StatusCommand.self,
-          VerifyCommand.self, ReportCommand.self, KubeconfigCommand.self, ResetCommand.self,
+          VerifyCommand.self, ReportCommand.self, KubeconfigCommand.self, RebootCommand.self,
+          ResetCommand.self,
           AdoptCommand.self,
         ]
       ),

@@ -27,6 +27,7 @@ package enum Invariant: String, Sendable, CaseIterable {
   // After a run that succeeds.
   case oneEtcd = "the members are one cluster"
   case savedWritesReturn = "etcd has the writes that were saved or restored"
+  case rebootsOnce = "`reboot` reboots each host once, however it is interrupted"
   case idempotent = "a second `up` changes nothing"
 
   // In the end, when all machines work again.

@@ -126,6 +126,7 @@ struct Play {
     switch command {
     case .up, .replaceAuthority, .replaceSecretsKey, .replaceTokenKey:
       await up(step, faults, command)
+    case .reboot: await reboot(faults, as: step)
     case .backUp, .saveSnapshots: await save(command, faults, as: step)
     case .restoreBackup:
       guard let backup = owner.backup else { return }

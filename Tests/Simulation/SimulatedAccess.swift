@@ -71,6 +71,15 @@ struct SimulatedAccess: HostAccess, Transport {
     try await answering().runs("kube-proxy") ? .synced : .silent
   }
 
+  func bootID() async throws -> String? { try await answering().facts.bootID }
+
+  func run(_ work: Maintenance, of cluster: String, _ events: @escaping EventSink) async throws
+    -> ScriptResult
+  {
+    if case .reboot(let boot) = work { try await world.reboot(host, from: boot) }
+    return ScriptResult(exitCode: 0, standardOutput: "", standardError: "")
+  }
+
   // MARK: Scripts
 
   func run(

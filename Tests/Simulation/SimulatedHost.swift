@@ -57,6 +57,8 @@ struct SimulatedHost: Equatable {
   var servesEtcd = false
   var isUp = true
   var isFull = false
+  /// How often an operator has rebooted it.
+  var reboots = 0
   /// The data of etcd while its disk is not mounted.
   var unmounted: SimulatedEtcd.Data?
 
@@ -109,6 +111,7 @@ struct SimulatedHost: Equatable {
       manifestCluster: disk.cluster
     )
     facts.machineID = "id-\(name)"
+    facts.bootID = "boot-\(reboots)"
     facts.clusterCA = disk.authority
     facts.secretsKey = file(InstalledResource.encryption)?.firstKey
     facts.tokenKey = file("/etc/kubernetes/pki/sa.pub")?.firstKey

@@ -21,6 +21,8 @@ package enum Command: Sendable, Equatable {
   case replaceSecretsKey
   /// The key that signs the tokens of service accounts.
   case replaceTokenKey
+  /// Reboots all hosts.
+  case reboot
   case backUp
   /// Makes a snapshot on each host of etcd.
   case saveSnapshots
@@ -233,6 +235,11 @@ struct SimulatedOperator {
       _ = try await SecretsRotation(steps).run()
     case .replaceTokenKey:
       try await TokenKeyReplacement(steps).run()
+    case .reboot:
+      try await RebootOperation(session, RebootRequest(), timeout: Self.timeout).run { plan in
+        shown.show(plan)
+        return true
+      }
     case .backUp: try await backUp(session)
     case .saveSnapshots: try await EtcdOperation(session).save()
     case .restoreBackup: try await restore(session, .backup(try unpacked()))

@@ -200,6 +200,9 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
       let host = Simulation.hosts.randomElement(using: &generator) ?? ""
       return [.upWith(Mistake.allCases.randomElement(using: &generator) ?? .name, host), .up]
     case 17: return [.upWithCutConnection(at: .random(in: 1...8, using: &generator))]
+    case 18:
+      let limit = Int.random(in: 0...6, using: &generator)
+      return [.run(.reboot, killedAfter: limit > 3 ? nil : limit), .up]
     default: return [.up]
     }
   }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Facts
 import Resources
 import Values
 
@@ -12,6 +13,18 @@ extension World {
       return
     }
     boot(name)
+  }
+
+  /// Reboots a host for an operator, unless that boot is over.
+  func reboot(_ name: String, from boot: String) throws {
+    try count(name)
+    guard hosts[name]?.facts.bootID == boot else { return }
+    if hosts[name]?.runs("etcd") == true { checkMajority(without: name) }
+    hosts[name]?.reboots += 1
+    setPower(of: name, on: false)
+    write()
+    setPower(of: name, on: true)
+    write()
   }
 
   func fill(_ name: String, _ isFull: Bool) { hosts[name]?.isFull = isFull }

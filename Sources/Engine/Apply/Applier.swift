@@ -58,6 +58,14 @@ package struct Applier: Sendable {
     let drainTimeout = Duration.seconds(survey.cluster.upgrade.drainTimeout)
     let drainer = NodeDrain(clients: clients, timeout: drainTimeout, events: events)
     let remover = Remover(clients: clients, events: events)
+    let between = BetweenHosts(clients: clients, state: state, events: events)
+    let rebooter = Rebooter(
+      survey: survey,
+      fleet: fleet,
+      state: state,
+      timeout: gate.timeout,
+      events: events
+    )
     switch step.action {
     case .begin where step.stage == nil:
       await events(.phase("remove \(hosts.joined(separator: ", "))"))
@@ -91,6 +99,12 @@ package struct Applier: Sendable {
     case .reset: try await changer.reset(hosts)
     case .deleteNode(let node, let machine):
       await remover.delete(node, of: hosts.joined(), machine: machine)
+    case .awaitWorkloads(let workloads): try await between.wait(for: workloads, before: hosts)
+    case .awaitCommand(let command): try await between.wait(for: command, before: hosts)
+    case .updatePackages: try await rebooter.updatePackages(of: hosts)
+    case .reboot(let isIfNeeded): try await rebooter.reboot(hosts, isIfNeeded: isIfNeeded)
+    case .recordReboots(let request, let pending):
+      try state.update { $0.reboot = RebootRecord(request, pending: pending, after: $0.reboot) }
     }
   }
 
@@ -110,6 +124,7 @@ package struct Applier: Sendable {
     case .readyAgain:
       try await nodes.awaitReports(of: hosts.filter { noted.nodes.contains(gate.nodeName(of: $0)) })
     case .recovered: try await nodes.awaitRecovery(of: hosts)
+    case .nodeReturned: try await nodes.awaitReturn(of: hosts)
     case .proxySynced: try await nodes.awaitProxies(on: hosts)
     case .credentialsAccepted: try await health.confirmCredentials(of: hosts)
     case .podsReady: try await workloads.awaitReturn(of: names.flatMap { noted.pods[$0] ?? [] })

@@ -45,6 +45,13 @@ package protocol HostAccess: Sendable {
 
   /// Whether kube-proxy has written its rules for all IP families of `network`.
   func proxySync(in network: NetworkSpec) async throws -> ProxySync
+
+  /// The ID of the host's current boot; nil while it shuts down.
+  func bootID() async throws -> String?
+
+  /// Updates or reboots the host.
+  func run(_ work: Maintenance, of cluster: String, _ events: @escaping EventSink) async throws
+    -> ScriptResult
 }
 
 /// A host that runs scripts over its transport.
@@ -145,5 +152,22 @@ package struct ScriptedHost: HostAccess {
 
   package func proxySync(in network: NetworkSpec) async throws -> ProxySync {
     ProxySync(answer: try await read(ProxySync.script()).standardOutput, network: network)
+  }
+
+  package func bootID() async throws -> String? {
+    let result = try await read(Maintenance.bootScript)
+    guard result.exitCode == 0 else { return nil }
+    return result.standardOutput.split(separator: "\n").last.map(String.init)
+  }
+
+  package func run(_ work: Maintenance, of cluster: String, _ events: @escaping EventSink)
+    async throws -> ScriptResult
+  {
+    let deadline: Duration = if case .reboot = work { Self.readDeadline } else { .seconds(3600) }
+    return try await transport.runLocked(
+      work.script(cluster: cluster),
+      deadline: deadline,
+      events: events
+    ) { _ in }
   }
 }

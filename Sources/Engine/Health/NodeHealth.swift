@@ -65,6 +65,23 @@ struct NodeHealth {
     await gate.events(.gatePassed(what))
   }
 
+  /// Waits until the nodes of hosts that have booted are Ready; sshd starts before the kubelet.
+  func awaitReturn(of hosts: [String]) async throws {
+    try await gate.until("the kubelet runs", host: nil) {
+      let starts = try await health.fleet.each(of: hosts) {
+        try await $0.access.start(of: Kubelet.name)
+      }
+      return hosts.filter { (try? starts[$0]?.get()) == nil }.map { "\($0): it has not started" }
+        .reason
+    }
+    do {
+      try await awaitReports(of: hosts)
+    } catch let failure as Failure where failure.kind.isAccessDenied {
+      // An operator of EKS may lack permission to see nodes, but the hosts see their own.
+      try await health.pass(.nodes, hosts: hosts)
+    }
+  }
+
   private static func silent(_ host: String) -> String {
     "\(host): its new kubelet has not reported"
   }

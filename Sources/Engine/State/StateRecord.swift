@@ -33,6 +33,8 @@ package struct StateRecord: Sendable, Equatable, Codable {
   ///
   /// If a change has broken one of them, the next run must not break another.
   package private(set) var changedWorkers: [String] = []
+  /// nil unless a `kubewright reboot` is unfinished.
+  package var reboot: RebootRecord?
 
   package init() {}
 

@@ -11,12 +11,13 @@ package struct Drain: Sendable, Equatable {
     case upgrade(Minor)
     /// The kubelet terminates pods when it restarts.
     case restart
+    case reboot
     case lostRole
     /// The host is reset, even if the API does not answer.
     case reset
 
-    /// Whether the node takes pods again afterwards.
-    package var stays: Bool { self != .lostRole && self != .reset }
+    /// Whether only the kubelet restarts, so that the node need not release its volumes.
+    package var stays: Bool { ![.reboot, .lostRole, .reset].contains(self) }
   }
 
   /// By node name.
@@ -92,17 +93,22 @@ package struct Drains {
   }
 
   /// Returns the steps before and after a batch of `stages` changes.
-  func steps(for batch: [HostPlan], in stages: [PlannedStage]) -> (before: [Step], after: [Step]) {
+  ///
+  /// The steps `between` come before the drain, when no node of an earlier one is cordoned.
+  func steps(for batch: [HostPlan], in stages: [PlannedStage], between: [Step]) -> (
+    before: [Step], after: [Step]
+  ) {
     let release = survey.cluster.kubernetes.version
     let (drain, hosts) = drain(batch, at: release)
     func isFirst(_ test: ([HostPlan]) -> Bool) -> Bool {
       test(batch) && stages.lazy.flatMap(\.batches).first(where: test) == batch
     }
     var before = isFirst { $0.contains(where: \.removesKubelet) } ? successors : []
-    guard !hosts.isEmpty else { return (before, []) }
+    guard !hosts.isEmpty else { return (between + before, []) }
     if isFirst({ !self.drain($0, at: release).1.isEmpty }) {
       before += on(leftCordoned.filter { !hosts.contains($0) }, .uncordon)
     }
+    before += between
     before += on(survey.names(with: .controlPlane), .wait(.nodesFollow)) + on(hosts, .drain(drain))
     return (before, on(hosts.filter { !leaving.contains($0) }, .uncordon))
   }

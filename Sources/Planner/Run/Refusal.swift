@@ -18,7 +18,7 @@ package struct Refusal: Sendable {
     case hosts, keys, eks, runningCluster, route, resources, plan
   }
 
-  private static let changing = Set(Intent.allCases).subtracting([.reset, .backUp])
+  private static let changing = Set(Intent.allCases).subtracting([.reset, .reboot, .backUp])
   /// A restore brings the keys of its data, and has stopped the cluster already.
   private static let unrestored = changing.subtracting([.prepareRestore, .startRestored])
 
@@ -43,7 +43,7 @@ package struct Refusal: Sendable {
     Self(.hosts, changing) { ProfileChecks.storageFaults(of: $0.cluster, facts: $0.facts) },
     Self(.hosts, changing) { VirtualIPConflicts(cluster: $0.cluster, facts: $0.facts).faults },
     Self(.hosts, changing, KeyChecks.outdatedState),
-    Self(.keys, changing) { survey in
+    Self(.keys, changing.union([.reboot])) { survey in
       list(
         survey.authority.flatMap {
           KeyChecks.foreignCA(survey.cluster, facts: survey.facts, ca: $0)

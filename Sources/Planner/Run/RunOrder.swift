@@ -85,7 +85,8 @@ struct RunOrder {
     let nodes = stage == .workers ? batch.hosts(where: \.restartsNode) : []
     // After a CA has expired, pods may work only when they have restarted, which comes later.
     let pods = survey.hasExpiredCA ? [] : batch.hosts(where: \.restartsKubelet)
-    let drain = drains.steps(for: batch, in: stages)
+    let between = isRestored ? [] : survey.between(before: batch, in: stage)
+    let drain = drains.steps(for: batch, in: stages, between: between)
     // An earlier run may have left the other servers broken.
     if stage == .controlPlane, batch.contains(where: \.removesAPIServer) { parts.awaitServers }
     drain.before

@@ -2,6 +2,7 @@
 
 package import Components
 package import Resources
+package import Spec
 package import Values
 
 /// One thing that a run does. Each step can run twice, and does nothing if its work is done.
@@ -38,6 +39,15 @@ package struct Step: Sendable, Equatable {
     case reset
     /// With `machine`, the node stays if its provider ID names another one.
     case deleteNode(String, machine: String?)
+    /// Waits for the workloads of `upgrade.between`.
+    case awaitWorkloads([WorkloadName])
+    /// Repeats the command of `upgrade.between` until it succeeds.
+    case awaitCommand(String)
+    case updatePackages
+    /// Ends when the hosts answer with another boot ID.
+    case reboot(isIfNeeded: Bool)
+    /// Writes to the state folder which hosts are not finished.
+    case recordReboots(RebootRequest, pending: [String])
   }
 
   /// What a step waits for. The raw value follows "wait until".
@@ -51,6 +61,7 @@ package struct Step: Sendable, Equatable {
     case ready = "the node is Ready"
     case readyAgain = "the node is Ready again"
     case recovered = "the node is Ready after the last run"
+    case nodeReturned = "the node is back"
     case proxySynced = "kube-proxy has synced"
     case credentialsAccepted = "EKS accepts the credentials"
     case podsReady = "the pods are ready again"
@@ -81,7 +92,7 @@ extension Step: Encodable {
   var description: (name: String, words: String?) {
     switch action {
     case .begin: ("begin", nil)
-    case .record: ("record", nil)
+    case .record, .recordReboots: ("record", nil)
     case .noteHealth: ("noteHealth", nil)
     case .sendBinaries: ("sendBinaries", "send the binaries")
     case .saveEtcd: ("saveEtcd", "save a snapshot of etcd")
@@ -99,6 +110,11 @@ extension Step: Encodable {
     case .endRestore: ("endRestore", "end the interrupted restore")
     case .reset: ("reset", "reset")
     case .deleteNode: ("deleteNode", "delete the node")
+    case .awaitWorkloads(let names):
+      ("awaitWorkloads", "wait for " + names.map(\.description).joined(separator: " and "))
+    case .awaitCommand(let command): ("awaitCommand", "wait until `\(command)` succeeds")
+    case .updatePackages: ("updatePackages", "update the packages")
+    case .reboot(let isIfNeeded): ("reboot", isIfNeeded ? "reboot if needed" : "reboot")
     }
   }
 

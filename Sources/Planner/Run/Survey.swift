@@ -15,6 +15,7 @@ package enum Intent: Sendable, CaseIterable {
   case renew
   case backUp
   case reset
+  case reboot
   /// A restore follows, so etcd may have no data.
   case prepareRestore
   /// No API server has used etcd's data since a restore, so any release will do.
@@ -39,6 +40,7 @@ package struct Survey: Sendable {
   package var etcdRecord = EtcdRecord()
   /// The workers that an unfinished run has changed.
   package var changedWorkers: [String] = []
+  package var rebootRecord: RebootRecord?
 
   package var facts: [String: HostFacts] = [:]
   package var manifests: [String: [ManifestEntry]] = [:]
@@ -67,6 +69,9 @@ package struct Survey: Sendable {
   /// The specs of the upgrades that are still ahead; the last is the user's.
   package var route: [ClusterSpec]
   package var etcd: EtcdPlan?
+  /// What etcd says, for a reboot, which makes no plan for it.
+  package var etcdMembers: [EtcdMember] = []
+  package var etcdLeader: String?
   package var podSubnets: [String: PerFamily<CIDR>] = [:]
   /// The nodes that are not hosts of the spec.
   package var otherNodes: [OtherNode] = []

@@ -7,7 +7,7 @@ import Values
 enum LifecycleModel {
   static let upgrade: Field<ClusterSpec> = .group(
     "upgrade",
-    "How nodes are upgraded to another minor of Kubernetes.",
+    "How nodes are upgraded to another minor of Kubernetes, restarted and rebooted.",
     .defaulted("pods", \.upgrade.pods, Choices.podsDuringUpgrade) {
       "Where the pods of a node are meanwhile."
     },
@@ -19,7 +19,27 @@ enum LifecycleModel {
       \.upgrade.maxUnavailable,
       .integer(1...1000),
       absent: "a tenth of them, and at least one"
-    ) { "How many workers restart at the same time, after a first one works." }
+    ) { "How many workers restart at the same time, after a first one works." },
+    .group(
+      "between",
+      "What must hold before the next host restarts its services or reboots.",
+      .defaulted(
+        "workloads",
+        \.upgrade.between.workloads,
+        .list(of: .workload, identity: \.description)
+      ) {
+        "Deployments, StatefulSets and DaemonSets that must be rolled out, with all pods ready."
+      },
+      .optional(
+        "command",
+        \.upgrade.between.command,
+        .command(example: "./storage-is-healthy"),
+        absent: "none"
+      ) { "Runs on your machine, in the folder of the spec, again and again until it succeeds." },
+      .defaulted("timeout", \.upgrade.between.timeout, .integer(1...86400)) {
+        "Seconds to wait for the workloads, and for the command. Then the run stops."
+      }
+    )
   )
 
   static let etcd: Field<ClusterSpec> = .group(
@@ -56,6 +76,17 @@ enum LifecycleModel {
       }
     )
   )
+}
+
+extension Form where Value == WorkloadName {
+  fileprivate static var workload: Self {
+    text(
+      "NAMESPACE/KIND/NAME, with the kind deployment, statefulset or daemonset",
+      example: "shop/statefulset/postgres",
+      pattern: "^[a-z0-9.-]+/(deployment|statefulset|daemonset)/[a-z0-9.-]+$",
+      maximumLength: 330
+    ) { WorkloadName($0) }
+  }
 }
 
 extension Form where Value == String {

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// How nodes get another minor of Kubernetes.
+/// How running hosts are upgraded, restarted and rebooted.
 package struct UpgradeSpec: Sendable, Equatable {
   package var pods: PodsDuringUpgrade
   /// The number of seconds in which the pods of a node must leave it.
   package var drainTimeout: Int
   /// How many workers may restart at once; nil: a tenth of them, and at least one.
   package var maxUnavailable: Int?
+  package var between = BetweenSpec()
 
   package init(
     pods: PodsDuringUpgrade = .move,

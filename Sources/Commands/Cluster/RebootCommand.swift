@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import Operations
+import Planner
+
+struct RebootCommand: ConsoleCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "reboot",
+    abstract: "Drain, update and reboot hosts, one after the other.",
+    discussion: """
+      Waits until each host works again, and stops at the first one that does not. After an \
+      interruption or an error, run the same command again: it continues where it stopped. It \
+      applies no edit of the spec.
+      """
+  )
+
+  static let runName: String? = "reboot"
+
+  @OptionGroup var arguments: SpecArguments
+
+  @Argument(help: ArgumentHelp("Hosts of the spec; without any, all.", valueName: "host"))
+  var hosts: [String] = []
+
+  @Flag(help: "Reboot only hosts whose updates need it.")
+  var ifNeeded = false
+
+  @Flag(help: "Update all packages of each host before its reboot.")
+  var update = false
+
+  @Flag(help: "Only show the plan.")
+  var dryRun = false
+
+  @Flag(name: .shortAndLong, help: "Reboot without asking.")
+  var yes = false
+
+  func run(_ console: Console) async throws {
+    let request = RebootRequest(hosts: hosts, isIfNeeded: ifNeeded, updates: update)
+    try await arguments.spec.session(console, needsRelease: false) { session in
+      let operation = RebootOperation(session, request, timeout: arguments.spec.healthLimit)
+      try await operation.run { plan in
+        for warning in plan.warnings { await console.say("warning: \(warning)") }
+        guard !plan.steps.isEmpty else {
+          await console.out("No host to reboot.")
+          return true
+        }
+        let lines = ["Plan for \(plan.cluster)"] + StepText.lines(plan.steps, isComplete: true)
+        await console.show(plan: lines.joined(separator: "\n") + "\n", isResult: dryRun)
+        if !dryRun { try await console.require("Apply this plan?", yes) }
+        return !dryRun
+      }
+    }
+  }
+}

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import FoundationEssentials
+import Platform
+import Spec
+import Values
+
+/// Waits for what `upgrade.between` names.
+///
+/// Each wait throws `Failure` (`deadline`) with the latest reason.
+struct BetweenHosts {
+  let clients: ClusterClients
+  let state: StateFolder
+  let events: EventSink
+
+  private var timeout: Duration { .seconds(clients.cluster.upgrade.between.timeout) }
+
+  func wait(for workloads: [WorkloadName], before hosts: [String]) async throws {
+    try await wait(until: "the workloads are rolled out", before: hosts) { _ in
+      try await clients.withAnyAPI { api in
+        var waiting: [String] = []
+        for workload in workloads {
+          let path = "/apis/apps/v1/namespaces/\(workload.namespace)/\(workload.kind.rawValue)s"
+          let object = try await api.get("\(path)/\(workload.name)")
+          if let problem = Self.problem(of: object) { waiting.append("\(workload): \(problem)") }
+        }
+        return waiting.reason
+      }
+    }
+  }
+
+  /// Many databases replace their pods themselves (`OnDelete`), so that only readiness counts.
+  static func problem(of workload: JSONValue?) -> String? {
+    guard let workload else { return "it does not exist" }
+    if let rollout = Rollout(workload) { return rollout.missing }
+    let status = workload["status"]
+    let wanted = (status?["desiredNumberScheduled"] ?? workload["spec"]?["replicas"])?.integer ?? 1
+    let ready = (status?["numberAvailable"] ?? status?["readyReplicas"])?.integer ?? 0
+    return ready < wanted ? "\(ready) of \(wanted) pods are ready" : nil
+  }
+
+  /// Repeats a command on this machine, in the folder of the spec.
+  func wait(for text: String, before hosts: [String]) async throws {
+    var environment: [String: String?] = ["KUBEWRIGHT_HOSTS": hosts.joined(separator: " ")]
+    let folder = URL(filePath: state.path).absoluteURL
+    let kubeconfig = folder.appending(path: "admin.conf").path
+    if access(kubeconfig, R_OK) == 0 { environment["KUBECONFIG"] = kubeconfig }
+    let command = LocalCommand(
+      ["/bin/sh", "-c", "exec >&2\n" + text],
+      environment: environment,
+      folder: folder.deletingLastPathComponent().deletingLastPathComponent().path
+    )
+    try await wait(until: "the command succeeds", before: hosts) { rest in
+      try await withThrowingTaskGroup(of: String?.self) { group in
+        defer { group.cancelAll() }
+        group.addTask {
+          let outcome = try await command.outcome()
+          let last = outcome.error.split(separator: "\n").suffix(3).joined(separator: " ")
+          return outcome.exitCode == 0
+            ? nil : "exit \(outcome.exitCode)" + (last.isEmpty ? "" : ": \(last)")
+        }
+        group.addTask {
+          try await Task.sleep(for: max(rest, .seconds(10)))
+          return "it has not ended"
+        }
+        return try await group.next() ?? nil
+      }
+    }
+  }
+
+  /// `check` gets the time that is left, and returns a reason to wait.
+  private func wait(
+    until what: String,
+    before hosts: [String],
+    _ check: (Duration) async throws -> String?
+  ) async throws {
+    let poll = Poll(until: "\(what) (upgrade.between)", timeout: timeout, events)
+    while true {
+      let reason: String?
+      do {
+        reason = try await check(timeout - poll.elapsed)
+      } catch let failure as Failure where failure.kind == .unreachable || failure.kind == .step {
+        reason = failure.why ?? failure.what
+      }
+      guard let reason else { return }
+      if try await poll.again(reason, after: .seconds(3)) { continue }
+      var failure = poll.failure(reason)
+      failure.recommend(
+        """
+        the run has stopped before \(ShortList.of(hosts)); fix the cause or change \
+        upgrade.between, then \(.runAgain)
+        """
+      )
+      throw failure
+    }
+  }
+}

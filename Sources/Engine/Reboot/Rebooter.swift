@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Facts
+import Planner
+import Resources
+import Spec
+import Transport
+import Values
+
+/// Runs the steps that update and reboot hosts.
+struct Rebooter: Sendable {
+  let survey: Survey
+  let fleet: Fleet
+  let state: StateFolder
+  /// The time limit of other waits.
+  let timeout: Duration
+  let events: EventSink
+
+  /// The firmware of a large server takes many minutes.
+  private var bootLimit: Duration { max(timeout, .seconds(900)) }
+
+  func updatePackages(of hosts: [String]) async throws {
+    _ = try await fleet.all(of: hosts) { member in
+      let host = member.spec.name
+      guard let manager = survey.facts[host]?.packageManager?.rawValue else { return }
+      await events(.phase("\(host): update the packages"))
+      let result = try await member.access.run(
+        .updatePackages(manager: manager),
+        of: survey.cluster.name,
+        events
+      )
+      try await require(result, on: host, or: "cannot update the packages, so it has not rebooted")
+    }
+  }
+
+  /// Reboots hosts, and waits until they answer with another boot ID.
+  ///
+  /// The former ID is on record before a host is told, so no host reboots twice.
+  func reboot(_ hosts: [String], isIfNeeded: Bool) async throws {
+    let recorded = try state.read().reboot?.boots ?? [:]
+    let boots = try await fleet.all(of: hosts) { member -> String? in
+      let host = member.spec.name
+      if let boot = recorded[host] { return boot }
+      let facts = try await member.access.probe().facts
+      guard !isIfNeeded || facts.needsReboot else {
+        await events(.note("\(host): needs no reboot"))
+        return nil
+      }
+      guard let boot = facts.bootID else {
+        throw Failure(.step, "cannot read its boot ID", remedy: "reboot it by hand")
+      }
+      return boot
+    }.compactMapValues(\.self)
+    try state.update { $0.reboot?.boots.merge(boots) { $1 } }
+    _ = try await fleet.all(of: Array(boots.keys)) { member in
+      try await end(boots[member.spec.name] ?? "", of: member)
+    }
+  }
+
+  private func end(_ boot: String, of member: Fleet.Member) async throws {
+    let host = member.spec.name
+    await events(.phase("\(host): reboot"))
+    var isTold = false
+    try await wait(for: member) { present in
+      guard present == boot else { return nil }
+      guard !isTold else { return "it has not gone down yet" }
+      do {
+        let result = try await member.access.run(
+          .reboot(from: boot),
+          of: survey.cluster.name,
+          events
+        )
+        // The shutdown may end the script with a signal.
+        if result.exitCode < 128 {
+          try await require(result, on: host, or: "cannot reboot")
+          isTold = true
+        }
+      } catch let failure as Failure where [.unreachable, .deadline].contains(failure.kind) {
+        // Or its connection. If the host stays up, it is told again.
+      }
+      return "it shuts down"
+    }
+    await events(.note("\(host): has booted"))
+  }
+
+  /// Waits for the hosts that an interrupted run has told to reboot.
+  func awaitAnswers(of hosts: [String]) async throws {
+    _ = try await fleet.all(of: hosts) { try await wait(for: $0) { _ in nil } }
+  }
+
+  /// Passes the host's boot ID to `check`, until that returns no reason to wait.
+  private func wait(for member: Fleet.Member, _ check: (String) async throws -> String?)
+    async throws
+  {
+    let host = member.spec.name
+    let poll = Poll(until: "\(host) is back", timeout: bootLimit, events)
+    while true {
+      var (boot, reason): (String?, String?) = (nil, "it shuts down")
+      do { boot = try await member.access.bootID() } catch let failure as Failure {
+        reason = failure.cause
+      }
+      if let boot { reason = try await check(boot) }
+      guard let reason else { return }
+      if try await poll.again(reason, after: .seconds(2)) { continue }
+      var failure = poll.failure(reason)
+      failure.recommend(
+        "look at its console, and \(.runAgain) when it is back; no further host was rebooted"
+      )
+      throw failure
+    }
+  }
+
+  private func require(_ result: ScriptResult, on host: String, or what: String) async throws {
+    let report = result.standardOutput.split(separator: "\n")
+      .compactMap { HostScript.parse(resultLine: String($0)) }.last
+    guard result.exitCode == 0 else {
+      let log = report?.phase == .fail ? report.map { [$0.message] + $0.log } : nil
+      throw Failure(
+        .step,
+        host: host,
+        what,
+        why: log?.joined(separator: "\n") ?? result.standardError,
+        remedy: Applier.continueRemedy
+      )
+    }
+    if let note = report?.message, !note.isEmpty { await events(.note("\(host): \(note)")) }
+  }
+}

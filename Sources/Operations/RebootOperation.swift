@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Engine
+package import Planner
+
+/// Updates and reboots hosts one after the other, and applies no edit of the spec.
+package struct RebootOperation: Sendable {
+  private let session: ClusterSession
+  private let request: RebootRequest
+  private let timeout: Duration
+
+  /// `timeout` is the time limit of each wait.
+  package init(_ session: ClusterSession, _ request: RebootRequest, timeout: Duration) {
+    (self.session, self.request, self.timeout) = (session, request, timeout)
+  }
+
+  /// Runs the plan if the user `agrees` to it. It has no steps if no host is due.
+  package func run(agrees: ApplyOperation.Consent) async throws {
+    try session.requireHosts(request.hosts)
+    try await session.exclusively(createsState: false) {
+      let found = try await RebootObserver(session.surveyor, request).observe(timeout: timeout)
+      let plan = try Planner.plan(request, found.survey)
+      guard try await agrees(plan) else { return }
+      try await Applier(found, session.surveyor, timeout: timeout).run(plan.steps)
+    }
+  }
+}

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Facts
+import Resources
+import Spec
+import Values
+
+/// Decides which hosts a `RebootRequest` is for.
+///
+/// What a host runs counts, and not its roles in the spec, which may have been edited.
+struct RebootChoice {
+  let survey: Survey
+  let request: RebootRequest
+
+  /// The unfinished run that this one continues.
+  var record: RebootRecord? { survey.rebootRecord?.continued(by: request) }
+
+  private var asked: [HostSpec] {
+    let names = record?.pending ?? request.hosts
+    return survey.cluster.hosts.filter { names.isEmpty || names.contains($0.name) }
+  }
+
+  /// With an update, the need is known only afterwards.
+  var hosts: [String] {
+    let takesAll = record != nil || !request.isIfNeeded || request.updates
+    return asked.filter { obstacle(of: $0) == nil }.map(\.name)
+      .filter { takesAll || survey.facts[$0]?.needsReboot == true }
+  }
+
+  /// The hosts that have a service. For those that do not answer, their role counts.
+  func hosts(running service: String, as role: Role) -> [String] {
+    let unit = ResourceID(kind: Unit.kind, name: "\(service).service")
+    return survey.cluster.hosts.filter { host in
+      survey.manifests[host.name]?.contains { $0.id == unit } ?? host.roles.contains(role)
+    }.map(\.name)
+  }
+
+  var members: [String] { hosts(running: "etcd", as: .etcd) }
+  var servers: [String] { hosts(running: APIServer.name, as: .controlPlane) }
+  var nodes: [String] { hosts(running: Kubelet.name, as: .worker) }
+  var local: [String] { survey.cluster.hosts.filter { $0.ssh == nil }.map(\.name) }
+
+  /// Returns why a host that answers is not rebooted.
+  private func obstacle(of host: HostSpec) -> (why: String, remedy: String)? {
+    guard let facts = survey.facts[host.name] else { return nil }
+    if facts.manifestCluster != survey.cluster.name || survey.manifests[host.name] == [] {
+      return ("it is not part of the cluster yet", "run `kubewright up` first")
+    }
+    if host.losesDisk(by: facts) {
+      return (
+        "it is a switch, which would stop forwarding and lose its unsaved configuration",
+        "drain it with kubectl, and reload it in its own command line"
+      )
+    }
+    guard host.ssh == nil, request.hosts.isEmpty else { return nil }
+    return ("it is this machine", "run `kubewright reboot \(host.name)` afterwards")
+  }
+
+  var faults: [Failure] {
+    var faults = asked.compactMap { host -> Failure? in
+      if let failure = survey.skipped[host.name] { return failure }
+      guard !request.hosts.isEmpty, let (why, remedy) = obstacle(of: host) else { return nil }
+      return Failure(.preflight, host: host.name, "cannot reboot", why: why, remedy: "\(remedy)")
+    }
+    let voters = survey.etcdMembers.filter { !$0.isLearner }.count
+    if voters > 0, voters != members.count, hosts.contains(where: members.contains) {
+      faults.append(
+        Failure(
+          .preflight,
+          "cannot tell whether etcd keeps its quorum",
+          why: "it has \(voters) voting members, and \(members.count) hosts of the spec run it",
+          remedy: "run `kubewright up` first"
+        )
+      )
+    }
+    return faults
+  }
+
+  var warnings: [String] {
+    let hosts = hosts
+    func warning(_ some: [String], _ text: String) -> [String] {
+      let names = hosts.filter(some.contains)
+      return names.isEmpty ? [] : ["\(HostLines.names(names)): \(text)"]
+    }
+    var lines = asked.compactMap { host in
+      obstacle(of: host).map { "\(host.name) is left out, because \($0.why); \($0.remedy)" }
+    }
+    if let former = survey.rebootRecord {
+      let left = HostLines.names(former.pending)
+      lines.append(
+        record == nil
+          ? "`\(former.request.command)` has not finished \(left); this run replaces it"
+          : "this continues an interrupted run, which has not finished \(left)"
+      )
+    }
+    lines += warning(
+      (servers.count == 1 ? servers : []) + (Quorum(of: members.count).survivesOne ? [] : members),
+      "the API is down during the reboot; pods on other hosts keep running"
+    )
+    lines += warning(local, "this run ends with the reboot; run the same command again after it")
+    lines += warning(
+      request.updates ? hosts.filter { survey.facts[$0]?.packageManager == nil } : [],
+      "no update, because Kubewright finds no apt, dnf, yum or zypper"
+    )
+    return lines + warning(nodes.filter(keepsPods), "its pods do not move, and stop with the host")
+  }
+
+  /// Whether the pods of a working node stay, by the spec or because no other node can take them.
+  private func keepsPods(_ host: String) -> Bool {
+    guard survey.cluster.upgrade.pods == .move else { return true }
+    let name = survey.nodeName(of: host)
+    guard let all = survey.nodes, all.contains(where: { $0.name == name && $0.isReady }) else {
+      return false
+    }
+    return Drain(nodes: [name: .reboot], leaving: []).due(among: all).isEmpty
+  }
+}

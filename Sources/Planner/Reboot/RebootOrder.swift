@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Facts
+import Spec
+import Values
+
+/// The order of `kubewright reboot`.
+struct RebootOrder {
+  private let choice: RebootChoice
+  private let hosts: [String]
+  private let members: [String]
+  private let servers: [String]
+  private let nodes: [String]
+  private let proxies: [String]
+
+  private var survey: Survey { choice.survey }
+  private var request: RebootRequest { choice.request }
+
+  init(_ choice: RebootChoice) {
+    self.choice = choice
+    (hosts, members, servers, nodes) = (choice.hosts, choice.members, choice.servers, choice.nodes)
+    proxies = choice.hosts(running: "kube-proxy", as: .worker)
+  }
+
+  @StepList var steps: [Step] {
+    let batches = batches
+    if !hosts.isEmpty {
+      Step.Action.recordReboots(request, pending: hosts)
+      on(survey.leftDrained.filter { !hosts.contains($0) }, .uncordon)
+    }
+    for (index, batch) in batches.enumerated() {
+      steps(of: batch)
+      Step.Action.recordReboots(request, pending: batches.dropFirst(index + 1).flatMap(\.self))
+    }
+  }
+
+  /// What an interrupted run has begun comes first.
+  ///
+  /// Then a bad update hits a single worker, and the control plane last. Each time that etcd's
+  /// leader stops, writes wait for a moment. This machine ends the run.
+  private var batches: [[String]] {
+    let single = members + servers + choice.local
+    let (begun, rest) = (hosts.filter(hasBegun), hosts.filter { !hasBegun($0) })
+    let workers = rest.filter { !single.contains($0) }
+    let size = survey.cluster.upgrade.maxUnavailable ?? max(1, nodes.count / 10)
+    func rank(_ host: String) -> Int {
+      choice.local.contains(host) ? 2 : host == survey.etcdLeader ? 1 : 0
+    }
+    var batches = [begun.filter { !single.contains($0) }]
+    batches += begun.filter(single.contains).map { [$0] }
+    batches.append(Array(workers.prefix(1)))
+    batches += stride(from: 1, to: workers.count, by: size).map {
+      Array(workers.dropFirst($0).prefix(size))
+    }
+    for place in 0...2 {
+      batches += rest.filter { single.contains($0) && rank($0) == place }.map { [$0] }
+    }
+    return batches.filter { !$0.isEmpty }
+  }
+
+  private func hasBegun(_ host: String) -> Bool {
+    choice.record?.boots[host] != nil || survey.leftDrained.contains(host)
+  }
+
+  private func hasRebooted(_ host: String) -> Bool {
+    choice.record?.boots[host].map { $0 != survey.facts[host]?.bootID } ?? false
+  }
+
+  @StepList private func steps(of batch: [String]) -> [Step] {
+    let due = batch.filter { !hasRebooted($0) }
+    let drained = survey.cluster.upgrade.pods == .move ? due.filter(nodes.contains) : []
+    let updated = due.filter {
+      request.updates && choice.record?.boots[$0] == nil && survey.facts[$0]?.packageManager != nil
+    }
+    let reasons = drained.map { (survey.nodeName(of: $0), Drain.Reason.reboot) }
+    let returning = batch.filter(nodes.contains)
+    // Workloads may need the very node that an interrupted run has drained.
+    if !batch.contains(where: hasBegun) { survey.cluster.upgrade.between.steps(before: batch) }
+    awaitOthers(due)
+    if !drained.isEmpty { on(servers, .wait(.nodesFollow)) }
+    on(drained, .drain(Drain(nodes: Dictionary(reasons) { $1 }, leaving: [])))
+    on(returning, .noteHealth)
+    on(updated, .updatePackages)
+    // Drains and updates take long.
+    if !drained.isEmpty || !updated.isEmpty { awaitOthers(due) }
+    on(due, .reboot(isIfNeeded: request.isIfNeeded && request.updates))
+    on(batch.filter(members.contains), .wait(.etcdHealthy))
+    on(batch.filter(servers.contains), .wait(.apiReady))
+    on(returning, .wait(.nodeReturned))
+    on(batch.filter(proxies.contains), .wait(.proxySynced))
+    on(returning, .uncordon)
+    on(returning, .wait(.podsReady))
+  }
+
+  /// Waits until etcd and the API work without these hosts.
+  @StepList private func awaitOthers(_ hosts: [String]) -> [Step] {
+    let stopping = hosts.filter(members.contains)
+    if Quorum(of: members.count).survivesOne {
+      on(stopping, .etcd(EtcdStep(.awaitQuorum, stopping, asking: members)))
+    }
+    if hosts.contains(where: servers.contains) {
+      on(servers.filter { !hosts.contains($0) }, .wait(.apiReady))
+    }
+  }
+}
+
+extension Planner {
+  /// Returns the plan of `kubewright reboot`, which has only steps; none if no host is due.
+  /// - Throws: `Failures` if a host does not answer, or cannot be rebooted.
+  package static func plan(_ request: RebootRequest, _ survey: Survey) throws -> ClusterPlan {
+    let choice = RebootChoice(survey: survey, request: request)
+    guard choice.faults.isEmpty else { throw Failures(choice.faults) }
+    let cluster = survey.cluster
+    var plan = ClusterPlan(
+      cluster: cluster.name,
+      version: cluster.kubernetes.version.description,
+      credentials: [],
+      stages: []
+    )
+    plan.steps = RebootOrder(choice).steps
+    plan.warnings = choice.warnings + survey.warnings
+    return plan
+  }
+
+  /// Returns the nodes that a reboot drains.
+  package static func drainedNodes(_ request: RebootRequest, _ survey: Survey) -> [String] {
+    guard survey.cluster.upgrade.pods == .move else { return [] }
+    let choice = RebootChoice(survey: survey, request: request)
+    return choice.hosts.filter(choice.nodes.contains).map(survey.nodeName)
+  }
+}

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// What a user asks of `kubewright reboot`.
+package struct RebootRequest: Sendable, Equatable, Codable {
+  /// Sorted; empty for all hosts.
+  package let hosts: [String]
+  package let isIfNeeded: Bool
+  package let updates: Bool
+
+  package init(hosts: [String] = [], isIfNeeded: Bool = false, updates: Bool = false) {
+    (self.hosts, self.isIfNeeded, self.updates) = (Set(hosts).sorted(), isIfNeeded, updates)
+  }
+
+  var command: String {
+    let flags = (isIfNeeded ? ["--if-needed"] : []) + (updates ? ["--update"] : [])
+    return (["kubewright reboot"] + hosts + flags).joined(separator: " ")
+  }
+}
+
+/// How far an unfinished `kubewright reboot` has come.
+package struct RebootRecord: Sendable, Equatable, Codable {
+  package let request: RebootRequest
+  /// The hosts that are not finished.
+  package let pending: [String]
+  /// The boot ID that each of them had when it was told to reboot.
+  package var boots: [String: String]
+
+  /// Returns the record that follows `former`; nil if no host is left.
+  package init?(_ request: RebootRequest, pending: [String], after former: Self?) {
+    guard !pending.isEmpty else { return nil }
+    (self.request, self.pending) = (request, pending)
+    boots = (former?.continued(by: request)?.boots ?? [:]).filter { pending.contains($0.key) }
+  }
+
+  /// Returns nil for another request, which begins anew.
+  package func continued(by request: RebootRequest) -> Self? {
+    request == self.request ? self : nil
+  }
+}

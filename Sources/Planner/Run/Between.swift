@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Spec
+
+extension BetweenSpec {
+  /// Returns the waits before `hosts` are disrupted.
+  ///
+  /// They come before a batch and not after it, so that no interruption skips them.
+  @StepList func steps(before hosts: [String]) -> [Step] {
+    if !workloads.isEmpty { on(hosts, .awaitWorkloads(workloads)) }
+    if let command { on(hosts, .awaitCommand(command)) }
+  }
+}
+
+extension Survey {
+  /// The hosts whose nodes an unfinished run has left cordoned.
+  var leftDrained: [String] {
+    let cordoned = Set((nodes ?? running?.nodes ?? []).filter(\.isCordonedByRun).map(\.name))
+    return cluster.hosts.map(\.name).filter { cordoned.contains(nodeName(of: $0)) }
+  }
+
+  /// Returns the steps of `upgrade.between` before a batch of `up`.
+  ///
+  /// They must not hold up a repair: of the API, of a node, or of what an unfinished run has begun.
+  func between(before batch: [HostPlan], in stage: Stage) -> [Step] {
+    guard cluster.upgrade.between != BetweenSpec(),
+      [.etcd, .controlPlane, .workers].contains(stage),
+      eks != nil || running?.nodes != nil, !isPartial, !hasExpiredCA
+    else { return [] }
+    let hosts = batch.hosts { $0.restartsServices || !$0.disruptions.isEmpty }
+    let broken = (running?.nodes ?? []).filter { !$0.isReady }.map(\.name)
+    let begun = stage == .workers ? changedWorkers : []
+    let isRepair = !Set(broken + begun + leftDrained).isDisjoint(with: hosts)
+    return isRepair ? [] : cluster.upgrade.between.steps(before: hosts)
+  }
+}
