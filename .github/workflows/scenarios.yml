@@ -29,6 +29,8 @@ jobs:
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
+        # former-version builds the program of an earlier commit.
+        with: {fetch-depth: 0}
       - uses: mamba-org/setup-micromamba@v2
       - run: sudo env "PATH=$PATH" scripts/test --prepare
       - run: sudo env "PATH=$PATH" scripts/end-to-end "$NAME"
