@@ -167,7 +167,7 @@ package struct StatusOperation: Sendable {
     for host in members {
       do {
         let status = try await clients.withEtcd(of: host) { try await $0.status() }
-        let limit = Etcd.sizeLimit(on: facts[host]?.architecture ?? .amd64)
+        let limit = Etcd.sizeLimit(of: session.cluster, on: facts[host]?.architecture ?? .amd64)
         let percent = status.usedSize * 100 / limit
         // Each member knows of all whether one is full.
         if status.isFull {

@@ -218,11 +218,20 @@ package enum Etcd: Component {
     )
   }
 
-  /// The size limit of the database in bytes.
+  /// The size limit of the database in bytes, which the spec may set.
+  package static func sizeLimit(of cluster: ClusterSpec, on architecture: Architecture) -> Int {
+    guard let own = cluster.etcd.flags["quota-backend-bytes"]?.last.flatMap({ Int($0) }) else {
+      return sizeLimit(on: architecture)
+    }
+    // etcd takes 0 for its default, and a negative number for no limit.
+    return own > 0 ? own : own == 0 ? 2 << 30 : .max
+  }
+
+  /// The default for that limit.
   ///
   /// It is above etcd's default of 2 GiB, which a cluster with many events fills, and below what a
   /// 32-bit process can map.
-  package static func sizeLimit(on architecture: Architecture) -> Int {
+  private static func sizeLimit(on architecture: Architecture) -> Int {
     switch architecture {
     case .amd64, .arm64: 4 << 30
     case .x86, .arm: 1 << 30
