@@ -6,7 +6,7 @@ import Values
 extension EtcdAPI {
   /// Sends the member's database to `write`, piece by piece, in the format of `etcdctl snapshot save`.
   ///
-  /// It works without a majority.
+  /// It works without quorum.
   /// - Throws: `Failure`: `unreachable`, or `step` with etcd's message.
   package func snapshot(_ write: ([UInt8]) throws -> Void) async throws {
     var problem: String?

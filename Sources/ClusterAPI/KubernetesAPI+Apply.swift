@@ -22,7 +22,7 @@ extension KubernetesAPI {
   /// The field manager: the name under which the API server records our fields.
   package static let manager = "kubewright"
 
-  /// Applies `object` at `path`, or only checks the change if `isTrial` is true.
+  /// Applies `object` at `path`, or only checks the change if `isDryRun` is true.
   ///
   /// `present` is the current object, or nil if there is none.
   ///
@@ -33,12 +33,12 @@ extension KubernetesAPI {
     at path: String,
     present: JSONValue?,
     by method: ApplyMethod,
-    isTrial: Bool = false
+    isDryRun: Bool = false
   ) async throws -> ApplyResult {
     let object = wanted.content
-    let trial = isTrial ? "&dryRun=All" : ""
+    let dryRun = isDryRun ? "&dryRun=All" : ""
     // Older API servers ignore fieldValidation.
-    let query = "?fieldManager=\(Self.manager)&fieldValidation=Strict\(trial)"
+    let query = "?fieldManager=\(Self.manager)&fieldValidation=Strict\(dryRun)"
     // Keep merging an object that was merged before: the API server would keep removed fields.
     let method = present.map(LastApplied.isAnnotated) == true ? .merge : method
     let reply: SecureClient.Reply

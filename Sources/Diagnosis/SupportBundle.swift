@@ -82,7 +82,7 @@ package struct SupportBundle: Sendable {
 
   /// Adds a file, or returns why not.
   private func collect(_ file: String, _ part: @escaping Part) async throws -> [String] {
-    let limit = session.patience.limit(.seconds(600))
+    let limit = session.minimumTimeout.limit(.seconds(600))
     let text: String?
     do {
       text = try await withDeadline(limit, part)

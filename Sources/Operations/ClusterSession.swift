@@ -16,7 +16,7 @@ package struct ClusterSession: Sendable {
   package let surveyor: Surveyor
   package let events: EventSink
   /// Raises the time limits of the checks, as it does those of the fleet's connections.
-  package let patience: Patience
+  package let minimumTimeout: MinimumTimeout
 
   /// Runs `body` with a session, and closes its connections however `body` ends.
   ///
@@ -29,7 +29,7 @@ package struct ClusterSession: Sendable {
     state: StateFolder,
     artifacts: ArtifactStore,
     needsRelease: Bool = true,
-    patience: Patience = .standard,
+    minimumTimeout: MinimumTimeout = .standard,
     fleet: ([HostSpec]) -> Fleet,
     events: @escaping EventSink,
     artifactEvents: @escaping @Sendable (ArtifactEvent) async -> Void,
@@ -58,7 +58,7 @@ package struct ClusterSession: Sendable {
         inputs: inputs
       ),
       events: events,
-      patience: patience
+      minimumTimeout: minimumTimeout
     )
     do {
       let result = try await body(session)

@@ -62,7 +62,7 @@ package struct KubeconfigOperation: Sendable {
 extension ClusterSession {
   /// Reads the keys of a cluster that exists.
   fileprivate func recordedKeys() async throws -> PKIBundle {
-    guard cluster.controlPlane.eks == nil else {
+    guard cluster.manages(.keys) else {
       throw Failure(
         .invalidInput,
         "Amazon EKS keeps the keys of \(cluster.name)",

@@ -111,7 +111,7 @@ package struct StatusOperation: Sendable {
     let newest = await session.surveyor.artifacts.announcedPatch(
       after: version,
       sources: cluster.artifacts.sources.map(ArtifactSource.init),
-      within: session.patience.limit(.seconds(3))
+      within: session.minimumTimeout.limit(.seconds(3))
     )
     return ReleaseStatus(version, newestPatch: newest)
   }

@@ -16,7 +16,7 @@ package struct VerifyOperation: Sendable {
   /// default, which the session may raise.
   package init(_ session: ClusterSession, timeout: Duration? = nil) {
     self.session = session
-    self.timeout = timeout ?? session.patience.limit(Verifier.defaultPatience)
+    self.timeout = timeout ?? session.minimumTimeout.limit(Verifier.defaultTimeout)
   }
 
   /// Checks the cluster that the state folder describes.
@@ -47,7 +47,7 @@ package struct VerifyOperation: Sendable {
     let checks = try await Verifier(
       cluster: cluster,
       clients: clients,
-      patience: timeout,
+      timeout: timeout,
       others: Set(left.namedAsNodes(facts).hosts.map(\.name))
     ) { nodes in
       let found = try await session.fleet.each(of: nodes.compactMap { hosts[$0] }) {

@@ -7,19 +7,19 @@ package import Values
 package struct LocalTransport: Transport {
   package let host: String
   private let shell: RootShell
-  package var patience: Patience { shell.patience }
+  package var minimumTimeout: MinimumTimeout { shell.minimumTimeout }
 
   /// `askPassword` gets the host's name if sudo needs a password, and returns nil if there is none.
   package init(
     host: String,
-    patience: Patience = .standard,
+    minimumTimeout: MinimumTimeout = .standard,
     askPassword: @escaping @Sendable (String) async throws -> Sensitive?
   ) {
     self.host = host
     shell = RootShell(
       host: host,
       launcher: LocalLauncher(host: host),
-      patience: patience,
+      minimumTimeout: minimumTimeout,
       askPassword: askPassword
     )
   }

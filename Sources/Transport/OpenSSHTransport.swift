@@ -11,7 +11,7 @@ package struct OpenSSHTransport: Transport {
   package let host: String
   private let connection: SSHConnection
   private let shell: RootShell
-  package var patience: Patience { shell.patience }
+  package var minimumTimeout: MinimumTimeout { shell.minimumTimeout }
 
   /// Creates the transport, which connects at the first use.
   ///
@@ -19,15 +19,19 @@ package struct OpenSSHTransport: Transport {
   package init(
     host: String,
     destination: SSHDestination,
-    patience: Patience = .standard,
+    minimumTimeout: MinimumTimeout = .standard,
     askPassword: @escaping @Sendable (String) async throws -> Sensitive?
   ) {
     self.host = host
-    connection = SSHConnection(host: host, destination: destination, limits: SSHLimits(patience))
+    connection = SSHConnection(
+      host: host,
+      destination: destination,
+      limits: SSHLimits(minimumTimeout)
+    )
     shell = RootShell(
       host: host,
       launcher: SSHLauncher(connection: connection),
-      patience: patience,
+      minimumTimeout: minimumTimeout,
       askPassword: askPassword
     )
   }

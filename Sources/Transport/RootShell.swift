@@ -15,17 +15,17 @@ struct RootShell: Sendable {
   let host: String
   let sudo: SudoAccess
   let launcher: any Launcher
-  let patience: Patience
+  let minimumTimeout: MinimumTimeout
 
   init(
     host: String,
     launcher: any Launcher,
-    patience: Patience,
+    minimumTimeout: MinimumTimeout,
     askPassword: @escaping @Sendable (String) async throws -> Sensitive?
   ) {
     self.host = host
     self.launcher = launcher
-    self.patience = patience
+    self.minimumTimeout = minimumTimeout
     sudo = SudoAccess(host: host, askPassword: askPassword)
   }
 
@@ -58,7 +58,7 @@ struct RootShell: Sendable {
     deadline: Duration,
     onLine: (String) async -> Void
   ) async throws -> SessionOutcome {
-    let deadline = patience.limit(deadline)
+    let deadline = minimumTimeout.limit(deadline)
     var password = try await sudo.password()
     while true {
       let token = Self.token()
@@ -82,8 +82,8 @@ struct RootShell: Sendable {
           "the script did not finish within \(deadline.inSeconds)",
           why: outcome.allOutput,
           remedy: "if the host is slow, run the command again with "
-            + "\(Patience.option(beyond: deadline)); otherwise find out on the host what the script "
-            + "waits for"
+            + "\(MinimumTimeout.option(beyond: deadline)); otherwise find out on the host "
+            + "what the script waits for"
         )
       }
       guard outcome.usesSudo else { throw await launcher.failure(of: outcome) }

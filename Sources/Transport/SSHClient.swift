@@ -8,14 +8,14 @@ import Values
 /// Runs ssh to open a master or to send it a request.
 enum SSHClient {
   /// Runs ssh without standard input.
-  /// - Returns: the exit status, or nil if it did not end within `patience`.
+  /// - Returns: the exit status, or nil if it did not end within `timeout`.
   static func run(
     _ arguments: [String],
     host: String,
-    patience: Duration,
+    timeout: Duration,
     error: FileDescriptorOutput
   ) async throws -> TerminationStatus? {
-    try await withDeadline(patience) {
+    try await withDeadline(timeout) {
       try await named(host) {
         try await Subprocess.run(
           configuration(arguments),

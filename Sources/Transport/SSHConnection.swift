@@ -129,7 +129,7 @@ actor SSHConnection {
     let status = try await SSHClient.run(
       arguments.master,
       host: host,
-      patience: arguments.limits.login,
+      timeout: arguments.limits.login,
       error: .fileDescriptor(log, closeAfterSpawningProcess: true)
     )
     let diagnosis = SSHDiagnosis(

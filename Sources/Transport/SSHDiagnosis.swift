@@ -69,7 +69,7 @@ struct SSHDiagnosis: Sendable {
   }
 
   private static func ifSlow(beyond limit: Duration) -> String {
-    "; if it is only slow, pass \(Patience.option(beyond: limit))"
+    "; if it is only slow, pass \(MinimumTimeout.option(beyond: limit))"
   }
 
   /// The jump host whose key ssh rejected, as known_hosts names it; nil for the host's own key.

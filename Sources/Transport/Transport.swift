@@ -10,7 +10,7 @@ package protocol Transport: Sendable {
   var host: String { get }
 
   /// Raises every deadline, and the limits of the connection.
-  var patience: Patience { get }
+  var minimumTimeout: MinimumTimeout { get }
 
   /// Runs `script` as root with the POSIX shell.
   ///
@@ -49,7 +49,7 @@ package protocol Transport: Sendable {
 }
 
 extension Transport {
-  package var patience: Patience { .standard }
+  package var minimumTimeout: MinimumTimeout { .standard }
 }
 
 /// The result of a script.

@@ -15,10 +15,10 @@ struct PolicyChecks: Sendable {
   /// The addresses of the test servers, by node.
   let servers: [String: String]
   /// The time in which the policy must take effect, if the cluster has policies of users.
-  let patience: Duration
+  let timeout: Duration
 
   /// Enough for most pod networks, which need a second or two, and for the clients to notice.
-  private static let leastPatience = Duration.seconds(15)
+  private static let leastTimeout = Duration.seconds(15)
 
   private static let group = "/apis/networking.k8s.io/v1"
 
@@ -47,14 +47,14 @@ struct PolicyChecks: Sendable {
   /// Tries the servers of all nodes from one node, because each node enforces policies itself.
   private func tested(userPolicies: Int) async throws -> [Check] {
     guard let node = servers.keys.min() else { throw Unmet.noPods }
-    let patience = userPolicies > 0 ? max(patience, Self.leastPatience) : Self.leastPatience
+    let timeout = userPolicies > 0 ? max(timeout, Self.leastTimeout) : Self.leastTimeout
     for role in ["admitted", "other"] {
       try await pods.create(
         TestPod(name: "policy-\(role)", node: node, script: script, role: role)
       )
     }
     for role in ["admitted", "other"] { _ = try await pods.running("policy-\(role)") }
-    let before = try await report(awaiting: .ignored, patience: patience)
+    let before = try await report(awaiting: .ignored, timeout: timeout)
     guard before.isEverywhere(.ignored) else {
       throw Unmet(
         "not tried: test pods on \(node) get no answer, even without a policy"
@@ -67,7 +67,7 @@ struct PolicyChecks: Sendable {
         in: "\(Self.group)/namespaces/\(pods.namespace)/networkpolicies"
       )
     }
-    return try await report(awaiting: .enforced, patience: patience)
+    return try await report(awaiting: .enforced, timeout: timeout)
       .checks(from: node, userPolicies: userPolicies)
   }
 
@@ -109,11 +109,11 @@ struct PolicyChecks: Sendable {
   /// Returns what the clients report, once the policy has the effect or the time is over.
   private func report(
     awaiting effect: PolicyReport.Effect,
-    patience: Duration
+    timeout: Duration
   ) async throws -> PolicyReport {
     var report = PolicyReport(nodes: servers.keys, admitted: "", other: "")
     do {
-      try await RetryWindow(patience: patience).run {
+      try await RetryWindow(timeout: timeout).run {
         report = PolicyReport(
           nodes: servers.keys,
           admitted: try await pods.log(of: "policy-admitted"),

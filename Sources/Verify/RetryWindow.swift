@@ -11,8 +11,8 @@ struct RetryWindow: Sendable {
   private static let pause = Duration.milliseconds(250)
 
   /// The time starts now for all checks together, so several dead hosts cost it only once.
-  init(patience: Duration) {
-    end = ContinuousClock.now + patience
+  init(timeout: Duration) {
+    end = ContinuousClock.now + timeout
   }
 
   /// Runs `body` at least once, and repeats it after transient errors until the time is over.

@@ -13,19 +13,19 @@ struct TestPods: Sendable {
   let clients: ClusterClients
   let namespace: String
   let images: TestImages
-  private let patience: Duration
+  private let timeout: Duration
   /// How long a pull may fail; the kubelet tries again after 10 s.
-  var pullPatience = Duration.seconds(20)
+  var pullTimeout = Duration.seconds(20)
 
-  /// Each pod gets at least `patience` to be created, to start and to end.
+  /// Each pod gets at least `timeout` to be created, to start and to end.
   ///
   /// After a reboot, the controller manager first waits for the old leader's lease, and then for its
   /// own caches. Emulated machines need some seconds to boot.
-  init(clients: ClusterClients, namespace: String, images: TestImages, patience: Duration) {
+  init(clients: ClusterClients, namespace: String, images: TestImages, timeout: Duration) {
     self.clients = clients
     self.namespace = namespace
     self.images = images
-    self.patience = max(patience, .seconds(120))
+    self.timeout = max(timeout, .seconds(120))
   }
 
   private var collection: String { "/api/v1/namespaces/\(namespace)/pods" }
@@ -75,7 +75,7 @@ struct TestPods: Sendable {
     since created: ContinuousClock.Instant = .now
   ) async throws -> JSONValue {
     let clock = ContinuousClock()
-    let end = created + patience
+    let end = created + timeout
     var nextLook = clock.now + .seconds(5)
     while true {
       let pod = try await clients.withAnyAPI { try await $0.get("\(collection)/\(name)") }
@@ -83,7 +83,7 @@ struct TestPods: Sendable {
       let address = pod?["status"]?["podIP"]?.string
       if let pod, phases.contains(phase), phase != "Running" || address != nil { return pod }
       if let problem = pod.flatMap(PodProblem.init), case .image(let image) = problem.kind,
-        clock.now >= created + pullPatience
+        clock.now >= created + pullTimeout
       {
         // While the kubelet backs off, only an event has the registry's answer.
         let event = try await events(of: name).last { $0.hasPrefix("Failed to pull image") }
@@ -92,8 +92,8 @@ struct TestPods: Sendable {
       guard clock.now < end else {
         throw Failure(
           .deadline,
-          "the pod \(name) is \(phase) after \(patience.components.seconds) s "
-            + "(\(Patience.option(beyond: patience)) waits longer)",
+          "the pod \(name) is \(phase) after \(timeout.components.seconds) s "
+            + "(\(MinimumTimeout.option(beyond: timeout)) waits longer)",
           why: Self.reason(pod, events: try await events(of: name))
         )
       }
@@ -131,7 +131,7 @@ struct TestPods: Sendable {
 
   private func retried(_ body: () async throws -> Void) async throws {
     let clock = ContinuousClock()
-    let end = clock.now + patience
+    let end = clock.now + timeout
     while true {
       do {
         try await body()

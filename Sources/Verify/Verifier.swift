@@ -12,7 +12,7 @@ import Values
 package struct Verifier: Sendable {
   private let cluster: ClusterSpec
   private let clients: ClusterClients
-  private let patience: Duration
+  private let timeout: Duration
   private let others: Set<String>
   private let probe: Probing
   private let loadedImages: LoadedImages
@@ -24,15 +24,15 @@ package struct Verifier: Sendable {
   package typealias LoadedImages = @Sendable ([String]) async throws -> [String: Set<String>]
 
   /// The default time for a cluster that has just started to become ready.
-  package static let defaultPatience = Duration.seconds(30)
+  package static let defaultTimeout = Duration.seconds(30)
 
   /// Nodes in `others` are not checked.
   ///
-  /// `patience` is the total time in which checks are repeated after transient errors.
+  /// `timeout` is the total time in which checks are repeated after transient errors.
   package init(
     cluster: ClusterSpec,
     clients: ClusterClients,
-    patience: Duration = defaultPatience,
+    timeout: Duration = defaultTimeout,
     others: Set<String> = [],
     probe: @escaping Probing,
     loadedImages: @escaping LoadedImages
@@ -42,13 +42,13 @@ package struct Verifier: Sendable {
     self.others = others
     self.cluster = cluster
     self.clients = clients
-    self.patience = patience
+    self.timeout = timeout
   }
 
   /// Runs all checks; those that an earlier failure prevents also fail.
   /// - Throws: only cancellation and bugs.
   package func run() async throws -> [Check] {
-    let retries = RetryWindow(patience: patience)
+    let retries = RetryWindow(timeout: timeout)
     let control = ControlPlaneChecks(cluster: cluster, clients: clients, retries: retries)
     async let certificates = certificates(retries)
     var checks = try await control.apiServers()
@@ -115,11 +115,11 @@ package struct Verifier: Sendable {
         clients: clients,
         namespace: namespace,
         images: try await images(on: ready),
-        patience: patience
+        timeout: timeout
       )
       let facts = try await probe(ready.sorted())
       var workloads =
-        WorkloadChecks(cluster: cluster, pods: pods, ready: ready, patience: patience)
+        WorkloadChecks(cluster: cluster, pods: pods, ready: ready, timeout: timeout)
       workloads.hostResolvers = facts.compactMapValues { $0.setup?.hostResolvers.first }
       checks += try await workloads.run() + hostFailures(facts)
       let ready = Set(workloads.workers.map(\.name))

@@ -17,13 +17,13 @@ struct WorkloadChecks: Sendable {
   var hostResolvers: [String: IPAddress] = [:]
 
   /// The time in which the pod network must enforce a new policy.
-  private let patience: Duration
+  private let timeout: Duration
 
   /// `ready` has the names of the Ready nodes.
-  init(cluster: ClusterSpec, pods: TestPods, ready: Set<String>, patience: Duration) {
+  init(cluster: ClusterSpec, pods: TestPods, ready: Set<String>, timeout: Duration) {
     self.cluster = cluster
     self.pods = pods
-    self.patience = patience
+    self.timeout = timeout
     workers = cluster.hosts(with: .worker).filter { ready.contains($0.name) }
   }
 
@@ -97,7 +97,7 @@ struct WorkloadChecks: Sendable {
         cluster: cluster,
         pods: pods,
         servers: servers.mapValues(\.first),
-        patience: patience
+        timeout: timeout
       )
       .run()
     return checks

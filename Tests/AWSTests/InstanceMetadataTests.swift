@@ -167,10 +167,10 @@ struct InstanceMetadataTests {
     arguments: [(1, 30, nil), (3, 30, nil), (7, 30, nil), (3, 5, 2), (60, 30, 13)]
       as [(Int, Int, Int?)]
   )
-  func slow(_ delay: Int, _ patience: Int, _ waited: Int?) async throws {
+  func slow(_ delay: Int, _ totalTimeout: Int, _ waited: Int?) async throws {
     let time = FakeTime()
     let metadata = try InstanceMetadata(
-      .init(patience: .seconds(patience)),
+      .init(totalTimeout: .seconds(totalTimeout)),
       surroundings: .test(time: time, exchange: Slow(delay: .seconds(delay), time: time))
     )
     if let waited {
@@ -181,7 +181,7 @@ struct InstanceMetadataTests {
         failure?.why
           == "the token request (PUT) got no answer within \(waited) s, while GET is answered"
       )
-      #expect(time.timing.elapsed() <= .seconds(patience))
+      #expect(time.timing.elapsed() <= .seconds(totalTimeout))
     } else {
       #expect(try await metadata.text("/latest/meta-data/instance-id") == "i-0abc")
     }

@@ -103,7 +103,7 @@ struct ServiceClientTests {
   }
 
   @Test("retries end after two minutes, with the service's error")
-  func patience() async throws {
+  func totalTimeout() async throws {
     let time = FakeTime()
     let exchange = ScriptedExchange { _, _ in Self.throttled }
     let error = await #expect(throws: ServiceError.self) {

@@ -40,7 +40,7 @@ import Values
     let check = try await Check.run(
       "certificate",
       "served",
-      retries: RetryWindow(patience: .seconds(600))
+      retries: RetryWindow(timeout: .seconds(600))
     ) { try await server.answer(after: 2, fault) }
     #expect(check.passed == fault.passes)
     #expect(await server.attempts == (fault.passes ? 3 : 1))
@@ -52,7 +52,7 @@ import Values
     let check = try await Check.run(
       "certificate",
       "served",
-      retries: RetryWindow(patience: .zero)
+      retries: RetryWindow(timeout: .zero)
     ) { try await server.answer(after: .max, fault) }
     #expect(!check.passed)
     #expect(!check.detail.isEmpty)

@@ -54,9 +54,9 @@ import Values
       clients: clients,
       namespace: "n",
       images: TestImages(loaded: [:]),
-      patience: .seconds(120)
+      timeout: .seconds(120)
     )
-    pods.pullPatience = .zero
+    pods.pullTimeout = .zero
     return pods
   }
 
@@ -70,7 +70,7 @@ import Values
       cluster: cluster,
       pods: Self.pods(dead: []),
       ready: Set(names),
-      patience: .zero
+      timeout: .zero
     )
     let tried = (0..<count).flatMap { Set(checks.peers(of: $0).map(\.name)) }
     #expect(names.allSatisfy { name in tried.count { $0 == name } == min(count, 10) })
@@ -114,7 +114,7 @@ import Values
   ) async throws -> [String: String] {
     let pods = Self.pods(dead: dead, offline: offline)
     var workloads =
-      WorkloadChecks(cluster: Self.cluster, pods: pods, ready: ready, patience: .zero)
+      WorkloadChecks(cluster: Self.cluster, pods: pods, ready: ready, timeout: .zero)
     let checks = try await workloads.run()
     #expect(Set(workloads.workers.map(\.name)) == ready.subtracting(dead).subtracting(offline))
     return Dictionary(

@@ -12,7 +12,7 @@ extension CredentialChain {
     request.headers = try containerToken().map { [HTTPRequest.Field("Authorization", $0)] } ?? []
     let origin = "the container agent at \(request.endpoint.host)"
     let start = surroundings.timing.elapsed()
-    let policy = RetryPolicy(attempts: 4, cap: .seconds(2), patience: .seconds(10))
+    let policy = RetryPolicy(attempts: 4, cap: .seconds(2), totalTimeout: .seconds(10))
     var attempt = 1
     while true {
       var why: String

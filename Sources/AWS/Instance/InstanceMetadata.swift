@@ -13,11 +13,11 @@ package actor InstanceMetadata {
     /// Whether to use version 1, which has no tokens.
     package var allowsVersion1: Bool
     /// How long to wait until the service answers.
-    package var patience: Duration
+    package var totalTimeout: Duration
 
-    package init(allowsVersion1: Bool = true, patience: Duration = .seconds(30)) {
+    package init(allowsVersion1: Bool = true, totalTimeout: Duration = .seconds(30)) {
       self.allowsVersion1 = allowsVersion1
-      self.patience = patience
+      self.totalTimeout = totalTimeout
     }
   }
 
@@ -116,7 +116,7 @@ package actor InstanceMetadata {
       case .noToken(let reason): failure = hopLimit(reason)
       }
       // Include the pause, so that no attempt starts after the deadline.
-      let left = options.patience - (timing.elapsed() - start) - Self.pause
+      let left = options.totalTimeout - (timing.elapsed() - start) - Self.pause
       guard left > .zero else {
         if !hasAnswered { gaveUp = failure }
         throw failure

@@ -12,7 +12,7 @@ package struct RetryPolicy: Sendable, Equatable {
   /// The maximum of any wait.
   package var cap = Duration.seconds(10)
   /// The time after the first attempt by which all waits must end.
-  package var patience = Duration.seconds(120)
+  package var totalTimeout = Duration.seconds(120)
   /// The time limit of one attempt.
   package var timeout = Duration.seconds(20)
 
@@ -36,6 +36,6 @@ package struct RetryPolicy: Sendable, Equatable {
     guard attempt < attempts else { return nil }
     let random = Duration.seconds(timing.random(bound(after: attempt) / .seconds(1)))
     let wait = max(random, min(cap, asked ?? .zero))
-    return timing.elapsed() - start + wait > patience ? nil : wait
+    return timing.elapsed() - start + wait > totalTimeout ? nil : wait
   }
 }

@@ -27,12 +27,12 @@ struct AWSOptions: ParsableArguments {
   var requireIMDSv2 = false
 
   func with<Result: Sendable>(
-    patience: Duration,
+    totalTimeout: Duration,
     _ body: (AWSContext) async throws -> Result
   ) async throws -> Result {
     var options = AWSContext.Options(region: region, profile: profile)
     options.metadata.allowsVersion1 = !requireIMDSv2
-    options.metadata.patience = patience
+    options.metadata.totalTimeout = totalTimeout
     return try await AWSContext.with(
       options,
       environment: ProcessInfo.processInfo.environment,
@@ -57,7 +57,7 @@ struct EKSTokenCommand: ConsoleCommand {
   var roleARN: String?
 
   func run(_ console: Console) async throws {
-    let credential = try await aws.with(patience: .seconds(5)) {
+    let credential = try await aws.with(totalTimeout: .seconds(5)) {
       try await $0.execCredential(cluster: cluster, role: roleARN)
     }
     if let warning = credential.warning { await console.say(warning) }
@@ -103,7 +103,7 @@ struct EKSDiscoverCommand: ConsoleCommand {
       endpoint: endpoint,
       certificateAuthority: certificateAuthority
     )
-    let found = try await aws.with(patience: .seconds(max(0, patience ?? timeout))) {
+    let found = try await aws.with(totalTimeout: .seconds(max(0, patience ?? timeout))) {
       try await ClusterDiscovery(known, context: $0).findings + $0.identity()
     }
     let text = try listing(found, output, "NAME VALUE SOURCE") {
@@ -144,7 +144,7 @@ struct EKSMaxPodsCommand: ConsoleCommand {
   var refresh = false
 
   func run(_ console: Console) async throws {
-    try await aws.with(patience: .seconds(5)) { context in
+    try await aws.with(totalTimeout: .seconds(5)) { context in
       if refresh {
         await console.out(try await context.instanceTypeTable().text)
         return

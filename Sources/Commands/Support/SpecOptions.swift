@@ -47,7 +47,7 @@ struct SpecOptions: ParsableArguments {
   /// How long a stage may take to become healthy.
   var healthLimit: Duration { wait ?? Gate.defaultTimeout }
 
-  private var patience: Patience { Patience(wait ?? .zero) }
+  private var minimumTimeout: MinimumTimeout { MinimumTimeout(wait ?? .zero) }
 
   /// Reads and validates the spec, and prints its errors.
   ///
@@ -131,7 +131,7 @@ struct SpecOptions: ParsableArguments {
       state: StateFolder(besideSpec: path, cluster: spec.name),
       artifacts: ArtifactStore(cache: cacheFolder() + "/artifacts", own: ownProgram()),
       needsRelease: needsRelease,
-      patience: patience,
+      minimumTimeout: minimumTimeout,
       fleet: { fleet($0, passwords) },
       events: { await progress.show($0) },
       artifactEvents: { await progress.show($0) },
@@ -147,7 +147,7 @@ struct SpecOptions: ParsableArguments {
             spec: host,
             transport: LocalTransport(
               host: host.name,
-              patience: patience,
+              minimumTimeout: minimumTimeout,
               askPassword: passwords.ask
             )
           )
@@ -165,7 +165,7 @@ struct SpecOptions: ParsableArguments {
               jump: ssh.jump,
               configFile: sshConfig
             ),
-            patience: patience,
+            minimumTimeout: minimumTimeout,
             askPassword: passwords.ask
           )
         )

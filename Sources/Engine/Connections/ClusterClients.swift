@@ -171,7 +171,9 @@ package struct ClusterClients: Sendable {
   /// node.
   package func nodes(_ names: [String]) async throws -> [NodeStatus] {
     try await withAnyAPI { api in
-      guard eks != nil else { return try await api.nodes().filter { names.contains($0.name) } }
+      if cluster.manages(.allNodes) {
+        return try await api.nodes().filter { names.contains($0.name) }
+      }
       var nodes: [NodeStatus] = []
       for name in names {
         if let node = try await api.node(name) { nodes.append(node) }

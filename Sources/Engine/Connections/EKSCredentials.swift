@@ -177,7 +177,7 @@ extension EKSSpec {
     var options = AWSContext.Options(region: self.region ?? region)
     options.metadata.allowsVersion1 = instanceMetadata == .any
     // If this machine is an instance, its metadata service has been up for a long time.
-    options.metadata.patience = .seconds(2)
+    options.metadata.totalTimeout = .seconds(2)
     return try await AWSContext.with(options, environment: environment, body)
   }
 }

@@ -16,7 +16,7 @@ package struct Fleet: Sendable {
     package init(spec: HostSpec, transport: any Transport, access: (any HostAccess)? = nil) {
       self.spec = spec
       self.transport = transport
-      self.access = access ?? ScriptedHost(transport)
+      self.access = access ?? ScriptedHost(transport: transport)
     }
   }
 

@@ -55,7 +55,7 @@ package protocol HostAccess: Sendable {
 }
 
 /// A host that runs scripts over its transport.
-package struct ScriptedHost: HostAccess {
+struct ScriptedHost: HostAccess {
   let transport: any Transport
 
   private static let readDeadline = Duration.seconds(60)
@@ -63,15 +63,11 @@ package struct ScriptedHost: HostAccess {
   /// How long the script of one stage may run.
   private static let changeDeadline = Duration.seconds(900)
 
-  package init(_ transport: any Transport) {
-    self.transport = transport
-  }
-
   private func read(_ script: String) async throws -> ScriptResult {
     try await transport.run(script: script, deadline: Self.readDeadline, onLine: { _ in })
   }
 
-  package func probe() async throws -> ProbeResult {
+  func probe() async throws -> ProbeResult {
     let asked = Probe.clock()
     let result = try await read(Probe.program())
     guard result.exitCode == 0 else {
@@ -86,7 +82,7 @@ package struct ScriptedHost: HostAccess {
     return try Probe.parse(result.standardOutput, asked: asked)
   }
 
-  package func observe(
+  func observe(
     _ resources: [Resource],
     _ connection: ConnectionCheck?
   ) async throws -> (found: [ResourceID: Observation], faults: [Failure]) {
@@ -103,7 +99,7 @@ package struct ScriptedHost: HostAccess {
     return (try HostScript.parse(observations: rest), faults)
   }
 
-  package func missing(_ binaries: [Binary], desired: [Resource]) async throws -> [Binary] {
+  func missing(_ binaries: [Binary], desired: [Resource]) async throws -> [Binary] {
     let result = try await read(HostScript.cached(binaries.map(\.digest), desired: desired))
     guard result.exitCode == 0 else {
       throw Failure(
@@ -117,7 +113,7 @@ package struct ScriptedHost: HostAccess {
     return binaries.filter { !present.contains($0.digest) }
   }
 
-  package func apply(
+  func apply(
     _ request: ApplyRequest,
     _ events: @escaping EventSink,
     onStep: @Sendable (StepEvent) async -> Void
@@ -131,7 +127,7 @@ package struct ScriptedHost: HostAccess {
     }
   }
 
-  package func reset(
+  func reset(
     _ manifest: [ManifestEntry],
     of cluster: String,
     _ events: @escaping EventSink,
@@ -146,11 +142,11 @@ package struct ScriptedHost: HostAccess {
     }
   }
 
-  package func start(of service: String) async throws -> ServiceStart? {
+  func start(of service: String) async throws -> ServiceStart? {
     ServiceStart(answer: try await read(ServiceStart.script(for: service)).standardOutput)
   }
 
-  package func proxySync(in network: NetworkSpec) async throws -> ProxySync {
+  func proxySync(in network: NetworkSpec) async throws -> ProxySync {
     ProxySync(answer: try await read(ProxySync.script()).standardOutput, network: network)
   }
 

@@ -9,7 +9,7 @@ extension Transport {
   /// How long to wait for the script of another run.
   ///
   /// A script whose connection broke ends at its next output, which may take a long step.
-  private var lockLimit: Duration { patience.limit(.seconds(120)) }
+  private var lockLimit: Duration { minimumTimeout.limit(.seconds(120)) }
 
   /// Runs a script that changes the host, after those of other runs have ended.
   /// - Throws: `Failure` (`locked`) if another run takes too long; the errors of `Transport.run`.
@@ -31,7 +31,7 @@ extension Transport {
           why: result.standardError,
           remedy: "wait until it ends, or end that process on the host; then run the command again "
             + "(this run waited \(lockLimit.components.seconds) s; "
-            + "\(Patience.option(beyond: lockLimit)) waits longer)"
+            + "\(MinimumTimeout.option(beyond: lockLimit)) waits longer)"
         )
       }
     }

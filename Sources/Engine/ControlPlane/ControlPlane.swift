@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import Components
+import Components
 package import Facts
+import PKI
 package import Planner
-package import Spec
+import Spec
 package import Values
 
 /// The cluster's control plane, which runs on hosts of the spec or in Amazon EKS.
@@ -14,21 +15,22 @@ package protocol ControlPlane: Sendable {
 
   var clients: ClusterClients { get }
 
-  /// Returns everything that the components of `host` are rendered from.
-  func context(
-    of host: HostSpec,
-    in survey: Survey,
-    facts: HostFacts,
-    shared: SharedFiles,
-    binaries: [String: BinaryFile],
-    registryFiles: RegistryFiles
-  ) -> HostContext
+  func credentials(of host: String, _ facts: HostFacts) -> HostCredentials
 
   /// Writes credentials and records to the state folder.
   func save(_ survey: Survey, in state: StateFolder) throws
 
   /// The operator's kubeconfig.
   func kubeconfig() throws -> Sensitive
+}
+
+/// What a host needs to join a control plane.
+package struct HostCredentials {
+  var pki = PKIBundle()
+  var eks: EKSMembership?
+  var certificate: Credential?
+  /// Whether the boot script of user data started this run.
+  var isBoot = false
 }
 
 /// What a control plane is read from.

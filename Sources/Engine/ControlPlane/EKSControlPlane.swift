@@ -18,7 +18,6 @@ struct EKSControlPlane: ControlPlane {
   private var maxPods: [String: Int] = [:]
   /// The user's certificates for hybrid nodes, by host name.
   private var certificates: [String: Credential] = [:]
-  /// Whether the boot script of user data started this run.
   private let isBoot: Bool
 
   init(_ source: ControlPlaneSource, _ survey: inout Survey, _ surveyor: Surveyor) async throws {
@@ -69,28 +68,11 @@ struct EKSControlPlane: ControlPlane {
     guard faults.isEmpty else { throw Failures(faults) }
   }
 
-  func context(
-    of host: HostSpec,
-    in survey: Survey,
-    facts: HostFacts,
-    shared: SharedFiles,
-    binaries: [String: BinaryFile],
-    registryFiles: RegistryFiles
-  ) -> HostContext {
+  func credentials(of host: String, _ facts: HostFacts) -> HostCredentials {
     var own = membership
     own.maxPods =
-      survey.cluster.controlPlane.eks?.maxPods ?? facts.instance.flatMap { maxPods[$0.type] }
-    return HostContext(
-      cluster: survey.cluster,
-      host: host,
-      facts: facts,
-      shared: shared,
-      binaries: binaries,
-      eks: own,
-      certificate: certificates[host.name],
-      registryFiles: registryFiles,
-      isBoot: isBoot
-    )
+      clients.cluster.controlPlane.eks?.maxPods ?? facts.instance.flatMap { maxPods[$0.type] }
+    return HostCredentials(eks: own, certificate: certificates[host], isBoot: isBoot)
   }
 
   func save(_ survey: Survey, in state: StateFolder) throws { try state.record(eks: membership) }

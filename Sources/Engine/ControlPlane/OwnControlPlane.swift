@@ -103,27 +103,8 @@ struct OwnControlPlane: ControlPlane {
     }
   }
 
-  func context(
-    of host: HostSpec,
-    in survey: Survey,
-    facts: HostFacts,
-    shared: SharedFiles,
-    binaries: [String: BinaryFile],
-    registryFiles: RegistryFiles
-  ) -> HostContext {
-    HostContext(
-      cluster: survey.cluster,
-      host: host,
-      facts: facts,
-      pki: credentials.bundle,
-      podSubnets: survey.podSubnets,
-      shared: shared,
-      binaries: binaries,
-      etcdInitialCluster: survey.etcdRecord.initialClusters[host.name],
-      etcdIdentity: survey.etcdRecord.phase == .none ? nil : survey.etcdRecord.identity,
-      hasHiddenMember: survey.hasHiddenMember,
-      registryFiles: registryFiles
-    )
+  func credentials(of host: String, _ facts: HostFacts) -> HostCredentials {
+    HostCredentials(pki: credentials.bundle)
   }
 
   func save(_ survey: Survey, in state: StateFolder) throws {

@@ -144,7 +144,7 @@ package struct Gate: Sendable {
     _ check: ([String: NodeStatus]) -> String?
   ) async throws {
     // The credentials of an EKS node may read only that node.
-    guard clients.eks == nil else {
+    guard clients.cluster.manages(.allNodes) else {
       return try await until(what, host: nil, watch) { check(try await nodes(of: hosts)) }
     }
     var followed = NodeWatch(hosts.map(nodeName))
@@ -196,7 +196,7 @@ package struct Gate: Sendable {
       guard lastingProblem == nil, try await poll.again(latest, after: max(pause, least)) else {
         // Callers replace the remedy with their own.
         let more =
-          lastingProblem == nil ? " (\(Patience.option(beyond: timeout)) waits longer)" : ""
+          lastingProblem == nil ? " (\(MinimumTimeout.option(beyond: timeout)) waits longer)" : ""
         throw Failure(
           .deadline,
           host: host,

@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Planner
+import Spec
 import Values
 
 /// Moves the pods of nodes to other nodes, as far as their disruption budgets allow.
@@ -20,12 +21,13 @@ struct NodeDrain: Sendable {
   /// - Throws: `Failure` (`deadline`) with the pods that are left, and the budgets that keep them.
   func run(_ drain: Drain) async throws -> [String] {
     let isReset = drain.nodes.values.contains(.reset)
+    // An operator of EKS may lack permission to evict pods.
+    let mayFail = isReset && !clients.cluster.manages(.allNodes)
     let nodes: [NodeStatus]
     do {
       nodes = try await clients.withAnyAPI { try await $0.nodes() }
     } catch let failure as Failure
-      where failure.kind.isAccessDenied
-      || isReset && (failure.kind == .unreachable || clients.eks != nil)
+      where failure.kind.isAccessDenied || mayFail || isReset && failure.kind == .unreachable
     {
       await events(.note("the pods stay on their nodes: \(failure.what)"))
       return []
@@ -45,9 +47,7 @@ struct NodeDrain: Sendable {
     guard let error = errors.first else { return due }
     // If this fails too, the next run uncordons them.
     try? await uncordon(due)
-    // An operator of EKS may lack permission to evict pods.
-    guard isReset, clients.eks != nil, let failure = error as? Failure, failure.kind != .deadline
-    else { throw error }
+    guard mayFail, let failure = error as? Failure, failure.kind != .deadline else { throw error }
     await events(.note("the pods of \(due.joined()) end with it: \(failure.cause)"))
     return []
   }

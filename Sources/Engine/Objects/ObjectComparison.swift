@@ -94,14 +94,14 @@ struct ObjectComparison: Sendable {
     resources.expect(objects)
     let known = resources
     let runs = JobRuns(parent: present)
-    let trialMethod = try await api.supportsDryRuns() ? method : nil
-    let found = try await objects.concurrentMap { object -> ObjectTrial.Outcome in
+    let dryRunMethod = try await api.supportsDryRuns() ? method : nil
+    let found = try await objects.concurrentMap { object -> ObjectDryRun.Outcome in
       guard let resource = known[object] else { return .unknownKind(object) }
       let run = runs.state(of: object)
-      return try await ObjectTrial(
+      return try await ObjectDryRun(
         object: object,
         resource: resource,
-        method: trialMethod,
+        method: dryRunMethod,
         run: run,
         api: api
       ).outcome()
@@ -118,7 +118,7 @@ struct ObjectComparison: Sendable {
 
   /// Adds the changes, and the refusals whose cause this run does not remove first.
   private mutating func add(
-    _ outcomes: [(Stage, ObjectTrial.Outcome)],
+    _ outcomes: [(Stage, ObjectDryRun.Outcome)],
     minor: Minor?,
     _ api: KubernetesAPI
   ) async throws {
@@ -176,7 +176,7 @@ struct ObjectComparison: Sendable {
       return (list?["items"]?.array ?? []).compactMap { item in
         let metadata = item["metadata"]
         guard let name = metadata?["name"]?.string, metadata?["ownerReferences"] == nil,
-          metadata?["deletionTimestamp"] == nil, isOurs(item, kind)
+          metadata?["deletionTimestamp"] == nil, isManaged(item, kind)
         else { return nil }
         let namespace = metadata?["namespace"]?.string
         let isWanted = wanted["\(kind.kind)/\(name)"]?.contains {
@@ -211,7 +211,7 @@ struct ObjectComparison: Sendable {
   /// Whether an object with our label comes from us.
   ///
   /// People copy objects with their labels, and a controller copies those of services to endpoints.
-  private static func isOurs(_ object: JSONValue, _ kind: GroupKind) -> Bool {
+  private static func isManaged(_ object: JSONValue, _ kind: GroupKind) -> Bool {
     let managers = (object["metadata"]?["managedFields"]?.array ?? []).compactMap {
       $0["manager"]?.string
     }

@@ -117,7 +117,8 @@ package struct WorkloadRestart: Sendable {
             "\(stuck.count) workloads have not restarted, so their pods do not \(purpose.rawValue) yet",
             why: Self.list(stuck.map(\.description), by: "\n"),
             remedy: "repair them, then run the same command again (none made progress for "
-              + "\(timeout.components.seconds) s; \(Patience.option(beyond: timeout)) waits longer)"
+              + "\(timeout.components.seconds) s; "
+              + "\(MinimumTimeout.option(beyond: timeout)) waits longer)"
           )
         }
         return Dictionary(uniqueKeysWithValues: waiting.map { ($0.path, $0.description) })

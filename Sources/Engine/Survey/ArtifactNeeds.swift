@@ -17,7 +17,7 @@ extension ClusterSpec {
       version: kubernetes.version,
       architecture: architecture,
       etcd: etcd.version,
-      needed: (controlPlane.eks == nil ? ArtifactName.hostPrograms + etcdTools : workerPrograms)
+      needed: (manages(.servers) ? ArtifactName.hostPrograms + etcdTools : workerPrograms)
         + chosenPrograms + sandboxes(for: architecture, facts: facts)
     )
   }

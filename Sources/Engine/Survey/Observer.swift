@@ -41,7 +41,8 @@ package struct Observer: Sendable {
     var next = survey
     while !next.route.isEmpty {
       next.cluster = next.route.removeFirst()
-      next.hosts = try next.upgraded(to: try await desired(next, controlPlane, files))
+      next.hosts = next.upgraded(to: try await desired(next, controlPlane, files))
+      try Refusal.check(.laterUpgrade, of: next, for: intent)
       var upgrade = LaterUpgrade(next)
       if next.route.isEmpty {
         upgrade.objects = try await objectPlanner(next, manifests, charts, clients)
@@ -193,7 +194,7 @@ package struct Observer: Sendable {
   private func changes(_ objects: ObjectPlanner, _ survey: Survey) async throws -> [Stage:
     [ObjectChange]]
   {
-    let isForeign = survey.eks != nil
+    let isForeign = !cluster.manages(.servers)
     do {
       var changes = try await objects.changes(
         apiMayRun: isForeign || survey.hosts.contains(where: \.mayRunAPIServer)

@@ -38,13 +38,22 @@ package struct Renderer: Sendable {
     )
     return cluster.hosts.compactMap { host in
       facts[host.name].map { found in
-        var context = controlPlane.context(
-          of: host,
-          in: survey,
+        let credentials = controlPlane.credentials(of: host.name, found)
+        var context = HostContext(
+          cluster: cluster,
+          host: host,
           facts: found,
+          pki: credentials.pki,
+          podSubnets: survey.podSubnets,
           shared: shared,
           binaries: programs[found.architecture] ?? [:],
-          registryFiles: registryFiles
+          eks: credentials.eks,
+          certificate: credentials.certificate,
+          etcdInitialCluster: survey.etcdRecord.initialClusters[host.name],
+          etcdIdentity: survey.etcdRecord.phase == .none ? nil : survey.etcdRecord.identity,
+          hasHiddenMember: survey.hasHiddenMember,
+          registryFiles: registryFiles,
+          isBoot: credentials.isBoot
         )
         context.userFiles = userFiles
         return context

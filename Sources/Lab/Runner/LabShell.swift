@@ -10,17 +10,17 @@ struct LabShell: Sendable, Equatable {
 
   /// Returns the ssh command that runs `command` as root on `machine`, with every word unchanged.
   ///
-  /// `patience` is how many seconds sshd may take to answer: on a busy computer, several.
+  /// `timeout` is how many seconds sshd may take to answer: on a busy computer, several.
   func command(
     _ command: [String],
     on machine: Machine,
     terminal: Bool = false,
-    patience: Int? = nil
+    timeout: Int? = nil
   ) -> LocalCommand {
     let words = machine.user == "root" ? command : ["sudo", "-n", "--"] + command
-    let patience = patience ?? max(30, machine.kind.pace.greeting)
+    let timeout = timeout ?? max(30, machine.kind.pace.greeting)
     let options = [
-      "BatchMode=yes", "ConnectTimeout=\(patience)", "StrictHostKeyChecking=yes",
+      "BatchMode=yes", "ConnectTimeout=\(timeout)", "StrictHostKeyChecking=yes",
       // A host that reboots or loses its power does not close its connections.
       "ServerAliveInterval=20", "IdentitiesOnly=yes",
       "LogLevel=ERROR", "GlobalKnownHostsFile=none",
@@ -35,14 +35,14 @@ struct LabShell: Sendable, Equatable {
 
   /// Whether sshd has the right host key and accepts the login.
   func answers(_ machine: Machine) async throws -> Bool {
-    try await command(["true"], on: machine, patience: machine.kind.pace.greeting).outcome()
+    try await command(["true"], on: machine, timeout: machine.kind.pace.greeting).outcome()
       .exitCode == 0
   }
 
   /// Returns the ID of the host's current boot; nil if it does not answer.
   func bootID(_ machine: Machine) async throws -> String? {
     let question = ["cat", "/proc/sys/kernel/random/boot_id"]
-    let outcome = try await command(question, on: machine, patience: machine.kind.pace.greeting)
+    let outcome = try await command(question, on: machine, timeout: machine.kind.pace.greeting)
       .outcome()
     return outcome.exitCode == 0 ? outcome.output : nil
   }

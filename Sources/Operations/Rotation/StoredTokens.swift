@@ -50,7 +50,7 @@ struct StoredTokens: Sendable {
           why: old.prefix(10).map(\.title).joined(separator: "\n"),
           remedy: "see whether the controller manager works, then run the same command again "
             + "(no secret got a token for \(timeout.components.seconds) s; "
-            + "\(Patience.option(beyond: timeout)) waits longer)"
+            + "\(MinimumTimeout.option(beyond: timeout)) waits longer)"
         )
       }
     }

@@ -11,11 +11,13 @@ import Values
 /// Readings refuse too, where only the other side can tell: etcd's members (`EtcdPlan`), the
 /// endpoint, the programs of an unknown release, and the API server's dry runs.
 package struct Refusal: Sendable {
-  /// How much must have been read. The reading stops after the first phase with a refusal.
+  /// How much must have been read.
+  ///
+  /// The reading stops after the first phase with a refusal.
   package enum Phase: Sendable {
     /// The facts of all hosts that answer, also of the workers that are left out.
     case answers
-    case hosts, keys, eks, runningCluster, route, resources, plan
+    case hosts, keys, eks, runningCluster, route, resources, laterUpgrade, plan
   }
 
   private static let changing = Set(Intent.allCases).subtracting([.reset, .reboot, .backUp])
@@ -72,6 +74,7 @@ package struct Refusal: Sendable {
     Self(.resources, unrestored, EstablishedChecks.hostFaults),
     Self(.resources, unrestored) { $0.hosts.flatMap(EstablishedChecks.folderFaults) },
     Self(.resources, unrestored) { HandlerFiles($0.hosts).faults },
+    Self(.laterUpgrade, changing) { PackageChecks.expiredKeyFaults(of: $0.hosts) },
     Self(.plan, [.renew], Renewal.unfinishedRun),
     Self(changing) { survey, plan in try survey.etcd?.requireStart(in: plan) },
     Self([.rotate]) { survey, plan in

@@ -130,9 +130,8 @@ extension Survey {
   package func nodeName(of host: String) -> String { facts[host]?.nodeName ?? host }
 
   /// Returns how the hosts change when they have what they should now, and then get `desired`.
-  /// - Throws: `Failures` if their packages could not be installed.
-  package func upgraded(to desired: [String: [StagedResource]]) throws -> [HostState] {
-    let states = hosts.map { host in
+  package func upgraded(to desired: [String: [StagedResource]]) -> [HostState] {
+    hosts.map { host in
       let wanted = desired[host.host] ?? []
       let changes = HostScript.changes(
         from: host.desired.map(\.resource),
@@ -140,9 +139,6 @@ extension Survey {
       )
       return HostState(host: host.host, desired: wanted, observed: [:], changes: changes)
     }
-    let faults = PackageChecks.expiredKeyFaults(of: states)
-    guard faults.isEmpty else { throw Failures(faults) }
-    return states
   }
 
   /// Returns the resources that a host should have.

@@ -8,7 +8,7 @@ import Resources
 import Values
 
 /// Finds out with dry runs what applying one object would do.
-struct ObjectTrial: Sendable {
+struct ObjectDryRun: Sendable {
   enum Outcome: Sendable {
     case unchanged
     case pending(ObjectComparison.Pending)
@@ -43,7 +43,7 @@ struct ObjectTrial: Sendable {
     }
     if run == .sameContent, !lacksMetadata(present) { return .unchanged }
     guard let method else { return untried(present) }
-    switch try await api.apply(object, at: path, present: present, by: method, isTrial: true) {
+    switch try await api.apply(object, at: path, present: present, by: method, isDryRun: true) {
     case .applied(let after): return difference(present, after)
     case .refused(let refusal) where refusal.isMissingGround && resource.isNamespaced:
       // The API server validates nothing in a namespace that this run has yet to create.
@@ -111,7 +111,7 @@ struct ObjectTrial: Sendable {
       at: resource.path(name: object.name, namespace: namespace),
       present: nil,
       by: .merge,
-      isTrial: true
+      isDryRun: true
     )
     if case .refused(let refusal) = result { return refusal }
     return nil

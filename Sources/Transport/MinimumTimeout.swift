@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The user's wish to wait longer: no time limit is shorter than `least`.
+/// The value of `--timeout`: no time limit is shorter than `least`.
 ///
 /// Each limit has a default that suits ordinary machines. `--timeout` raises all of them for slow
 /// ones.
-package struct Patience: Sendable, Equatable {
+package struct MinimumTimeout: Sendable, Equatable {
   private let least: Duration
 
   /// Leaves every limit at its default.
@@ -33,9 +33,9 @@ struct SSHLimits: Sendable {
   /// The pause between two keep-alive messages, in seconds.
   static let aliveInterval: Int64 = 10
 
-  init(_ patience: Patience = .standard) {
-    login = patience.limit(.seconds(60))
-    leastSilence = patience.limit(.seconds(30))
+  init(_ minimumTimeout: MinimumTimeout = .standard) {
+    login = minimumTimeout.limit(.seconds(60))
+    leastSilence = minimumTimeout.limit(.seconds(30))
   }
 
   /// For TCP and key exchange, in seconds; it stays short, because every dead host costs it.

@@ -6,7 +6,7 @@ import Values
 
 @testable import Transport
 
-@Suite struct PatienceTests {
+@Suite struct MinimumTimeoutTests {
   /// ssh itself says which settings it has read.
   @Test(arguments: [(0, 10, 3), (20, 10, 3), (95, 15, 10), (600, 100, 60)])
   func sshWaitsAsLongAsTheUserWishes(_ seconds: Int, _ connect: Int, _ count: Int) async throws {
@@ -18,7 +18,7 @@ import Values
         configFile: try scratch.write("", to: "own")
       ),
       folder: scratch.path,
-      limits: SSHLimits(Patience(.seconds(seconds)))
+      limits: SSHLimits(MinimumTimeout(.seconds(seconds)))
     )
     let file = try scratch.write(arguments.configuration(workingFolder: "/"), to: "config")
     let settings = try await Command.run("ssh", "-G", "-F", file, "127.0.0.1").output
@@ -26,8 +26,10 @@ import Values
     #expect(settings.contains("serveralivecountmax \(count)\n"))
   }
 
-  @Test func patienceRaisesTheDeadlineOfAScript() async throws {
-    let patient = LocalTransport(host: "h1", patience: Patience(.seconds(600))) { _ in nil }
+  @Test func minimumRaisesTheDeadlineOfAScript() async throws {
+    let patient = LocalTransport(host: "h1", minimumTimeout: MinimumTimeout(.seconds(600))) { _ in
+      nil
+    }
     let result = try await patient.run(script: "sleep 1", deadline: .milliseconds(1)) { _ in }
     #expect(result.exitCode == 0)
   }
