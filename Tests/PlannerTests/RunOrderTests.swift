@@ -62,6 +62,22 @@ import Values
     }
   }
 
+  @Test func upgradeBetweenComesBeforeTheDrainAndHoldsUpNoRepair() throws {
+    var survey = survey([Self.binary, Self.restart], minor: 29)
+    survey.cluster.upgrade.between.command = "healthy"
+    let wait = "a wait until `healthy` succeeds"
+    #expect(try !steps(survey).contains(wait), "the API is down")
+    survey.running = RunningCluster()
+    survey.running?.nodes = survey.nodes
+    let all = try steps(survey)
+    #expect(try #require(all.firstIndex(of: wait)) < #require(all.firstIndex(of: "a drain")))
+    var (drained, broken, changed) = (survey, survey, survey)
+    drained.nodes?[0].isCordonedByRun = true
+    broken.running?.nodes?[0].isReady = false
+    changed.changedWorkers = ["a"]
+    for repair in [drained, broken, changed] { #expect(try !steps(repair).contains(wait)) }
+  }
+
   @Test func thePrintedStepsAreThoseOfTheJSON() throws {
     var survey = survey([Self.binary, Self.restart], minor: 29)
     survey.movingPods = ["a": 3]

@@ -60,6 +60,29 @@ struct AptTests {
     .package(Package(name: name, manager: "apt", reason: "a test"))
   }
 
+  @Test("an update brings new dependencies, leaves held packages, and fails without its source")
+  func update() async throws {
+    let sandbox = try await Self.host(["engine": "Depends: kernel", "kernel": "", "held": ""])
+    try await Self.shell(
+      """
+      for name in engine held; do
+        sed -i -e 's/^Version: 1/Version: 0/' -e '/^Depends/d' /build/$name/DEBIAN/control
+        dpkg-deb -Znone -b /build/$name /build/former.deb
+        dpkg -i /build/former.deb
+      done
+      apt-mark hold held
+      """,
+      in: sandbox
+    )
+    let script = Maintenance.updatePackages(manager: "apt").script(cluster: "test")
+    #expect(try await sandbox.run(script).exitCode == 0)
+    let versions = try await Self.shell("dpkg-query -W -f '${Package}=${Version} '", in: sandbox)
+    #expect(versions == "engine=1 held=0 kernel=1 ")
+    try sandbox.write("deb [trusted=yes] http://127.0.0.1:9/ /\n", to: "/etc/apt/sources.list")
+    try sandbox.write("Acquire::Retries 0;\n", to: "/etc/apt/apt.conf.d/20retries")
+    #expect(try await sandbox.run(script).exitCode == 1)
+  }
+
   @Test("reset removes the dependencies that came with our packages, and no others")
   func dependencies() async throws {
     let sandbox = try await Self.host([

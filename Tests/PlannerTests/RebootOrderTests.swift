@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Facts
+import Spec
+import Testing
+import Values
+
+@testable import Planner
+@testable import Resources
+
+/// The steps of `kubewright reboot`.
+@Suite struct RebootOrderTests {
+  /// Three control planes, of which `a` leads, and three workers.
+  private var survey: Survey = {
+    let hosts = ["a", "b", "c", "x", "y", "z"].map { name in
+      HostSpec(
+        name: name,
+        ssh: SSHSpec(address: name),
+        nodeIP: IPAddress(raw: 1),
+        roles: name < "x" ? [.etcd, .controlPlane] : [.worker]
+      )
+    }
+    var survey = Survey(
+      ClusterSpec(
+        name: "test",
+        kubernetes: KubernetesSpec(version: KubernetesVersion(1, 30, 2)),
+        controlPlane: ControlPlaneSpec(),
+        hosts: hosts
+      )
+    )
+    for name in hosts.map(\.name) {
+      var facts = HostFacts(hostname: name, manifestCluster: "test")
+      (facts.bootID, facts.packageManager) = ("first", .apt)
+      survey.facts[name] = facts
+      let units = name < "x" ? ["etcd", "kube-apiserver"] : ["kubelet", "kube-proxy"]
+      survey.manifests[name] = units.map {
+        ManifestEntry(id: ResourceID(kind: Unit.kind, name: "\($0).service"))
+      }
+    }
+    survey.etcdLeader = "a"
+    survey.nodes = ["x", "y", "z"].map { .init(name: $0, isReady: true) }
+    return survey
+  }()
+
+  private func steps(_ request: RebootRequest) throws -> [String] {
+    try Planner.plan(request, survey).steps.compactMap { step in
+      step.description.words.map { "\(step.hosts.joined()) \($0)" }
+    }
+  }
+
+  private func reboots(_ request: RebootRequest = RebootRequest()) throws -> [String] {
+    try Planner.plan(request, survey).steps.filter { $0.description.name == "reboot" }
+      .map { $0.hosts.joined() }
+  }
+
+  @Test mutating func oneWorkerIsFirstAndTheLeaderLast() throws {
+    survey.cluster.upgrade.maxUnavailable = 5
+    #expect(try reboots() == ["x", "yz", "b", "c", "a"])
+  }
+
+  @Test mutating func theNeedIsKnownOnlyAfterAnUpdate() throws {
+    survey.facts["y"]?.rebootReasons = [.kernel(release: "7")]
+    #expect(try reboots(RebootRequest(isIfNeeded: true)) == ["y"])
+    #expect(
+      try steps(RebootRequest(hosts: ["x"], isIfNeeded: true, updates: true)) == [
+        "abc wait until all nodes are connected", "x drain", "x update the packages",
+        "x reboot if needed", "x wait until the node is back", "x wait until kube-proxy has synced",
+        "x uncordon", "x wait until the pods are ready again",
+      ]
+    )
+  }
+
+  @Test mutating func anEditOfTheRolesDoesNotCount() throws {
+    survey.cluster.hosts[1].roles = [.worker]
+    #expect(
+      try steps(RebootRequest(hosts: ["b"])) == [
+        "b wait until etcd has quorum without it", "ac wait until the API server is ready",
+        "b reboot", "b wait until etcd is healthy", "b wait until the API server is ready",
+      ]
+    )
+  }
+
+  @Test mutating func onlyTheSameRequestContinues() throws {
+    let request = RebootRequest(updates: true)
+    survey.cluster.upgrade.between.command = "healthy"
+    survey.rebootRecord = RebootRecord(request, pending: ["a", "z"], after: nil)
+    survey.rebootRecord?.boots["z"] = "former"
+    #expect(try reboots(request) == ["a"])
+    #expect(try steps(request).first == "z wait until the node is back")
+    #expect(try reboots().count == 6)
+  }
+
+  @Test mutating func switchesAndThisMachineAreLeftOut() throws {
+    survey.cluster.hosts[3].ssh = nil
+    survey.cluster.hosts[4].profile = .eos
+    #expect(try reboots() == ["z", "b", "c", "a"])
+    #expect(try Planner.plan(RebootRequest(), survey).warnings.count == 2)
+    #expect(try reboots(RebootRequest(hosts: ["x", "a"])) == ["a", "x"])
+    let survey = survey
+    #expect(throws: Failures.self) { try Planner.plan(RebootRequest(hosts: ["y"]), survey) }
+  }
+
+  @Test mutating func aMemberOutsideTheSpecMakesTheQuorumUnknown() throws {
+    survey.etcdMembers = ["a", "b", "c", "d"].map { EtcdMember(id: $0, name: $0, peerURLs: []) }
+    #expect(try reboots(RebootRequest(hosts: ["x"])) == ["x"])
+    let survey = survey
+    #expect(throws: Failures.self) { try Planner.plan(RebootRequest(), survey) }
+  }
+}
