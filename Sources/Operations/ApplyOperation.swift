@@ -26,7 +26,9 @@ package struct ApplyOperation: Sendable {
   private let verifies: Bool
   private let agrees: Consent?
 
-  /// `timeout` is the time limit of each wait. Without `agrees`, plans are shown and applied.
+  /// `timeout` is the time limit of each wait.
+  ///
+  /// Without `agrees`, plans are shown and applied.
   package init(
     _ session: ClusterSession,
     for intent: Intent = .up,

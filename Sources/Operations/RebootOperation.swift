@@ -14,7 +14,9 @@ package struct RebootOperation: Sendable {
     (self.session, self.request, self.timeout) = (session, request, timeout)
   }
 
-  /// Runs the plan if the user `agrees` to it. It has no steps if no host is due.
+  /// Runs the plan if the user `agrees` to it.
+  ///
+  /// It has no steps if no host is due.
   package func run(agrees: ApplyOperation.Consent) async throws {
     try session.requireHosts(request.hosts)
     try await session.exclusively(createsState: false) {

@@ -43,7 +43,8 @@ struct HelmAndChartTests {
     var pulls = 0
     func fetch(digest: Digest?) async throws -> String {
       let archive = ChartArchive(repository: "oci://r", name: "a", version: "1.0.0", digest: digest)
-      return try await store.chart(archive, release: release, sources: [], progress: { _ in }) {
+      return try await store.chart(archive, release: release, sources: []) { _ in
+      } pull: {
         pulls += 1
         try LocalFile.write(Array("chart".utf8), to: "\($0)/a-1.0.0.tgz")
       }

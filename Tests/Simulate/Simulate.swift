@@ -4,8 +4,10 @@ import FoundationEssentials
 import Platform
 import Simulation
 
-/// `simulate COUNT [FIRST-SEED]` runs at least so many sequences on all cores, and prints those that
-/// break an invariant. Without a seed, it begins with a random one.
+/// `simulate COUNT [FIRST-SEED]` runs at least so many sequences on all cores, and prints those
+/// that break an invariant.
+///
+/// Without a seed, it begins with a random one.
 ///
 /// `simulate script SEED` prints a sequence for `scripts/simulate-on-lab`.
 @main

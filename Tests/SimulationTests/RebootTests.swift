@@ -15,7 +15,9 @@ import Testing
   }
 
   @Test func noMemberRebootsWhileAnotherIsDown() async {
-    let result = await Simulation.run(Self.three + [.unmount("c"), .run(.reboot, killedAfter: nil)])
+    let result = await Simulation.run(
+      Self.three + [.unmount("c"), .run(.reboot, killedAfter: nil)]
+    )
     #expect(result.violations.isEmpty && result.log[1].contains("quorum without"), "\(result)")
   }
 }

@@ -121,7 +121,9 @@ package struct StoredArtifact: Sendable, Equatable, Codable {
   package var digest: Digest
   /// In bytes.
   package var size: Int
-  /// Absolute. After a request for digests, the file may need `fetchRemote`.
+  /// Absolute.
+  ///
+  /// After a request for digests, the file may need `fetchRemote`.
   package var path: String
   /// `published`, `mirror URL`, `folder PATH`, `this program` or `build`.
   package var source: String

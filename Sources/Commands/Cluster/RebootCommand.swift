@@ -17,7 +17,7 @@ struct RebootCommand: ConsoleCommand {
 
   static let runName: String? = "reboot"
 
-  @OptionGroup var arguments: SpecArguments
+  @OptionGroup var spec: SpecOptions
 
   @Argument(help: ArgumentHelp("Hosts of the spec; without any, all.", valueName: "host"))
   var hosts: [String] = []
@@ -36,8 +36,8 @@ struct RebootCommand: ConsoleCommand {
 
   func run(_ console: Console) async throws {
     let request = RebootRequest(hosts: hosts, isIfNeeded: ifNeeded, updates: update)
-    try await arguments.spec.session(console, needsRelease: false) { session in
-      let operation = RebootOperation(session, request, timeout: arguments.spec.healthLimit)
+    try await spec.session(console, needsRelease: false) { session in
+      let operation = RebootOperation(session, request, timeout: spec.healthLimit)
       try await operation.run { plan in
         for warning in plan.warnings { await console.say("warning: \(warning)") }
         guard !plan.steps.isEmpty else {

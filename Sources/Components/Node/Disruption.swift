@@ -2,7 +2,9 @@
 
 package import Resources
 
-/// What a change of a node does to its pods. A plan drains the node, or warns.
+/// What a change of a node does to its pods.
+///
+/// A plan drains the node, or warns.
 package enum Disruption: Sendable {
   /// The kubelet gets another release. Another minor needs a drain, and a patch does not.
   ///

@@ -6,8 +6,9 @@ package import Planner
 import Spec
 import Values
 
-/// Runs steps, one after the other. It decides nothing: the findings only supply contents and
-/// clients.
+/// Runs steps, one after the other.
+///
+/// It decides nothing: the findings only supply contents and clients.
 package struct Applier: Sendable {
   private let found: Findings
   private let fleet: Fleet

@@ -14,8 +14,9 @@ actor PackedUpload {
   /// Hosts that need the same binary wait for the same packing.
   private var packings: [String: Task<PackedFile, any Error>] = [:]
 
-  /// How many binaries are on their way to one host, so that round trips leave no gaps. sshd allows
-  /// ten sessions by default.
+  /// How many binaries are on their way to one host, so that round trips leave no gaps.
+  ///
+  /// sshd allows ten sessions by default.
   private static let width = 3
 
   init(store: ArtifactStore, meter: TransferMeter, events: @escaping EventSink) {

@@ -5,7 +5,9 @@ import Spec
 import Transport
 import Values
 
-/// Lets hosts copy binaries from each other. A failure is only a warning: an upload follows.
+/// Lets hosts copy binaries from each other.
+///
+/// A failure is only a warning: an upload follows.
 struct RelayCopy: Sendable {
   let cluster: ClusterSpec
   let fleet: Fleet

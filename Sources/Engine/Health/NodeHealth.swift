@@ -128,7 +128,8 @@ struct NodeHealth {
       waiting = problems.values.flatMap(\.self).sorted()
       return problems.map { "\(ShortList.of($0.value)): \($0.key)" }.sorted().reason
     }
-    try await health.watching(.workers, hosts, blamed: { waiting }) {
+    let blamed = { waiting }
+    try await health.watching(.workers, hosts, blamed: blamed) {
       try await gate.until("kube-proxy has written its rules", host: nil, $0, problem)
     }
     guard !unknown.isEmpty else { return }

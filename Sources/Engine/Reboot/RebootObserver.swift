@@ -8,7 +8,9 @@ import Resources
 import Spec
 import Values
 
-/// Reads what a reboot needs to know. It compares nothing with the spec, and changes nothing.
+/// Reads what a reboot needs to know.
+///
+/// It compares nothing with the spec, and changes nothing.
 package struct RebootObserver: Sendable {
   private let surveyor: Surveyor
   private let request: RebootRequest

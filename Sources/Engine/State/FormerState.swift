@@ -67,7 +67,9 @@ struct FormerState {
   }
 }
 
-/// The content of etcd-members.json. The next run reads the cluster ID from the hosts.
+/// The content of etcd-members.json.
+///
+/// The next run reads the cluster ID from the hosts.
 private struct FormerEtcd: Decodable {
   var entrances: [String: EtcdInitialCluster]
   var isFormed: Bool

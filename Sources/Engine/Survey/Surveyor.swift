@@ -18,7 +18,9 @@ package struct Findings: Sendable {
   package var clients: ClusterClients { objects.clients }
 }
 
-/// Everything that a cluster is read with, and the ways to read it. None of them changes anything.
+/// Everything that a cluster is read with, and the ways to read it.
+///
+/// None of them changes anything.
 package struct Surveyor: Sendable {
   let cluster: ClusterSpec
   let state: StateFolder

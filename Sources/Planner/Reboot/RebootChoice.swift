@@ -28,7 +28,9 @@ struct RebootChoice {
       .filter { takesAll || survey.facts[$0]?.needsReboot == true }
   }
 
-  /// The hosts that have a service. For those that do not answer, their role counts.
+  /// The hosts that have a service.
+  ///
+  /// For those that do not answer, their role counts.
   func hosts(running service: String, as role: Role) -> [String] {
     let unit = ResourceID(kind: Unit.kind, name: "\(service).service")
     return survey.cluster.hosts.filter { host in

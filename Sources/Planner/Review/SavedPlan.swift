@@ -4,7 +4,9 @@ import Components
 import Resources
 package import Values
 
-/// A plan as people have reviewed it, to compare with the plan of a later run. It has no secrets.
+/// A plan as people have reviewed it, to compare with the plan of a later run.
+///
+/// It has no secrets.
 package struct SavedPlan: Sendable, Equatable, Codable {
   package static let format = 1
 

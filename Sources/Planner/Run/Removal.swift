@@ -20,8 +20,9 @@ package struct Departure: Sendable {
     (self.host, self.facts, self.recorded, self.manifest) = (host, facts, recorded, manifest)
   }
 
-  /// An interrupted upload leaves a cache without a manifest. Failed user data leaves its boot
-  /// script.
+  /// An interrupted upload leaves a cache without a manifest.
+  ///
+  /// Failed user data leaves its boot script.
   fileprivate var holdsAnything: Bool {
     !manifest.isEmpty
       || [HostScript.stateFolder, HostScript.bootScript].contains(where: facts.paths.contains)
@@ -72,8 +73,9 @@ struct Removal {
     for node in survey.lostNodes { on([node], .deleteNode(node, machine: nil)) }
   }
 
-  /// The same for hosts that have left the spec. Those that are gone may come back, and stay on
-  /// record.
+  /// The same for hosts that have left the spec.
+  ///
+  /// Those that are gone may come back, and stay on record.
   @StepList var departure: [Step] {
     on(leaving.map(\.host), .begin(changes: 0))
     on(hosts.map(\.host.name), .record(.leaving))

@@ -5,7 +5,9 @@ package import Resources
 package import Spec
 package import Values
 
-/// One thing that a run does. Each step can run twice, and does nothing if its work is done.
+/// One thing that a run does.
+///
+/// Each step can run twice, and does nothing if its work is done.
 package struct Step: Sendable, Equatable {
   package enum Action: Sendable, Equatable {
     /// Announces the stage, or else a removal, with the number of changes on hosts.
@@ -50,7 +52,9 @@ package struct Step: Sendable, Equatable {
     case recordReboots(RebootRequest, pending: [String])
   }
 
-  /// What a step waits for. The raw value follows "wait until".
+  /// What a step waits for.
+  ///
+  /// The raw value follows "wait until".
   package enum Condition: String, Sendable {
     case etcdHealthy = "etcd is healthy"
     case apiReady = "the API server is ready"

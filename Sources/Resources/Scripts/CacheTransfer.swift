@@ -2,8 +2,9 @@
 
 package import Values
 
-/// Scripts that fill a host's cache of binaries. Each prints the digests of the files that it has
-/// verified.
+/// Scripts that fill a host's cache of binaries.
+///
+/// Each prints the digests of the files that it has verified.
 package enum CacheTransfer {
   private static let functions =
     [PackageResources.environment_sh, PackageResources.sha256_sh, PackageResources.transfers_sh]
@@ -33,7 +34,9 @@ package enum CacheTransfer {
       }
     }
 
-    /// curl's own words may contain the password of a proxy. Source: curl(1), EXIT CODES.
+    /// curl's own words may contain the password of a proxy.
+    ///
+    /// Source: curl(1), EXIT CODES.
     private static let curlErrors = [
       5: "the name of the proxy does not resolve", 6: "the name of the site does not resolve",
       7: "there is no connection", 22: "the site answers with an error",

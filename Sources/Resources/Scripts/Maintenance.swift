@@ -13,7 +13,9 @@ package enum Maintenance: Sendable, Equatable {
   /// Prints the host's boot ID; nothing while it shuts down.
   package static let bootScript = "\(Shell.setting)\n\(functions)\ncurrent_boot\n"
 
-  /// Returns a script with one step. It takes the host's lock, so no reboot interrupts an update.
+  /// Returns a script with one step.
+  ///
+  /// It takes the host's lock, so no reboot interrupts an update.
   package func script(cluster: String) -> String {
     let call =
       switch self {
