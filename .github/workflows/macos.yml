@@ -23,7 +23,7 @@ jobs:
       - run: >
           swift test --skip-build
           --skip ArtifactsTests --skip ComponentsTests --skip EKSJoinTests --skip EKSSurveyTests
-          --skip InstanceShellTests --skip KernelRuntimeTests --skip LabTests
+          --skip KernelRuntimeTests --skip LabTests
           --skip ResourcesTests --skip ShellQuotingTests --skip ShellTextTests --skip TransportTests
           --skip ClientScriptTests --skip InitCommandTests --skip ProxySyncTests
           --skip HostFilesTests
