@@ -237,7 +237,10 @@ let package = Package(
     .testTarget(name: "SimulationTests", dependencies: ["Values", "Spec", "PKI", "Simulation"]),
 
     .testTarget(name: "ReportTests", dependencies: ["Values", "Catalog", "Operations", "Report"]),
-    .testTarget(name: "DiagnosisTests", dependencies: ["Values", "Diagnosis", "TestSupport"]),
+    .testTarget(
+      name: "DiagnosisTests",
+      dependencies: ["Values", "Planner", "Engine", "Diagnosis", "TestSupport"]
+    ),
     .testTarget(name: "ValuesTests", dependencies: ["Values", "Platform", "TestSupport"]),
     .testTarget(name: "PlatformTests", dependencies: ["Values", "Platform", "TestSupport"]),
     .testTarget(name: "YAMLTests", dependencies: ["Values", "YAML", "TestSupport"]),

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Engine
+import Planner
 import Values
 
 /// Removes secrets from text: those that it is given, and what looks like one.
@@ -41,5 +43,23 @@ struct Redactor: Sendable {
       )
     default: spec
     }
+  }
+
+  /// Returns a record without its copy of the spec.
+  static func withoutFreeText(_ record: StateRecord) -> StateRecord {
+    var record = record
+    record.agreedSpec = record.agreedSpec.map { _ in mark }
+    return record
+  }
+
+  /// Renders a plan without diffs and without the user's command, which can hold any secret.
+  static func text(of plan: ClusterPlan) -> String {
+    var plan = plan
+    for index in plan.steps.indices {
+      if case .awaitCommand = plan.steps[index].action {
+        plan.steps[index].action = .awaitCommand(mark)
+      }
+    }
+    return PlanText.render(plan, .brief)
   }
 }

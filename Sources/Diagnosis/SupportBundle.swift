@@ -61,11 +61,10 @@ package struct SupportBundle: Sendable {
   private func parts(spec: String, verifies: Bool) -> [(String, Part)] {
     var parts: [(String, Part)] = [
       ("cluster.yaml", { try Self.document(spec) }),
-      ("state.json", { try BundleFolder.json(session.state.read()) }),
+      ("state.json", { try BundleFolder.json(Redactor.withoutFreeText(session.state.read())) }),
       ("journal.json", { try BundleFolder.json(Journal.recent(in: session.state.path)) }),
       ("status.json", { try BundleFolder.json(await StatusOperation(session).run()) }),
-      // Without diffs: the user's files and objects may hold any secret.
-      ("plan.txt", { PlanText.render(try await session.surveyor.plan(), .brief) }),
+      ("plan.txt", { Redactor.text(of: try await session.surveyor.plan()) }),
     ]
     if session.cluster.manages(.keys) {
       let list: Part = { try BundleFolder.json(await CertificatesOperation(session).run()) }

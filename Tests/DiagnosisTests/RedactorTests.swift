@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Engine
 import FoundationEssentials
 import TestSupport
 import Testing
 import Values
 
 @testable import Diagnosis
+@testable import Planner
 
 struct RedactorTests {
   private let unaware = Redactor([])
@@ -89,6 +91,18 @@ struct RedactorTests {
       ["etcd": ["copy": text], "hosts": [["files": [["path": "/a", "content": text]]]]]
     }
     #expect(Redactor.withoutFreeText(spec("pin")) == spec(.string(Redactor.mark)))
+  }
+
+  @Test func theRecordLosesItsCopyOfTheSpec() throws {
+    var record = StateRecord()
+    record.agreedSpec = "content: hunter"
+    #expect(try !BundleFolder.json(Redactor.withoutFreeText(record)).contains("hunter"))
+  }
+
+  @Test func aPlanLosesTheCommandOfTheUser() {
+    var plan = ClusterPlan(cluster: "test", version: "v1.30.2", credentials: ["a key"], stages: [])
+    plan.steps = [Step(action: .awaitCommand("mysqladmin -phunter ping"), hosts: ["a"])]
+    #expect(Redactor.text(of: plan).contains("wait until `[redacted]` succeeds"))
   }
 
   @Test func anyTextIsRead() {
