@@ -91,6 +91,19 @@ import Values
     #expect(try reboots().count == 6)
   }
 
+  @Test mutating func aRunEndsWhenItsLastHostHasLeftTheSpec() throws {
+    let request = RebootRequest()
+    survey.rebootRecord = RebootRecord(request, pending: ["gone"], after: nil)
+    let steps = try Planner.plan(request, survey).steps
+    #expect(steps.map(\.action) == [.recordReboots(request, pending: [])])
+  }
+
+  @Test mutating func aRunWithoutHostsUncordonsWhatTheFormerOneLeft() throws {
+    survey.rebootRecord = RebootRecord(RebootRequest(), pending: ["x"], after: nil)
+    survey.nodes?[0].isCordonedByRun = true
+    #expect(try steps(RebootRequest(isIfNeeded: true)) == ["x uncordon"])
+  }
+
   @Test mutating func switchesAndThisMachineAreLeftOut() throws {
     survey.cluster.hosts[3].ssh = nil
     survey.cluster.hosts[4].profile = .eos

@@ -40,11 +40,12 @@ struct RebootCommand: ConsoleCommand {
       let operation = RebootOperation(session, request, timeout: spec.healthLimit)
       try await operation.run { plan in
         for warning in plan.warnings { await console.say("warning: \(warning)") }
-        guard !plan.steps.isEmpty else {
+        let steps = StepText.lines(plan.steps, isComplete: true)
+        guard !steps.isEmpty else {
           await console.out("No host to reboot.")
-          return true
+          return !dryRun
         }
-        let lines = ["Plan for \(plan.cluster)"] + StepText.lines(plan.steps, isComplete: true)
+        let lines = ["Plan for \(plan.cluster)"] + steps
         await console.show(plan: lines.joined(separator: "\n") + "\n", isResult: dryRun)
         if !dryRun { try await console.require("Apply this plan?", yes) }
         return !dryRun

@@ -93,7 +93,9 @@ struct RebootChoice {
       lines.append(
         record == nil
           ? "`\(former.request.command)` has not finished \(left); this run replaces it"
-          : "this continues an interrupted run, which has not finished \(left)"
+          : hosts.isEmpty
+            ? "an interrupted run ends without \(left); the same command then begins a new one"
+            : "this continues an interrupted run, which has not finished \(left)"
       )
     }
     lines += warning(

@@ -25,7 +25,8 @@ struct RebootOrder {
 
   @StepList var steps: [Step] {
     let batches = batches
-    if !hosts.isEmpty {
+    // An unfinished run ends even if none of its hosts is left, or it would hold up all later ones.
+    if !hosts.isEmpty || survey.rebootRecord != nil {
       Step.Action.recordReboots(request, pending: hosts)
       on(survey.leftDrained.filter { !hosts.contains($0) }, .uncordon)
     }
@@ -106,7 +107,7 @@ struct RebootOrder {
 }
 
 extension Planner {
-  /// Returns the plan of `kubewright reboot`, which has only steps; none if no host is due.
+  /// Returns the plan of `kubewright reboot`, which has only steps.
   /// - Throws: `Failures` if a host does not answer, or cannot be rebooted.
   package static func plan(_ request: RebootRequest, _ survey: Survey) throws -> ClusterPlan {
     let choice = RebootChoice(survey: survey, request: request)
