@@ -2,6 +2,8 @@
 
 import Engine
 package import Planner
+import Spec
+import Values
 
 /// Updates and reboots hosts one after the other, and applies no edit of the spec.
 package struct RebootOperation: Sendable {
@@ -15,14 +17,17 @@ package struct RebootOperation: Sendable {
   }
 
   /// Runs the plan if the user `agrees` to it.
-  ///
-  /// It has no steps if no host is due.
   package func run(agrees: ApplyOperation.Consent) async throws {
     try session.requireHosts(request.hosts)
     try await session.exclusively(createsState: false) {
       let found = try await RebootObserver(session.surveyor, request).observe(timeout: timeout)
       let plan = try Planner.plan(request, found.survey)
       guard try await agrees(plan) else { return }
+      // The command of `upgrade.between` needs it, and shared state has none.
+      if session.cluster.manages(.keys), plan.steps.contains(where: { !$0.hosts.isEmpty }) {
+        let kubeconfig = try await session.surveyor.recordedControlPlane().kubeconfig()
+        try session.state.write(kubeconfig.reveal(), to: "admin.conf")
+      }
       try await Applier(found, session.surveyor, timeout: timeout).run(plan.steps)
     }
   }

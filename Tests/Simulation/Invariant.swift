@@ -22,12 +22,14 @@ package enum Invariant: String, Sendable, CaseIterable {
   case locksReleased = "a run that has ended holds no lock"
   case errorsAreForUsers = "no run ends with an internal error"
   case noUnaskedKeys = "only the first `up` makes keys"
+  case renewsOnly = "`certs renew --due` writes nothing but certificates to hosts"
   case mistakesRefused = "`up` refuses renamed nodes and other networks, and writes nothing"
 
   // After a run that succeeds.
   case oneEtcd = "the members are one cluster"
   case savedWritesReturn = "etcd has the writes that were saved or restored"
   case rebootsOnce = "`reboot` reboots each host once, however it is interrupted"
+  case kubeconfigWritten = "`reboot` has a kubeconfig for the command of `upgrade.between`"
   case idempotent = "a second `up` changes nothing"
 
   // In the end, when all machines work again.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
+import FoundationEssentials
 import Planner
 import Spec
 
@@ -10,6 +11,8 @@ extension Play {
     guard let cluster else { return }
     let before = await world.hosts
     let continues = (try? owner.state.read().reboot) != nil
+    // As after `state pull`.
+    try? FileManager.default.removeItem(atPath: owner.state.kubeconfig)
     await world.begin(with: faults, spec: cluster.hosts)
     var outcome = await run(.reboot, cluster)
     if outcome == .killed {
@@ -22,6 +25,9 @@ extension Play {
       let count = await (world.hosts[host]?.reboots ?? 0) - (before[host]?.reboots ?? 0)
       let isDue = outcome == .applied && !continues && before[host]?.disk.manifest.isEmpty == false
       if count > 1 || count == 0 && isDue { violate(.rebootsOnce, "\(host): \(count) times") }
+      if count > 0, !FileManager.default.fileExists(atPath: owner.state.kubeconfig) {
+        violate(.kubeconfigWritten, "\(outcome)")
+      }
     }
   }
 }

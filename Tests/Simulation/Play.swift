@@ -23,6 +23,8 @@ struct Play {
     uniqueKeysWithValues: Simulation.hosts.enumerated().map { ($0.element, $0.offset + 1) }
   )
   var strangers = 0
+  /// The specs of all runs so far.
+  var specs: [ClusterSpec] = []
   /// The writes that a backup or a restore has made sure of.
   var kept: Set<Int> = []
   /// Hosts outside the spec when a restore ran, which may run the original cluster for `up`.
@@ -127,6 +129,7 @@ struct Play {
     case .up, .replaceAuthority, .replaceSecretsKey, .replaceTokenKey:
       await up(step, faults, command)
     case .reboot: await reboot(faults, as: step)
+    case .renew: await renew(faults, as: step)
     case .backUp, .saveSnapshots: await save(command, faults, as: step)
     case .restoreBackup:
       guard let backup = owner.backup else { return }
@@ -191,7 +194,8 @@ struct Play {
   ) async -> SimulatedOperator.Outcome {
     let credentials = (person ?? owner).credentials
     let before = credentials.present.secrets
-    let (outcome, wroteNothing, extent) = await (person ?? owner).run(command, cluster)
+    let text = text(of: cluster)
+    let (outcome, wroteNothing, extent) = await (person ?? owner).run(command, cluster, text: text)
     self.extent = self.extent ?? extent
     if case .broken(let invariant, let error) = outcome {
       violate(invariant, "\(command): \(error)")

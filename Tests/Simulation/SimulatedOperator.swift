@@ -23,6 +23,8 @@ package enum Command: Sendable, Equatable {
   case replaceTokenKey
   /// Reboots all hosts.
   case reboot
+  /// Renews the certificates that are due, with the spec that was agreed to last.
+  case renew
   case backUp
   /// Makes a snapshot on each host of etcd.
   case saveSnapshots
@@ -148,14 +150,16 @@ struct SimulatedOperator {
   }
 
   /// Runs a command as the command line does, against the simulated hosts.
+  ///
+  /// The state folder keeps `text` in place of the spec's text.
   /// - Returns: how it ended, whether there was no plan to agree to, and how much it did.
-  func run(_ command: Command, _ cluster: ClusterSpec) async
+  func run(_ command: Command, _ cluster: ClusterSpec, text: String) async
     -> (Outcome, wroteNothing: Bool, Fuse.Extent)
   {
     let hasAgreed = Atomic(false)
     let fuse = await Fuse(killsBefore: world.faults.killsBeforeEffect)
     let outcome = await Fuse.$current.withValue(fuse) {
-      await attempt(command, cluster) { hasAgreed.store(true, ordering: .relaxed) }
+      await attempt(command, cluster, text) { hasAgreed.store(true, ordering: .relaxed) }
     }
     return (fuse.isBlown ? .killed : outcome, !hasAgreed.load(ordering: .relaxed), fuse.extent)
   }
@@ -163,6 +167,7 @@ struct SimulatedOperator {
   private func attempt(
     _ command: Command,
     _ cluster: ClusterSpec,
+    _ text: String,
     onAgreement: @escaping @Sendable () -> Void
   ) async -> Outcome {
     let world = world
@@ -187,6 +192,7 @@ struct SimulatedOperator {
     do {
       return try await ClusterSession.with(
         cluster,
+        text: text,
         state: state,
         artifacts: ArtifactStore(cache: state.path + "/artifacts"),
         fleet: fleet,
@@ -222,9 +228,10 @@ struct SimulatedOperator {
   ) async throws -> Outcome {
     let steps = RotationSteps(session, timeout: Self.timeout) { shown.show($0) }
     switch command {
-    case .up:
-      let operation = ApplyOperation(session, timeout: Self.timeout, verifies: false) { plan in
-        shown.show(plan)
+    case .up, .renew:
+      let intent: Intent = command == .up ? .up : .renew
+      let operation = ApplyOperation(session, for: intent, timeout: Self.timeout, verifies: false) {
+        shown.show($0)
         onAgreement()
         return true
       }

@@ -203,6 +203,13 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
     case 18:
       let limit = Int.random(in: 0...6, using: &generator)
       return [.run(.reboot, killedAfter: limit > 3 ? nil : limit), .up]
+    case 19:
+      // The timer may follow a run that did not come to its end.
+      let limits = (0..<2).map { _ in Int.random(in: 0...16, using: &generator) }
+      return [
+        limits[0] > 8 ? .up : .upKilled(after: limits[0]), .pass(days: 250),
+        .run(.renew, killedAfter: limits[1] > 8 ? nil : limits[1]),
+      ]
     default: return [.up]
     }
   }

@@ -33,6 +33,7 @@ import Testing
     Case("a member is replaced by another host", three + [.roles("c", []), .roles("d", all)]),
     Case("the only member moves", one + [.roles("a", [.worker]), .roles("d", all)]),
     Case("expired certificates", three + [.pass(days: 400)]),
+    Case("a renewal", three + [.pass(days: 250)], run(.renew), after: [run(.renew)]),
     Case("a reboot", three + [.roles("d", [.worker]), .up], run(.reboot)),
     Case("a new CA for the cluster", one, run(.replaceAuthority(.cluster))),
     Case("a new CA for etcd", three, run(.replaceAuthority(.etcd))),
