@@ -220,6 +220,9 @@ struct SimulatedOperator {
   /// For people who look into a sequence.
   @TaskLocal static var isShown = false
 
+  /// Gets each plan of `up` that the operator agrees to.
+  @TaskLocal static var review: (@Sendable (ClusterPlan) -> Void)?
+
   private func perform(
     _ command: Command,
     _ session: ClusterSession,
@@ -232,6 +235,7 @@ struct SimulatedOperator {
       let intent: Intent = command == .up ? .up : .renew
       let operation = ApplyOperation(session, for: intent, timeout: Self.timeout, verifies: false) {
         shown.show($0)
+        Self.review?($0)
         onAgreement()
         return true
       }

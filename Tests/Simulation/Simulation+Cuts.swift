@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Planner
+import Synchronization
+import Values
+
 /// How a run is cut off; the numbers count from 1.
 package enum Cut: Sendable, Equatable, CustomStringConvertible {
   /// The operator is killed before this effect, as `Fuse` counts them.
@@ -44,6 +48,31 @@ extension Simulation {
         await outcome.add(await next.end(), of: before + steps, seed: seed)
       }
       return outcome
+    }
+  }
+
+  /// Kills `up` at each of its steps; returns how the next plans differ from the saved one.
+  package static func surprises(resumingAfter before: [Step]) async -> [String] {
+    await inScratch { folder in
+      var play = Play(folder: "\(folder)/0")
+      for step in before { await play.take(step) }
+      var whole = await play.copy(in: "\(folder)/whole")
+      whole.extent = nil
+      await whole.take(.up)
+      var lines: Set<String> = []
+      for effect in 0..<(whole.extent?.effects ?? 0) {
+        var next = await play.copy(in: "\(folder)/cut-\(effect)")
+        let plans = Mutex<[SavedPlan]>([])
+        @Sendable func save(_ plan: ClusterPlan) {
+          plans.withLock { $0.append(SavedPlan(plan, spec: Digest(of: ""))) }
+        }
+        await SimulatedOperator.$review.withValue(save) {
+          for step in [.cutOff(.up, .kill(before: effect + 1)), Step.up] { await next.take(step) }
+        }
+        let all = plans.withLock { $0 }
+        lines.formUnion(all.dropFirst().flatMap { all[0].differences(to: $0) })
+      }
+      return lines.sorted()
     }
   }
 }

@@ -58,6 +58,14 @@ import Testing
     ),
   ]
 
+  @Test(arguments: cases.filter { $0.operation == .up })
+  func aSavedPlanFinishesAKilledRun(_ item: Case) async {
+    let lines = await Simulation.$keepsRecordsInMemory.withValue(true) {
+      await Simulation.surprises(resumingAfter: item.before)
+    }
+    #expect(lines == [])
+  }
+
   @Test(arguments: cases) func noCutBreaksAnInvariant(_ item: Case) async {
     let outcome = await Simulation.$keepsRecordsInMemory.withValue(true) {
       await Simulation.cutEverywhere(item.operation, following: item.before, followedBy: item.after)

@@ -91,7 +91,7 @@ package enum Etcd: Component {
   private static func isGuarded(_ context: HostContext) -> Bool {
     let (paths, initial) = (context.facts.paths, context.etcdInitialCluster)
     guard (initial?.state ?? .new) == .new else { return false }
-    return initial?.isRestored == true || paths.contains(founded.path)
+    return initial?.isGuarded == true || initial?.isRestored == true || paths.contains(founded.path)
       || !paths.contains("\(Layout.etcdData)/member")
   }
 

@@ -21,6 +21,8 @@ package struct EtcdInitialCluster: Sendable, Equatable, Codable {
   package private(set) var token: String?
   /// Whether a restore has made the data of the first member, before etcd started there.
   package private(set) var isRestored: Bool?
+  /// Whether the founder has refused to start without its data ever since it was set up.
+  package var isGuarded: Bool?
 
   package init(members: [String], state: State) {
     self.members = members

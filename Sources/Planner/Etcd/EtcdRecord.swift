@@ -68,7 +68,9 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
       let id = EtcdIdentity.id(of: hosts.map(Etcd.peerURL), token: token ?? name)
       next = Self(.founding)
       next.identity = EtcdIdentity(id: id, replaced: replaced)
-      for host in hosts { next.initialClusters[host.name] = .founding(hosts, token: token) }
+      var initial = EtcdInitialCluster.founding(hosts, token: token)
+      initial.isGuarded = true
+      for host in hosts { next.initialClusters[host.name] = initial }
     case .adopt(let folders):
       next = Self(.adopted, adoptedData: folders)
     case .identify(let found):
