@@ -17,8 +17,11 @@ package struct CertificateStatus: Codable, Sendable {
   package var daysToRenewal: Int?
 
   /// Certificates other than CAs are renewed when a third of their lifetime is left.
-  static func daysToRenewal(of facts: CertificateFacts, daysLeft: Int) -> Int {
-    daysLeft - Int(facts.notAfter.timeIntervalSince(facts.notBefore) / 86_400 / 3)
+  ///
+  /// The days are rounded up, so that one that lives for hours is not due from its start.
+  static func daysToRenewal(from start: Date, to end: Date, at now: Date) -> Int {
+    let seconds = end.timeIntervalSince(now) - end.timeIntervalSince(start) / 3
+    return Int((seconds / 86_400).rounded(.up))
   }
 
   /// Whether `up` renews it next time, or a CA should be replaced.
@@ -108,12 +111,11 @@ package struct CertificatesOperation: Sendable {
         .min(by: { $0.daysLeft < $1.daysLeft }),
       let renewal = first.daysToRenewal
     else { return nil }
-    // Days are rounded down.
     func date(_ days: Int) -> Substring {
       Date(timeIntervalSinceNow: Double(days) * 86_400).ISO8601Format().prefix(10)
     }
     return "certificates expire on \(date(first.daysLeft)); `kubewright up` renews them from "
-      + "\(date(renewal + 1)) on"
+      + "\(date(renewal)) on"
   }
 
   /// - Throws: `Failure` (`state`) if there are none, or one cannot be read.
@@ -131,7 +133,12 @@ package struct CertificatesOperation: Sendable {
         signedBy: row.authority.rawValue,
         daysLeft: row.daysLeft,
         daysToRenewal: row.facts.isAuthority
-          ? nil : CertificateStatus.daysToRenewal(of: row.facts, daysLeft: row.daysLeft)
+          ? nil
+          : CertificateStatus.daysToRenewal(
+            from: row.facts.notBefore,
+            to: row.facts.notAfter,
+            at: Date()
+          )
       )
     }
   }

@@ -21,7 +21,11 @@ extension [CertificateStatus] {
         name: path,
         signedBy: "",
         daysLeft: daysLeft,
-        daysToRenewal: CertificateStatus.daysToRenewal(of: facts, daysLeft: daysLeft)
+        daysToRenewal: CertificateStatus.daysToRenewal(
+          from: facts.notBefore,
+          to: facts.notAfter,
+          at: now
+        )
       )
     }
   }

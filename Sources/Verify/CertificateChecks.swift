@@ -14,8 +14,12 @@ struct CertificateChecks: Sendable {
   let pki: PKIBundle
   let retries: RetryWindow
 
-  /// With fewer days left, a certificate fails the check, so that there is time to renew it.
-  private static let leastDays = 7
+  /// Whether so little time is left that a certificate fails the check, before it stops working.
+  ///
+  /// That is a week; or half of the time for its renewal, if that is less.
+  static func isEnding(from start: Date, to end: Date, at now: Date) -> Bool {
+    end.timeIntervalSince(now) < min(7 * 86_400, end.timeIntervalSince(start) / 6)
+  }
 
   func run() async throws -> [Check] {
     try await stored() + served()
@@ -54,7 +58,9 @@ struct CertificateChecks: Sendable {
             throw Unmet("lacks the names \(missing.joined(separator: ", "))")
           }
           guard row.facts.notBefore <= Date() else { throw Unmet("is not valid yet") }
-          guard row.daysLeft >= Self.leastDays else { throw Unmet("\(row.daysLeft) days left") }
+          if Self.isEnding(from: row.facts.notBefore, to: row.facts.notAfter, at: Date()) {
+            throw Unmet("\(row.daysLeft) days left")
+          }
           return "\(row.daysLeft) days left, \(row.facts.names.count) names"
         }
       )
