@@ -117,7 +117,7 @@ extension KubernetesAPI {
   }
 
   private func discover(_ apiVersions: [String], _ resources: inout APIResources) async throws {
-    let lists = try await apiVersions.concurrentMap { version in
+    let lists = try await apiVersions.concurrentMap(limit: Self.requestLimit) { version in
       (version, try await get((version.contains("/") ? "/apis/" : "/api/") + version))
     }
     for (version, list) in lists {

@@ -6,6 +6,9 @@ package import Values
 package struct KubernetesAPI: Sendable {
   package let client: SecureClient
 
+  /// How many small requests may be on their way, so that a slow link leaves no gaps.
+  package static let requestLimit = 64
+
   package init(client: SecureClient) {
     self.client = client
   }

@@ -86,6 +86,10 @@ package struct SecureClient: Sendable {
     configuration.httpVersion = .http1Only
     configuration.redirectConfiguration = .disallow
     configuration.connectionPool.retryConnectionEstablishment = false
+    // A connection to a host that has lost its power would only time out, so none is kept for long.
+    configuration.connectionPool.idleTimeout = .seconds(3)
+    // Callers limit their requests. One that waited for a connection here could time out.
+    configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = 1024
     // On macOS, the default group has another TLS library, which takes no client certificates.
     channel = .https(
       HTTPClient(
@@ -105,7 +109,7 @@ package struct SecureClient: Sendable {
   }
 
   /// Closes the connections; an open client crashes when it is released, so callers use `with`.
-  private func close() async {
+  func close() async {
     guard case .https(let client) = channel else { return }
     do { try await client.shutdown() } catch { return }
   }

@@ -11,11 +11,27 @@ extension Array where Element: Sendable {
   package func concurrentMap<Result: Sendable>(
     _ transform: @escaping @Sendable (Element) async throws -> Result
   ) async throws -> [Result] {
-    let width = cores
+    try await concurrentMap(limit: cores, transform)
+  }
+
+  /// The same for work that mostly waits: at a time, elements whose `weight` adds up to `limit`.
+  ///
+  /// A heavier one runs alone.
+  package func concurrentMap<Result: Sendable>(
+    limit: Int,
+    weight: (Element) -> Int = { _ in 1 },
+    _ transform: @escaping @Sendable (Element) async throws -> Result
+  ) async throws -> [Result] {
+    let weights = map(weight)
     return try await withThrowingTaskGroup(of: (Int, Result).self) { group in
       var results: [Result?] = [Result?](repeating: nil, count: count)
+      var load = 0
       for (index, element) in enumerated() {
-        if index >= width, let (done, result) = try await group.next() { results[done] = result }
+        load += weights[index]
+        while load > limit, let (done, result) = try await group.next() {
+          results[done] = result
+          load -= weights[done]
+        }
         group.addTask {
           try Task.checkCancellation()
           return (index, try await transform(element))

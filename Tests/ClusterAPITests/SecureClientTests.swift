@@ -26,6 +26,24 @@ import Values
     }
   }
 
+  @Test func aPoolKeepsIdentitiesApart() async throws {
+    try await TLSServer.with(
+      certificates: "leaf second /CN=second extendedKeyUsage=clientAuth"
+    ) { server in
+      let pool = ClientPool()
+      var seen: [String] = []
+      for name in ["client", "second", "client"] {
+        let key = Sensitive(try server.read("\(name).key"))
+        seen += try await pool.with(
+          base: "https://127.0.0.1:\(server.port)",
+          authority: server.read("ca.crt"),
+          identity: .certificate(server.read("\(name).crt"), key: key)
+        ) { [try await $0.send("GET", "/whoami").text] }
+      }
+      #expect(seen.map { $0.split(separator: " ")[1] } == ["kubernetes-admin", "second", "kubernetes-admin"])
+    }
+  }
+
   @Test func rejectsAnotherCA() async throws {
     try await TLSServer.with { server in
       let failure = try await #require(throws: Failure.self) {

@@ -29,7 +29,7 @@ import Values
         HostSpec(name: $0, ssh: nil, nodeIP: IPAddress(raw: 1), roles: [.worker])
       }
     )
-    for (days, problems, isLate) in [(50.0, 0, false), (70.0, 1, false), (80.0, 1, true)] {
+    for (days, problems, isLate) in [(59.5, 0, false), (60.5, 1, false), (80.0, 1, true)] {
       let found = [CertificateStatus](
         ofHybridNodes: cluster,
         now: Date().addingTimeInterval(days * 86_400)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Synchronization
 import Testing
 import Values
 
@@ -12,6 +13,20 @@ import Values
       (0..<(element.isMultiple(of: 7) ? 5000 : 1)).reduce(element) { sum, _ in sum &+ 0 } * 2
     }
     #expect(results == elements.map { $0 * 2 })
+  }
+
+  @Test func keepsTheLoadWithinItsLimit() async throws {
+    let running = Mutex<[Int]>([])
+    let weights = [1, 3, 2, 9, 1, 1, 1, 1, 1, 4, 2]
+    let seen = try await weights.concurrentMap(limit: 4, weight: \.self) { weight in
+      running.withLock { $0.append(weight) }
+      for _ in 0..<50 { await Task.yield() }
+      return running.withLock { all in
+        defer { all.remove(at: all.firstIndex(of: weight) ?? 0) }
+        return all
+      }
+    }
+    #expect(seen.allSatisfy { $0 == [9] || $0.reduce(0, +) <= 4 }, "\(seen)")
   }
 
   @Test func rethrowsErrors() async {

@@ -26,6 +26,7 @@ package struct ClusterClients: Sendable {
   package let forwards: PortForwards
   private let login: Login
   private let simulated: SimulatedServers?
+  private let pool = ClientPool()
 
   /// Clients of a cluster whose keys are in `pki`.
   package init(
@@ -101,7 +102,7 @@ package struct ClusterClients: Sendable {
     if case .unavailable(let failure) = login { throw failure }
     if let eks {
       return try await eks.explaining {
-        try await SecureClient.with(
+        try await pool.with(
           base: eks.membership.endpoint,
           authority: eks.membership.authority,
           identity: .token(try await eks.token())
@@ -205,7 +206,7 @@ package struct ClusterClients: Sendable {
       )
     }
     let isForward = authority == .cluster && address.hasPrefix("127.0.0.1:")
-    return try await SecureClient.with(
+    return try await pool.with(
       base: isForward
         ? "https://\(SecureClient.forwardedServer):\(address.dropFirst("127.0.0.1:".count))"
         : "https://\(address)",

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Dispatch
 import Platform
 package import Spec
 import Transport
@@ -25,9 +26,9 @@ package actor PortForwards {
     // Only the address that SSH uses certainly leads to this host. In this machine's network, the
     // node's own address may belong to another machine.
     let isNear = member.spec.ssh?.jump == nil && member.spec.ssh?.address == target
-    if member.spec.ssh == nil || isNear && reaches(target, port: port) {
-      return "\(member.spec.nodeIP.host):\(port)"
-    }
+    let direct = "\(member.spec.nodeIP.host):\(port)"
+    if member.spec.ssh == nil { return direct }
+    if isNear, await reaches(target, port: port) { return direct }
     // The connection remembers its forwards, and makes new ones if it had to open again.
     return "127.0.0.1:\(try await member.transport.forward(to: target, port: port))"
   }
@@ -42,10 +43,13 @@ package actor PortForwards {
   ///
   /// A refusal usually shows that packets reach the host. But firewalls do not open etcd's port for
   /// this machine: there, a refusal may be the firewall's, and this run may close an open port.
-  private func reaches(_ address: String, port: Int) -> Bool {
+  private func reaches(_ address: String, port: Int) async -> Bool {
     let key = "\(address):\(port)"
     if let known = isDirect[key] { return known }
-    let answer = Self.answer(of: address, port: port)
+    // It blocks, and the other ports should not wait for this one.
+    let answer = await withCheckedContinuation { caller in
+      DispatchQueue.global().async { caller.resume(returning: Self.answer(of: address, port: port)) }
+    }
     if answer != .silent, OpenPort.etcd.ports.contains(port) { return answer == .accepted }
     isDirect[key] = answer != .silent
     return answer != .silent

@@ -47,6 +47,8 @@ struct OwnControlPlane: ControlPlane {
     let (state, fleet, events, facts) = (
       surveyor.state, surveyor.fleet, surveyor.events, survey.facts
     )
+    async let members = EtcdObserver(cluster: cluster, state: state, fleet: fleet)
+      .observe(facts, clients, events)
     let reader = ClusterReader(cluster: cluster, facts: facts, fleet: fleet, clients: clients)
     survey.running = try await reader.read(
       recorded: survey.etcdRecord.release,
@@ -73,12 +75,7 @@ struct OwnControlPlane: ControlPlane {
       survey.route = running.steps(to: cluster, through: releases)
       try Refusal.check(.route, of: survey, for: intent)
     }
-    let members = try await EtcdObserver(cluster: cluster, state: state, fleet: fleet).observe(
-      facts,
-      clients,
-      events
-    )
-    let etcd = try EtcdPlan(survey.route[0], members, forRestore: intent == .prepareRestore)
+    let etcd = try await EtcdPlan(survey.route[0], members, forRestore: intent == .prepareRestore)
     (survey.etcd, survey.etcdRecord, survey.isPartial) = (etcd, etcd.record, etcd.isUnknown)
   }
 

@@ -44,10 +44,12 @@ package struct EtcdObserver: Sendable {
     let wanted = cluster.hosts(with: .etcd).map(Etcd.peerURL)
     let answers = try await fleet.each(of: found.holders.sorted()) { member in
       try await clients.withEtcd(of: member.spec.name) { etcd in
+        async let isHealthy = etcd.health()
+        async let status = try? etcd.status()
         let members = try await etcd.members()
         let areWanted = members.allSatisfy { $0.peerURLs.contains(where: wanted.contains) }
         return (
-          members, try await etcd.health(), try? await etcd.status(),
+          members, try await isHealthy, await status,
           areWanted ? nil : try await etcd.connectedMembers()
         )
       }

@@ -93,7 +93,11 @@ struct WorkloadHealth {
 
 extension ClusterClients {
   func pods(on nodes: [String]) async throws -> [NodePod] {
-    try await nodes.concurrentMap { node in try await withAnyAPI { try await $0.pods(on: node) } }
-      .flatMap(\.self)
+    guard !nodes.isEmpty else { return [] }
+    return try await withAnyAPI { api in
+      try await nodes.concurrentMap(limit: KubernetesAPI.requestLimit) {
+        try await api.pods(on: $0)
+      }.flatMap(\.self)
+    }
   }
 }

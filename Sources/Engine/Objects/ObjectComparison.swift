@@ -74,6 +74,7 @@ struct ObjectComparison: Sendable {
     _ api: KubernetesAPI
   ) async throws {
     self.method = method
+    async let supportsDryRuns = api.supportsDryRuns()
     var wanted = wanted
     var kinds: [GroupKind] = []
     var present: JSONValue?
@@ -94,8 +95,12 @@ struct ObjectComparison: Sendable {
     resources.expect(objects)
     let known = resources
     let runs = JobRuns(parent: present)
-    let dryRunMethod = try await api.supportsDryRuns() ? method : nil
-    let found = try await objects.concurrentMap { object -> ObjectDryRun.Outcome in
+    let dryRunMethod = try await supportsDryRuns ? method : nil
+    async let unwanted = { [kinds] in try await Self.removals(kinds, known, objects, pruning, api) }()
+    // A large definition of a kind keeps an API server busy for a second.
+    let found = try await objects.concurrentMap(limit: KubernetesAPI.requestLimit) {
+      1 + $0.content.encoded.count / 16_384
+    } _: { object -> ObjectDryRun.Outcome in
       guard let resource = known[object] else { return .unknownKind(object) }
       let run = runs.state(of: object)
       return try await ObjectDryRun(
@@ -108,11 +113,9 @@ struct ObjectComparison: Sendable {
     }
     let stages = staged.flatMap { stage, objects in objects.map { _ in stage } }
     try await add(Array(zip(stages, found)), minor: minor, api)
-    if case .now(let others, let charts) = pruning {
+    if case .now(_, let charts) = pruning {
       let stale = runs.stale(besides: objects) + ChartRecord(parent: present).stale(besides: charts)
-      removals =
-        try await Self.removals(kinds, known, wanted: objects + others, charts: charts, api)
-        + stale.map { Self.forgetting($0.title, by: $0.patch) }
+      removals = try await unwanted + stale.map { Self.forgetting($0.title, by: $0.patch) }
     }
   }
 
@@ -155,15 +158,16 @@ struct ObjectComparison: Sendable {
   private static func removals(
     _ kinds: [GroupKind],
     _ resources: APIResources,
-    wanted: [APIObject],
-    charts: [ChartSpec],
+    _ objects: [APIObject],
+    _ pruning: Pruning,
     _ api: KubernetesAPI
   ) async throws -> [Removal] {
+    guard case .now(let others, let charts) = pruning else { return [] }
     // An object exists in every version of its kind, and in several groups if the kind has moved.
-    let wanted = Dictionary(grouping: wanted) { "\($0.kind)/\($0.name)" }
+    let wanted = Dictionary(grouping: objects + others) { "\($0.kind)/\($0.name)" }
     let selector =
       "?labelSelector=\(ApplySet.memberLabel.replacing("/", with: "%2F"))%3D\(ApplySet.id)"
-    let found = try await kinds.concurrentMap { kind -> [Removal] in
+    let found = try await kinds.concurrentMap(limit: 16) { kind -> [Removal] in
       // A kind that the cluster no longer serves has no objects either.
       guard let resource = resources[kind] else { return [] }
       let list: JSONValue?

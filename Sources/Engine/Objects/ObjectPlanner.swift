@@ -103,9 +103,10 @@ package struct ObjectPlanner: Sendable {
     guard try !nodes.isEmpty || !wanted(hasForeignDNS: true).isEmpty else { return [:] }
     do {
       return try await clients.withAnyAPI { api in
+        async let patches = nodes.changes(api)
         let (comparison, order) = try await comparison(api)
         var changes = try comparison.changes(in: order)
-        changes[.nodes] = try await nodes.changes(api)
+        changes[.nodes] = try await patches
         return changes
       }
     } catch let failure as Failure where failure.kind == .unreachable {

@@ -50,7 +50,8 @@ actor RolloutWatch {
     let workloads = workloads
     let (waiting, problems) = try await withAPI { api in
       let resources = try await api.resources(of: Set(workloads.map(\.apiVersion)))
-      let found = try await workloads.concurrentMap { workload -> (String?, [PodProblem]) in
+      let found = try await workloads.concurrentMap(limit: KubernetesAPI.requestLimit) {
+        workload -> (String?, [PodProblem]) in
         guard let resource = resources[workload] else { return (nil, []) }
         let path = resource.path(name: workload.name, namespace: workload.namespace)
         guard let object = try await api.get(path) else {

@@ -31,11 +31,16 @@ struct ClusterReader {
     -> RunningCluster?
   {
     guard !facts.isEmpty else { return nil }
-    var running = RunningCluster()
-    for host in cluster.hosts(with: .controlPlane).map(\.name) {
-      running = try await unlessDown { try await ask(host, running) } ?? running
+    async let members = etcdReleases(on: cluster.hosts(with: .etcd))
+    async let servers = releases(on: cluster.hosts(with: .controlPlane)) { host in
+      try await withServer(on: host) { try await $0.release() }
     }
-    running.etcd = try await etcdReleases(on: cluster.hosts(with: .etcd))
+    var running = RunningCluster()
+    if let overview = try await overview() {
+      running = overview
+      running.releases = try await servers
+    }
+    running.etcd = try await members
     guard !isRestored else { return running }
     if running.etcd.isEmpty {
       // All members may move to other hosts.
@@ -60,40 +65,53 @@ struct ClusterReader {
     return running
   }
 
-  /// Adds the answers of the host's API server; only its release is not the same on all of them.
-  private func ask(_ host: String, _ known: RunningCluster) async throws -> RunningCluster {
+  /// Returns what all API servers say alike, from the first one that answers.
+  private func overview() async throws -> RunningCluster? {
+    for host in cluster.hosts(with: .controlPlane) {
+      let found = try await withServer(on: host.name) { api in
+        async let service = api.get("/api/v1/namespaces/default/services/kubernetes")
+        async let servers = api.serverAddresses()
+        var running = RunningCluster()
+        running.nodes = try await api.nodes().map(RunningCluster.Node.init)
+        running.apiService = try await service?["spec"]?["clusterIP"]?.string.flatMap(IPAddress.init)
+        running.apiServers = try await servers
+        return running
+      }
+      if let found { return found }
+    }
+    return nil
+  }
+
+  /// Returns nil if the host has no API server that answers.
+  private func withServer<Result: Sendable>(
+    on host: String,
+    _ ask: (KubernetesAPI) async throws -> Result?
+  ) async throws -> Result? {
     // The port of the spec may be a new one. It only counts if the host does not name its programs.
     let ports = facts[host]?.listening ?? []
     let port =
       ports.first { $0.program == APIServer.name }
       ?? ports.first { $0.port == cluster.controlPlane.port }
-    guard let port = port?.port else { return known }
-    return try await clients.withAPI(at: try await clients.forwards.address(of: host, port: port)) {
-      api in
-      var running = known
-      running.releases[host] = try await api.get("/version")?["gitVersion"]?.string.flatMap(
-        KubernetesVersion.reported
-      )
-      guard running.nodes == nil else { return running }
-      let service = try await api.get("/api/v1/namespaces/default/services/kubernetes")
-      running.apiService = service?["spec"]?["clusterIP"]?.string.flatMap(IPAddress.init)
-      running.apiServers = try await api.serverAddresses()
-      running.nodes = try await api.nodes().map(RunningCluster.Node.init)
-      return running
-    }
+    guard let port = port?.port else { return nil }
+    return try await unlessDown {
+      try await clients.withAPI(at: try await clients.forwards.address(of: host, port: port), ask)
+    }.flatMap(\.self)
   }
 
   /// Returns the release of each member on `hosts` that answers.
   private func etcdReleases(on hosts: [HostSpec]) async throws -> [String: KubernetesVersion] {
-    var releases: [String: KubernetesVersion] = [:]
-    for host in hosts.map(\.name)
-    where (facts[host]?.listening ?? []).contains(where: { $0.port == 2379 }) {
-      let version = try await unlessDown {
-        try await clients.withEtcd(of: host) { try await $0.version() }
-      }
-      releases[host] = version.flatMap { KubernetesVersion($0) }
+    let members = hosts.filter { facts[$0.name]?.listening.contains { $0.port == 2379 } == true }
+    return try await releases(on: members) { host in
+      KubernetesVersion(try await clients.withEtcd(of: host) { try await $0.version() })
     }
-    return releases
+  }
+
+  private func releases(
+    on hosts: [HostSpec],
+    _ ask: @escaping @Sendable (String) async throws -> KubernetesVersion?
+  ) async throws -> [String: KubernetesVersion] {
+    try await fleet.each(of: hosts.map(\.name)) { try await ask($0.spec.name) }
+      .compactMapValues { try? $0.get() }
   }
 
   private func installations(on hosts: [String]) async throws -> [String: Installation] {
