@@ -338,10 +338,10 @@ import Values
       )
     }
     for name in example.hosts where !members.joining.contains(name) {
-      #expect(
-        members.record.initialClusters[name]
-          == .founding(Self.cluster(example.hosts).hosts(with: .etcd))
-      )
+      var founding = EtcdInitialCluster.founding(Self.cluster(example.hosts).hosts(with: .etcd))
+      // Only those that this run sets up.
+      founding.isGuarded = example.withData.isEmpty ? true : nil
+      #expect(members.record.initialClusters[name] == founding)
     }
   }
 

@@ -56,23 +56,34 @@ extension Simulation {
     await inScratch { folder in
       var play = Play(folder: "\(folder)/0")
       for step in before { await play.take(step) }
-      var whole = await play.copy(in: "\(folder)/whole")
-      whole.extent = nil
-      await whole.take(.up)
+      let (_, extent) = await plans(of: [.up], after: play, in: "\(folder)/whole")
+      // Like `plan --save`, this plans twice before anything is written.
+      let twice = Array(repeating: Step.cutOff(.up, .kill(before: 1)), count: 2)
+      let (drafts, _) = await plans(of: twice, after: play, in: "\(folder)/drafts")
+      guard drafts.count == 2 else { return ["there is no plan"] }
+      let saved = drafts[0].withoutChance(drafts[1])
       var lines: Set<String> = []
-      for effect in 0..<(whole.extent?.effects ?? 0) {
-        var next = await play.copy(in: "\(folder)/cut-\(effect)")
-        let plans = Mutex<[SavedPlan]>([])
-        @Sendable func save(_ plan: ClusterPlan) {
-          plans.withLock { $0.append(SavedPlan(plan, spec: Digest(of: ""))) }
-        }
-        await SimulatedOperator.$review.withValue(save) {
-          for step in [.cutOff(.up, .kill(before: effect + 1)), Step.up] { await next.take(step) }
-        }
-        let all = plans.withLock { $0 }
-        lines.formUnion(all.dropFirst().flatMap { all[0].differences(to: $0) })
+      for effect in 0..<(extent?.effects ?? 0) {
+        let steps = [.cutOff(.up, .kill(before: effect + 1)), Step.up]
+        let (shown, _) = await plans(of: steps, after: play, in: "\(folder)/cut-\(effect)")
+        lines.formUnion(shown.flatMap(saved.differences))
       }
       return lines.sorted()
     }
+  }
+
+  private static func plans(of steps: [Step], after play: Play, in folder: String) async
+    -> ([SavedPlan], Fuse.Extent?)
+  {
+    var next = await play.copy(in: folder)
+    next.extent = nil
+    let plans = Mutex<[SavedPlan]>([])
+    @Sendable func save(_ plan: ClusterPlan) {
+      plans.withLock { $0.append(SavedPlan(plan, spec: Digest(of: ""))) }
+    }
+    await SimulatedOperator.$review.withValue(save) {
+      for step in steps { await next.take(step) }
+    }
+    return (plans.withLock { $0 }, next.extent)
   }
 }

@@ -58,7 +58,11 @@ import Testing
     ),
   ]
 
-  @Test(arguments: cases.filter { $0.operation == .up })
+  /// Not for several founders: one that has missed the start of the others must join them instead.
+  @Test(
+    arguments: [Case("a new cluster with one member", one.dropLast())]
+      + cases.dropFirst().filter { $0.operation == .up }
+  )
   func aSavedPlanFinishesAKilledRun(_ item: Case) async {
     let lines = await Simulation.$keepsRecordsInMemory.withValue(true) {
       await Simulation.surprises(resumingAfter: item.before)

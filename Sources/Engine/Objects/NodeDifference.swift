@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Planner
 import Spec
 import Values
 
@@ -12,6 +13,7 @@ struct NodeDifference: Sendable, Equatable {
   let patch: JSONValue
   /// For a plan: `pod subnet 10.16.0.0/24, 2 labels; taint a=b:NoSchedule; remove label tier`.
   let summary: String
+  let parts: [ObjectChange.Part]
 
   /// Returns nil if the node matches the spec.
   ///
@@ -48,13 +50,14 @@ struct NodeDifference: Sendable, Equatable {
     // make the next person's cordon look like Kubewright's.
     let isCordoned = node.map { NodeStatus($0).isDrained } == true
     let isMarked = node?["metadata"]?["annotations"]?[NodeStatus.drainMark] != nil
-    let parts =
-      (isCordoned ? ["uncordon"] : isMarked ? ["forget an interrupted drain"] : [])
-      + (node?.satisfies(wanted) == true ? [] : [what]) + added.map { "taint \($0)" }
+    let drain = isCordoned ? ["uncordon"] : isMarked ? ["forget an interrupted drain"] : []
+    let others =
+      (node?.satisfies(wanted) == true ? [] : [what]) + added.map { "taint \($0)" }
       + removed.map { "remove taint \($0)" } + stale.map { "remove label \($0)" }
       + staleAnnotations.map { "remove annotation \($0)" }
+    parts = drain.map { _ in .uncordon } + others.map { .other($0) }
     guard !parts.isEmpty else { return nil }
-    summary = parts.joined(separator: "; ")
+    summary = (drain + others).joined(separator: "; ")
 
     var metadata: [String: JSONValue] = ["labels": .object(labels)]
     if isMarked { annotations[NodeStatus.drainMark] = .null }

@@ -105,6 +105,7 @@ struct NodePlanner: Sendable {
         summary: difference.summary,
         reason: host.patch.reason
       )
+      change.parts = difference.parts
       change.host = hostNames[host.name] ?? host.name
       if let nodes, nodes[host.name] == nil { change.unregisteredHost = change.host }
       return change

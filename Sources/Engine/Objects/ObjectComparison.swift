@@ -96,7 +96,8 @@ struct ObjectComparison: Sendable {
     let known = resources
     let runs = JobRuns(parent: present)
     let dryRunMethod = try await supportsDryRuns ? method : nil
-    async let unwanted = { [kinds] in try await Self.removals(kinds, known, objects, pruning, api) }()
+    async let unwanted = { [kinds] in try await Self.removals(kinds, known, objects, pruning, api)
+    }()
     // A large definition of a kind keeps an API server busy for a second.
     let found = try await objects.concurrentMap(limit: KubernetesAPI.requestLimit) {
       1 + $0.content.encoded.count / 16_384

@@ -158,6 +158,8 @@ struct ObjectDryRun: Sendable {
         }
     }
     change.summary = summary ?? change.summary
+    // The list follows from the other objects, so there is nothing to review.
+    if ApplySet.isParent(object) { change.parts = [] }
     return ObjectComparison.Pending(object: object, path: path, change: change)
   }
 }

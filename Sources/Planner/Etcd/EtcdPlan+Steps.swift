@@ -97,10 +97,18 @@ extension EtcdPlan {
           + (member.reason == .silent ? ", and does not answer" : "")
       return lines(.remove, [member.name], summary, "A dead or unwanted member counts for quorum.")
     }
+    var joins =
+      lines(.create, joining, "joins the existing members", "Each host with the role etcd does.")
+      + lines(
+        .create,
+        postponed,
+        "joins when the others work again",
+        "This run repairs them first."
+      )
+      + lines(.update, learners, "becomes a voting member", "A learner does not count for quorum.")
+    for index in joins.indices { joins[index].parts = [.other("join")] }
     let others = [
-      lines(.create, joining, "joins the existing members", "Each host with the role etcd does."),
-      lines(.create, postponed, "joins when the others work again", "This run repairs them first."),
-      lines(.update, learners, "becomes a voting member", "A learner does not count for quorum."),
+      joins,
       lines(
         .update,
         moved.keys.sorted(),

@@ -186,6 +186,18 @@ package struct ObjectChange: Sendable, Equatable, Encodable {
   package var host: String?
   /// The host whose node this is, if the cluster answers and does not have it.
   package var unregisteredHost: String?
+  /// What a saved plan compares, if an interrupted run can leave a part of the change undone.
+  package var parts: [Part]?
+
+  package enum Part: Sendable, Equatable {
+    /// Belongs to the drain of `host`.
+    case uncordon
+    case other(String)
+  }
+
+  private enum CodingKeys: CodingKey {
+    case action, name, summary, diff, reason, host, unregisteredHost
+  }
 
   package init(
     action: Change.Action,

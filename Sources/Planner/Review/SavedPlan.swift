@@ -58,6 +58,13 @@ package struct SavedPlan: Sendable, Equatable, Codable {
       }
     }
     for object in objects {
+      for part in object.parts ?? [] {
+        switch part {
+        case .uncordon: items["\(release) \(object.host ?? object.name)"] = Item(action: "drain")
+        case .other(let part): items["\(release) \(object.name): \(part)"] = Item(action: "change")
+        }
+      }
+      guard object.parts == nil else { continue }
       items["\(release) \(object.name)"] = Item(
         action: object.action.rawValue,
         summary: object.summary,
