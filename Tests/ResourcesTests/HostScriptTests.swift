@@ -64,7 +64,9 @@ struct HostScriptTests {
     let whole = Array(program.utf8)
     // Up to the brace that ends the last line's group, behind which it is whole.
     let end = whole.count - "} </dev/null\n".utf8.count
-    let cuts = stride(from: 1, to: end, by: 97).map { $0 } + ((end - 40)...end)
+    // The name of a function may begin with that of another one.
+    let names = program.ranges(of: "\nstep").map { program[..<$0.upperBound].utf8.count }
+    let cuts = stride(from: 1, to: end, by: 97).map { $0 } + names + ((end - 40)...end)
     for cut in cuts {
       let part = String(decoding: whole[..<cut], as: UTF8.self)
       let result = try await sandbox.run(part)

@@ -74,12 +74,14 @@ struct ChangeScript {
     PackageResources.manifest_sh,
   ].map(Shell.library)
 
+  /// It is one compound command, so that no part of it runs if it is cut off.
   var text: String {
     """
     #!/bin/sh
     # kubewright: \(TerminalText.escape(title))
     # shellcheck disable=\(Shell.allowances)
     trap 'echo "kubewright: the program did not arrive whole; nothing was done" >&2; exit 98' EXIT
+    {
     \(Shell.setting)
     state=\(HostScript.stateFolder)
     header=\(Shell.quote(Manifest.header(cluster: cluster)))
@@ -90,7 +92,7 @@ struct ChangeScript {
     \(definitions)main() {
     \(home.map { "  trap - EXIT\n" + StateLocation.settling($0) } ?? "")  begin
     \(main)}
-    { main; exit; } </dev/null
+    main; exit; } </dev/null
 
     """
   }
