@@ -31,10 +31,17 @@ varint() {
   for byte; do
     rest=$((rest + (byte % 128 << bits))) bits=$((bits + 7)) used=$((used + 1))
     while [ "$bits" -ge 4 ]; do
-      number=$(printf %x $((rest % 16)))$number rest=$((rest / 16)) bits=$((bits - 4))
+      prepend_digit $((rest % 16)) 0 1 2 3 4 5 6 7 8 9 a b c d e f
+      rest=$((rest / 16)) bits=$((bits - 4))
     done
     if [ "$byte" -lt 128 ] || [ "$used" -eq 10 ]; then break; fi
   done
   number=$(printf %x "$rest")$number
   number=${number#"${number%%[!0]*}"}
+}
+
+# prepend_digit VALUE DIGIT...: does without a subshell, which would be needed 32 times.
+prepend_digit() {
+  shift $(($1 + 1))
+  number=$1$number
 }

@@ -88,7 +88,8 @@ main() {
   read_only
   swaps
   for name in $tools; do
-    if path=$(command -v "$name"); then printf 'tool %s %s\n' "$name" "$path"; fi
+    # Asking twice is faster than a subshell.
+    command -v "$name" >/dev/null && printf 'tool %s ' "$name" && command -v "$name"
   done
   for path in $paths; do
     [ ! -e "$path" ] || printf 'path %s\n' "$path"

@@ -5,7 +5,9 @@
 # default_proxy: prints whether systemd gives all services a proxy, and the exceptions. The proxy's URL may
 # have a password. Go reads the names in upper case first.
 default_proxy() {
-  variables=$(systemctl show-environment | tr -d "\$'\" ")
+  variables=$(systemctl show-environment)
+  case $variables in *HTTPS_PROXY=* | *https_proxy=*) ;; *) return 0 ;; esac
+  variables=$(printf '%s\n' "$variables" | tr -d "\$'\" ")
   printf '%s\n' "$variables" | grep -Eq '^(HTTPS_PROXY|https_proxy)=.' || return 0
   echo 'default-proxy yes'
   list=$(printf '%s\n' "$variables" | sed -n 's/^NO_PROXY=//p')
@@ -18,8 +20,11 @@ noexec() {
   for folder; do
     place=$folder
     while [ ! -e "$place/" ]; do place=${place%/*}; done
-    point=$(df -P "$place/" | { read -r _; read -r _ _ _ _ _ point; printf '%s' "$point"; })
-    case $(grep -F " $point " /proc/self/mounts | tail -n 1) in
+    point=$(df -P "$place/")
+    point=${point##*% }
+    mounts=$(grep -F " $point " /proc/self/mounts)
+    # The last one is on top.
+    case ${mounts##*" $point "} in
       *,noexec[,\ ]*) printf 'noexec %s %s\n' "$folder" "$point" ;;
     esac
   done

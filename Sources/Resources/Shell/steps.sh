@@ -23,7 +23,7 @@ begin() {
   [ -d "$state" ] || mkdir -p "$state" || stop "cannot make $state"
   chmod 0700 "$state" || stop "cannot protect $state"
   for folder in cache prior seals stamps tmp; do
-    [ -d "$state/$folder" ] || mkdir "$state/$folder" || stop "cannot make $state/$folder"
+    [ -d "$state/$folder" ] || mkdir -p "$state/$folder" || stop "cannot make $state/$folder"
   done
   TMPDIR=$state/tmp
   export TMPDIR

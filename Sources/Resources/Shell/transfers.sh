@@ -5,7 +5,8 @@
 # accept FILE DIGEST: moves a file into the cache if it has this digest, and prints the digest. Returns 3 if it
 # has another one.
 accept() {
-  sum=$(sha256 <"$1") || sum=
+  # OpenSSL uses the processor's SHA instructions, and is three times as fast as sha256sum.
+  sum=$(openssl dgst -sha256 -r <"$1" 2>/dev/null) || sum=$(sha256 <"$1") || sum=
   [ "${sum%% *}" = "$2" ] || { rm -f "$1"; return 3; }
   chmod 0600 "$1" && { sync "$1" 2>/dev/null || sync; } && mv -f "$1" "$cache/$2" || return 1
   rm -f "$cache/$2".*
@@ -52,9 +53,10 @@ download() (
     exit
   fi
   archive=$cache/archive.$1.$$
-  mv "$part" "$archive" || exit
+  gzip -dc <"$part" >"$archive" 2>/dev/null
+  rm -f "$part"
   while [ $# -gt 0 ]; do
-    tar -xzOf "$archive" "$2" >"$cache/$1.$$.member" 2>/dev/null
+    tar -xOf "$archive" "$2" >"$cache/$1.$$.member" 2>/dev/null
     accept "$cache/$1.$$.member" "$1" || echo "failed digest"
     shift 2
   done

@@ -2,6 +2,7 @@
 # kubewright: cluster demo, host one, stage all
 # shellcheck disable=SC2016,SC1003,SC1111,SC1112,SC2028,SC2034,SC2119,SC2120,SC2317,SC2329
 trap 'echo "kubewright: the program did not arrive whole; nothing was done" >&2; exit 98' EXIT
+{
 PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 LC_ALL=C
 TZ=UTC0
@@ -41,7 +42,7 @@ begin() {
   [ -d "$state" ] || mkdir -p "$state" || stop "cannot make $state"
   chmod 0700 "$state" || stop "cannot protect $state"
   for folder in cache prior seals stamps tmp; do
-    [ -d "$state/$folder" ] || mkdir "$state/$folder" || stop "cannot make $state/$folder"
+    [ -d "$state/$folder" ] || mkdir -p "$state/$folder" || stop "cannot make $state/$folder"
   done
   TMPDIR=$state/tmp
   export TMPDIR
@@ -413,10 +414,12 @@ remove_tree() {
 # unit NAME VERB SECONDS STAMP-FILE STAMP [patient]: enables it, and waits until it is active. With a sixth
 # word it may fall as often as it likes.
 unit() {
-  [ "$(systemctl is-enabled "$1" 2>/dev/null)" != masked ] || systemctl unmask "$1" || return 1
-  enable_unit "$1" || return 1
+  enabled=$(systemctl is-enabled "$1" 2>/dev/null)
+  [ "$enabled" != masked ] || systemctl unmask "$1" || return 1
+  enable_unit "$1" "$enabled" || return 1
   read_units "$1" || return 1
-  systemctl reset-failed "$1" 2>/dev/null
+  now=$(systemctl is-active "$1" 2>/dev/null)
+  [ "$now" = inactive ] || systemctl reset-failed "$1" 2>/dev/null
   # Five looks a second. The job runs beside, because it may wait longer than we do.
   left=$(($3 * 5)) job='' steady=5 falls=0 reason='' before=''
   rm -f "$state/tmp/job" || return 1
@@ -424,7 +427,7 @@ unit() {
   # If its package or an earlier run has started it, it may not have read our files. A change of them
   # has removed the stamp.
   if [ "$2" = start ] && [ ! -e "$4" ]; then
-    case $(systemctl is-active "$1" 2>/dev/null) in active | activating) job_verb=restart ;; esac
+    case $now in active | activating) job_verb=restart ;; esac
   fi
   { systemctl "$job_verb" "$1"; echo "$?" >"$state/tmp/job.new"; mv "$state/tmp/job.new" "$state/tmp/job"; } &
   while :; do
@@ -495,17 +498,17 @@ unit_fate() {
   systemctl show -p SubState -p Result -p ExecMainStatus "$1" 2>/dev/null | tr '\n' ' '
 }
 
-# enable_unit NAME: before version 230 systemd enables no unit file that is a link; where they are, the
-# boot hook starts them.
+# enable_unit NAME STATE: before version 230 systemd enables no unit file that is a link; where they
+# are, the boot hook starts them.
 enable_unit() {
   # shellcheck disable=SC2034 # read in steps.sh
-  [ "$(systemctl is-enabled "$1" 2>/dev/null)" = enabled ] || outdated=1
+  [ "$2" = enabled ] || outdated=1
   systemctl --no-reload enable "$1" || [ -L "/etc/systemd/system/$1" ]
 }
 
 # boot_unit NAME: enables and starts it; nobody waits for what may need other hosts.
 boot_unit() {
-  enable_unit "$1" || return 1
+  enable_unit "$1" "$(systemctl is-enabled "$1" 2>/dev/null)" || return 1
   read_units "$1" || return 1
   systemctl --no-block start "$1"
 }
@@ -603,4 +606,4 @@ main() {
   step file:/etc/systemd/system/demo.service step_3
   step unit:demo.service step_4
 }
-{ main; exit; } </dev/null
+main; exit; } </dev/null
