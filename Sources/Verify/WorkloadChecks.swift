@@ -51,19 +51,32 @@ struct WorkloadChecks: Sendable {
       return [Self.refused("on each node, with its services and names", failure)]
     }
     workers.removeAll { servers[$0.name] == nil }
-    var checks = Self.starts(on: hosts.map(\.name), servers: servers, problems: problems)
-    checks.append(try await scheduling())
-    for host in workers {
-      checks.append(
-        try await NodeContainers.check(node: host.name) {
-          try await pods.clients.withAnyAPI { try await NodeContainers.of(host.name, $0) }
-        }
-      )
+    let starts = Self.starts(on: hosts.map(\.name), servers: servers, problems: problems)
+    let containers = try await onWorkers { [pods] _, host in
+      try await NodeContainers.check(node: host.name) {
+        try await pods.clients.withAnyAPI { try await NodeContainers.of(host.name, $0) }
+      }
     }
+    async let scheduled = { [self] in try await scheduling() }()
+    let network = try await network(servers)
+    return try await starts + [scheduled] + containers + network
+  }
+
+  /// Runs `work` for many workers at the same time; it gets the worker's index too.
+  private func onWorkers<Result: Sendable>(
+    _ work: @escaping @Sendable (Int, HostSpec) async throws -> Result
+  ) async throws -> [Result] {
+    try await Array(workers.enumerated()).concurrentMap(limit: 16) {
+      try await work($0.offset, $0.element)
+    }
+  }
+
+  /// Checks what the pods and hosts of all workers reach.
+  private func network(_ servers: [String: PerFamily<String>]) async throws -> [Check] {
     do {
       let service = try await createService("servers")
       _ = try await createService("headless")
-      for (index, host) in workers.enumerated() {
+      _ = try await onWorkers { index, host in
         let tried = peers(of: index).map { ($0.name, servers[$0.name] ?? PerFamily("")) }
         for hostNetwork in [false, true] {
           try await pods.create(
@@ -73,9 +86,9 @@ struct WorkloadChecks: Sendable {
       }
     } catch let failure as Failure {
       // A policy may forbid pods in the network of their host.
-      return checks + [Self.refused("pods that try the network", failure)]
+      return [Self.refused("pods that try the network", failure)]
     }
-    for (index, host) in workers.enumerated() {
+    let reached = try await onWorkers { index, host in
       let (ofHost, report) = try await results(
         of: "hostclient-\(host.name)",
         from: "host \(host.name)",
@@ -89,18 +102,15 @@ struct WorkloadChecks: Sendable {
         questions(to: peers(of: index)) + (isOutside ? [.outside] : []),
         others: peers(of: index).map(\.name).filter { $0 != host.name }
       )
-      checks += whole.map { [log($0, on: host)] } ?? []
-      checks += ofPod + ofHost
+      return (whole.map { [log($0, on: host)] } ?? []) + ofPod + ofHost
     }
-    checks +=
-      try await PolicyChecks(
-        cluster: cluster,
-        pods: pods,
-        servers: servers.mapValues(\.first),
-        timeout: timeout
-      )
-      .run()
-    return checks
+    let policies = PolicyChecks(
+      cluster: cluster,
+      pods: pods,
+      servers: servers.mapValues(\.first),
+      timeout: timeout
+    )
+    return try await reached.joined() + policies.run()
   }
 
   /// Returns a check for the server of each node, but only one for all that cannot pull its image.
@@ -139,7 +149,7 @@ struct WorkloadChecks: Sendable {
   private func startServers(
     _ problems: inout [String: any Error]
   ) async throws -> [String: PerFamily<String>] {
-    for host in workers {
+    _ = try await onWorkers { _, host in
       let script = ClientScript.server(on: host.name)
       try await pods.create(
         TestPod(name: "server-\(host.name)", node: host.name, script: script, isServer: true)
