@@ -40,7 +40,11 @@ import Values
           identity: .certificate(server.read("\(name).crt"), key: key)
         ) { [try await $0.send("GET", "/whoami").text] }
       }
-      #expect(seen.map { $0.split(separator: " ")[1] } == ["kubernetes-admin", "second", "kubernetes-admin"])
+      #expect(
+        seen.map { $0.split(separator: " ")[1] } == [
+          "kubernetes-admin", "second", "kubernetes-admin",
+        ]
+      )
     }
   }
 

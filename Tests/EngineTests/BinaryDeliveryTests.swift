@@ -73,14 +73,15 @@ struct BinaryDeliveryTests {
       url: url,
       reason: ""
     )
-    try await BinaryDelivery(
+    let delivery = BinaryDelivery(
       cluster: cluster,
       fleet: Fleet(members: members),
       store: ArtifactStore(cache: "/nonexistent"),
       storeEvents: { _ in },
       events: { if case .note(let text) = $0 { await notes.add(text) } },
       desired: { _ in [] }
-    ).deliver(["a": [binary], "b": [binary], "c": [binary]])
+    )
+    try await delivery.complete(delivery.download(["a": [binary], "b": [binary], "c": [binary]]))
     let uploads = await record.entries.filter { $0.contains("upload") }
     #expect(String(uploads.compactMap(\.first).sorted()) == receivers)
     let said = await notes.entries

@@ -78,6 +78,38 @@ import Values
     for repair in [drained, broken, changed] { #expect(try !steps(repair).contains(wait)) }
   }
 
+  @Test(
+    arguments: [
+      (
+        nil, "https://example.com/a",
+        "download cp,change cp a,sendBinaries cp,download a,change cp,sendBinaries a,change a"
+      ),
+      (nil, nil, "sendBinaries cp a,change cp a,change cp,change a"),
+      ("test", "https://example.com/a", "sendBinaries cp a,change cp a,change cp,change a"),
+    ] as [(String?, String?, String)]
+  )
+  func onlyNewHostsDownloadWhileTheyChange(cluster: String?, url: String?, order: String) {
+    var survey = survey([])
+    survey.facts["a"] = HostFacts(hostname: "a", manifestCluster: cluster)
+    survey.hosts = [("cp", Stage.etcd), ("a", .workers)].map { host, stage in
+      let file = Resource.file(File(path: "/etc/a", text: "", reason: ""))
+      let program = Resource.binary(
+        Binary(path: "/a", digest: Digest(of: ""), size: 1, source: "", url: url, reason: "")
+      )
+      return HostState(
+        host: host,
+        desired: [StagedResource(.prepare, file), StagedResource(stage, program)],
+        observed: [:],
+        changes: [file, program].map { Self.change($0.id.kind, $0.id.name, .create) }
+      )
+    }
+    let stages = Planner.stages(hosts: survey.hosts, objects: [:])
+    let steps = RunOrder(survey, stages, isRestored: false).changes
+      .filter { ["download", "sendBinaries", "change"].contains($0.description.name) }
+      .map { ([$0.description.name] + $0.hosts).joined(separator: " ") }
+    #expect(steps.joined(separator: ",") == order)
+  }
+
   @Test func thePrintedStepsAreThoseOfTheJSON() throws {
     var survey = survey([Self.binary, Self.restart], minor: 29)
     survey.movingPods = ["a": 3]

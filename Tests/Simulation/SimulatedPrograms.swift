@@ -30,7 +30,8 @@ enum SimulatedPrograms {
     let files = all.map { name, version in
       let digest = Digest(of: "\(name) \(version)")
       versions.withLock { $0[digest] = version }
-      return (name, BinaryFile(digest: digest, size: 1, source: "/nowhere"))
+      let url = "https://nowhere.invalid/\(name)"
+      return (name, BinaryFile(digest: digest, size: 1, source: "/nowhere", url: url))
     }
     return Dictionary(uniqueKeysWithValues: files)
   }

@@ -47,6 +47,7 @@ actor Progress {
       )
     case .removalBegan(let steps):
       self.steps = StepProgress(total: steps)
+    case .transferring where steps.text != nil: return
     case .transferring(let transfer):
       let verb =
         switch transfer.way {

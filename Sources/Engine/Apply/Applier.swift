@@ -3,6 +3,7 @@
 import Components
 import FoundationEssentials
 package import Planner
+import Resources
 import Spec
 import Values
 
@@ -44,14 +45,31 @@ package struct Applier: Sendable {
   /// - Throws: `Failure` or `Failures`; the next run continues where this one stopped.
   package func run(_ steps: [Step]) async throws {
     var noted = NotedHealth()
-    for step in steps {
-      try Task.checkCancellation()
-      await gate.events(.step(step))
-      try await run(step, &noted)
+    try await withThrowingTaskGroup(of: BinaryDelivery.Downloads.self) { downloads in
+      for step in steps {
+        try Task.checkCancellation()
+        await gate.events(.step(step))
+        try await run(step, &noted, &downloads)
+      }
     }
   }
 
-  private func run(_ step: Step, _ noted: inout NotedHealth) async throws {
+  private var delivery: BinaryDelivery {
+    BinaryDelivery(
+      cluster: survey.cluster.withAddresses(survey.facts),
+      fleet: fleet,
+      store: surveyor.artifacts,
+      storeEvents: surveyor.artifactEvents,
+      events: gate.events,
+      desired: { survey.desired(on: $0).map(\.resource) }
+    )
+  }
+
+  private func run(
+    _ step: Step,
+    _ noted: inout NotedHealth,
+    _ downloads: inout ThrowingTaskGroup<BinaryDelivery.Downloads, any Error>
+  ) async throws {
     let (hosts, stage, clients, events) = (
       step.hosts, step.stage ?? .prepare, gate.clients, gate.events
     )
@@ -75,8 +93,13 @@ package struct Applier: Sendable {
       await journal.add("stage", stage: stage.rawValue)
     case .record(let milestone):
       try found.record(milestone, hosts, in: state)
-      if milestone == .applied { await journal.add("done") }
-    case .sendBinaries(let binaries): try await changer.send(binaries, with: surveyor)
+      if milestone == .applied || milestone == .renewed { await journal.add("done") }
+    case .download(let binaries):
+      let missing = try await delivery.missing(binaries)
+      downloads.addTask { try await delivery.download(missing) }
+    case .sendBinaries(let binaries):
+      if let done = try await downloads.next() { return try await delivery.complete(done) }
+      try await delivery.complete(delivery.download(delivery.missing(binaries)))
     case .saveEtcd(let release): try await changer.saveEtcd(on: hosts, before: release)
     case .etcd(let step):
       try await EtcdChange(cluster: survey.cluster, gate: gate, state: state).run(step)

@@ -17,6 +17,7 @@ extension Findings {
       try state.update { $0.forgetChangedWorkers() }
       if let etcd = survey.etcd { try state.record(etcd: etcd.recordWhenDone(survey.cluster)) }
       try recordNodes(isDone: true, in: state)
+    case .renewed: break
     case .leaving: try state.recordLeaving(hosts)
     case .left: try state.forgetHosts(hosts)
     }

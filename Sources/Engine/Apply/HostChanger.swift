@@ -14,30 +14,6 @@ struct HostChanger: Sendable {
   let journal: Journal
   let events: EventSink
 
-  /// Sends those of the binaries that the hosts' caches lack.
-  func send(_ binaries: [String: [ResourceID]], with surveyor: Surveyor) async throws {
-    let missing = try await fleet.all(of: Array(binaries.keys)) { member -> [Binary] in
-      let desired = survey.desired(on: member.spec.name).map(\.resource)
-      var wanted: [Digest: Binary] = [:]
-      for case .binary(let binary) in desired
-      where binaries[member.spec.name, default: []].contains(binary.id) {
-        wanted[binary.digest] = binary
-      }
-      return try await member.access.missing(
-        wanted.values.sorted { $0.path < $1.path },
-        desired: desired
-      )
-    }
-    try await BinaryDelivery(
-      cluster: survey.cluster.withAddresses(survey.facts),
-      fleet: fleet,
-      store: surveyor.artifacts,
-      storeEvents: surveyor.artifactEvents,
-      events: events,
-      desired: { survey.desired(on: $0).map(\.resource) }
-    ).deliver(missing)
-  }
-
   /// The snapshot from before the whole upgrade stays longer than others, even after an
   /// interruption.
   func saveEtcd(on hosts: [String], before release: KubernetesVersion) async throws {

@@ -48,7 +48,9 @@ package actor PortForwards {
     if let known = isDirect[key] { return known }
     // It blocks, and the other ports should not wait for this one.
     let answer = await withCheckedContinuation { caller in
-      DispatchQueue.global().async { caller.resume(returning: Self.answer(of: address, port: port)) }
+      DispatchQueue.global().async {
+        caller.resume(returning: Self.answer(of: address, port: port))
+      }
     }
     if answer != .silent, OpenPort.etcd.ports.contains(port) { return answer == .accepted }
     isDirect[key] = answer != .silent

@@ -25,13 +25,42 @@ struct BinaryDelivery: Sendable {
   /// Below this many bytes, further uploads take less time than starting a relay.
   private static let worthCopying = 16 << 20
 
+  /// What hosts have downloaded, and what they still lack.
+  struct Downloads: Sendable {
+    var arrived: Binaries = [:]
+    var missing: Binaries
+  }
+
+  /// Returns those of the binaries that the hosts' caches lack.
+  func missing(_ binaries: [String: [ResourceID]]) async throws -> Binaries {
+    try await fleet.all(of: Array(binaries.keys)) { member -> [Binary] in
+      let desired = desired(member.spec.name)
+      var wanted: [Digest: Binary] = [:]
+      for case .binary(let binary) in desired
+      where binaries[member.spec.name, default: []].contains(binary.id) {
+        wanted[binary.digest] = binary
+      }
+      return try await member.access.missing(
+        wanted.values.sorted { $0.path < $1.path },
+        desired: desired
+      )
+    }.filter { !$0.value.isEmpty }
+  }
+
+  /// Lets hosts download, if the spec allows it.
+  /// - Throws: only cancellation.
+  func download(_ wanted: Binaries) async throws -> Downloads {
+    guard cluster.artifacts.delivery == .download else { return Downloads(missing: wanted) }
+    let missing = wanted.without(try await runDownloads(wanted))
+    return Downloads(arrived: wanted.without(missing.digests), missing: missing)
+  }
+
+  /// Sends what is still missing.
   /// - Throws: `Failures` if an upload fails.
-  func deliver(_ wanted: Binaries) async throws {
-    let way = cluster.artifacts.delivery
-    var missing = wanted.filter { !$0.value.isEmpty }
-    if way == .download { missing = missing.without(try await download(missing)) }
-    if way != .upload {
-      let sources = sources(of: missing, having: wanted.without(missing.digests))
+  func complete(_ downloads: Downloads) async throws {
+    var missing = downloads.missing
+    if cluster.artifacts.delivery != .upload {
+      let sources = sources(of: missing, having: downloads.arrived)
       let repeated = missing.without(sources.digests)
       if Array(repeated.values.joined()).size >= Self.worthCopying {
         try await upload(missing.without(repeated.digests))
@@ -59,8 +88,8 @@ struct BinaryDelivery: Sendable {
     return sources.filter { !$0.value.isEmpty }
   }
 
-  /// Lets hosts download, and returns what has arrived.
-  private func download(_ missing: Binaries) async throws -> [String: Set<Digest>] {
+  /// Returns what has arrived.
+  private func runDownloads(_ missing: Binaries) async throws -> [String: Set<Digest>] {
     let wanted = missing.mapValues { $0.filter(CacheTransfer.canDownload) }
       .filter { !$0.value.isEmpty }
     let meter = TransferMeter(.download, wanted.mapValues(\.size), events: events)

@@ -73,7 +73,9 @@ struct ClusterReader {
         async let servers = api.serverAddresses()
         var running = RunningCluster()
         running.nodes = try await api.nodes().map(RunningCluster.Node.init)
-        running.apiService = try await service?["spec"]?["clusterIP"]?.string.flatMap(IPAddress.init)
+        running.apiService = try await service?["spec"]?["clusterIP"]?.string.flatMap(
+          IPAddress.init
+        )
         running.apiServers = try await servers
         return running
       }

@@ -6,11 +6,12 @@ import Spec
 
 /// The order of a run.
 ///
-/// `RunParts`, `EtcdPlan`, `Drains` and `Removal` say which hosts each step is for.
+/// `RunParts`, `Transfers`, `EtcdPlan`, `Drains` and `Removal` say which hosts each step is for.
 struct RunOrder {
   private let survey: Survey
   private let stages: [PlannedStage]
   private let parts: RunParts
+  private let transfers: Transfers
   private let drains: Drains
   /// Whether this is the first plan after a restore.
   private let isRestored: Bool
@@ -18,13 +19,15 @@ struct RunOrder {
   init(_ survey: Survey, _ stages: [PlannedStage], isRestored: Bool) {
     (self.survey, self.stages, self.isRestored) = (survey, stages, isRestored)
     parts = RunParts(survey: survey, stages: stages)
+    transfers = Transfers(survey: survey, stages: stages)
     drains = Drains(survey)
   }
 
   @StepList var changes: [Step] {
     Step.Action.record(.agreed)
-    parts.sendBinaries.within(stages.first?.stage)
-    for stage in stages { steps(of: stage).within(stage.stage) }
+    for stage in stages {
+      (transfers.steps(before: stage.stage) + steps(of: stage)).within(stage.stage)
+    }
     if isRestored, stages.last?.stage != .addons { Step.Action.deleteLostNodes }
     if survey.bringsNetwork || stages.last?.stage != .addons { parts.awaitNodes }
     Step.Action.wait(.rolledOut)
@@ -45,7 +48,7 @@ struct RunOrder {
   @StepList var renewal: [Step] {
     Step.Action.record(.agreed)
     for stage in stages { steps(of: stage).within(stage.stage) }
-    Step.Action.record(.applied)
+    Step.Action.record(.renewed)
     addonCredentials
   }
 
@@ -57,7 +60,7 @@ struct RunOrder {
   /// Only the first stage, which starts no component of Kubernetes.
   @StepList var preparation: [Step] {
     Step.Action.record(.agreed)
-    parts.sendBinaries
+    transfers.all
     for stage in stages where stage.stage == .prepare { steps(of: stage).within(.prepare) }
   }
 

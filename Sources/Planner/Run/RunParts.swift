@@ -33,15 +33,6 @@ struct RunParts {
     return survey.workers.filter(unchecked.contains)
   }
 
-  var sendBinaries: [Step] {
-    let binaries = Dictionary(grouping: stages.flatMap(\.hosts), by: \.host).mapValues { plans in
-      plans.flatMap(\.changes).filter { $0.id.kind == Binary.kind && $0.action != .remove }.map(
-        \.id
-      )
-    }.filter { !$0.value.isEmpty }
-    return on(survey.hosts.map(\.host).filter { binaries[$0] != nil }, .sendBinaries(binaries))
-  }
-
   /// Only a restore can undo an upgrade to another minor.
   var saveEtcd: [Step] {
     let wanted = survey.cluster.kubernetes.version

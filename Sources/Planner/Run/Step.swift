@@ -17,6 +17,8 @@ package struct Step: Sendable, Equatable {
     /// Fills the hosts' caches. A host installs a binary only together with the unit that starts
     /// it.
     case sendBinaries([String: [ResourceID]])
+    /// Lets hosts download while the run goes on. The next `sendBinaries` waits for that.
+    case download([String: [ResourceID]])
     case saveEtcd(before: KubernetesVersion)
     case etcd(EtcdStep)
     case cordon
@@ -80,6 +82,8 @@ package struct Step: Sendable, Equatable {
     /// These workers are about to change.
     case changing
     case applied
+    /// A renewal has ended. It leaves what an interrupted `up` has recorded.
+    case renewed
     case leaving
     case left
   }
@@ -99,6 +103,7 @@ extension Step: Encodable {
     case .record, .recordReboots: ("record", nil)
     case .noteHealth: ("noteHealth", nil)
     case .sendBinaries: ("sendBinaries", "send the binaries")
+    case .download: ("download", "begin to download the binaries")
     case .saveEtcd: ("saveEtcd", "save a snapshot of etcd")
     case .etcd(let step): ("etcd", step.action == .record ? nil : step.summary)
     case .leaveEtcd: ("leaveEtcd", "remove the member from etcd")
