@@ -57,7 +57,11 @@ package struct ClusterMetrics {
       each { $0.daysLeft * 86_400 }
     )
     add("certificate_due", "Whether it is time to renew it.", each { $0.isDue ? 1 : 0 })
-    add("certificate_overdue", "Whether half of that time has passed.", each { $0.isLate ? 1 : 0 })
+    add(
+      "certificate_overdue",
+      "Whether half of the time to renew it has passed.",
+      each { $0.isLate ? 1 : 0 }
+    )
   }
 
   /// `changes` is nil if there is no plan.

@@ -22,7 +22,7 @@ struct ArtifactsCommand: AsyncParsableCommand {
 }
 
 struct ArtifactOptions: ParsableArguments {
-  @Option(name: .customLong("kubernetes"), help: "The Kubernetes version: v1.20.2.")
+  @Option(name: .customLong("kubernetes"), help: "The Kubernetes version, such as v1.34.3.")
   var version: String
 
   @Option(help: ArgumentHelp("amd64, 386, arm64 or arm.", valueName: "arch"))
