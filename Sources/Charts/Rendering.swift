@@ -49,9 +49,11 @@ enum Rendering {
   }
 
   /// Returns a Secret as the API server stores it, so that the two can be compared.
+  ///
+  /// A key without a value is an empty text.
   private static func withoutStringData(_ object: APIObject) -> JSONValue {
     guard object.kind == "Secret", let texts = object.content["stringData"]?.object,
-      texts.values.allSatisfy({ $0.string != nil })
+      texts.values.allSatisfy({ $0.string != nil || $0 == .null })
     else { return object.content }
     let data = texts.mapValues { JSONValue.string(($0.string ?? "").base64) }
     return object.content.merging(["stringData": .null, "data": .object(data)])

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Manifests
+import Spec
 import Testing
 import Values
 
@@ -60,6 +61,31 @@ struct GeneratedValuesTests {
     #expect(objects.map(\.content) == [webhook("the kept one"), secret("the kept one")])
     let shown = ObjectText.hiding(objects[0].generated, in: objects[0].content)
     #expect(shown == ["caBundle": "(generated)"])
+  }
+
+  /// A template leaves a key without a value if the values do not set it.
+  @Test(arguments: ["''", ""])
+  func aPasswordStaysBesideAnEmptyKey(empty: String) throws {
+    func rendering(_ password: String) -> [String: String] {
+      let text = """
+        apiVersion: v1
+        kind: Secret
+        metadata: {name: a}
+        stringData:
+          user: \(empty)
+          password: \(password)
+
+        """
+      return ["a/templates/secret.yaml": text]
+    }
+    let data: JSONValue = ["user": "", "password": .string("the kept one".base64)]
+    let chart = ChartSpec(name: "a")
+    var pairs = try Rendering.objects(rendering("first1"), rendering("second"), of: chart)
+    try #require(pairs.count == 1)
+    pairs[0].live = ["kind": "Secret", "data": data]
+    let secret = try #require(GeneratedValues.keep(in: pairs, restartsPods: false).first).content
+    #expect(secret["data"] == data)
+    #expect(secret["stringData"] == nil)
   }
 
   @Test(arguments: [(false, "kept"), (true, "first1")])
