@@ -97,6 +97,14 @@ struct UserPreparationTests {
     #expect(ids.drop { $0 != "/etc/kubernetes" }.dropFirst().first == "/etc/kubernetes/extra/a")
   }
 
+  @Test(arguments: ["/etc/example", "/etc/kubernetes/extra"], [["key", "crt"], ["crt", "key"]])
+  func aCertificateComesBeforeItsKey(folder: String, endings: [String]) throws {
+    let paths = try Self.resources { system in
+      system.files = endings.map { HostFileSpec(path: "\(folder)/tls.\($0)", content: "") }
+    }.map(\.resource.id.name)
+    #expect(paths.filter { $0.hasPrefix(folder) } == ["\(folder)/tls.crt", "\(folder)/tls.key"])
+  }
+
   @Test func aDropInRestartsItsUnitOnly() throws {
     let path = "/etc/systemd/system/kubelet.service.d/90-limits.conf"
     let readers = try Self.resources { $0.files = [HostFileSpec(path: path, content: "")] }

@@ -21,7 +21,10 @@ struct UserPreparation {
     let system = context.host.system
     guard system != SystemSpec() else { return wanted }
     var preparation = Self(context: context, wanted: wanted)
-    for file in system.files.reversed() { try preparation.add(file) }
+    // `File` places a certificate together with its key, which must come later.
+    let keys = system.files.filter { $0.path.hasSuffix(".key") }
+    let files = system.files.filter { !$0.path.hasSuffix(".key") } + keys
+    for file in files.reversed() { try preparation.add(file) }
     for name in system.packages { try preparation.add(package: name) }
     for name in system.kernelModules { preparation.add(module: name) }
     for (key, value) in system.sysctls.sorted(by: <) { preparation.add(sysctl: key, value) }
