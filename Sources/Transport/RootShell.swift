@@ -16,6 +16,7 @@ struct RootShell: Sendable {
   let sudo: SudoAccess
   let launcher: any Launcher
   let minimumTimeout: MinimumTimeout
+  private let queue = SessionQueue()
 
   init(
     host: String,
@@ -62,7 +63,6 @@ struct RootShell: Sendable {
     var password = try await sudo.password()
     while true {
       let token = Self.token()
-      try input.rewind()
       let session = RootSession(
         host: host,
         launch: try await launcher.launch(
@@ -73,7 +73,10 @@ struct RootShell: Sendable {
         input: input,
         deadline: deadline
       )
-      let outcome = try await session.run(onLine: onLine)
+      let outcome = try await queue.run(within: deadline) {
+        try input.rewind()
+        return try await session.run(onLine: onLine)
+      }
       if outcome.isReady || outcome.expired {
         guard outcome.expired, outcome.exitCode == nil else { return outcome }
         throw Failure(

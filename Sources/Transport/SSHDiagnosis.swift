@@ -247,7 +247,7 @@ struct SSHDiagnosis: Sendable {
   /// Explains why a session of an open connection ended without the script's result.
   func broken(_ outcome: SessionOutcome, connectionLost: Bool) -> Failure {
     let text = outcome.allOutput
-    if text.contains("open refused") || text.contains("session request failed") {
+    if outcome.isSessionRefused {
       return Failure(
         .unreachable,
         host: host,

@@ -4,6 +4,7 @@ import FoundationEssentials
 import Platform
 import TestSupport
 import Testing
+import Values
 
 @testable import Transport
 
@@ -42,6 +43,18 @@ struct ManyHostsTests {
     for transport in transports { await transport.close() }
     #expect(outputs == Array(repeating: "in\n", count: transports.count))
     #expect(hop.dropped == 0)
+  }
+
+  @Test("scripts take turns on a host that allows one session")
+  func oneSession() async throws {
+    let server = try await SSHServer("MaxSessions 1")
+    let transport = try server.transport()
+    let outputs = try await [1, 2, 3].concurrentMap(limit: 3) {
+      try await transport.run(script: "sleep 1; echo \($0)", deadline: .seconds(120)) { _ in }
+        .standardOutput
+    }
+    await transport.close()
+    withExtendedLifetime(server) { #expect(outputs == ["1\n", "2\n", "3\n"]) }
   }
 
   @Test("an sshd that drops the connection gets another one")
