@@ -30,9 +30,19 @@ package enum ControllerManager: Component {
       reads: [
         CertificateFiles.serviceAccountKey(context), CertificateFiles.clusterCA(context),
       ] + ownTokens(context),
-      files: RequestSigning.files(context)
+      files: RequestSigning.files(context),
+      awaiting: awaitPermissions(server: context.localAPIServer, pki: Layout.pki)
     ).resources(context)
   }
+
+  static func awaitPermissions(server: String, pki: String) -> String {
+    let files = ["ca.crt", "controller-manager.crt", "controller-manager.key"].map {
+      "\(pki)/\($0)"
+    }
+    return "\(waiting)\nawait_permissions \(Shell.command([server] + files))\n"
+  }
+
+  private static let waiting = Shell.library(PackageResources.await_permissions_sh)
 
   /// What restarts the controllers when their own tokens become invalid.
   ///

@@ -26,6 +26,8 @@ struct LeaderElected: Sendable {
   var reads: [Resource] = []
   /// Files that are on the host only for this component.
   var files: [Resource] = []
+  /// See `Unit.awaiting`.
+  var awaiting: String?
 
   func resources(_ context: HostContext) throws -> [StagedResource] {
     let name = program.rawValue
@@ -43,17 +45,16 @@ struct LeaderElected: Sendable {
         reason: "Starts the \(noun); `kubewright explain` explains each flag."
       )
     )
-    let unit = Resource.unit(
-      Unit(
-        name: "\(name).service",
-        dependsOn: ([binary] + credentials.read + reads + files + [file]).dependencies,
-        follows: credentials.followed.dependencies,
-        reason: "The \(noun) runs, now and after a reboot."
-      )
+    var unit = Unit(
+      name: "\(name).service",
+      dependsOn: ([binary] + credentials.read + reads + files + [file]).dependencies,
+      follows: credentials.followed.dependencies,
+      reason: "The \(noun) runs, now and after a reboot."
     )
+    unit.awaiting = awaiting
     return
       ([binary] + credentials.files + files + [file] + AdoptedRemains.pod(of: name, context) + [
-        unit
+        .unit(unit)
       ])
       .staged(.controlPlane)
   }

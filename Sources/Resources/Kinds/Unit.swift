@@ -31,6 +31,8 @@ package struct Unit: Sendable, Equatable {
   package var waitsByRestarting: Bool
   /// The mode of kube-proxy, if the unit runs it: rules of another mode end before it starts.
   package var proxyMode: String?
+  /// Shell statements that wait for something before a run starts the unit; not before a restart.
+  package var awaiting: String?
   package var reason: String
 
   package init(
@@ -167,7 +169,8 @@ extension Unit: HostResource {
     let ending = proxyMode.map {
       "\(Self.proxyRules)\nend_other_mode \(Shell.command([$0, name])) || return 1\n"
     }
-    return (ending ?? "") + "unit \(Shell.command(words)) || return 1\n"
+    let waiting = change.action == .start ? awaiting : nil
+    return (ending ?? "") + (waiting ?? "") + "unit \(Shell.command(words)) || return 1\n"
   }
 
   package static func removal(of entry: ManifestEntry) -> String {

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import TestSupport
+import Testing
+
+@testable import Components
+
+@Suite struct ControllerManagerTests {
+  /// The server refuses the first three requests, and counts all of them.
+  @Test(arguments: [("controller-manager", "4"), ("other", "0")])
+  func waitsOnlyWhileItIsForbidden(certificate: String, requests: String) async throws {
+    let program = """
+      import http.server
+      open("count", "w").write("0")
+      class Handler(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+          count = int(open("count").read()) + 1
+          open("count", "w").write(str(count))
+          self.send_response(403 if count < 4 else 200)
+          self.send_header("Content-Length", "0")
+          self.end_headers()
+      \(TLSServer.serving(asksClients: true))
+      """
+    try await TLSServer.with(
+      certificates: "leaf \(certificate) /CN=manager extendedKeyUsage=clientAuth",
+      program: program
+    ) { server in
+      let script = ControllerManager.awaitPermissions(
+        server: "https://127.0.0.1:\(server.port)",
+        pki: server.folder
+      )
+      #expect(try await Command.run(["sh", "-c", script]).exitCode == 0)
+      #expect(try server.read("count") == requests)
+    }
+  }
+}
