@@ -23,42 +23,35 @@ struct ArtifactDownloader: Sendable {
     let stage = "fetch \(request.version) for \(request.architecture.rawValue) (\(source.label))"
     var done = 0
     // One file of each host comes first, so that an unreachable host costs only one timeout.
-    var rest: [DownloadSite.Release] = []
     var asked: Set<Substring> = []
+    var waiting = releases.filter { asked.insert($0.url.urlHost).inserted }[...]
+    var later = Dictionary(grouping: releases, by: \.url.urlHost).mapValues { $0.dropFirst() }
     let clock = ContinuousClock()
     let start = clock.now
-    for release in releases {
-      let host = release.url.urlHost
-      guard asked.insert(host).inserted else {
-        rest.append(release)
-        continue
-      }
-      let fetched = try await fetch(release, request)
-      result.merge(fetched.result)
-      if case .unreachable = fetched.outcome {
-        unreachable.insert(host)
-        await progress(.note("\(host) cannot be reached"))
-        continue
-      }
-      done += 1
-      await progress(.progress(stage: stage, done: done, total: releases.count))
-    }
-    rest.removeAll { unreachable.contains($0.url.urlHost) }
-    try await withThrowingTaskGroup(of: (Download.Outcome, SourceResult).self) { group in
-      var waiting = rest[...]
-      for release in waiting.prefix(Self.width) {
-        group.addTask { try await fetch(release, request) }
-      }
-      waiting = waiting.dropFirst(Self.width)
-      while let (_, part) = try await group.next() {
-        if let release = waiting.popFirst() {
-          group.addTask { try await fetch(release, request) }
+    try await withThrowingTaskGroup(of: (Substring, (Download.Outcome, SourceResult)).self) {
+      group in
+      var running = 0
+      while true {
+        while running < Self.width, let release = waiting.popFirst() {
+          running += 1
+          group.addTask { (release.url.urlHost, try await fetch(release, request)) }
         }
+        guard let (host, (outcome, part)) = try await group.next() else { return }
+        running -= 1
+        result.merge(part)
+        let others = later.removeValue(forKey: host)
+        if others != nil, case .unreachable = outcome {
+          unreachable.insert(host)
+          await progress(.note("\(host) cannot be reached"))
+          continue
+        }
+        waiting += others ?? []
         done += 1
         await progress(.progress(stage: stage, done: done, total: releases.count))
-        result.merge(part)
       }
     }
+    // The order of the answers is a matter of chance.
+    result.reasons.sort()
     if !result.stored.isEmpty {
       await progress(.finished(stage: stage, seconds: (clock.now - start) / .seconds(1)))
     }
