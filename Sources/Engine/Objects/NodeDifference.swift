@@ -55,7 +55,10 @@ struct NodeDifference: Sendable, Equatable {
       (node?.satisfies(wanted) == true ? [] : [what]) + added.map { "taint \($0)" }
       + removed.map { "remove taint \($0)" } + stale.map { "remove label \($0)" }
       + staleAnnotations.map { "remove annotation \($0)" }
-    parts = drain.map { _ in .uncordon } + others.map { .other($0) }
+    // `what` only counts the labels.
+    parts =
+      drain.map { _ in .uncordon }
+      + others.map { .other($0 == what ? "\($0) \(Digest(of: wanted.encoded).short)" : $0) }
     guard !parts.isEmpty else { return nil }
     summary = (drain + others).joined(separator: "; ")
 
