@@ -29,8 +29,9 @@ import Testing
         server: "https://127.0.0.1:\(server.port)",
         pki: server.folder
       )
-      #expect(try await Command.run(["sh", "-c", script]).exitCode == 0)
-      #expect(try server.read("count") == requests)
+      let result = try await Command.run(["sh", "-c", script])
+      let count = try server.read("count")
+      #expect(result.exitCode == 0 && count == requests)
     }
   }
 }
