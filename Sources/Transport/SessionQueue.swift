@@ -6,7 +6,9 @@ import Synchronization
 final class SessionQueue: Sendable {
   private let running = Atomic(0)
 
-  /// How often to try while no other session runs. One that was cancelled ends within a second.
+  /// How often to try while no other session runs.
+  ///
+  /// One that was cancelled ends within a second.
   private static let attempts = 15
 
   /// Repeats `session` while the host refuses it, for at most `limit`.
@@ -32,7 +34,9 @@ final class SessionQueue: Sendable {
 }
 
 extension SessionOutcome {
-  /// Whether sshd had no room for the session, so that nothing ran. ssh has no exit code for that.
+  /// Whether sshd had no room for the session, so that nothing ran.
+  ///
+  /// ssh has no exit code for that.
   var isSessionRefused: Bool {
     !isReady && ["open refused", "session request failed"].contains { allOutput.contains($0) }
   }
