@@ -35,7 +35,7 @@ enum LifecycleModel {
         \.upgrade.between.command,
         .command(example: "./storage-is-healthy"),
         absent: "none"
-      ) { "Runs on your machine, in the folder of the spec, again and again until it succeeds." },
+      ) { "Runs on your machine, in the folder of the spec, repeatedly until it succeeds." },
       .defaulted("timeout", \.upgrade.between.timeout, .integer(1...86400)) {
         "Seconds to wait for the workloads, and for the command. Then the run stops."
       }
