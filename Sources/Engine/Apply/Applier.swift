@@ -105,6 +105,7 @@ package struct Applier: Sendable {
       try await EtcdChange(cluster: survey.cluster, gate: gate, state: state).run(step)
     case .cordon: try await drainer.cordon(hosts.map(gate.nodeName))
     case .drain(let drain): noted.nodes.formUnion(try await drainer.run(drain))
+    case .podsStay: break
     case .noteHealth: try await noted.add(hosts, gate)
     case .change(let batch): try await changer.change(batch, in: stage)
     case .wait(let condition): try await wait(until: condition, on: hosts, noted)

@@ -20,6 +20,17 @@ package struct Drain: Sendable, Equatable {
     package var stays: Bool { ![.reboot, .lostRole, .reset].contains(self) }
   }
 
+  /// Why a node is not drained.
+  ///
+  /// The raw value follows "pods stay, because".
+  package enum Obstacle: String, Sendable {
+    case unwanted = "upgrade.pods is stay"
+    case noTaker = "no other node can take them"
+    case notReady = "the node is not Ready"
+    case noAPI = "the API does not answer"
+    case forbidden = "you may not evict them"
+  }
+
   /// By node name.
   package var nodes: [String: Reason]
   /// The nodes that leave in the same run, and so cannot take pods.

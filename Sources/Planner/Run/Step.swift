@@ -22,7 +22,10 @@ package struct Step: Sendable, Equatable {
     case saveEtcd(before: KubernetesVersion)
     case etcd(EtcdStep)
     case cordon
+    /// Fails unless the pods have left.
     case drain(Drain)
+    /// Stands where a drain would, and does nothing.
+    case podsStay(Drain.Obstacle)
     /// Notes which nodes and pods are ready, for the conditions `readyAgain` and `podsReady`.
     case noteHealth
     case change([HostPlan])
@@ -109,6 +112,7 @@ extension Step: Encodable {
     case .leaveEtcd: ("leaveEtcd", "remove the member from etcd")
     case .cordon: ("cordon", "cordon")
     case .drain: ("drain", "drain")
+    case .podsStay(let obstacle): ("podsStay", "pods stay, because \(obstacle.rawValue)")
     case .change: ("change", "change")
     case .wait(let condition): ("wait", "wait until \(condition.rawValue)")
     case .uncordon: ("uncordon", "uncordon")

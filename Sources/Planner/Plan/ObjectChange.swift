@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Resources
+
+/// A change in the API.
+package struct ObjectChange: Sendable, Equatable, Encodable {
+  package var action: Change.Action
+  /// `clusterrolebinding/kubewright:apiserver-to-kubelet`, `node/worker-1`.
+  package var name: String
+  package var summary: String
+  /// The difference as text, without secrets.
+  package var diff: String?
+  package var reason: String
+  /// The host whose node this is, if it stays one.
+  package var host: String?
+  /// The host whose node this is, if the cluster answers and does not have it.
+  package var unregisteredHost: String?
+  /// What a saved plan compares, if an interrupted run can leave a part of the change undone.
+  package var parts: [Part]?
+  /// What the change destroys for good.
+  package var losses: [Loss] = []
+
+  package enum Part: Sendable, Equatable {
+    /// Belongs to the drain of `host`.
+    case uncordon
+    case other(String)
+  }
+
+  private enum CodingKeys: CodingKey {
+    case action, name, summary, diff, reason, host, unregisteredHost
+  }
+
+  package init(
+    action: Change.Action,
+    name: String,
+    summary: String,
+    diff: String? = nil,
+    reason: String
+  ) {
+    self.action = action
+    self.name = name
+    self.summary = summary
+    self.diff = diff
+    self.reason = reason
+  }
+}
