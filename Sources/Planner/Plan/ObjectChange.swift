@@ -19,6 +19,8 @@ package struct ObjectChange: Sendable, Equatable, Encodable {
   package var parts: [Part]?
   /// What the change destroys for good.
   package var losses: [Loss] = []
+  /// Whether a hook or a Job runs, or the object is deleted and created again.
+  package var runsOrReplaces = false
 
   package enum Part: Sendable, Equatable {
     /// Belongs to the drain of `host`.
