@@ -122,7 +122,9 @@ private struct Cluster {
       try await fault(typo)
         == "m.yaml:4: configmap/t: the API server rejects it: dat: field not declared in schema"
     )
-    #expect(try await fault(deployment("a", "imag: a\n          comand: b")).contains("comand"))
+    // The server may name either of two unknown fields.
+    let either = try await fault(deployment("a", "imag: a\n          comand: b"))
+    #expect(["imag", "comand"].contains { either.contains(".\($0): field not") }, "\(either)")
     #expect(try await fault(deployment("a", "imag: a")).hasPrefix("m.yaml:13: "))
     // The next minor may have the field.
     #expect(try await compare(typo, minor: Minor(1, minor.minor + 1)).faults.isEmpty)
