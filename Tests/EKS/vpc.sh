@@ -91,7 +91,7 @@ END
 }
 
 pod_lacks_network() {
-  ! pod_has_network "$1"
+  lacks '^512:' on "$1" ip rule show || lacks '^default .* table 2' on "$1" ip route show table all
 }
 
 host_has_pod_address() {

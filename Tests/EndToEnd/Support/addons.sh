@@ -63,7 +63,7 @@ END
 client_log() {
   pod=$(api GET '/api/v1/namespaces/default/pods?labelSelector=app%3Dclient' | jq -r '.items[0].metadata.name')
   api GET "/api/v1/namespaces/default/pods/$pod/log" | sort | uniq -c | tee "$work/client.log"
-  ! grep -q lost "$work/client.log" && [ "$(awk '$2 == "found" { print $1 }' "$work/client.log")" -ge "$1" ]
+  finds_nothing grep lost "$work/client.log" && [ "$(awk '$2 == "found" { print $1 }' "$work/client.log")" -ge "$1" ]
 }
 
 addons_work() {

@@ -6,7 +6,8 @@ work=$(mktemp -d)
 passed=0
 failed=0
 
-# check WHAT COMMAND... counts whether COMMAND succeeds, and shows its output if it fails.
+# check WHAT COMMAND... counts whether COMMAND succeeds, and shows its output if it fails. `set -e` is off in
+# COMMAND, so a function must join its steps with `&&`, or end them with `|| return 1`.
 check() {
   what=$1
   shift
@@ -32,6 +33,41 @@ refuses() {
   cat "$work/refused.log"
   echo "exit $got, wanted $code and: $text"
   [ "$got" = "$code" ] && grep -qF -- "$text" "$work/refused.log"
+}
+
+# satisfies JQ-ARGUMENT...: the filter has results, and none is false or null. jq's own exit status is 0 without input.
+satisfies() (
+  results=$(jq -c "$@") || exit 1
+  printf '%s\n' "${results:-no result}"
+  [ -n "$results" ] && printf '%s\n' "$results" | finds_nothing grep -qx -e false -e null
+)
+
+# finds_nothing COMMAND...: a search such as grep or pgrep exits with 1, and prints nothing, not even an error.
+finds_nothing() (
+  status=0
+  output=$("$@" 2>&1) || status=$?
+  [ -z "$output" ] || printf '%s\n' "$output"
+  [ "$status" = 1 ] && [ -z "$output" ]
+)
+
+# lacks PATTERN COMMAND...: COMMAND succeeds, and no line of its standard output matches the extended expression.
+lacks() (
+  pattern=$1
+  shift
+  output=$("$@") || { echo "exit $?: $*"; exit 1; }
+  printf %s "$output" | finds_nothing grep -E -- "$pattern"
+)
+
+# same TEXT TEXT: they are equal, and not because both are empty.
+same() {
+  printf "'%s'\n" "$1" "$2"
+  [ -n "$1" ] && [ "$1" = "$2" ]
+}
+
+# same_files FILE FILE: likewise. The second may be `-`.
+same_files() {
+  [ -s "$1" ] || { echo "$1 is empty"; return 1; }
+  diff -u "$1" "$2"
 }
 
 # within SECONDS COMMAND... repeats COMMAND until it succeeds or the time is over.
@@ -63,20 +99,28 @@ on() {
   "$kubewright" lab exec -f "$topology" "$host" -- "$@"
 }
 
+# lacks_programs HOST NAME...: the host has none of them in its PATH.
+lacks_programs() {
+  lacks . on "$1" sh -c 'for name; do command -v "$name" || :; done' "$@"
+}
+
 # api METHOD PATH [JSON] sends a request to the first of $servers that answers, with the admin's
 # keys from $pki. It trusts the CA in $authority, or that of $pki. Servers that are slow to answer get
-# a second chance after all others.
+# a second chance after all others. An error goes to standard error, so that no pipe takes it for the object.
 api() {
   type=json
   [ "$1" != PATCH ] || type=merge-patch+json
   for seconds in 1 8; do
     for api_server in $servers; do
       answer=0
-      curl -sS --fail-with-body --connect-timeout "$seconds" --max-time 20 -X "$1" \
+      api_body=$(curl -sS --fail-with-body --connect-timeout "$seconds" --max-time 20 -X "$1" \
         -H "Content-Type: application/$type" ${3:+-d "$3"} --cacert "${authority:-$pki/authorities/cluster.crt}" \
-        --cert "$pki/certs/admin.crt" --key "$pki/keys/admin.key" "https://$api_server:6443$2" || answer=$?
-      # 22: the server answered with an error.
-      case $answer in 0 | 22) return "$answer" ;; esac
+        --cert "$pki/certs/admin.crt" --key "$pki/keys/admin.key" "https://$api_server:6443$2") || answer=$?
+      case $answer in
+        0) printf '%s\n' "$api_body"; return 0 ;;
+        # The server answered with an error.
+        22) printf '%s\n' "$api_body" >&2; return 22 ;;
+      esac
     done
   done
   return "$answer"
@@ -113,14 +157,14 @@ keeps_writes() {
 
 changes_nothing() {
   "$kubewright" up -f "$spec" --yes -o json >"$work/noop.json" || return 1
-  jq -e '.stages | length == 0' "$work/noop.json" && "$kubewright" plan -f "$spec" --detailed-exitcode
+  satisfies '.stages == []' "$work/noop.json" && "$kubewright" plan -f "$spec" --detailed-exitcode
 }
 
 # all_checks_pass COUNT: `verify` passes with at least COUNT checks.
 all_checks_pass() {
   "$kubewright" verify -f "$spec" --timeout 120 -o json >"$work/verify.json" \
     || { jq -r '.[] | select(.passed | not)' "$work/verify.json"; return 1; }
-  jq -e "length >= $1 and all(.passed)" "$work/verify.json"
+  satisfies "length >= $1 and all(.passed)" "$work/verify.json"
 }
 
 # summary prints the last line, and fails if a check has failed.

@@ -112,7 +112,7 @@ printf '#!/bin/sh\nname=\$1\nshift\nexec "\${0%%/*}/\$name" "\$@"\n' >$flash/hyp
 chmod 0755 $flash/hyperkube
 END
   programs='kubelet kube-proxy'
-  ! is_control "$host" || programs="$programs kube-apiserver kube-controller-manager kube-scheduler kubectl"
+  if is_control "$host"; then programs="$programs kube-apiserver kube-controller-manager kube-scheduler kubectl"; fi
   for name in $programs; do
     on "$host" sh -c "cat >$flash/$name && chmod 0755 $flash/$name" <"$kubernetes/$name"
   done

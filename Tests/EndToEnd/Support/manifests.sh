@@ -29,7 +29,7 @@ job_printed() {
   return 1
 }
 
-lacks_job() { api GET $jobs | jq -e --arg name "$1" '.items | all(.metadata.name != $name)'; }
+lacks_job() { api GET $jobs | satisfies --arg name "$1" '.items | all(.metadata.name != $name)'; }
 
 # check_manifests needs a spec without manifests, and leaves it as it was.
 check_manifests() {
@@ -71,7 +71,6 @@ check_manifests() {
 # check_read_only_backup makes a backup as a hardened timer does, to which the state folder is read-only.
 check_read_only_backup() {
   echo 'correct horse' >"$work/read-only.passphrase"
-  # shellcheck disable=SC2016 # the inner shell expands them
   check "backup works in a read-only folder" unshare --mount sh -c 'mount --bind -o ro "$0" "$0" && exec "$@"' \
     "$(cd "$(dirname "$spec")" && pwd)/.kubewright" \
     "$kubewright" backup -f "$spec" --passphrase-file "$work/read-only.passphrase" -o "$work/read-only.backup"

@@ -47,6 +47,6 @@ install_prometheus() {
 
 # has_series METRIC JOB COUNT: Prometheus has the metric from so many hosts.
 has_series() {
-  api GET "/api/v1/namespaces/default/pods/prometheus:9090/proxy/api/v1/query?query=$1" | jq -e --arg job "$2" \
+  api GET "/api/v1/namespaces/default/pods/prometheus:9090/proxy/api/v1/query?query=$1" | satisfies --arg job "$2" \
     --argjson count "$3" '[.data.result[].metric | select(.job == $job) | .instance] | unique | length == $count'
 }

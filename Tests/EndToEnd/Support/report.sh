@@ -22,7 +22,7 @@ fits() {
 END
   browse --dump-dom "file://$work/frame.html" | grep -o '{.*}' >"$work/seen.json" || return 1
   cat "$work/seen.json"
-  jq -e '. == {hosts: 3, outside: 0, files: 0}' "$work/seen.json"
+  satisfies '. == {hosts: 3, outside: 0, files: 0}' "$work/seen.json"
 }
 
 # prints: the paper has the first and the last section, and the last column of a table.

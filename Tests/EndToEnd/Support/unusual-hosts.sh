@@ -5,7 +5,6 @@
 # make_unusual HOST, before the first `up`: capital letters in its name, no localhost, umask 077 for logins,
 # noexec on /var/lib and /tmp, and the kubelet's folder behind a link. The mounts last until it reboots.
 make_unusual() {
-  # shellcheck disable=SC2016 # expands on the host
   on "$1" sh -ec 'hostname "My-Server-$(hostname)"
     hosts=$(grep -v localhost /etc/hosts || :)
     echo "$hosts" >/etc/hosts
@@ -18,8 +17,7 @@ make_unusual() {
 
 # check_unusual HOST, after it: the host is a ready node under its name in the spec, and has kept all of that.
 check_unusual() {
-  api GET "/api/v1/nodes/$1" | jq -e '.status.conditions[] | select(.type == "Ready") | .status == "True"' || return 1
-  # shellcheck disable=SC2016 # expands on the host
+  api GET "/api/v1/nodes/$1" | satisfies '.status.conditions[] | select(.type == "Ready") | .status == "True"' || return 1
   on "$1" sh -exc 'hostname | grep ^My-Server-
     [ "$(umask)" = 0077 ]
     grep " /var/lib .*noexec" /proc/self/mounts

@@ -44,7 +44,6 @@ ask_steadily() {
 # ask_service HOST NAME [NAMESPACE] asks a web server twice a second, from a node, where its service's address works.
 ask_service() {
   address=$(api GET "/api/v1/namespaces/${3:-default}/services/$2" | jq -r .spec.clusterIP)
-  # shellcheck disable=SC2016 # expands on the host
   on "$1" sh -c 'while :; do
     if curl -sS --fail --max-time 3 -o /dev/null "http://$0/"; then echo ok; else echo "failed $(date +%T)"; fi
     sleep 0.5
@@ -54,7 +53,7 @@ ask_service() {
 # never_failed FILE [COUNT]: it has more than COUNT answers, and all are good.
 never_failed() {
   sort "$1" | uniq -c
-  [ "$(wc -l <"$1")" -gt "${2:-100}" ] && ! grep -q failed "$1"
+  [ "$(wc -l <"$1")" -gt "${2:-100}" ] && finds_nothing grep -q failed "$1"
 }
 
 # finishes: runs up; if that fails, shows which pods the budgets were waiting for.
@@ -68,7 +67,7 @@ finishes() {
 
 # nodes_are VERSION: all nodes run it, and take pods.
 nodes_are() {
-  api GET /api/v1/nodes | jq -e --arg version "$1" \
+  api GET /api/v1/nodes | satisfies --arg version "$1" \
     '.items | length > 0 and all(.status.nodeInfo.kubeletVersion == $version and (.spec.unschedulable | not))'
 }
 
