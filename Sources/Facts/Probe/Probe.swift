@@ -12,6 +12,7 @@ package enum Probe {
 
   /// The configuration of the keepalived that Kubewright runs.
   package static let keepalivedConfiguration = "/etc/kubernetes/keepalived.conf"
+  package static let networkScript = "/usr/local/libexec/kubewright-network"
 
   /// Release files of Arista EOS.
   static let releaseFiles = ["/etc/Eos-release", "/etc/arista-release"]
@@ -93,7 +94,7 @@ package enum Probe {
       "time_services": timeServices, "services": timeServices + filterServices,
       "storage_folders": storageFolders, "manifests": [manifestPath, flashManifestPath],
       "static_pods": staticPods, "program_folders": programFolders,
-      "keepalived_configuration": [keepalivedConfiguration],
+      "keepalived_configuration": [keepalivedConfiguration], "network_script": [networkScript],
     ]
     let settings = lists.sorted { $0.key < $1.key }.map { name, words in
       "\(name)=\(Shell.quote(words.joined(separator: " ")))"

@@ -170,6 +170,9 @@ struct ProbeReader {
     case "ipv6-route":
       found.ipv6Route = value == "lasting" ? .lasting : .advertised(on: String(value.prefix(15)))
     case "listen": readPort(words)
+    case "guarded":
+      let ports = words.prefix(Self.listLimit).compactMap { Int($0) }
+      found.guardedPorts = ports.isEmpty ? nil : ports.sorted()
     case "service":
       guard words.count == 2, words[0] == "active" else { return }
       if Probe.filterServices.contains(words[1]) {

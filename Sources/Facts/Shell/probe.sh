@@ -113,6 +113,7 @@ main() {
   keepalived_settings
   hosts_template
   listening
+  guarded_ports
   if [ -d /run/systemd/system ]; then
     systemctl --version 2>/dev/null | { read -r line; printf 'systemd %s\n' "$line"; }
     # shellcheck disable=SC2086 # one word for each unit

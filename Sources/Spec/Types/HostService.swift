@@ -39,6 +39,11 @@ package struct HostService: Sendable {
     return service
   }
 
+  /// The ports of all services' metrics, as `addons.componentMetrics` opens them.
+  package static var metricsPorts: [OpenPort] {
+    all().flatMap(\.showingMetrics.open).filter { $0.clients == .clusterAlone }
+  }
+
   /// The services of every cluster.
   ///
   /// `ClusterSpec.services(on:)` adds those that depend on the spec.
