@@ -4,30 +4,7 @@ import Engine
 import Planner
 import Values
 
-/// Removes secrets from text: those that it is given, and what looks like one.
-struct Redactor: Sendable {
-  static let mark = "[redacted]"
-
-  private let known: KnownSecrets
-
-  init(_ secrets: [Sensitive]) {
-    known = KnownSecrets(secrets)
-  }
-
-  func redact(_ text: String) -> String {
-    let bytes = Array(text.utf8)
-    let ranges = known.ranges(in: bytes) + SecretShapes.ranges(in: bytes)
-    var kept: [UInt8] = []
-    var end = 0
-    for range in ranges.sorted(by: { $0.lowerBound < $1.lowerBound }) {
-      if range.lowerBound > end || kept.isEmpty {
-        kept += bytes[end..<range.lowerBound] + Self.mark.utf8
-      }
-      end = max(end, range.upperBound)
-    }
-    return String(decoding: kept + bytes[end...], as: UTF8.self)
-  }
-
+extension Redactor {
   /// The keys of a spec whose values are files and commands of the user.
   private static let freeText: Set = ["content", "copy", "command"]
 

@@ -96,7 +96,7 @@ package struct YAMLReader: ~Copyable {
       guard let target = anchors[name] else {
         throw YAMLFault(
           at: position,
-          "there is no anchor \(Excerpt.quoted(name)) (a value that begins with '*' needs quotes)"
+          "there is no anchor with this name (a value that begins with '*' needs quotes)"
         )
       }
       node = YAMLNode(position: position, content: target.content)

@@ -86,7 +86,7 @@ struct KubeconfigTests {
       user: "u",
       credential: Credential(certificate: "", key: Sensitive("KEY"))
     )
-    #expect("\(text)".hasPrefix("<secret "))
+    #expect("\(text)" == "<secret>")
   }
 
   private func plain(_ base64: String?) -> String? {

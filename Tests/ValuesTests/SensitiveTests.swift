@@ -45,15 +45,10 @@ struct SensitiveTests {
     #expect(Sensitive([1, 2, 255]).reveal() == [1, 2, 255])
   }
 
-  @Test func longSecretsHaveDifferentFingerprints() {
+  @Test func differentSecretsLookTheSame() {
     let one = Sensitive(Self.text)
     let other = Sensitive(Self.text + "!")
-    #expect(one.description == "<secret sha256:\(Digest(of: Self.text).short)>")
-    #expect(one.description != other.description)
+    #expect(one.description == other.description)
     #expect(one == Sensitive(Self.text) && one != other)
-  }
-
-  @Test func shortSecretsHaveNoFingerprint() {
-    #expect(Sensitive("hunter2").description == Sensitive("hunter3").description)
   }
 }

@@ -35,8 +35,8 @@ import YAML
     #expect(root["same"]?.position.line == 2)
     #expect(root["name"]?.text == "key")
     #expect(root["now"]?.text == "1")
-    #expect(fault("a: &a 1\n---\nb: *a\n")?.contains("there is no anchor 'a'") == true)
-    #expect(fault("a: &a [*a]\n")?.contains("there is no anchor 'a'") == true)
+    #expect(fault("a: &a 1\n---\nb: *a\n")?.contains("there is no anchor with this name") == true)
+    #expect(fault("a: &a [*a]\n")?.contains("there is no anchor with this name") == true)
   }
 
   @Test func aFewLinesCannotTakeAllMemory() {

@@ -11,6 +11,8 @@ struct SecretShapes {
     "token secret authorization auth credential credentials signature key-data access_key "
       + "access-key accesskey secret_key secret-key secretkey api_key api-key apikey"
   )
+  private static let fieldNames =
+    passwordNames + tokenNames + bytes("_pass _pwd private_key privatekey licensekey license_key")
   /// The schemes of HTTP's header Authorization.
   private static let schemes = bytes("bearer basic")
   /// The beginnings of JSON in base64 (JSON web tokens), of EKS tokens, and of age's keys.
@@ -43,6 +45,12 @@ struct SecretShapes {
     return found
   }
 
+  /// Whether the value of a field or a variable with this name is a secret.
+  static func namesSecret(_ name: String) -> Bool {
+    let shapes = Self(text: Array(name.utf8))
+    return !name.isEmpty && shapes.ends(shapes.text.indices, in: fieldNames)
+  }
+
   /// Letters, digits, and `+-./_`.
   private static func isWordByte(_ byte: UInt8) -> Bool {
     byte.isLetterOrDigit || byte >= 0x2D && byte <= 0x2F || byte == 0x2B || byte == 0x5F
@@ -69,15 +77,15 @@ struct SecretShapes {
     // A bootstrap token of kubeadm: abcdef.0123456789abcdef.
     if parts.count >= 2, parts[0].count == 6, parts[1].count == 16,
       parts.dropFirst(2).allSatisfy(\.isEmpty),
-      parts.joined().allSatisfy({ $0.isLowercase || $0.isDigit })
+      parts.joined().allSatisfy({ $0.isLowercaseLetter || $0.isDigit })
     {
       return [word]
     }
     guard word.count >= 32 else { return [] }
     // Random bytes in base64. Digests have one case, and names and paths few capitals.
     return parts.filter { part in
-      part.count >= 32 && part.count(where: \.isUppercase) * 6 >= part.count
-        && part.count(where: \.isLowercase) * 6 >= part.count
+      part.count >= 32 && part.count(where: \.isUppercaseLetter) * 6 >= part.count
+        && part.count(where: \.isLowercaseLetter) * 6 >= part.count
         && (part.contains { $0.isDigit || $0 == 0x2B } || self[part.endIndex] == 0x3D)
     }.map(\.indices)
   }
@@ -126,7 +134,7 @@ struct SecretShapes {
     guard self[start] != 0x7B, self[start] != 0x5B else { return nil }
     var end = skip(from: start) { $0 > 0x20 && $0 != 0x22 }
     while end > start, ",\\".utf8.contains(text[end - 1]) { end -= 1 }
-    let isWord = text[start..<end].dropFirst().allSatisfy { $0.isLowercase || $0 == 0x3A }
+    let isWord = text[start..<end].dropFirst().allSatisfy { $0.isLowercaseLetter || $0 == 0x3A }
     return isPassword || self[next] == 0x3D || !isWord || end - start > 16 ? start..<end : nil
   }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A secret, which logs, plans and errors must not show; its description is at most a fingerprint.
+/// A secret, which logs, plans and errors must not show.
 package struct Sensitive: Sendable, Hashable, CustomStringConvertible, CustomDebugStringConvertible,
   CustomReflectable
 {
@@ -20,12 +20,8 @@ package struct Sensitive: Sendable, Hashable, CustomStringConvertible, CustomDeb
   /// Returns the secret as text, for text formats such as PEM and YAML.
   package func revealText() -> String { String(decoding: bytes, as: UTF8.self) }
 
-  /// A fingerprint that tells keys apart.
-  ///
-  /// Short secrets, such as passwords, have none: they could be guessed from it.
-  package var description: String {
-    bytes.count < 32 ? "<secret>" : "<secret sha256:\(Digest(of: bytes).short)>"
-  }
+  /// The same for all secrets, because a digest would let somebody guess a password.
+  package var description: String { "<secret>" }
   package var debugDescription: String { description }
   package var customMirror: Mirror { Mirror(self, children: []) }
 }

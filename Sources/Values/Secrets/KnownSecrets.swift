@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import FoundationEssentials
-import Values
 
 /// Finds given secrets in text: also parts of them, and in the encodings that programs log.
 struct KnownSecrets: Sendable {
@@ -69,11 +68,4 @@ struct KnownSecrets: Sendable {
       return Array(encoded.prefix((offset + bytes.count) * 8 / 6).dropFirst((offset * 8 + 5) / 6))
     }
   }
-}
-
-extension UInt8 {
-  var isUppercase: Bool { self >= 0x41 && self <= 0x5A }
-  var isLowercase: Bool { self >= 0x61 && self <= 0x7A }
-  var isDigit: Bool { self >= 0x30 && self <= 0x39 }
-  var isLetterOrDigit: Bool { isLowercase || isUppercase || isDigit }
 }

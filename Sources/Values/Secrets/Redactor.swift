@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Removes secrets from text: those that it is given, and what looks like one.
+package struct Redactor: Sendable {
+  package static let mark = "[redacted]"
+
+  private let known: KnownSecrets
+
+  package init(_ secrets: [Sensitive]) {
+    known = KnownSecrets(secrets)
+  }
+
+  package func redact(_ text: String) -> String {
+    let bytes = Array(text.utf8)
+    let ranges = known.ranges(in: bytes) + SecretShapes.ranges(in: bytes)
+    var kept: [UInt8] = []
+    var end = 0
+    for range in ranges.sorted(by: { $0.lowerBound < $1.lowerBound }) {
+      if range.lowerBound > end || kept.isEmpty {
+        kept += bytes[end..<range.lowerBound] + Self.mark.utf8
+      }
+      end = max(end, range.upperBound)
+    }
+    return String(decoding: kept + bytes[end...], as: UTF8.self)
+  }
+
+  /// Whether the value of a field or a variable is a secret, as that of `DB_PASSWORD` is.
+  package static func namesSecret(_ name: String) -> Bool { SecretShapes.namesSecret(name) }
+}
