@@ -109,7 +109,7 @@ struct AgeHeader {
 
   private static let zeros = Data(repeating: 0, count: 12)
 
-  private static func wrappingKey(
+  static func wrappingKey(
     _ passphrase: Sensitive,
     _ salt: Data,
     _ work: Int

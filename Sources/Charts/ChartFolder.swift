@@ -2,15 +2,15 @@
 
 import FoundationEssentials
 import Platform
-import Values
+package import Values
 
 /// Reads the files of a chart on this machine.
-enum ChartFolder {
+package enum ChartFolder {
   /// Returns a digest of the archive at `path`, or of the files of a folder.
   ///
   /// Hidden files do not count, because they differ between the machines of two operators.
   /// - Throws: `Failure` (`invalidInput`) if there is no chart.
-  static func digest(of path: String) throws -> Digest {
+  package static func digest(of path: String) throws -> Digest {
     var isFolder = false
     guard FileManager.default.fileExists(atPath: path, isDirectory: &isFolder) else {
       throw Failure(
@@ -33,7 +33,7 @@ enum ChartFolder {
   }
 
   /// Returns the sorted paths of the files below `folder`, also behind links, as Helm finds them.
-  static func files(in folder: String) throws -> [String] {
+  package static func files(in folder: String) throws -> [String] {
     let manager = FileManager.default
     guard manager.fileExists(atPath: folder) else { return [] }
     let names: [String]

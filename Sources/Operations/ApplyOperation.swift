@@ -24,20 +24,18 @@ package struct ApplyOperation: Sendable {
   private let intent: Intent
   private let timeout: Duration
   private let verifies: Bool
-  private let agrees: Consent?
+  private let approval: Approval
 
   /// `timeout` is the time limit of each wait.
-  ///
-  /// Without `agrees`, plans are shown and applied.
   package init(
     _ session: ClusterSession,
     for intent: Intent = .up,
     timeout: Duration,
     verifies: Bool,
-    agrees: Consent? = nil
+    approval: Approval
   ) {
     (self.session, self.intent, self.timeout) = (session, intent, timeout)
-    (self.verifies, self.agrees) = (verifies, agrees)
+    (self.verifies, self.approval) = (verifies, approval)
   }
 
   package func run() async throws -> Outcome {
@@ -47,23 +45,20 @@ package struct ApplyOperation: Sendable {
   /// Observes, decides and acts, and then does what the plan says follows it.
   private func run(after earlier: [ClusterPlan]) async throws -> Outcome {
     let found = try await session.surveyor.observer(for: intent).observe()
-    let plan = try Planner.plan(found.survey, for: intent, after: earlier)
+    let history = SpecHistory(session: session)
+    let plan = try history.warning(in: Planner.plan(found.survey, for: intent, after: earlier))
     let leftOut = LeftOut(found.survey)
-    if let agrees, plan.needsConsent(after: earlier) {
-      guard try await agrees(plan) else {
-        return earlier.first.map { .applied($0, checks: [], leftOut) } ?? .declined
-      }
-    } else {
-      await session.events(.follows(plan))
+    guard try await approval.allows(plan, after: earlier, events: session.events) else {
+      return .declined
     }
     if !plan.isEmpty {
       try session.createState()
       if verifies { try session.state.record(hasPendingChecks: true) }
-      try recordSpec()
+      try history.record()
     }
     let applier = Applier(found, session.surveyor, timeout: timeout)
     try await applier.run(plan.steps)
-    try recordSpec()
+    try history.record()
     if let note = plan.announcement {
       await session.events(.note(note))
       return try await run(after: earlier + [plan])
@@ -72,11 +67,6 @@ package struct ApplyOperation: Sendable {
     return plan.isEmpty && earlier.isEmpty
       ? .unchanged(plan, checks: checks, leftOut)
       : .applied(earlier.first ?? plan, checks: checks, leftOut)
-  }
-
-  private func recordSpec() throws {
-    guard let text = session.specText, try session.state.read().agreedSpec != text else { return }
-    try session.state.update { $0.agreedSpec = text }
   }
 
   /// Runs the checks, unless they have passed since the last change.

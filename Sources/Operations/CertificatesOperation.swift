@@ -69,7 +69,8 @@ package struct CertificatesOperation: Sendable {
   /// - Throws: `Failure` (`invalidInput`) for an unknown name, and the errors of `up`.
   package func renew(
     _ names: [String],
-    timeout: Duration
+    timeout: Duration,
+    approval: Approval
   ) async throws -> ApplyOperation.Outcome {
     let leaves = PKIProfile.leaves(for: session.cluster).map(\.name)
     if let unknown = names.first(where: { name in !leaves.contains { "\($0)" == name } }) {
@@ -84,7 +85,8 @@ package struct CertificatesOperation: Sendable {
     return try await session.exclusively {
       _ = try await session.surveyor.plan(for: .rotate)
       try PKIStore(directory: session.state.pki).removeCertificates(chosen)
-      return try await ApplyOperation(session, timeout: timeout, verifies: true).run()
+      return try await ApplyOperation(session, timeout: timeout, verifies: true, approval: approval)
+        .run()
     }
   }
 

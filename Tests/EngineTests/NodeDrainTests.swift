@@ -163,7 +163,6 @@ import Values
     #expect(found == reason)
   }
 
-  /// The removal of a worker from EKS continues without it.
   @Test func aMissingPermissionIsNoReasonToWait() async {
     let client = SecureClient(base: "") { _, _, _ in
       let message = #"User "me" cannot create resource "pods/eviction" in API group"#
@@ -202,6 +201,35 @@ import Values
     #expect(server.state.volumeReports == (stays ? 1 : -1))
   }
 
+  @Test func aDrainFailsIfItsPodsHaveNowhereToGo() async throws {
+    let alone = Drain(nodes: ["a": .reboot], leaving: ["b"])
+    let server = Server(pods: ["web-1"])
+    let failure = try await #require(throws: Failure.self) { try await drain(server).run(alone) }
+    #expect(failure.host == "a" && failure.what.hasPrefix("its pods cannot move"))
+    #expect(server.state.pods == ["web-1"] && server.state.isOpen)
+    #expect(try await drain(Server(pods: [])).run(alone) == ["a"])
+  }
+
+  @Test(arguments: [
+    ("host", "In", "a", true), ("host", "In", "b", false), ("zone", "In", "1", false),
+    ("host", "NotIn", "b", true), ("disk", "Exists", "", true), ("host", "In", "gone", false),
+  ])
+  func aVolumeIsStrandedWithItsLastNode(key: String, test: String, value: String, isLost: Bool)
+    throws
+  {
+    let rule: JSONValue = [
+      "key": .string(key), "operator": .string(test), "values": [.string(value)],
+    ]
+    let affinity: JSONValue = ["required": ["nodeSelectorTerms": [["matchExpressions": [rule]]]]]
+    let nodes: [JSONValue] = [
+      ["name": "a", "labels": ["host": "a", "zone": "1", "disk": ""]],
+      ["name": "b", "labels": ["host": "b", "zone": "1"]],
+    ]
+    let bound: JSONValue = ["spec": ["nodeAffinity": affinity, "claimRef": ["name": "data"]]]
+    let volume = try #require(BoundVolume(bound))
+    #expect((volume.loss(without: ["a"], among: nodes) != nil) == isLost)
+  }
+
   @Test func podsStayIfNoOtherNodeTakesThem() {
     func node(_ name: String, _ taints: JSONValue = []) -> NodeStatus {
       NodeStatus([
@@ -214,9 +242,9 @@ import Values
     }
     let tainted = node("control", [["key": "control-plane", "effect": "NoSchedule"]])
     func drained(_ name: String, _ nodes: [NodeStatus]) -> [String] {
-      Drain(nodes: [name: .upgrade(Minor(1, 30))], leaving: []).due(
-        among: nodes.map(RunningCluster.Node.init)
-      )
+      let drain = Drain(nodes: [name: .upgrade(Minor(1, 30))], leaving: [])
+      let all = nodes.map(RunningCluster.Node.init)
+      return all.filter { drain.isDue($0) && drain.hasTaker(for: $0, among: all) }.map(\.name)
     }
     #expect(drained("a", [node("a"), tainted]) == [])
     #expect(drained("control", [node("a"), tainted]) == ["control"])

@@ -40,8 +40,10 @@ import Values
         events: { _ in },
         artifactEvents: { _ in },
         {
-          _ = try await RestoreOperation($0, from: .host("one", snapshot: nil), timeout: .zero)
-            .run()
+          _ = try await RestoreOperation($0, from: .host("one", snapshot: nil), timeout: .zero) {
+            _ in true
+          }
+          .run()
         }
       )
     }

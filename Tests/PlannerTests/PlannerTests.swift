@@ -391,9 +391,11 @@ import Values
     // Users agree to these too.
     plan.next = .upgrade
     var next = plan
-    #expect(!next.needsConsent(after: [plan]))
+    var agreement = Agreement.nothing
+    agreement.add(plan)
+    #expect(agreement.news(in: next, after: [plan]) == [])
     next.later[0].objects[1].action = .remove
-    #expect(next.needsConsent(after: [plan]))
+    #expect(agreement.news(in: next, after: [plan]).count == 1)
     #expect(
       PlanText.render(plan, .changes) == """
         Plan for test (v1.20.2 -> v1.21.14)

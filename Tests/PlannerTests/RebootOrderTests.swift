@@ -59,6 +59,26 @@ import Values
     #expect(try reboots() == ["x", "yz", "b", "c", "a"])
   }
 
+  @Test mutating func nodesThatNeedEachOtherDoNotRebootTogether() throws {
+    survey.cluster.upgrade.maxUnavailable = 2
+    survey.nodes?[0].taints = ["own"]
+    #expect(try reboots() == ["x", "y", "z", "b", "c", "a"])
+    #expect(Planner.drainedNodes(RebootRequest(), survey) == ["x", "y", "z"])
+  }
+
+  @Test(arguments: [Drain.Obstacle.unwanted, .noTaker, .notReady, .forbidden])
+  mutating func noDrainIsPromisedThatCannotHappen(_ obstacle: Drain.Obstacle) throws {
+    switch obstacle {
+    case .unwanted: survey.cluster.upgrade.pods = .stay
+    case .noTaker: survey.nodes?.removeLast(2)
+    case .notReady: survey.nodes?[0].isReady = false
+    case .forbidden, .noAPI: survey.drainObstacle = obstacle
+    }
+    let plan = try Planner.plan(RebootRequest(hosts: ["x"]), survey)
+    #expect(plan.steps.drained == [] && plan.steps.staying == ["x": obstacle])
+    #expect(plan.warnings == ["the pods of x stop with their host, because \(obstacle.rawValue)"])
+  }
+
   @Test mutating func theNeedIsKnownOnlyAfterAnUpdate() throws {
     survey.facts["y"]?.rebootReasons = [.kernel(release: "7")]
     #expect(try reboots(RebootRequest(isIfNeeded: true)) == ["y"])

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
+import FoundationEssentials
 import Resources
 import Testing
 import Values
@@ -29,24 +30,100 @@ struct ReviewTests {
 
   @Test(
     arguments: [
-      (["/a": "1", "/key": "z"], .restart, "spec", []),
-      (["/key": "z"], .start, "spec", []),
-      (["/key": "z"], .restart, "edited", ["gone: v1 h file:/a  update: content"]),
-      (["/a": "2", "/key": "z"], .restart, "spec", ["changed: v1 h file:/a  other contents"]),
-      (["/b": "1"], nil, "spec", ["new: v1 h file:/b  update: content"]),
-    ] as [([String: String], Change.Action?, String, [String])]
+      (["/a": "1", "/key": "z"], .restart, []),
+      (["/key": "z"], .start, []),
+      (["/a": "2", "/key": "z"], .restart, ["changed: v1 h file:/a  other contents"]),
+      (["/b": "1"], nil, ["new: v1 h file:/b  update: content"]),
+    ] as [([String: String], Change.Action?, [String])]
   )
-  func aSavedPlanNamesWhatDiffers(
-    files: [String: String],
-    unit: Change.Action?,
-    spec: String,
-    lines: [String]
-  ) {
-    let both = ["x", "y"].map {
-      SavedPlan(Self.plan(["/a": "1", "/key": $0], unit: .restart), spec: Digest(of: "spec"))
+  func aSavedPlanNamesWhatDiffers(files: [String: String], unit: Change.Action?, lines: [String]) {
+    let both = ["x", "y"].map { Self.plan(["/a": "1", "/key": $0], unit: .restart) }
+    let saved = SavedPlan(both[0], again: both[1], spec: Digest(of: "spec"))
+    #expect(saved.agreement.news(in: Self.plan(files, unit: unit)) == lines)
+  }
+
+  @Test func aPlanOfFormat1StillCounts() throws {
+    let text = """
+      {"format": 1, "cluster": "demo", "spec": "\(Digest(of: "spec"))",
+       "items": {"v1 h unit:a.service": {"action": "start"}, "host c": {"action": "remove"}}}
+      """
+    let saved = try JSONDecoder().decode(SavedPlan.self, from: Data(text.utf8))
+    var plan = Self.plan([:], unit: .restart)
+    for addition in [Addition.command, .reset, .loss] { addition.add(to: &plan) }
+    #expect(saved.agreement.news(in: plan) == [])
+    Addition.drain.add(to: &plan)
+    #expect(saved.agreement.news(in: plan) == ["new: v1 h  drain"])
+  }
+
+  enum Addition: CaseIterable {
+    case command, reset, loss, drain, noDrain, deletion
+
+    func add(to plan: inout ClusterPlan) {
+      switch self {
+      case .command: plan.steps += on(["h"], .awaitCommand("touch x"))
+      case .reset: plan.leaving = [LeavingHost(host: "c", removals: [])]
+      case .loss: plan.losses = [Loss(.deletedVolume, "claim/data", detail: "with its owner")]
+      case .drain: plan.steps += on(["h"], .drain(Drain(nodes: [:], leaving: [])))
+      case .noDrain: plan.steps += on(["h"], .podsStay(.noTaker))
+      case .deletion:
+        let object = ObjectChange(action: .remove, name: "secret/a", summary: "", reason: "")
+        plan.stages.append(PlannedStage(stage: .addons, objects: [object]))
+      }
     }
-    let current = SavedPlan(Self.plan(files, unit: unit), spec: Digest(of: spec))
-    #expect(both[0].withoutChance(both[1]).differences(to: current) == lines)
+  }
+
+  @Test(arguments: Addition.allCases, [ClusterPlan.Next.upgrade, .afterDepartures, .afterRepair])
+  func aLaterPlanAsksAboutNewHarm(_ addition: Addition, after next: ClusterPlan.Next) {
+    var first = Self.plan(["/a": "1"])
+    first.next = next
+    var later = Self.plan([:])
+    addition.add(to: &later)
+    for var agreement in [Agreement.nothing, .procedure] {
+      agreement.add(first)
+      #expect(agreement.news(in: later, after: [first]).count == 1)
+      agreement.add(later)
+      #expect(agreement.news(in: later, after: [first]) == [])
+    }
+  }
+
+  @Test(
+    arguments: [
+      (.afterDepartures, [], false), (.upgrade, [], false), (.afterRepair, [], true),
+      (.afterDepartures, ["h"], true),
+    ] as [(ClusterPlan.Next, [String], Bool)]
+  )
+  func onlyAnnouncedUpkeepNeedsNoQuestion(next: ClusterPlan.Next, skipped: [String], asks: Bool) {
+    var first = Self.plan([:])
+    (first.next, first.skippedHosts) = (next, skipped)
+    #expect(Agreement.nothing.news(in: Self.plan(["/routes": "1"]), after: [first]).isEmpty != asks)
+  }
+
+  @Test func everyFormEndsWithTheLosses() throws {
+    var plan = Self.plan(["/a": "1"])
+    try plan.requireNoLosses()
+    Addition.loss.add(to: &plan)
+    let line = "- delete claim/data: with its owner\n"
+    #expect(PlanText.render(plan, .brief).hasSuffix("\nCannot be undone\n  \(line)"))
+    #expect(PlanOverview.render(plan).hasSuffix(line))
+    #expect(PlanMarkdown.render(plan, .brief, reasons: false).hasSuffix("```diff\n\(line)```\n"))
+    let json = JSONValue.parse(Array(try JSONEncoder().encode(plan)))
+    #expect(json?["losses"]?[0]?["kind"] == "deletedVolume")
+    let failure = #expect(throws: Failure.self) { try plan.requireNoLosses() }
+    #expect(failure?.why == "delete claim/data: with its owner")
+  }
+
+  @Test(
+    arguments: [
+      ("old\n", ["a"], "this spec is older"), ("# note\r\nold\r\n", ["a"], "this spec is older"),
+      ("old\nedit\n", ["a"], "this spec may be o"), ("new\nedit\n", ["c"], nil),
+    ] as [(String, [String], Substring?)]
+  )
+  func anOlderSpecIsRecognized(text: String, hosts: [String], start: Substring?) {
+    let history = ReplacedSpec("old\n", hosts: ["a"])
+      .added(to: [], by: ReplacedSpec("new\n", hosts: ["a", "c"]))
+    var plan = Self.plan([:])
+    Addition.reset.add(to: &plan)
+    #expect(ReplacedSpec(text, hosts: hosts).warning(of: plan, in: history)?.prefix(18) == start)
   }
 
   @Test func textInMarkdownCannotLeaveItsFence() {

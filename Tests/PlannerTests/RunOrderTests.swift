@@ -167,9 +167,38 @@ import Values
     #expect(try !drains(minor: 30) { _ in })
     #expect(try !drains { $0.cluster.upgrade.pods = .stay })
     #expect(try !drains { $0.nodes?[1].taints = ["dedicated:NoSchedule"] })
-    // This run may repair the API, or the other node.
+    // This run may repair the API, or wait for the other node.
     #expect(try drains { $0.nodes = nil })
-    #expect(try drains { $0.nodes?[1].isReady = false })
+    #expect(try !drains { $0.nodes?[1].isReady = false })
+    #expect(
+      try drains {
+        $0.nodes?[1].isReady = false
+        $0.changedWorkers = ["b"]
+      }
+    )
+  }
+
+  @Test func aPlanSaysWhyPodsStay() throws {
+    var survey = survey([Self.binary, Self.restart], minor: 29)
+    survey.nodes?[1].isSchedulable = false
+    #expect(try steps(survey).contains("a pods stay, because no other node can take them"))
+    let warning = "the pods of a stay, because no other node can take them"
+    #expect(try Planner.plan(survey, for: .up).warnings == [warning])
+  }
+
+  @Test(arguments: [([], ["a", "bc"]), (["own"], ["a", "b", "c"])] as [(Set<String>, [String])])
+  func aBatchLeavesANodeForThePods(taints: Set<String>, batches: [String]) throws {
+    var survey = survey([Self.binary, Self.restart], minor: 29)
+    survey.cluster.upgrade.maxUnavailable = 2
+    survey.nodes?[0].taints = taints
+    survey.nodes?.append(.init(name: "c", isReady: true))
+    for name in ["b", "c"] {
+      var host = survey.hosts[0]
+      host.host = name
+      survey.hosts.append(host)
+    }
+    let drains = try Planner.plan(survey, for: .up).steps.filter { $0.description.name == "drain" }
+    #expect(drains.map { $0.hosts.joined() } == batches)
   }
 
   @Test func anInterruptedRunIsFinishedBeforeTheNextNode() throws {
@@ -206,7 +235,7 @@ import Values
     var survey = survey([Self.restart])
     survey.isPartial = true
     let repair = try Planner.plan(survey, for: .up)
-    #expect(repair.next == .afterRepair && repair.needsConsent(after: [repair]))
+    #expect(repair.next == .afterRepair)
     #expect(try Planner.plan(survey, for: .up, after: [repair]).next == .done)
     survey.later = [LaterUpgrade(survey)]
     let upgrade = try Planner.plan(survey, for: .up)
@@ -214,7 +243,7 @@ import Values
     #expect(throws: Failure.self) { try Planner.plan(survey, for: .up, after: [upgrade]) }
     survey.lostNodes = ["gone"]
     let removal = try Planner.plan(survey, for: .up)
-    #expect(removal.next == .afterDepartures && !removal.needsConsent(after: [removal]))
+    #expect(removal.next == .afterDepartures)
     #expect(try Planner.plan(survey, for: .up, after: [removal]).next == .upgrade)
   }
 

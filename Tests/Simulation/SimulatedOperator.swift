@@ -138,8 +138,10 @@ struct SimulatedOperator {
 
   /// A restore moves files out of the folder with the unpacked backup.
   private func restore(_ session: ClusterSession, _ source: RestoreOperation.Source) async throws {
-    _ = try await RestoreOperation(session, from: source, timeout: Self.timeout, verifies: false)
-      .run()
+    _ = try await RestoreOperation(session, from: source, timeout: Self.timeout, verifies: false) {
+      _ in true
+    }
+    .run()
   }
 
   private func unpacked() throws -> String {
@@ -229,16 +231,26 @@ struct SimulatedOperator {
     _ shown: ShownPlan,
     _ onAgreement: @escaping @Sendable () -> Void
   ) async throws -> Outcome {
-    let steps = RotationSteps(session, timeout: Self.timeout) { shown.show($0) }
+    let steps = RotationSteps(session, timeout: Self.timeout) {
+      shown.show($0)
+      return true
+    }
     switch command {
     case .up, .renew:
       let intent: Intent = command == .up ? .up : .renew
-      let operation = ApplyOperation(session, for: intent, timeout: Self.timeout, verifies: false) {
+      let approval = Approval {
         shown.show($0)
         Self.review?($0)
         onAgreement()
         return true
       }
+      let operation = ApplyOperation(
+        session,
+        for: intent,
+        timeout: Self.timeout,
+        verifies: false,
+        approval: approval
+      )
       return if case .unchanged = try await operation.run() { .unchanged } else { .applied }
     case .replaceAuthority(let name):
       try await AuthorityReplacement(steps, of: name).run()

@@ -61,25 +61,25 @@ extension Simulation {
       let twice = Array(repeating: Step.cutOff(.up, .kill(before: 1)), count: 2)
       let (drafts, _) = await plans(of: twice, after: play, in: "\(folder)/drafts")
       guard drafts.count == 2 else { return ["there is no plan"] }
-      let saved = drafts[0].withoutChance(drafts[1])
+      let saved = SavedPlan(drafts[0], again: drafts[1], spec: Digest(of: ""))
       var lines: Set<String> = []
       for effect in 0..<(extent?.effects ?? 0) {
         let steps = [.cutOff(.up, .kill(before: effect + 1)), Step.up]
         let (shown, _) = await plans(of: steps, after: play, in: "\(folder)/cut-\(effect)")
-        lines.formUnion(shown.flatMap(saved.differences))
+        lines.formUnion(shown.flatMap { saved.agreement.news(in: $0) })
       }
       return lines.sorted()
     }
   }
 
   private static func plans(of steps: [Step], after play: Play, in folder: String) async
-    -> ([SavedPlan], Fuse.Extent?)
+    -> ([ClusterPlan], Fuse.Extent?)
   {
     var next = await play.copy(in: folder)
     next.extent = nil
-    let plans = Mutex<[SavedPlan]>([])
+    let plans = Mutex<[ClusterPlan]>([])
     @Sendable func save(_ plan: ClusterPlan) {
-      plans.withLock { $0.append(SavedPlan(plan, spec: Digest(of: ""))) }
+      plans.withLock { $0.append(plan) }
     }
     await SimulatedOperator.$review.withValue(save) {
       for step in steps { await next.take(step) }

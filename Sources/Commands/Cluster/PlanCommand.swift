@@ -12,7 +12,7 @@ struct PlanCommand: AsyncParsableCommand {
     abstract: "Show what up would change, without changing anything.",
     discussion: """
       Connects to every host and shows each file, unit, setting and package that would change, in \
-      this order. Hosts with the same changes appear together. Secrets appear as fingerprints. A new \
+      this order. Hosts with the same changes appear together. Secrets appear only by name. A new \
       cluster gets an overview, unless you pass --verbose, --why or --host.
 
         + created   ~ changed   - removed   > started   ! restarted   ^ reloaded
@@ -35,6 +35,8 @@ struct PlanCommand: AsyncParsableCommand {
 
   @Option(help: ArgumentHelp("Also write the plan to a file for `up --plan`.", valueName: "file"))
   var save: String?
+
+  @OptionGroup var losses: LossOption
 
   @Flag(help: "Leave out how files change.")
   var brief = false
@@ -77,12 +79,13 @@ struct PlanCommand: AsyncParsableCommand {
   private func printPlan(_ console: Console) async throws -> Bool {
     try await arguments.spec.session(console, showsWarnings: true) { session in
       try session.requireHosts(host)
-      var plan = try await session.surveyor.plan()
+      var plan: ClusterPlan
       if let save {
-        // A second plan shows which contents each run makes anew.
-        let spec = Digest(of: session.specText ?? "")
-        let again = plan.isEmpty ? plan : try await session.surveyor.plan()
-        try SavedPlan(plan, spec: spec).withoutChance(SavedPlan(again, spec: spec)).write(to: save)
+        let result = try await PlanOperation(session).save()
+        try result.saved.write(to: save)
+        plan = result.plan
+      } else {
+        plan = try await PlanOperation(session).run()
       }
       if !host.isEmpty { plan = plan.part(of: host) }
       let detail: PlanDetail = verbose ? .everything : brief ? .brief : .changes
@@ -94,6 +97,7 @@ struct PlanCommand: AsyncParsableCommand {
       case .text:
         await console.show(plan: PlanText.render(plan, detail, reasons: why), isResult: true)
       }
+      if losses.noDestroy { try plan.requireNoLosses() }
       guard plan.skipped.isEmpty else { throw ExitCode(1) }
       return !plan.isEmpty
     }

@@ -73,10 +73,13 @@ struct ResetCommand: ConsoleCommand {
     in cluster: ClusterSpec,
     _ console: Console
   ) async throws -> Bool {
-    for loss in proposal.warnings where !host.isEmpty { await console.say("warning: \(loss)") }
+    for warning in proposal.warnings where !host.isEmpty || !cluster.manages(.allNodes) {
+      await console.say("warning: \(warning)")
+    }
     for host in proposal.leaving {
       await console.say("\(host.host): " + host.removals.joined(separator: "\n  "))
     }
+    for line in PlanText.ending(proposal) { await console.say(line) }
     guard !yes else { return true }
     let names = proposal.leaving.map(\.host)
     let hosts = cluster.hosts.filter { names.contains($0.name) }.map { host in

@@ -106,8 +106,9 @@ struct RestoreCommand: ConsoleCommand {
         "Replace all data in the API of \(session.cluster.name) on \(hosts)?",
         yes
       )
-      let checks = try await RestoreOperation(session, from: source, timeout: spec.healthLimit)
-        .run()
+      let checks = try await RestoreOperation(session, from: source, timeout: spec.healthLimit) {
+        try await console.agrees(to: $0, yes)
+      }.run()
       try await CheckReport(checks).print(console, .text)
     }
   }

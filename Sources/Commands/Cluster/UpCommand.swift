@@ -22,6 +22,8 @@ struct UpCommand: ConsoleCommand {
   @Flag(name: .shortAndLong, help: "Apply the plan without asking.")
   var yes = false
 
+  @OptionGroup var losses: LossOption
+
   @Option(name: .shortAndLong, help: "Print text, or the applied plan as json.")
   var output: OutputFormat = .text
 
@@ -43,17 +45,23 @@ struct UpCommand: ConsoleCommand {
   func run(_ console: Console) async throws {
     let saved = try planFile.map { (file: $0, plan: try SavedPlan(file: $0)) }
     try await arguments.spec.session(console, showsWarnings: true) { session in
-      let spec = Digest(of: session.specText ?? "")
+      let approval =
+        if let (file, plan) = saved {
+          Approval(
+            of: try await ReviewedPlan(plan, from: file, for: session),
+            allowsLosses: !losses.noDestroy
+          ) { await console.propose($0, isVerbose: verbose) }
+        } else {
+          Approval(allowsLosses: !losses.noDestroy) {
+            try await console.agrees(to: $0, yes, isVerbose: verbose)
+          }
+        }
       let operation = ApplyOperation(
         session,
         timeout: arguments.spec.healthLimit,
-        verifies: !noVerify
-      ) { plan in
-        if let saved { try saved.plan.require(plan, spec: spec, from: saved.file) }
-        await console.propose(plan, isVerbose: verbose)
-        return try await yes || saved != nil
-          ? true : console.confirm("Apply this plan?", flag: "--yes")
-      }
+        verifies: !noVerify,
+        approval: approval
+      )
       let outcome = try await operation.run()
       try await outcome.report(output, console)
       guard case .applied(let plan, _, _) = outcome, !plan.credentials.isEmpty,

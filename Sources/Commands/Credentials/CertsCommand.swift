@@ -73,6 +73,8 @@ private struct RenewCommand: ConsoleCommand {
   @Flag(help: "Renew those with less than a third of their lifetime left, and change nothing else.")
   var due = false
 
+  @OptionGroup var losses: LossOption
+
   func validate() throws {
     guard !due || names.isEmpty else {
       throw ValidationError("--due cannot be combined with names")
@@ -85,11 +87,11 @@ private struct RenewCommand: ConsoleCommand {
         session,
         for: .renew,
         timeout: spec.healthLimit,
-        verifies: false
-      ) { plan in
-        await console.propose(plan)
-        return true
-      }.run()
+        verifies: false,
+        approval: Approval(allowsLosses: !losses.noDestroy) {
+          try await console.agrees(to: $0, true)
+        }
+      ).run()
       guard case .unchanged(_, _, let leftOut) = outcome, leftOut.summary == nil else {
         return try await outcome.report(.text, console)
       }
@@ -102,8 +104,15 @@ private struct RenewCommand: ConsoleCommand {
     try await spec.session(console) { session in
       let what = names.isEmpty ? "all certificates" : names.joined(separator: ", ")
       try await console.require("Renew \(what) of \(session.cluster.name)?", yes)
-      try await CertificatesOperation(session).renew(names, timeout: spec.healthLimit)
-        .report(.text, console)
+      let approval = Approval(of: .procedure, allowsLosses: !losses.noDestroy) {
+        try await console.agrees(to: $0, yes)
+      }
+      try await CertificatesOperation(session).renew(
+        names,
+        timeout: spec.healthLimit,
+        approval: approval
+      )
+      .report(.text, console)
       await console.say("renewed \(what)")
     }
   }
@@ -136,7 +145,7 @@ private struct RotateAuthorityCommand: ConsoleCommand {
     try await spec.session(console) { session in
       try await console.require("Replace the \(name.rawValue) CA of \(session.cluster.name)?", yes)
       let steps = RotationSteps(session, timeout: spec.healthLimit) { plan in
-        try await console.require(plan, yes)
+        try await console.agrees(to: plan, yes)
       }
       try await AuthorityReplacement(steps, of: name).run()
       await console.say("the \(name.rawValue) CA is new")

@@ -37,7 +37,7 @@ private struct RotateKeyCommand: ConsoleCommand {
         yes
       )
       let steps = RotationSteps(session, timeout: arguments.spec.healthLimit) { plan in
-        try await console.require(plan, yes)
+        try await console.agrees(to: plan, yes)
       }
       let count = try await SecretsRotation(steps).run()
       await console.say("a new key encrypts \(counted(count, "secret"))")

@@ -39,7 +39,7 @@ private struct RotateTokenKeyCommand: ConsoleCommand {
         yes
       )
       let steps = RotationSteps(session, timeout: arguments.spec.healthLimit) { plan in
-        try await console.require(plan, yes)
+        try await console.agrees(to: plan, yes)
       }
       try await TokenKeyReplacement(steps).run()
       await console.say("a new key signs all tokens, and the old ones are invalid")

@@ -133,11 +133,10 @@ actor Console {
     guard try yes || confirm(question, flag: "--yes") else { throw Declined() }
   }
 
-  /// Shows a plan, and ends the command unless the user confirms it or has passed `--yes`.
-  /// - Throws: `Declined`.
-  func require(_ plan: ClusterPlan, _ yes: Bool) throws {
-    propose(plan)
-    try require("Apply this plan?", yes)
+  /// Shows a plan, and returns whether the user confirms it or has passed `--yes`.
+  func agrees(to plan: ClusterPlan, _ yes: Bool, isVerbose: Bool = false) throws -> Bool {
+    propose(plan, isVerbose: isVerbose)
+    return try yes || confirm("Apply this plan?", flag: "--yes")
   }
 
   private var elapsed: String {

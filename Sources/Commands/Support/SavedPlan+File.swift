@@ -33,17 +33,4 @@ extension SavedPlan {
   func write(to file: String) throws {
     try AtomicFile.write(Array((try jsonText(self) + "\n").utf8), to: file, mode: 0o644)
   }
-
-  /// - Throws: `Failure` (`state`) with the differences, unless `plan` is still this one.
-  func require(_ plan: ClusterPlan, spec: Digest, from file: String) throws {
-    let lines = differences(to: SavedPlan(plan, spec: spec))
-    guard !lines.isEmpty else { return }
-    let rest = lines.count > 40 ? ["and \(lines.count - 40) more"] : []
-    throw Failure(
-      .state,
-      "the plan is no longer the one in \(file), so it was not applied",
-      why: (lines.prefix(40) + rest).joined(separator: "\n"),
-      remedy: "review the new plan: kubewright plan --save \(Shell.quote(file))"
-    )
-  }
 }

@@ -15,26 +15,15 @@ struct NodeDrain: Sendable {
   let timeout: Duration
   let events: EventSink
 
-  /// Drains those of the nodes that still need it, all at once; returns their names.
+  /// Drains the nodes all at once; returns the names of those that were Ready.
   ///
   /// If one cannot be drained, all are uncordoned again.
-  /// - Throws: `Failure` (`deadline`) with the pods that are left, and the budgets that keep them.
+  /// - Throws: `Failure` (`deadline`) if no node can take the pods, or with the pods that are left
+  ///   and the budgets that keep them.
   func run(_ drain: Drain) async throws -> [String] {
-    let isReset = drain.nodes.values.contains(.reset)
-    // An operator of EKS may lack permission to evict pods.
-    let mayFail = isReset && !clients.cluster.manages(.allNodes)
-    let nodes: [NodeStatus]
-    do {
-      nodes = try await clients.withAnyAPI { try await $0.nodes() }
-    } catch let failure as Failure
-      where failure.kind.isAccessDenied || mayFail || isReset && failure.kind == .unreachable
-    {
-      await events(.note("the pods stay on their nodes: \(failure.what)"))
-      return []
-    }
-    let due = drain.due(among: nodes.map(RunningCluster.Node.init))
+    let due = try await awaitTakers(for: drain)
     let errors = await withTaskGroup(of: [any Error].self) { group in
-      for node in nodes where due.contains(node.name) {
+      for node in due {
         group.addTask {
           do { try await self.drain(node, stays: drain.nodes[node.name]?.stays == true) } catch {
             return [error]
@@ -44,12 +33,36 @@ struct NodeDrain: Sendable {
       }
       return await group.reduce([], +)
     }
-    guard let error = errors.first else { return due }
+    guard let error = errors.first else { return due.filter(\.ready).map(\.name) }
     // If this fails too, the next run uncordons them.
-    try? await uncordon(due)
-    guard mayFail, let failure = error as? Failure, failure.kind != .deadline else { throw error }
-    await events(.note("the pods of \(due.joined()) end with it: \(failure.cause)"))
-    return []
+    try? await uncordon(due.map(\.name))
+    throw error
+  }
+
+  /// Waits until the pods have somewhere to go; returns the nodes that still need their drain.
+  private func awaitTakers(for drain: Drain) async throws -> [NodeStatus] {
+    // A node that has just started needs some seconds, and a failed one needs its operator.
+    let limit = min(timeout, .seconds(120))
+    let poll = Poll(until: "another node can take the pods", timeout: limit, events)
+    while true {
+      let found = try await clients.withAnyAPI { try await $0.nodes() }
+      let all = found.map(RunningCluster.Node.init)
+      let alone = all.filter { drain.isDue($0) && !drain.hasTaker(for: $0, among: all) }
+      let pods = alone.isEmpty ? [] : try await clients.pods(on: alone.map(\.name))
+      guard let pod = pods.first(where: \.moves) else {
+        return found.filter { drain.isDue(RunningCluster.Node($0)) }
+      }
+      let why = "no other node is Ready, uncordoned and without further taints"
+      guard try await poll.again(why) else {
+        throw Failure(
+          .deadline,
+          host: pod.node,
+          "its pods cannot move as the plan said, so it stays as it is",
+          why: why,
+          remedy: Remedy("see `kubewright status`, then \(.runAgain) for a new plan")
+        )
+      }
+    }
   }
 
   /// Cordons `node`, and waits until its pods have left.
@@ -58,7 +71,7 @@ struct NodeDrain: Sendable {
   private func drain(_ node: NodeStatus, stays: Bool) async throws {
     try await clients.withAnyAPI { try await $0.cordon(node) }
     try await awaitDeparture(from: node.name, stays: stays)
-    if !stays { try await awaitVolumes(of: node.name) }
+    if !stays, node.ready { try await awaitVolumes(of: node.name) }
     await events(.stepDone(host: node.name, step: "drained"))
   }
 
@@ -101,7 +114,7 @@ struct NodeDrain: Sendable {
         }
         if pods.isEmpty { return }
         // Only the kubelet confirms the end of a pod, and its machine may have failed just before.
-        if !stays, kept.isEmpty, await hasFailed(node) { return }
+        if kept.isEmpty, await hasFailed(node) { return }
       } catch let failure as Failure where failure.kind == .unreachable || failure.kind == .step {
         // API servers restart during an upgrade.
         kept = [failure.why ?? failure.what]

@@ -17,6 +17,7 @@ struct PodMoves: Sendable, Equatable {
   init(
     of nodes: [String],
     ending: Set<String> = [],
+    isReboot: Bool = false,
     pods: [NodePod],
     room: [String: NodeRoom]?,
     taints: [String: Set<String>] = [:],
@@ -28,7 +29,9 @@ struct PodMoves: Sendable, Equatable {
     let alone = nodes.flatMap { byNode[$0] ?? [] }
       .filter { !$0.isFinished && !$0.isBound && !$0.hasController }
     warn(
-      "have no controller, so they stay on their node and may restart",
+      "have no controller, so they "
+        + (isReboot
+          ? "stop with their host, and may not start again" : "stay on their node and may restart"),
       alone.filter { !ending.contains($0.node) }.map(\.title)
     )
     warn(
@@ -72,7 +75,8 @@ extension ClusterClients {
   func podMoves(
     of nodes: [String],
     ending: Set<String>,
-    to staying: [String]
+    to staying: [String],
+    isReboot: Bool = false
   ) async throws -> PodMoves {
     guard !nodes.isEmpty else { return PodMoves(of: [], pods: [], room: [:], blocked: [:]) }
     return try await withAnyAPI { api in
@@ -98,6 +102,7 @@ extension ClusterClients {
       return PodMoves(
         of: nodes,
         ending: ending,
+        isReboot: isReboot,
         pods: pods,
         room: areAllThere ? free : nil,
         taints: Dictionary(
@@ -116,6 +121,22 @@ extension KubernetesAPI {
   /// Whether the API server supports dry runs.
   func supportsDryRuns() async throws -> Bool {
     try await release().map { Catalog.standard.has(.trialRequests, at: $0.minor) } ?? true
+  }
+
+  /// Whether the operator has the permissions that a drain needs.
+  func allowsDrains() async throws -> Bool {
+    let requests: [JSONValue] = [
+      ["verb": "list", "resource": "pods"], ["verb": "patch", "resource": "nodes"],
+      ["verb": "create", "resource": "pods", "subresource": "eviction"],
+    ]
+    for request in requests {
+      let review = try await create(
+        ["spec": ["resourceAttributes": request]],
+        in: "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
+      )
+      if review["status"]?["allowed"]?.bool == false { return false }
+    }
+    return true
   }
 
   /// The namespaces in which a disruption budget allows no eviction now.

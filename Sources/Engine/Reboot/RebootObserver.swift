@@ -38,11 +38,11 @@ package struct RebootObserver: Sendable {
     let etcd = try await EtcdObserver(cluster: cluster, state: state, fleet: fleet)
       .observe(survey.facts, clients, surveyor.events)
     (survey.etcdMembers, survey.etcdLeader) = (etcd.members, etcd.leader)
-    survey.nodes = try await unlessDown {
-      try await clients.withAnyAPI { try await $0.nodes().map(RunningCluster.Node.init) }
-    }
+    try await Consequences(clients: clients).addNodes(to: &survey)
     let drained = Planner.drainedNodes(request, survey)
-    let moves = try await unlessDown { try await clients.podMoves(of: drained, ending: [], to: []) }
+    let moves = try await unlessDown {
+      try await clients.podMoves(of: drained, ending: [], to: [], isReboot: true)
+    }
     survey.warnings = moves?.warnings ?? []
     return Findings(
       survey: survey,

@@ -27,6 +27,8 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package var eks: EKSMembership?
   /// The text of the spec that the user last agreed to apply, for runs without a user.
   package var agreedSpec: String?
+  /// The specs before it, the oldest first; nil if there were none.
+  package var replacedSpecs: [ReplacedSpec]?
   /// Whether a run has changed the cluster, and its checks have not passed since.
   package var hasPendingChecks = false
   /// The workers that runs have changed since the last one that came to its end, sorted.

@@ -17,25 +17,54 @@ struct Consequences {
   func add(to survey: inout Survey) async throws {
     let disrupted = survey.disrupted
     try await addEndingStaticPods(disrupted, to: &survey)
-    if !disrupted.isEmpty || !survey.departures.isEmpty {
-      try await addMoves(disrupted, to: &survey)
+    let deletesNodes = survey.objects[.nodes]?.contains { $0.action == .remove } == true
+    if !disrupted.isEmpty || !survey.departures.isEmpty || !survey.lostNodes.isEmpty || deletesNodes
+    {
+      try await addNodes(to: &survey)
+      try await addMoves(leaving: Drains(survey).leaving, to: &survey)
     }
     try await addRemovedAPIs(to: &survey)
   }
 
-  private func addMoves(_ disrupted: [HostPlan], to survey: inout Survey) async throws {
-    guard survey.cluster.upgrade.pods == .move else { return }
-    survey.nodes = try await unlessDown {
-      try await clients.withAnyAPI { try await $0.nodes().map(RunningCluster.Node.init) }
+  /// Adds what `reset` does to pods and volumes; it also works without the API.
+  func addReset(to survey: inout Survey) async throws {
+    let nodes = Removal(survey).nodes
+    guard !nodes.isEmpty else { return }
+    try await addNodes(to: &survey)
+    if survey.nodes == nil, survey.drainObstacle == nil { survey.drainObstacle = .noAPI }
+    try await addMoves(leaving: nodes, to: &survey)
+  }
+
+  /// Reads the nodes, and whether an operator of EKS may drain them.
+  func addNodes(to survey: inout Survey) async throws {
+    let isAdmin = survey.cluster.manages(.allNodes)
+    do {
+      survey.nodes = try await clients.withAnyAPI {
+        try await $0.nodes().map(RunningCluster.Node.init)
+      }
+      if !isAdmin, try await !clients.withAnyAPI({ try await $0.allowsDrains() }) {
+        survey.drainObstacle = .forbidden
+      }
+    } catch  where !(error is CancellationError) {
+      if !isAdmin, (error as? Failure)?.kind.isAccessDenied == true {
+        survey.drainObstacle = .forbidden
+      }
     }
-    let drains = Drains(survey)
+  }
+
+  private func addMoves(leaving: [String], to survey: inout Survey) async throws {
+    guard survey.nodes != nil else { return }
+    do {
+      survey.strandedVolumes = try await clients.volumes(strandedWithout: Set(leaving))
+    } catch let failure as Failure where failure.kind.isAccessDenied {
+      survey.warnings.append("you may not list volumes, so local ones may be stranded unnoticed")
+    }
     let release = (survey.route.last ?? survey.cluster).kubernetes.version
-    let hosts = drains.hosts(among: disrupted, at: release) + drains.leaving
+    let steps = Drains(survey).forecast(survey.disrupted, at: release) + Removal(survey).drains
+    let nodes = steps.drained.map(survey.nodeName).distinct
     let staying = survey.names(with: .worker).map(survey.nodeName)
-    guard survey.nodes != nil, !hosts.isEmpty, !staying.isEmpty else { return }
-    let nodes = hosts.map(survey.nodeName).distinct
     let moves = try await unlessDown {
-      try await clients.podMoves(of: nodes, ending: Set(drains.leaving), to: staying)
+      try await clients.podMoves(of: nodes, ending: Set(leaving), to: staying)
     }
     survey.movingPods = moves?.leaving.mapValues(\.count) ?? [:]
     survey.warnings += moves?.warnings ?? []

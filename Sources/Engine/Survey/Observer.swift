@@ -71,6 +71,7 @@ package struct Observer: Sendable {
       let failure = error as? Failure ?? Failure(.step, "\(error)")
       clients = ClusterClients(cluster: cluster, unavailable: failure)
     }
+    try await Consequences(clients: clients).addReset(to: &survey)
     return Findings(
       survey: survey,
       objects: ObjectPlanner(cluster: cluster, podSubnets: [:], clients: clients)

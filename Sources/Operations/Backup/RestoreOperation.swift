@@ -6,7 +6,7 @@ import Components
 import Engine
 import Facts
 import PKI
-import Planner
+package import Planner
 import Spec
 import Transport
 import Values
@@ -27,18 +27,22 @@ package struct RestoreOperation: Sendable {
   private let source: Source
   private let timeout: Duration
   private let verifies: Bool
+  private let approval: Approval
   private let stamp: String
 
+  /// `agrees` asks the user to confirm a plan that does more than bring the cluster back.
   package init(
     _ session: ClusterSession,
     from source: Source,
     timeout: Duration,
-    verifies: Bool = true
+    verifies: Bool = true,
+    agrees: @escaping ApplyOperation.Consent
   ) {
     self.session = session
     self.source = source
     self.timeout = timeout
     self.verifies = verifies
+    approval = Approval(of: .procedure, agrees: agrees)
     stamp = Timestamp.now().basic
   }
 
@@ -86,7 +90,13 @@ package struct RestoreOperation: Sendable {
   }
 
   private func apply(_ intent: Intent) async throws {
-    _ = try await ApplyOperation(session, for: intent, timeout: timeout, verifies: false).run()
+    _ = try await ApplyOperation(
+      session,
+      for: intent,
+      timeout: timeout,
+      verifies: false,
+      approval: approval
+    ).run()
   }
 
   // MARK: The state folder

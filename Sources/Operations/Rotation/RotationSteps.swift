@@ -3,7 +3,7 @@
 import ClusterAPI
 import Engine
 import PKI
-package import Planner
+import Planner
 import Spec
 import Values
 
@@ -11,20 +11,20 @@ import Values
 package struct RotationSteps: Sendable {
   let session: ClusterSession
   let timeout: Duration
-  private let agrees: RotationConsent
+  private let approval: Approval
 
   var store: any CredentialStore { session.surveyor.store }
 
-  /// `timeout` is the time limit for each health check, and `agrees` asks the user to confirm the plan
-  /// if the command continues an interrupted run.
+  /// `timeout` is the time limit for each health check, and `agrees` asks the user to confirm a plan
+  /// that continues an interrupted run, or that does more than a rotation.
   package init(
     _ session: ClusterSession,
     timeout: Duration,
-    agrees: @escaping RotationConsent
+    agrees: @escaping ApplyOperation.Consent
   ) {
     self.session = session
     self.timeout = timeout
-    self.agrees = agrees
+    approval = Approval(of: .procedure, agrees: agrees)
   }
 
   /// Does the whole replacement while nobody else changes the cluster.
@@ -106,10 +106,7 @@ package struct RotationSteps: Sendable {
 
   /// Brings everything to the hosts that differs from the spec, if the user agrees.
   func applyAgreed() async throws {
-    try await apply { plan in
-      try await agrees(plan)
-      return true
-    }
+    try await apply(with: Approval(agrees: approval.agrees))
   }
 
   /// Changes the keys or CAs in the state folder.
@@ -132,15 +129,13 @@ package struct RotationSteps: Sendable {
 
   /// Brings them to the hosts.
   /// - Throws: `Failure` or `Failures`; with `needsAll` also if workers were left out.
-  func apply(
-    needsAll: Bool = false,
-    agrees: ApplyOperation.Consent? = nil
-  ) async throws {
-    let operation = ApplyOperation(session, timeout: timeout, verifies: false, agrees: agrees)
+  func apply(needsAll: Bool = false, with other: Approval? = nil) async throws {
+    let approval = other ?? approval
+    let operation = ApplyOperation(session, timeout: timeout, verifies: false, approval: approval)
     let skipped: [String] =
       switch try await operation.run() {
       case .unchanged(let plan, _, _), .applied(let plan, _, _): plan.skipped
-      case .declined: []
+      case .declined: throw Approval.declined
       }
     guard !needsAll || skipped.isEmpty else {
       throw Failure(
@@ -152,6 +147,3 @@ package struct RotationSteps: Sendable {
     }
   }
 }
-
-/// Throws if the user does not agree to a plan.
-package typealias RotationConsent = @Sendable (ClusterPlan) async throws -> Void

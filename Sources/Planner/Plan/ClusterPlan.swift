@@ -31,6 +31,8 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
   package var credentials: [String]
   /// Workers that stay as they are because they do not work, with the reason.
   package var skipped: [String] = []
+  /// Their names.
+  package var skippedHosts: [String] = []
   /// What users should know before they agree.
   package var warnings: [String] = []
   /// Whether the operator's own certificate is among the credentials.
@@ -44,6 +46,8 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
   package var later: [LaterUpgrade] = []
   /// Hosts that have left the spec, which leave the cluster when everything else works.
   package var leaving: [LeavingHost] = []
+  /// What cannot be undone, also in the later upgrades.
+  package var losses: [Loss] = []
 
   package init(
     cluster: String,
@@ -64,31 +68,13 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
     stages.reduce(0) { $0 + $1.changeCount }
   }
 
-  /// The add-ons and objects of manifests that this run changes or deletes, after all upgrades.
-  private var replacedObjects: Set<String> {
-    let objects =
-      stages.filter { $0.stage == .addons }.flatMap(\.objects) + later.flatMap(\.objects)
-    return Set(objects.filter { $0.action != .create }.map { "\($0.action.symbol) \($0.name)" })
-  }
-
-  /// Whether the user has yet to agree to this plan, after the run has applied the plans `earlier`.
-  ///
-  /// Users agree to all upgrades at once, but somebody may have changed more objects since.
-  package func needsConsent(after earlier: [Self]) -> Bool {
-    switch earlier.last?.next {
-    case .afterDepartures: false
-    case .upgrade: !replacedObjects.isSubset(of: earlier.flatMap(\.replacedObjects))
-    case .afterRepair, .done, nil: !isEmpty
-    }
-  }
-
   /// Says why another plan follows this one; nil if none does.
   package var announcement: String? {
     switch next {
     case .done: nil
     case .upgrade: "now the upgrade to \(later.first?.kubernetes.description ?? version)"
     case .afterDepartures:
-      "now the remaining hosts drop their routes and firewall rules for removed ones"
+      "now another plan, so that no routes and firewall rules for former hosts and roles are left"
     case .afterRepair: "the cluster works again, so all of it can be compared with the spec"
     }
   }
@@ -107,6 +93,7 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
       upgrade.hosts = upgrade.hosts.filter(isPart)
       upgrade.objects = []
       upgrade.drained = upgrade.drained.filter(hosts.contains)
+      upgrade.staying = upgrade.staying.filter { hosts.contains($0.key) }
       return upgrade
     }
     part.steps = steps.map {
@@ -159,6 +146,8 @@ package struct LaterUpgrade: Sendable, Equatable, Encodable {
   package var objects: [ObjectChange] = []
   /// The hosts that are drained before they change.
   package var drained: [String] = []
+  /// Why the pods of other hosts stay, by host name.
+  package var staying: [String: Drain.Obstacle] = [:]
 }
 
 extension LaterUpgrade {

@@ -27,7 +27,7 @@ package enum PlanOverview {
       PlanText.heading(plan) + ["New"] + new + [""]
       + (existing.isEmpty ? [] : ["Changes to existing files and services"] + existing + [""])
       + [PlanText.summary(plan), "`kubewright plan --verbose` shows each change."]
-    return lines.joined(separator: "\n") + "\n"
+    return (lines + PlanText.ending(plan)).joined(separator: "\n") + "\n"
   }
 
   /// Whether a change leaves the host's own files and services as they are.

@@ -58,11 +58,17 @@ package enum PlanText {
     for upgrade in plan.later {
       lines.append("Then the upgrade to \(upgrade.kubernetes), with etcd \(upgrade.etcd)")
       if !upgrade.drained.isEmpty { lines.append("  drains \(HostLines.names(upgrade.drained))") }
+      lines += upgrade.staying.lines("stay").map { "  \($0)" }
       lines += HostLines(upgrade.hosts, detail).text
       lines += objectLines(upgrade.objects, detail, reasons: reasons) + [""]
     }
-    lines.append(summary(plan))
+    lines += [summary(plan)] + ending(plan)
     return lines.joined(separator: "\n") + "\n"
+  }
+
+  /// The list of what cannot be undone, which stands right above the question.
+  package static func ending(_ plan: ClusterPlan) -> [String] {
+    plan.losses.isEmpty ? [] : ["", Loss.heading] + plan.losses.map { "  - \($0)" }
   }
 
   /// The title, the hosts that are left out, and the warnings.

@@ -107,16 +107,6 @@ struct RebootChoice {
       request.updates ? hosts.filter { survey.facts[$0]?.packageManager == nil } : [],
       "no update, because Kubewright finds no apt, dnf, yum or zypper"
     )
-    return lines + warning(nodes.filter(keepsPods), "its pods do not move, and stop with the host")
-  }
-
-  /// Whether the pods of a working node stay, by the spec or because no other node can take them.
-  private func keepsPods(_ host: String) -> Bool {
-    guard survey.cluster.upgrade.pods == .move else { return true }
-    let name = survey.nodeName(of: host)
-    guard let all = survey.nodes, all.contains(where: { $0.name == name && $0.isReady }) else {
-      return false
-    }
-    return Drain(nodes: [name: .reboot], leaving: []).due(among: all).isEmpty
+    return lines
   }
 }

@@ -31,7 +31,7 @@ struct RebootOrder {
       on(survey.leftDrained.filter { !hosts.contains($0) }, .uncordon)
     }
     for (index, batch) in batches.enumerated() {
-      steps(of: batch)
+      steps(of: batch, drains(after: batches.prefix(index).flatMap(\.self)))
       Step.Action.recordReboots(request, pending: batches.dropFirst(index + 1).flatMap(\.self))
     }
   }
@@ -57,7 +57,22 @@ struct RebootOrder {
     for place in 0...2 {
       batches += rest.filter { single.contains($0) && rank($0) == place }.map { [$0] }
     }
-    return batches.filter { !$0.isEmpty }
+    return batches.filter { !$0.isEmpty }.reduce(into: []) { earlier, batch in
+      earlier += drains(after: earlier.flatMap(\.self)).split(batch, need: need)
+    }
+  }
+
+  /// Returns the choice of drains when the hosts `earlier` are back.
+  private func drains(after earlier: [String]) -> DrainChoice {
+    var drains = DrainChoice(survey)
+    drains.expectUncordoned(survey.leftDrained.filter { !hosts.contains($0) })
+    drains.expectBack(earlier)
+    return drains
+  }
+
+  private func need(of host: String) -> DrainChoice.Need? {
+    guard nodes.contains(host), !hasRebooted(host) else { return nil }
+    return DrainChoice.Need(host: host, node: survey.nodeName(of: host), reason: .reboot)
   }
 
   private func hasBegun(_ host: String) -> Bool {
@@ -68,19 +83,19 @@ struct RebootOrder {
     choice.record?.boots[host].map { $0 != survey.facts[host]?.bootID } ?? false
   }
 
-  @StepList private func steps(of batch: [String]) -> [Step] {
+  @StepList private func steps(of batch: [String], _ drains: DrainChoice) -> [Step] {
     let due = batch.filter { !hasRebooted($0) }
-    let drained = survey.cluster.upgrade.pods == .move ? due.filter(nodes.contains) : []
+    let pods = drains.steps(for: batch.compactMap(need))
+    let drained = pods.drained
     let updated = due.filter {
       request.updates && choice.record?.boots[$0] == nil && survey.facts[$0]?.packageManager != nil
     }
-    let reasons = drained.map { (survey.nodeName(of: $0), Drain.Reason.reboot) }
     let returning = batch.filter(nodes.contains)
     // Workloads may need the very node that an interrupted run has drained.
     if !batch.contains(where: hasBegun) { survey.cluster.upgrade.between.steps(before: batch) }
     awaitOthers(due)
     if !drained.isEmpty { on(servers, .wait(.nodesFollow)) }
-    on(drained, .drain(Drain(nodes: Dictionary(reasons) { $1 }, leaving: [])))
+    pods
     on(returning, .noteHealth)
     on(updated, .updatePackages)
     // Drains and updates take long.
@@ -120,14 +135,13 @@ extension Planner {
       stages: []
     )
     plan.steps = RebootOrder(choice).steps
-    plan.warnings = choice.warnings + survey.warnings
+    plan.warnings =
+      choice.warnings + plan.steps.staying.lines("stop with their host") + survey.warnings
     return plan
   }
 
   /// Returns the nodes that a reboot drains.
   package static func drainedNodes(_ request: RebootRequest, _ survey: Survey) -> [String] {
-    guard survey.cluster.upgrade.pods == .move else { return [] }
-    let choice = RebootChoice(survey: survey, request: request)
-    return choice.hosts.filter(choice.nodes.contains).map(survey.nodeName)
+    RebootOrder(RebootChoice(survey: survey, request: request)).steps.drained.map(survey.nodeName)
   }
 }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Values
+
 /// Something that a plan destroys, and that no later run can bring back.
 package struct Loss: Sendable, Hashable, Encodable {
   package enum Kind: String, Sendable, CaseIterable, Encodable {
@@ -18,5 +20,32 @@ package struct Loss: Sendable, Hashable, Encodable {
 
   package init(_ kind: Kind, _ name: String, detail: String) {
     (self.kind, self.name, self.detail) = (kind, name, detail)
+  }
+}
+
+extension Loss: CustomStringConvertible {
+  static let heading = "Cannot be undone"
+
+  var verb: String {
+    switch kind {
+    case .wipedHost: "wipe"
+    case .strandedVolume: "strand"
+    case .deletedVolume, .deletedSecret: "delete"
+    }
+  }
+
+  package var description: String { TerminalText.escape("\(verb) \(name): \(detail)") }
+}
+
+extension ClusterPlan {
+  /// - Throws: `Failure` (`state`) if a part of the plan cannot be undone.
+  package func requireNoLosses() throws {
+    guard !losses.isEmpty else { return }
+    throw Failure(
+      .state,
+      "--no-destroy refuses this plan, because a part of it cannot be undone",
+      why: losses.map(\.description).joined(separator: "\n"),
+      remedy: "correct the spec; or, if you want this, run `kubewright up` without --no-destroy"
+    )
   }
 }

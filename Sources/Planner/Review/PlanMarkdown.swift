@@ -5,7 +5,7 @@ package enum PlanMarkdown {
   /// GitHub takes comments of up to 65,536 characters.
   private static let longest = 60_000
 
-  /// Returns the summary and the warnings, and the plan in a part that readers unfold.
+  /// Returns the summary, the warnings, the plan in a part that readers unfold, and the losses.
   package static func render(_ plan: ClusterPlan, _ detail: PlanDetail, reasons: Bool) -> String {
     let former = plan.former.map { "\($0) → " } ?? ""
     var parts = ["### Plan for \(plan.cluster) (\(former)\(plan.version))"]
@@ -14,7 +14,9 @@ package enum PlanMarkdown {
     if !notes.isEmpty { parts.append(fenced(notes.joined(separator: "\n"), as: "text")) }
     guard !plan.isEmpty else { return parts.joined(separator: "\n\n") + "\n" }
     var changes = plan
-    (changes.skipped, changes.warnings) = ([], [])
+    (changes.skipped, changes.warnings, changes.losses) = ([], [], [])
+    let ending = ending(plan.losses)
+    let longest = longest - (parts + ending).joined().utf8.count
     var text = PlanText.render(changes, detail, reasons: reasons)
     if text.utf8.count > longest { text = PlanText.render(changes, .brief) }
     let lines = text.split(separator: "\n", omittingEmptySubsequences: false).dropFirst(2)
@@ -29,7 +31,14 @@ package enum PlanMarkdown {
       "<details><summary>Changes and steps</summary>",
       fenced((shown + rest).joined(separator: "\n"), as: "diff"), "</details>",
     ]
-    return parts.joined(separator: "\n\n") + "\n"
+    return (parts + ending).joined(separator: "\n\n") + "\n"
+  }
+
+  private static func ending(_ losses: [Loss]) -> [String] {
+    guard !losses.isEmpty else { return [] }
+    let rest = losses.count > 100 ? ["… and \(losses.count - 100) more"] : []
+    let lines = losses.prefix(100).map { "- \($0)" } + rest
+    return ["**\(Loss.heading)**", fenced(lines.joined(separator: "\n"), as: "diff")]
   }
 
   /// Moves a leading sign to the first column, where it colors the line.

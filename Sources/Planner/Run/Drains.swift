@@ -4,103 +4,70 @@ import Components
 import Spec
 package import Values
 
-/// The nodes that one step drains.
-package struct Drain: Sendable, Equatable {
-  package enum Reason: Sendable, Equatable {
-    /// The kubelet gets this minor.
-    case upgrade(Minor)
-    /// The kubelet terminates pods when it restarts.
-    case restart
-    case reboot
-    case lostRole
-    /// The host is reset, even if the API does not answer.
-    case reset
-
-    /// Whether only the kubelet restarts, so that the node need not release its volumes.
-    package var stays: Bool { ![.reboot, .lostRole, .reset].contains(self) }
-  }
-
-  /// Why a node is not drained.
-  ///
-  /// The raw value follows "pods stay, because".
-  package enum Obstacle: String, Sendable {
-    case unwanted = "upgrade.pods is stay"
-    case noTaker = "no other node can take them"
-    case notReady = "the node is not Ready"
-    case noAPI = "the API does not answer"
-    case forbidden = "you may not evict them"
-  }
-
-  /// By node name.
-  package var nodes: [String: Reason]
-  /// The nodes that leave in the same run, and so cannot take pods.
-  package var leaving: Set<String>
-
-  /// Returns those of the nodes that still need their drain, and can have it.
-  ///
-  /// A node must work. Its pods stay if no other can take them, because all have taints that theirs
-  /// lacks.
-  package func due(among all: [RunningCluster.Node]) -> [String] {
-    let others = all.filter {
-      $0.isReady && $0.isSchedulable && nodes[$0.name] == nil && !leaving.contains($0.name)
-    }
-    return all.filter { node in
-      guard node.isReady, let reason = nodes[node.name] else { return false }
-      if case .upgrade(let minor) = reason, node.kubelet?.minor == minor { return false }
-      return others.contains { reason == .reset || $0.taints.isSubset(of: node.taints) }
-    }.map(\.name)
-  }
-}
-
-/// Decides which nodes are drained, by what their changes disrupt.
+/// Finds the changes of `up` that need a drain, and puts the steps around them.
 package struct Drains {
   private let survey: Survey
   /// The hosts whose nodes leave the cluster in this run.
   package let leaving: [String]
-  /// The nodes as they can be at best when their turn comes, because earlier steps repair and add
-  /// some.
-  private let expected: [RunningCluster.Node]
+  private var choice: DrainChoice
 
   package init(_ survey: Survey) {
     self.survey = survey
-    let known = survey.nodes ?? []
-    let registered = Set(known.map(\.name))
+    let registered = Set((survey.nodes ?? []).map(\.name))
     let losing = survey.hosts.filter { $0.changes.contains { $0.disruptions.contains(.lostRole) } }
       .map(\.host)
     leaving =
       survey.cluster.hosts.filter { !$0.roles.contains(.worker) }.map(\.name)
       .filter { losing.contains($0) || registered.contains($0) }
       + survey.departures.map(\.host.name) + survey.lostNodes
-    let patched = Set((survey.objects[.nodes] ?? []).compactMap(\.host))
-    let new = (survey.workers + losing).map(survey.nodeName).filter { !registered.contains($0) }
-    expected = (known + new.map { RunningCluster.Node(name: $0) }).map { node in
-      var node = node
-      node.isReady = true
-      node.isSchedulable = node.isSchedulable || node.isCordonedByRun
-      // Before a node leaves, the others get the taints of the spec.
-      if patched.contains(node.name), !losing.isEmpty { node.taints = [] }
-      return node
+    choice = DrainChoice(survey, leaving: Set(leaving))
+    choice.expectUncordoned(leftCordoned)
+  }
+
+  private func need(of plan: HostPlan, at release: KubernetesVersion) -> DrainChoice.Need? {
+    let reasons: [(Disruption, Drain.Reason)] = [
+      (.lostRole, .lostRole), (.podLimit, .restart), (.cgroupDriver, .restart),
+      (.kubeletRelease, .upgrade(release.minor)),
+    ]
+    let disruptions = plan.disruptions
+    return reasons.first { disruptions.contains($0.0) }.map {
+      DrainChoice.Need(host: plan.host, node: survey.nodeName(of: plan.host), reason: $0.1)
     }
   }
 
-  /// Returns the drain before `batch` changes to `release`, and its hosts.
-  private func drain(_ batch: [HostPlan], at release: KubernetesVersion) -> (Drain, [String]) {
-    var drain = Drain(nodes: [:], leaving: Set(leaving))
-    for plan in batch where survey.cluster.upgrade.pods == .move {
-      let (node, disruptions) = (survey.nodeName(of: plan.host), plan.disruptions)
-      if disruptions.contains(.kubeletRelease) { drain.nodes[node] = .upgrade(release.minor) }
-      if !disruptions.isDisjoint(with: [.podLimit, .cgroupDriver]) { drain.nodes[node] = .restart }
-      if disruptions.contains(.lostRole) { drain.nodes[node] = .lostRole }
-    }
-    guard !drain.nodes.isEmpty else { return (drain, []) }
-    let due = Set(drain.due(among: expected))
-    drain.nodes = drain.nodes.filter { due.contains($0.key) }
-    return (drain, batch.hosts { due.contains(survey.nodeName(of: $0.host)) })
+  private func need(of plan: HostPlan) -> DrainChoice.Need? {
+    need(of: plan, at: survey.cluster.kubernetes.version)
   }
 
-  /// Returns those of `hosts` that are drained if they change to `release` one after the other.
-  package func hosts(among hosts: [HostPlan], at release: KubernetesVersion) -> [String] {
-    hosts.flatMap { drain([$0], at: release).1 }
+  /// Returns the choice for `batch`, after the workers that change before it.
+  private func choice(for batch: [HostPlan], in stages: [PlannedStage]) -> DrainChoice {
+    var choice = choice
+    let workers = stages.filter { $0.stage == .workers }.flatMap(\.hosts).map(\.host)
+    choice.expectBack(Array(workers.prefix { $0 != batch.first?.host }))
+    // The run first waits for those that the last one has changed.
+    let awaited = Set(survey.changedWorkers).subtracting(workers)
+    choice.expectBack(survey.workers.filter(awaited.contains))
+    if batch.contains(where: \.removesKubelet) { choice.expectAsInSpec(survey.workers) }
+    return choice
+  }
+
+  /// Returns the drains if `hosts` change to `release` one after the other, while all workers work.
+  package func forecast(_ hosts: [HostPlan], at release: KubernetesVersion) -> [Step] {
+    let needs = hosts.compactMap { need(of: $0, at: release) }
+    var choice = choice
+    choice.expectAsInSpec(survey.workers)
+    return needs.flatMap { choice.steps(for: [$0]) }
+  }
+
+  /// Returns the stages with batches that leave the pods somewhere to go.
+  func splitting(_ stages: [PlannedStage]) -> [PlannedStage] {
+    stages.map { stage in
+      var stage = stage
+      stage.batches = stage.batches.flatMap { batch in
+        batch.count == 1 ? [batch] : choice(for: batch, in: stages).split(batch, need: need)
+      }
+      return stage
+    }
   }
 
   /// Returns the steps before and after a batch of `stages` changes.
@@ -109,18 +76,21 @@ package struct Drains {
   func steps(for batch: [HostPlan], in stages: [PlannedStage], between: [Step]) -> (
     before: [Step], after: [Step]
   ) {
-    let release = survey.cluster.kubernetes.version
-    let (drain, hosts) = drain(batch, at: release)
+    func pods(of batch: [HostPlan]) -> [Step] {
+      let needs = batch.compactMap(need)
+      return needs.isEmpty ? [] : choice(for: batch, in: stages).steps(for: needs)
+    }
     func isFirst(_ test: ([HostPlan]) -> Bool) -> Bool {
       test(batch) && stages.lazy.flatMap(\.batches).first(where: test) == batch
     }
+    let steps = pods(of: batch)
+    let hosts = steps.drained
     var before = isFirst { $0.contains(where: \.removesKubelet) } ? successors : []
-    guard !hosts.isEmpty else { return (between + before, []) }
-    if isFirst({ !self.drain($0, at: release).1.isEmpty }) {
+    guard !hosts.isEmpty else { return (between + before + steps, []) }
+    if isFirst({ !pods(of: $0).drained.isEmpty }) {
       before += on(leftCordoned.filter { !hosts.contains($0) }, .uncordon)
     }
-    before += between
-    before += on(survey.names(with: .controlPlane), .wait(.nodesFollow)) + on(hosts, .drain(drain))
+    before += between + on(survey.names(with: .controlPlane), .wait(.nodesFollow)) + steps
     return (before, on(hosts.filter { !leaving.contains($0) }, .uncordon))
   }
 
@@ -141,12 +111,11 @@ package struct Drains {
   }
 
   /// What the changes of this and of later upgrades do to pods that do not move.
-  var warnings: [String] {
+  func warnings(_ steps: [Step]) -> [String] {
     func hosts(_ disruption: Disruption) -> String {
       survey.disrupted.hosts { $0.disruptions.contains(disruption) }.joined(separator: ", ")
     }
-    let isLast = survey.names(with: .worker).isEmpty
-    let (regrouped, ending) = (hosts(.cgroupDriver), hosts(.lostRole))
+    let (regrouped, staying) = (hosts(.cgroupDriver), steps.staying)
     return [
       hosts(.runtimeMinor).isEmpty
         ? nil : "pods that stay on their node restart when CRI-O gets another minor",
@@ -154,11 +123,9 @@ package struct Drains {
         ? nil
         : "all pods of \(regrouped) restart, because the kubelet gets the cgroup driver that fits "
           + "the host",
-      ending.isEmpty || survey.cluster.upgrade.pods == .move && !isLast
-        ? nil
-        : "the pods of \(ending) end with their nodes, because "
-          + (isLast ? "no other node is left" : "upgrade.pods is stay"),
     ].compactMap(\.self)
+      + staying.filter { leaving.contains($0.key) }.lines("end with their node")
+      + staying.filter { !leaving.contains($0.key) && $0.value != .unwanted }.lines("stay")
   }
 }
 

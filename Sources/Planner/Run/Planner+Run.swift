@@ -13,20 +13,28 @@ extension Planner {
     for intent: Intent,
     after earlier: [ClusterPlan] = []
   ) throws -> ClusterPlan {
-    let survey = intent == .renew ? Renewal.narrowed(survey) : survey
-    var plan = differences(survey)
+    var survey = intent == .renew ? Renewal.narrowed(survey) : survey
     let isRestored = intent == .startRestored && earlier.isEmpty
+    // A restore has stopped the API, and the pods in its data are those of the past.
+    if isRestored { survey.drainObstacle = .noAPI }
+    var plan = differences(survey)
     let order = RunOrder(survey, plan.stages, isRestored: isRestored)
     switch intent {
     case .reset:
       plan.steps = Removal(survey).steps
-      plan.warnings = Removal(survey).loss
+      plan.warnings = Removal(survey).warnings + survey.warnings
     case .prepareRestore: plan.steps = order.preparation
     case .renew: plan.steps = plan.isEmpty ? order.addonCredentials : order.renewal
     case _ where plan.isEmpty: plan.steps = order.noChanges
     default:
       plan.steps = order.changes
       plan.next = next(after: earlier, plan, survey)
+    }
+    plan.warnings += Drains(survey).warnings(plan.steps)
+    if survey.isPartial, plan.next != .done, intent == .up {
+      plan.warnings.append(
+        "a part of the cluster does not answer, so this plan may be incomplete; another one follows"
+      )
     }
     countMovingPods(of: &plan, survey)
     try Refusal.check(.plan, of: survey, plan, for: intent)
@@ -64,16 +72,21 @@ extension Planner {
       )
     )
     let drains = Drains(survey)
+    plan.stages = drains.splitting(plan.stages)
     if survey.release != cluster.kubernetes.version { plan.former = survey.release }
     plan.isFirst = survey.facts.values.allSatisfy { $0.manifestCluster == nil }
     plan.renewsAdmin = survey.renewsAdmin
     plan.skipped = cluster.hosts.compactMap { survey.skipped[$0.name]?.description }
-    plan.warnings = MachineChecks.warnings(survey) + drains.warnings + survey.warnings
+    plan.skippedHosts = survey.skipped.keys.sorted()
+    plan.warnings = MachineChecks.warnings(survey) + survey.warnings
     plan.leaving = Removal(survey).leaving
     plan.later = survey.later
     for (index, upgrade) in survey.later.enumerated() {
-      plan.later[index].drained = drains.hosts(among: upgrade.hosts, at: upgrade.kubernetes)
+      let steps = drains.forecast(upgrade.hosts, at: upgrade.kubernetes)
+      (plan.later[index].drained, plan.later[index].staying) = (steps.drained, steps.staying)
     }
+    let objects = plan.stages.flatMap(\.objects) + plan.later.flatMap(\.objects)
+    plan.losses = (Removal(survey).losses + objects.flatMap(\.losses)).distinct
     return plan
   }
 
@@ -88,7 +101,10 @@ extension Planner {
         || survey.cluster.controlPlane.virtualIP != nil || survey.cluster.showsMetrics)
       && survey.cluster.hosts.contains { $0.servedRoles(by: survey.facts[$0.name]) != $0.roles }
     let hasForgotten = earlier.contains { $0.next == .afterDepartures }
-    if !hasForgotten, leavesPortsOpen || !plan.leaving.isEmpty { return .afterDepartures }
+    let left = Set(earlier.flatMap(\.leaving).map(\.host))
+    if leavesPortsOpen && !hasForgotten || !left.isSuperset(of: plan.leaving.map(\.host)) {
+      return .afterDepartures
+    }
     if !plan.later.isEmpty { return .upgrade }
     // A second look is enough: the first plan repairs the cluster, or fails.
     return earlier.isEmpty && survey.isPartial ? .afterRepair : .done

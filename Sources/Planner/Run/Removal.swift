@@ -44,22 +44,38 @@ package struct Departure: Sendable {
 ///
 /// Their pods move and their members leave etcd before the hosts are reset. Their nodes are deleted
 /// afterwards.
-struct Removal {
+package struct Removal {
   private let survey: Survey
   private let hosts: [Departure]
 
-  init(_ survey: Survey) {
+  package init(_ survey: Survey) {
     self.survey = survey
     hosts = survey.departures.filter(\.holdsAnything)
   }
 
+  /// The nodes of the hosts, if the cluster continues without them.
+  package var nodes: [String] { survey.departures.compactMap { node(of: $0)?.name } }
+
+  /// For each node, its drain or the reason against it.
+  package var drains: [Step] {
+    guard !nodes.isEmpty else { return [] }
+    var choice = DrainChoice(survey, leaving: Set(nodes + Drains(survey).leaving))
+    // `up` has made all other changes by now.
+    choice.expectAsInSpec(
+      survey.hosts.filter { !$0.changes.isEmpty }.map(\.host)
+        + (survey.objects[.nodes] ?? []).compactMap(\.host)
+    )
+    return hosts.flatMap { departure -> [Step] in
+      guard let node = node(of: departure) else { return [] }
+      return choice.steps(for: [.init(host: departure.host.name, node: node.name, reason: .reset)])
+    }
+  }
+
   @StepList var steps: [Step] {
-    let leaving = Set(survey.departures.compactMap { node(of: $0)?.name })
+    let drains = drains
     for departure in hosts {
       let name = [departure.host.name]
-      if survey.cluster.upgrade.pods == .move, let node = node(of: departure) {
-        on(name, .drain(Drain(nodes: [node.name: .reset], leaving: leaving)))
-      }
+      drains.filter { $0.hosts == name }
       if hasMember(departure) {
         on(name, .leaveEtcd(peerURL: Etcd.peerURL(of: departure.host), asking: staying(.etcd)))
       }
@@ -85,14 +101,26 @@ struct Removal {
 
   /// The lines of the plan.
   var leaving: [LeavingHost] {
-    hosts.map { LeavingHost(host: $0.host.name, removals: $0.lines + consequences($0)) }
+    let drained = drains.drained
+    return hosts.map {
+      let rest = consequences($0, isDrained: drained.contains($0.host.name))
+      return LeavingHost(host: $0.host.name, removals: $0.lines + rest)
+    }
       + survey.lostNodes.map {
         LeavingHost(host: $0, removals: ["its node in the cluster, which no kubelet serves"])
       }
   }
 
+  /// What goes for good with the hosts, and with the nodes of those that lose the role `worker`.
+  var losses: [Loss] {
+    let former = survey.disrupted.hosts(where: \.removesKubelet)
+    return hosts.map { Loss(.wipedHost, $0.host.name, detail: "all of the cluster's data there") }
+      + former.map { Loss(.wipedHost, $0, detail: "its node, with the data of its pods") }
+      + survey.strandedVolumes
+  }
+
   /// A warning if the cluster loses its data.
-  var loss: [String] {
+  var warnings: [String] {
     guard !survey.names(with: .etcd).isEmpty, staying(.etcd).isEmpty else { return [] }
     let isPart = survey.departures.count < survey.cluster.hosts.count
     return [
@@ -101,12 +129,12 @@ struct Removal {
     ]
   }
 
-  private func consequences(_ departure: Departure) -> [String] {
+  private func consequences(_ departure: Departure, isDrained: Bool) -> [String] {
     var lines = hasMember(departure) ? ["its etcd member; the other members continue"] : []
     if let node = node(of: departure) {
       lines.append(
         node.machine == nil
-          ? "its node in the cluster, after its pods have moved"
+          ? "its node in the cluster" + (isDrained ? ", after its pods have moved" : "")
           : "the node \(node.name) in the cluster, if you have permission"
       )
     }

@@ -89,6 +89,10 @@ package struct Survey: Sendable {
   package var isPartial = false
   /// The nodes in the API, if pods may have to move; nil if it does not answer.
   package var nodes: [RunningCluster.Node]?
+  /// Why no node can be drained in this run.
+  package var drainObstacle: Drain.Obstacle?
+  /// The volumes that only the nodes can serve which leave the cluster.
+  package var strandedVolumes: [Loss] = []
   /// How many pods a drain would move, by node name.
   package var movingPods: [String: Int] = [:]
   /// What the API tells about the consequences for pods and clients.

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Crypto
+import FoundationEssentials
+package import Values
+import _CryptoExtras
+
+extension Sensitive {
+  /// Returns a digest that tells nothing to those who lack `key`.
+  package func digest(key: Sensitive, salt: String) -> Values.Digest {
+    let key = SymmetricKey(data: key.reveal())
+    return Values.Digest(
+      of: HMAC<SHA256>.authenticationCode(for: Array(salt.utf8) + reveal(), using: key)
+    )
+  }
+
+  /// Returns a digest for which each guess costs as much as one of a backup's passphrase.
+  package func slowDigest(salt: String) throws -> Values.Digest {
+    try AgeHeader.wrappingKey(self, Data(salt.utf8), AgeHeader.workFactor)
+      .withUnsafeBytes { Values.Digest(of: $0) }
+  }
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Backup
+import Charts
+import Engine
+import FoundationEssentials
+import Manifests
+import Planner
+import Platform
+import Spec
+import Values
+
+/// The contents of the files that a spec names, wherever its folder is.
+///
+/// SSH keys do not count, because each operator has their own. Binaries are in the plan with their
+/// digests.
+struct NamedContents: Sendable, Equatable {
+  /// As secret as the files: a weak password can be guessed from its digest.
+  private var digests: [Digest] = []
+
+  /// - Throws: `Failure` or `Failures` (`invalidInput`) if a file cannot be read.
+  init(of cluster: ClusterSpec) async throws {
+    var paths = cluster.namedFiles.map(\.path)
+    paths += cluster.registries.flatMap { [$0.caFile, $0.login?.passwordFile] }.compactMap(\.self)
+    if let folder = cluster.controlPlane.eks?.hybrid?.certificates {
+      paths += cluster.hosts.map { "\(folder)/\($0.name).crt" }
+    }
+    if let folder = cluster.pki.userAuthorities {
+      paths += try ChartFolder.files(in: folder).filter { $0.hasSuffix(".crt") }
+        .map { "\(folder)/\($0)" }
+    }
+    for path in paths {
+      let remedy = "create it, or correct its path in the spec"
+      let bytes = try UserFile.bytes(path, limit: .smallFile, what: "file", remedy: remedy)
+      digests.append(Digest(of: bytes))
+    }
+    let objects = try await ManifestFiles.readLocal(cluster.manifests).map(\.content)
+    digests += try (objects + Chart.readFiles(of: cluster)).map { Digest(of: $0.encoded) }
+    for chart in cluster.charts where chart.repository == nil {
+      digests.append(try ChartFolder.digest(of: chart.chart))
+    }
+  }
+
+  /// Returns nil if there are no files.
+  func seal(key: Sensitive?, salt: String = UUID().uuidString) throws -> SavedPlan.Seal? {
+    guard !digests.isEmpty else { return nil }
+    let secret = Sensitive(digests.map(\.hex).joined())
+    guard let key else {
+      return .init(method: .scrypt, salt: salt, digest: try secret.slowDigest(salt: salt))
+    }
+    return .init(method: .hmac, salt: salt, digest: secret.digest(key: key, salt: salt))
+  }
+}
+
+extension ClusterSession {
+  /// The admin's key, which all operators have and which a renewal keeps.
+  var sealKey: Sensitive? {
+    FileManager.default.contents(atPath: "\(state.pki)/keys/admin.key").map { Sensitive(Array($0)) }
+  }
+}

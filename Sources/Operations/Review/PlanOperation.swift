@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Engine
+package import Planner
+import Spec
+import Values
+
+/// Makes the plan of `up` for review, and changes nothing.
+package struct PlanOperation: Sendable {
+  private let session: ClusterSession
+
+  package init(_ session: ClusterSession) {
+    self.session = session
+  }
+
+  package func run() async throws -> ClusterPlan {
+    try SpecHistory(session: session).warning(in: try await session.surveyor.plan())
+  }
+
+  /// Returns the plan, and what `up --plan` needs of it.
+  package func save() async throws -> (plan: ClusterPlan, saved: SavedPlan) {
+    // Before the plan, so that a file which changes meanwhile does not count as reviewed.
+    let files = try await NamedContents(of: session.cluster).seal(key: session.sealKey)
+    let plan = try await run()
+    let again = plan.isEmpty ? plan : try await session.surveyor.plan()
+    let spec = Digest(of: session.specText ?? "")
+    return (plan, SavedPlan(plan, again: again, spec: spec, files: files))
+  }
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Planner
+import Spec
+import Values
+
+/// A saved plan that is known to be for the spec and the files of a session.
+package struct ReviewedPlan: Sendable {
+  let plan: SavedPlan
+  private let file: String
+  private let cluster: ClusterSpec
+  private let contents: NamedContents
+
+  /// Reads no host.
+  /// - Throws: `Failure` (`state`) if `plan`, which `file` holds, was made from other input.
+  package init(_ plan: SavedPlan, from file: String, for session: ClusterSession) async throws {
+    (self.plan, self.file, cluster) = (plan, file, session.cluster)
+    contents = try await NamedContents(of: session.cluster)
+    guard plan.cluster == cluster.name else {
+      throw refusal(
+        "the plan is for the cluster \(TerminalText.escape(plan.cluster)), not for \(cluster.name)"
+      )
+    }
+    guard plan.spec == Digest(of: session.specText ?? "") else {
+      throw refusal("the spec has changed since the plan was saved")
+    }
+    guard let seal = plan.files else { return }
+    let key = session.sealKey
+    guard key != nil || seal.method == .scrypt else {
+      throw Failure(
+        .state,
+        "cannot check \(file), because the state folder has no keys",
+        remedy: "run `kubewright state pull` first"
+      )
+    }
+    guard try contents.seal(key: seal.method == .hmac ? key : nil, salt: seal.salt) == seal else {
+      throw refusal(
+        "a file that the spec names, or the admin's key, has changed since the plan was saved"
+      )
+    }
+  }
+
+  /// Each plan of a run reads the files again.
+  func requireSameFiles() async throws {
+    guard try await NamedContents(of: cluster) != contents else { return }
+    throw refusal("a file that the spec names has changed during the run", hasBegun: true)
+  }
+
+  func refusal(_ why: String, hasBegun: Bool = false) -> Failure {
+    Failure(
+      .state,
+      hasBegun
+        ? "the rest of the run is not in \(file), so it stops here; completed steps are kept"
+        : "the plan is no longer the one in \(file), so it was not applied",
+      why: why,
+      remedy: "review the new plan: kubewright plan --save \(Shell.quote(file))"
+    )
+  }
+}

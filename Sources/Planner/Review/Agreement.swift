@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// What the user has agreed to.
+///
+/// Every plan of a run is checked against it. An effect that a plan no longer has is done, for
+/// example by an interrupted run.
+package struct Agreement: Sendable, Equatable {
+  /// By the names of the effects.
+  private(set) var items: [String: Effect.Item] = [:]
+  /// The kinds of effect that the user has agreed to without a list.
+  private(set) var blanket: Set<Effect.Kind> = []
+
+  package static let nothing = Self()
+
+  /// The agreement to a rotation or a restore, whose plans can be made only on its way.
+  package static let procedure = Self(blanket: [.upkeep, .cleanup, .workload])
+
+  package mutating func add(_ plan: ClusterPlan) {
+    for effect in plan.effects { items[effect.name] = effect.item }
+  }
+
+  /// Returns a line for each effect of `plan` that needs the user's consent.
+  ///
+  /// The run has applied the plans `earlier`.
+  package func news(in plan: ClusterPlan, after earlier: [ClusterPlan] = []) -> [String] {
+    let announced = earlier.last?.next.announced ?? []
+    // No plan has shown anything of a host that was left out.
+    let unseen = Set(earlier.last?.skippedHosts ?? [])
+    let effects = Dictionary(plan.effects.map { ($0.name, $0) }) { $1 }.values.filter { effect in
+      !blanket.contains(effect.kind)
+        && (!announced.contains(effect.kind) || effect.host.map(unseen.contains) == true)
+    }
+    return effects.sorted { $0.name < $1.name }
+      .compactMap { difference(of: $0, isExact: earlier.isEmpty) }.map { TerminalText.escape($0) }
+  }
+
+  /// What is left of an action that was interrupted halfway.
+  private static let secondHalves = ["drain": "uncordon", "run or replace": "create"]
+
+  /// Only the first plan of a run `isExact`: the others were foreseen before their starting point
+  /// existed.
+  private func difference(of effect: Effect, isExact: Bool) -> String? {
+    let (name, now) = (effect.name, effect.item)
+    guard let agreed = items[name] else { return "new: \(name)  \(now.text)" }
+    let changed = "changed: \(name)  \(agreed.text)  =>  \(now.text)"
+    if Self.secondHalves[agreed.action] == now.action { return nil }
+    if !isExact, Set([agreed.action, now.action]) == ["create", "update"] { return nil }
+    guard agreed.action == now.action else { return changed }
+    guard isExact, agreed.summary != nil else { return nil }
+    if agreed.summary != now.summary { return changed }
+    return agreed.diff == now.diff ? nil : "changed: \(name)  other contents"
+  }
+}
+
+extension ClusterPlan.Next {
+  /// The kinds of effect that are the purpose of the next plan, and that no earlier one can list.
+  fileprivate var announced: Set<Effect.Kind> {
+    switch self {
+    case .done, .afterRepair: []
+    case .upgrade: [.upkeep]
+    case .afterDepartures: [.upkeep, .cleanup]
+    }
+  }
+}

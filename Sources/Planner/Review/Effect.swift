@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Resources
+package import Values
+
+/// One thing that a plan does, as far as the user's consent depends on it.
+package struct Effect: Sendable, Equatable {
+  package enum Kind: Sendable {
+    /// Writes or restarts something of Kubewright's own, on a host or in the API.
+    case upkeep
+    /// Takes a file, a unit or a setting from a host.
+    case cleanup
+    /// Creates or changes an object of an add-on, a manifest or a chart.
+    case workload
+    /// Deletes an object, drains a node, or resets a host.
+    case disruption
+    /// Runs a command or a Job, leaves pods on a node that needs a drain, or destroys data.
+    case risk
+  }
+
+  /// What a saved plan keeps of an effect; it has no secrets.
+  package struct Item: Sendable, Equatable, Codable {
+    package var action: String
+    /// nil for what each run makes anew, such as a key.
+    package var summary: String?
+    package var diff: Digest?
+
+    var text: String { action + (summary.map { ": \($0)" } ?? "") }
+  }
+
+  let kind: Kind
+  /// The same in every plan that has this effect.
+  let name: String
+  var item: Item
+  /// The host that it changes.
+  var host: String?
+
+  fileprivate init(_ kind: Kind, _ action: String, _ name: String, on host: String? = nil) {
+    (self.kind, self.name, item, self.host) = (kind, name, Item(action: action), host)
+  }
+}
+
+extension ClusterPlan {
+  /// Everything that this plan and its later upgrades do.
+  var effects: [Effect] {
+    let now = ReleaseEffects(release: version)
+    var effects = stages.flatMap(\.hosts).flatMap(now.of)
+    for stage in stages { effects += stage.objects.flatMap { now.of($0, in: stage.stage) } }
+    effects += now.ofPods(drained: steps.drained, staying: steps.staying)
+    for upgrade in later {
+      let then = ReleaseEffects(release: upgrade.kubernetes.description)
+      effects += upgrade.hosts.flatMap(then.of)
+      effects += upgrade.objects.flatMap { then.of($0, in: .addons) }
+      effects += then.ofPods(drained: upgrade.drained, staying: upgrade.staying)
+    }
+    for case .awaitCommand(let command) in steps.map(\.action) {
+      effects.append(Effect(.risk, "run", "command `\(command)`"))
+    }
+    effects += leaving.map { Effect(.disruption, "remove", "host \($0.host)") }
+    effects += losses.map { Effect(.risk, $0.verb, "data of \($0.name)") }
+    // The rest of the line may count days.
+    return effects
+      + credentials.map { Effect(.upkeep, "issue", "credential \($0.prefix { $0 != ":" })") }
+  }
+}
+
+/// Names the effects that belong to one release on the way of an upgrade.
+private struct ReleaseEffects {
+  let release: String
+
+  func of(_ plan: HostPlan) -> [Effect] {
+    plan.changes.map { change in
+      let name = "\(release) \(plan.host) \(change.id)"
+      // Whether a service starts or restarts, and why, depends on how far a run has come.
+      if [.start, .restart, .reload].contains(change.action) {
+        return Effect(.upkeep, "start", name, on: plan.host)
+      }
+      let kind: Effect.Kind = change.action == .remove ? .cleanup : .upkeep
+      var effect = Effect(kind, change.action.rawValue, name, on: plan.host)
+      effect.item.summary = change.summary
+      effect.item.diff = change.contents.map { Digest(of: $0.new) }
+      return effect
+    }
+  }
+
+  func of(_ object: ObjectChange, in stage: Stage) -> [Effect] {
+    let name = "\(release) \(object.name)"
+    if let parts = object.parts {
+      return parts.map { part in
+        switch part {
+        case .uncordon: Effect(.upkeep, "uncordon", "\(release) \(object.host ?? object.name)")
+        case .other(let part): Effect(.upkeep, "change", "\(name): \(part)")
+        }
+      }
+    }
+    if object.runsOrReplaces { return [Effect(.risk, "run or replace", name)] }
+    let kind: Effect.Kind =
+      object.action == .remove ? .disruption : stage == .addons ? .workload : .upkeep
+    var effect = Effect(kind, object.action.rawValue, name)
+    (effect.item.summary, effect.item.diff) = (object.summary, object.diff.map { Digest(of: $0) })
+    return [effect]
+  }
+
+  func ofPods(drained: [String], staying: [String: Drain.Obstacle]) -> [Effect] {
+    drained.map { Effect(.disruption, "drain", "\(release) \($0)") }
+      + staying.filter { $0.value != .unwanted }.keys.map {
+        Effect(.risk, "stay without a drain", "\(release) pods of \($0)")
+      }
+  }
+}

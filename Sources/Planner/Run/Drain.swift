@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+/// The nodes that one step drains.
+package struct Drain: Sendable, Equatable {
+  package enum Reason: Sendable, Equatable {
+    /// The kubelet gets this minor.
+    case upgrade(Minor)
+    /// The kubelet terminates pods when it restarts.
+    case restart
+    case reboot
+    case lostRole
+    case reset
+
+    /// Whether only the kubelet restarts, so that the node need not release its volumes.
+    package var stays: Bool { ![.reboot, .lostRole, .reset].contains(self) }
+  }
+
+  /// Why a node is not drained.
+  ///
+  /// The raw value follows "pods stay, because".
+  package enum Obstacle: String, Sendable, CaseIterable, Encodable {
+    case unwanted = "upgrade.pods is stay"
+    case noTaker = "no other node can take them"
+    case notReady = "the node is not Ready"
+    case noAPI = "the API does not answer"
+    case forbidden = "you may not evict them"
+  }
+
+  /// By node name.
+  package var nodes: [String: Reason]
+  /// The nodes that leave in the same run, and so cannot take pods.
+  package var leaving: Set<String>
+
+  /// Whether `node` is one of the nodes, and its kubelet has yet to change.
+  package func isDue(_ node: RunningCluster.Node) -> Bool {
+    guard case .upgrade(let minor) = nodes[node.name] else { return nodes[node.name] != nil }
+    return node.kubelet?.minor != minor
+  }
+
+  /// Whether a node outside this drain works, and has no taint that `node` lacks.
+  ///
+  /// A reset ends the pods in any case, so that any node will do.
+  package func hasTaker(for node: RunningCluster.Node, among all: [RunningCluster.Node]) -> Bool {
+    all.contains {
+      $0.isReady && $0.isSchedulable && nodes[$0.name] == nil && !leaving.contains($0.name)
+        && (nodes[node.name] == .reset || $0.taints.isSubset(of: node.taints))
+    }
+  }
+}
+
+extension [Step] {
+  /// The hosts that these steps drain.
+  package var drained: [String] {
+    flatMap { if case .drain = $0.action { $0.hosts } else { [String]() } }
+  }
+
+  /// Why the pods of other hosts stay, by host name.
+  var staying: [String: Drain.Obstacle] {
+    reduce(into: [:]) { found, step in
+      guard case .podsStay(let obstacle) = step.action else { return }
+      for host in step.hosts { found[host] = obstacle }
+    }
+  }
+}
+
+extension [String: Drain.Obstacle] {
+  /// Returns a line for each obstacle, which says that the pods of its hosts meet this `fate`.
+  func lines(_ fate: String) -> [String] {
+    Drain.Obstacle.allCases.compactMap { obstacle in
+      let hosts = filter { $0.value == obstacle }.keys.sorted()
+      return hosts.isEmpty
+        ? nil : "the pods of \(HostLines.names(hosts)) \(fate), because \(obstacle.rawValue)"
+    }
+  }
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Spec
+
+/// Decides whether nodes are drained or keep their pods, for `up`, reboots and removals.
+///
+/// It counts on a node only if that works now, or if an earlier step attends to it. So if a drain
+/// fails because no node can take its pods, the next plan says that they stay.
+struct DrainChoice {
+  /// A node whose pods a step is about to disrupt.
+  struct Need {
+    let host: String
+    let node: String
+    let reason: Drain.Reason
+  }
+
+  private let survey: Survey
+  private let leaving: Set<String>
+  /// The nodes as they are expected to be when the drain begins.
+  private var expected: [RunningCluster.Node]
+
+  /// The nodes that are `leaving` take no pods.
+  init(_ survey: Survey, leaving: Set<String> = []) {
+    (self.survey, self.leaving, expected) = (survey, leaving, survey.nodes ?? [])
+    // An API that does not answer is no reason to do without a drain.
+    if survey.nodes == nil { expectAsInSpec(survey.workers) }
+  }
+
+  /// Counts on those of these hosts that have a node: an earlier step repairs and uncordons them.
+  mutating func expectBack(_ hosts: [String]) {
+    let names = Set(hosts.map(survey.nodeName))
+    for index in expected.indices where names.contains(expected[index].name) {
+      expected[index].isReady = true
+    }
+    expectUncordoned(hosts)
+  }
+
+  mutating func expectUncordoned(_ hosts: [String]) {
+    let names = Set(hosts.map(survey.nodeName))
+    for (index, node) in expected.enumerated()
+    where node.isCordonedByRun && names.contains(node.name) {
+      expected[index].isSchedulable = true
+    }
+  }
+
+  /// Counts on these workers: an earlier step registers them, and gives them the spec's taints.
+  mutating func expectAsInSpec(_ hosts: [String]) {
+    let hosts = Set(hosts).intersection(survey.workers)
+    let patched = Set((survey.objects[.nodes] ?? []).compactMap(\.host))
+    let places = Dictionary(zip(expected.map(\.name), expected.indices)) { $1 }
+    for host in survey.cluster.hosts where hosts.contains(host.name) {
+      var node = RunningCluster.Node(name: survey.nodeName(of: host.name))
+      node.taints = Set(
+        host.taints.filter { $0.effect != .preferNoSchedule }
+          .map { "\($0.key)=\($0.value):\($0.effect.rawValue)" }
+      )
+      guard let place = places[node.name] else {
+        expected.append(node)
+        continue
+      }
+      if patched.contains(host.name) { expected[place].taints = node.taints }
+    }
+    expectBack(Array(hosts))
+  }
+
+  /// Returns a drain or the reason against it, for each node of a batch that needs one.
+  func steps(for batch: [Need]) -> [Step] {
+    let whole = drain(of: batch)
+    let verdicts = batch.compactMap { need -> (need: Need, obstacle: Drain.Obstacle?)? in
+      guard let node = node(need.node), whole.isDue(node) else { return nil }
+      return (need, obstacle(of: node, in: whole))
+    }
+    let drained = verdicts.filter { $0.obstacle == nil }.map(\.need)
+    return Drain.Obstacle.allCases.flatMap { obstacle in
+      on(verdicts.filter { $0.obstacle == obstacle }.map(\.need.host), .podsStay(obstacle))
+    } + on(drained.map(\.host), .drain(drain(of: drained)))
+  }
+
+  /// Splits a batch, so that no node keeps pods that another node of the batch could take.
+  func split<Item>(_ batch: [Item], need: (Item) -> Need?) -> [[Item]] {
+    func fits(_ part: [Item]) -> Bool {
+      let needs = part.compactMap(need)
+      let staying = steps(for: needs).staying
+      return needs.allSatisfy { staying[$0.host] != .noTaker || steps(for: [$0]).drained.isEmpty }
+    }
+    guard batch.count > 1, !fits(batch) else { return [batch] }
+    return [batch[..<(batch.count / 2)], batch[(batch.count / 2)...]]
+      .flatMap { split(Array($0), need: need) }
+  }
+
+  private func drain(of needs: [Need]) -> Drain {
+    Drain(nodes: Dictionary(needs.map { ($0.node, $0.reason) }) { $1 }, leaving: leaving)
+  }
+
+  /// Returns nil if the cluster is known not to have the node.
+  private func node(_ name: String) -> RunningCluster.Node? {
+    let unknown = survey.nodes == nil ? RunningCluster.Node(name: name, isReady: true) : nil
+    return expected.first { $0.name == name } ?? unknown
+  }
+
+  private func obstacle(of node: RunningCluster.Node, in drain: Drain) -> Drain.Obstacle? {
+    if survey.cluster.upgrade.pods == .stay { return .unwanted }
+    if let obstacle = survey.drainObstacle { return obstacle }
+    // A drain that an interrupted run has begun is finished, also after its kubelet has stopped.
+    if !node.isReady, !node.isCordonedByRun { return .notReady }
+    // A cluster of EKS may have nodes that the spec does not know.
+    if survey.nodes == nil, !survey.cluster.manages(.allNodes) { return nil }
+    return drain.hasTaker(for: node, among: expected) ? nil : .noTaker
+  }
+}
