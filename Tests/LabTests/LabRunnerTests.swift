@@ -186,6 +186,11 @@ struct LabRunnerTests {
     #expect(
       try await output(1, "find /sys/fs/cgroup -name kubepods") == ""
     )
+    // What else fills the computer's disk does not count for a kubelet.
+    let device = "stat -c %d /var/lib"
+    let computer = try await LocalCommand("stat", "-c", "%d", runner.folder.path).run("stat")
+    let devices: Set = [computer, try await output(0, device), try await output(1, device)]
+    #expect(devices.count == 3)
     // A mount and a process that must not survive a reboot or `down`.
     _ = try await output(
       0,
@@ -197,11 +202,11 @@ struct LabRunnerTests {
     #expect(try await output(0, "findmnt -n /mnt || echo gone") == "gone\n")
     #expect(try await output(0, "find /sys/fs/cgroup -name kubepods") == "")
 
-    _ = try await output(0, "echo kept >/root/file; sync")
+    _ = try await output(0, "echo kept | tee /root/file /var/lib/file; sync")
     try await runner.kill(host: "one")
     #expect(try await runner.status().map(\.state) == [.stopped, .running])
     _ = try await runner.up()
-    #expect(try await output(0, "cat /root/file") == "kept\n")
+    #expect(try await output(0, "cat /root/file /var/lib/file") == "kept\nkept\n")
     #expect(TextFile.read(runner.folder.directory(of: "two").process) == pid)
     #expect(try await runner.status().map(\.state) == [.running, .running])
 
@@ -234,6 +239,8 @@ struct LabRunnerTests {
     #expect(groups == "")
     #expect(TextFile.read("/proc/self/mounts")?.contains(runner.names.lab) == false)
     #expect(TextFile.read("/proc/self/mounts")?.contains(runner.folder.path) == false)
+    let loops = try await LocalCommand("losetup", "--all").run("list loop devices")
+    #expect(!loops.contains(runner.folder.path))
     let processes = try await LocalCommand("ps", "-e", "-o", "args").run("list processes")
     #expect(!processes.contains(runner.names.machine("")))
     #expect(try await runner.status().map(\.state) == [.absent, .absent])

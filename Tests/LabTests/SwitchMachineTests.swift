@@ -90,7 +90,8 @@ import Values
 
   @Test func switchesLoseTheirDiskAtEveryBoot() throws {
     let run = try scripts(0).container
-    #expect(run.contains("  rm -rf --one-file-system upper work var-lib\n"))
+    #expect(run.contains("  rm -rf --one-file-system upper work\n"))
+    #expect(run.contains("  find var-lib -xdev -mindepth 1 -delete\n"))
     #expect(run.contains("  cp -a seed/. upper/\n"))
     #expect(run.contains("  attach flash /mnt/flash\n"))
     #expect(run.contains("  ip -n machine address add 1.1.1.1/32 dev lo\n"))

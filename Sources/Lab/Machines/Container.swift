@@ -17,7 +17,8 @@ struct Container: MachineKind {
   var memoryLimit: Int? { machine.memory }
 
   func missingPrerequisites(searchPath: String) -> [MissingPrerequisite] {
-    let missing = Prerequisites.missing([("systemd-nspawn", "systemd-container")], in: searchPath)
+    let commands = [("systemd-nspawn", "systemd-container"), ("mke2fs", "e2fsprogs")]
+    let missing = Prerequisites.missing(commands, in: searchPath)
     let architecture = machine.userland.architecture
     if architecture.runsHere { return missing }
     return missing + [
@@ -48,16 +49,18 @@ struct Container: MachineKind {
 
   func makeDisk(in directory: MachineDirectory) async throws {
     for path in [directory.work, directory.upper] { try TextFile.makeDirectory(path) }
+    // Container runtimes create overlays in /var/lib, so it cannot be on an overlay itself.
+    if machine.system != .sshd {
+      try await LocalCommand("unshare", "--mount", "sh", "-s", directory.path).run(
+        "create /var/lib",
+        host: machine.name,
+        input: Shell.library(PackageResources.container_disk_sh) + "\n"
+      )
+    }
     // A switch gets new files at every boot.
     if machine.system == .eos { return try TextFile.makeDirectory(directory.flash, mode: 0o775) }
     try await LocalCommand("cp", "-a", directory.seed + "/.", directory.upper).run(
       "copy the machine's files",
-      host: machine.name
-    )
-    // Without a container runtime, /var/lib can stay on the overlay.
-    if machine.system == .sshd { return }
-    try await LocalCommand("cp", "-a", directory.lower + "/var/lib", directory.varLib).run(
-      "copy /var/lib",
       host: machine.name
     )
   }

@@ -37,10 +37,11 @@ extension MachineScripts {
   ///
   /// Switches have no package manager either.
   private static let resetDisk = #"""
-      rm -rf --one-file-system upper work var-lib
+      rm -rf --one-file-system upper work
+      find var-lib -xdev -mindepth 1 -delete
       mkdir upper work
       cp -a seed/. upper/
-      cp -a lower/var/lib var-lib
+      cp -a lower/var/lib/. var-lib
       mount -t overlay overlay -o lowerdir=lower,upperdir=upper,workdir=work root
       rm -f root/usr/bin/apt root/usr/bin/apt-* root/usr/bin/dpkg root/usr/bin/dpkg-*
       umount root

@@ -64,9 +64,6 @@ struct MachineDirectory: Sendable, Equatable {
   var upper: String { path + "/upper" }
   var work: String { path + "/work" }
   var root: String { path + "/root" }
-  /// The machine's /var/lib, which is not on the overlay, because container runtimes create
-  /// overlays there.
-  var varLib: String { path + "/var-lib" }
   /// The /mnt/flash of a switch, which keeps its files over reboots.
   var flash: String { path + "/flash" }
   /// A file that exists while the cable of `interface` is cut.

@@ -7,6 +7,9 @@ mkdir -p /run/systemd/nspawn
 mount -t tmpfs -o mode=0755 tmpfs /run/systemd/nspawn
 mount -t tmpfs -o mode=0755 tmpfs /run/netns
 
+# With discard, the computer gets the space of deleted files back.
+[ ! -e var-lib.img ] || mount -o loop,noinit_itable,discard var-lib.img var-lib
+
 # attach SOURCE TARGET [ro]: mounts a file or folder of this computer in the machine.
 attach() {
   if [ -d "$1" ]; then
