@@ -38,7 +38,7 @@ package struct Conversion: Sendable {
     let (root, name, version): (Source, Source?, Source?)
     if let found = first(of: K0sctl.group) {
       guard choices.logins.isEmpty else {
-        throw Failure(.invalidInput, "\(file) names its hosts", remedy: "name none after --from")
+        throw Failure(.invalidInput, "\(file) names its hosts", remedy: "remove the host arguments")
       }
       let k0sctl = K0sctl(found, documents: documents, &draft)
       (root, name, version) = (found, k0sctl.name, k0sctl.version)

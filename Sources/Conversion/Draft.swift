@@ -11,7 +11,7 @@ struct Draft {
   /// What becomes of a value that the spec's rules refuse.
   enum Refused {
     case leftOut
-    /// The cluster would be another one without it, so the user must correct it.
+    /// Dropping it would change the cluster, so the user must correct it.
     case kept
   }
 

@@ -35,7 +35,7 @@ struct HostSample: Sendable {
         snapshotTime = max(snapshotTime ?? 0, time)
       }
     }
-    // It runs at times only.
+    // A timer starts the snapshot service, so inactive is normal.
     if units[EtcdSnapshots.service] != "failed" { units[EtcdSnapshots.service] = nil }
   }
 }

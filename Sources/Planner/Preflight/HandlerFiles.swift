@@ -47,7 +47,7 @@ package struct HandlerFiles {
         .preflight,
         host: host.host,
         "\(archive.folder) exists, and Kubewright did not create it",
-        why: "a handler without runtime and packages would be installed there",
+        why: "Kubewright installs this handler there",
         remedy: "name the shim in that folder as the handler's runtime, or remove the folder"
       )
     )
