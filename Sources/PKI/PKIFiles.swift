@@ -101,6 +101,7 @@ struct PKIFiles: Sendable {
       if mkdir(path, 0o700) != 0 {
         guard errno == EEXIST else { throw failure("create", path) }
       }
+      StateOwner.keep(path)
       guard chmod(path, 0o700) == 0 else { throw failure("set the mode of", path) }
       for name in names(in: folder) {
         if name.hasSuffix(".tmp") {

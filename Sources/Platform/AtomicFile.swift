@@ -45,6 +45,7 @@ package enum AtomicFile {
           options: [.create, .exclusiveCreate, .closeOnExec],
           permissions: .ownerReadWrite
         )
+        StateOwner.keep(temporary(path))
         try descriptor.closeAfter {
           try descriptor.writeAll(file.bytes)
           try check(fchmod(descriptor.rawValue, mode_t(file.mode.bits)))

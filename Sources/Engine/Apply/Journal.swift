@@ -35,9 +35,10 @@ package actor Journal {
     subject: String? = nil,
     detail: String? = nil
   ) {
-    let descriptor = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
+    let descriptor = open(path, O_WRONLY | O_CREAT | O_APPEND | O_NOFOLLOW | O_CLOEXEC, 0o600)
     guard descriptor >= 0 else { return }
     defer { close(descriptor) }
+    if lseek(descriptor, 0, SEEK_END) == 0 { StateOwner.keep(path) }
     var entry: [String: JSONValue] = [
       "time": .number(Date().timeIntervalSince1970), "run": .string(run), "event": .string(event),
     ]

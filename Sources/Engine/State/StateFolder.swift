@@ -42,7 +42,8 @@ package struct StateFolder: Sendable {
   }
 
   static func make(_ folder: String) throws {
-    guard mkdir(folder, 0o700) != 0, errno != EEXIST else { return }
+    guard mkdir(folder, 0o700) != 0 else { return StateOwner.keep(folder) }
+    guard errno != EEXIST else { return }
     throw Failure(
       .state,
       "cannot create the state folder \(folder)",
@@ -145,6 +146,10 @@ package struct StateFolder: Sendable {
         why: "it holds the lock \(path)/lock",
         remedy: "wait until it ends, then run the same command again"
       )
+    }
+    // The lock may be new, and earlier versions have left files to root.
+    for name in (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? [] {
+      StateOwner.keep("\(path)/\(name)")
     }
     return lock
   }

@@ -75,7 +75,7 @@ package struct ClusterBackup: Sendable {
   /// Unpacks the archive of a backup or of a shared state, and removes it.
   /// - Throws: `Failure` if it has no state, or one that this program cannot read.
   static func unpack(_ archive: String, into folder: String) async throws {
-    try await tar(["-xzf", archive, "-C", folder])
+    try await tar(["-xzf", archive, "--no-same-owner", "-C", folder])
     try? FileManager.default.removeItem(atPath: archive)
     let copy = StateFolder(unpackedIn: folder)
     _ = try copy.read()

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import FoundationEssentials
+
+/// Keeps a state folder its owner's when root writes there, by a timer or with sudo.
+package enum StateOwner {
+  /// Gives root's file or folder at `path`, and its contents, to the owner of the folder above it.
+  ///
+  /// It does nothing outside `.kubewright`. It leaves links alone, hard ones too, because their
+  /// files may belong elsewhere. A file system that has no owners keeps nobody out, so errors do not
+  /// count.
+  package static func keep(_ path: String) {
+    guard path.split(separator: "/").dropLast().contains(".kubewright"), geteuid() == 0,
+      let slash = path.lastIndex(of: "/")
+    else { return }
+    let folder = open(String(path[..<slash]), O_RDONLY | O_CLOEXEC)
+    guard folder >= 0 else { return }
+    defer { close(folder) }
+    var owner = stat()
+    guard fstat(folder, &owner) == 0, owner.st_uid != 0 else { return }
+    give(String(path[path.index(after: slash)...]), in: folder, at: path, to: owner)
+  }
+
+  private static func give(_ name: String, in folder: Int32, at path: String, to owner: stat) {
+    let file = openat(folder, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)
+    guard file >= 0 else { return }
+    defer { close(file) }
+    var status = stat()
+    guard fstat(file, &status) == 0 else { return }
+    let isFolder = status.st_mode & S_IFMT == S_IFDIR
+    if status.st_uid == 0, isFolder || status.st_nlink == 1 {
+      _ = fchown(file, owner.st_uid, owner.st_gid)
+    }
+    guard isFolder else { return }
+    for inner in (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? [] {
+      give(inner, in: file, at: "\(path)/\(inner)", to: owner)
+    }
+  }
+}
