@@ -75,13 +75,108 @@ import Values
     _ = try await PKIStore(directory: state.pki).ensure(cluster: cluster)
   }
 
-  @Test func `an old copy is no newer version`() async throws {
+  /// Returns Alice's folder, of which the host has version 1.
+  private func share() async throws -> StateFolder {
     let alice = state(of: "alice")
     try await makeKeys(in: alice)
     let key = try EncryptedFile.Key(passphrase: Self.passphrase, work: 8)
     let none = SharedRecord(version: 0, digest: Digest(of: ""), key: try JSONEncoder().encode(key))
     try alice.record(shared: none)
     try await with("alice") { try await SharedState($0).push() }
+    return alice
+  }
+
+  @Test(arguments: [true, false])
+  func `a pull keeps changes if the hosts have nothing newer`(isKey: Bool) async throws {
+    let alice = try await share()
+    if isKey { try alice.write([1], to: "pki/new.key") }
+    try alice.record(hasPendingChecks: !isKey)
+    let before = try alice.digest()
+    #expect(try await pull("alice") == 1)
+    #expect(try alice.digest() == before)
+    try await with("alice") { try await SharedState($0).push() }
+    #expect(try await pull("bob") == 2)
+    #expect(try state(of: "bob").digest() == before)
+  }
+
+  @Test func `a pull brings back a lost key`() async throws {
+    let alice = try await share()
+    let before = try alice.digest()
+    try FileManager.default.removeItem(atPath: alice.pki + "/service-account.key")
+    _ = try await pull("alice")
+    #expect(try alice.digest() == before)
+  }
+
+  @Test(arguments: [true, false])
+  func `a newer version sets changes aside`(isChanged: Bool) async throws {
+    let alice = try await share()
+    _ = try await pull("bob")
+    try state(of: "bob").update { $0.add(changedWorkers: ["b"]) }
+    try await with("bob") { try await SharedState($0).push() }
+    try alice.record(hasPendingChecks: isChanged)
+    let before = try alice.digest()
+    #expect(try await pull("alice") == 2)
+    #expect(try alice.read().changedWorkers == ["b"])
+    let aside = StateFolder(unpackedIn: "\(alice.path)/unshared-\(before.short)")
+    #expect((try? aside.digest()) == (isChanged ? before : nil))
+  }
+
+  @Test func `a version that was stored without an answer is no conflict`() async throws {
+    let alice = try await share()
+    try alice.record(hasPendingChecks: true)
+    // The host gets the file, and reports a failure.
+    try scratch.write("", to: "host/shared/version.new/obstacle")
+    try await with("alice") { try await SharedState($0).push() }
+    #expect(try alice.shared()?.version == 1)
+    try scratch.remove("host/shared/version.new")
+    try scratch.write("2\n", to: "host/shared/version")
+    try alice.update { $0.add(changedWorkers: ["a"]) }
+    try await with("alice") { try await SharedState($0).push() }
+    #expect(try await pull("bob") == 3)
+  }
+
+  @Test func `an interrupted run has shared its records, each once`() async throws {
+    let alice = try await share()
+    // This host reports nothing before a script ends, so it must have no lock to hold.
+    try scratch.remove("host/shared")
+    await #expect(throws: CancellationError.self) {
+      try await with("alice") { session -> Void in
+        try await session.exclusively {
+          try alice.update { $0.add(changedWorkers: ["a"]) }
+          for _ in 1...2 { try await alice.share() }
+          throw CancellationError()
+        }
+      }
+    }
+    #expect(try await pull("bob") == 2)
+    #expect(try state(of: "bob").read().changedWorkers == ["a"])
+  }
+
+  @Test(.enabled(if: ProcessInfo.processInfo.userName == "root", "only root can give files away"))
+  func `root leaves a folder to its owner`() async throws {
+    let alice = try await share()
+    func ofRoot() async throws -> String {
+      try await Command.run("find", alice.path, "!", "-uid", "4321").output
+    }
+    try await Command.run("chown", "4321", alice.path)
+    _ = try await pull("alice")
+    #expect(try await ofRoot() == "")
+    try FileManager.default.removeItem(atPath: alice.pki + "/certs")
+    _ = try await PKIStore(directory: alice.pki).ensure(cluster: cluster)
+    try alice.record(hasPendingChecks: true)
+    await Journal(folder: alice, run: "1").add("done")
+    _ = try alice.setAside()
+    #expect(try await ofRoot() == "")
+
+    let (soft, hard) = try (scratch.write("", to: "soft"), scratch.write("", to: "hard"))
+    try await Command.run("ln", "-s", soft, alice.path)
+    try await Command.run("ln", hard, alice.path)
+    try await alice.locked {}
+    #expect(try await Command.run("stat", "-c", "%u", soft, hard).output == "0\n0\n")
+  }
+
+  @Test func `an old copy is no newer version`() async throws {
+    let alice = try await share()
     let old = try Data(contentsOf: URL(filePath: "\(scratch.path)/host/shared/1.age"))
     try alice.record(hasPendingChecks: true)
     try await with("alice") { try await SharedState($0).push() }

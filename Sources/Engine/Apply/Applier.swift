@@ -93,6 +93,7 @@ package struct Applier: Sendable {
       await journal.add("stage", stage: stage.rawValue)
     case .record(let milestone):
       try found.record(milestone, hosts, in: state)
+      try await state.share()
       if milestone == .applied || milestone == .renewed { await journal.add("done") }
     case .download(let binaries):
       let missing = try await delivery.missing(binaries)
@@ -130,6 +131,7 @@ package struct Applier: Sendable {
     case .reboot(let isIfNeeded): try await rebooter.reboot(hosts, isIfNeeded: isIfNeeded)
     case .recordReboots(let request, let pending):
       try state.update { $0.reboot = RebootRecord(request, pending: pending, after: $0.reboot) }
+      try await state.share()
     }
   }
 

@@ -70,6 +70,7 @@ package struct EtcdChange: Sendable {
       await done("\(name): \(step.summary)")
     case .record:
       try state.record(etcd: try state.etcd().after(.serve))
+      try await state.share()
     }
   }
 

@@ -52,6 +52,7 @@ struct Rebooter: Sendable {
       return boot
     }.compactMapValues(\.self)
     try state.update { $0.reboot?.boots.merge(boots) { $1 } }
+    try await state.share()
     _ = try await fleet.all(of: Array(boots.keys)) { member in
       try await end(boots[member.spec.name] ?? "", of: member)
     }

@@ -13,6 +13,9 @@ package struct SharedRecord: Sendable, Codable {
   package var digest: Digest
   /// The key that encrypts the copies, as the program that makes them writes it.
   package var key: Data
+  /// The copies of the next version that hosts may have stored without an answer: the digest of each
+  /// one's keys and records, by that of its encrypted file.
+  package var sent: [String: Digest]?
 
   package init(version: Int, digest: Digest, key: Data) {
     self.version = version
@@ -23,6 +26,15 @@ package struct SharedRecord: Sendable, Codable {
 
 extension StateFolder {
   private static let sharedFile = "shared.json"
+
+  /// Stores the state on the hosts; set while a run holds the locks of shared state.
+  @TaskLocal package static var sharing: (@Sendable () async throws -> Void)?
+
+  /// Lets other machines continue from the present record, if the state is shared.
+  ///
+  /// A run calls it after it has written the record, and before it acts on it.
+  /// - Throws: `Failure` (`state`) if somebody else has stored a version since.
+  package func share() async throws { try await Self.sharing?() }
 
   /// nil if the state is on this machine only.
   package func shared() throws -> SharedRecord? {

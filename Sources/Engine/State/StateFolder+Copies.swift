@@ -44,19 +44,36 @@ extension StateFolder {
     do {
       try? FileManager.default.removeItem(atPath: pki)
       try write(pki)
+      StateOwner.keep(pki)
     } catch {
       throw Failure(.state, "cannot write \(pki)", why: Failure.reason(of: error))
     }
   }
 
+  /// Whether installing `copy` would lose a key or a part of the record.
+  package func hasMore(than copy: StateFolder) throws -> Bool {
+    try hasAuthorities && (read() != copy.read() || !Set(keyLines()).isSubset(of: copy.keyLines()))
+  }
+
+  /// Copies the keys and the record into a folder inside this one, and returns its path.
+  package func setAside() throws -> String {
+    let folder = "\(path)/unshared-\(try digest().short)"
+    try Self.make(folder)
+    try export(into: folder)
+    return folder
+  }
+
   /// The digest of the keys and the record.
   package func digest() throws -> Digest {
-    var lines = "\(Digest(of: Data(try JSONRecord.encode(read()))))\n"
-    for name in try FileManager.default.subpathsOfDirectory(atPath: pki).sorted() {
+    try Digest(of: "\(Digest(of: Data(JSONRecord.encode(read()))))\n" + keyLines().joined())
+  }
+
+  /// The name and the digest of each file in `pki`.
+  private func keyLines() throws -> [String] {
+    try FileManager.default.subpathsOfDirectory(atPath: pki).sorted().compactMap { name in
       // Folders cannot be read.
-      guard let bytes = try? Data(contentsOf: URL(filePath: "\(pki)/\(name)")) else { continue }
-      lines += "\(name) \(Digest(of: bytes))\n"
+      let bytes = try? Data(contentsOf: URL(filePath: "\(pki)/\(name)"))
+      return bytes.map { "\(name) \(Digest(of: $0))\n" }
     }
-    return Digest(of: lines)
   }
 }

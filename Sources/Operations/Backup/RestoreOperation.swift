@@ -6,7 +6,7 @@ import Components
 import Engine
 import Facts
 import PKI
-package import Planner
+import Planner
 import Spec
 import Transport
 import Values
@@ -71,6 +71,7 @@ package struct RestoreOperation: Sendable {
     try session.state.record(
       etcd: record.after(.restore(seed: first, token: token, replacing: former))
     )
+    try await session.state.share()
     try await apply(.prepareRestore)
     await session.events(.phase("restore etcd on \(first.name)"))
     try await restore(on: first, token: token)

@@ -44,13 +44,17 @@ struct OperatorLock {
         waiting.remove(host)
         if waiting.isEmpty { break }
       }
+      let shared = SharedState(session)
+      try await shared.settle()
+      let silent = SilentHosts()
+      let share: @Sendable () async throws -> Void = { try await shared.push(sparing: silent) }
       do {
-        let result = try await body()
-        try await SharedState(session).push()
+        let result = try await StateFolder.$sharing.withValue(share) { try await body() }
+        try await shared.push()
         return result
       } catch {
         // Others need the new certificates of a run that failed, too.
-        if !(error is CancellationError) { try? await SharedState(session).push() }
+        if !(error is CancellationError) { try? await shared.push() }
         throw error
       }
     }

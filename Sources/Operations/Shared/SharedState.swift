@@ -57,15 +57,26 @@ package struct SharedState: Sendable {
   }
 
   /// Stores a new version on the hosts, if anything has changed since the last one.
-  /// - Throws: `Failure` (`state`) if somebody else has stored one since, or if no host has it.
-  package func push() async throws {
-    guard let record = try state.shared(), state.hasAuthorities else { return }
+  /// - Throws: `Failure` (`state`) if somebody else has stored one since.
+  package func push() async throws { try await push(sparing: SilentHosts()) }
+
+  /// The same, and asks `silent` hosts only if no other one answers.
+  func push(sparing silent: SilentHosts) async throws {
+    try await settle()
+    guard var record = try state.shared(), state.hasAuthorities else { return }
     let digest = try state.digest()
     guard digest != record.digest else { return }
-    // A host that has missed the newest version would accept another one with its number.
-    if let newest = try? await versions().values.max(), newest > record.version {
-      throw Self.conflict
+    var asked: [String] = []
+    for host in hosts where await !silent.contains(host) { asked.append(host) }
+    var found = (try? await versions(on: asked)) ?? [:]
+    await silent.add(asked.filter { found[$0] == nil })
+    if found.isEmpty {
+      found = (try? await versions(on: hosts.filter { !asked.contains($0) })) ?? [:]
     }
+    try Task.checkCancellation()
+    guard let newest = found.values.max() else { return await session.events(Self.unshared) }
+    // A host that has missed the newest version would accept another one with its number.
+    guard newest <= record.version else { throw Self.conflict }
     let version = record.version + 1
     let key = try JSONDecoder().decode(EncryptedFile.Key.self, from: record.key)
     let outcomes = try await SecretFolder.with(beside: state) { folder in
@@ -74,7 +85,9 @@ package struct SharedState: Sendable {
       let archive = try await ClusterBackup.pack(state, and: [Self.versionFile], in: folder)
       try EncryptedFile(file).write(archive, key: key)
       let uploaded = Digest(of: try Data(contentsOf: URL(filePath: file)))
-      return try await session.fleet.each(of: hosts) { member -> Bool? in
+      record.sent = (record.sent ?? [:]).merging([uploaded.hex: digest]) { $1 }
+      try state.record(shared: record)
+      return try await session.fleet.each(of: Array(found.keys)) { member -> Bool? in
         // A host that was reset gets nothing.
         guard try await run(SharedStateScripts.prepare, on: member).exitCode == 0 else {
           return nil
@@ -90,7 +103,7 @@ package struct SharedState: Sendable {
           SharedStateScripts.commit(
             SharedStateScripts.upload(of: uploaded),
             as: version,
-            after: record.version
+            after: version - 1
           ),
           on: member
         )
@@ -102,12 +115,28 @@ package struct SharedState: Sendable {
     let stored = outcomes.values.map { try? $0.get() }
     guard stored.contains(true) else {
       if outcomes.values.allSatisfy({ $0.failure == nil }), !stored.contains(false) { return }
-      await session.events(.note("warning: no control-plane host has the newest shared state"))
-      return
+      return await session.events(Self.unshared)
     }
     try state.record(shared: SharedRecord(version: version, digest: digest, key: record.key))
     await session.events(.note("stored version \(version) of the shared state"))
   }
+
+  /// Finds out whether the next version on the hosts is the one that an interrupted run has sent.
+  func settle() async throws {
+    guard let record = try state.shared(), let sent = record.sent else { return }
+    let next = record.version + 1
+    for (host, version) in (try? await versions()) ?? [:] where version == next {
+      guard let member = session.fleet[host], let file = try? await content(of: next, on: member),
+        let digest = sent[Digest(of: file).hex]
+      else { continue }
+      return try state.record(shared: SharedRecord(version: next, digest: digest, key: record.key))
+    }
+  }
+
+  private static let unshared = EngineEvent.note(
+    "warning: no control-plane host has the newest shared state, so keep this state folder: its "
+      + "next run stores it"
+  )
 
   /// The file in a copy that says which version it is.
   private static let versionFile = "shared-version"
@@ -128,6 +157,8 @@ package struct SharedState: Sendable {
   // MARK: Fetch
 
   /// Replaces the state of this machine by the newest one on the hosts; returns its version.
+  ///
+  /// Changes that the hosts never got stay, or are set aside if the hosts have a newer version.
   /// - Throws: `Failure`: `state` if the hosts have none, or if this machine has the keys of another
   ///   cluster; `invalidInput` for a wrong passphrase.
   package func pull(passphrase: Sensitive) async throws -> Int {
@@ -135,6 +166,7 @@ package struct SharedState: Sendable {
   }
 
   private func fetch(passphrase: Sensitive) async throws -> Int {
+    try await settle()
     guard let (host, version) = try await versions().max(by: { $0.value < $1.value }), version > 0,
       let member = session.fleet[host]
     else {
@@ -144,11 +176,7 @@ package struct SharedState: Sendable {
         remedy: "run `kubewright state share` where the cluster was created"
       )
     }
-    let result = try await run(SharedStateScripts.content(of: version), on: member)
-    let text = result.standardOutput.filter { !$0.isWhitespace }
-    guard result.exitCode == 0, let bytes = Data(base64Encoded: text) else {
-      throw Failure(.step, host: host, "cannot read the shared state", why: result.standardError)
-    }
+    let bytes = try await content(of: version, on: member)
     try await SecretFolder.with(beside: state) { folder in
       let file = "\(folder)/state.age"
       try bytes.write(to: URL(filePath: file))
@@ -179,6 +207,7 @@ package struct SharedState: Sendable {
             + "same command again"
         )
       }
+      guard try await makeWay(for: copy, version) else { return }
       try state.install(copy, withHosts: true)
       try state.record(
         shared: SharedRecord(
@@ -191,9 +220,42 @@ package struct SharedState: Sendable {
     return version
   }
 
-  /// The version on each control-plane host that answers.
-  private func versions() async throws -> [String: Int] {
-    let outcomes = try await session.fleet.each(of: hosts) { member in
+  /// Protects the changes that only this folder has; returns whether `copy` replaces its content.
+  private func makeWay(for copy: StateFolder, _ version: Int) async throws -> Bool {
+    let known = try state.shared()
+    guard try state.hasMore(than: copy), try state.digest() != known?.digest else { return true }
+    guard version != known?.version else {
+      await session.events(
+        .note(
+          "\(state.path) keeps its changes, because the hosts have nothing newer; its next run "
+            + "shares them. To discard them, move the folder away and pull again"
+        )
+      )
+      return false
+    }
+    await session.events(
+      .note(
+        "warning: the hosts have a newer state, and may never have got this folder's keys and "
+          + "record; they are now in \(try state.setAside()). Run `kubewright plan`, and finish an "
+          + "interrupted command; for `reboot`, name the hosts that are left. Then delete that copy"
+      )
+    )
+    return true
+  }
+
+  private func content(of version: Int, on member: Fleet.Member) async throws -> Data {
+    let result = try await run(SharedStateScripts.content(of: version), on: member)
+    let text = result.standardOutput.filter { !$0.isWhitespace }
+    guard result.exitCode == 0, let bytes = Data(base64Encoded: text) else {
+      let host = member.spec.name
+      throw Failure(.step, host: host, "cannot read the shared state", why: result.standardError)
+    }
+    return bytes
+  }
+
+  /// The version on each control-plane host that answers, or on each of `names`.
+  private func versions(on names: [String]? = nil) async throws -> [String: Int] {
+    let outcomes = try await session.fleet.each(of: names ?? hosts) { member in
       let output = try await run(SharedStateScripts.version, on: member).standardOutput
       return Int(output.filter(\.isNumber)) ?? 0
     }
