@@ -35,6 +35,10 @@ package enum DesiredState {
     for context: HostContext,
     components: [any Component.Type]
   ) throws -> [StagedResource] {
+    if context.scope == .credentials {
+      let wanted = try components.flatMap { try $0.renewable(context) }
+      return context.isEOS ? FlashPlacement(context).moving(wanted) : wanted
+    }
     var wanted: [StagedResource] = []
     var byID: [ResourceID: Resource] = [:]
     for component in components {

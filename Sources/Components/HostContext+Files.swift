@@ -16,6 +16,22 @@ struct Credentials: Sendable {
 
   /// All of them, certificates before the kubeconfig that names them.
   var files: [Resource] { followed + read }
+
+  /// Returns a unit that depends on nothing else.
+  func unit(_ name: String) -> Unit {
+    Unit(
+      name: name,
+      dependsOn: read.dependencies,
+      follows: followed.dependencies,
+      startTimeout: 120,
+      reason: "The service uses its current certificates."
+    )
+  }
+
+  /// Returns the files and the service of `program`, for a renewal.
+  func renewable(for program: String, in stage: Stage) -> [StagedResource] {
+    (files + [.unit(unit("\(program).service"))]).staged(stage)
+  }
 }
 
 extension Resource {

@@ -10,6 +10,14 @@ package import Values
 ///
 /// It has only values, so components are pure functions.
 package struct HostContext: Sendable {
+  /// Which resources are rendered.
+  package enum Scope: Sendable {
+    case everything
+    /// Those of `Component.renewable`, which need only the spec, the facts and the keys.
+    case credentials
+  }
+
+  package var scope = Scope.everything
   package private(set) var cluster: ClusterSpec
   package private(set) var host: HostSpec
   package let facts: HostFacts
@@ -168,4 +176,11 @@ package protocol Component: Sendable {
   /// Returns the component's resources on this host in the order to apply them; none if the host's
   /// roles do not include it.
   static func resources(_ context: HostContext) throws -> [StagedResource]
+
+  /// Returns only the certificates that expire, their keys, and the units that use them.
+  static func renewable(_ context: HostContext) throws -> [StagedResource]
+}
+
+extension Component {
+  package static func renewable(_ context: HostContext) throws -> [StagedResource] { [] }
 }

@@ -103,7 +103,7 @@ struct SpecOptions: ParsableArguments {
     _ console: Console,
     _ body: (ClusterSession) async throws -> Result
   ) async throws -> Result {
-    let state = StateFolder(besideSpec: path, cluster: try await read(console).name)
+    let state = StateFolder(besideSpec: path, cluster: try await clusterName(console))
     guard let text = try state.read().agreedSpec else {
       throw Failure(
         .state,
@@ -114,6 +114,21 @@ struct SpecOptions: ParsableArguments {
     var spec = try await read(text, console, showsWarnings: false)
     (spec.manifests, spec.charts) = ([], [])
     return try await session(spec, text: text, console, needsRelease: true, body)
+  }
+
+  /// Returns the name in the spec; if an edit has made that invalid, the only state folder's.
+  private func clusterName(_ console: Console) async throws -> String {
+    let text = try text()
+    let states = URL(filePath: path).deletingLastPathComponent().path + "/.kubewright"
+    let names = ((try? FileManager.default.contentsOfDirectory(atPath: states)) ?? [])
+      .filter { !$0.hasPrefix(".") }
+    do {
+      return try await read(text, console, showsWarnings: false).name
+    } catch {
+      guard let name = names.first, names.count == 1 else { throw error }
+      await console.say("continuing with the spec that was last applied to \(name)")
+      return name
+    }
   }
 
   private func session<Result: Sendable>(

@@ -54,6 +54,13 @@ package enum APIServer: Component {
       ]).staged(.controlPlane)
   }
 
+  /// The CA is only read: it shows whether the state folder is out of date.
+  package static func renewable(_ context: HostContext) throws -> [StagedResource] {
+    guard context.isControlPlane else { return [] }
+    return try [CertificateFiles.clusterCA(context)].staged(.prepare)
+      + CertificateFiles.apiServer(context).renewable(for: name, in: .controlPlane)
+  }
+
   private static func unit(_ context: HostContext) throws -> UnitFile {
     let flags =
       addresses(context) + identity(context) + authority(context) + storage(context)

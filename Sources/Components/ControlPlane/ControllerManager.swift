@@ -11,8 +11,15 @@ import Values
 /// It uses the API server on its own host, so it does not depend on other hosts.
 package enum ControllerManager: Component {
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
-    guard context.isControlPlane else { return [] }
-    return try LeaderElected(
+    context.isControlPlane ? try server(context).resources(context) : []
+  }
+
+  package static func renewable(_ context: HostContext) throws -> [StagedResource] {
+    context.isControlPlane ? try server(context).renewable(context) : []
+  }
+
+  private static func server(_ context: HostContext) throws -> LeaderElected {
+    try LeaderElected(
       program: .controllerManager,
       noun: "controller manager",
       purpose: "Runs the controllers of Kubernetes.",
@@ -32,7 +39,7 @@ package enum ControllerManager: Component {
       ] + ownTokens(context),
       files: RequestSigning.files(context),
       awaiting: awaitPermissions(server: context.localAPIServer, pki: Layout.pki)
-    ).resources(context)
+    )
   }
 
   static func awaitPermissions(server: String, pki: String) -> String {

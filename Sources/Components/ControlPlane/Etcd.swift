@@ -65,6 +65,13 @@ package enum Etcd: Component {
       + (hasFounded(context) ? [StagedResource(foundedStage(context), .file(founded))] : [])
   }
 
+  package static func renewable(_ context: HostContext) throws -> [StagedResource] {
+    guard context.isEtcd else { return [] }
+    let credentials = Credentials(followed: try keys(context))
+    return credentials.files.staged(.prepare)
+      + [StagedResource(.etcd, .unit(credentials.unit("etcd.service")))]
+  }
+
   /// Whether the host has the file that shows the member's data.
   ///
   /// A founder that joins again keeps it: the file would go in an earlier stage than the unit that

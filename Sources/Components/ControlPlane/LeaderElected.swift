@@ -32,13 +32,7 @@ struct LeaderElected: Sendable {
   func resources(_ context: HostContext) throws -> [StagedResource] {
     let name = program.rawValue
     let binary = try context.binary(name, reason: purpose)
-    let credentials = try context.access(
-      at: kubeconfig,
-      server: context.localAPIServer,
-      user: "system:\(name)",
-      leaf: leaf,
-      reason: "Credentials of the \(noun) for this host's API server."
-    )
+    let credentials = try credentials(context)
     let file = Resource.file(
       try unit(context).serverFile(
         on: context.facts,
@@ -57,6 +51,20 @@ struct LeaderElected: Sendable {
         .unit(unit)
       ])
       .staged(.controlPlane)
+  }
+
+  func renewable(_ context: HostContext) throws -> [StagedResource] {
+    try credentials(context).renewable(for: program.rawValue, in: .controlPlane)
+  }
+
+  private func credentials(_ context: HostContext) throws -> Credentials {
+    try context.access(
+      at: kubeconfig,
+      server: context.localAPIServer,
+      user: "system:\(program.rawValue)",
+      leaf: leaf,
+      reason: "Credentials of the \(noun) for this host's API server."
+    )
   }
 
   private func unit(_ context: HostContext) throws -> UnitFile {

@@ -10,19 +10,27 @@ import Values
 package enum Scheduler: Component {
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
     guard context.isControlPlane else { return [] }
+    let server = server(context)
+    return try server.reads.staged(.controlPlane) + server.resources(context)
+  }
+
+  package static func renewable(_ context: HostContext) throws -> [StagedResource] {
+    context.isControlPlane ? try server(context).renewable(context) : []
+  }
+
+  private static func server(_ context: HostContext) -> LeaderElected {
     let files = configuration(context)
-    return try files.staged(.controlPlane)
-      + LeaderElected(
-        program: .scheduler,
-        noun: "scheduler",
-        purpose: "Assigns pods to nodes.",
-        kubeconfig: Layout.schedulerKubeconfig,
-        leaf: .scheduler(host: context.host.name),
-        port: "10259",
-        serving: .ifKnown,
-        own: files.isEmpty ? [] : [.set("config", Layout.schedulerConfig)],
-        reads: files
-      ).resources(context)
+    return LeaderElected(
+      program: .scheduler,
+      noun: "scheduler",
+      purpose: "Assigns pods to nodes.",
+      kubeconfig: Layout.schedulerKubeconfig,
+      leaf: .scheduler(host: context.host.name),
+      port: "10259",
+      serving: .ifKnown,
+      own: files.isEmpty ? [] : [.set("config", Layout.schedulerConfig)],
+      reads: files
+    )
   }
 
   private static func configuration(_ context: HostContext) -> [Resource] {

@@ -33,15 +33,19 @@ struct FlashPlacement {
 
   /// Returns the resources at paths that survive a reload, and those that restore the rest.
   func place(_ wanted: [StagedResource]) -> [StagedResource] {
-    let moved = wanted.filter { Self.moves($0.resource) }.map(\.resource.id)
-    let placed =
-      base
-      + wanted.flatMap { item in
-        Self.place(item.resource, moved: Set(moved)).map { StagedResource(item.stage, $0) }
-      }
+    let placed = moving(wanted)
     let prepare = placed.filter { $0.stage == .prepare }
     let rest = placed.filter { $0.stage != .prepare }
     return prepare + boot(placed.map(\.resource)) + rest
+  }
+
+  /// Returns only the resources at paths that survive a reload, and the links to them.
+  func moving(_ wanted: [StagedResource]) -> [StagedResource] {
+    let moved = Set(wanted.filter { Self.moves($0.resource) }.map(\.resource.id))
+    return base
+      + wanted.flatMap { item in
+        Self.place(item.resource, moved: moved).map { StagedResource(item.stage, $0) }
+      }
   }
 
   private var base: [StagedResource] {

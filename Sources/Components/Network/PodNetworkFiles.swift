@@ -67,6 +67,27 @@ enum InstalledPodNetwork: Component {
       + daemon(of: network, files, context)
   }
 
+  static func renewable(_ context: HostContext) throws -> [StagedResource] {
+    guard context.isWorker, let daemon = context.cluster.network.podNetwork?.daemon else {
+      return []
+    }
+    let file = try kubeconfig(of: daemon.program, context)
+    var unit = Credentials(read: [file]).unit(daemon.unit)
+    unit.waitsByRestarting = true
+    return [file, .unit(unit)].staged(.workers)
+  }
+
+  private static func kubeconfig(of program: String, _ context: HostContext) throws -> Resource {
+    let type = context.cluster.network.cni
+    return try context.kubeconfig(
+      at: type.kubeconfig,
+      server: context.nearestAPIServer,
+      user: type.rawValue,
+      leaf: .podNetwork(type.rawValue),
+      reason: "Credentials of \(program) for the API."
+    )
+  }
+
   private static func daemon(
     of network: PodNetwork,
     _ files: any PodNetworkFiles.Type,
@@ -85,13 +106,7 @@ enum InstalledPodNetwork: Component {
         reason: "The CNI plugin \($0), called for each pod."
       )
     }
-    let kubeconfig = try context.kubeconfig(
-      at: type.kubeconfig,
-      server: context.nearestAPIServer,
-      user: type.rawValue,
-      leaf: .podNetwork(type.rawValue),
-      reason: "Credentials of \(daemon.program) for the API."
-    )
+    let kubeconfig = try kubeconfig(of: daemon.program, context)
     let unit = Resource.file(
       UnitFile(
         name: daemon.unit,

@@ -31,13 +31,7 @@ package enum KubeProxy: Component {
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
     guard runs(context) else { return [] }
     let program = try context.binary(name, reason: "Makes services reachable.")
-    let credentials = try context.access(
-      at: Layout.proxyKubeconfig,
-      server: context.nearestAPIServer,
-      user: "system:kube-proxy",
-      leaf: .kubeProxy,
-      reason: "Credentials of kube-proxy for the API."
-    )
+    let credentials = try credentials(context)
     let configuration = Resource.file(
       File(
         path: Layout.proxyConfig,
@@ -67,6 +61,20 @@ package enum KubeProxy: Component {
           )
         ),
       ]).staged(.workers)
+  }
+
+  package static func renewable(_ context: HostContext) throws -> [StagedResource] {
+    runs(context) ? try credentials(context).renewable(for: name, in: .workers) : []
+  }
+
+  private static func credentials(_ context: HostContext) throws -> Credentials {
+    try context.access(
+      at: Layout.proxyKubeconfig,
+      server: context.nearestAPIServer,
+      user: "system:kube-proxy",
+      leaf: .kubeProxy,
+      reason: "Credentials of kube-proxy for the API."
+    )
   }
 
   private static func unit(_ context: HostContext) throws -> UnitFile {

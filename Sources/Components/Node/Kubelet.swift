@@ -69,6 +69,11 @@ package enum Kubelet: Component {
       ]).staged(.workers)
   }
 
+  package static func renewable(_ context: HostContext) throws -> [StagedResource] {
+    guard context.isWorker, context.eks == nil else { return [] }
+    return Credentials(read: try credentials(context)).renewable(for: name, in: .workers)
+  }
+
   private static func files(_ context: HostContext) throws -> [Resource] {
     let settings = Resource.file(
       File(

@@ -77,6 +77,12 @@ package enum LocalLoadBalancer: Component {
       .staged(.controlPlane)
   }
 
+  /// It has no certificate, but kubeconfigs name it.
+  package static func renewable(_ context: HostContext) throws -> [StagedResource] {
+    guard isNeeded(on: context.host, in: context.cluster) else { return [] }
+    return [StagedResource(.controlPlane, .unit(Credentials().unit(unit)))]
+  }
+
   /// Lets haproxy read our files where a profile of AppArmor confines it.
   ///
   /// On SUSE, the profile comes with the package. Without AppArmor, nothing reads the file.

@@ -17,7 +17,11 @@ extension Findings {
       try state.update { $0.forgetChangedWorkers() }
       if let etcd = survey.etcd { try state.record(etcd: etcd.recordWhenDone(survey.cluster)) }
       try recordNodes(isDone: true, in: state)
-    case .renewed: break
+    case .renewed:
+      try state.update {
+        $0.forgetChangedWorkers()
+        $0.add(changedWorkers: survey.changedWorkers)
+      }
     case .leaving: try state.recordLeaving(hosts)
     case .left: try state.forgetHosts(hosts)
     }

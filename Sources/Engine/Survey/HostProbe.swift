@@ -31,7 +31,9 @@ package struct HostProbe: Sendable {
   /// A worker that is broken must not keep others from their new certificates. Other roles and new
   /// clusters need all their hosts.
   /// - Throws: `Failures` if another host does not answer.
-  func skipped(by answers: Fleet.Outcomes<ProbeResult>) throws -> [String: Failure] {
+  func skipped(by answers: Fleet.Outcomes<ProbeResult>, for intent: Intent = .up) throws -> [String:
+    Failure]
+  {
     let isRunning = answers.values.contains {
       (try? $0.get())?.facts.manifestCluster == cluster.name
     }
@@ -43,6 +45,8 @@ package struct HostProbe: Sendable {
       where isOptional && [.unreachable, .deadline].contains(failure.kind):
         skipped[host.name] = failure
       case .failure(let failure): others.append(failure)
+      // Certificates need next to no space.
+      case .success(let probe) where intent == .renew && probe.facts.freeMiB > 16: continue
       case .success(let probe) where try isOptional && isOnlyWorker(probe):
         skipped[host.name] =
           MachineChecks.spaceFault(of: host, facts: probe.facts) ?? certificateFault(host)

@@ -24,6 +24,7 @@ package struct Observer: Sendable {
 
   /// - Throws: `Failure` or `Failures`.
   package func observe() async throws -> Findings {
+    guard intent != .renew else { return try await observeCredentials() }
     let (manifests, charts, files) = try await namedFiles()
     var survey = try await hosts()
     let controlPlane = try await cluster.controlPlaneType.init(.live(intent), &survey, surveyor)
@@ -35,7 +36,7 @@ package struct Observer: Sendable {
       survey.hosts = try await resources(try await desired(survey, controlPlane, files), survey)
       try Refusal.check(.resources, of: survey, for: intent)
       objects = try objectPlanner(survey, manifests, charts, clients)
-      if intent != .renew { survey.objects = try await changes(objects, survey) }
+      survey.objects = try await changes(objects, survey)
     } while !survey.hasDifferences && !survey.route.isEmpty
     survey.bringsNetwork = objects.bringsNetwork
     var next = survey
@@ -53,6 +54,19 @@ package struct Observer: Sendable {
     try await FormerHosts(state: state, fleet: surveyor.former, clients: clients, events: events)
       .add(to: &survey)
     try await Consequences(clients: clients).add(to: &survey)
+    return Findings(survey: survey, objects: objects, controlPlane: controlPlane)
+  }
+
+  /// Reads only the credentials on the hosts, and the services that use them.
+  private func observeCredentials() async throws -> Findings {
+    var survey = try await hosts()
+    let controlPlane = try await cluster.controlPlaneType.init(.live(intent), &survey, surveyor)
+    survey.cluster = survey.route.removeFirst()
+    let pairs = try await surveyor.renderer.credentialContexts(survey, controlPlane)
+      .concurrentMap { ($0.host.name, try surveyor.inputs.resources($0)) }
+    survey.hosts = try await resources(Dictionary(uniqueKeysWithValues: pairs), survey)
+    try Refusal.check(.resources, of: survey, for: intent)
+    let objects = try objectPlanner(survey, [], [], controlPlane.clients)
     return Findings(survey: survey, objects: objects, controlPlane: controlPlane)
   }
 
@@ -90,6 +104,7 @@ package struct Observer: Sendable {
     var survey = Survey(cluster)
     survey.stateFolder = state.path
     survey.lacksKeys = cluster.manages(.keys) && !state.hasAuthorities
+    survey.sharedVersion = try state.shared()?.version ?? 0
     survey.etcdRecord = try state.etcd()
     survey.changedWorkers = try state.read().changedWorkers
     return survey
@@ -115,16 +130,17 @@ package struct Observer: Sendable {
   /// Reads and checks only the records and the facts of the hosts.
   private func hosts() async throws -> Survey {
     var survey = try records()
-    survey.sharedVersion = try state.shared()?.version ?? 0
     let answers = try await surveyor.probe.each()
     let probes = answers.compactMapValues { try? $0.get() }
     survey.facts = probes.mapValues(\.facts)
     try Refusal.check(.answers, of: survey, for: intent)
-    survey.skipped = try surveyor.probe.skipped(by: answers)
+    survey.skipped = try surveyor.probe.skipped(by: answers, for: intent)
     for host in survey.skipped.keys { survey.facts[host] = nil }
     survey.instanceProblems = probes.compactMapValues(\.instanceProblem)
     try Refusal.check(.hosts, of: survey, for: intent)
-    try await surveyor.fleet.requireFreeVirtualIP(of: cluster, facts: survey.facts)
+    if intent != .renew {
+      try await surveyor.fleet.requireFreeVirtualIP(of: cluster, facts: survey.facts)
+    }
     survey.manifests = try probes.filter { survey.skipped[$0.key] == nil }
       .mapValues { try Manifest.parse($0.manifest).entries }
     return survey

@@ -61,6 +61,26 @@ package struct Renderer: Sendable {
     }
   }
 
+  /// Returns the contexts for a renewal, which reads no file and asks no source of binaries.
+  func credentialContexts(_ survey: Survey, _ controlPlane: any ControlPlane) -> [HostContext] {
+    let shared = SharedFiles(survey.cluster, podSubnets: survey.podSubnets)
+    return survey.cluster.hosts.compactMap { host in
+      guard let facts = survey.facts[host.name] else { return nil }
+      let credentials = controlPlane.credentials(of: host.name, facts)
+      var context = HostContext(
+        cluster: survey.cluster,
+        host: host,
+        facts: facts,
+        pki: credentials.pki,
+        shared: shared,
+        binaries: [:],
+        eks: credentials.eks
+      )
+      context.scope = .credentials
+      return context
+    }
+  }
+
   /// Returns the binaries for each architecture of the hosts.
   package func programs(for survey: Survey) async throws -> [Architecture: [String: BinaryFile]] {
     let (cluster, facts) = (survey.cluster, survey.facts)

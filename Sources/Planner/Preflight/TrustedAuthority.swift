@@ -23,6 +23,8 @@ enum TrustedAuthority {
   ) -> Failure? {
     var first: String?
     for host in hosts where manifests[host.host]?.contains(where: { $0.id == file }) == true {
+      // A renewal reads it only on control planes.
+      guard host.desired.contains(where: { $0.resource.id == file }) else { continue }
       // Contents are read only if they differ.
       guard let present = host.observed[file]?.content else { return nil }
       let wanted = host.desired.lazy.compactMap { item -> [UInt8]? in

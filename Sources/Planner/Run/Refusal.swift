@@ -20,12 +20,12 @@ package struct Refusal: Sendable {
     case hosts, keys, eks, runningCluster, route, resources, laterUpgrade, plan
   }
 
-  private static let changing = Set(Intent.allCases).subtracting([.reset, .reboot, .backUp])
+  private static let changing = Set(Intent.allCases).subtracting([.reset, .reboot, .backUp, .renew])
   /// A restore brings the keys of its data, and has stopped the cluster already.
   private static let unrestored = changing.subtracting([.prepareRestore, .startRestored])
 
   static let all: [Self] = [
-    Self(.answers, changing, KeyChecks.missingKeys),
+    Self(.answers, changing.union([.renew]), KeyChecks.missingKeys),
     // Without the keys, a host could not leave etcd and the API, which the others go on to use.
     Self(.answers, [.reset]) {
       $0.facts.count < $0.cluster.hosts.count ? KeyChecks.missingKeys($0) : []
@@ -44,27 +44,29 @@ package struct Refusal: Sendable {
     Self(.hosts, changing) { HostConflicts(cluster: $0.cluster, facts: $0.facts).faults },
     Self(.hosts, changing) { ProfileChecks.storageFaults(of: $0.cluster, facts: $0.facts) },
     Self(.hosts, changing) { VirtualIPConflicts(cluster: $0.cluster, facts: $0.facts).faults },
-    Self(.hosts, changing, KeyChecks.outdatedState),
-    Self(.keys, changing.union([.reboot])) { survey in
+    Self(.hosts, [.renew], Renewal.clockFaults),
+    Self(.hosts, changing.union([.renew]), KeyChecks.outdatedState),
+    Self(.keys, [.reboot], KeyChecks.outdatedState),
+    Self(.keys, changing.union([.reboot, .renew])) { survey in
       list(
         survey.authority.flatMap {
           KeyChecks.foreignCA(survey.cluster, facts: survey.facts, ca: $0)
         }
       )
     },
-    Self(.keys, unrestored.union([.backUp])) {
+    Self(.keys, unrestored.union([.backUp, .renew])) {
       list(KeyChecks.lostSecretsKey($0.cluster, facts: $0.facts, keys: $0.secretsKeys))
     },
-    Self(.keys, unrestored.union([.backUp])) {
+    Self(.keys, unrestored.union([.backUp, .renew])) {
       list(KeyChecks.lostTokenKey($0.cluster, facts: $0.facts, keys: $0.tokenKeys))
     },
-    Self(.keys, unrestored) {
+    Self(.keys, unrestored.union([.renew])) {
       list(KeyChecks.missingSecretsKey($0.cluster, facts: $0.facts, isKeyNew: $0.isSecretsKeyNew))
     },
     Self(.eks, changing, EKSChecks.clusterFaults),
     Self(.runningCluster, changing, EstablishedChecks.clusterFaults),
     Self(.route, changing, UpgradeChecks.routeFaults),
-    Self(.resources, unrestored) { survey in
+    Self(.resources, unrestored.union([.renew])) { survey in
       list(
         survey.authority == nil ? nil : TrustedAuthority.fault(of: survey.hosts, survey.manifests)
       )

@@ -1,48 +1,69 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
+import Facts
 import Resources
 import Spec
 import Values
 
 /// A run that renews certificates, and leaves every other difference from the spec alone.
+///
+/// Its survey has only the resources of `Component.renewable`.
 enum Renewal {
-  /// Returns the survey without the other differences.
+  /// Returns the survey with only the changes of credentials, and without the user's waits.
   static func narrowed(_ survey: Survey) -> Survey {
     var survey = survey
     survey.hosts = survey.hosts.map { host in
-      var host = host
-      let isNew =
-        survey.manifests[host.host, default: []].isEmpty
-        || services(of: host).allSatisfy { host.observed[$0]?.exists != true }
-      host.changes = isNew ? [] : changes(of: host)
+      let isMember =
+        survey.facts[host.host]?.manifestCluster == survey.cluster.name
+        && !survey.manifests[host.host, default: []].isEmpty
+        && services(of: host).contains { host.observed[$0]?.exists == true }
+      var host = renewing(host)
+      if !isMember { host.changes = [] }
       return host
     }
-    (survey.objects, survey.later, survey.departures, survey.lostNodes) = ([:], [], [], [])
-    survey.isPartial = false
+    survey.cluster.upgrade.between = BetweenSpec()
     return survey
   }
 
-  /// The certificates and their keys, and the services that must read them again.
-  static func changes(of host: HostState) -> [Change] {
+  /// Returns the host with changes of its credentials, and of the services that must read them.
+  static func renewing(_ host: HostState) -> HostState {
     let credentials = credentials(of: host)
-    var units: [ResourceID: Unit] = [:]
-    for item in host.desired {
-      if case .unit(let unit) = item.resource { units[unit.id] = unit }
-    }
-    let changed = Set(host.changes.map(\.id))
-    return host.changes.filter { change in
-      guard let unit = units[change.id] else { return credentials.contains(change.id) }
-      let files = Set(unit.dependsOn + unit.follows)
-      if !files.isDisjoint(with: changed.intersection(credentials)) {
-        // A running service that follows its certificate restarts only for other files.
-        return change.action == .start
-          || !Set(unit.dependsOn).isDisjoint(with: changed.intersection(credentials))
+    var renewed = host
+    renewed.changes = []
+    var files: [File] = []
+    for (index, item) in host.desired.enumerated() {
+      switch item.resource {
+      case .file(let file) where credentials.contains(file.id):
+        guard let change = host.changes.first(where: { $0.id == file.id }) else { continue }
+        renewed.changes.append(change)
+        files.append(file)
+      case .unit(var unit):
+        let found = host.observed[unit.id]?.attributes ?? [:]
+        var stamp = UnitStamp(found["stamp"])
+        let used = files.filter { (unit.dependsOn + unit.follows).contains($0.id) }
+        for file in used { stamp.noteOriginal(of: file, host.observed[file.id]) }
+        unit.renewedStamp = stamp
+        renewed.desired[index].resource = .unit(unit)
+        if let change = change(of: unit, found, for: used) { renewed.changes.append(change) }
+      default: continue
       }
-      // An interrupted renewal has left this restart pending.
-      return [.restart, .reload].contains(change.action) && files.isDisjoint(with: changed)
-        && !credentials.isDisjoint(with: unit.dependsOn)
     }
+    return renewed
+  }
+
+  /// Returns what a unit needs if these files of it change.
+  private static func change(of unit: Unit, _ found: [String: String], for files: [File]) -> Change?
+  {
+    let runs = found["active"] == "active"
+    let isDue = files.contains { !runs || unit.dependsOn.contains($0.id) }
+    guard isDue || unit.renewedStamp?.isPending == true else { return nil }
+    return Change(
+      id: unit.id,
+      action: runs ? .restart : .start,
+      summary: isDue ? "for its new certificates" : "an interrupted run left a restart pending",
+      reason: unit.reason
+    )
   }
 
   private static func credentials(of host: HostState) -> Set<ResourceID> {
@@ -60,6 +81,25 @@ enum Renewal {
       guard case .unit(let unit) = item.resource else { return nil }
       let isUser = (unit.dependsOn + unit.follows).contains(where: credentials.contains)
       return isUser || unit.name == LocalLoadBalancer.unit ? unit.id : nil
+    }
+  }
+
+  /// New certificates are valid from this many seconds ago.
+  private static let backdating = 300
+
+  /// Refuses to make certificates by a clock that the servers do not share.
+  static func clockFaults(_ survey: Survey) -> [Failure] {
+    survey.cluster.hosts.filter { $0.roles != [.worker] }.compactMap { host in
+      guard let skew = survey.facts[host.name]?.clockSkewSeconds, abs(skew) > backdating else {
+        return nil
+      }
+      return Failure(
+        .preflight,
+        host: host.name,
+        "its clock differs from this machine's by \(abs(skew)) s",
+        why: "it may reject new certificates",
+        remedy: "set both clocks (chronyc makestep)"
+      )
     }
   }
 

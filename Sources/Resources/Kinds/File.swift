@@ -83,9 +83,11 @@ extension File: HostResource {
   package var prior: PriorState { .path(path) }
 
   package var fingerprint: Digest {
-    Digest(
-      of: "\(path)\0\(mode)\0\(owner):\(group)\0\(readAtStart.map { Digest(of: $0) } ?? digest)"
-    )
+    fingerprint(withContent: readAtStart.map { Digest(of: $0) } ?? digest)
+  }
+
+  func fingerprint(withContent content: Digest) -> Digest {
+    Digest(of: "\(path)\0\(mode)\0\(owner):\(group)\0\(content)")
   }
 
   package func observe(as label: String, in script: inout ObservationScript) {

@@ -33,6 +33,8 @@ package struct Unit: Sendable, Equatable {
   package var proxyMode: String?
   /// Shell statements that wait for something before a run starts the unit; not before a restart.
   package var awaiting: String?
+  /// The host's stamp with the notes of this renewal; nil in other runs, which make a new one.
+  package var renewedStamp: UnitStamp?
   package var reason: String
 
   package init(
@@ -72,7 +74,17 @@ extension Unit: HostResource {
   ///
   /// Of a dependency that is not a resource of the host, only the name counts.
   package func stamp(_ fingerprints: [ResourceID: Digest]) -> String {
-    startStamp(of: dependsOn, fingerprints) + rereadStamp
+    guard var renewed = renewedStamp else {
+      return startStamp(of: dependsOn, fingerprints) + rereadStamp
+    }
+    renewed.isPending = false
+    return renewed.text
+  }
+
+  /// Whether the unit has last started or reloaded with files that have these fingerprints.
+  package func hasRead(_ fingerprints: [ResourceID: Digest], by stamp: UnitStamp) -> Bool {
+    let before = stamp.beforeRenewals(fingerprints, of: dependsOn)
+    return stamp.start == startStamp(of: dependsOn, before) + rereadStamp
   }
 
   private func startStamp(of ids: [ResourceID], _ fingerprints: [ResourceID: Digest]) -> String {
@@ -111,14 +123,15 @@ extension Unit: HostResource {
     let action = reloads ? Change.Action.reload : .restart
     guard changed.isEmpty else { return change(action, dueTo) }
     // A unit that reads no managed files needs no restart after somebody else started it.
-    let stamp = observed["stamp"]
+    let found = UnitStamp(observed["stamp"])
+    let stamp = found.start
+    let before = found.beforeRenewals(context.fingerprints, of: dependsOn + follows)
     // Until December 2026, stamps also covered the files that the program follows.
     let isStarted =
-      stamp == self.stamp(context.fingerprints)
-      || !rereads.isEmpty
-        && stamp?.hasPrefix(startStamp(of: dependsOn, context.fingerprints)) == true
-      || !follows.isEmpty && stamp == startStamp(of: dependsOn + follows, context.fingerprints)
-    if !dependsOn.isEmpty, !isStarted {
+      hasRead(context.fingerprints, by: found)
+      || !rereads.isEmpty && stamp?.hasPrefix(startStamp(of: dependsOn, before)) == true
+      || !follows.isEmpty && stamp == startStamp(of: dependsOn + follows, before)
+    if !dependsOn.isEmpty, !isStarted || found.isPending {
       let never = stamp == nil
       return change(
         action,
@@ -160,6 +173,8 @@ extension Unit: HostResource {
       switch change.action {
       case .restart: "restart"
       case .reload: "reload-or-restart"
+      // A unit that is just starting may have read the former certificates.
+      case .start where renewedStamp != nil: "restart"
       case .create, .update, .start, .remove: "start"
       }
     let words =

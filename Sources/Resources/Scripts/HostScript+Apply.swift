@@ -29,7 +29,6 @@ extension HostScript {
         )
       }
     }
-    let stamps = staleStamps(after: request)
     return ChangeScript(
       title: "cluster \(request.cluster), host \(request.host), stage \(request.stage)",
       cluster: request.cluster,
@@ -37,23 +36,20 @@ extension HostScript {
       functions: steps.functions,
       definitions: listing.text + steps.definitions,
       home: StateLocation.target(in: request.desired),
-      main: listing.call
-        + (stamps.isEmpty ? "" : "  rm -f \(Shell.command(stamps)) || exit 1\n")
-        + steps.calls(by: "step")
+      main: listing.call + setting(request.interimStamps) + steps.calls(by: "step")
     ).text
   }
 
-  /// Returns the stamps of the units that need a restart after the changes.
-  ///
-  /// The script deletes them before the first step, so that the next run restarts the units if this
-  /// one is interrupted.
-  private static func staleStamps(after request: ApplyRequest) -> [String] {
-    let changed = Set(request.changes.map(\.id))
-    return request.desired.compactMap { resource in
-      guard case .unit(let unit) = resource, unit.restartsFor.contains(where: changed.contains)
-      else { return nil }
-      return Unit.stampFile(of: unit.name)
+  /// Returns the statements that remove and write stamps.
+  private static func setting(_ stamps: [(unit: ResourceID, stamp: String?)]) -> String {
+    let stale = stamps.filter { $0.stamp == nil }.map { Unit.stampFile(of: $0.unit.name) }
+    var text = stale.isEmpty ? "" : "  rm -f \(Shell.command(stale)) || exit 1\n"
+    for case (let unit, let stamp?) in stamps {
+      let file = Shell.quote(Unit.stampFile(of: unit.name))
+      text += "  printf '%s\\n' \(Shell.quote(stamp)) >\(file).new || exit 1\n"
+      text += "  mv -f \(file).new \(file) || exit 1\n"
     }
+    return text
   }
 }
 
