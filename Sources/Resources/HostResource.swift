@@ -76,6 +76,8 @@ package struct PlanContext: Sendable {
 package struct ApplyContext: Sendable {
   /// All packages that the script installs, by batch.
   var packages: [String: [String]]
+  /// The packages that the plan removes, in this stage or in another.
+  var leavingPackages: [String] = []
   /// The resources that the script creates or updates.
   var changed: Set<ResourceID> = []
   /// How many binaries have the same digest; a single one may use the cached file itself.

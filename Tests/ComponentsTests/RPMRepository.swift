@@ -74,10 +74,10 @@ struct RPMRepository {
     done
     gpg --homedir ours --armor --export >key.asc
 
-    # rpm NAME VERSION REPOSITORY [NEEDED]: the sections after %description come over standard input.
+    # rpm NAME VERSION REPOSITORY [FIELD]: the sections after %description come over standard input.
     package() {
       {
-        [ -z "${4-}" ] || echo "Requires: $4"
+        [ -z "${4-}" ] || echo "$4"
         printf 'Name: %s\\nVersion: %s\\nRelease: 1\\nSummary: Test\\nLicense: Apache-2.0\\n' "$1" "$2"
         printf 'BuildArch: noarch\\n%%description\\nTest.\\n'
         cat
@@ -116,7 +116,12 @@ struct RPMRepository {
     for name in base chrony conntrack-tools container-selinux iproute iproute2 iptables socat; do
       echo '%files' | package "$name" 1 os
     done
-    echo '%files' | package firewall 1 os iptables
+    echo '%files' | package firewall 1 os 'Requires: iptables'
+    echo '%files' | package theirs 1 os
+    echo '%files' | package rival 1 os 'Conflicts: base'
+    echo '%files' | package heir 1 os
+    echo '%files' | package heir 2 os 'Obsoletes: theirs'
+    echo '%files' | package tool 1 os 'Requires: iptables, socat'
     crio 1.11.15 unsigned
     cp -r unsigned crio
     cp -r unsigned other

@@ -101,6 +101,41 @@ struct AptTests {
     #expect(try await Self.installed(in: sandbox) == "older shared theirs ")
   }
 
+  @Test(
+    "an installation removes no package of the host",
+    arguments: ["Conflicts: theirs", "Breaks: theirs\nReplaces: theirs", "Depends: rival"]
+  )
+  func conflict(_ field: String) async throws {
+    let sandbox = try await Self.host(["engine": field, "theirs": "", "rival": "Conflicts: theirs"])
+    try await Self.shell("dpkg -i /repo/theirs.deb", in: sandbox)
+    let error = await #expect(throws: Unexpected.self) {
+      try await sandbox.converge([Self.package("engine")])
+    }
+    #expect(error?.description.contains("packages of the host: theirs; remove") == true)
+    #expect(try await Self.installed(in: sandbox) == "theirs ")
+  }
+
+  @Test("a package replaces one that the plan removes in a later stage")
+  func replacement() async throws {
+    let sandbox = try await Self.host(["engine": "Conflicts: former", "former": ""])
+    try await sandbox.converge([Self.package("former")])
+    let desired = [Self.package("engine")]
+    let changes = try await sandbox.changes(for: desired).filter { $0.action != .remove }
+    #expect(try await sandbox.run(try sandbox.program(for: desired, changes)).exitCode == 0)
+    #expect(try await Self.installed(in: sandbox) == "engine ")
+  }
+
+  @Test("a dependency stays if an unused package of the host needs it")
+  func unusedPackage() async throws {
+    let sandbox = try await Self.host([
+      "engine": "Depends: shared", "shared": "", "theirs": "Depends: shared",
+    ])
+    try await sandbox.converge([Self.package("engine")])
+    try await Self.shell("apt-get -y install theirs; apt-mark auto theirs", in: sandbox)
+    try await sandbox.converge([])
+    #expect(try await Self.installed(in: sandbox) == "shared theirs ")
+  }
+
   /// The installer's disc, which is no longer there.
   private static let deadSource = "echo 'deb file:/cdrom noble main' >>/etc/apt/sources.list"
 

@@ -73,6 +73,7 @@ struct CRIOResourceTests {
       #!/bin/sh
       for last; do :; done
       case $* in
+        *--assumeno) ;;
         *install*)
           echo "$last" >>/stub/installed
           echo 1.37.4-1.1 >/stub/version

@@ -5,8 +5,8 @@ package import Values
 /// A package of the host's package manager.
 ///
 /// Kubewright installs it if it is missing, and removes it only if it installed it and no other
-/// package needs it. So it does with the dependencies that apt installed for it; dnf removes those
-/// by itself. A package is upgraded only together with a program.
+/// package needs it. So it does with the dependencies that came with it. A package is upgraded
+/// only together with a program. An installation fails if it would remove a package of the host.
 package struct Package: Sendable, Equatable {
   package var name: String
   package var manager: String
@@ -121,11 +121,13 @@ extension Package: HostResource {
   }
 
   package func converge(_ change: Change, in context: ApplyContext) -> String {
+    let start =
+      "leaving=\(Shell.quote(context.leavingPackages.joined(separator: " ")))\n" + keyImport
     if change.action == .update, let upgrade {
       let words = [
         manager, name, upgrade.minor.description, upgrade.program, upgrade.programMinor.description,
       ]
-      return keyImport + "upgrade_\(family) \(Shell.command(words)) || return 1\n"
+      return start + "upgrade_\(family) \(Shell.command(words)) || return 1\n"
     }
     // Only if Kubewright installs the package: a service that was there before keeps running.
     let mask = idle.map { "systemctl mask \(Shell.quote($0)) || return 1\n" } ?? ""
@@ -133,7 +135,7 @@ extension Package: HostResource {
     // comes later are in another batch, because a single missing package makes the whole run fail.
     let names = [name] + (context.packages[batch] ?? []).filter { $0 != name }
     let skip = program.map { "! command -v \(Shell.quote($0)) || return 0\n" }
-    return (isFallback ? skip ?? "" : "") + mask + keyImport
+    return (isFallback ? skip ?? "" : "") + mask + start
       + "install_\(family) \(Shell.command([manager] + names)) || return 1\n"
   }
 

@@ -10,6 +10,39 @@ online() (
   exec env "$@"
 )
 
+# spare NAMES: fails if the package manager would remove packages that the plan does not remove.
+spare() {
+  lost=''
+  for other in $1; do
+    case " ${leaving-} $lost " in *" $other "*) ;; *) lost="$lost $other" ;; esac
+  done
+  [ -z "$lost" ] || refuse "this would remove packages of the host:$lost; \
+remove or replace them yourself if the host does not need them, or do without the new package"
+}
+
+# lost_debs ARGUMENT...: prints the packages that apt-get would remove.
+lost_debs() {
+  apt-get -s "$@" | sed -n -e 's/^Remv \([^ :]*\).*/\1/p' -e 's/^Purg \([^ :]*\).*/\1/p'
+}
+
+# lost_rpms MANAGER VERB NAME...: prints the packages that others would replace. These managers stop
+# at a conflict by themselves, but have no option that forbids a replacement.
+lost_rpms() {
+  if [ "$1" = zypper ]; then
+    verb=$2
+    shift 2
+    online ZYPP_LOCK_TIMEOUT=600 zypper -n --xmlout "$verb" --dry-run "$@" \
+      | sed -n '/<to-remove>/,/<\/to-remove>/s/.*<solvable type="package" name="\([^"]*\)".*/\1/p'
+    return
+  fi
+  online "$@" --assumeno >"$state/tmp/packages"
+  # dnf 5 also says that a package replaces its own former version, and adds no architecture.
+  sed -n 's/^  *replacing  *\([^ ]*\).*/\1/p' "$state/tmp/packages" | while read -r other; do
+    sed -n 's/^ \([^ ][^ ]*\).*/\1/p' "$state/tmp/packages" | grep -qxF -e "$other" -e "${other%.*}" \
+      || rpm -q --qf '%{NAME}\n' "$other"
+  done
+} 2>/dev/null
+
 # install_deb MANAGER NAME...: installs missing packages.
 install_deb() {
   shift
@@ -33,17 +66,24 @@ deb_names() {
 
 # run_apt NAME...: installs packages, and keeps existing configuration files.
 run_apt() {
-  tries=60 updated=''
+  tries=60 updated='' removes=false
   while :; do
     online DEBIAN_FRONTEND=noninteractive apt-get -q -y --no-install-recommends \
-      -o DPkg::Lock::Timeout=120 -o Dpkg::Options::=--force-confdef \
+      -o "APT::Get::Remove=$removes" -o DPkg::Lock::Timeout=120 -o Dpkg::Options::=--force-confdef \
       -o Dpkg::Options::=--force-confold install "$@" >"$state/tmp/packages" 2>&1 && return
     apt_waited && continue
+    case $removes$said in
+      false*'remove is disabled'*)
+        spare "$(lost_debs --no-install-recommends install "$@")" || return 1
+        removes=true
+        continue
+        ;;
+    esac
     if [ "$tries" -le 0 ] || [ -n "$updated" ]; then
       printf '%s\n' "$said"
       return 1
     fi
-    updated=1
+    updated=1 removes=false
     finish_dpkg
     # One dead source fails the update, but apt still gets the lists of the others.
     until online apt-get -q update >"$state/tmp/packages" 2>&1; do
@@ -78,20 +118,33 @@ install_rpm() {
   shift
   has_rpm "$1" && return 0
   for name; do has_rpm "$name" || missing="$missing $name"; done
+  rpm_names >"$state/tmp/rpms" || return 1
   # shellcheck disable=SC2086 # a list of names
   run_rpm "$manager" $missing || return 1
+  rpm_names | grep -vxF -f "$state/tmp/rpms" >>"$state/prior/new-rpms"
   has_rpm "$wanted" || refuse "$manager did not install $wanted"
+}
+
+rpm_names() {
+  echo -
+  rpm -qa --qf '%{NAME}\n'
 }
 
 # run_rpm MANAGER NAME...: with -q, it would not print why a repository fails.
 run_rpm() {
   manager=$1
   shift
+  spare "$(lost_rpms "$manager" install "$@")" || return 1
   case $manager in
     # 106: it has skipped a repository, such as one with a key that nobody has accepted.
     zypper) online ZYPP_LOCK_TIMEOUT=600 zypper -n install "$@" || [ $? -eq 106 ] ;;
     *) online "$manager" -y install "$@" ;;
-  esac
+  esac >"$state/tmp/packages" 2>&1 && return
+  cat "$state/tmp/packages"
+  conflict=$(grep ' conflicts with ' "$state/tmp/packages" | head -n 1)
+  [ -z "$conflict" ] || echo "${conflict#*: }; remove the host's package yourself if the host \
+does not need it, or do without the new package"
+  return 1
 }
 
 # import_key FILE: trusts the key that the file of a repository names, and no other.
@@ -176,10 +229,12 @@ remove_deb() {
   # `autoremove` would also take what was there before us.
   [ -s "$state/prior/new-debs" ] || return 0
   # By default, apt keeps a package that another only suggests, as systemd does libip4tc2.
-  names=$(apt-get -s -o APT::AutoRemove::SuggestsImportant=false autoremove \
-    | sed -n 's/^Remv \([^ :]*\).*/\1/p' | grep -xF -f "$state/prior/new-debs")
+  names=$(lost_debs -o APT::AutoRemove::SuggestsImportant=false autoremove \
+    | grep -xF -f "$state/prior/new-debs")
+  [ -n "$names" ] || return 0
+  # An unused package of the host may need one of them by now.
   # shellcheck disable=SC2086 # a list of names
-  [ -z "$names" ] || apt_remove "$verb" $names
+  lost_debs "$verb" $names | grep -qvxF "$names" || apt_remove "$verb" $names
 }
 
 # apt_remove VERB NAME...
@@ -191,8 +246,29 @@ apt_remove() {
 # remove_rpm MANAGER NAME: another package may provide the name, as iptables-nft does.
 remove_rpm() {
   names=$(rpm -q --whatprovides --qf '%{NAME}\n' "$2" 2>/dev/null) || return 0
+  new=$state/prior/new-rpms
+  if rpm -q "$2" >/dev/null 2>&1; then
+    names=$2
+  else
+    # The host's owner may have installed a provider in the place of ours.
+    names=$(printf '%s\n' "$names" | grep -sxF -f "$new") || return 0
+  fi
   # shellcheck disable=SC2086 # a list of names
   set -- "$1" $names
   ! is_needed "$2" rpm -e --test "$2" || return 0
-  "$1" -q remove -y "$2"
+  rpm_remove "$1" "$2" || return 1
+  [ "$1" != zypper ] || return 0
+  names=$("$1" -q repoquery --unneeded --qf '%{name}\n' 2>/dev/null | grep -sxF -f "$new") || return 0
+  # shellcheck disable=SC2086 # a list of names
+  ! rpm -e --test $names || rpm_remove "$1" $names
+}
+
+# rpm_remove MANAGER NAME...: by itself, dnf would also take dependencies that were there before us.
+rpm_remove() {
+  manager=$1
+  shift
+  case $manager in
+    zypper) zypper -q remove -y --no-clean-deps "$@" ;;
+    *) "$manager" -q remove -y --setopt=clean_requirements_on_remove=0 "$@" ;;
+  esac
 }
