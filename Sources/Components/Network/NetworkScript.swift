@@ -208,8 +208,12 @@ struct NetworkScript {
         )
       )
     }
+    // With ports to open, the rules change in the first stage, long before a leaving member stops.
+    let runsEtcd =
+      context.isEtcd
+      || !context.portsToOpen.isEmpty && context.host.servedRoles(by: context.facts).contains(.etcd)
     let guarded =
-      context.isEtcd && isOurs ? [FilterRule(source: pods, port: .etcd, verdict: .drop)] : []
+      runsEtcd && isOurs ? [FilterRule(source: pods, port: .etcd, verdict: .drop)] : []
     let peers = context.facts.filtersInput ? VirtualIP.peers(context) : []
     let opened =
       context.portsToOpen.map { FilterRule(port: $0, verdict: .accept) }

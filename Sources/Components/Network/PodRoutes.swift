@@ -101,7 +101,8 @@ package enum PodRoutes: Component {
       after: ["network-online.target", "docker.service"]
         + (context.facts.firewalld == nil ? [] : ["firewalld.service"]),
       // Their metrics have no authentication.
-      before: context.cluster.showsMetrics ? ["etcd.service", "kube-proxy.service"] : [],
+      before: context.cluster.showsMetrics || !context.closingPorts.isEmpty
+        ? ["etcd.service", "kube-proxy.service"] : [],
       wants: ["network-online.target"],
       command: [Layout.networkScript, "start"],
       service: [

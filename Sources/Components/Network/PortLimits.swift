@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Facts
-import Spec
+package import Facts
+package import Spec
 import Values
 
 /// Limits the ports that Kubewright opens in a host's firewall to their clients.
@@ -34,18 +34,34 @@ enum PortLimits {
   }
 }
 
+extension ClusterSpec {
+  /// Returns the ports of metrics that the spec no longer has, and at which a service still listens.
+  ///
+  /// They keep their rules until a later plan finds them closed.
+  package func closingPorts(of host: HostSpec, _ facts: HostFacts?) -> [OpenPort] {
+    guard let guarded = facts?.guardedPorts else { return [] }
+    let wanted = openPorts(of: host)
+    return HostService.metricsPorts.filter {
+      guarded.contains($0.ports.lowerBound) && !wanted.contains($0)
+    }
+  }
+}
+
 extension HostContext {
   /// The ports for which Kubewright has rules on this host.
   ///
   /// If it does not filter incoming traffic, they are only those that others must not reach.
   var portsToOpen: [OpenPort] {
-    guard facts.filtersInput || cluster.showsMetrics else { return [] }
+    guard facts.filtersInput || cluster.showsMetrics else { return closingPorts }
     var serving = host
     serving.roles = host.servedRoles(by: facts)
-    return cluster.openPorts(of: serving).filter {
+    let ports = cluster.openPorts(of: serving).filter {
       facts.filtersInput || $0.clients == .clusterAlone
     }
+    return ports + closingPorts.filter { !ports.contains($0) }
   }
+
+  var closingPorts: [OpenPort] { cluster.closingPorts(of: host, facts) }
 
   /// The address at which the services of this host serve their metrics.
   ///

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Facts
+
 /// The paths of files on a host, as users of kubeadm and kube-bench expect them.
 enum Layout {
   static let binaries = "/usr/local/bin"
@@ -30,7 +32,7 @@ enum Layout {
   static let cniPlugins = "/opt/cni/bin"
   static let cniConfigurations = "/etc/cni/net.d"
   static let images = "/var/lib/kubewright/images"
-  static let networkScript = "/usr/local/libexec/kubewright-network"
+  static let networkScript = Probe.networkScript
   static let podRoutes = "/usr/local/libexec/kubewright-pod-routes"
   static let nodeList = "/usr/local/libexec/kubewright-nodes"
   static let containerdConfig = "/etc/containerd/config.toml"

@@ -100,6 +100,9 @@ extension Planner {
       (survey.facts.values.contains(where: \.hasFirewall)
         || survey.cluster.controlPlane.virtualIP != nil || survey.cluster.showsMetrics)
       && survey.cluster.hosts.contains { $0.servedRoles(by: survey.facts[$0.name]) != $0.roles }
+      || survey.cluster.hosts.contains {
+        !survey.cluster.closingPorts(of: $0, survey.facts[$0.name]).isEmpty
+      }
     let hasForgotten = earlier.contains { $0.next == .afterDepartures }
     let left = Set(earlier.flatMap(\.leaving).map(\.host))
     if leavesPortsOpen && !hasForgotten || !left.isSuperset(of: plan.leaving.map(\.host)) {
