@@ -113,6 +113,16 @@ struct UserPreparationTests {
     #expect(readers.map(\.name) == ["kubelet.service"])
   }
 
+  /// The kubelet's field `resolvConf` names the file.
+  @Test func aFileInAFieldRestartsItsUnitAndKeepsTheStamp() throws {
+    let path = "/run/systemd/resolve/resolv.conf"
+    let readers = try Self.resources { $0.files = [HostFileSpec(path: path, content: "")] }
+      .compactMap { if case .unit(let unit) = $0.resource { unit } else { nil } }
+      .filter { $0.restartsFor.contains { $0.name == path } }
+    #expect(readers.map(\.name) == ["kubelet.service"])
+    #expect(!readers.flatMap(\.dependsOn).contains { $0.name == path })
+  }
+
   @Test func aPackageWhoseServiceMustStayOffIsRefused() {
     var fixture = Fixture(Minor(1, 34))
     fixture.cluster.controlPlane.endpoint = nil

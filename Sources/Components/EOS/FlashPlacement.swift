@@ -100,6 +100,7 @@ struct FlashPlacement {
         moved.contains(id) ? ResourceID(kind: id.kind, name: home + id.name) : id
       }
       unit.dependsOn = unit.dependsOn.map(placed)
+      unit.otherFiles = unit.otherFiles.map(placed)
       unit.follows = unit.follows.map(placed)
       for index in unit.rereads.indices where moved.contains(unit.rereads[index].id) {
         unit.rereads[index].path = home + unit.rereads[index].path

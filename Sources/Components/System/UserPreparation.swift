@@ -25,6 +25,7 @@ struct UserPreparation {
     let keys = system.files.filter { $0.path.hasSuffix(".key") }
     let files = system.files.filter { !$0.path.hasSuffix(".key") } + keys
     for file in files.reversed() { try preparation.add(file) }
+    preparation.findReaders(of: files.map { ResourceID(kind: File.kind, name: $0.path) })
     for name in system.packages { try preparation.add(package: name) }
     for name in system.kernelModules { preparation.add(module: name) }
     for (key, value) in system.sysctls.sorted(by: <) { preparation.add(sysctl: key, value) }
@@ -49,6 +50,8 @@ struct UserPreparation {
   // MARK: Files
 
   /// Puts a file before all packages and modules, which may read it: a repository, or options.
+  ///
+  /// If a service of the host reads it, the planner moves it to that service's stage.
   private mutating func add(_ spec: HostFileSpec) throws {
     try checkPath(spec.path)
     let (bytes, isSecret) = try context.userFiles.contents(of: spec)
@@ -69,14 +72,26 @@ struct UserPreparation {
       at: folder.map { $0 + 1 } ?? ProgramMount.resources(context).count
     )
     for index in wanted.indices {
-      guard case .unit(var unit) = wanted[index].resource, reads(unit, file.path) else { continue }
+      guard case .unit(var unit) = wanted[index].resource, stamps(unit, file.path) else { continue }
       unit.dependsOn.append(file.id)
       wanted[index].resource = .unit(unit)
     }
   }
 
-  /// Whether a file is a drop-in of the unit, or the value of one of its flags.
-  private func reads(_ unit: Unit, _ path: String) -> Bool {
+  private mutating func findReaders(of files: [ResourceID]) {
+    guard !files.isEmpty else { return }
+    let readers = FileReaders(wanted.map(\.resource))
+    for index in wanted.indices {
+      guard case .unit(var unit) = wanted[index].resource else { continue }
+      unit.otherFiles = readers.files(among: files, readBy: unit)
+      wanted[index].resource = .unit(unit)
+    }
+  }
+
+  /// Whether the stamp covers a file: a drop-in of the unit, or the value of one of its flags.
+  ///
+  /// Hosts store stamps, so another rule would restart their services.
+  private func stamps(_ unit: Unit, _ path: String) -> Bool {
     let unitFile = "\(UnitFile.directory)/\(unit.name)"
     if path.hasPrefix(unitFile + ".d/") { return true }
     return wanted.contains { item in

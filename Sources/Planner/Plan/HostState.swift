@@ -12,6 +12,8 @@ package struct HostState: Sendable {
   package var observed: [ResourceID: Observation]
   /// All changes of the host in the order to apply them, removals first.
   package var changes: [Change]
+  /// The removals that wait for a service.
+  var removals: [ResourceID: ServiceFiles.Removal] = [:]
 
   package init(
     host: String,
@@ -29,7 +31,7 @@ package struct HostState: Sendable {
   package func without(_ stage: Stage) -> HostState {
     let later = Set(desired.filter { $0.stage == stage }.map(\.resource.id))
     var state = self
-    state.changes.removeAll { later.contains($0.id) }
+    state.changes.removeAll { later.contains($0.id) || removals[$0.id]?.stage == stage }
     return state
   }
 }
@@ -67,7 +69,8 @@ extension HostState {
     _ observed: [ResourceID: Observation],
     _ manifest: [ManifestEntry]
   ) {
-    let wanted = desired.map {
+    let files = ServiceFiles(desired, observed, manifest)
+    let wanted = files.desired.map {
       StagedResource($0.stage, $0.resource.keeping(observed[$0.resource.id]))
     }
     let changes = HostScript.changes(
@@ -76,6 +79,7 @@ extension HostState {
       manifest: manifest
     )
     self.init(host: host, desired: wanted, observed: observed, changes: changes)
+    removals = files.removals
   }
 
   /// Whether an API server runs on the host, as a service or still as a static pod of kubeadm.

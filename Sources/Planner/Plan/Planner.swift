@@ -87,7 +87,9 @@ package enum Planner {
     if !joinLast { oneByOne = new }
     for (state, whole) in hosts where stage != .etcd || !joining.contains(whole.host) {
       var plan = whole
-      let removals = plan.changes.filter { $0.action == .remove }
+      let removals = plan.changes.filter {
+        $0.action == .remove && state.removals[$0.id] != .withRestart(stage)
+      }
       if !guarded.isEmpty,
         removals.count == plan.changes.count
           || removals.contains(where: { guarded.contains($0.id) })
@@ -97,7 +99,7 @@ package enum Planner {
       }
       if removals.contains(where: { $0.id == etcdUnit }) {
         retiring.append(HostPlan(host: plan.host, changes: removals))
-        plan.changes.removeAll { $0.action == .remove }
+        plan.changes.removeAll(where: removals.contains)
       }
       let runs =
         guarded.contains { state.observed[$0]?.attributes["active"] == "active" }
@@ -147,12 +149,18 @@ package enum Planner {
       let removals = host.changes.filter { $0.action == .remove }.map(\.id)
       for id in KubeProxy.leaving(among: removals) { stageOf[id] = .addons }
     }
-    return Dictionary(grouping: host.changes) { change in
+    return Dictionary(grouping: host.changes) { change -> Stage in
       // What others take over ends first, and the node itself when its pods can move. The services
       // of a node use its packages and programs until they restart.
-      stageOf[change.id]
+      let stage =
+        stageOf[change.id]
         ?? (leaves && !successive.contains(change.id) || stays && used.contains(change.id.kind)
           ? .workers : retirement)
+      return switch host.removals[change.id] {
+      case .withRestart(let own): own
+      case .notBefore(let earliest): max(earliest, stage)
+      case nil: stage
+      }
     }
   }
 

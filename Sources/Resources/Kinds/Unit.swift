@@ -10,6 +10,12 @@ package struct Unit: Sendable, Equatable {
   /// After each start, the host stores a digest of them as the unit's stamp. It shows the next run
   /// whether an interrupted one left a restart pending.
   package var dependsOn: [ResourceID]
+  /// The files that it reads at its start although its component does not list them: those of the
+  /// user, and those that are about to be removed.
+  ///
+  /// Their changes require a restart too. The stamp leaves them out, so that finding one more
+  /// restarts nothing.
+  package var otherFiles: [ResourceID] = []
   /// The files that the unit reads again when it reloads; changes of them need no restart.
   package var rereads: [File]
   /// The files that the program follows by itself, such as certificates that it reads at each
@@ -100,7 +106,7 @@ extension Unit: HostResource {
   /// The dependencies whose changes require a restart.
   package var restartsFor: [ResourceID] {
     let reread = rereads.map(\.id)
-    return dependsOn.filter { !reread.contains($0) }
+    return dependsOn.filter { !reread.contains($0) } + otherFiles.filter { !dependsOn.contains($0) }
   }
 
   /// Returns the file with the stamp of the unit's last successful start.

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Resources
+
+/// Puts the change or removal of a file into the stage of the service that reads it.
+///
+/// The first stage changes all hosts at once. A bad file would then break each of them at its next
+/// boot, although the run has stopped at the first one.
+struct ServiceFiles {
+  /// When a file is removed.
+  enum Removal: Sendable, Equatable {
+    /// A service still looks for it, and restarts without it.
+    case withRestart(Stage)
+    /// A service may need it until it has its new settings.
+    case notBefore(Stage)
+
+    var stage: Stage {
+      switch self {
+      case .withRestart(let stage), .notBefore(let stage): stage
+      }
+    }
+  }
+
+  private(set) var desired: [StagedResource]
+  private(set) var removals: [ResourceID: Removal] = [:]
+  private let observed: [ResourceID: Observation]
+
+  init(
+    _ desired: [StagedResource],
+    _ observed: [ResourceID: Observation],
+    _ manifest: [ManifestEntry]
+  ) {
+    (self.desired, self.observed) = (desired, observed)
+    stageChanges()
+    let wanted = Set(desired.map(\.resource.id))
+    // A path that another resource takes must be free before.
+    stageRemovals(
+      manifest.map(\.id).filter { id in
+        !wanted.contains(id) && !wanted.contains { ($0.name + "/").hasPrefix(id.name + "/") }
+      }
+    )
+  }
+
+  /// The units that the host has, in the order of their stages.
+  ///
+  /// A new host gets all files first, because its packages may need them too.
+  private var services: [(index: Int, stage: Stage, unit: Unit)] {
+    desired.enumerated().compactMap { index, item in
+      guard case .unit(let unit) = item.resource, observed[unit.id]?.exists == true else {
+        return nil
+      }
+      return (index, item.stage, unit)
+    }
+  }
+
+  private mutating func stageChanges() {
+    for file in Set(services.flatMap(\.unit.otherFiles)) {
+      // Also a service that this run adds needs the file when it starts.
+      let first = desired.first { item in
+        if case .unit(let unit) = item.resource { unit.otherFiles.contains(file) } else { false }
+      }
+      guard let first, let index = desired.firstIndex(where: { $0.resource.id == file }) else {
+        continue
+      }
+      desired[index].stage = max(desired[index].stage, first.stage)
+    }
+  }
+
+  private mutating func stageRemovals(_ ids: [ResourceID]) {
+    let files = ids.filter { [File.kind, Link.kind].contains($0.kind) }
+    guard !files.isEmpty else { return }
+    let present = FileReaders(desired.map(\.resource))
+    let former = FileReaders(desired.map(\.resource), former: observed)
+    for (_, stage, unit) in services {
+      for file in former.files(among: files, readBy: unit) { removals[file] = .notBefore(stage) }
+    }
+    for (index, stage, var unit) in services.reversed() {
+      let read = present.files(among: files, readBy: unit)
+      for file in read { removals[file] = .withRestart(stage) }
+      unit.otherFiles += read
+      desired[index].resource = .unit(unit)
+    }
+    guard let last = removals.values.map(\.stage).max() else { return }
+    // Nobody has read the removed files, and they may name each other.
+    for file in files where removals[file] == nil && !Self.isForFirstStage(file.name) {
+      removals[file] = .notBefore(last)
+    }
+    for folder in ids where folder.kind == Directory.kind {
+      guard removals.keys.contains(where: { $0.name.hasPrefix(folder.name + "/") }) else {
+        continue
+      }
+      removals[folder] = .notBefore(last)
+    }
+  }
+
+  /// Whether package managers, modprobe or firewalld read the file.
+  private static func isForFirstStage(_ path: String) -> Bool {
+    path == Package.proxySettings
+      || ["apt/", "dnf/", "yum", "zypp/", "modprobe.d/", "firewalld/"].contains {
+        path.hasPrefix("/etc/" + $0)
+      }
+  }
+}
