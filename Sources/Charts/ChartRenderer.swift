@@ -65,6 +65,7 @@ package struct ChartRenderer: Sendable {
     var pairs = try await Rendering.objects(first, second, of: chart.spec)
     let objects = pairs.map(\.first)
     let served = try await api?.resources(of: Set(objects.map(\.apiVersion)))
+    let passwords = chart.values.passwords
     let scopes = Scopes(defined: earlier + objects)
     for (index, object) in objects.enumerated() {
       let resource = served?[object]
@@ -72,6 +73,7 @@ package struct ChartRenderer: Sendable {
       let namespace = isNamespaced ? object.namespace ?? chart.spec.namespace : nil
       let patch: JSONValue = ["metadata": ["namespace": namespace.map { .string($0) } ?? .null]]
       pairs[index].first.content = object.content.merging(patch)
+      pairs[index].first.passwords = passwords
       pairs[index].second = pairs[index].second.merging(patch)
       if let resource, pairs[index].first.content != pairs[index].second {
         pairs[index].live = try await api?.get(

@@ -2,6 +2,7 @@
 
 import Artifacts
 import FoundationEssentials
+import Manifests
 import Platform
 import Spec
 import Values
@@ -67,7 +68,7 @@ struct Helm: Sendable {
       throw Failure(
         .invalidInput,
         "cannot render the chart \(chart.spec.name)",
-        why: Self.reason(outcome),
+        why: Redactor(chart.values.passwords).redact(Self.reason(outcome)),
         remedy: "correct the chart or its values" + (chart.spec.values.map { " in \($0)" } ?? "")
       )
     }

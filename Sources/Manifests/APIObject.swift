@@ -12,6 +12,8 @@ package struct APIObject: Sendable, Equatable {
   package var text: ManifestText?
   /// The secrets that a chart has generated and that it may contain, which plans must not show.
   package var generated: [Sensitive] = []
+  /// The passwords in the values of its chart, which it may contain anywhere.
+  package var passwords: [Sensitive] = []
 
   package init(_ content: JSONValue, reason: String, text: ManifestText? = nil) {
     self.content = content
@@ -62,7 +64,7 @@ package struct APIObject: Sendable, Equatable {
     return Failure(
       text == nil ? .step : .invalidInput,
       "\(place)\(title): \(what)",
-      why: why
+      why: ObjectMask(self).redacting(message: why)
     )
   }
 }

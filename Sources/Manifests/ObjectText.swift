@@ -14,7 +14,7 @@ package enum ObjectText {
     "deprecated.daemonset.template.generation",
   ]
 
-  /// Removes maintained fields and the status, and replaces secrets with fingerprints.
+  /// Removes maintained fields and the status. The result still has its secrets.
   package static func essence(of object: JSONValue) -> JSONValue {
     var members = object.object
     members["status"] = nil
@@ -25,11 +25,6 @@ package enum ObjectText {
       metadata["annotations"] = annotations.isEmpty ? nil : .object(annotations)
     }
     members["metadata"] = .object(metadata)
-    if object["kind"]?.string == "Secret" {
-      for key in ["data", "stringData"] where members[key] != nil {
-        members[key] = .object((members[key]?.object ?? [:]).mapValues(fingerprint))
-      }
-    }
     return .object(members)
   }
 
@@ -60,10 +55,17 @@ package enum ObjectText {
     }
   }
 
-  private static let hidden = "(generated)"
+  static let hidden = "(generated)"
 
-  private static func fingerprint(_ value: JSONValue) -> JSONValue {
-    value.string == hidden ? value : .string("sha256:\(Digest(of: value.string ?? "").short)")
+  /// Returns an object before and after a change as YAML, without secrets.
+  package static func shown(_ object: APIObject, from old: JSONValue?, to new: JSONValue) -> (
+    old: String?, new: String
+  ) {
+    func plain(_ content: JSONValue) -> JSONValue {
+      withoutSetLabel(essence(of: hiding(object.generated, in: content)))
+    }
+    let pair = ObjectMask(object).apply(to: (old.map(plain), plain(new)))
+    return (pair.old.map(yaml), yaml(pair.new ?? .null))
   }
 
   /// Returns the object as YAML with sorted keys.

@@ -59,18 +59,24 @@ package struct Change: Sendable, Equatable, Encodable {
 /// Their diff is made when somebody reads it: most plans do not show it, and the new files of a large
 /// cluster have gigabytes.
 package struct ContentChange: Sendable, Equatable, Encodable {
-  /// nil for a new file.
+  /// nil for a new file. It may have secrets: only `diff` is safe to show.
   package let old: [UInt8]?
   package let new: [UInt8]
   var path: String
+  /// Whether Kubewright has written `old`, as a text without secrets.
+  private let showsOld: Bool
 
-  package init(old: [UInt8]?, new: [UInt8], path: String) {
+  package init(old: [UInt8]?, new: [UInt8], path: String, showsOld: Bool = true) {
+    self.showsOld = showsOld
     self.old = old
     self.new = new
     self.path = path
   }
 
-  var diff: String? { UnifiedDiff.text(old: old, new: new, path: path) }
+  var diff: String? {
+    let shown = showsOld ? old : old.map { FormerText.hiding($0, besides: new) }
+    return UnifiedDiff.text(old: shown, new: new, path: path)
+  }
 
   package func encode(to encoder: any Encoder) throws {
     var container = encoder.singleValueContainer()

@@ -60,12 +60,12 @@ import Values
       ],
       "data": ["password": "hunter2"], "status": [:],
     ]
-    let text = ObjectText.yaml(ObjectText.essence(of: secret))
+    let text = ObjectText.shown(APIObject(secret, reason: ""), from: nil, to: secret).new
     #expect(
       text == """
         apiVersion: v1
         data:
-          password: sha256:f52fbd32b2b3
+          password: (secret)
         kind: Secret
         metadata:
           name: a

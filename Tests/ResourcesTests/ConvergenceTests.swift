@@ -56,7 +56,7 @@ struct ConvergenceTests {
       ]
     )
     let change = try #require(changes.first { $0.id == file.id })
-    #expect(change.diff?.contains("-other\n+plain\n") == true)
+    #expect(change.diff?.contains("-(1 hidden line)\n+plain\n") == true)
     #expect(change.summary.contains("mode 0600 -> 0400"))
     try await sandbox.converge(Samples.all)
     #expect(sandbox.text(of: file.path) == "plain\n")

@@ -211,7 +211,7 @@ struct HostScriptTests {
     #expect(!result.output.contains("content"))
     #expect(sandbox.text(of: HostScript.manifestPath)?.contains("topsecret") == false)
     let change = try #require(try await sandbox.changes(for: [.file(Samples.secret)]).first)
-    #expect(change.diff == nil && change.summary.contains("sha256:"))
+    #expect(change.diff == nil && change.summary == "secret, other contents")
   }
 
   @Test("an owed restart is done by the next run")

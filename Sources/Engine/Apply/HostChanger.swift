@@ -66,7 +66,7 @@ struct HostChanger: Sendable {
         host: plan.host,
         stage: stage.rawValue,
         subject: event.id.description,
-        detail: event.phase == .ok ? nil : event.message
+        detail: event.phase == .ok ? nil : survey.cluster.redacting(event.message)
       )
     }
     if result.exitCode == HostScript.foreignExitCode {
@@ -83,7 +83,9 @@ struct HostChanger: Sendable {
       .step,
       host: plan.host,
       "\(subject?.description ?? "the script of stage \(stage.rawValue)") failed",
-      why: failure.map { ([$0.message] + $0.log).joined(separator: "\n") } ?? result.standardError,
+      why: survey.cluster.redacting(
+        failure.map { ([$0.message] + $0.log).joined(separator: "\n") } ?? result.standardError
+      ),
       remedy: Remedy("\(Applier.continueRemedy)\(advice)")
     )
   }
@@ -133,7 +135,10 @@ struct HostChanger: Sendable {
     case .ok:
       await events(.stepDone(host: host, step: step))
       if !event.message.isEmpty { await events(.note("\(host): \(event.message)")) }
-    case .fail: await events(.stepFailed(host: host, step: step, message: event.message))
+    case .fail:
+      await events(
+        .stepFailed(host: host, step: step, message: survey.cluster.redacting(event.message))
+      )
     }
   }
 }

@@ -105,7 +105,7 @@ struct StageHealth: Sendable {
         }.joined()
         report.append((try? await fleet[name]?.output(of: script)) ?? "--- \(name) does not answer")
       }
-      failure.why = report.joined(separator: "\n")
+      failure.why = survey.cluster.redacting(report.joined(separator: "\n"))
       throw failure
     }
   }

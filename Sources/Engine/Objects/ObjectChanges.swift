@@ -60,11 +60,12 @@ extension ObjectChange {
 
   /// The difference of two objects as YAML, without secrets.
   static func diff(of object: APIObject, from old: JSONValue?, to new: JSONValue) -> String? {
-    func bytes(_ content: JSONValue) -> [UInt8] {
-      let essence = ObjectText.essence(of: ObjectText.hiding(object.generated, in: content))
-      return Array(ObjectText.yaml(ObjectText.withoutSetLabel(essence)).utf8)
-    }
-    return UnifiedDiff.text(old: old.map(bytes), new: bytes(new), path: object.title)
+    let (old, new) = ObjectText.shown(object, from: old, to: new)
+    return UnifiedDiff.text(
+      old: old.map { Array($0.utf8) },
+      new: Array(new.utf8),
+      path: object.title
+    )
   }
 
   static func running(_ hook: Hook) -> Self {

@@ -120,7 +120,7 @@ struct Rebooter: Sendable {
         .step,
         host: host,
         what,
-        why: log?.joined(separator: "\n") ?? result.standardError,
+        why: survey.cluster.redacting(log?.joined(separator: "\n") ?? result.standardError),
         remedy: Applier.continueRemedy
       )
     }

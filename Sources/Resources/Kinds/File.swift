@@ -7,7 +7,7 @@ package struct File: Sendable, Equatable {
   package enum Content: Sendable, Equatable {
     /// Plans show the text.
     case open([UInt8])
-    /// Such as private keys: plans show a digest, never the text.
+    /// Such as private keys: plans show neither the text, nor its size or digest.
     case secret(Sensitive)
   }
   package var path: String
@@ -63,6 +63,8 @@ package struct File: Sendable, Equatable {
     )
   }
 
+  var isSecret: Bool { if case .secret = content { true } else { false } }
+
   package var bytes: [UInt8] { Self.bytes(of: content) }
 
   private static func bytes(of content: Content) -> [UInt8] {
@@ -93,27 +95,29 @@ extension File: HostResource {
   package func observe(as label: String, in script: inout ObservationScript) {
     script.stat(label, path)
     switch content {
-    case .open: script.digest(label, path, showingUnless: digest)
+    case .open:
+      script.digest(label, path, showingUnless: digest)
+      FormerText.observeSeal(of: id, as: label, in: &script)
     case .secret: script.digest(label, path, showingUnless: nil)
     }
   }
 
   package func change(from observed: Observation, in context: PlanContext) -> Change? {
-    let kind = if case .secret = content { "secret, " } else { "" }
     guard observed.exists else {
       return change(
         .create,
-        "\(kind)\(bytes.count.counting("byte")), mode \(mode), \(owner):\(group)",
-        contents: contents(from: nil)
+        "\(isSecret ? "secret" : bytes.count.counting("byte")), mode \(mode), \(owner):\(group)",
+        contents: contents(from: nil, showsOld: true)
       )
     }
     var differences = Differences()
     var contents: ContentChange?
     if differences.compareType(observed, "file") {
       if observed["sha256"] != digest.hex {
-        let found = observed["sha256"].flatMap { Digest(hex: $0)?.short } ?? "none"
-        differences.add("content sha256:\(found) -> sha256:\(digest.short)")
-        contents = observed.content.flatMap { self.contents(from: $0) }
+        differences.add(isSecret ? "secret, other contents" : "other contents")
+        contents = observed.content.flatMap {
+          self.contents(from: $0, showsOld: FormerText.isSealed(observed))
+        }
       }
       differences.compare(observed, mode: mode, owner: owner, group: group)
     }
@@ -128,9 +132,9 @@ extension File: HostResource {
     return file
   }
 
-  func contents(from old: [UInt8]?) -> ContentChange? {
+  func contents(from old: [UInt8]?, showsOld: Bool) -> ContentChange? {
     guard case .open(let bytes) = content else { return nil }
-    return ContentChange(old: old, new: bytes, path: path)
+    return ContentChange(old: old, new: bytes, path: path, showsOld: showsOld)
   }
 
   /// Programs read a certificate and its key at each handshake, so both change at the same time:

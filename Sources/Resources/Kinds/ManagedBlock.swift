@@ -9,7 +9,7 @@ package struct ManagedBlock: Sendable, Equatable {
   package let label: String
   package let lines: [String]
   /// The lines as bytes, and the fingerprint, made once.
-  private let text: [UInt8]
+  let text: [UInt8]
   package let fingerprint: Digest
   /// The first line of a new file, which then is executable: `#!/bin/sh`.
   package var interpreter: String?
@@ -50,6 +50,7 @@ extension ManagedBlock: HostResource {
       to: "blocks",
       definedBy: Self.observing
     )
+    FormerText.observeSeal(of: id, as: label, in: &script)
   }
 
   package func change(from observed: Observation, in context: PlanContext) -> Change? {
@@ -64,7 +65,12 @@ extension ManagedBlock: HostResource {
     return change(
       .update,
       "lines marked '\(label)'",
-      contents: ContentChange(old: observed.content ?? [], new: text, path: path)
+      contents: ContentChange(
+        old: observed.content ?? [],
+        new: text,
+        path: path,
+        showsOld: FormerText.isSealed(observed)
+      )
     )
   }
 

@@ -14,17 +14,20 @@ extension HostScript {
     var listed: [ResourceID: ManifestEntry] = [:]
     for entry in request.manifest { listed[entry.id] = entry }
 
-    let context = ApplyContext(changes: request.changes, resources: resources)
+    var context = ApplyContext(changes: request.changes, resources: resources)
+    context.leavingPackages = request.manifest.map(\.id)
+      .filter { $0.kind == Package.kind && resources[$0] == nil }.map(\.name)
     let listing = Listing(changes: request.changes, resources: resources, listed: listed)
     var steps = Steps()
     for change in request.changes {
       if change.action == .remove {
         let entry = listed[change.id] ?? ManifestEntry(id: change.id)
         steps.add(change.id, entry.removal, using: entry.removalFunctions, isForgotten: true)
-      } else if let body = resources[change.id]?.body {
+      } else if let resource = resources[change.id] {
+        let body = resource.body
         steps.add(
           change.id,
-          body.converge(change, in: context),
+          body.converge(change, in: context) + FormerText.sealing(resource),
           using: type(of: body).functions
         )
       }

@@ -26,7 +26,8 @@ extension HostScript {
         reason: "kubewright installed it, and the spec no longer needs it"
       )
     }
-    var context = PlanContext(changed: [], fingerprints: fingerprints(of: desired))
+    let removedFiles = Set(removals.map(\.id).filter { $0.kind == File.kind })
+    var context = PlanContext(changed: removedFiles, fingerprints: fingerprints(of: desired))
     var changes: [Change] = []
     for resource in desired {
       let body = resource.body
@@ -68,7 +69,8 @@ extension HostScript {
           guard old.stamp(before) != new.stamp(after) else { return nil }
           return new.change(new.reloads ? .reload : .restart, "for its new files")
         case (.file(let old), .file(let new)) where old.fingerprint != new.fingerprint:
-          return new.change(.update, "other contents", contents: new.contents(from: old.bytes))
+          let contents = new.contents(from: old.bytes, showsOld: !old.isSecret)
+          return new.change(.update, "other contents", contents: contents)
         case (.package(let old), .package(let new)) where old.upgrade?.minor != new.upgrade?.minor:
           return new.change(.update, "another release")
         default:

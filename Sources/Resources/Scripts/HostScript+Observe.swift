@@ -6,7 +6,7 @@ extension HostScript {
   /// Returns a script that prints the state of `resources` for `parse(observations:)`, and changes
   /// nothing.
   ///
-  /// It prints the contents only of small files without secrets that differ.
+  /// It prints the contents only of small files that differ, unless the wanted file is secret.
   package static func observe(_ resources: [Resource]) -> String {
     var script = ObservationScript()
     for (index, resource) in resources.enumerated() {
@@ -22,10 +22,13 @@ extension HostScript {
     var reader = ObservationReader()
     for line in text.byteLines {
       guard reader.read(line) else {
+        // These lines have the contents of a file, or their digest.
+        let verb = ["content ", "block ", "sha256 ", "stamp "].first { line.hasPrefix($0) }
+        let shown = verb.map { $0 + "…" } ?? line
         throw Failure(
           .step,
           "cannot read the host's report",
-          why: "unexpected line '\(TerminalText.escape(String(line.prefix(120))))'",
+          why: "unexpected line '\(TerminalText.escape(String(shown.prefix(120))))'",
           remedy: "remove commands that print text from the login scripts on the host"
         )
       }
@@ -95,7 +98,7 @@ private struct ObservationReader {
       let value = line.dropFirst("value \(label) ".count)
       return set(label, "value", String(value))
     case "module": return set(label, "state", first)
-    case "stamp", "replaced": return set(label, verb, first)
+    case "stamp", "replaced", "seal": return set(label, verb, first)
     case "swap":
       guard values.count == 3 else { return false }
       return zip(["active", "fstab", "masked"], values).allSatisfy { set(label, $0, $1) }

@@ -581,6 +581,7 @@ fresh /etc/kubernetes/demo.conf /etc/kubernetes/.kubewright-1a442831a3b7 || retu
 printf '%s' 'it'\''s: "a"
 ' >"$temp" || return 1
 place /etc/kubernetes/demo.conf 0644 root:root || return 1
+echo 4f87f2d99baa0df66be1f35b8e3574d1574a42acc840a2a590dbc913f68f5179 >|/var/lib/kubewright/seals/text-189aae825735 || return 1
 }
 
 step_3() {
@@ -590,6 +591,7 @@ ExecStart=/bin/true
 ' >"$temp" || return 1
 place /etc/systemd/system/demo.service 0644 root:root || return 1
 reload=1 outdated=1
+echo d4fded2cad024081ba5944d682e2edad1ba9832d97c2111bb07d1d323d735330 >|/var/lib/kubewright/seals/text-2f60ab13567a || return 1
 }
 
 step_4() {

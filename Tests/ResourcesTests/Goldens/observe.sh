@@ -73,6 +73,13 @@ show_digest() {
   [ "$(wc -c <"$3")" -lt 65536 ] || return 0
   printf 'content %s %s\n' "${1%%=*}" "$(hex <"$3")"
 }
+# text_seals LABEL FILE...
+text_seals() {
+  while [ $# -gt 0 ]; do
+    if [ -f "$2" ] && read -r sum _ <"$2"; then printf 'seal %s %s\n' "$1" "$sum"; fi
+    shift 2
+  done
+}
 # units LABEL NAME STAMP-FILE...
 units() {
   labels='' count=$#
@@ -104,6 +111,9 @@ id 3 unit:demo.service'
   digest_paths \
     1 4f87f2d99baa0df66be1f35b8e3574d1574a42acc840a2a590dbc913f68f5179 /etc/kubernetes/demo.conf \
     2 d4fded2cad024081ba5944d682e2edad1ba9832d97c2111bb07d1d323d735330 /etc/systemd/system/demo.service || exit 1
+  text_seals \
+    1 /var/lib/kubewright/seals/text-189aae825735 \
+    2 /var/lib/kubewright/seals/text-2f60ab13567a || exit 1
   units \
     3 demo.service /var/lib/kubewright/stamps/demo.service || exit 1
   printf 'end\n'

@@ -1,20 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Engine
 import FoundationEssentials
-import Spec
-import Values
+package import Spec
+package import Values
 
 /// The secrets of a cluster that are on this machine.
 ///
 /// It reads the files without parsing them, so that one damaged key does not hide the others.
-struct ClusterSecrets {
-  private(set) var values: [Sensitive] = []
+package struct ClusterSecrets {
+  package private(set) var values: [Sensitive] = []
   /// The files with secrets that cannot be read.
-  private(set) var unreadable: [String] = []
+  package private(set) var unreadable: [String] = []
 
-  init(of cluster: ClusterSpec, state: StateFolder) {
-    let folders = [state.pki] + [cluster.controlPlane.eks?.hybrid?.certificates].compactMap(\.self)
+  package init(of cluster: ClusterSpec, state: StateFolder?) {
+    let folders = [state?.pki, cluster.controlPlane.eks?.hybrid?.certificates].compactMap(\.self)
     for folder in folders {
       for name in (try? FileManager.default.subpathsOfDirectory(atPath: folder)) ?? []
       where name.hasSuffix(".key") || name.hasPrefix("encryption/") {
@@ -25,7 +24,7 @@ struct ClusterSecrets {
     for login in logins.compactMap(\.self) {
       if let bytes = read(login.passwordFile) { add(line: bytes) }
     }
-    if let shared = try? state.shared() { values.append(Sensitive(Array(shared.key))) }
+    if let shared = try? state?.shared() { values.append(Sensitive(Array(shared.key))) }
     var seen: Set<String> = []
     for file in cluster.hosts.flatMap(\.system.files) where file.isSecret {
       guard seen.insert(file.from ?? file.content ?? "").inserted else { continue }
@@ -51,5 +50,12 @@ struct ClusterSecrets {
       let last = line.split { $0 <= 0x20 || "=:,\"'".utf8.contains($0) }.last ?? []
       if last.count >= 6 { values.append(Sensitive(Array(last))) }
     }
+  }
+}
+
+extension ClusterSpec {
+  /// Returns what a program on a host has printed, without the secrets that it may quote.
+  func redacting(_ log: String) -> String {
+    Redactor(ClusterSecrets(of: self, state: nil).values).redact(log)
   }
 }
