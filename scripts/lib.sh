@@ -106,6 +106,9 @@ build_release() {
 conda_forge() (
   place=$1
   shift
+  mkdir -p "${place%/*}"
+  exec 9>"$place.lock"
+  flock 9
   [ ! -d "$place" ] || exit 0
   rm -rf "$place.part"
   alone micromamba create --quiet --yes --no-deps --channel conda-forge --prefix "$place.part" "$@" >&2
@@ -184,7 +187,8 @@ serve_releases() {
   for version in "$@"; do
     programs=$(release "$version")
     for program in kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy kubectl kubeadm; do
-      sha256sum "$programs/$program" | cut -d ' ' -f 1 >"$programs/$program.sha256"
+      # Another script may be serving the file.
+      [ -s "$programs/$program.sha256" ] || sha256sum "$programs/$program" | cut -d ' ' -f 1 >"$programs/$program.sha256"
     done
     mkdir -p "$mirror/v$version/bin/linux"
     ln -sfn "$programs" "$mirror/v$version/bin/linux/amd64"
