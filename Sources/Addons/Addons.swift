@@ -31,6 +31,12 @@ package enum Addons {
     return try all.filter { $0.isEnabled(in: context.cluster) }.flatMap { try $0.objects(context) }
   }
 
+  /// Whether a Secret only holds a copy of a credential in the state folder.
+  package static func isCopyOfCredential(_ secret: APIObject) -> Bool {
+    secret.name == MetricsServer.builder.name && secret.namespace == MetricsServer.builder.namespace
+      && secret.release.isEmpty
+  }
+
   /// Returns the images in the objects of all add-ons in the spec, without asking any host.
   ///
   /// The shell image is not among them, because it depends on what the nodes have.

@@ -15,7 +15,7 @@ import Values
 /// Names and labels are those of the project's manifests, so Kubewright takes over a manual
 /// installation.
 enum MetricsServer: Addon {
-  private static let builder = AddonBuilder(name: "metrics-server")
+  static let builder = AddonBuilder(name: "metrics-server")
   private static let selector: JSONValue = ["k8s-app": "metrics-server"]
   private static let port: JSONValue = 10250
   private static let certificates = "/etc/metrics-server"

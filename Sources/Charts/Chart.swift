@@ -12,7 +12,16 @@ package struct Chart: Sendable {
   let values: JSONValue
   /// Changes with the chart and with its values, but not with their comments or layout.
   let digest: Digest
-  let helm: Helm
+  let engine: Engine
+
+  /// Returns the text of each template by its path in the chart.
+  package typealias Template =
+    @Sendable (Release.Operation, _ asksCluster: Bool) async throws -> [String: String]
+
+  enum Engine: Sendable {
+    case helm(Helm)
+    case function(Template)
+  }
 
   /// Returns the charts of the spec, after it has fetched Helm and those that are not cached.
   /// - Throws: `Failures` (`invalidInput`) for files of the user, `Failure` (`artifact`) for
@@ -41,7 +50,9 @@ package struct Chart: Sendable {
         ) { try await helm.pull(archive, into: $0) }
       }
       let digest = Digest(of: try ChartFolder.digest(of: path).hex.utf8 + values.encoded)
-      charts.append(Chart(spec: spec, path: path, values: values, digest: digest, helm: helm))
+      charts.append(
+        Chart(spec: spec, path: path, values: values, digest: digest, engine: .helm(helm))
+      )
     }
     return charts
   }
@@ -63,6 +74,19 @@ package struct Chart: Sendable {
     }
     guard faults.isEmpty else { throw Failures(faults) }
     return values
+  }
+}
+
+extension Chart {
+  /// A chart without files and without Helm, for simulations.
+  package init(spec: ChartSpec, digest: Digest, template: @escaping Template) {
+    self.init(
+      spec: spec,
+      path: spec.chart,
+      values: [:],
+      digest: digest,
+      engine: .function(template)
+    )
   }
 }
 

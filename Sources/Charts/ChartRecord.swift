@@ -6,7 +6,8 @@ package import Values
 /// The chart and values with which each release was last completed, hooks included.
 ///
 /// The record is in the data of the ApplySet's ConfigMap, where all operators find it:
-/// `chart.NAMESPACE.NAME` is `install DIGEST` or `upgrade DIGEST`.
+/// `chart.NAMESPACE.NAME` is `install DIGEST` or `upgrade DIGEST`, and `upgrade unfinished` in
+/// between.
 package struct ChartRecord: Sendable {
   private static let prefix = "chart."
   private let entries: [String: JSONValue]
@@ -24,6 +25,12 @@ package struct ChartRecord: Sendable {
     guard let entry = entries[Self.key(of: chart)]?.string else { return nil }
     let completed = Release.Operation.allCases.first { entry == "\($0.rawValue) \(digest)" }
     return completed.map { .completed($0) } ?? .due(.upgrade)
+  }
+
+  /// Returns the merge patch that keeps a release due; an installation is due without a record.
+  package static func patch(beginning release: Release) -> JSONValue? {
+    guard release.state.operation == .upgrade else { return nil }
+    return ["data": .object([key(of: release.spec): "upgrade unfinished"])]
   }
 
   /// Returns the merge patch of the ConfigMap that records a release as completed.

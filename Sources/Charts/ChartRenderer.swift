@@ -37,11 +37,6 @@ package struct ChartRenderer: Sendable {
     return releases
   }
 
-  /// Returns the release of a chart whose turn it is.
-  package func release(of chart: Chart, on api: KubernetesAPI) async throws -> Release {
-    try await release(of: chart, after: others, api, asksCluster: true)
-  }
-
   private func lags(_ api: KubernetesAPI, behind objects: [APIObject]) async throws -> Bool {
     guard try await api.release() == version else { return true }
     let kinds = objects.compactMap(KindDefinition.init).map(\.kind)
@@ -60,8 +55,15 @@ package struct ChartRenderer: Sendable {
     let target =
       (asksCluster ? api?.client.kubeconfig : nil).map { Helm.Target.cluster(kubeconfig: $0) }
       ?? .assumed(version, apiVersions: apiVersions)
-    async let first = chart.helm.template(chart, as: state.operation, for: target)
-    async let second = chart.helm.template(chart, as: state.operation, for: target)
+    let seesCluster = asksCluster && api != nil
+    @Sendable func render() async throws -> [String: String] {
+      switch chart.engine {
+      case .helm(let helm): try await helm.template(chart, as: state.operation, for: target)
+      case .function(let template): try await template(state.operation, seesCluster)
+      }
+    }
+    async let first = render()
+    async let second = render()
     var pairs = try await Rendering.objects(first, second, of: chart.spec)
     let objects = pairs.map(\.first)
     let served = try await api?.resources(of: Set(objects.map(\.apiVersion)))
@@ -75,14 +77,18 @@ package struct ChartRenderer: Sendable {
       pairs[index].first.content = object.content.merging(patch)
       pairs[index].first.passwords = passwords
       pairs[index].second = pairs[index].second.merging(patch)
-      if let resource, pairs[index].first.content != pairs[index].second {
+      if let resource, object.isSecret || pairs[index].first.content != pairs[index].second {
         pairs[index].live = try await api?.get(
           resource.path(name: object.name, namespace: namespace)
         )
       }
     }
-    let rendered = GeneratedValues.keep(in: pairs, restartsPods: state == .due(state.operation))
-    return Release(chart.spec, state: state, digest: chart.digest, rendered: rendered)
+    let isDue = state == .due(state.operation)
+    pairs = pairs.map { $0.marked(for: isDue ? chart.digest : nil) }
+    let rendered = GeneratedValues.keep(in: pairs, restartsPods: isDue)
+    var release = Release(chart.spec, state: state, digest: chart.digest, rendered: rendered)
+    release.isForecast = !seesCluster
+    return release
   }
 
   private func state(of chart: Chart, _ api: KubernetesAPI?) async throws -> Release.State {

@@ -80,7 +80,9 @@ struct GeneratedValues {
       guard first != second else { return first }
       switch (first, second) {
       case (.object, .object) where Set(first.object.keys) == Set(second.object.keys):
-        let isNew = restartsPods && path.suffix(3) == ["template", "metadata", "annotations"]
+        let isNew =
+          restartsPods && !object.hasRestarted
+          && path.suffix(3) == ["template", "metadata", "annotations"]
         var members = first.object
         for (key, value) in first.object {
           members[key] = merge(value, second[key] ?? .null, isNew ? nil : live?[key], path + [key])
@@ -107,6 +109,35 @@ struct GeneratedValues {
       }
     }
     return merge(object.first.content, object.second, object.live, [])
+  }
+}
+
+extension GeneratedValues.Versions {
+  /// Tells for which chart and values the pods of a workload have got new checksums.
+  private static let restartKey = "kubewright/release-checksum"
+
+  /// Whether an interrupted run has restarted its pods for this release already.
+  fileprivate var hasRestarted: Bool {
+    let mark = live?["metadata"]?["annotations"]?[Self.restartKey]
+    return mark != nil && mark == first.content["metadata"]?["annotations"]?[Self.restartKey]
+  }
+
+  /// Adds the annotations that later runs need; `due` is the digest of a release that is due.
+  func marked(for due: Digest?) -> Self {
+    func checksums(_ object: JSONValue) -> JSONValue? {
+      object["spec"]?["template"]?["metadata"]?["annotations"]
+    }
+    var marks: [String: String] = [:]
+    for key in [Self.restartKey, APIObject.generatedKey] {
+      marks[key] = live?["metadata"]?["annotations"]?[key]?.string
+    }
+    if let due, checksums(first.content) != checksums(second) { marks[Self.restartKey] = due.hex }
+    if first.isSecret, live == nil, first.content != second {
+      marks[APIObject.generatedKey] = "true"
+    }
+    guard !marks.isEmpty else { return self }
+    let other = APIObject(second, reason: "").annotated(marks).content
+    return Self(first: first.annotated(marks), second: other, live: live)
   }
 }
 

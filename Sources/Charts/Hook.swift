@@ -28,12 +28,6 @@ package struct Hook: Sendable {
   /// Whether it runs until it succeeds or fails; other hooks only have to exist.
   package var runs: Bool { ["Job.batch", "Pod"].contains(object.groupKind.description) }
 
-  /// Whether it is deleted when all hooks of its event have succeeded.
-  package var isTemporary: Bool {
-    object.words(of: "helm.sh/hook-delete-policy").contains("hook-succeeded")
-      && !object.groupKind.holdsOthersData
-  }
-
   /// Whether an interrupted run has started `live`, and it may still succeed or has succeeded.
   package func isContinued(by live: JSONValue) -> Bool {
     if case .failed = Progress(live) { return false }

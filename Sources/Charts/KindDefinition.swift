@@ -27,7 +27,7 @@ struct KindDefinition: Sendable {
 
 /// Tells which kinds have namespaces, where no API server can.
 ///
-/// Only plans depend on it: `up` renders a chart again when the API server has its kinds.
+/// A wrong guess only shows in plans: the API server ignores a namespace that a kind cannot have.
 struct Scopes: Sendable {
   /// Source: `kubectl api-resources --namespaced=false`, as far as charts have these kinds.
   private static let withoutNamespace: Set<String> = [

@@ -26,6 +26,8 @@ package struct Release: Sendable {
   package let spec: ChartSpec
   package let state: State
   let digest: Digest
+  /// Whether its templates have not seen the cluster, so that it must not be applied.
+  package internal(set) var isForecast = false
   /// The namespaces among its templates.
   var namespaces: [APIObject]
   /// The objects of `crds/`, which hooks and templates may need.

@@ -23,6 +23,17 @@ extension APIObject {
   /// Whether it stays in the cluster when its chart no longer has it.
   package var isKept: Bool { words(of: "helm.sh/resource-policy") == ["keep"] }
 
+  /// Whether it is a hook that is deleted when all hooks of its event have succeeded.
+  package var isTemporaryHook: Bool {
+    !hookEvents.isEmpty && words(of: "helm.sh/hook-delete-policy").contains("hook-succeeded")
+      && !groupKind.holdsOthersData
+  }
+
+  /// Kubewright's annotation for a Secret whose first values a chart has generated.
+  package static let generatedKey = "kubewright/generated"
+
+  package var isSecret: Bool { groupKind == GroupKind("Secret") }
+
   /// The release that it belongs to, `NAMESPACE/NAME`; empty if there is none.
   package var release: String { Self.releaseKeys.flatMap(words).joined(separator: "/") }
 

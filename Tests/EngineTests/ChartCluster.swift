@@ -26,10 +26,17 @@ final class ChartCluster: Sendable {
   init(_ api: KubernetesAPI) throws {
     self.api = api
     scratch = try Scratch()
+    let helm = "\(RealAPIServer.folder ?? "")/helm"
+    let script = "#!/bin/sh\necho >>'\(scratch.path)/starts'\nexec '\(helm)' \"$@\"\n"
+    try scratch.write(script, to: "helm", mode: 0o700)
   }
 
-  private func renderer(_ charts: [ChartSpec], _ others: [APIObject]) async throws -> ChartRenderer
-  {
+  /// How often Helm has started since the last `up` began.
+  var helmStarts: Int { get throws { try scratch.text(of: "starts").count } }
+
+  private func observe(_ charts: [ChartSpec], _ others: [APIObject]) async throws -> (
+    survey: Survey, desired: DesiredObjects
+  ) {
     let version = try #require(try await api.release())
     var cluster = ClusterSpec(
       name: "test",
@@ -38,31 +45,31 @@ final class ChartCluster: Sendable {
       hosts: []
     )
     cluster.charts = charts
-    cluster.artifacts.sources = [.folder(try #require(RealAPIServer.folder))]
+    cluster.artifacts.sources = [.folder(scratch.path)]
     let store = ArtifactStore(cache: "\(scratch.path)/cache")
-    return ChartRenderer(
+    let releases = try await ChartRenderer(
       try await cluster.loadCharts(from: store) { _ in },
       version: version,
       beside: others
+    ).releases(on: api)
+    let desired = DesiredObjects(
+      order: try ChartOrder(releases, beside: others),
+      pruning: .now(except: [], charts: releases),
+      method: .serverSide
     )
+    var survey = Survey(cluster)
+    survey.running = RunningCluster()
+    survey.objects = try await desired.changes(api)
+    return (survey, desired)
   }
 
-  private func compare(_ renderer: ChartRenderer, _ others: [APIObject]) async throws
-    -> (comparison: ObjectComparison, order: ChartOrder)
+  func wholePlan(_ charts: [ChartSpec], beside others: [APIObject] = []) async throws -> ClusterPlan
   {
-    let order = try ChartOrder(try await renderer.releases(on: api), beside: others)
-    let comparison = try await ObjectComparison(
-      wanted: [.addons: order.objects.map(\.asMember)],
-      pruning: .now(except: [], charts: renderer.charts.map(\.spec)),
-      method: .serverSide,
-      api
-    )
-    return (comparison, order)
+    try Planner.plan(await observe(charts, others).survey, for: .up)
   }
 
   func plan(_ charts: [ChartSpec], beside others: [APIObject] = []) async throws -> [ObjectChange] {
-    let (comparison, order) = try await compare(try await renderer(charts, others), others)
-    return try comparison.changes(in: order).sorted { $0.key < $1.key }.flatMap(\.value)
+    try await wholePlan(charts, beside: others).stages.flatMap(\.objects)
   }
 
   /// Returns the Jobs that have run and the workloads that have rolled out, in this order.
@@ -73,26 +80,19 @@ final class ChartCluster: Sendable {
     -> [String]
   {
     finished.withLock { $0 = [] }
-    let agreed = try await plan(charts, beside: others)
-    let renderer = try await renderer(charts, others)
+    try scratch.write("", to: "starts")
     let events: EventSink = { event in
       guard case .waiting = event else { return }
       do { try await self.control(failing) } catch { Issue.record(error) }
     }
-    try await ChartApplication(
-      renderer: renderer,
-      others: others,
-      method: .serverSide,
-      timeout: .seconds(120),
-      lacksHosts: false,
-      api: api,
-      events: events
-    ).run()
-    let comparison = try await compare(renderer, others).comparison
-    let application = ObjectApplication(comparison: comparison, events: events)
-    try await application.apply(.objects, api)
-    try await application.apply(.addons, api)
-    try await application.remove(agreed, api)
+    var plans: [ClusterPlan] = []
+    while plans.last?.next != .done {
+      let (survey, desired) = try await observe(charts, others)
+      let plan = try Planner.plan(survey, for: .up, after: plans)
+      let run = ObjectRun(desired: desired, timeout: .seconds(120), api: api, events: events)
+      for case .objects(let step) in plan.steps.map(\.action) { try await run.run(step) }
+      plans.append(plan)
+    }
     return finished.withLock { $0 }
   }
 

@@ -24,7 +24,10 @@ struct ChartRealProgramTests {
       let password = try await shop.installs()
       try await shop.upgrades(keeping: password)
       try await shop.reportsMistakes()
+      try await shop.finishesOrUndoesAnUpgrade()
+      try await shop.keepsSecretsForItsVolume(password)
       try await shop.leaves()
+      try await shop.waitsForTheKindsOfAnEarlierChart()
       try await shop.takesOverFromHelm()
     }
   }
@@ -83,6 +86,7 @@ private struct Shop {
       ]
     )
     #expect(try await cluster.up([chart], beside: shelf) == ["b-backup", "shop", "announce"])
+    #expect(try cluster.helmStarts == 4)
     #expect(try await jobs() == ["b-backup"])
     let data = try await live("configmaps/receipts")?["data"]
     #expect(data == ["operation": "install", "sawSecret": "true"])
@@ -98,6 +102,8 @@ private struct Shop {
     let diffs = try await cluster.plan([chart]).compactMap(\.diff).joined()
     #expect(diffs.contains("password: (generated)") && !diffs.contains(password))
     #expect(diffs.contains("description: second"))
+    // A digest of the values would let somebody guess a password among them.
+    #expect(!diffs.contains(/[0-9a-f]{32}/))
 
     let failure = await #expect(throws: Failure.self) {
       try await cluster.up([chart], failing: "a-migrate")
@@ -106,6 +112,7 @@ private struct Shop {
     #expect(try await secret("url").hasSuffix("@db-1"))
     // The hook that has succeeded does not run again.
     #expect(try await cluster.up([chart]) == ["a-migrate", "shop", "announce"])
+    #expect(try cluster.helmStarts == 4)
     #expect(try await secret("password") == password)
     #expect(try await secret("url") == "postgres://shop:\(password)@db-2")
     #expect(try await live("configmaps/extra")?["data"] == ["password": .string(password)])
@@ -134,7 +141,75 @@ private struct Shop {
     try FileManager.default.removeItem(atPath: "\(chart.chart)/templates/wrong.yaml")
   }
 
+  func finishesOrUndoesAnUpgrade() async throws {
+    try write("database: db-3\n", to: "v")
+    var agreement = Agreement.nothing
+    agreement.add(try await cluster.wholePlan([chart]))
+    await #expect(throws: Failure.self) { try await cluster.up([chart], failing: "announce") }
+    let rest = try await cluster.wholePlan([chart])
+    #expect(!rest.isEmpty && agreement.news(in: rest) == [])
+    // The pods have restarted already.
+    #expect(try await cluster.up([chart]) == ["a-migrate", "announce"])
+    #expect(try await live("configmaps/extra") == nil)
+
+    try write("database: db-3\nextra: true\n", to: "v")
+    await #expect(throws: Failure.self) { try await cluster.up([chart], failing: "announce") }
+    #expect(try await live("configmaps/extra") != nil)
+    try write("database: db-3\n", to: "v")
+    try await cluster.up([chart])
+    #expect(try await live("configmaps/extra") == nil)
+  }
+
+  func keepsSecretsForItsVolume(_ password: String) async throws {
+    try write("storage: true\n", to: "v")
+    try await cluster.up([chart])
+    let key = try #require(try await live("secrets/disk-key")?["data"])
+    #expect(try await live("configmaps/disk-label") != nil)
+    #expect(try await cluster.plan([chart]) == [])
+    try write("storage: true\nextra: true\n", to: "v")
+    #expect(try await !cluster.plan([chart]).contains { $0.name.contains("disk-key") })
+
+    #expect(try await cluster.plan([]).flatMap(\.losses) == [])
+    try await cluster.up([])
+    #expect(try await live("services/shop") == nil)
+    try await cluster.up([chart])
+    #expect(try await secret("password") == password)
+    #expect(try await live("secrets/disk-key")?["data"] == key)
+    for name in ["persistentvolumeclaims/data", "secrets/disk-key"] {
+      try await cluster.api.delete("/api/v1/namespaces/shop/\(name)")
+    }
+    try write("", to: "v")
+  }
+
+  func waitsForTheKindsOfAnEarlierChart() async throws {
+    let definition = try cluster.scratch.text(of: "shop/crds/shelves.yaml")
+    let templates = [
+      "maker": definition.replacing("shop.example", with: "other.example"),
+      "user": """
+      {{ if not (.Capabilities.APIVersions.Has "other.example/v1") }}{{ fail "no kind" }}{{ end }}
+      {apiVersion: other.example/v1, kind: Shelf, metadata: {name: user}}
+      """,
+    ]
+    var charts: [ChartSpec] = []
+    for (name, template) in templates.sorted(by: { $0.key < $1.key }) {
+      let folder = "\(cluster.scratch.path)/\(name)"
+      try FileManager.default.createDirectory(
+        atPath: "\(folder)/templates",
+        withIntermediateDirectories: true
+      )
+      try write("{apiVersion: v2, name: \(name), version: 1.0.0}", to: "\(name)/Chart.yaml")
+      try write(template, to: "\(name)/templates/a.yaml")
+      charts.append(ChartSpec(name: name, namespace: "shop", chart: folder))
+    }
+    let later = try await cluster.plan(charts).filter { $0.turn == .nextPlan }
+    #expect(later.map(\.name) == ["chart/user -n shop", "shelf/user"])
+    try await cluster.up(charts)
+    #expect(try await cluster.api.get("/apis/other.example/v1/shelves/user") != nil)
+  }
+
   func leaves() async throws {
+    let losses = try await cluster.plan([]).flatMap(\.losses)
+    #expect(losses.map(\.name) == ["secret/first-key -n shop", "secret/shop -n shop"])
     #expect(try await cluster.up([]) == [])
     #expect(try await jobs() == [])
     #expect(try await live("secrets")?["items"] == [])

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
+import Charts
 import ClusterAPI
 import Components
 import Manifests
@@ -25,6 +26,8 @@ struct ManifestRealProgramTests {
       try await cluster.explainsImmutableFields()
       try await cluster.runsJobsOnce()
       try await cluster.keepsUnrecordedJobs()
+      try await cluster.doesOnlyWhatIsListed()
+      if minor >= KubernetesVersion(1, 27, 0).minor { try await cluster.namesLosses() }
     }
   }
 }
@@ -33,19 +36,24 @@ private struct Cluster {
   let api: KubernetesAPI
   let method: ApplyMethod
 
-  private func compare(_ text: String, minor: Minor? = nil) async throws -> ObjectComparison {
+  private func desired(_ text: String, minor: Minor? = nil) throws -> DesiredObjects {
     let read = ManifestReader.read(text: text, file: "m.yaml")
     try #require(read.faults.isEmpty, "\(read.faults)")
-    let objects = ApplyOrder.sorted(read.objects).map {
-      $0.labelled(ApplySet.memberLabel, ApplySet.id)
-    }
-    return try await ObjectComparison(
-      wanted: [.addons: objects],
-      pruning: .now(except: []),
-      method: method,
-      minor: minor,
-      api
-    )
+    let order = try ChartOrder([], beside: read.objects)
+    return DesiredObjects(order: order, pruning: .now(except: []), method: method, minor: minor)
+  }
+
+  private func compare(_ text: String, minor: Minor? = nil) async throws -> ObjectComparison {
+    try await desired(text, minor: minor).comparison(api)
+  }
+
+  private func plan(_ text: String) async throws -> [ObjectChange] {
+    try await desired(text).changes(api).sorted { $0.key < $1.key }.flatMap(\.value)
+  }
+
+  private func apply(_ plan: [ObjectChange], of text: String) async throws {
+    let run = ObjectRun(desired: try desired(text), timeout: .seconds(60), api: api) { _ in }
+    for step in ObjectStep.all(for: plan) { try await run.run(step) }
   }
 
   private func fault(_ text: String) async throws -> String {
@@ -55,13 +63,8 @@ private struct Cluster {
   /// Applies the manifests, and returns the plan's lines for the objects called `name`.
   @discardableResult
   private func up(_ text: String, about name: String = "") async throws -> [String] {
-    let comparison = try await compare(text)
-    try #require(comparison.faults.isEmpty, "\(comparison.faults)")
-    let application = ObjectApplication(comparison: comparison) { _ in }
-    let changes = comparison.changes[.addons] ?? []
-    try await application.apply(.objects, api)
-    try await application.apply(.addons, api)
-    try await application.remove(changes, api)
+    let changes = try await plan(text)
+    try await apply(changes, of: text)
     return changes.filter { ($0.name + $0.summary).contains("/\(name)") }.map(\.summary)
   }
 
@@ -205,6 +208,93 @@ private struct Cluster {
     try await api.delete("\(Self.jobs)/once")
     #expect(try await up("", about: "once") == ["forget that job/once -n default has run"])
     #expect(try await up(job("once", "c"), about: "once") == ["new"])
+  }
+
+  func doesOnlyWhatIsListed() async throws {
+    let map = "{apiVersion: v1, kind: ConfigMap, metadata: {name: unlisted}}\n---\n"
+    let path = "/api/v1/namespaces/default/configmaps/unlisted"
+    let shown = try await plan(job("late", "b"))
+    try await up(map + job("late", "a"))
+    let first = try await uid(of: "late")
+    let failure = await #expect(throws: Failure.self) {
+      try await apply(shown, of: job("late", "b"))
+    }
+    #expect(failure?.why == "it would run again")
+    #expect(try await uid(of: "late") == first)
+    try await apply(plan(map), of: "")
+    #expect(try await uid(of: "late") == nil)
+    #expect(try await api.get(path) != nil)
+    let withoutMap = try await plan(map + job("late", "c"))
+    try await api.delete(path)
+    try await apply(withoutMap, of: map + job("late", "c"))
+    #expect(try await api.get(path) == nil)
+  }
+
+  private func database(_ replicas: Int, _ policy: String) -> String {
+    """
+    apiVersion: apps/v1
+    kind: StatefulSet
+    metadata: {name: db}
+    spec:
+      replicas: \(replicas)
+      persistentVolumeClaimRetentionPolicy: {whenDeleted: \(policy), whenScaled: \(policy)}
+      selector: {matchLabels: {app: db}}
+      template: {metadata: {labels: {app: db}}, spec: {containers: [{name: db, image: db}]}}
+      volumeClaimTemplates:
+        - metadata: {name: data}
+          spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+    """
+  }
+
+  /// Creates an object as a controller would; an owner is a ConfigMap, or the Job `maker`.
+  private func make(_ kind: String, _ name: String, owners: [String] = []) async throws {
+    let references = owners.map { owner -> JSONValue in
+      let type: JSONValue =
+        owner == "maker"
+        ? ["apiVersion": "batch/v1", "kind": "Job"] : ["apiVersion": "v1", "kind": "ConfigMap"]
+      return type.merging(["name": .string(owner), "uid": .string(owner)])
+    }
+    let object: JSONValue = [
+      "metadata": ["name": .string(name), "ownerReferences": .array(references)],
+      "spec": ["accessModes": ["ReadWriteOnce"], "resources": ["requests": ["storage": "1Gi"]]],
+    ]
+    _ = try await api.create(object, in: "/api/v1/namespaces/default/\(kind)s")
+  }
+
+  func namesLosses() async throws {
+    func losses(_ text: String) async throws -> [String] {
+      try await plan(text).flatMap(\.losses).map {
+        "\($0.kind) \($0.name.split { "/ ".contains($0) }[1])"
+      }.sorted()
+    }
+    let claim = "persistentvolumeclaim"
+    for name in ["data-db-0", "data-db-1", "data-db-other-0"] { try await make(claim, name) }
+    try await up(database(2, "Retain"))
+    #expect(try await losses("") + losses(database(1, "Retain")) == [])
+    #expect(try await losses(database(1, "Delete")) == ["deletedVolume data-db-1"])
+    let harmless = try await plan("")
+    try await up(database(2, "Delete"))
+    #expect(try await losses("") == ["deletedVolume data-db-0", "deletedVolume data-db-1"])
+    let failure = await #expect(throws: Failure.self) { try await apply(harmless, of: "") }
+    #expect(failure?.why?.hasPrefix("that would delete \(claim)/data-db-0") == true)
+
+    let others = """
+      {apiVersion: v1, kind: ConfigMap, metadata: {name: root}}
+      ---
+      {apiVersion: v1, kind: Secret, metadata: {name: key}}
+      ---
+      {apiVersion: v1, kind: Secret, metadata: {name: metrics-server, namespace: kube-system}}
+      ---
+
+      """
+    try await up(others + job("maker", "a"))
+    try await make("configmap", "middle", owners: ["root"])
+    try await make("configmap", "circle", owners: ["circle"])
+    try await make(claim, "deep", owners: ["middle"])
+    try await make("secret", "shared", owners: ["root", "circle"])
+    try await make("secret", "made", owners: ["maker"])
+    #expect(try await losses(job("maker", "a")) == ["deletedSecret key", "deletedVolume deep"])
+    #expect(try await losses(others + job("maker", "b")) == ["deletedSecret made"])
   }
 
   /// Earlier versions applied Jobs without a record.

@@ -30,6 +30,6 @@ import Values
     }
     let changes = try await clients.withAnyAPI { try await planner.changes($0) }
     #expect(changes.map(\.unregisteredHost) == [nil, "b"])
-    #expect(try planner.all.map(\.unregisteredHost) == [nil, nil])
+    #expect(try planner.all(retiring: []).map(\.unregisteredHost) == [nil, nil])
   }
 }

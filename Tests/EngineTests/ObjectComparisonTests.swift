@@ -163,7 +163,7 @@ import Values
     let server = Server(objects: old, unreadable: "ingresses")
     let early = try await ObjectComparison(
       wanted: [.addons: [Self.wanted("Ingress", "web", "networking.k8s.io/v1")]],
-      upTo: .objects,
+      only: [ApplySet.parent(of: [], present: nil).identity],
       pruning: .later,
       method: .serverSide,
       KubernetesAPI(client: SecureClient(base: "") { server.answer($0, $1, $2) })

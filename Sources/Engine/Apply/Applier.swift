@@ -113,12 +113,13 @@ package struct Applier: Sendable {
     case .uncordon: try await drainer.uncordon(hosts.map(gate.nodeName))
     case .patchNodes:
       _ = try await clients.withAnyAPI { try await found.objects.nodes.patch($0, events: events) }
-    case .applyObjects(let changes):
-      try await found.objects.apply(stage, agreed: changes, timeout: gate.timeout, events: events)
+    case .objects(let step):
+      try await found.objects.run(step, in: stage, timeout: gate.timeout, events: events)
       if stage == .objects { await events(.gatePassed(stage.rawValue)) }
+    case .postpone: break
     case .renewSecrets: try await found.objects.renewSecrets()
     case .deleteLostNodes:
-      try await remover.deleteNodes(except: survey.cluster.hosts.map(\.name), timeout: gate.timeout)
+      try await remover.deleteNodes(except: survey.names(with: .worker), timeout: gate.timeout)
     case .endRestore: try await changer.endRestore(on: hosts)
     case .leaveEtcd(let url, let others):
       try await remover.removeMember(of: hosts.joined(), at: url, asking: others)

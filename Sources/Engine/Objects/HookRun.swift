@@ -28,7 +28,7 @@ struct HookRun: Sendable {
         try await application.apply(pending, api)
       }
       if hook.runs { try await awaitEnd(of: hook, at: path) }
-      if hook.isTemporary { temporary.append(path) }
+      if object.isTemporaryHook { temporary.append(path) }
       await application.events(.stepDone(host: "api", step: object.title))
     }
     for path in temporary.reversed() { try await api.delete(path) }

@@ -45,18 +45,20 @@ struct NodePlanner: Sendable {
     cluster.hosts.filter { !$0.roles.contains(.worker) }.map(\.name)
   }
 
-  /// The changes if no node has registered yet.
-  var all: [ObjectChange] {
-    get throws { try changes(of: nil) }
+  /// Returns the changes if the API cannot tell; the hosts `retiring` lose their kubelet.
+  func all(retiring: [String]) throws -> [ObjectChange] {
+    try changes(of: nil, retiring: retiring)
   }
 
   func changes(_ api: KubernetesAPI) async throws -> [ObjectChange] {
     isEmpty ? [] : try changes(of: await nodes(api))
   }
 
-  func apply(_ api: KubernetesAPI, events: EventSink) async throws {
+  /// Patches the nodes, and deletes those of former workers that are `listed`.
+  func apply(_ listed: [ObjectChange], _ api: KubernetesAPI, events: EventSink) async throws {
     let nodes = try await patch(api, events: events)
-    for name in former where nodes[name] != nil {
+    for name in former
+    where nodes[name] != nil && listed.contains(where: { $0.name == "node/\(name)" }) {
       try await api.delete("/api/v1/nodes/\(name)")
       await events(.stepDone(host: name, step: "its node is deleted"))
     }
@@ -96,7 +98,9 @@ struct NodePlanner: Sendable {
   }
 
   /// `nodes` is nil if the cluster was not asked.
-  private func changes(of nodes: [String: JSONValue]?) throws -> [ObjectChange] {
+  private func changes(of nodes: [String: JSONValue]?, retiring: [String] = []) throws
+    -> [ObjectChange]
+  {
     try hosts.compactMap { host -> ObjectChange? in
       guard let difference = try difference(host, nodes?[host.name]) else { return nil }
       var change = ObjectChange(
@@ -110,7 +114,7 @@ struct NodePlanner: Sendable {
       if let nodes, nodes[host.name] == nil { change.unregisteredHost = change.host }
       return change
     }
-      + former.filter { nodes?[$0] != nil }.map { name in
+      + former.filter { nodes?[$0] != nil || retiring.contains($0) }.map { name in
         ObjectChange(
           action: .remove,
           name: "node/\(name)",

@@ -1,61 +1,83 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Charts
-import Components
 import Manifests
 import Planner
 import Resources
 import Spec
 import Values
 
-extension ObjectComparison {
-  /// Returns the lines of the plan by stage.
-  /// - Throws: `Failures` (`invalidInput`) for objects that the API server rejects.
-  func changes(in order: ChartOrder) throws -> [Stage: [ObjectChange]] {
-    // The pods of a chart may define kinds when they start.
-    let mayGetKinds = lacksKinds && order.charts.contains { $0.release.isDue }
-    guard faults.isEmpty || mayGetKinds else { throw Failures(faults) }
-    var changes = changes
-    changes[.addons] = lines(in: order, expected: withoutKind)
-    return changes
-  }
-
-  /// Returns the lines for add-ons, manifests and charts; `expected` objects lack their kinds.
-  func lines(in order: ChartOrder, expected: [APIObject]) -> [ObjectChange] {
-    var lines: [String: ObjectChange] = [:]
-    for pending in pending[.addons] ?? [] { lines[pending.object.identity] = pending.change }
-    for object in expected {
-      lines[object.identity] = .creation(object)
-      lines[object.identity]?.summary = "new, if a chart defines its kind"
+extension ChartOrder {
+  /// Returns the lines of the plan, from which the steps of the run follow.
+  ///
+  /// `change` returns nil for an unchanged object. Manifests among `late` lack their kinds, which
+  /// the pods of a chart may define. All that follows the first `ready` charts is for the next plan.
+  func lines(
+    ready: Int,
+    late: Set<String> = [],
+    removals: [ObjectChange] = [],
+    _ change: (APIObject) -> ObjectChange?
+  ) -> [ObjectChange] {
+    var lines = first.filter { !late.contains($0.identity) }.compactMap(change)
+    for (index, (release, followers)) in charts.enumerated() {
+      func changes(in turn: ObjectChange.Turn) -> [ObjectChange] {
+        switch turn {
+        case .release: release.isDue ? [.completing(release)] : []
+        case .definitions: release.definitions.compactMap(change)
+        case .hooksBefore: release.hooksBefore.map(ObjectChange.running)
+        case .objects: release.objects.compactMap(change)
+        case .hooksAfter: release.hooksAfter.map(ObjectChange.running)
+        case .removals: removals.filter { $0.chart == release.spec.release }
+        case .nextPlan: index < ready || release.isDue ? [] : [.unknown(release.spec.title)]
+        }
+      }
+      var own = ObjectChange.Turn.allCases.flatMap { changes(in: $0).made(in: $0, by: release) }
+      own += followers.compactMap(change)
+      lines += index < ready ? own : own.made(in: .nextPlan)
     }
-    return order.changes { lines[$0.identity] } + removals.map(\.change)
+    var rest = (first.filter { late.contains($0.identity) } + last).compactMap(change)
+    rest += removals.filter { $0.chart == nil }.made(in: .removals)
+    return lines + (ready < charts.count ? rest.made(in: .nextPlan) : rest)
   }
 }
 
-extension ChartOrder {
-  /// Returns all lines in the order of the run; `change` returns nil for an unchanged object.
-  func changes(_ change: (APIObject) -> ObjectChange?) -> [ObjectChange] {
-    var lines = first.compactMap(change)
-    for (release, followers) in charts {
-      if release.isDue { lines.append(.completing(release)) }
-      lines += release.definitions.compactMap(change) + release.hooksBefore.map { .running($0) }
-      lines += release.objects.compactMap(change) + release.hooksAfter.map { .running($0) }
-      lines += followers.compactMap(change)
+extension [ObjectChange] {
+  func made(in turn: ObjectChange.Turn, by release: Release? = nil) -> Self {
+    map { change in
+      var change = change
+      (change.turn, change.chart) = (turn, release?.spec.release ?? change.chart)
+      return change
     }
-    return lines + last.compactMap(change)
   }
 }
 
 extension ObjectChange {
   /// The creation of `object`.
   static func creation(_ object: APIObject) -> ObjectChange {
-    ObjectChange(
+    var change = ObjectChange(
       action: .create,
       name: object.title,
       summary: "new",
       diff: diff(of: object, from: nil, to: object.content),
       reason: object.reason
     )
+    change.identity = object.identity
+    change.runsOrReplaces = object.groupKind == GroupKind("Job.batch")
+    // The list follows from the other objects, so there is nothing to review.
+    if ApplySet.isParent(object) { change.parts = [] }
+    return change
+  }
+
+  /// Stands for the changes of a chart or a Job that only the next plan can know.
+  static func unknown(_ name: String) -> Self {
+    var change = ObjectChange(
+      action: .update,
+      name: name,
+      summary: "the next plan shows whether it changes",
+      reason: "That depends on the cluster as this plan leaves it."
+    )
+    (change.turn, change.parts) = (.nextPlan, [])
+    return change
   }
 
   /// The difference of two objects as YAML, without secrets.
@@ -70,7 +92,9 @@ extension ObjectChange {
 
   static func running(_ hook: Hook) -> Self {
     var change = creation(hook.object)
-    change.summary = "\(hook.event) hook" + (hook.isTemporary ? ", deleted afterwards" : "")
+    change.summary =
+      "\(hook.event) hook" + (hook.object.isTemporaryHook ? ", deleted afterwards" : "")
+    change.runsOrReplaces = true
     return change
   }
 

@@ -25,18 +25,12 @@ struct ObjectComparison: Sendable {
     var path: String
     var change: ObjectChange
     var step = Step.apply
-  }
-
-  /// An object that an earlier run applied, and that the spec no longer has.
-  struct Removal: Sendable {
-    var path: String
-    var change: ObjectChange
-    /// The merge patch that takes the place of a deletion, for an object that stays.
-    var patch: JSONValue?
+    /// The names of the claims that a StatefulSet deletes, because it shrinks.
+    var lostClaims: [String] = []
   }
 
   private(set) var pending: [Stage: [Pending]] = [:]
-  private(set) var removals: [Removal] = []
+  private(set) var removals: [ObjectRemoval] = []
   private(set) var faults: [Failure] = []
   /// Whether all faults are kinds that the cluster does not have yet.
   private(set) var lacksKinds = true
@@ -57,17 +51,18 @@ struct ObjectComparison: Sendable {
     case none
     /// They stay, and a later run finds them.
     case later
-    /// They are removed, except for these, and for the hooks of `charts`.
-    case now(except: [APIObject], charts: [ChartSpec] = [])
+    /// They are removed, except for these, and for those that `charts` still need.
+    case now(except: [APIObject], charts: [Release] = [])
   }
 
-  /// Compares the objects of `wanted` up to the stage `last`, and finds those to remove.
+  /// Compares the objects of `wanted`, or `only` these identities, and finds those to remove.
   ///
   /// `minor` is that of the spec: an older API server may not know all fields yet.
   /// - Throws: `Failure` if the API does not answer.
   init(
     wanted: [Stage: [APIObject]],
-    upTo last: Stage = .addons,
+    only: Set<String>? = nil,
+    hooks: [APIObject] = [],
     pruning: Pruning,
     method: ApplyMethod,
     minor: Minor? = nil,
@@ -82,10 +77,11 @@ struct ObjectComparison: Sendable {
     } else {
       present = try await api.get(ApplySet.path)
       if case .now = pruning { kinds = ApplyOrder.forRemoval(ApplySet.kinds(of: present)) }
-      let parent = ApplySet.parent(of: wanted.values.flatMap(\.self), present: present)
+      let parent = ApplySet.parent(of: wanted.values.flatMap(\.self) + hooks, present: present)
       wanted[.objects, default: []].insert(parent, at: 0)
     }
-    wanted = wanted.filter { $0.key <= last }
+    let all = wanted.values.flatMap(\.self)
+    if let only { wanted = wanted.mapValues { $0.filter { only.contains($0.identity) } } }
     let staged = wanted.sorted { $0.key < $1.key }
     let objects = staged.flatMap(\.value)
     var resources = try await api.resources(
@@ -96,7 +92,9 @@ struct ObjectComparison: Sendable {
     let known = resources
     let runs = JobRuns(parent: present)
     let dryRunMethod = try await supportsDryRuns ? method : nil
-    async let unwanted = { [kinds] in try await Self.removals(kinds, known, objects, pruning, api)
+    async let unwanted = { [kinds] () async throws -> [ObjectRemoval] in
+      guard case .now(let others, let charts) = pruning else { return [] }
+      return try await ObjectRemoval.all(of: kinds, known, besides: all + others, charts, api)
     }()
     // A large definition of a kind keeps an API server busy for a second.
     let found = try await objects.concurrentMap(limit: KubernetesAPI.requestLimit) {
@@ -115,8 +113,18 @@ struct ObjectComparison: Sendable {
     let stages = staged.flatMap { stage, objects in objects.map { _ in stage } }
     try await add(Array(zip(stages, found)), minor: minor, api)
     if case .now(_, let charts) = pruning {
-      let stale = runs.stale(besides: objects) + ChartRecord(parent: present).stale(besides: charts)
-      removals = try await unwanted + stale.map { Self.forgetting($0.title, by: $0.patch) }
+      let stale =
+        runs.stale(besides: all) + ChartRecord(parent: present).stale(besides: charts.map(\.spec))
+      removals =
+        try await unwanted + stale.map { ObjectRemoval(forgetting: $0.title, by: $0.patch) }
+    }
+    var data = StoredData(api: api)
+    removals = try await data.addingLosses(to: removals)
+    for (stage, changes) in pending {
+      for (index, found) in changes.enumerated() {
+        let losses = try await data.losses(of: found)
+        pending[stage]?[index].change.losses = losses
+      }
     }
   }
 
@@ -154,50 +162,6 @@ struct ObjectComparison: Sendable {
     }
   }
 
-  // MARK: Removals
-
-  private static func removals(
-    _ kinds: [GroupKind],
-    _ resources: APIResources,
-    _ objects: [APIObject],
-    _ pruning: Pruning,
-    _ api: KubernetesAPI
-  ) async throws -> [Removal] {
-    guard case .now(let others, let charts) = pruning else { return [] }
-    // An object exists in every version of its kind, and in several groups if the kind has moved.
-    let wanted = Dictionary(grouping: objects + others) { "\($0.kind)/\($0.name)" }
-    let selector =
-      "?labelSelector=\(ApplySet.memberLabel.replacing("/", with: "%2F"))%3D\(ApplySet.id)"
-    let found = try await kinds.concurrentMap(limit: 16) { kind -> [Removal] in
-      // A kind that the cluster no longer serves has no objects either.
-      guard let resource = resources[kind] else { return [] }
-      let list: JSONValue?
-      do { list = try await api.get(resource.everywhere + selector) } catch let failure as Failure
-        where failure.isServerError
-      {
-        // A later run finds them: the kind stays on the list.
-        return []
-      }
-      return (list?["items"]?.array ?? []).compactMap { item in
-        let metadata = item["metadata"]
-        guard let name = metadata?["name"]?.string, metadata?["ownerReferences"] == nil,
-          metadata?["deletionTimestamp"] == nil, isManaged(item, kind)
-        else { return nil }
-        let namespace = metadata?["namespace"]?.string
-        let isWanted = wanted["\(kind.kind)/\(name)"]?.contains {
-          namespace == nil || $0.namespace ?? "default" == namespace
-        }
-        let live = APIObject(item, reason: "")
-        // An install hook may have made a secret that the chart needs for good.
-        let isHook = !live.hookEvents.isEmpty && charts.contains { $0.release == live.release }
-        guard isWanted != true, !isHook else { return nil }
-        let path = resource.path(name: name, namespace: namespace)
-        return removal(kind, name: name, namespace: namespace, path: path, isKept: live.isKept)
-      }
-    }
-    return found.flatMap(\.self)
-  }
-
   /// Removes the kube-proxy that kubeadm runs in pods, because every host has its own now.
   mutating func removeKubeadmProxy(_ api: KubernetesAPI) async throws {
     let path = "/apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy"
@@ -210,51 +174,6 @@ struct ObjectComparison: Sendable {
       summary: "becomes a service of each host",
       reason: "kubeadm runs kube-proxy in pods, and both would change the same rules."
     )
-    removals.append(Removal(path: path, change: change))
-  }
-
-  /// Whether an object with our label comes from us.
-  ///
-  /// People copy objects with their labels, and a controller copies those of services to endpoints.
-  private static func isManaged(_ object: JSONValue, _ kind: GroupKind) -> Bool {
-    let managers = (object["metadata"]?["managedFields"]?.array ?? []).compactMap {
-      $0["manager"]?.string
-    }
-    // API servers before 1.18 do not say who made an object.
-    return managers.isEmpty ? kind.kind != "Endpoints" : managers.contains(KubernetesAPI.manager)
-  }
-
-  private static func removal(
-    _ kind: GroupKind,
-    name: String,
-    namespace: String?,
-    path: String,
-    isKept: Bool
-  ) -> Removal {
-    let title = TerminalText.escape(
-      APIObject.title(kind: kind.kind, name: name, namespace: namespace)
-    )
-    let isReleased = kind.holdsOthersData || isKept
-    let loss = kind.holdsOthersData ? " with all it contains" : ""
-    let change = ObjectChange(
-      action: isReleased ? .update : .remove,
-      name: title,
-      summary: isReleased
-        ? "kept, but no longer managed; `kubectl delete \(title)` deletes it\(loss)"
-        : "no longer in the spec",
-      reason: "An earlier run applied it, and the spec no longer has it."
-    )
-    let release: JSONValue = ["metadata": ["labels": .object([ApplySet.memberLabel: .null])]]
-    return Removal(path: path, change: change, patch: isReleased ? release : nil)
-  }
-
-  private static func forgetting(_ title: String, by patch: JSONValue) -> Removal {
-    let change = ObjectChange(
-      action: .update,
-      name: APIObject.title(kind: "ConfigMap", name: ApplySet.name, namespace: ApplySet.namespace),
-      summary: "forget that \(TerminalText.escape(title)) has run",
-      reason: "The spec no longer has it."
-    )
-    return Removal(path: ApplySet.path, change: change, patch: patch)
+    removals.append(ObjectRemoval(path: path, change: change))
   }
 }

@@ -80,6 +80,7 @@ struct ObjectDryRun: Sendable {
     guard run == .unrecorded || run == .otherContent else { return .unchanged }
     var record = pending(present, "record that it has run; it does not run again", after: after)
     record.step = .record
+    record.change.parts = []
     return .pending(record)
   }
 
@@ -129,10 +130,9 @@ struct ObjectDryRun: Sendable {
 
   private func replacement(_ present: JSONValue?) -> ObjectComparison.Pending {
     let isActive = present?["status"]?["active"]?.integer ?? 0 > 0
-    var replacement = pending(
-      present,
-      "replace it, so that it runs again" + (isActive ? "; its running pods are deleted" : "")
-    )
+    var replacement = pending(present, "replace it, so that it runs again")
+    replacement.change.note = isActive ? "its running pods are deleted" : nil
+    replacement.change.runsOrReplaces = true
     replacement.step = .replace
     return replacement
   }
@@ -144,9 +144,15 @@ struct ObjectDryRun: Sendable {
     after: JSONValue? = nil
   ) -> ObjectComparison.Pending {
     var change = ObjectChange.creation(object)
+    var lostClaims: [String] = []
     if let present {
       let after = after ?? present.merging(object.content)
+      lostClaims = APIObject(present, reason: "").lostClaims(becoming: APIObject(after, reason: ""))
       change.action = .update
+      // A suspended Job starts through an update.
+      change.runsOrReplaces =
+        run != nil && present["spec"]?["suspend"]?.bool == true
+        && after["spec"]?["suspend"]?.bool != true
       change.diff = ObjectChange.diff(of: object, from: present, to: after)
       change.summary =
         if ApplySet.isParent(object) {
@@ -158,9 +164,12 @@ struct ObjectDryRun: Sendable {
         }
     }
     change.summary = summary ?? change.summary
-    // The list follows from the other objects, so there is nothing to review.
-    if ApplySet.isParent(object) { change.parts = [] }
-    return ObjectComparison.Pending(object: object, path: path, change: change)
+    return ObjectComparison.Pending(
+      object: object,
+      path: path,
+      change: change,
+      lostClaims: lostClaims
+    )
   }
 }
 

@@ -29,6 +29,12 @@ package struct ObjectPlanner: Sendable {
   private let keepsOthers: Bool
   /// Whether our own kube-proxies replace those of kubeadm.
   let hasOwnProxies: Bool
+  /// The hosts that lose their kubelet.
+  private let retiring: [String]
+  /// The charts as they were rendered for the plan; no step renders them again.
+  private var releases: [Release] = []
+  /// Whether the plan was made without the API.
+  private(set) var isBlind = false
 
   /// `managed` has the labels and taints that earlier runs set, by host name.
   ///
@@ -48,6 +54,9 @@ package struct ObjectPlanner: Sendable {
     keepsOthers: Bool = false
   ) {
     self.keepsOthers = keepsOthers
+    let kubelet = ResourceID(kind: Unit.kind, name: "kubelet.service")
+    retiring = hosts.filter { $0.changes.contains { $0.id == kubelet && $0.action == .remove } }
+      .map(\.host)
     // A host that is left out still needs kubeadm's. On EKS, kube-proxy belongs to AWS.
     hasOwnProxies =
       cluster.manages(.addons) && skipped.isEmpty && cluster.network.proxyMode != .none
@@ -95,32 +104,38 @@ package struct ObjectPlanner: Sendable {
       && (!cluster.manages(.addons) || manifests?.isEmpty == true && charts.isEmpty)
   }
 
-  /// Returns the differences by stage, or all objects if no API server runs yet.
+  /// Renders the charts, and returns the differences by stage, or all objects without an API.
   /// - Throws: `Failures` (`invalidInput`) for objects that the API server rejects.
-  package func changes(apiMayRun: Bool) async throws -> [Stage: [ObjectChange]] {
-    guard apiMayRun else { return try await all }
-    // Operators who join workers to EKS may lack permission for the API, so use it only if needed.
-    guard try !nodes.isEmpty || !wanted(hasForeignDNS: true).isEmpty else { return [:] }
-    do {
-      return try await clients.withAnyAPI { api in
-        async let patches = nodes.changes(api)
-        let (comparison, order) = try await comparison(api)
-        var changes = try comparison.changes(in: order)
-        changes[.nodes] = try await patches
+  package mutating func changes(apiMayRun: Bool, isNew: Bool) async throws -> [Stage:
+    [ObjectChange]]
+  {
+    if apiMayRun {
+      // Operators who join workers to EKS may lack permission for the API, so use it only if needed.
+      guard try !nodes.isEmpty || !wanted(hasForeignDNS: true).isEmpty else { return [:] }
+      do {
+        let (rendered, changes) = try await differences()
+        releases = rendered
         return changes
+      } catch let failure as Failure where failure.kind == .unreachable {
+        // Earlier stages repair the API server, except that of EKS.
+        if addons == nil { return [:] }
       }
-    } catch let failure as Failure where failure.kind == .unreachable {
-      // `up` cannot repair the API of EKS.
-      if addons == nil { return [:] }
-      // Earlier stages repair the API server. Applying an unchanged object again is harmless.
-      return try await all.mapValues { changes in
-        changes.map { change in
-          guard change.action == .create else { return change }
-          var change = change
-          change.summary = "if it is missing: the API does not answer yet"
-          return change
-        }
-      }
+    }
+    releases = try await render(nil)
+    isBlind = true
+    let desired = try await desired(releases, nil)
+    var changes = isNew && !apiMayRun ? desired.creations : desired.repairs
+    changes[.nodes] = try nodes.all(retiring: retiring)
+    return changes
+  }
+
+  private func differences() async throws -> ([Release], [Stage: [ObjectChange]]) {
+    try await clients.withAnyAPI { api in
+      async let patches = nodes.changes(api)
+      let releases = try await render(api)
+      var changes = try await desired(releases, api).changes(api)
+      changes[.nodes] = try await patches
+      return (releases, changes)
     }
   }
 
@@ -131,59 +146,26 @@ package struct ObjectPlanner: Sendable {
   func laterChanges(from release: KubernetesVersion) async throws -> [ObjectChange] {
     do {
       return try await clients.withAnyAPI { api in
-        let (comparison, order) = try await comparison(api, by: method(at: release.minor))
-        return comparison.lines(in: order, expected: [])
+        let desired = try await desired(render(api), api, at: release.minor)
+        return try await desired.lines(desired.comparison(api), ready: charts.count, api)
       }
     } catch is Failure { return [] }
   }
 
-  /// Applies the differences of `stage`; removes only objects that `agreed`, its plan, removes.
-  ///
-  /// `timeout` is for each hook and rollout of a chart.
-  package func apply(
-    _ stage: Stage,
-    agreed: [ObjectChange],
-    timeout: Duration,
-    events: @escaping EventSink
-  ) async throws {
+  /// Takes a step of the plan that `changes` has led to; `timeout` is for each hook and rollout.
+  func run(_ step: ObjectStep, in stage: Stage, timeout: Duration, events: @escaping EventSink)
+    async throws
+  {
     try await clients.withAnyAPI { api in
-      if stage == .addons, !charts.isEmpty {
-        let others = try wanted(hasForeignDNS: try await findsForeignDNS(api))[.addons] ?? []
-        try await ChartApplication(
-          renderer: renderer(beside: others),
-          others: others,
-          method: method(at: cluster.kubernetes.version.minor),
-          timeout: timeout,
-          lacksHosts: lacksHosts,
-          api: api,
-          events: events
-        ).run()
-      }
-      switch stage {
-      case .objects, .addons: try await applyObjects(of: stage, agreed, api, events)
-      case .nodes: try await nodes.apply(api, events: events)
-      case .prepare, .etcd, .controlPlane, .workers: return
-      }
-    }
-  }
-
-  private func applyObjects(
-    of stage: Stage,
-    _ agreed: [ObjectChange],
-    _ api: KubernetesAPI,
-    _ events: @escaping EventSink
-  ) async throws {
-    let poll = ObjectApplication.kindsPoll(events)
-    while true {
-      let comparison = try await comparison(api, upTo: stage).comparison
-      let application = ObjectApplication(comparison: comparison, events: events)
-      // Only now, charts may have added kinds to the ApplySet.
-      if stage == .addons, !charts.isEmpty { try await application.apply(.objects, api) }
-      try await application.apply(stage, api)
-      guard stage == .addons else { return }
-      guard try await application.awaitsKinds(poll) else {
-        return try await application.remove(agreed, api)
-      }
+      if stage == .nodes { return try await nodes.apply(step.changes, api, events: events) }
+      try await ObjectRun(
+        desired: desired(releases, api),
+        isBlind: isBlind,
+        timeout: timeout,
+        lacksHosts: lacksHosts,
+        api: api,
+        events: events
+      ).run(step)
     }
   }
 
@@ -208,53 +190,32 @@ package struct ObjectPlanner: Sendable {
     guard try wanted(hasForeignDNS: false)[.addons]?.isEmpty == false || !charts.isEmpty else {
       return []
     }
-    return try await clients.withAnyAPI { api in
-      let others = try wanted(hasForeignDNS: try await findsForeignDNS(api))[.addons] ?? []
-      return try await order(of: others, api).objects
-    }
+    return try await clients.withAnyAPI { try await desired(releases, $0).order.objects }
   }
 
-  private func renderer(beside others: [APIObject]) -> ChartRenderer {
-    ChartRenderer(charts, version: cluster.kubernetes.version, beside: others)
+  private func render(_ api: KubernetesAPI?) async throws -> [Release] {
+    try await ChartRenderer(charts, version: cluster.kubernetes.version, beside: manifests ?? [])
+      .releases(on: api)
   }
 
-  /// Renders the charts, and puts them among `others`, the objects of add-ons and manifests.
-  private func order(of others: [APIObject], _ api: KubernetesAPI?) async throws -> ChartOrder {
-    try ChartOrder(try await renderer(beside: others).releases(on: api), beside: others)
-  }
-
-  /// Compares the objects up to the stage `last`; `method` is nil for that of the spec's release.
-  ///
-  /// The kinds of later ones may need pods, which the stages in between repair.
-  func comparison(
-    _ api: KubernetesAPI,
-    upTo last: Stage = .addons,
-    by method: ApplyMethod? = nil
-  ) async throws -> (comparison: ObjectComparison, order: ChartOrder) {
+  /// Puts `releases` among the other objects; `minor` is nil if the API has that of the spec.
+  private func desired(_ releases: [Release], _ api: KubernetesAPI?, at minor: Minor? = nil)
+    async throws -> DesiredObjects
+  {
     let hasForeignDNS = try await findsForeignDNS(api)
     // Our own DNS stays beside another: somebody may have made its service again, without our
     // label.
     let others = hasForeignDNS ? try wanted(hasForeignDNS: false).values.flatMap(\.self) : []
-    var wanted = try wanted(hasForeignDNS: hasForeignDNS)
-    // Charts are not rendered for earlier stages, because their lookups may need pods too.
-    let order =
-      try last == .addons
-      ? await order(of: wanted[.addons] ?? [], api) : ChartOrder([], beside: wanted[.addons] ?? [])
-    wanted[.addons] = wanted[.addons].map { _ in order.objects.map(\.asMember) }
-    var comparison = try await ObjectComparison(
-      wanted: wanted,
-      upTo: last,
+    let wanted = try wanted(hasForeignDNS: hasForeignDNS)
+    return DesiredObjects(
+      own: wanted[.objects] ?? [],
+      order: try ChartOrder(addons == nil ? [] : releases, beside: wanted[.addons] ?? []),
       pruning: addons == nil || manifests == nil
-        ? .none
-        : keepsOthers || last < .addons ? .later : .now(except: others, charts: cluster.charts),
-      method: method ?? self.method(at: cluster.kubernetes.version.minor),
+        ? .none : keepsOthers ? .later : .now(except: others, charts: releases),
+      method: method(at: minor ?? cluster.kubernetes.version.minor),
       minor: cluster.kubernetes.version.minor,
-      api
+      replacesProxy: hasOwnProxies && manifests != nil
     )
-    if hasOwnProxies, manifests != nil, last == .addons {
-      try await comparison.removeKubeadmProxy(api)
-    }
-    return (comparison, order)
   }
 
   /// The objects of the spec, by the stage that applies them.
@@ -276,8 +237,8 @@ package struct ObjectPlanner: Sendable {
   /// Whether a service that Kubewright did not create has the cluster's DNS address.
   ///
   /// Such a DNS stays, unless the spec chooses one.
-  private func findsForeignDNS(_ api: KubernetesAPI) async throws -> Bool {
-    guard addons != nil, cluster.addons.dns.type == nil else { return false }
+  private func findsForeignDNS(_ api: KubernetesAPI?) async throws -> Bool {
+    guard let api, addons != nil, cluster.addons.dns.type == nil else { return false }
     let address = cluster.network.dnsServiceAddress.description
     let services = try await api.get("/api/v1/namespaces/kube-system/services")?["items"]?.array
     return (services ?? []).contains { service in
@@ -288,17 +249,5 @@ package struct ObjectPlanner: Sendable {
 
   private func method(at minor: Minor) -> ApplyMethod {
     Catalog.standard.has(.serverSideApply, at: minor) ? .serverSide : .merge
-  }
-
-  private var all: [Stage: [ObjectChange]] {
-    get async throws {
-      let wanted = try wanted(hasForeignDNS: false)
-      var changes = wanted.mapValues { $0.map(ObjectChange.creation) }
-      if let others = wanted[.addons] {
-        changes[.addons] = try await order(of: others, nil).changes(ObjectChange.creation)
-      }
-      changes[.nodes] = try nodes.all
-      return changes
-    }
   }
 }

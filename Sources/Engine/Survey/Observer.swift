@@ -36,9 +36,11 @@ package struct Observer: Sendable {
       survey.hosts = try await resources(try await desired(survey, controlPlane, files), survey)
       try Refusal.check(.resources, of: survey, for: intent)
       objects = try objectPlanner(survey, manifests, charts, clients)
-      survey.objects = try await changes(objects, survey)
+      survey.objects = try await changes(&objects, survey)
     } while !survey.hasDifferences && !survey.route.isEmpty
     survey.bringsNetwork = objects.bringsNetwork
+    // A restore has a later plan of its own.
+    if objects.isBlind, survey.running != nil, intent == .up { survey.isPartial = true }
     var next = survey
     while !next.route.isEmpty {
       next.cluster = next.route.removeFirst()
@@ -122,9 +124,14 @@ package struct Observer: Sendable {
   private func namedFiles() async throws -> ([APIObject], [Chart], RegistryFiles) {
     (
       try await ManifestFiles.read(cluster.manifests, artifacts: surveyor.artifacts),
-      try await cluster.loadCharts(from: surveyor.artifacts, progress: surveyor.artifactEvents),
+      try await charts(),
       try RegistryFiles(readFor: cluster.registries)
     )
+  }
+
+  private func charts() async throws -> [Chart] {
+    if let charts = surveyor.inputs.charts { return charts(cluster) }
+    return try await cluster.loadCharts(from: surveyor.artifacts, progress: surveyor.artifactEvents)
   }
 
   /// Reads and checks only the records and the facts of the hosts.
@@ -208,13 +215,14 @@ package struct Observer: Sendable {
 
   /// Operators who join workers to EKS may lack permission for its API, so its objects are
   /// optional.
-  private func changes(_ objects: ObjectPlanner, _ survey: Survey) async throws -> [Stage:
+  private func changes(_ objects: inout ObjectPlanner, _ survey: Survey) async throws -> [Stage:
     [ObjectChange]]
   {
     let isForeign = !cluster.manages(.servers)
     do {
       var changes = try await objects.changes(
-        apiMayRun: isForeign || survey.hosts.contains(where: \.mayRunAPIServer)
+        apiMayRun: isForeign || survey.hosts.contains(where: \.mayRunAPIServer),
+        isNew: survey.running == nil
       )
       changes[.etcd] = survey.etcd?.changes
       return changes

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Charts
 package import Components
 package import PKI
 package import Spec
@@ -15,6 +16,8 @@ package struct SurveyInputs: Sendable {
   package var binaries: (@Sendable (ClusterSpec) -> [Architecture: [String: BinaryFile]])?
   /// Returns the newest release of a minor; nil to ask the sources of binaries.
   package var newestPatch: (@Sendable (Minor) -> KubernetesVersion)?
+  /// Returns the charts of a spec; nil to load them, and to render them with Helm.
+  package var charts: (@Sendable (ClusterSpec) -> [Chart])?
   /// Returns what a host should have.
   package var resources: @Sendable (HostContext) throws -> [StagedResource]
   /// The servers of the cluster; nil for real ones.

@@ -18,6 +18,10 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
     case afterDepartures
     /// Parts of the cluster do not answer yet, and are compared with the spec afterwards.
     case afterRepair
+    /// Charts and Jobs are compared with the cluster as this plan leaves it.
+    case charts
+    /// The same for a cluster that the run has created, which templates could not see before.
+    case afterCreation
   }
 
   package var cluster: String
@@ -75,6 +79,7 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
     case .upgrade: "now the upgrade to \(later.first?.kubernetes.description ?? version)"
     case .afterDepartures:
       "now another plan, so that no routes and firewall rules for former hosts and roles are left"
+    case .charts, .afterCreation: "now another plan, in which the charts see what has changed"
     case .afterRepair: "the cluster works again, so all of it can be compared with the spec"
     }
   }

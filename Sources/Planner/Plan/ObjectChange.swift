@@ -21,6 +21,26 @@ package struct ObjectChange: Sendable, Equatable, Encodable {
   package var losses: [Loss] = []
   /// Whether a hook or a Job runs, or the object is deleted and created again.
   package var runsOrReplaces = false
+  /// A remark that depends on how far a run has come, so that saved plans do not compare it.
+  package var note: String?
+  /// Tells apart objects of the same name whose kinds are in different API groups.
+  package var identity = ""
+  /// The release whose steps make the change: `NAMESPACE/NAME`.
+  package var chart: String?
+  package var turn = Turn.objects
+
+  /// When a change is made; those of a chart follow the order of the cases.
+  package enum Turn: Sendable, Comparable, CaseIterable {
+    /// The installation or upgrade itself.
+    case release
+    case definitions
+    case hooksBefore
+    case objects
+    case hooksAfter
+    case removals
+    /// This plan only foresees the change.
+    case nextPlan
+  }
 
   package enum Part: Sendable, Equatable {
     /// Belongs to the drain of `host`.
@@ -29,7 +49,7 @@ package struct ObjectChange: Sendable, Equatable, Encodable {
   }
 
   private enum CodingKeys: CodingKey {
-    case action, name, summary, diff, reason, host, unregisteredHost
+    case action, name, summary, diff, reason, host, unregisteredHost, note, chart
   }
 
   package init(

@@ -139,7 +139,8 @@ package enum PlanText {
   ) -> [String] {
     objects.flatMap { object in
       lines(
-        "\(object.action.symbol) \(object.name)  \(object.summary)",
+        "\(object.action.symbol) \(object.name)  \(object.summary)"
+          + (object.note.map { " (\($0))" } ?? ""),
         reason: reasons ? object.reason : nil,
         diff: detail.shows(object.action) ? object.diff : nil
       )

@@ -58,7 +58,8 @@ extension ClusterPlan.Next {
   /// The kinds of effect that are the purpose of the next plan, and that no earlier one can list.
   fileprivate var announced: Set<Effect.Kind> {
     switch self {
-    case .done, .afterRepair: []
+    case .done, .afterRepair, .charts: []
+    case .afterCreation: [.workload]
     case .upgrade: [.upkeep]
     case .afterDepartures: [.upkeep, .cleanup]
     }

@@ -18,7 +18,7 @@ extension Planner {
     // A restore has stopped the API, and the pods in its data are those of the past.
     if isRestored { survey.drainObstacle = .noAPI }
     var plan = differences(survey)
-    let order = RunOrder(survey, plan.stages, isRestored: isRestored)
+    let order = RunOrder(survey, plan.stages, isRestored: isRestored, after: earlier.last)
     switch intent {
     case .reset:
       plan.steps = Removal(survey).steps
@@ -38,6 +38,7 @@ extension Planner {
     }
     countMovingPods(of: &plan, survey)
     try Refusal.check(.plan, of: survey, plan, for: intent)
+    try plan.requireProgress(since: earlier.last)
     if let last = earlier.last, last.next == .upgrade, plan.later.count >= last.later.count {
       throw Failure(
         .step,
@@ -110,7 +111,8 @@ extension Planner {
     }
     if !plan.later.isEmpty { return .upgrade }
     // A second look is enough: the first plan repairs the cluster, or fails.
-    return earlier.isEmpty && survey.isPartial ? .afterRepair : .done
+    if earlier.isEmpty, survey.isPartial { return .afterRepair }
+    return plan.nextForCharts(of: survey, after: earlier)
   }
 
   private static func countMovingPods(of plan: inout ClusterPlan, _ survey: Survey) {

@@ -15,12 +15,24 @@ struct RunOrder {
   private let drains: Drains
   /// Whether this is the first plan after a restore.
   private let isRestored: Bool
+  /// The waits that the previous plan has left to this one.
+  private var inherited: [Step] = []
 
-  init(_ survey: Survey, _ stages: [PlannedStage], isRestored: Bool) {
+  init(_ survey: Survey, _ stages: [PlannedStage], isRestored: Bool, after last: ClusterPlan? = nil)
+  {
     (self.survey, self.stages, self.isRestored) = (survey, stages, isRestored)
     parts = RunParts(survey: survey, stages: stages)
     transfers = Transfers(survey: survey, stages: stages)
     drains = Drains(survey)
+    for case .postpone(let waits) in (last?.steps ?? []).map(\.action) { inherited += waits }
+  }
+
+  /// Whether charts or Jobs wait for the next plan; nodes and pods may not work without them.
+  private var postpones: Bool { stages.last?.objects.last?.turn == .nextPlan }
+
+  @StepList private var lastNodeWaits: [Step] {
+    inherited
+    if survey.bringsNetwork || stages.last?.stage != .addons { parts.awaitNodes }
   }
 
   @StepList var changes: [Step] {
@@ -29,8 +41,10 @@ struct RunOrder {
       (transfers.steps(before: stage.stage) + steps(of: stage)).within(stage.stage)
     }
     if isRestored, stages.last?.stage != .addons { Step.Action.deleteLostNodes }
-    if survey.bringsNetwork || stages.last?.stage != .addons { parts.awaitNodes }
-    Step.Action.wait(.rolledOut)
+    if !postpones {
+      lastNodeWaits
+      Step.Action.wait(.rolledOut)
+    }
     Step.Action.record(.applied)
     parts.endRestore
     Removal(survey).departure
@@ -39,6 +53,7 @@ struct RunOrder {
   /// Hosts can match the spec and still not work.
   @StepList var noChanges: [Step] {
     Step.Action.record(.unchanged)
+    inherited
     on(parts.mayBeRejected, .wait(.ready))
     if isRestored { Step.Action.deleteLostNodes }
     Step.Action.wait(.rolledOut)
@@ -66,6 +81,7 @@ struct RunOrder {
 
   @StepList private func steps(of planned: PlannedStage) -> [Step] {
     let stage = planned.stage
+    let batches = stage == .addons && postpones ? [] : planned.batches
     if stage == stages.first(where: { $0.stage >= .etcd })?.stage { parts.saveEtcd }
     // Add-ons wait for their pods on lost nodes, and need Ready ones unless they are the network.
     if stage == .addons, isRestored { Step.Action.deleteLostNodes }
@@ -75,10 +91,13 @@ struct RunOrder {
     if stage == .objects, parts.hosts(in: .controlPlane).isEmpty { parts.awaitServers }
     if stage == .workers { parts.awaitLastRun(before: planned) }
     if stage == .nodes { on(parts.uncheckedNodes, .wait(.registered)) }
-    if stage != .etcd, !planned.objects.isEmpty { Step.Action.applyObjects(planned.objects) }
+    if stage != .etcd {
+      for step in ObjectStep.all(for: planned.objects) { Step.Action.objects(step) }
+    }
+    if stage == .addons, postpones { Step.Action.postpone(waits: lastNodeWaits) }
     // Hosts lose a service only when the workload that replaces it runs.
-    if stage == .addons, !planned.batches.isEmpty { Step.Action.wait(.rolledOut) }
-    for batch in planned.batches { steps(of: batch, in: stage) }
+    if stage == .addons, !batches.isEmpty { Step.Action.wait(.rolledOut) }
+    for batch in batches { steps(of: batch, in: stage) }
     if stage == .etcd { survey.etcd?.lastSteps }
     if stage == .controlPlane { on(parts.hosts(planned.hosts, of: stage), .wait(.newCertificate)) }
   }

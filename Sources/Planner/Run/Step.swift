@@ -34,7 +34,9 @@ package struct Step: Sendable, Equatable {
     case uncordon
     /// Gives the workers' nodes their labels, taints and pod subnets.
     case patchNodes
-    case applyObjects([ObjectChange])
+    case objects(ObjectStep)
+    /// Does nothing: the next plan finishes the stage, and also takes these steps.
+    case postpone(waits: [Step])
     /// Gives add-ons their current certificates, and changes no other object.
     case renewSecrets
     /// Deletes the nodes that a restore has brought back, and that no kubelet serves.
@@ -117,7 +119,8 @@ extension Step: Encodable {
     case .wait(let condition): ("wait", "wait until \(condition.rawValue)")
     case .uncordon: ("uncordon", "uncordon")
     case .patchNodes: ("patchNodes", "patch the nodes")
-    case .applyObjects: ("applyObjects", "apply the objects")
+    case .objects(let step): step.description
+    case .postpone: ("postpone", "leave the rest to the next plan")
     case .renewSecrets: ("renewSecrets", "give add-ons their certificates")
     case .deleteLostNodes: ("deleteLostNodes", "delete the nodes that are lost")
     case .endRestore: ("endRestore", "end the interrupted restore")
@@ -131,7 +134,9 @@ extension Step: Encodable {
     }
   }
 
-  private enum CodingKeys: CodingKey { case step, stage, hosts, summary, condition, milestone }
+  private enum CodingKeys: CodingKey {
+    case step, stage, hosts, summary, condition, milestone, chart, objects
+  }
 
   /// The changes themselves are in the plan's `stages`.
   package func encode(to encoder: any Encoder) throws {
@@ -142,6 +147,10 @@ extension Step: Encodable {
     try container.encodeIfPresent(description.words, forKey: .summary)
     if case .wait(let condition) = action {
       try container.encode("\(condition)", forKey: .condition)
+    }
+    if case .objects(let step) = action {
+      try container.encodeIfPresent(step.chart, forKey: .chart)
+      try container.encode(step.changes.map(\.name), forKey: .objects)
     }
     if case .record(let mark) = action { try container.encode(mark.rawValue, forKey: .milestone) }
   }

@@ -4,3 +4,4 @@ database: db-1
 # A shell command at the end of each hook.
 hook: "true"
 extra: false
+storage: false

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Charts
+import ClusterAPI
+import Manifests
+import Planner
+import Resources
+import Spec
+import Values
+
+/// An object that an earlier run applied, and that the spec no longer has.
+struct ObjectRemoval: Sendable {
+  var path: String
+  var change: ObjectChange
+  /// The merge patch that takes the place of a deletion, for an object that stays.
+  var patch: JSONValue?
+  /// The object as the cluster has it, if it is a member of the ApplySet.
+  var live: APIObject?
+}
+
+extension ObjectRemoval {
+  /// Returns the members of the ApplySet that neither `wanted` has nor `charts` need.
+  static func all(
+    of kinds: [GroupKind],
+    _ resources: APIResources,
+    besides wanted: [APIObject],
+    _ charts: [Release],
+    _ api: KubernetesAPI
+  ) async throws -> [Self] {
+    // An object exists in every version of its kind, and in several groups if the kind has moved.
+    let wanted = Dictionary(grouping: wanted) { "\($0.kind)/\($0.name)" }
+    let selector =
+      "?labelSelector=\(ApplySet.memberLabel.replacing("/", with: "%2F"))%3D\(ApplySet.id)"
+    let found = try await kinds.concurrentMap(limit: 16) { kind -> [Self] in
+      // A kind that the cluster no longer serves has no objects either.
+      guard let resource = resources[kind] else { return [] }
+      let list: JSONValue?
+      do { list = try await api.get(resource.everywhere + selector) } catch let failure as Failure
+        where failure.isServerError
+      {
+        // A later run finds them: the kind stays on the list.
+        return []
+      }
+      return (list?["items"]?.array ?? []).compactMap { item -> Self? in
+        let live = APIObject(item: item, apiVersion: resource.apiVersion, kind: kind.kind)
+        let isWanted = wanted["\(kind.kind)/\(live.name)"]?.contains {
+          live.namespace == nil || $0.namespace ?? "default" == live.namespace
+        }
+        guard isWanted != true, !live.name.isEmpty, item["metadata"]?["ownerReferences"] == nil,
+          item["metadata"]?["deletionTimestamp"] == nil, isManaged(item, kind)
+        else { return nil }
+        let chart = charts.first { $0.spec.release == live.release }
+        guard chart?.stillNeeds(live) != true else { return nil }
+        var removal = Self(live, at: resource.path(name: live.name, namespace: live.namespace))
+        removal.change.chart = chart?.spec.release
+        return removal
+      }
+    }
+    return found.flatMap(\.self)
+  }
+
+  /// Whether an object with our label comes from us.
+  ///
+  /// People copy objects with their labels, and a controller copies those of services to endpoints.
+  private static func isManaged(_ object: JSONValue, _ kind: GroupKind) -> Bool {
+    let managers = (object["metadata"]?["managedFields"]?.array ?? []).compactMap {
+      $0["manager"]?.string
+    }
+    // API servers before 1.18 do not say who made an object.
+    return managers.isEmpty ? kind.kind != "Endpoints" : managers.contains(KubernetesAPI.manager)
+  }
+
+  private init(_ live: APIObject, at path: String) {
+    var change = ObjectChange(
+      action: .remove,
+      name: TerminalText.escape(live.title),
+      summary: "no longer in the spec",
+      reason: "An earlier run applied it, and the spec no longer has it."
+    )
+    change.identity = live.identity
+    self.init(path: path, change: change, live: live)
+    if live.groupKind.holdsOthersData || live.isKept { keep() }
+  }
+
+  /// Only takes the object out of the ApplySet.
+  mutating func keep() {
+    let loss = live?.groupKind.holdsOthersData == true ? " with all it contains" : ""
+    change.action = .update
+    change.summary =
+      "kept, but no longer managed; `kubectl delete \(change.name)` deletes it\(loss)"
+    patch = ["metadata": ["labels": .object([ApplySet.memberLabel: .null])]]
+  }
+
+  /// Removes the record of a Job or a release.
+  init(forgetting title: String, by patch: JSONValue) {
+    var change = ObjectChange(
+      action: .update,
+      name: APIObject.title(kind: "ConfigMap", name: ApplySet.name, namespace: ApplySet.namespace),
+      summary: "forget that \(TerminalText.escape(title)) has run",
+      reason: "The spec no longer has it."
+    )
+    change.identity = title
+    self.init(path: ApplySet.path, change: change, patch: patch)
+  }
+}
+
+extension Release {
+  /// Whether an object of this release stays, although this rendering does not have it.
+  ///
+  /// Templates may leave out an object because `lookup` finds it, and hooks may create a key once.
+  fileprivate func stillNeeds(_ live: APIObject) -> Bool {
+    !isDue || !live.hookEvents.isEmpty || !live.words(of: APIObject.generatedKey).isEmpty
+  }
+}
+
+extension APIObject {
+  /// An item of a list, which does not name its kind.
+  init(item: JSONValue, apiVersion: String, kind: String) {
+    self.init(item.merging(["apiVersion": .string(apiVersion), "kind": .string(kind)]), reason: "")
+  }
+}

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Charts
+import ClusterAPI
+import Components
+import Manifests
+import Planner
+import Resources
+import Spec
+import Values
+
+/// Takes one step in the API, with the objects that were rendered for its plan.
+struct ObjectRun: Sendable {
+  let desired: DesiredObjects
+  /// Whether the plan was made without the API, so that the next one can show what it has missed.
+  var isBlind = false
+  /// How long one hook or rollout may take.
+  let timeout: Duration
+  /// Whether the run has left out hosts, for whose pods a rollout may wait in vain.
+  var lacksHosts = false
+  let api: KubernetesAPI
+  let events: EventSink
+
+  func run(_ step: ObjectStep) async throws {
+    switch step {
+    case .apply(let changes): try await apply(changes)
+    case .prune(let changes): try await prune(changes)
+    case .runHooks(let changes): try await runHooks(changes, of: release(of: step))
+    case .awaitRollout: try await awaitRollout(of: release(of: step))
+    case .beginRelease:
+      guard let patch = ChartRecord.patch(beginning: try release(of: step)) else { return }
+      _ = try await api.merge(patch, into: ApplySet.path)
+    case .recordRelease:
+      let release = try release(of: step)
+      _ = try await api.merge(ChartRecord.patch(completing: release), into: ApplySet.path)
+      await events(.stepDone(host: "api", step: release.spec.title))
+    }
+  }
+
+  private func release(of step: ObjectStep) throws -> Release {
+    guard let release = desired.releases.first(where: { $0.spec.release == step.chart }) else {
+      throw Failure(.internalError, "the chart \(step.chart ?? "") was not rendered for the plan")
+    }
+    return release
+  }
+
+  private func application(_ prerequisites: Prerequisites) -> ObjectApplication {
+    ObjectApplication(method: desired.method, prerequisites: prerequisites, events: events)
+  }
+
+  /// Compares the objects again, because earlier steps may have brought their kinds and webhooks.
+  private func apply(_ listed: [ObjectChange]) async throws {
+    var left = Dictionary(listed.map { ($0.identity, $0) }) { first, _ in first }
+    let what = "the cluster has the kinds of all objects"
+    let poll = Poll(until: what, timeout: ObjectApplication.timeout, events)
+    while true {
+      let found = try await desired.comparison(api, prunes: false, of: Set(left.keys))
+      let pending = try found.pending.sorted { $0.key < $1.key }.flatMap(\.value).filter {
+        try allows($0.change, shown: left[$0.object.identity])
+      }
+      try await application(found.prerequisites).apply(pending, api)
+      for done in pending { left[done.object.identity] = nil }
+      // The charts of the next plan may bring what the others need.
+      guard let fault = found.faults.first, !isBlind || desired.releases.isEmpty else { return }
+      guard found.lacksKinds, try await poll.again(fault.what, after: .seconds(2)) else {
+        throw Failures(found.faults)
+      }
+    }
+  }
+
+  private func prune(_ listed: [ObjectChange]) async throws {
+    let removals = try await desired.comparison(api, of: []).removals
+    for shown in listed {
+      let removal = removals.first {
+        $0.change.identity == shown.identity && $0.change.action == shown.action
+      }
+      // A dependent of several objects goes with whichever is deleted last.
+      var covered = shown
+      covered.losses = listed.flatMap(\.losses)
+      guard let removal, try allows(removal.change, shown: covered) else { continue }
+      if let patch = removal.patch {
+        _ = try await api.merge(patch, into: removal.path)
+      } else {
+        try await api.delete(removal.path)
+      }
+      await events(.stepDone(host: "api", step: shown.name))
+    }
+  }
+
+  /// Whether a change runs, replaces and destroys no more than the plan has shown.
+  /// - Throws: `Failure` (`step`) if it does, and the plan had seen the cluster.
+  private func allows(_ change: ObjectChange, shown: ObjectChange?) throws -> Bool {
+    guard let shown else { return false }
+    let losses = Set(change.losses.map(\.name)).subtracting(shown.losses.map(\.name))
+    let mayRun = shown.runsOrReplaces && (change.action == .create || shown.action == .update)
+    if losses.isEmpty, mayRun || !change.runsOrReplaces { return true }
+    if isBlind { return false }
+    throw Failure(
+      .step,
+      "cannot change \(change.name) as planned: the cluster has changed in the meantime",
+      why: losses.isEmpty
+        ? "it would run again" : "that would delete \(losses.sorted().joined(separator: ", "))",
+      remedy: Remedy("\(.runAgain) to see a new plan")
+    )
+  }
+
+  private func runHooks(_ listed: [ObjectChange], of release: Release) async throws {
+    let hooks = listed.compactMap { change in
+      (change.turn == .hooksBefore ? release.hooksBefore : release.hooksAfter)
+        .first { $0.object.identity == change.identity }
+    }
+    let application = application(Prerequisites(changing: hooks.map(\.object)))
+    try await HookRun(application: application, timeout: timeout, api: api).run(hooks)
+  }
+
+  private func awaitRollout(of release: Release) async throws {
+    let watch = RolloutWatch(api: api, objects: release.objects)
+    let poll = Poll(until: "the chart \(release.spec.name) runs", timeout: timeout, events)
+    while let reason = try await watch.check() {
+      if try await watch.problem() == nil, try await poll.again(reason) { continue }
+      let failure = try await watch.explained(poll.failure(reason))
+      guard lacksHosts else { throw failure }
+      return await events(.note("warning: \(failure)"))
+    }
+  }
+}

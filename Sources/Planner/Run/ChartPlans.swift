@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Resources
+import Spec
+import Values
+
+/// Templates read the cluster, and no step renders them again, so charts may need several plans.
+extension ClusterPlan {
+  private var addons: [ObjectChange] { stages.filter { $0.stage == .addons }.flatMap(\.objects) }
+  private var postponed: [ObjectChange] { addons.filter { $0.turn == .nextPlan } }
+  private var releases: [ObjectChange] { addons.filter { $0.turn == .release } }
+
+  /// Returns what follows this plan, if nothing but charts and Jobs needs another one.
+  func nextForCharts(of survey: Survey, after earlier: [ClusterPlan]) -> Next {
+    guard !survey.cluster.charts.isEmpty else { return postponed.isEmpty ? .done : .afterRepair }
+    guard !postponed.isEmpty || changesWhatTemplatesSee(after: earlier) else { return .done }
+    let isNew = earlier.last.map { $0.next == .afterCreation } ?? (survey.running == nil)
+    return isNew ? .afterCreation : .charts
+  }
+
+  /// One more look is enough, because a template with the current time differs at each.
+  private func changesWhatTemplatesSee(after earlier: [ClusterPlan]) -> Bool {
+    let done = Set(earlier.flatMap(\.releases).map(\.name))
+    if releases.contains(where: { $0.action == .create && !done.contains($0.name) }) { return true }
+    return earlier.isEmpty
+      && (former != nil || !releases.isEmpty || addons.contains { $0.action == .create })
+  }
+
+  /// - Throws: `Failure` (`step`) if this plan postpones as many charts as the one before it.
+  func requireProgress(since last: ClusterPlan?) throws {
+    guard let before = last?.postponed, !before.isEmpty, let first = postponed.first,
+      Set(postponed.compactMap(\.chart)).isSuperset(of: before.compactMap(\.chart))
+    else { return }
+    throw Failure(
+      .step,
+      "cannot apply \(first.name)",
+      why: "the API does not answer, or still lacks the release or the kinds that it needs",
+      remedy: Remedy("check the cluster with `kubewright status`, then \(.runAgain)")
+    )
+  }
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// A step in the API, which touches only the objects that it lists and Kubewright's record of them.
+///
+/// Releases are named `NAMESPACE/NAME`.
+package enum ObjectStep: Sendable, Equatable {
+  case apply([ObjectChange])
+  /// Makes the release due until `recordRelease`, even if its former values return to the spec.
+  case beginRelease(String)
+  /// Runs the hooks of one event, and then deletes the temporary ones.
+  case runHooks([ObjectChange])
+  case awaitRollout(String)
+  case prune([ObjectChange])
+  case recordRelease(String)
+
+  package var changes: [ObjectChange] {
+    switch self {
+    case .apply(let changes), .runHooks(let changes), .prune(let changes): changes
+    case .beginRelease, .awaitRollout, .recordRelease: []
+    }
+  }
+
+  package var chart: String? {
+    switch self {
+    case .apply, .runHooks, .prune: changes.first?.chart
+    case .beginRelease(let chart), .awaitRollout(let chart), .recordRelease(let chart): chart
+    }
+  }
+
+  var description: (name: String, words: String?) {
+    let owner = chart.map { " of \($0)" } ?? ""
+    let objects = changes.first?.turn == .definitions ? "definitions" : "objects"
+    return switch self {
+    case .apply: ("applyObjects", "apply the \(objects)\(owner)")
+    case .beginRelease: ("beginRelease", nil)
+    case .runHooks: ("runHooks", "run hooks\(owner)")
+    case .awaitRollout: ("awaitRollout", "wait for the rollout\(owner)")
+    case .prune: ("pruneObjects", "remove former objects\(owner)")
+    case .recordRelease: ("recordRelease", nil)
+    }
+  }
+
+  /// Returns the steps that make `changes`, in the order in which the plan prints them.
+  package static func all(for changes: [ObjectChange]) -> [Self] {
+    changes.filter { $0.turn != .nextPlan }.runs(of: \.chart).flatMap { changes -> [Self] in
+      guard let chart = changes.first?.chart else { return steps(changes) }
+      let isDue = changes.contains { $0.turn == .release }
+      var all = steps(changes.filter { $0.turn <= .objects })
+      if isDue || changes.contains(where: { $0.turn == .objects }) {
+        all.append(.awaitRollout(chart))
+      }
+      all += steps(changes.filter { $0.turn > .objects })
+      // The record is last, so that the next run finishes an interrupted release.
+      if isDue { all.append(.recordRelease(chart)) }
+      return all
+    }
+  }
+
+  private static func steps(_ changes: [ObjectChange]) -> [Self] {
+    changes.runs(of: \.turn).compactMap { changes -> Self? in
+      switch changes[0].turn {
+      case .release: changes[0].chart.map(Self.beginRelease)
+      case .definitions, .objects: .apply(changes)
+      case .hooksBefore, .hooksAfter: .runHooks(changes)
+      case .removals: .prune(changes)
+      case .nextPlan: nil
+      }
+    }
+  }
+}
+
+extension [ObjectChange] {
+  /// Splits the list wherever `key` changes.
+  fileprivate func runs<Key: Equatable>(of key: (ObjectChange) -> Key) -> [[ObjectChange]] {
+    var runs: [[ObjectChange]] = []
+    for change in self {
+      if runs.last.map({ key($0[0]) == key(change) }) != true { runs.append([]) }
+      runs[runs.count - 1].append(change)
+    }
+    return runs
+  }
+}

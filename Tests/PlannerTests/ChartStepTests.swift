@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Resources
+import Spec
+import Testing
+import Values
+
+@testable import Planner
+
+/// The steps and the further plans that follow from the changes of charts.
+@Suite struct ChartStepTests {
+  private func survey(_ turns: [ObjectChange.Turn], _ action: Change.Action = .update) -> Survey {
+    var cluster = ClusterSpec(
+      name: "test",
+      kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 3)),
+      controlPlane: ControlPlaneSpec(),
+      hosts: [HostSpec(name: "a", ssh: nil, nodeIP: IPAddress(raw: 1), roles: [.worker])]
+    )
+    cluster.charts = [ChartSpec(name: "db", namespace: "shop")]
+    var survey = Survey(cluster)
+    survey.running = RunningCluster()
+    survey.objects[.addons] = turns.map { turn in
+      var change = ObjectChange(action: action, name: "\(turn)", summary: "", reason: "")
+      (change.turn, change.chart) = (turn, "shop/db")
+      return change
+    }
+    return survey
+  }
+
+  private static let cases: [([ObjectChange.Turn], String, ClusterPlan.Next)] = [
+    (
+      [.release, .definitions, .hooksBefore, .objects, .hooksAfter, .removals],
+      "beginRelease applyObjects runHooks applyObjects awaitRollout runHooks pruneObjects "
+        + "recordRelease", .charts
+    ),
+    ([.release], "beginRelease awaitRollout recordRelease", .charts),
+    ([.objects, .objects], "applyObjects awaitRollout", .done),
+    ([.nextPlan], "postpone", .charts),
+  ]
+
+  @Test(arguments: cases)
+  func steps(_ turns: [ObjectChange.Turn], _ names: String, _ next: ClusterPlan.Next) throws {
+    let plan = try Planner.plan(survey(turns), for: .up)
+    let found = plan.steps.filter { $0.stage == .addons }.map(\.description.name)
+    #expect(found.joined(separator: " ") == "begin " + names)
+    #expect(plan.next == next)
+  }
+
+  @Test func nodesOfANewClusterAreAwaitedAfterTheirNetwork() throws {
+    var new = survey([.nextPlan], .create)
+    (new.running, new.bringsNetwork) = (nil, true)
+    new.objects[.nodes] = [ObjectChange(action: .update, name: "node/a", summary: "", reason: "")]
+    let first = try Planner.plan(new, for: .up)
+    let second = try Planner.plan(survey([.release], .create), for: .up, after: [first])
+    let third = try Planner.plan(survey([.objects], .create), for: .up, after: [first, second])
+    let plans = [first, second, third]
+    func waits(_ condition: Step.Condition) -> [Bool] {
+      plans.map { $0.steps.map(\.action).contains(.wait(condition)) }
+    }
+    #expect(plans.map(\.next) == [.afterCreation, .afterCreation, .done])
+    #expect(waits(.ready) == [false, true, false])
+    #expect(waits(.rolledOut) == [false, true, true])
+  }
+
+  @Test func aChartIsNotPostponedForEver() throws {
+    let first = try Planner.plan(survey([.nextPlan]), for: .up)
+    let failure = #expect(throws: Failure.self) {
+      try Planner.plan(survey([.nextPlan]), for: .up, after: [first])
+    }
+    #expect(failure?.what == "cannot apply nextPlan")
+  }
+}
