@@ -225,7 +225,8 @@ let package = Package(
       name: "Simulation",
       dependencies: [
         "Values", "Platform", "Catalog", "Spec", "Facts", "PKI", "Resources", "Components",
-        "Artifacts", "Transport", "ClusterAPI", "Engine", "Operations", "Planner", "TestSupport",
+        "Artifacts", "Transport", "ClusterAPI", "Charts", "Engine", "Operations", "Planner",
+        "TestSupport",
       ],
       path: "Tests/Simulation"
     ),

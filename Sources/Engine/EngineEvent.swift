@@ -10,8 +10,6 @@ package enum EngineEvent: Sendable {
   case hostDone(phase: String, host: String)
   /// A plan that runs without a question, and that the user has not seen yet.
   case follows(ClusterPlan)
-  /// A step of a plan begins.
-  case step(Step)
   /// `steps` is how many `stepDone` follow on hosts.
   case stageBegan(Stage, hosts: [String], steps: Int)
   /// A removal begins on hosts, with this many steps.

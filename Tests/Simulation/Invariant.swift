@@ -15,10 +15,19 @@ package enum Invariant: String, Sendable, CaseIterable {
   case oneNodeFails = "no second node fails after a first one"
   case minorsInOrder = "no API server skips a minor or goes back"
   case secretsReadable = "every API server can read all secrets"
+  case passwordsStay = "a generated password stays as long as its volume"
   case tokensAccepted = "every API server accepts the tokens of the others"
 
+  // Whatever happens was agreed: it is in a plan that the user was asked about, or has saved.
+  case resetsAgreed = "each reset or reboot of a host was agreed"
+  case deletionsAgreed = "each deletion was agreed"
+  case evictionsAgreed = "each eviction was agreed"
+  case commandsAgreed = "each command, Job or hook was agreed"
+  case lossesAgreed = "each loss was in the plan's list, and `--no-destroy` causes none"
+  case drainsKept = "pods leave a node first, unless the plan said that they stay"
+  case writesAgreed = "each write to a host or to the API was agreed"
+
   // Each run.
-  case stepsWereShown = "every step that runs was in a plan that was shown"
   case locksReleased = "a run that has ended holds no lock"
   case errorsAreForUsers = "no run ends with an internal error"
   case noUnaskedKeys = "only the first `up` makes keys"

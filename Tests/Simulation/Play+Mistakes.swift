@@ -34,6 +34,7 @@ extension Play {
     mistake.make(in: &cluster, host: index)
     // This run clears the warnings of the last one, so the next `up` has to run again.
     last = nil
+    files.write(settings)
     let text = text(of: cluster)
     let (outcome, wroteNothing, _) = await owner.run(.up, cluster, text: text)
     result.log.append("\(step): \(outcome)")

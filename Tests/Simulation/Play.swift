@@ -18,6 +18,9 @@ struct Play {
   var applied: [String: Set<Role>] = [:]
   var minor = 30
   var pki = PKISpec()
+  var settings = Settings()
+  let files: SpecFolder
+  var review: Review?
   /// The last parts of the hosts' addresses.
   var numbers = Dictionary(
     uniqueKeysWithValues: Simulation.hosts.enumerated().map { ($0.element, $0.offset + 1) }
@@ -42,6 +45,7 @@ struct Play {
   init(folder: String) {
     self.folder = folder
     clock = SimulatedClock()
+    files = SpecFolder("\(folder)/files")
     world = World(hosts: Simulation.hosts, clock: clock)
     owner = SimulatedOperator(world: world, folder: "\(folder)/owner", clock: clock)
   }
@@ -66,6 +70,8 @@ struct Play {
       await play.world.mount(host, true)
       await play.world.setPower(of: host, on: true)
     }
+    await play.world.deleteBudgets()
+    await play.world.schedule()
     await play.finish()
     play.result.violations += await play.world.violations
     return play.result
@@ -78,6 +84,16 @@ struct Play {
     case .roles(let host, let new): roles[host] = new.isEmpty ? nil : new
     case .minor(let new): minor = new
     case .lifetime(let days): pki.leafHours = days * 24
+    case .handOver(let role, let host):
+      roles = roles.mapValues { $0.subtracting([role]) }.filter { !$0.value.isEmpty }
+      roles[host, default: []].insert(role)
+    case .edit(let edit):
+      settings.make(edit)
+      last = nil
+    case .firewalls(let hosts): await world.setFirewalls(on: hosts)
+    case .pods(let count, let budget): await world.deploy(count, budget: budget)
+    case .localVolume(let host): await world.addVolume(on: host)
+    case .savePlan: await savePlan()
     case .powerOff(let host): await world.setPower(of: host, on: false)
     case .powerOn(let host): await world.setPower(of: host, on: true)
     case .replace(let host): await world.replace(host)
@@ -122,11 +138,13 @@ struct Play {
       // The keys of this state folder may be older than those of the running cluster.
       if outcome != .applied { interrupted = (.restoreBackup, backup.marks) }
     }
+    await world.schedule()
   }
 
   mutating func run(_ command: Command, _ faults: World.Faults, as step: Step) async {
     switch command {
-    case .up, .replaceAuthority, .replaceSecretsKey, .replaceTokenKey:
+    case .upWithPlan: await applySavedPlan(faults, as: step)
+    case .up, .upWithoutDestroying, .replaceAuthority, .replaceSecretsKey, .replaceTokenKey:
       await up(step, faults, command)
     case .reboot: await reboot(faults, as: step)
     case .renew: await renew(faults, as: step)
@@ -166,7 +184,7 @@ struct Play {
       forgotten.subtract(roles.keys)
       await world.endWell(for: cluster.hosts)
       let members = cluster.hosts(with: .etcd).map(\.name)
-      if command == .up, let restore = interrupted {
+      if command.isUp, let restore = interrupted {
         // `up` may have ended the restore, or continued without it.
         interrupted = nil
         for member in members {
@@ -194,14 +212,20 @@ struct Play {
   ) async -> SimulatedOperator.Outcome {
     let credentials = (person ?? owner).credentials
     let before = credentials.present.secrets
+    files.write(settings)
     let text = text(of: cluster)
-    let (outcome, wroteNothing, extent) = await (person ?? owner).run(command, cluster, text: text)
+    let (outcome, wroteNothing, extent) = await (person ?? owner).run(
+      command,
+      cluster,
+      text: text,
+      review
+    )
     self.extent = self.extent ?? extent
     if case .broken(let invariant, let error) = outcome {
       violate(invariant, "\(command): \(error)")
     }
     // Only the first run of the owner makes keys by itself.
-    if command == .up, person != nil || !before.isEmpty, credentials.present.secrets != before {
+    if command.isUp, person != nil || !before.isEmpty, credentials.present.secrets != before {
       violate(.noUnaskedKeys, "\(outcome)")
     }
     // Each run clears the warnings, so `up` has to run again after another operator's run.
@@ -215,7 +239,7 @@ struct Play {
     guard roles.values.contains(where: { $0.contains(.etcd) }),
       roles.values.contains(where: { $0.contains(.controlPlane) })
     else { return nil }
-    return ClusterSpec(
+    var cluster = ClusterSpec(
       name: "simulated",
       kubernetes: KubernetesSpec(version: KubernetesVersion(1, minor, 1)),
       controlPlane: ControlPlaneSpec(),
@@ -232,6 +256,8 @@ struct Play {
         }
       }
     )
+    settings.add(to: &cluster, files)
+    return cluster
   }
 
   private func description(of cluster: ClusterSpec) -> String {
@@ -255,6 +281,7 @@ extension World.Faults {
     case .cutOff(_, .kill(let number)): killsBeforeEffect = number
     case .upWithPowerCut(let number), .cutOff(_, .power(let number)): cutsPowerAt = number
     case .upWithCutConnection(let number): cutsConnectionAt = number
+    case .cutOff(_, .worker(let host, let number)): failingWorkers[number] = host
     case .upWithBrokenKubelet: brokenKubelet = minor
     default: break
     }

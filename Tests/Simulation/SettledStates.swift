@@ -8,6 +8,7 @@ import Synchronization
 final class SettledStates: Sendable {
   private struct State: Equatable {
     let cluster: ClusterSpec
+    let settings: Settings
     let record: StateRecord?
     let secrets: [[Int]]
     let world: World.State
@@ -21,6 +22,7 @@ final class SettledStates: Sendable {
     guard await play.world.leftBehind.isEmpty else { return true }
     let state = State(
       cluster: cluster,
+      settings: play.settings,
       record: try? play.owner.state.read(),
       secrets: play.owner.credentials.present.secrets,
       world: await play.world.state

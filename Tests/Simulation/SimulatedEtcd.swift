@@ -44,6 +44,11 @@ struct SimulatedEtcd: Equatable {
   var acknowledged = 0
   /// Objects of the Kubernetes API, by path.
   var objects: [String: JSONValue] = [:]
+  /// What server-side apply has sent for each.
+  var applied: [String: JSONValue] = [:]
+  var pods: [SimulatedPod] = []
+  /// How many of them may be unavailable; nil without a disruption budget.
+  var budget: Int?
   /// The name of the key that encrypts each secret.
   var secrets: [String: String] = [:]
   /// Whether disks were lost that the majority needed, so that nobody can recover the data.
@@ -74,7 +79,7 @@ struct SimulatedEtcd: Equatable {
     var etcd = Self(founding: "\(name)=\(url)", token: token, number: number)
     etcd.started = [etcd.lastID]
     etcd.acknowledged = acknowledged
-    etcd.objects = objects
+    (etcd.objects, etcd.applied, etcd.pods, etcd.budget) = (objects, applied, pods, budget)
     etcd.secrets = secrets
     etcd.marks = marks
     etcd.announced = announced

@@ -57,6 +57,7 @@ struct SimulatedHost: Equatable {
   var servesEtcd = false
   var isUp = true
   var isFull = false
+  var hasFirewall = false
   /// How often an operator has rebooted it.
   var reboots = 0
   /// The data of etcd while its disk is not mounted.
@@ -110,6 +111,10 @@ struct SimulatedHost: Equatable {
       containerdVersion: "1.7.24",
       manifestCluster: disk.cluster
     )
+    facts.filtersInput = hasFirewall
+    facts.serverUnits = ["etcd", "kube-apiserver"].filter { unit($0) != nil }.map {
+      $0 + ".service"
+    }
     facts.machineID = "id-\(name)"
     facts.bootID = "boot-\(reboots)"
     facts.clusterCA = disk.authority

@@ -2,36 +2,18 @@
 
 import Artifacts
 import Catalog
+import Charts
 import Components
 import Engine
 import FoundationEssentials
 import Operations
-package import PKI
+import PKI
 import Planner
 import Platform
 import Resources
 import Spec
 import Synchronization
 import Values
-
-/// What an operator runs.
-package enum Command: Sendable, Equatable {
-  case up
-  case replaceAuthority(AuthorityName)
-  case replaceSecretsKey
-  /// The key that signs the tokens of service accounts.
-  case replaceTokenKey
-  /// Reboots all hosts.
-  case reboot
-  /// Renews the certificates that are due, with the spec that was agreed to last.
-  case renew
-  case backUp
-  /// Makes a snapshot on each host of etcd.
-  case saveSnapshots
-  case restoreBackup
-  /// Restores with the data of the member on this host, or with its newest snapshot.
-  case restoreFrom(String, snapshot: Bool)
-}
 
 /// An unpacked backup, because the simulation encrypts nothing.
 struct SimulatedBackup {
@@ -139,7 +121,7 @@ struct SimulatedOperator {
   /// A restore moves files out of the folder with the unpacked backup.
   private func restore(_ session: ClusterSession, _ source: RestoreOperation.Source) async throws {
     _ = try await RestoreOperation(session, from: source, timeout: Self.timeout, verifies: false) {
-      _ in true
+      await world.agree(to: $0)
     }
     .run()
   }
@@ -155,25 +137,27 @@ struct SimulatedOperator {
   ///
   /// The state folder keeps `text` in place of the spec's text.
   /// - Returns: how it ended, whether there was no plan to agree to, and how much it did.
-  func run(_ command: Command, _ cluster: ClusterSpec, text: String) async
+  func run(_ command: Command, _ cluster: ClusterSpec, text: String, _ review: Review? = nil) async
     -> (Outcome, wroteNothing: Bool, Fuse.Extent)
   {
     let hasAgreed = Atomic(false)
     let fuse = await Fuse(killsBefore: world.faults.killsBeforeEffect)
     let outcome = await Fuse.$current.withValue(fuse) {
-      await attempt(command, cluster, text) { hasAgreed.store(true, ordering: .relaxed) }
+      await attempt(command, cluster, text) { session in
+        try await perform(command, session, review) { hasAgreed.store(true, ordering: .relaxed) }
+      }
     }
     return (fuse.isBlown ? .killed : outcome, !hasAgreed.load(ordering: .relaxed), fuse.extent)
   }
 
-  private func attempt(
+  func attempt(
     _ command: Command,
     _ cluster: ClusterSpec,
     _ text: String,
-    onAgreement: @escaping @Sendable () -> Void
+    _ work: (ClusterSession) async throws -> Outcome
   ) async -> Outcome {
     let world = world
-    let inputs = SurveyInputs(
+    var inputs = SurveyInputs(
       credentials: credentials,
       binaries: { cluster in
         SimulatedPrograms.binaries(cluster.kubernetes.version, etcd: Etcd.version(for: cluster))
@@ -186,11 +170,9 @@ struct SimulatedOperator {
         }
       }
     )
-    let shown = ShownPlan()
-    @Sendable func work(_ session: ClusterSession) async throws -> Outcome {
-      try await perform(command, session, shown, onAgreement)
-    }
-    await world.beginNotes()
+    inputs.shell = { await world.witness(.ran($0)) }
+    inputs.charts = { SimulatedChart.load($0, in: world) }
+    await world.beginRun(Expectation(of: command, pods: cluster.upgrade.pods))
     do {
       return try await ClusterSession.with(
         cluster,
@@ -199,7 +181,7 @@ struct SimulatedOperator {
         artifacts: ArtifactStore(cache: state.path + "/artifacts"),
         fleet: fleet,
         events: { event in
-          if let step = shown.surprise(in: event) { await world.violate(.stepsWereShown, step) }
+          if Self.isShown, case .follows(let plan) = event { print(PlanText.render(plan, .brief)) }
           guard case .note(let text) = event else { return }
           if Self.isShown { print(text) }
           await world.read(text)
@@ -228,30 +210,23 @@ struct SimulatedOperator {
   private func perform(
     _ command: Command,
     _ session: ClusterSession,
-    _ shown: ShownPlan,
+    _ review: Review?,
     _ onAgreement: @escaping @Sendable () -> Void
   ) async throws -> Outcome {
-    let steps = RotationSteps(session, timeout: Self.timeout) {
-      shown.show($0)
-      return true
-    }
+    let steps = RotationSteps(session, timeout: Self.timeout) { await world.agree(to: $0) }
     switch command {
-    case .up, .renew:
-      let intent: Intent = command == .up ? .up : .renew
-      let approval = Approval {
-        shown.show($0)
+    case .upWithPlan:
+      guard let review else { return .unchanged }
+      if review.isCurrent { await world.agree(to: review.plan) }
+      let saved = try await ReviewedPlan(review.saved, from: "plan.json", for: session)
+      return try await apply(.up, session, Approval(of: saved, show: { _ in }))
+    case .up, .upWithoutDestroying, .renew:
+      let approval = Approval(allowsLosses: command != .upWithoutDestroying) {
         Self.review?($0)
         onAgreement()
-        return true
+        return await world.agree(to: $0)
       }
-      let operation = ApplyOperation(
-        session,
-        for: intent,
-        timeout: Self.timeout,
-        verifies: false,
-        approval: approval
-      )
-      return if case .unchanged = try await operation.run() { .unchanged } else { .applied }
+      return try await apply(command.isUp ? .up : .renew, session, approval)
     case .replaceAuthority(let name):
       try await AuthorityReplacement(steps, of: name).run()
     case .replaceSecretsKey:
@@ -260,8 +235,7 @@ struct SimulatedOperator {
       try await TokenKeyReplacement(steps).run()
     case .reboot:
       try await RebootOperation(session, RebootRequest(), timeout: Self.timeout).run { plan in
-        shown.show(plan)
-        return true
+        await world.agree(to: plan)
       }
     case .backUp: try await backUp(session)
     case .saveSnapshots: try await EtcdOperation(session).save()
@@ -273,6 +247,19 @@ struct SimulatedOperator {
       )
     }
     return .applied
+  }
+
+  private func apply(_ intent: Intent, _ session: ClusterSession, _ approval: Approval) async throws
+    -> Outcome
+  {
+    let operation = ApplyOperation(
+      session,
+      for: intent,
+      timeout: Self.timeout,
+      verifies: false,
+      approval: approval
+    )
+    return if case .unchanged = try await operation.run() { .unchanged } else { .applied }
   }
 
   /// The command that continues an interrupted replacement; nil if there is none.

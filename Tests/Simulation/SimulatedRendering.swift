@@ -12,7 +12,10 @@ enum SimulatedRendering {
   private static let known = Memo<Input, [StagedResource]>()
 
   @Sendable static func resources(_ context: HostContext) throws -> [StagedResource] {
-    try known.result(for: Input(context)) { try render(context) }
+    let resources = try known.result(for: Input(context)) { try render(context) }
+    guard context.scope == .everything, context.facts.hasFirewall || context.cluster.showsMetrics
+    else { return resources }
+    return try (resources + PodRoutes.resources(context)).sorted { $0.stage < $1.stage }
   }
 
   private static func render(_ context: HostContext) throws -> [StagedResource] {
@@ -42,6 +45,8 @@ enum SimulatedRendering {
     /// Without workers, which these components do not know of.
     let cluster: ClusterSpec
     let host: HostSpec
+    /// The contents of the user's files, whose paths differ between sequences.
+    let files: [[UInt8]?]
     /// Of the facts, only these vary and matter.
     let paths: [String]
     /// Without the certificates of other hosts.
@@ -54,9 +59,17 @@ enum SimulatedRendering {
     init(_ context: HostContext) {
       var cluster = context.cluster
       cluster.hosts.removeAll { $0.roles.count == 1 && $0.roles.contains(.worker) }
-      for index in cluster.hosts.indices { cluster.hosts[index].roles.remove(.worker) }
+      for index in cluster.hosts.indices {
+        cluster.hosts[index].roles.remove(.worker)
+        cluster.hosts[index].system = SystemSpec()
+        cluster.hosts[index].taints = []
+      }
+      (cluster.manifests, cluster.charts, cluster.upgrade) = ([], [], UpgradeSpec())
       self.cluster = cluster
-      host = context.host
+      var host = context.host
+      files = host.system.files.compactMap(\.from).map { try? context.userFiles.bytes(of: $0) }
+      host.system = SystemSpec()
+      self.host = host
       paths = context.facts.paths
       var pki = context.pki
       let suffix = "@\(context.host.name)"
@@ -73,7 +86,7 @@ enum SimulatedRendering {
 
     static func == (left: Input, right: Input) -> Bool {
       left.paths == right.paths && left.initialCluster == right.initialCluster
-        && left.identity == right.identity
+        && left.identity == right.identity && left.files == right.files
         && left.podSubnet == right.podSubnet && left.host == right.host && left.pki == right.pki
         && left.binaries == right.binaries && left.cluster == right.cluster
     }
@@ -83,6 +96,7 @@ enum SimulatedRendering {
       hasher.combine(host.roles)
       hasher.combine(podSubnet)
       hasher.combine(identity)
+      hasher.combine(files)
       hasher.combine(cluster.kubernetes.version)
       hasher.combine(paths.count)
       for host in cluster.hosts {

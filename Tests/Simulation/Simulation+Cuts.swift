@@ -10,10 +10,13 @@ package enum Cut: Sendable, Equatable, CustomStringConvertible {
   case kill(before: Int)
   /// A host loses power in the middle of this change of hosts.
   case power(at: Int)
+  /// A worker loses power during this change of another host, and stays off.
+  case worker(String, at: Int)
 
   package var description: String {
     switch self {
     case .kill(let number): "killed before effect \(number)"
+    case .worker(let host, let number): "while \(host) fails during change \(number)"
     case .power(let number): "with a power cut during change \(number)"
     }
   }

@@ -18,6 +18,8 @@ package enum Simulation {
     package var refusals: [String] = []
     /// The events and runs in the form that `scripts/simulate-on-lab` repeats.
     package var script: [String] = []
+
+    var worst: Invariant? { Invariant.allCases.first(where: violations.map(\.invariant).contains) }
   }
 
   /// A sequence that broke an invariant, as short as possible.
@@ -43,7 +45,11 @@ package enum Simulation {
     mutating func add(_ result: Result, of steps: [Step], seed: UInt64?) async {
       count += 1
       refusals += result.refusals
-      if !result.violations.isEmpty { findings.append(await shortest(steps, result, seed: seed)) }
+      guard let worst = result.worst else { return }
+      // Sequences of one seed often fail for one reason, and shortening takes long.
+      let isKnown = findings.contains { $0.result.worst == worst }
+      let whole = Finding(seed: seed, steps: steps, result: result)
+      findings.append(isKnown ? whole : await shortest(whole))
     }
 
     package mutating func add(_ other: Outcome) {
@@ -60,8 +66,8 @@ package enum Simulation {
 
   /// Runs the random sequences of a seed, and brings each to an end.
   ///
-  /// 30 of them share their beginnings: two follow each round of changes, four rounds long. Every
-  /// other seed also cuts a random operation off at each of its steps.
+  /// 30 of them share their beginnings: two follow each round of changes, four rounds long. Even
+  /// seeds have clusters in use. Odd ones also cut a random operation off at each of its steps.
   package static func explore(seed: UInt64) async -> Outcome {
     // Some seeds show that the files keep all that matters.
     await $keepsRecordsInMemory.withValue(!seed.isMultiple(of: 10)) {
@@ -69,14 +75,20 @@ package enum Simulation {
         var generator = SeededGenerator(seed: seed)
         var tree = Tree(seed: seed, folder: folder)
         var play = Play(folder: "\(folder)/0")
-        let steps = Step.beginning(hosts, using: &generator)
+        let steps =
+          tree.isInUse
+          ? Step.beginningInUse(hosts, using: &generator) : Step.beginning(hosts, using: &generator)
         for step in steps { await play.take(step) }
         await tree.grow(from: play, after: steps, rounds: 4, using: &generator)
         return tree.outcome
       }
       guard !seed.isMultiple(of: 2) else { return outcome }
       var generator = SeededGenerator(seed: ~seed)
-      let (before, operation, after) = Step.aroundOperation(hosts, using: &generator)
+      let (before, operation, after) = Step.aroundOperation(
+        hosts,
+        isInUse: seed % 8 == 7,
+        using: &generator
+      )
       outcome.add(await cutEverywhere(operation, following: before, followedBy: after, seed: seed))
       return outcome
     }
@@ -88,6 +100,8 @@ package enum Simulation {
     let folder: String
     var outcome = Outcome()
 
+    var isInUse: Bool { seed.isMultiple(of: 2) }
+
     mutating func grow(
       from play: Play,
       after steps: [Step],
@@ -97,7 +111,8 @@ package enum Simulation {
       guard rounds > 0 else { return }
       // The last user of a play needs no copy.
       for isLast in [false, true] {
-        let round = Step.round(hosts, using: &generator)
+        let round =
+          isInUse ? Step.roundInUse(hosts, using: &generator) : Step.round(hosts, using: &generator)
         let count = outcome.count + 1
         var next = isLast ? play : await play.copy(in: "\(folder)/\(count)")
         for step in round { await next.take(step) }
@@ -111,18 +126,13 @@ package enum Simulation {
   }
 
   /// Leaves out steps as long as the sequence still breaks the same invariant.
-  private static func shortest(_ steps: [Step], _ result: Result, seed: UInt64?) async -> Finding {
-    var finding = Finding(seed: seed, steps: steps, result: result)
-    var index = 0
-    while index < finding.steps.count {
-      var fewer = finding.steps
-      fewer.remove(at: index)
-      let again = await run(fewer)
-      if again.violations.first?.invariant == result.violations.first?.invariant {
-        finding.steps = fewer
-        finding.result = again
-      } else {
-        index += 1
+  private static func shortest(_ whole: Finding) async -> Finding {
+    var finding = whole
+    for size in [6, 1] {
+      for start in stride(from: 0, to: finding.steps.count, by: size).reversed() {
+        let fewer = Array(finding.steps.prefix(start) + finding.steps.dropFirst(start + size))
+        let again = await run(fewer)
+        if again.worst == whole.result.worst { (finding.steps, finding.result) = (fewer, again) }
       }
     }
     if getenv("SHOW") != nil {

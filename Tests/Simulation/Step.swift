@@ -11,6 +11,9 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
   case minor(Int)
   /// The lifetime of new certificates.
   case lifetime(days: Int)
+  /// Gives a role to this host alone.
+  case handOver(Role, to: String)
+  case edit(Edit)
 
   // Events.
   case powerOff(String)
@@ -24,6 +27,14 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
   case unmount(String)
   case mount(String)
   case pass(days: Int)
+  /// These hosts filter incoming traffic, and no others.
+  case firewalls([String])
+  /// Somebody starts so many pods, of which `budget` may be unavailable.
+  case pods(Int, budget: Int?)
+  case localVolume(String)
+
+  /// `plan --save`, for the command `upWithPlan`.
+  case savePlan
 
   // Runs of `up`.
   case up
@@ -74,6 +85,13 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
     case .unmount(let host): "\(host) boots without the disk of etcd"
     case .mount(let host): "\(host) boots with the disk of etcd"
     case .pass(let days): "\(days) days pass"
+    case .handOver(let role, let host): "only \(host) has the role \(role.rawValue)"
+    case .edit(let edit): "edit \(edit)"
+    case .firewalls(let hosts): "\(hosts) have firewalls"
+    case .pods(let count, let budget):
+      "\(count) pods start" + (budget.map { ", of which \($0) may be unavailable" } ?? "")
+    case .localVolume(let host): "\(host) gets a local volume"
+    case .savePlan: "plan --save"
     case .up: "up"
     case .upKilled(let count): "up, killed after \(count) changes of hosts"
     case .upWithPowerCut(let number): "up, with a power cut during change \(number)"
@@ -105,6 +123,7 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
   /// Returns a random operation, what leads to it, and what happens after it is cut off.
   static func aroundOperation(
     _ hosts: [String],
+    isInUse: Bool,
     using generator: inout some RandomNumberGenerator
   ) -> (before: [Step], operation: Step, after: [Step]) {
     func changes(_ counts: ClosedRange<Int>) -> [Step] {
@@ -118,9 +137,10 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
     let others = commands.map { Step.run($0, killedAfter: nil) }
     let all = others + [.restoreElsewhere(killedAfter: nil)] + others.map { _ in .up }
     let operation = all.randomElement(using: &generator) ?? .up
-    var before = beginning(hosts, using: &generator)
+    var before =
+      isInUse ? beginningInUse(hosts, using: &generator) : beginning(hosts, using: &generator)
     before += [.run(.backUp, killedAfter: nil), .run(.saveSnapshots, killedAfter: nil)]
-    before += changes(1...3)
+    before += isInUse ? edits(2...6, hosts, using: &generator) : changes(1...3)
     // Only a cluster that matches its spec gets new keys.
     if others.prefix(4).contains(operation) { before.append(.up) }
     return (before, operation, changes(0...3))
@@ -149,7 +169,7 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
       + runs(using: &generator)
   }
 
-  private static func change(
+  static func change(
     _ hosts: [String],
     using generator: inout some RandomNumberGenerator
   ) -> Step {
@@ -174,7 +194,7 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
     }
   }
 
-  private static func runs(using generator: inout some RandomNumberGenerator) -> [Step] {
+  static func runs(using generator: inout some RandomNumberGenerator) -> [Step] {
     switch Int.random(in: 0..<21, using: &generator) {
     case 0..<2: return [.upKilled(after: .random(in: 0...8, using: &generator))]
     case 2..<4: return [.upWithPowerCut(at: .random(in: 1...8, using: &generator))]

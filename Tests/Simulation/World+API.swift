@@ -38,7 +38,9 @@ extension World {
       guard let answer = try answerEtcd(bare, sent, on: host) else { return Self.reply(404, [:]) }
       return Self.reply(answer["error"] == nil ? 200 : 412, answer)
     }
-    if method != "GET", !path.contains("dryRun") { try Fuse.pass() }
+    let isDryRun =
+      APIRequest.of(path)?.query["dryRun"] != nil || sent?["deleteOptions"]?["dryRun"] != nil
+    if method != "GET", !isDryRun { try Fuse.pass() }
     return answerAPI(method, path, bare, sent, on: host)
   }
 
@@ -86,11 +88,14 @@ extension World {
     }
     guard let store = store(of: host) else { return Self.reply(500, ["message": "no etcd"]) }
     if bare == "/readyz" { return Self.reply(200, "ok") }
-    if let kinds = Self.discovery[bare] { return Self.reply(200, ["resources": kinds]) }
+    if let kinds = ServedKind.discovery[bare] {
+      return SecureClient.Reply(status: 200, body: kinds)
+    }
+    lastStore = store
     register(in: store)
-    if let secret = answerSecret(method, bare, store, host) { return Self.reply(200, secret) }
+    guard let request = APIRequest.of(path) else { return Self.reply(404, [:]) }
+    if let secret = answerSecret(method, request, store, host) { return Self.reply(200, secret) }
     if method == "GET" {
-      if path != bare, path.contains("labelSelector") { return Self.reply(200, ["items": []]) }
       if bare == "/api/v1/nodes" {
         let key = SIMD2(store, clock.hour)
         let reply = derived.nodes[key] ?? Self.reply(200, ["items": .array(nodes(in: store))])
@@ -109,19 +114,19 @@ extension World {
         }
         return Self.reply(200, ["subsets": [["addresses": .array(addresses)]]])
       }
+      if request.name == nil { return Self.reply(200, ["items": .array(list(request, in: store))]) }
       guard let object = etcds[store].objects[bare] else { return Self.reply(404, [:]) }
       return Self.reply(200, bare.hasPrefix("/api/v1/nodes/") ? live(object) : object)
     }
-    if method == "DELETE" {
-      etcds[store].objects[bare] = nil
-      return Self.reply(200, [:])
-    }
-    let patch = body ?? [:]
-    let name = patch["metadata"]?["name"]?.string ?? ""
-    let target = method == "POST" ? "\(bare)/\(name)" : bare
-    let object = (etcds[store].objects[target] ?? [:]).merging(patch)
-    if !path.contains("dryRun") { etcds[store].objects[target] = object }
-    return Self.reply(200, object)
+    let answer =
+      if request.subresource == "eviction" {
+        evict(request.name ?? "", isDryRun: body?["deleteOptions"]?["dryRun"] != nil, in: store)
+      } else if method == "DELETE" {
+        delete(bare, in: store)
+      } else {
+        write(method, request, bare, body ?? [:], in: store, on: host)
+      }
+    return Self.reply(answer.status, answer.body)
   }
 
   // MARK: Nodes
@@ -144,8 +149,8 @@ extension World {
     return Set(stores).flatMap(nodes(in:)).compactMap { $0["metadata"]?["name"]?.string }
   }
 
-  /// Forgets the warnings of former runs.
-  func beginNotes() { leftBehind = [] }
+  /// Forgets the warnings and the plans of former runs.
+  func beginRun(_ expected: Expectation) { (leftBehind, expectation) = ([], expected) }
 
   /// Notes that `up` has warned of a host that left the spec and stays in the cluster.
   func read(_ note: String) {
@@ -165,9 +170,12 @@ extension World {
       let path = "/api/v1/nodes/\(host.name)"
       guard etcds[store].objects[path] == nil else { continue }
       etcds[store].objects[path] = [
-        "metadata": ["name": .string(host.name)]
+        "metadata": [
+          "name": .string(host.name), "labels": ["kubernetes.io/hostname": .string(host.name)],
+        ]
       ]
     }
+    schedule()
   }
 
   private func nodes(in store: Int) -> [JSONValue] {
@@ -190,21 +198,5 @@ extension World {
         "conditions": [condition], "nodeInfo": ["kubeletVersion": .string(kubelet)],
       ]
     ])
-  }
-
-  private static let discovery: [String: JSONValue] = [
-    "/api/v1": kinds(("ConfigMap", "configmaps", true)),
-    "/apis/rbac.authorization.k8s.io/v1": kinds(
-      ("ClusterRole", "clusterroles", false),
-      ("ClusterRoleBinding", "clusterrolebindings", false)
-    ),
-  ]
-
-  private static func kinds(_ kinds: (String, String, Bool)...) -> JSONValue {
-    .array(
-      kinds.map { kind, plural, isNamespaced in
-        ["kind": .string(kind), "name": .string(plural), "namespaced": .bool(isNamespaced)]
-      }
-    )
   }
 }

@@ -20,11 +20,17 @@ extension World {
     try count(name)
     guard hosts[name]?.facts.bootID == boot else { return }
     if hosts[name]?.runs("etcd") == true { checkMajority(without: name) }
+    witness(.rebooted(name))
+    disrupt(name, by: "a reboot")
     hosts[name]?.reboots += 1
     setPower(of: name, on: false)
     write()
     setPower(of: name, on: true)
     write()
+  }
+
+  func setFirewalls(on names: [String]) {
+    for name in hosts.keys { hosts[name]?.hasFirewall = names.contains(name) }
   }
 
   func fill(_ name: String, _ isFull: Bool) { hosts[name]?.isFull = isFull }

@@ -41,25 +41,26 @@ extension World {
     }
   }
 
-  /// Answers a request for secrets; nil if it is for something else.
+  /// Returns `quiet` and `busy`, as soon as they exist.
+  func ownSecrets(in store: Int) -> [JSONValue] {
+    ["busy", "quiet"].filter { etcds[store].secrets[$0] != nil }
+      .map { ["metadata": ["namespace": "default", "name": .string($0)]] }
+  }
+
+  /// Answers a request for one of them; nil if it is for something else.
   func answerSecret(
     _ method: String,
-    _ path: String,
+    _ request: APIRequest,
     _ store: Int,
     _ host: SimulatedHost
   ) -> JSONValue? {
-    func object(_ name: String) -> JSONValue {
-      ["metadata": ["namespace": "default", "name": .string(name)]]
-    }
-    if path == "/api/v1/secrets" {
-      return ["items": .array(etcds[store].secrets.keys.sorted().map(object))]
-    }
-    guard path.hasPrefix("/api/v1/namespaces/default/secrets/") else { return nil }
-    let name = path.split(separator: "/").last.map(String.init) ?? ""
+    guard request.kind.name == "Secret", let name = request.name,
+      let secret = ownSecrets(in: store).first(where: { $0["metadata"]?["name"]?.string == name })
+    else { return nil }
     if method == "PUT" {
       etcds[store].secrets[name] = host.services["kube-apiserver"]?.secretKeys.first
     }
-    return object(name)
+    return secret
   }
 
   /// Answers a request to etcd for the value of a secret.

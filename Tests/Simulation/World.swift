@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
+import Facts
 import Resources
 import Spec
 import Values
@@ -22,6 +23,8 @@ actor World {
     var cutsConnectionAt: Int?
     /// The minor whose kubelet exits at once.
     var brokenKubelet: Int?
+    /// The worker that loses power during a change of another host, by the number of that change.
+    var failingWorkers: [Int: String] = [:]
   }
 
   var hosts: [String: SimulatedHost] { didSet { derived = Derived() } }
@@ -30,6 +33,9 @@ actor World {
   /// What etcd has sent or saved in files.
   var snapshots: [SimulatedEtcd] = []
   var lastMark = 0
+  var expectation = Expectation()
+  /// The etcd cluster behind the last answer of the API.
+  var lastStore: Int?
   let clock: SimulatedClock
   private(set) var violations: [Violation] = []
   private(set) var faults = Faults()
@@ -117,6 +123,8 @@ actor World {
       setPower(of: name, on: true)
       throw Self.unreachable(name)
     }
+    witness(.wiped(name))
+    retire(name, by: "a reset")
     _ = remove(ResourceID(kind: Directory.kind, name: "/var/lib/etcd"), from: name)
     hosts[name]?.disk = SimulatedHost.Disk()
     hosts[name]?.services = [:]
@@ -136,6 +144,11 @@ actor World {
     try Fuse.pass(changesHost: true)
     changes += 1
     if let limit = faults.killsAfter, changes > limit { throw CancellationError() }
+    if let other = faults.failingWorkers[changes], other != name,
+      hosts[other]?.facts.serverUnits == []
+    {
+      setPower(of: other, on: false)
+    }
     guard hosts[name]?.isUp == true else { throw Self.unreachable(name) }
   }
 
@@ -156,17 +169,15 @@ actor World {
       request.desired.map { ($0.id, $0) },
       uniquingKeysWith: { first, _ in first }
     )
-    let changed = Set(request.changes.map(\.id))
-    for case .unit(let unit) in request.desired
-    where unit.restartsFor.contains(where: changed.contains) {
-      hosts[name]?.disk.stamps[unit.id] = nil
-    }
+    for (unit, stamp) in request.interimStamps { hosts[name]?.disk.stamps[unit] = stamp }
     for (index, change) in request.changes.enumerated() {
       if faults.cutsPowerAt == changes, index == request.changes.count / 2 {
         interrupted.insert(name)
         setPower(of: name, on: true)
         throw Self.unreachable(name)
       }
+      let id = change.id
+      witness(change.action == .remove ? .removed(id, from: name) : .installed(id, on: name))
       let succeeded =
         change.action == .remove
         ? remove(change.id, from: name)
@@ -184,6 +195,7 @@ actor World {
   }
 
   private func remove(_ id: ResourceID, from name: String) -> Bool {
+    if id.name == "kubelet.service" { retire(name, by: "the removal of its kubelet") }
     if id.kind == "unit" { hosts[name]?.services[id.name.droppingService] = nil }
     if id.name == "/var/lib/etcd", let data = hosts[name]?.disk.member {
       let etcd = etcds[data.cluster]
@@ -206,6 +218,11 @@ actor World {
   ) -> Bool {
     guard let resource else { return false }
     if case .binary(let binary) = resource { checkRelease(of: binary, on: name) }
+    if case .binary(let binary) = resource, binary.path.hasSuffix("/kubelet"),
+      hosts[name]?.binary("kubelet") != binary.digest
+    {
+      disrupt(name, by: "an upgrade")
+    }
     let installed = InstalledResource.of(resource)
     hosts[name]?.disk.manifest.removeAll { $0.id == installed.id }
     hosts[name]?.disk.manifest.append(installed)

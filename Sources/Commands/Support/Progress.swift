@@ -32,7 +32,7 @@ actor Progress {
     case .phase(let name):
       await console.log(name)
       await console.continues("\(name): still running")
-    case .hostDone, .step: return
+    case .hostDone: return
     case .follows(let plan):
       guard !plan.isEmpty else { return }
       await console.log("plan: \(PlanText.summary(plan))")

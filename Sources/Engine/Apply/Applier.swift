@@ -48,7 +48,6 @@ package struct Applier: Sendable {
     try await withThrowingTaskGroup(of: BinaryDelivery.Downloads.self) { downloads in
       for step in steps {
         try Task.checkCancellation()
-        await gate.events(.step(step))
         try await run(step, &noted, &downloads)
       }
     }
@@ -77,7 +76,12 @@ package struct Applier: Sendable {
     let drainTimeout = Duration.seconds(survey.cluster.upgrade.drainTimeout)
     let drainer = NodeDrain(clients: clients, timeout: drainTimeout, events: events)
     let remover = Remover(clients: clients, events: events)
-    let between = BetweenHosts(clients: clients, state: state, events: events)
+    let between = BetweenHosts(
+      clients: clients,
+      state: state,
+      events: events,
+      inputs: surveyor.inputs
+    )
     let rebooter = Rebooter(
       survey: survey,
       fleet: fleet,

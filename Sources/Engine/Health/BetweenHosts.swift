@@ -13,6 +13,7 @@ struct BetweenHosts {
   let clients: ClusterClients
   let state: StateFolder
   let events: EventSink
+  let inputs: SurveyInputs
 
   private var timeout: Duration { .seconds(clients.cluster.upgrade.between.timeout) }
 
@@ -42,6 +43,7 @@ struct BetweenHosts {
 
   /// Repeats a command on this machine, in the folder of the spec.
   func wait(for text: String, before hosts: [String]) async throws {
+    if let shell = inputs.shell { return await shell(text) }
     var environment: [String: String?] = ["KUBEWRIGHT_HOSTS": hosts.joined(separator: " ")]
     let folder = URL(filePath: state.path).absoluteURL
     let kubeconfig = folder.appending(path: "admin.conf").path

@@ -22,6 +22,8 @@ package struct SurveyInputs: Sendable {
   package var resources: @Sendable (HostContext) throws -> [StagedResource]
   /// The servers of the cluster; nil for real ones.
   package var servers: ClusterClients.SimulatedServers?
+  /// Runs the command of `upgrade.between`; nil for the shell.
+  package var shell: (@Sendable (String) async -> Void)?
 
   package init(
     credentials: any CredentialStore,

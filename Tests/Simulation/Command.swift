@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import PKI
+
+/// What an operator runs.
+package enum Command: Sendable, Equatable {
+  case up
+  /// `up --plan`, with the plan that was saved last.
+  case upWithPlan
+  /// `up --no-destroy`.
+  case upWithoutDestroying
+  case replaceAuthority(AuthorityName)
+  case replaceSecretsKey
+  /// The key that signs the tokens of service accounts.
+  case replaceTokenKey
+  /// Reboots all hosts.
+  case reboot
+  /// Renews the certificates that are due, with the spec that was agreed to last.
+  case renew
+  case backUp
+  /// Makes a snapshot on each host of etcd.
+  case saveSnapshots
+  case restoreBackup
+  /// Restores with the data of the member on this host, or with its newest snapshot.
+  case restoreFrom(String, snapshot: Bool)
+
+  var isUp: Bool { [.up, .upWithPlan, .upWithoutDestroying].contains(self) }
+
+  var isRestore: Bool { if case .restoreFrom = self { true } else { self == .restoreBackup } }
+
+  /// Whether it is a rotation or a restore, which writes what the spec says without a list.
+  var isProcedure: Bool {
+    if case .replaceAuthority = self { return true }
+    return isRestore || [.replaceSecretsKey, .replaceTokenKey].contains(self)
+  }
+}

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Planner
+import Resources
+import Spec
+
+/// Something that a run has done to a simulated machine, in the API or on the operator's computer.
+///
+/// Objects have the names that plans give them.
+enum Happening: Hashable {
+  case wiped(String)
+  case rebooted(String)
+  case installed(ResourceID, on: String)
+  case removed(ResourceID, from: String)
+  case wrote(String)
+  case deleted(String)
+  /// The data of a host, a volume or a Secret is gone, or out of the cluster's reach.
+  case lost(String)
+  case evicted(from: String)
+  /// A command, a Job or a hook.
+  case ran(String)
+  /// A node with pods is rebooted or wiped, or its kubelet is replaced or removed.
+  case disrupted(String, by: String)
+
+  var invariant: Invariant {
+    switch self {
+    case .wiped, .rebooted: .resetsAgreed
+    case .installed, .wrote: .writesAgreed
+    case .deleted, .removed: .deletionsAgreed
+    case .lost: .lossesAgreed
+    case .evicted: .evictionsAgreed
+    case .ran: .commandsAgreed
+    case .disrupted: .drainsKept
+    }
+  }
+}
+
+/// What the user expects of a run, from the plans that they were asked about or have saved.
+///
+/// It must not use the program's own agreement, which it checks.
+struct Expectation {
+  private let command: Command
+  private let pods: PodsDuringUpgrade
+  private var announced: Set<Happening> = []
+  /// The hosts whose pods stay without a drain.
+  private var staying: Set<String> = []
+  private var hasAgreed = false
+
+  init(of command: Command = .up, pods: PodsDuringUpgrade = .move) {
+    (self.command, self.pods) = (command, pods)
+  }
+
+  mutating func read(_ plan: ClusterPlan) {
+    hasAgreed = true
+    if command != .upWithoutDestroying { announced.formUnion(plan.losses.map { .lost($0.name) }) }
+    for host in plan.leaving.map(\.host) {
+      announced.formUnion([.wiped(host), .deleted("node/\(host)")])
+    }
+    for part in plan.stages.flatMap(\.hosts) + plan.later.flatMap(\.hosts) {
+      for change in part.changes {
+        let (id, host) = (change.id, part.host)
+        announced.insert(
+          change.action == .remove ? .removed(id, from: host) : .installed(id, on: host)
+        )
+      }
+    }
+    for object in plan.stages.flatMap(\.objects) + plan.later.flatMap(\.objects) {
+      let name = object.name
+      announced.insert(object.action == .remove ? .deleted(name) : .wrote(name))
+      // A Job is deleted before it runs again.
+      if name.hasPrefix("job/"), object.action != .remove {
+        announced.formUnion([.ran(name), .deleted(name)])
+      }
+    }
+    var drained = plan.later.flatMap(\.drained)
+    var kept = plan.later.flatMap { Array($0.staying.keys) }
+    for step in plan.steps {
+      switch step.action {
+      case .drain: drained += step.hosts
+      case .podsStay: kept += step.hosts
+      case .reboot: announced.formUnion(step.hosts.map(Happening.rebooted))
+      case .awaitCommand(let text): announced.insert(.ran(text))
+      default: continue
+      }
+    }
+    staying = staying.subtracting(drained).union(kept)
+    announced.formUnion(drained.map { .evicted(from: $0) })
+  }
+
+  func allows(_ happening: Happening) -> Bool {
+    if announced.contains(happening) { return true }
+    switch happening {
+    case .disrupted(let host, _): return pods == .stay || staying.contains(host)
+    // Routes and firewall rules follow the hosts and roles that a plan has changed.
+    case .installed(let id, _), .removed(let id, _):
+      return command.isProcedure || hasAgreed && id.name.contains("kubewright-")
+    // So does the list of Kubewright's objects; drains and repairs patch nodes.
+    case .wrote(let name):
+      let follows = name == "configmap/kubewright -n kube-system" || name.hasPrefix("node/")
+      return command.isProcedure || hasAgreed && follows
+    // A restore brings back nodes whose hosts are gone.
+    case .deleted(let name): return command.isRestore && name.hasPrefix("node/")
+    case .wiped, .rebooted, .lost, .evicted, .ran: return false
+    }
+  }
+}
+
+extension World {
+  /// Says yes to a plan.
+  @discardableResult
+  func agree(to plan: ClusterPlan) -> Bool {
+    if SimulatedOperator.isShown { print("agreed:\n" + PlanText.render(plan, .brief)) }
+    expectation.read(plan)
+    return true
+  }
+
+  func witness(_ happening: Happening) {
+    if !expectation.allows(happening) { violate(happening.invariant, "\(happening)") }
+  }
+
+  /// Comes before something that the pods of a node should not be there for.
+  func disrupt(_ name: String, by cause: String) {
+    if hasPods(name) { witness(.disrupted(name, by: cause)) }
+  }
+
+  /// Comes before a host stops being a node.
+  func retire(_ name: String, by cause: String) {
+    disrupt(name, by: cause)
+    witness(.lost(name))
+    for etcd in etcds
+    where !etcd.isGone && etcd.objects["/api/v1/nodes/\(name)"] != nil
+      && etcd.objects[Self.volume(on: name)] != nil
+    { witness(.lost("persistentvolume/disk-\(name)")) }
+  }
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Simulation
+import Spec
+import Testing
+
+/// Sequences in which a run could do more, or protect less, than its plan said.
+@Suite struct ConsentTests {
+  typealias Story = SimulationTests.Story
+
+  private static let three: [Step] = [
+    .roles("a", [.etcd, .controlPlane, .worker]), .roles("b", [.worker]), .roles("c", [.worker]),
+  ]
+  private static let apply = Step.run(.upWithPlan, killedAfter: nil)
+
+  static let stories = [
+    Story(
+      "a host leaves while the control plane moves behind a firewall",
+      "remove",
+      three + [
+        .firewalls(["a"]), .up, .handOver(.controlPlane, to: "b"), .roles("c", []), .savePlan,
+        apply,
+      ]
+    ),
+    Story(
+      "the only nodes without taints could reboot together",
+      "applied",
+      three + [
+        .roles("d", [.worker]), .edit(.maxUnavailable(3)), .edit(.taints(["a", "b"])), .up,
+        .pods(4, budget: nil), .run(.reboot, killedAfter: nil),
+      ]
+    ),
+    Story(
+      "a command is added after the review",
+      "the spec has changed",
+      three + [.up, .minor(31), .savePlan, .edit(.command(revision: 1)), apply]
+    ),
+    Story(
+      "a saved plan upgrades the cluster and a chart",
+      "): applied",
+      three + [
+        .edit(.chart(revision: 2)), .edit(.command(revision: 1)), .up, .pods(3, budget: 1),
+        .minor(31), .edit(.chart(revision: 3)), .savePlan, apply,
+      ]
+    ),
+    Story(
+      "a claim would go with its owner",
+      "persistentvolumeclaim/data-queue-0",
+      three + [
+        .edit(.manifest(.statefulSet, revision: 1)), .up,
+        .edit(.manifest(.statefulSet, revision: nil)), .run(.upWithoutDestroying, killedAfter: nil),
+      ]
+    ),
+  ]
+
+  @Test(arguments: stories) func onlyWhatWasAgreedHappens(_ story: Story) async {
+    await SimulationTests().knownDangersAreSurvived(story)
+  }
+}
