@@ -76,6 +76,7 @@ collect_content() (
   fi
   ln -s programs "$content/etcd/v$(etcd_release "$content")"
   extract "$packages" busybox-static busybox "$content/images/busybox"
+  install_ubuntu_keyring >&2
   packages=$(download_packages ubuntu bionic busybox-static)
   extract "$packages" busybox-static busybox "$content/images/busybox-old"
 
