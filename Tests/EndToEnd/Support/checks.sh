@@ -126,6 +126,9 @@ api() {
   return "$answer"
 }
 
+# is_unavailable COMMAND...: it fails, and its curl reports a refusal, a timeout or a bad certificate.
+is_unavailable() { refuses 1 'curl: ' "$@" && grep -qE '^curl: \((7|22|28|35|56|60)\)' "$work/refused.log"; }
+
 writes=/api/v1/namespaces/default/configmaps
 
 # write_numbers adds keys to a config map until it is killed. It prints each key, or why its write failed.
