@@ -127,6 +127,8 @@ extension World {
   func retire(_ name: String, by cause: String) {
     disrupt(name, by: cause)
     witness(.lost(name))
+    // A plan that is made without the API cannot name them.
+    if expectation.allows(.lost("local volumes of \(name)")) { return }
     for etcd in etcds
     where !etcd.isGone && etcd.objects["/api/v1/nodes/\(name)"] != nil
       && etcd.objects[Self.volume(on: name)] != nil

@@ -44,6 +44,11 @@ import Testing
       ]
     ),
     Story(
+      "a worker with a local volume becomes the only control plane",
+      "): applied",
+      three + [.up, .localVolume("c"), .roles("c", []), .handOver(.controlPlane, to: "c"), .up]
+    ),
+    Story(
       "a claim would go with its owner",
       "persistentvolumeclaim/data-queue-0",
       three + [

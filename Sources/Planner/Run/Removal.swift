@@ -117,6 +117,9 @@ package struct Removal {
     return hosts.map { Loss(.wipedHost, $0.host.name, detail: "all of the cluster's data there") }
       + former.map { Loss(.wipedHost, $0, detail: "its node, with the data of its pods") }
       + survey.strandedVolumes
+      + (survey.nodes == nil ? former : []).map {
+        Loss(.strandedVolume, "local volumes of \($0)", detail: "if any: the API does not answer")
+      }
   }
 
   /// A warning if the cluster loses its data.
