@@ -199,6 +199,11 @@ struct Play {
     if person == nil, faults == World.Faults(), outcome == .applied,
       await settled.isNew(self, cluster)
     {
+      // A restore deletes no object that the spec has lost, and leaves that to the next `up`.
+      let hadObjects = specs.contains {
+        !$0.manifests.isEmpty || !$0.charts.isEmpty || $0.showsMetrics
+      }
+      if command.isRestore, hadObjects { _ = await run(.up, cluster) }
       let again = await run(.up, cluster)
       if again != .unchanged { violate(.idempotent, "\(again)") }
     }
