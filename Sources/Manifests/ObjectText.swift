@@ -14,7 +14,9 @@ package enum ObjectText {
     "deprecated.daemonset.template.generation",
   ]
 
-  /// Removes maintained fields and the status. The result still has its secrets.
+  /// Removes maintained fields and the status.
+  ///
+  /// The result still has its secrets.
   package static func essence(of object: JSONValue) -> JSONValue {
     var members = object.object
     members["status"] = nil

@@ -59,7 +59,9 @@ package struct Change: Sendable, Equatable, Encodable {
 /// Their diff is made when somebody reads it: most plans do not show it, and the new files of a large
 /// cluster have gigabytes.
 package struct ContentChange: Sendable, Equatable, Encodable {
-  /// nil for a new file. It may have secrets: only `diff` is safe to show.
+  /// nil for a new file.
+  ///
+  /// It may have secrets: only `diff` is safe to show.
   package let old: [UInt8]?
   package let new: [UInt8]
   var path: String

@@ -4,7 +4,9 @@ import Manifests
 import Testing
 import Values
 
-/// What plans and errors show of objects. In the tables, `PW` is a password, and `SUM` its digest.
+/// What plans and errors show of objects.
+///
+/// In the tables, `PW` is a password, and `SUM` its digest.
 struct ObjectMaskTests {
   private static func value(_ text: String, _ password: String) throws -> JSONValue {
     let filled = text.replacing("PW", with: password)

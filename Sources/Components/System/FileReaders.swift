@@ -48,7 +48,9 @@ package struct FileReaders {
     String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)])
   }
 
-  /// Returns the absolute paths outside of comments. Scripts name many that they do not read.
+  /// Returns the absolute paths outside of comments.
+  ///
+  /// Scripts name many that they do not read.
   private static func paths(in text: [UInt8]) -> Set<String> {
     guard !text.starts(with: "#!".utf8) else { return [] }
     let separators = Set(" \t\r=,\"'[]{}".utf8)

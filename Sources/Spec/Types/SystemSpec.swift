@@ -45,7 +45,7 @@ package struct NamedFile: Sendable, Hashable {
 }
 
 extension ClusterSpec {
-  /// The files whose contents hosts get, each once.
+  /// Local files that are copied to hosts, each once.
   package var namedFiles: [NamedFile] {
     let files = hosts.flatMap { host in
       host.system.files.compactMap(\.from).map {
