@@ -27,6 +27,7 @@ struct ChartRealProgramTests {
       try await shop.finishesOrUndoesAnUpgrade()
       try await shop.keepsSecretsForItsVolume(password)
       try await shop.leaves()
+      try await shop.givesAManifestItsAccount()
       try await shop.waitsForTheKindsOfAnEarlierChart()
       try await shop.takesOverFromHelm()
     }
@@ -181,6 +182,28 @@ private struct Shop {
     try write("", to: "v")
   }
 
+  private func small(_ name: String, of template: String) throws -> ChartSpec {
+    let folder = "\(cluster.scratch.path)/\(name)"
+    try FileManager.default.createDirectory(
+      atPath: "\(folder)/templates",
+      withIntermediateDirectories: true
+    )
+    try write("{apiVersion: v2, name: \(name), version: 1.0.0}", to: "\(name)/Chart.yaml")
+    try write(template, to: "\(name)/templates/a.yaml")
+    return ChartSpec(name: name, namespace: "shop", chart: folder)
+  }
+
+  func givesAManifestItsAccount() async throws {
+    let chart = try small("a", of: "{apiVersion: v1, kind: ServiceAccount, metadata: {name: a}}")
+    let pod = """
+      {apiVersion: v1, kind: Pod, metadata: {name: a, namespace: shop},
+       spec: {serviceAccountName: a, containers: [{name: a, image: a}]}}
+      """
+    try await cluster.up([chart], beside: ManifestReader.read(text: pod, file: "p.yaml").objects)
+    #expect(try await live("pods/a") != nil)
+    try await cluster.up([])
+  }
+
   func waitsForTheKindsOfAnEarlierChart() async throws {
     let definition = try cluster.scratch.text(of: "shop/crds/shelves.yaml")
     let templates = [
@@ -190,17 +213,7 @@ private struct Shop {
       {apiVersion: other.example/v1, kind: Shelf, metadata: {name: user}}
       """,
     ]
-    var charts: [ChartSpec] = []
-    for (name, template) in templates.sorted(by: { $0.key < $1.key }) {
-      let folder = "\(cluster.scratch.path)/\(name)"
-      try FileManager.default.createDirectory(
-        atPath: "\(folder)/templates",
-        withIntermediateDirectories: true
-      )
-      try write("{apiVersion: v2, name: \(name), version: 1.0.0}", to: "\(name)/Chart.yaml")
-      try write(template, to: "\(name)/templates/a.yaml")
-      charts.append(ChartSpec(name: name, namespace: "shop", chart: folder))
-    }
+    let charts = try templates.sorted { $0.key < $1.key }.map { try small($0.key, of: $0.value) }
     let later = try await cluster.plan(charts).filter { $0.turn == .nextPlan }
     #expect(later.map(\.name) == ["chart/user -n shop", "shelf/user"])
     try await cluster.up(charts)

@@ -74,9 +74,13 @@ struct DesiredObjects: Sendable {
       found[object.identity] = .creation(object)
       found[object.identity]?.note = "if this run brings its kind"
     }
+    let ofCharts = Prerequisites(
+      changing: releases.flatMap(\.objects).filter { found[$0.identity] != nil }
+    )
+    let forbidden = comparison.forbidden.filter { ofCharts.mayAccept($0, isForbidden: true) }
     var lines = order.lines(
       ready: ready,
-      late: Set(comparison.withoutKind.map(\.identity)),
+      late: Set((comparison.withoutKind + forbidden).map(\.identity)),
       removals: comparison.removals.map(\.change)
     ) { found[$0.identity] }
     var data = StoredData(api: api)

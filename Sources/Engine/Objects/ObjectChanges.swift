@@ -10,8 +10,8 @@ import Values
 extension ChartOrder {
   /// Returns the lines of the plan, from which the steps of the run follow.
   ///
-  /// `change` returns nil for an unchanged object. Manifests among `late` lack their kinds, which
-  /// the pods of a chart may define. All that follows the first `ready` charts is for the next plan.
+  /// `change` returns nil for an unchanged object. Manifests among `late` need a kind or an
+  /// account that a chart may bring. All that follows the first `ready` charts is for the next plan.
   func lines(
     ready: Int,
     late: Set<String> = [],

@@ -36,6 +36,8 @@ struct ObjectComparison: Sendable {
   private(set) var lacksKinds = true
   /// The objects whose kinds the cluster does not have.
   private(set) var withoutKind: [APIObject] = []
+  /// The pending objects that admission forbids until the run has applied their prerequisites.
+  private(set) var forbidden: [APIObject] = []
   private(set) var prerequisites = Prerequisites(changing: [])
   let method: ApplyMethod
 
@@ -154,6 +156,7 @@ struct ObjectComparison: Sendable {
         }
         if isEarly {
           pending[stage]?.append(found)
+          if refusal.isForbidden { forbidden.append(found.object) }
         } else {
           faults.append(fault)
           lacksKinds = false
