@@ -15,7 +15,7 @@ struct ReviewTests {
       Change(
         id: ResourceID(kind: File.kind, name: path),
         action: .update,
-        summary: "content",
+        summary: "other contents",
         contents: ContentChange(old: [], new: Array(text.utf8), path: path),
         reason: ""
       )
@@ -33,7 +33,7 @@ struct ReviewTests {
       (["/a": "1", "/key": "z"], .restart, []),
       (["/key": "z"], .start, []),
       (["/a": "2", "/key": "z"], .restart, ["changed: v1 h file:/a  other contents"]),
-      (["/b": "1"], nil, ["new: v1 h file:/b  update: content"]),
+      (["/b": "1"], nil, ["new: v1 h file:/b  update: other contents"]),
     ] as [([String: String], Change.Action?, [String])]
   )
   func aSavedPlanNamesWhatDiffers(files: [String: String], unit: Change.Action?, lines: [String]) {
@@ -45,10 +45,14 @@ struct ReviewTests {
   @Test func aPlanOfFormat1StillCounts() throws {
     let text = """
       {"format": 1, "cluster": "demo", "spec": "\(Digest(of: "spec"))",
-       "items": {"v1 h unit:a.service": {"action": "start"}, "host c": {"action": "remove"}}}
+       "items": {"v1 h unit:a.service": {"action": "start"}, "host c": {"action": "remove"},
+         "v1 h file:/a": {"action": "update", "summary": "content sha256:0a -> sha256:6b",
+           "diff": "\(Digest(of: "1"))"}}}
       """
     let saved = try JSONDecoder().decode(SavedPlan.self, from: Data(text.utf8))
-    var plan = Self.plan([:], unit: .restart)
+    let other = Self.plan(["/a": "2"])
+    #expect(saved.agreement.news(in: other) == ["changed: v1 h file:/a  other contents"])
+    var plan = Self.plan(["/a": "1"], unit: .restart)
     for addition in [Addition.command, .reset, .loss] { addition.add(to: &plan) }
     #expect(saved.agreement.news(in: plan) == [])
     Addition.drain.add(to: &plan)

@@ -47,5 +47,18 @@ package struct SavedPlan: Sendable, Equatable, Codable {
   }
 
   /// Format 1 lists no risks; they follow from its spec and its other items.
-  package var agreement: Agreement { Agreement(items: items, blanket: format < 2 ? [.risk] : []) }
+  package var agreement: Agreement {
+    guard format < 2 else { return Agreement(items: items) }
+    return Agreement(items: items.mapValues(Self.converted), blanket: [.risk])
+  }
+
+  /// Format 1 names a file's contents twice: in `diff`, and at the start of `summary`.
+  ///
+  /// A secret file has no `diff`, so it stays as it is, and needs another review.
+  private static func converted(_ item: Effect.Item) -> Effect.Item {
+    guard item.diff != nil else { return item }
+    var item = item
+    item.summary?.replace(/^content sha256:\w+ -> sha256:\w+/, with: "other contents")
+    return item
+  }
 }
