@@ -31,13 +31,9 @@ struct RPMRemovalTests {
   }
 
   @Test(arguments: ["dnf", "zypper"])
-  func anUpdateRemovesNothing(manager: String) async throws {
+  func anUpdateFollowsARenamedPackage(manager: String) async throws {
     let sandbox = try await Self.host(after: "rpm -i /os/*/theirs-1-1.* /os/*/heir-1-1.*")
     let script = Maintenance.updatePackages(manager: manager).script(cluster: "demo")
-    let refused = try await sandbox.run(script)
-    #expect(Unexpected(refused).description.contains("packages of the host: theirs;"))
-    #expect(try await Self.installed(in: sandbox) == "base heir theirs ")
-    _ = try await sandbox.run("rpm -e theirs\n")
     #expect(try await sandbox.run(script).exitCode == 0)
     #expect(try await sandbox.run("rpm -q heir-2\n").exitCode == 0)
   }

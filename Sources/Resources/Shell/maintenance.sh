@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Updates all packages of a host, and reboots it.
 
-# update_packages MANAGER: removes no package, and keeps configuration files that were changed.
+# update_packages MANAGER: keeps configuration files that were changed.
 update_packages() {
   former=$(runtime_releases)
   case $1 in
@@ -14,7 +14,7 @@ update_packages() {
           -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold upgrade
       ;;
     zypper) online ZYPP_LOCK_TIMEOUT=600 zypper -n refresh && update_zypper ;;
-    *) "$1" -q clean expire-cache && spare "$(lost_rpms "$1" update)" && online "$1" -y update ;;
+    *) "$1" -q clean expire-cache && online "$1" -y update ;;
   esac || return 1
   present=$(runtime_releases)
   [ "$present" = "$former" ] \
@@ -34,7 +34,6 @@ patient_apt() {
 # update_zypper: 102 asks for a reboot, and 103 for another run, because zypper has updated itself.
 update_zypper() {
   for _ in 1 2; do
-    spare "$(lost_rpms zypper update)" || return 1
     online ZYPP_LOCK_TIMEOUT=600 zypper -n update
     case $? in
       0 | 102) return 0 ;;
