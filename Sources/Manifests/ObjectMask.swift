@@ -102,9 +102,9 @@ struct ObjectMask {
     var new = pair.new?.scalarText.map(redactor.redact)
     if isChanged, let shown = new, old == shown, shown.contains(Redactor.mark) {
       new = shown.replacing(Redactor.mark, with: "[redacted, changed]")
-    } else if isChanged, let shown = new, shown.contains(Redactor.mark) {
-      // The former text had the former password, which nobody knows any more.
-      let known = Set(shown.split(separator: "\n") + [""])
+    } else if isChanged, new?.contains(Redactor.mark) == true || isTemplatedText(at: path) {
+      // The former text may have a former password, which nobody knows any more.
+      let known = Set((new ?? "").split(separator: "\n") + [""])
       old = old?.split(separator: "\n", omittingEmptySubsequences: false)
         .map { known.contains($0) ? $0 : "(hidden)" }.joined(separator: "\n")
     }
@@ -112,6 +112,10 @@ struct ObjectMask {
       text == value?.scalarText ? value : text.map { .string($0) }
     }
     return (result(pair.old, old), result(pair.new, new))
+  }
+
+  private func isTemplatedText(at path: [String]) -> Bool {
+    !object.release.isEmpty && path.contains(where: ["data", "args", "command", "env"].contains)
   }
 
   /// Returns the word that stands for a value of which nothing may show.

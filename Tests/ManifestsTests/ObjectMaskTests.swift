@@ -42,6 +42,14 @@ struct ObjectMaskTests {
     #expect(one[0] != one[1] && same[0] == same[1])
   }
 
+  @Test(arguments: ["data: {script: login}", "data: {other: a}"])
+  func aPasswordThatHasLeftTheValuesIsHidden(now: String) throws {
+    let object = APIObject(try Self.value(now, ""), reason: "").owned(by: "shop", in: "shop")
+    let former = try Self.value("data: {script: login PW}", "swordfish")
+    let shown = try #require(ObjectText.shown(object, from: former, to: object.content).old)
+    #expect(shown.contains("script: (hidden)"))
+  }
+
   @Test func fieldsOfOthersAreLeftOutAndOwnOnesAreShown() throws {
     let object = APIObject(
       try Self.value("{image: 'a:2', env: [{name: A, value: b}]}", ""),

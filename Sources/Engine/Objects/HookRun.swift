@@ -46,7 +46,9 @@ struct HookRun: Sendable {
         throw Failure(
           .step,
           "\(what) failed",
-          why: ([why] + log).joined(separator: "\n"),
+          why: Redactor(hook.object.passwords + hook.object.generated).redact(
+            ([why] + log).joined(separator: "\n")
+          ),
           remedy: "remove the cause; the next `kubewright up` runs the hook again"
         )
       case .running:

@@ -13,6 +13,8 @@ actor RolloutWatch {
 
   private let access: Access
   private let workloads: [APIObject]
+  /// What the logs of their pods may contain.
+  private let secrets: [Sensitive]
   /// When each pod first had a lasting problem.
   private var firstSeen: [String: Duration] = [:]
   /// The unfinished rollouts of the last check.
@@ -31,6 +33,7 @@ actor RolloutWatch {
 
   private init(_ access: Access, _ objects: [APIObject]) {
     self.access = access
+    secrets = objects.flatMap { $0.passwords + $0.generated }
     workloads = objects.filter { Rollout($0.content) != nil }
   }
 
@@ -111,7 +114,9 @@ actor RolloutWatch {
       let worst = found.told(by: try await api.event(about: found) ?? found.message)
       return (worst, try await api.details(of: worst))
     }
-    failure.why = (waiting + [worst.description] + details).joined(separator: "\n")
+    failure.why = Redactor(secrets).redact(
+      (waiting + [worst.description] + details).joined(separator: "\n")
+    )
     failure.remedy = worst.remedy
     return failure
   }
