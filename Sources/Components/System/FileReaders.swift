@@ -36,6 +36,8 @@ package struct FileReaders {
   private static func has(_ paths: Set<String>, _ file: ResourceID) -> Bool {
     let path = usualPath(of: file)
     let folder = folder(of: path)
+    // Runtimes watch this folder.
+    guard folder != Layout.cniConfigurations else { return false }
     return paths.contains(path) || folder.hasSuffix(".d") && paths.contains(folder)
       || paths.contains { $0.hasPrefix(folder + "/*") }
   }
