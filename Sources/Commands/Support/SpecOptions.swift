@@ -121,7 +121,7 @@ struct SpecOptions: ParsableArguments {
     let text = try text()
     let states = URL(filePath: path).deletingLastPathComponent().path + "/.kubewright"
     let names = ((try? FileManager.default.contentsOfDirectory(atPath: states)) ?? [])
-      .filter { !$0.hasPrefix(".") }
+      .filter { FileManager.default.fileExists(atPath: "\(states)/\($0)/state.json") }
     do {
       return try await read(text, console, showsWarnings: false).name
     } catch {

@@ -147,8 +147,10 @@ package struct StateFolder: Sendable {
         remedy: "wait until it ends, then run the same command again"
       )
     }
-    // The lock may be new, and earlier versions have left files to root.
-    for name in (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? [] {
+    // The lock may be new, and earlier versions have left files to root. Other folders are the
+    // disks of lab hosts, if the cluster's name is `lab`.
+    for name in (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
+    where ["pki", "facts", "lock"].contains(name) || name.contains(".") {
       StateOwner.keep("\(path)/\(name)")
     }
     return lock

@@ -283,8 +283,8 @@ unit() {
   rm -f "$state/tmp/job" || return 1
   job_verb=$2
   # If its package or an earlier run has started it, it may not have read our files. A change of them
-  # has removed the stamp.
-  if [ "$2" = start ] && [ ! -e "$4" ]; then
+  # has removed the stamp, or marked it.
+  if [ "$2" = start ] && { [ ! -e "$4" ] || grep -q '+pending$' "$4"; }; then
     case $now in active | activating) job_verb=restart ;; esac
   fi
   { systemctl "$job_verb" "$1"; echo "$?" >"$state/tmp/job.new"; mv "$state/tmp/job.new" "$state/tmp/job"; } &
