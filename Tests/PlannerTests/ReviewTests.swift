@@ -57,6 +57,10 @@ struct ReviewTests {
     #expect(saved.agreement.news(in: plan) == [])
     Addition.drain.add(to: &plan)
     #expect(saved.agreement.news(in: plan) == ["new: v1 h  drain"])
+    var job = ObjectChange(action: .create, name: "job/a", summary: "", reason: "")
+    job.runsOrReplaces = true
+    plan.stages.append(PlannedStage(stage: .addons, objects: [job]))
+    #expect(saved.agreement.news(in: plan).last == "new: v1 job/a  run or replace")
   }
 
   enum Addition: CaseIterable {

@@ -68,7 +68,7 @@ struct Expectation {
       let name = object.name
       announced.insert(object.action == .remove ? .deleted(name) : .wrote(name))
       // A Job is deleted before it runs again.
-      if name.hasPrefix("job/"), object.action != .remove {
+      if name.hasPrefix("job/"), object.action != .remove, object.parts == nil {
         announced.formUnion([.ran(name), .deleted(name)])
       }
     }

@@ -13,10 +13,10 @@ package struct Effect: Sendable, Equatable {
     case cleanup
     /// Creates or changes an object of an add-on, a manifest or a chart.
     case workload
-    /// Deletes an object, drains a node, or resets a host.
+    /// Deletes an object, runs a Job, resets a host, or moves or stops pods.
     case disruption
-    /// Runs a command or a Job, leaves pods on a node that needs a drain, or destroys data.
-    case risk
+    /// Follows from the spec's text and the other effects: a command runs, or data is destroyed.
+    case consequence
   }
 
   /// What a saved plan keeps of an effect; it has no secrets.
@@ -55,10 +55,10 @@ extension ClusterPlan {
       effects += then.ofPods(drained: upgrade.drained, staying: upgrade.staying)
     }
     for case .awaitCommand(let command) in steps.map(\.action) {
-      effects.append(Effect(.risk, "run", "command `\(command)`"))
+      effects.append(Effect(.consequence, "run", "command `\(command)`"))
     }
     effects += leaving.map { Effect(.disruption, "remove", "host \($0.host)") }
-    effects += losses.map { Effect(.risk, $0.verb, "data of \($0.name)") }
+    effects += losses.map { Effect(.consequence, $0.verb, "data of \($0.name)") }
     // The rest of the line may count days.
     return effects
       + credentials.map { Effect(.upkeep, "issue", "credential \($0.prefix { $0 != ":" })") }
@@ -94,7 +94,7 @@ private struct ReleaseEffects {
         }
       }
     }
-    if object.runsOrReplaces { return [Effect(.risk, "run or replace", name)] }
+    if object.runsOrReplaces { return [Effect(.disruption, "run or replace", name)] }
     let kind: Effect.Kind =
       object.action == .remove ? .disruption : stage == .addons ? .workload : .upkeep
     var effect = Effect(kind, object.action.rawValue, name)
@@ -105,7 +105,7 @@ private struct ReleaseEffects {
   func ofPods(drained: [String], staying: [String: Drain.Obstacle]) -> [Effect] {
     drained.map { Effect(.disruption, "drain", "\(release) \($0)") }
       + staying.filter { $0.value != .unwanted }.keys.map {
-        Effect(.risk, "stay without a drain", "\(release) pods of \($0)")
+        Effect(.disruption, "stay without a drain", "\(release) pods of \($0)")
       }
   }
 }

@@ -46,10 +46,10 @@ package struct SavedPlan: Sendable, Equatable, Codable {
     }
   }
 
-  /// Format 1 lists no risks; they follow from its spec and its other items.
+  /// Format 1 lists no commands and no losses.
   package var agreement: Agreement {
     guard format < 2 else { return Agreement(items: items) }
-    return Agreement(items: items.mapValues(Self.converted), blanket: [.risk])
+    return Agreement(items: items.mapValues(Self.converted), blanket: [.consequence])
   }
 
   /// Format 1 names a file's contents twice: in `diff`, and at the start of `summary`.
