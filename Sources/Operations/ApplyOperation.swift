@@ -48,7 +48,10 @@ package struct ApplyOperation: Sendable {
     let history = SpecHistory(session: session)
     let plan = try history.warning(in: Planner.plan(found.survey, for: intent, after: earlier))
     let leftOut = LeftOut(found.survey)
-    guard try await approval.allows(plan, after: earlier, events: session.events) else {
+    // The observer has failed already for a missing file that this cluster needs.
+    let files = intent == .up && !plan.isEmpty ? try? await NamedContents(of: session.cluster) : nil
+    guard try await approval.allows(plan, from: files, after: earlier, events: session.events)
+    else {
       return .declined
     }
     if !plan.isEmpty {

@@ -88,6 +88,19 @@ import Values
     )
   }
 
+  @Test func aFileThatIsEditedDuringARunNeedsConsent() async throws {
+    let before = try await inCheckout { try await NamedContents(of: $0.cluster) }
+    let after = try await inCheckout(edited: "values.yaml") {
+      try await NamedContents(of: $0.cluster)
+    }
+    let (approval, plan) = (Approval(of: .procedure) { _ in false }, Self.plan())
+    #expect(try await approval.allows(plan, from: before, after: []) { _ in })
+    #expect(try await approval.allows(plan, from: before, after: [plan]) { _ in })
+    await #expect(throws: Approval.declined) {
+      try await approval.allows(plan, from: after, after: [plan]) { _ in }
+    }
+  }
+
   @Test(arguments: files.keys.sorted().map { ($0, true) } + [("token", false)])
   func aSavedPlanIsBoundToEachFile(_ name: String, hasKey: Bool) async throws {
     let saved = try await inCheckout { session in

@@ -18,6 +18,8 @@ package actor Approval {
   )
 
   private var agreement: Agreement
+  /// The files from which the agreed plans were made; each plan reads them again.
+  private var files: NamedContents?
   private let source: Source
   private let allowsLosses: Bool
   let agrees: ApplyOperation.Consent
@@ -41,6 +43,7 @@ package actor Approval {
     show: @escaping @Sendable (ClusterPlan) async -> Void
   ) {
     agreement = saved.plan.agreement
+    files = saved.contents
     self.allowsLosses = allowsLosses
     source = .file(saved)
     agrees = { plan in
@@ -52,15 +55,23 @@ package actor Approval {
   /// Returns whether `plan` may run after the plans `earlier`.
   /// - Throws: `Failure` (`state`) for a loss that is not allowed, for anything that a saved plan
   ///   lacks, and if the user declines after the run has begun.
-  func allows(_ plan: ClusterPlan, after earlier: [ClusterPlan], events: EventSink) async throws
+  func allows(
+    _ plan: ClusterPlan,
+    from present: NamedContents? = nil,
+    after earlier: [ClusterPlan],
+    events: EventSink
+  ) async throws
     -> Bool
   {
     if !allowsLosses { try plan.requireNoLosses() }
-    let news = agreement.news(in: plan, after: earlier)
+    files = files ?? present
+    let isEdited = present != nil && present != files
+    let news =
+      (isEdited ? ["changed: a file that the spec names"] : [])
+      + agreement.news(in: plan, after: earlier)
     let list = (news.prefix(40) + (news.count > 40 ? ["and \(news.count - 40) more"] : []))
       .joined(separator: "\n")
     if case .file(let saved) = source {
-      try await saved.requireSameFiles()
       guard news.isEmpty else { throw saved.refusal(list, hasBegun: !earlier.isEmpty) }
       if earlier.isEmpty, !plan.isEmpty { return try await agrees(plan) }
     }
@@ -78,6 +89,7 @@ package actor Approval {
       throw Self.declined
     }
     agreement.add(plan)
+    files = present
     return true
   }
 }

@@ -8,13 +8,13 @@ import Values
 package struct ReviewedPlan: Sendable {
   let plan: SavedPlan
   private let file: String
-  private let cluster: ClusterSpec
-  private let contents: NamedContents
+  let contents: NamedContents
 
   /// Reads no host.
   /// - Throws: `Failure` (`state`) if `plan`, which `file` holds, was made from other input.
   package init(_ plan: SavedPlan, from file: String, for session: ClusterSession) async throws {
-    (self.plan, self.file, cluster) = (plan, file, session.cluster)
+    let cluster = session.cluster
+    (self.plan, self.file) = (plan, file)
     contents = try await NamedContents(of: session.cluster)
     guard plan.cluster == cluster.name else {
       throw refusal(
@@ -38,12 +38,6 @@ package struct ReviewedPlan: Sendable {
         "a file that the spec names, or the admin's key, has changed since the plan was saved"
       )
     }
-  }
-
-  /// Each plan of a run reads the files again.
-  func requireSameFiles() async throws {
-    guard try await NamedContents(of: cluster) != contents else { return }
-    throw refusal("a file that the spec names has changed during the run", hasBegun: true)
   }
 
   func refusal(_ why: String, hasBegun: Bool = false) -> Failure {
