@@ -63,6 +63,16 @@ import Values
     #expect(waits(.rolledOut) == [false, true, true])
   }
 
+  @Test func hostsLeaveOnlyAfterPostponedCharts() throws {
+    var (now, then) = (survey([.nextPlan]), survey([.objects]))
+    (now.lostNodes, then.lostNodes) = (["c"], ["c"])
+    let first = try Planner.plan(now, for: .up)
+    let plans = [first, try Planner.plan(then, for: .up, after: [first])]
+    let deletion = Step.Action.deleteNode("c", machine: nil)
+    #expect(plans.map { $0.steps.map(\.action).contains(deletion) } == [false, true])
+    #expect(plans.map(\.next) == [.charts, .afterDepartures])
+  }
+
   @Test func aChartIsNotPostponedForEver() throws {
     let first = try Planner.plan(survey([.nextPlan]), for: .up)
     let failure = #expect(throws: Failure.self) {

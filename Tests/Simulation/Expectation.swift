@@ -74,7 +74,7 @@ struct Expectation {
     }
     var drained = plan.later.flatMap(\.drained)
     var kept = plan.later.flatMap { Array($0.staying.keys) }
-    for step in plan.steps {
+    for step in plan.announcedSteps {
       switch step.action {
       case .drain: drained += step.hosts
       case .podsStay: kept += step.hosts

@@ -47,7 +47,7 @@ extension ClusterPlan {
     let now = ReleaseEffects(release: version)
     var effects = stages.flatMap(\.hosts).flatMap(now.of)
     for stage in stages { effects += stage.objects.flatMap { now.of($0, in: stage.stage) } }
-    effects += now.ofPods(drained: steps.drained, staying: steps.staying)
+    effects += now.ofPods(drained: announcedSteps.drained, staying: announcedSteps.staying)
     for upgrade in later {
       let then = ReleaseEffects(release: upgrade.kubernetes.description)
       effects += upgrade.hosts.flatMap(then.of)

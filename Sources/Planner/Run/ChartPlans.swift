@@ -8,8 +8,13 @@ import Values
 /// Templates read the cluster, and no step renders them again, so charts may need several plans.
 extension ClusterPlan {
   private var addons: [ObjectChange] { stages.filter { $0.stage == .addons }.flatMap(\.objects) }
-  private var postponed: [ObjectChange] { addons.filter { $0.turn == .nextPlan } }
+  var postponed: [ObjectChange] { addons.filter { $0.turn == .nextPlan } }
   private var releases: [ObjectChange] { addons.filter { $0.turn == .release } }
+
+  /// The steps, and the drains of the hosts that leave only after the postponed charts work.
+  package var announcedSteps: [Step] {
+    steps.flatMap { if case .postpone(_, let drains) = $0.action { drains } else { [$0] } }
+  }
 
   /// Returns what follows this plan, if nothing but charts and Jobs needs another one.
   func nextForCharts(of survey: Survey, after earlier: [ClusterPlan]) -> Next {

@@ -30,7 +30,7 @@ extension Planner {
       plan.steps = order.changes
       plan.next = next(after: earlier, plan, survey)
     }
-    plan.warnings += Drains(survey).warnings(plan.steps)
+    plan.warnings += Drains(survey).warnings(plan.announcedSteps)
     if survey.isPartial, plan.next != .done, intent == .up {
       plan.warnings.append(
         "a part of the cluster does not answer, so this plan may be incomplete; another one follows"
@@ -105,10 +105,9 @@ extension Planner {
         !survey.cluster.closingPorts(of: $0, survey.facts[$0.name]).isEmpty
       }
     let hasForgotten = earlier.contains { $0.next == .afterDepartures }
-    let left = Set(earlier.flatMap(\.leaving).map(\.host))
-    if leavesPortsOpen && !hasForgotten || !left.isSuperset(of: plan.leaving.map(\.host)) {
-      return .afterDepartures
-    }
+    let left = Set(earlier.filter(\.postponed.isEmpty).flatMap(\.leaving).map(\.host))
+    let leaves = plan.postponed.isEmpty && !left.isSuperset(of: plan.leaving.map(\.host))
+    if leavesPortsOpen && !hasForgotten || leaves { return .afterDepartures }
     if !plan.later.isEmpty { return .upgrade }
     // A second look is enough: the first plan repairs the cluster, or fails.
     if earlier.isEmpty, survey.isPartial { return .afterRepair }

@@ -24,7 +24,7 @@ struct RunOrder {
     parts = RunParts(survey: survey, stages: stages)
     transfers = Transfers(survey: survey, stages: stages)
     drains = Drains(survey)
-    for case .postpone(let waits) in (last?.steps ?? []).map(\.action) { inherited += waits }
+    for case .postpone(let waits, _) in (last?.steps ?? []).map(\.action) { inherited += waits }
   }
 
   /// Whether charts or Jobs wait for the next plan; nodes and pods may not work without them.
@@ -47,7 +47,7 @@ struct RunOrder {
     }
     Step.Action.record(.applied)
     parts.endRestore
-    Removal(survey).departure
+    if !postpones { Removal(survey).departure }
   }
 
   /// Hosts can match the spec and still not work.
@@ -94,7 +94,9 @@ struct RunOrder {
     if stage != .etcd {
       for step in ObjectStep.all(for: planned.objects) { Step.Action.objects(step) }
     }
-    if stage == .addons, postpones { Step.Action.postpone(waits: lastNodeWaits) }
+    if stage == .addons, postpones {
+      Step.Action.postpone(waits: lastNodeWaits, drains: Removal(survey).drains)
+    }
     // Hosts lose a service only when the workload that replaces it runs.
     if stage == .addons, !batches.isEmpty { Step.Action.wait(.rolledOut) }
     for batch in batches { steps(of: batch, in: stage) }

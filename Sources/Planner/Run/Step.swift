@@ -36,7 +36,7 @@ package struct Step: Sendable, Equatable {
     case patchNodes
     case objects(ObjectStep)
     /// Does nothing: the next plan finishes the stage, and also takes these steps.
-    case postpone(waits: [Step])
+    case postpone(waits: [Step], drains: [Step])
     /// Gives add-ons their current certificates, and changes no other object.
     case renewSecrets
     /// Deletes the nodes that a restore has brought back, and that no kubelet serves.
