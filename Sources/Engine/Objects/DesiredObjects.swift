@@ -20,6 +20,8 @@ struct DesiredObjects: Sendable {
   var minor: Minor?
   /// Whether our own kube-proxies replace those of kubeadm.
   var replacesProxy = false
+  /// Whether only releases that change lose objects; no later run would find those.
+  var keepsOthers = false
 
   var releases: [Release] { order.charts.map(\.release) }
   private var hooks: [Hook] { releases.flatMap { $0.hooksBefore + $0.hooksAfter } }
@@ -81,7 +83,7 @@ struct DesiredObjects: Sendable {
     var lines = order.lines(
       ready: ready,
       late: Set((comparison.withoutKind + forbidden).map(\.identity)),
-      removals: comparison.removals.map(\.change)
+      removals: comparison.removals.map(\.change).filter { !keepsOthers || $0.chart != nil }
     ) { found[$0.identity] }
     var data = StoredData(api: api)
     // A hook replaces its former run.

@@ -211,10 +211,11 @@ package struct ObjectPlanner: Sendable {
       own: wanted[.objects] ?? [],
       order: try ChartOrder(addons == nil ? [] : releases, beside: wanted[.addons] ?? []),
       pruning: addons == nil || manifests == nil
-        ? .none : keepsOthers ? .later : .now(except: others, charts: releases),
+        ? .none : .now(except: others, charts: releases),
       method: method(at: minor ?? cluster.kubernetes.version.minor),
       minor: cluster.kubernetes.version.minor,
-      replacesProxy: hasOwnProxies && manifests != nil
+      replacesProxy: hasOwnProxies && manifests != nil,
+      keepsOthers: keepsOthers
     )
   }
 

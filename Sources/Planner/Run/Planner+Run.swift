@@ -38,6 +38,10 @@ extension Planner {
     }
     countMovingPods(of: &plan, survey)
     try Refusal.check(.plan, of: survey, plan, for: intent)
+    if intent == .prepareRestore {
+      plan.stages.removeAll { $0.stage != .prepare }
+      (plan.later, plan.leaving, plan.losses) = ([], [], [])
+    }
     try plan.requireProgress(since: earlier.last)
     if let last = earlier.last, last.next == .upgrade, plan.later.count >= last.later.count {
       throw Failure(
