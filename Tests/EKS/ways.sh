@@ -133,6 +133,8 @@ mirror() {
 seed() {
   # The lab's keys, login, network and packages stay as they are.
   put "$1" /etc/cloud/cloud.cfg.d/99-lab.cfg 644 <<END
+# The image of lab hosts has no locales.
+locale: false
 ssh_deletekeys: false
 disable_root: false
 users: []
