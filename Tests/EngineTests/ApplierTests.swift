@@ -131,7 +131,10 @@ import Values
       hosts,
       resources: [],
       state: state,
-      pki: PKIBundle(authorities: [.cluster: admin], leaves: [.admin: admin]),
+      pki: PKIBundle(
+        authorities: [.cluster: admin, .etcd: admin],
+        leaves: [.admin: admin, .etcdHealthcheckClient: admin]
+      ),
       timeout: .zero,
       roles: [.controlPlane, .worker],
       servers: api
@@ -163,6 +166,18 @@ import Values
       }
       try await applier(hosts, resources: [Self.first], state: state).apply()
       #expect(await record.entries.sorted() == ["a run", "b run"])
+    }
+  }
+
+  @Test(arguments: [Step.Condition.etcdHealthy, .apiReady, .registered, .ready])
+  func aWaitFailsWhileItsServiceIsSick(_ condition: Step.Condition) async throws {
+    try await with { state in
+      let host = ScriptedTransport(host: "a") { _ in Self.success([]) }
+      let run = applier([host], state: state) { _, _, _ in
+        { _, _, _ in SecureClient.Reply(status: 503, body: []) }
+      }
+      let failure = await #expect(throws: Failure.self) { try await run.wait(condition, ["a"]) }
+      #expect(failure?.kind == .deadline)
     }
   }
 
