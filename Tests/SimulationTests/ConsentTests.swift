@@ -49,6 +49,11 @@ import Testing
       three + [.up, .localVolume("c"), .roles("c", []), .handOver(.controlPlane, to: "c"), .up]
     ),
     Story(
+      "a member joins during an upgrade that first repairs etcd",
+      "): applied",
+      [three[0], .up, .roles("e", [.etcd]), .minor(32), .pass(days: 432), .up]
+    ),
+    Story(
       "a claim would go with its owner",
       "persistentvolumeclaim/data-queue-0",
       three + [

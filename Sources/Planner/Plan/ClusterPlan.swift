@@ -37,6 +37,8 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
   package var skipped: [String] = []
   /// Their names.
   package var skippedHosts: [String] = []
+  /// The hosts that can join etcd only after this plan has repaired it.
+  package var postponedMembers: [String] = []
   /// What users should know before they agree.
   package var warnings: [String] = []
   /// Whether the operator's own certificate is among the credentials.

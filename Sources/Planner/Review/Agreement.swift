@@ -26,8 +26,8 @@ package struct Agreement: Sendable, Equatable {
   /// The run has applied the plans `earlier`.
   package func news(in plan: ClusterPlan, after earlier: [ClusterPlan] = []) -> [String] {
     let announced = earlier.last?.next.announced ?? []
-    // No plan has shown anything of a host that was left out.
-    let unseen = Set(earlier.last?.skippedHosts ?? [])
+    // No plan has shown the changes that were left out.
+    let unseen = Set(earlier.last.map { $0.skippedHosts + $0.postponedMembers } ?? [])
     let effects = Dictionary(plan.effects.map { ($0.name, $0) }) { $1 }.values.filter { effect in
       !blanket.contains(effect.kind)
         && (!announced.contains(effect.kind) || effect.host.map(unseen.contains) == true)

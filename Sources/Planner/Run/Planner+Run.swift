@@ -80,6 +80,7 @@ extension Planner {
     plan.stages = drains.splitting(plan.stages)
     if survey.release != cluster.kubernetes.version { plan.former = survey.release }
     plan.isFirst = survey.facts.values.allSatisfy { $0.manifestCluster == nil }
+    plan.postponedMembers = postponed
     plan.renewsAdmin = survey.renewsAdmin
     plan.skipped = cluster.hosts.compactMap { survey.skipped[$0.name]?.description }
     plan.skippedHosts = survey.skipped.keys.sorted()
