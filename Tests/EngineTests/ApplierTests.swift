@@ -255,6 +255,21 @@ import Values
     }
   }
 
+  @Test(arguments: [true, false]) func anUploadMayFailIfAKilledRunHasFinishedIt(has: Bool)
+    async throws
+  {
+    try await with { state in
+      var host = ScriptedTransport(host: "a") { program in
+        guard program == CacheTransfer.listPieces else { return Self.success([Self.binary]) }
+        let name = Digest(of: "x").hex + (has ? "" : ".part")
+        return ScriptResult(exitCode: 0, standardOutput: name + "\n", standardError: "")
+      }
+      host.uploadFailure = Failure(.step, "its part is gone")
+      let result: Void? = try? await applier([host], resources: [Self.binary], state: state).apply()
+      #expect((result != nil) == has)
+    }
+  }
+
   @Test func aFailedStepEndsTheRunAndIsReportedWithItsLog() async throws {
     try await with { state in
       let record = Recording()

@@ -8,6 +8,7 @@ struct ScriptedTransport: Transport {
   let host: String
   let answer: @Sendable (String) async throws -> ScriptResult
   let record: Recording
+  var uploadFailure: Failure?
 
   init(
     host: String,
@@ -38,6 +39,7 @@ struct ScriptedTransport: Transport {
     onProgress: @Sendable (Int) async -> Void
   ) async throws {
     await record.add("\(host) upload \(digest.short)")
+    if let uploadFailure { throw uploadFailure }
   }
 
   func forward(to address: String, port: Int) async throws -> Int { port }

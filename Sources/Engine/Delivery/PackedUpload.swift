@@ -41,9 +41,24 @@ actor PackedUpload {
       for (index, binary) in binaries.sorted(by: { $0.size > $1.size }).enumerated() {
         if index >= Self.width { try await group.next() }
         let pieces = isLarge(binary) ? present : nil
-        group.addTask { try await self.send(binary, to: member, besides: pieces) }
+        group.addTask {
+          do { try await self.send(binary, to: member, besides: pieces) } catch let failure
+            as Failure
+          {
+            // The script of a killed run may have finished the file, and has then deleted our pieces.
+            guard failure.kind != .unreachable, try await self.isCached(binary, on: member) else {
+              throw failure
+            }
+          }
+        }
       }
       try await group.waitForAll()
+    }
+  }
+
+  private func isCached(_ binary: Binary, on member: Fleet.Member) async throws -> Bool {
+    try await member.output(of: CacheTransfer.listPieces).split(separator: "\n").contains {
+      $0 == binary.digest.hex
     }
   }
 
