@@ -54,7 +54,7 @@ struct RenewalTests {
 
   @Test func `a renewal removes nothing, and runs no command`() throws {
     func kinds(_ plan: ClusterPlan) -> Set<String> { Set(plan.steps.map(\.description.name)) }
-    let plan = try Planner.plan(survey(), for: .renew)
+    let plan = try Planner.plan(Renewal.narrowed(survey()), for: .renew)
     #expect(kinds(plan) == ["record", "begin", "noteHealth", "change", "wait"])
     #expect(plan.stages.flatMap(\.hosts).flatMap(\.changes).map(\.action) == [.update, .restart])
     #expect(try kinds(Planner.plan(survey(), for: .up)).contains("awaitCommand"))

@@ -17,6 +17,11 @@ import Testing
     #expect(result.log[1...2] == ["renew: applied", "renew: unchanged"])
   }
 
+  @Test(arguments: [250, 400]) func nothingIsLeftForUp(days: Int) async {
+    let result = await Simulation.run(Self.one + [.pass(days: days), Self.renew, .up])
+    #expect(result.log[1] == "renew: applied" && result.log[2].hasSuffix("unchanged"), "\(result)")
+  }
+
   @Test func aClusterThatNeverStartedIsNotRecordedAsRunning() async {
     let result = await Simulation.run([
       .roles("a", Self.all), .upKilled(after: 0), .pass(days: 250), Self.renew,

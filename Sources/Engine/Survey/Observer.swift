@@ -69,7 +69,7 @@ package struct Observer: Sendable {
     survey.hosts = try await resources(Dictionary(uniqueKeysWithValues: pairs), survey)
     try Refusal.check(.resources, of: survey, for: intent)
     let objects = try objectPlanner(survey, [], [], controlPlane.clients)
-    return Findings(survey: survey, objects: objects, controlPlane: controlPlane)
+    return Findings(survey: Renewal.narrowed(survey), objects: objects, controlPlane: controlPlane)
   }
 
   /// Reads the hosts that are to be reset, which works without keys and without the cluster.

@@ -13,7 +13,7 @@ extension Planner {
     for intent: Intent,
     after earlier: [ClusterPlan] = []
   ) throws -> ClusterPlan {
-    var survey = intent == .renew ? Renewal.narrowed(survey) : survey
+    var survey = survey
     let isRestored = intent == .startRestored && earlier.isEmpty
     // A restore has stopped the API, and the pods in its data are those of the past.
     if isRestored { survey.drainObstacle = .noAPI }

@@ -9,9 +9,9 @@ import Values
 /// A run that renews certificates, and leaves every other difference from the spec alone.
 ///
 /// Its survey has only the resources of `Component.renewable`.
-enum Renewal {
+package enum Renewal {
   /// Returns the survey with only the changes of credentials, and without the user's waits.
-  static func narrowed(_ survey: Survey) -> Survey {
+  package static func narrowed(_ survey: Survey) -> Survey {
     var survey = survey
     survey.hosts = survey.hosts.map { host in
       let isMember =
