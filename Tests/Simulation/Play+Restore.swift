@@ -37,11 +37,11 @@ extension Play {
       return outcome
     }
     let isSetAside = await world.isSetAside
-    if outcome == .applied || outcome == .killed || isSetAside {
+    let isNew = await world.etcds.count > clusters
+    if outcome == .applied || outcome == .killed || isSetAside || isNew {
       forgotten.formUnion(Simulation.hosts.filter { roles[$0] == nil })
     }
     // Once etcd works with the restored data, `up` does the rest.
-    let isNew = await world.etcds.count > clusters
     let isRestored = isNew && !isSetAside
     if outcome == .applied || isRestored {
       interrupted = nil
