@@ -140,6 +140,20 @@ struct ReviewTests {
     #expect(text.contains("\n+        # title\n"))
   }
 
+  @Test func anUnchangedListItemIsNoDeletionInMarkdown() {
+    let object = ObjectChange(
+      action: .update,
+      name: "a",
+      summary: "",
+      diff: " - stays\n-- goes\n",
+      reason: ""
+    )
+    var plan = Self.plan([:])
+    plan.stages = [PlannedStage(stage: .addons, objects: [object])]
+    let lines = PlanMarkdown.render(plan, .changes, reasons: false).split(separator: "\n")
+    #expect(lines.filter { $0.hasPrefix("-") } == ["-        - goes"])
+  }
+
   @Test func aLongPlanFitsAComment() {
     let files = Dictionary(uniqueKeysWithValues: (0..<4000).map { ("/file/\($0)", "text") })
     let text = PlanMarkdown.render(Self.plan(files), .changes, reasons: false)

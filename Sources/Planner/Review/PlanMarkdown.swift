@@ -45,7 +45,10 @@ package enum PlanMarkdown {
   private static func marked(_ line: Substring) -> String {
     let indent = line.prefix { $0 == " " }
     let rest = line.dropFirst(indent.count)
-    guard let sign = rest.first, "+-!".contains(sign) else { return String(line) }
+    // Diffs have their signs in this column. Any later dash is that of a list in YAML.
+    guard indent.count <= 8, let sign = rest.first, "+-!".contains(sign) else {
+      return String(line)
+    }
     return "\(sign)\(indent)\(rest.dropFirst())"
   }
 
