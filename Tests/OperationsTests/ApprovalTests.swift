@@ -101,6 +101,20 @@ import Values
     }
   }
 
+  @Test func aPlanWithoutASealCoversNoFiles() async {
+    let failure = await #expect(throws: Failure.self) {
+      try await inCheckout { session in
+        let saved = SavedPlan(
+          Self.plan(),
+          again: Self.plan(),
+          spec: Digest(of: session.specText ?? "")
+        )
+        return try await ReviewedPlan(saved, from: "p", for: session)
+      }
+    }
+    #expect(failure?.why == "it does not cover the files that the spec names")
+  }
+
   @Test(arguments: files.keys.sorted().map { ($0, true) } + [("token", false)])
   func aSavedPlanIsBoundToEachFile(_ name: String, hasKey: Bool) async throws {
     let saved = try await inCheckout { session in

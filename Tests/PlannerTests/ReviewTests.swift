@@ -134,6 +134,14 @@ struct ReviewTests {
     #expect(ReplacedSpec(text, hosts: hosts).warning(of: plan, in: history)?.prefix(18) == start)
   }
 
+  @Test func aSavedPlanDoesNotUndoANewerSpec() {
+    var plan = Self.plan(["/a": "1"])
+    let saved = SavedPlan(plan, again: plan, spec: Digest(of: "spec"))
+    plan.rollback = "older"
+    #expect(saved.agreement.news(in: plan) == ["new: older  go back"])
+    #expect(Agreement.procedure.news(in: plan) == [])
+  }
+
   @Test func textInMarkdownCannotLeaveItsFence() {
     let text = PlanMarkdown.render(Self.plan(["/a": "```\n# title\n"]), .changes, reasons: false)
     #expect(text.contains("\n````diff\n") && text.hasSuffix("\n````\n\n</details>\n"))

@@ -89,7 +89,7 @@ package actor Approval {
       throw Self.declined
     }
     agreement.add(plan)
-    files = present
+    files = present ?? files
     return true
   }
 }

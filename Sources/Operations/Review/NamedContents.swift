@@ -41,9 +41,11 @@ struct NamedContents: Sendable, Equatable {
     }
   }
 
+  var isEmpty: Bool { digests.isEmpty }
+
   /// Returns nil if there are no files.
   func seal(key: Sensitive?, salt: String = UUID().uuidString) throws -> SavedPlan.Seal? {
-    guard !digests.isEmpty else { return nil }
+    guard !isEmpty else { return nil }
     let secret = Sensitive(digests.map(\.hex).joined())
     guard let key else {
       return .init(method: .scrypt, salt: salt, digest: try secret.slowDigest(salt: salt))

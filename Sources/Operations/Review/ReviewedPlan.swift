@@ -24,7 +24,10 @@ package struct ReviewedPlan: Sendable {
     guard plan.spec == Digest(of: session.specText ?? "") else {
       throw refusal("the spec has changed since the plan was saved")
     }
-    guard let seal = plan.files else { return }
+    guard let seal = plan.files else {
+      if plan.format == 1 || contents.isEmpty { return }
+      throw refusal("it does not cover the files that the spec names")
+    }
     let key = session.sealKey
     guard key != nil || seal.method == .scrypt else {
       throw Failure(

@@ -34,6 +34,7 @@ struct SpecHistory {
     else { return plan }
     var plan = plan
     plan.warnings.insert(warning, at: 0)
+    plan.rollback = warning
     return plan
   }
 }

@@ -41,6 +41,8 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
   package var postponedMembers: [String] = []
   /// What users should know before they agree.
   package var warnings: [String] = []
+  /// The one of the warnings which says that a newer spec was applied.
+  package var rollback: String?
   /// Whether the operator's own certificate is among the credentials.
   package var renewsAdmin = false
   /// What differs from the spec.

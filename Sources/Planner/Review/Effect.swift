@@ -11,7 +11,7 @@ package struct Effect: Sendable, Equatable {
     case upkeep
     /// Takes a file, a unit or a setting from a host.
     case cleanup
-    /// Creates or changes an object of an add-on, a manifest or a chart.
+    /// Creates or changes an object of an add-on, a manifest or a chart; or takes edits back.
     case workload
     /// Deletes an object, runs a Job, resets a host, or moves or stops pods.
     case disruption
@@ -57,6 +57,8 @@ extension ClusterPlan {
     for case .awaitCommand(let command) in steps.map(\.action) {
       effects.append(Effect(.consequence, "run", "command `\(command)`"))
     }
+    // It names a time, so a saved plan does not count again after a newer spec.
+    if let rollback { effects.append(Effect(.workload, "go back", rollback)) }
     effects += leaving.map { Effect(.disruption, "remove", "host \($0.host)") }
     effects += losses.map { Effect(.consequence, $0.verb, "data of \($0.name)") }
     // The rest of the line may count days.
