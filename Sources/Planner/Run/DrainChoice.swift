@@ -104,7 +104,7 @@ struct DrainChoice {
     if let obstacle = survey.drainObstacle { return obstacle }
     // A drain that an interrupted run has begun is finished, also after its kubelet has stopped.
     if !node.isReady, !node.isCordonedByRun { return .notReady }
-    // A cluster of EKS may have nodes that the spec does not know.
+    // An EKS cluster may have nodes that are not in the spec.
     if survey.nodes == nil, !survey.cluster.manages(.allNodes) { return nil }
     return drain.hasTaker(for: node, among: expected) ? nil : .noTaker
   }
