@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
+import Facts
 import Resources
 package import Spec
 import Values
 
 /// The snapshots that each member of etcd makes by itself, and the programs that restore them.
 package enum EtcdSnapshots: Component {
-  package static let folder = "/var/lib/etcd-snapshots"
+  package static let folder = HostSnapshot.folder
   /// Makes a snapshot.
   package static let script = "/usr/local/libexec/kubewright-etcd-snapshot"
   /// Runs `script` at intervals.

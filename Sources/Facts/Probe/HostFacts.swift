@@ -135,6 +135,8 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var rebootReasons: [RebootReason]?
   /// nil if keepalived has no addresses here.
   package var keepalived: KeepalivedFacts?
+  /// nil if the host has no snapshot of etcd.
+  package var newestSnapshot: HostSnapshot?
 
   package init(
     hostname: String,

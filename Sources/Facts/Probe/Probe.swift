@@ -95,6 +95,7 @@ package enum Probe {
       "storage_folders": storageFolders, "manifests": [manifestPath, flashManifestPath],
       "static_pods": staticPods, "program_folders": programFolders,
       "keepalived_configuration": [keepalivedConfiguration], "network_script": [networkScript],
+      "snapshot_folder": [HostSnapshot.folder],
     ]
     let settings = lists.sorted { $0.key < $1.key }.map { name, words in
       "\(name)=\(Shell.quote(words.joined(separator: " ")))"

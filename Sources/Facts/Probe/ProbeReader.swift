@@ -190,6 +190,7 @@ struct ProbeReader {
       var keepalived = found.keepalived ?? KeepalivedFacts()
       keepalived.read(key, value)
       found.keepalived = keepalived
+    case "etcd-snapshot": found.newestSnapshot = HostSnapshot(words)
     case "etcd-data": found.etcdData = value
     case "managed-instance":
       guard words.count == 2 else { return }

@@ -69,6 +69,14 @@ other_etcd() {
   [ ! -d "$folder/member" ] || printf 'etcd-data %s\n' "$folder"
 }
 
+# newest_snapshot: prints its age in seconds and its path. The names sort by time.
+newest_snapshot() {
+  set -- "$snapshot_folder"/etcd-*.db
+  shift $(($# - 1))
+  [ -f "$1" ] && saved=$(date -r "$1" +%s) || return 0
+  printf 'etcd-snapshot %s %s\n' $(($(date +%s) - saved)) "$1"
+}
+
 main() {
   echo 'kubewright-probe 1'
   printf 'time %s\n' "$(date +%s)"
@@ -156,6 +164,7 @@ main() {
     other_cluster
   fi
   other_etcd
+  newest_snapshot
   if [ -f /etc/kubernetes/encryption-config.yaml ]; then
     printf 'secrets-key %s\n' "$(sed -n 's/^.*secret: *//p' /etc/kubernetes/encryption-config.yaml \
       | head -n 1 | tr -d '"\n' | sha256sum 2>/dev/null)"

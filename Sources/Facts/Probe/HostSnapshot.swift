@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// A snapshot of etcd on a host.
+package struct HostSnapshot: Sendable, Equatable, Codable {
+  /// Where members keep their snapshots.
+  package static let folder = "/var/lib/etcd-snapshots"
+
+  package var path: String
+  /// At the time of the probe, by the host's own clock.
+  package var ageSeconds: Int
+
+  package init(path: String, ageSeconds: Int) {
+    (self.path, self.ageSeconds) = (path, ageSeconds)
+  }
+
+  /// Reads the age and the path in a line of the probe.
+  init?(_ words: [String]) {
+    guard words.count == 2, let age = Int(words[0]), words[1].hasPrefix("\(Self.folder)/") else {
+      return nil
+    }
+    self.init(path: words[1], ageSeconds: max(0, age))
+  }
+
+  /// Says how to restore the newest snapshot on these hosts; nil if they have none.
+  package static func advice(_ facts: [String: HostFacts]) -> String? {
+    let newest = facts.compactMapValues(\.newestSnapshot).min {
+      ($0.value.ageSeconds, $0.key) < ($1.value.ageSeconds, $1.key)
+    }
+    return newest.map { host, snapshot in
+      "restore the newest snapshot, which is \(snapshot.age) old: "
+        + "`kubewright restore --from \(host) --snapshot \(Shell.quote(snapshot.path))`"
+    }
+  }
+
+  private var age: String {
+    switch ageSeconds {
+    case ..<120: "\(ageSeconds) s"
+    case ..<7200: "\(ageSeconds / 60) minutes"
+    case ..<172_800: "\(ageSeconds / 3600) hours"
+    default: "\(ageSeconds / 86400) days"
+    }
+  }
+}
