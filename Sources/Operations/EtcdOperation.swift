@@ -63,7 +63,7 @@ package struct EtcdOperation: Sendable {
   }
 
   /// Defragments the members and heals a full database, unless `agrees` throws.
-  /// - Throws: `Failures` if a member does not answer.
+  /// - Throws: `Failure` if etcd would lose its quorum; `Failures` if a member was left out.
   package func defragment(
     timeout: Duration,
     agrees: ([EtcdStep]) async throws -> Void
@@ -73,24 +73,34 @@ package struct EtcdOperation: Sendable {
     }
     try await session.exclusively(createsState: false) {
       let clients = try await session.surveyor.recordedControlPlane().clients
-      let members = try await session.fleet.all(of: hosts) { member in
+      let answers = try await session.fleet.each(of: hosts) { member in
         try await clients.withEtcd(of: member.spec.name) { try await $0.status() }
       }
+      let members = answers.compactMapValues { try? $0.get() }
+      if members.isEmpty { try requireAll(answers) }
+      let outage = Outage(session.cluster, answers.failures())
+      let isFull = members.contains(where: \.value.isFull)
+      if !isFull, let fault = outage.quorumFault(to: "defragment etcd", members: hosts) {
+        throw fault
+      }
       let steps = EtcdStep.defragmenting(
-        hosts,
+        hosts.filter { members[$0] != nil },
+        absent: outage.hosts,
         leader: members.first(where: \.value.isLeader)?.key,
-        isFull: members.contains(where: \.value.isFull)
+        isFull: isFull
       )
       try await agrees(steps)
       let gate = Gate(clients: clients, timeout: timeout, events: session.events)
       let change = EtcdChange(cluster: session.cluster, gate: gate, state: session.state)
       for step in steps { try await change.run(step) }
+      try requireAll(answers)
     }
   }
 
-  /// The snapshots on all hosts, newest first.
-  package func snapshots() async throws -> [StoredSnapshot] {
-    let lists = try await session.fleet.all(of: hosts) { member in
+  /// Passes the snapshots on all hosts that answer to `show`, newest first.
+  /// - Throws: `Failures` afterwards, if a host was left out.
+  package func snapshots(_ show: ([StoredSnapshot]) async throws -> Void) async throws {
+    let lists = try await session.fleet.each(of: hosts) { member in
       let script =
         "for file in \(EtcdSnapshots.folder)/*.db; do\n"
         + "[ ! -e \"$file\" ] || echo \"$(wc -c <\"$file\") $file\"\ndone\n"
@@ -105,14 +115,16 @@ package struct EtcdOperation: Sendable {
         )
       }
     }
-    return lists.values.flatMap(\.self).sorted { ($0.path, $1.host) > ($1.path, $0.host) }
+    let found = lists.values.flatMap { (try? $0.get()) ?? [] }
+    try await show(found.sorted { ($0.path, $1.host) > ($1.path, $0.host) })
+    try requireAll(lists)
   }
 
   /// Makes a snapshot on every member's host, and copies it as the spec says.
   package func save() async throws {
     let spec = session.cluster.etcd.snapshots
     let command = Shell.command([EtcdSnapshots.script, "\(max(1, spec.keep))"])
-    _ = try await session.fleet.all(of: hosts) { member in
+    let outcomes: Fleet.Outcomes<Void> = try await session.fleet.each(of: hosts) { member in
       let output = try await run("\(command)\n", on: member)
       guard spec.copy != nil else { return }
       let path = String(output.prefix { !$0.isNewline })
@@ -128,6 +140,21 @@ package struct EtcdOperation: Sendable {
         remedy: "correct etcd.snapshots.copy, then run `kubewright up`"
       )
     }
+    let failures = outcomes.failures()
+    let saved = hosts.filter { failures[$0] == nil }
+    if !saved.isEmpty, !failures.isEmpty {
+      await session.events(.note("saved etcd on \(saved.joined(separator: ", "))"))
+    }
+    try requireAll(outcomes)
+  }
+
+  /// - Throws: `Failures` with the members that were left out.
+  private func requireAll<Value>(_ outcomes: Fleet.Outcomes<Value>) throws {
+    let byHost = outcomes.failures()
+    let failures = hosts.compactMap { byHost[$0] }
+    guard !failures.isEmpty else { return }
+    let hasQuorum = Quorum(of: hosts.count).isReached(by: hosts.count - failures.count)
+    throw Failures(failures.map { hasQuorum && $0.isSilence ? Outage.leavingOut($0) : $0 })
   }
 
   private func run(_ script: String, on member: Fleet.Member) async throws -> String {

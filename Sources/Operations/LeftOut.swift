@@ -5,7 +5,7 @@ import Planner
 import Spec
 import Values
 
-/// The workers that a run has left out, because they do not work.
+/// The hosts that a run has left out, because they do not work.
 package struct LeftOut: Sendable {
   /// The failure of each.
   package let reasons: [String]
@@ -13,6 +13,8 @@ package struct LeftOut: Sendable {
   let absent: [String]
   /// Those that stay as they were.
   let unchanged: [String]
+  /// The servers among them.
+  let outage: Outage
 
   /// Says in one line which hosts do not match the spec, and what to do; nil if all do.
   package var summary: String? {
@@ -32,7 +34,8 @@ extension LeftOut {
     self.init(
       reasons: survey.cluster.hosts.compactMap { survey.skipped[$0.name]?.description },
       absent: survey.absent.sorted(),
-      unchanged: Set(survey.skipped.keys).subtracting(survey.absent).sorted()
+      unchanged: Set(survey.skipped.keys).subtracting(survey.absent).sorted(),
+      outage: survey.outage
     )
   }
 }

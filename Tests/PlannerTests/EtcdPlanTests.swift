@@ -345,6 +345,27 @@ import Values
     }
   }
 
+  @Test(arguments: [true, false]) func resetIsOfferedOnlyWithoutASnapshot(has: Bool) throws {
+    var found = EtcdObservation()
+    found.record = try EtcdPlan(Self.cluster(["a"]), Self.observation("a", "a")).record
+    (found.hasData, found.isInstalled) = (["a": false], true)
+    found.snapshotAdvice = has ? "SNAPSHOT" : nil
+    let failure = try #require(throws: Failure.self) { try EtcdPlan(Self.cluster(["a"]), found) }
+    #expect(failure.description.contains("SNAPSHOT") == has)
+    #expect(failure.description.contains("reset") != has)
+  }
+
+  @Test(arguments: [
+    ("a", "", "damaged: SNAPSHOT"), ("ab", "", "`kubewright restore --from b`; or SNAPSHOT"),
+    ("abc", "bc", "damaged: run `kubewright reset --host a`"),
+  ])
+  func aDamagedMemberIsResetOnlyBesideAQuorum(all: String, healthy: String, text: String) throws {
+    var found = Self.observation(all, all)
+    (found.healthy, found.snapshotAdvice) = (Set(healthy.map(String.init)), "SNAPSHOT")
+    let remedy = try EtcdPlan(Self.cluster(all.map(String.init)), found).remedy(forDamageOn: "a")
+    #expect(remedy.text.contains(text) && remedy.text.contains("reset") != healthy.isEmpty)
+  }
+
   @Test func aFullDatabaseIsHealedBeforeMembersChange() throws {
     var found = Self.observation("ab", "abc")
     (found.isFull, found.leader) = (true, "a")

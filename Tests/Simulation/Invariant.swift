@@ -32,6 +32,7 @@ package enum Invariant: String, Sendable, CaseIterable {
   case errorsAreForUsers = "no run ends with an internal error"
   case noUnaskedKeys = "only the first `up` makes keys"
   case renewsOnly = "`certs renew --due` writes nothing but certificates to hosts"
+  case worksAroundOutage = "safe work succeeds while a minority of the servers is down"
   case mistakesRefused = "`up` refuses renamed nodes and other networks, and writes nothing"
 
   // After a run that succeeds.

@@ -13,8 +13,9 @@ extension Play {
   }
 
   /// Runs `certs renew --due`, as a timer does whatever state the cluster is in.
-  mutating func renew(_ faults: World.Faults, as step: Step) async {
-    guard let text = try? owner.state.read().agreedSpec, let index = Int(text) else { return }
+  @discardableResult
+  mutating func renew(_ faults: World.Faults, as step: Step) async -> SimulatedOperator.Outcome? {
+    guard let text = try? owner.state.read().agreedSpec, let index = Int(text) else { return nil }
     let cluster = specs[index]
     let before = await world.hosts
     await world.begin(with: faults, spec: cluster.hosts)
@@ -28,5 +29,6 @@ extension Play {
         violate(.renewsOnly, "\(name): \(id)")
       }
     }
+    return outcome
   }
 }

@@ -123,6 +123,7 @@ struct Play {
       }
       if isRunning { await up(step, faults, by: stranger) }
     case .run(let command, _): await run(command, faults, as: step)
+    case .succeeds(let command): await require(command, as: step)
     case .restoreElsewhere:
       guard let backup = owner.backup else { break }
       strangers += 1

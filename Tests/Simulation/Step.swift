@@ -53,7 +53,9 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
 
   /// Runs another command; the operator may be killed after some changes of hosts.
   case run(Command, killedAfter: Int?)
-  /// The same on a new computer, where the backup is all that is left.
+  /// Runs a command that must not fail.
+  case succeeds(Command)
+  /// A restore on a new computer, where the backup is all that is left.
   case restoreElsewhere(killedAfter: Int?)
   /// `up`, another command or a restore elsewhere does not come to its end.
   indirect case cutOff(Step, Cut)
@@ -62,7 +64,7 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
   package var runsUp: Bool {
     switch self {
     case .up, .upKilled, .upWithPowerCut, .upWithCutConnection, .upWithBrokenKubelet, .upByStranger,
-      .upWith, .run, .restoreElsewhere, .cutOff:
+      .upWith, .run, .succeeds, .restoreElsewhere, .cutOff:
       true
     default: false
     }
@@ -101,6 +103,7 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
     case .upWith(let mistake, let host): "up with \(mistake.rawValue) (\(host))"
     case .run(let command, let limit):
       "\(command)" + (limit.map { ", killed after \($0) changes of hosts" } ?? "")
+    case .succeeds(let command): "\(command), which must succeed"
     case .restoreElsewhere(let limit):
       "restore on a new computer"
         + (limit.map { ", killed after \($0) changes of hosts" } ?? "")

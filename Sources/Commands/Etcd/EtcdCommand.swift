@@ -52,12 +52,13 @@ private struct SnapshotsCommand: ConsoleCommand {
 
   func run(_ console: Console) async throws {
     try await arguments.spec.session(console, needsRelease: false) { session in
-      let snapshots = try await EtcdOperation(session).snapshots()
-      await console.out(
-        try listing(snapshots, output, "HOST SIZE SNAPSHOT") {
-          [$0.host, mebibytes($0.size), $0.path]
-        }
-      )
+      try await EtcdOperation(session).snapshots { snapshots in
+        await console.out(
+          try listing(snapshots, output, "HOST SIZE SNAPSHOT") {
+            [$0.host, mebibytes($0.size), $0.path]
+          }
+        )
+      }
     }
   }
 }

@@ -146,6 +146,7 @@ package enum Containerd: Component {
         why: "it would lose track of them, and they would keep running",
         remedy: "take out \(context.host.source(of: ["runtime", "containerd", "root"])), or run "
           + "`kubewright reset --host \(context.host.name)` first; Docker must be stopped too"
+          + context.cluster.caution(beforeResetOf: context.host.name)
       )
     }
     file.set(["root"], to: .string(root))

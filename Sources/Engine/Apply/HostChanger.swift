@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
+import Facts
 import Planner
 import Resources
 import Spec
@@ -77,8 +78,13 @@ struct HostChanger: Sendable {
     let undone = plan.changes.first { !done.contains($0.id) }?.id
     guard result.exitCode != 0 || undone != nil else { return }
     let subject = failure?.id ?? undone
-    let advice =
-      subject == ResourceID(kind: Unit.kind, name: "etcd.service") ? advice(for: plan.host) : ""
+    var remedy = Applier.continueRemedy
+    if subject == ResourceID(kind: Unit.kind, name: "etcd.service") {
+      remedy = "\(remedy)\(advice(for: plan.host))"
+      if let etcd = survey.etcd, survey.facts[plan.host]?.holdsEtcdData == true {
+        remedy = "\(remedy)\n  \(etcd.remedy(forDamageOn: plan.host).text)"
+      }
+    }
     throw Failure(
       .step,
       host: plan.host,
@@ -86,7 +92,7 @@ struct HostChanger: Sendable {
       why: survey.cluster.redacting(
         failure.map { ([$0.message] + $0.log).joined(separator: "\n") } ?? result.standardError
       ),
-      remedy: Remedy("\(Applier.continueRemedy)\(advice)")
+      remedy: remedy
     )
   }
 

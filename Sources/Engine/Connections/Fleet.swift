@@ -120,3 +120,10 @@ package struct Fleet: Sendable {
     }
   }
 }
+
+extension Dictionary {
+  /// Returns the failures among the outcomes of hosts.
+  package func failures<Success>() -> [Key: Failure] where Value == Result<Success, Failure> {
+    compactMapValues { if case .failure(let failure) = $0 { failure } else { nil } }
+  }
+}

@@ -24,8 +24,9 @@ struct OwnControlPlane: ControlPlane {
     self.surveyor = surveyor
     credentials =
       try await source == .recorded ? store.load(cluster: cluster) : store.draft(cluster: cluster)
+    // Each request would wait for a server that does not answer.
     clients = ClusterClients(
-      cluster: cluster,
+      cluster: survey.working,
       pki: credentials.bundle,
       forwards: PortForwards(fleet: surveyor.fleet),
       simulated: surveyor.inputs.servers
@@ -55,7 +56,7 @@ struct OwnControlPlane: ControlPlane {
       isRestored: intent == .startRestored
     )
     try Refusal.check(.runningCluster, of: survey, for: intent)
-    let endpoint = try await EndpointCheck(cluster: cluster, fleet: fleet)
+    let endpoint = try await EndpointCheck(cluster: survey.working, fleet: fleet)
       .warning(survey.running?.nodes == nil ? nil : clients, facts: facts)
     // `FormerHosts` looks at those that have left the spec.
     var known = cluster
@@ -75,7 +76,9 @@ struct OwnControlPlane: ControlPlane {
       survey.route = running.steps(to: cluster, through: releases)
       try Refusal.check(.route, of: survey, for: intent)
     }
-    let etcd = try await EtcdPlan(survey.route[0], members, forRestore: intent == .prepareRestore)
+    var found = try await members
+    found.outage = survey.outage
+    let etcd = try EtcdPlan(survey.route[0], found, forRestore: intent == .prepareRestore)
     (survey.etcd, survey.etcdRecord, survey.isPartial) = (etcd, etcd.record, etcd.isUnknown)
   }
 

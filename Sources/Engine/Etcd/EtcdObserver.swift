@@ -26,6 +26,7 @@ package struct EtcdObserver: Sendable {
     var found = EtcdObservation()
     found.record = try state.etcd()
     found.isInstalled = facts.values.contains { $0.manifestCluster == cluster.name }
+    found.snapshotAdvice = HostSnapshot.advice(facts.filter { $1.manifestCluster == cluster.name })
     let known = try state.knownHosts()
     for host in cluster.hosts {
       guard let facts = facts[host.name] else { continue }

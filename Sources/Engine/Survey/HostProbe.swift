@@ -26,10 +26,10 @@ package struct HostProbe: Sendable {
     return try await fleet.each(of: hosts, read)
   }
 
-  /// Returns the workers that a run leaves out, with the reason.
+  /// Returns the hosts that a run leaves out, with the reason.
   ///
-  /// A worker that is broken must not keep others from their new certificates. Other roles and new
-  /// clusters need all their hosts.
+  /// A broken host must not keep others from their new certificates. New clusters need all their
+  /// hosts, and the planner decides which changes are safe without a server.
   /// - Throws: `Failures` if another host does not answer.
   func skipped(by answers: Fleet.Outcomes<ProbeResult>, for intent: Intent = .up) throws -> [String:
     Failure]
@@ -37,13 +37,14 @@ package struct HostProbe: Sendable {
     let isRunning = answers.values.contains {
       (try? $0.get())?.facts.manifestCluster == cluster.name
     }
+    let servers = isRunning ? try optionalServers(answers) : []
     var (skipped, others) = ([String: Failure](), [Failure]())
     for host in cluster.hosts {
       let isOptional = isRunning && host.roles == [.worker]
       switch answers[host.name] {
-      case .failure(let failure)
-      where isOptional && [.unreachable, .deadline].contains(failure.kind):
-        skipped[host.name] = failure
+      case .failure(let failure) where failure.isSilence && isOptional: skipped[host.name] = failure
+      case .failure(let failure) where failure.isSilence && servers.contains(host.name):
+        skipped[host.name] = Outage.leavingOut(failure)
       case .failure(let failure): others.append(failure)
       // Certificates need next to no space.
       case .success(let probe) where intent == .renew && probe.facts.freeMiB > 16: continue
@@ -55,6 +56,21 @@ package struct HostProbe: Sendable {
     }
     guard others.isEmpty else { throw Failures(others) }
     return skipped
+  }
+
+  /// Returns the hosts that get no new address and no new server, if any control plane answers.
+  private func optionalServers(_ answers: Fleet.Outcomes<ProbeResult>) throws -> [String] {
+    guard
+      cluster.hosts(with: .controlPlane).contains(where: { (try? answers[$0.name]?.get()) != nil }),
+      try state.etcd().phase == .running
+    else { return [] }
+    let known = try state.knownHosts()
+    return cluster.hosts.filter { host in
+      known.contains {
+        $0.name == host.name && $0.nodeIP == host.nodeIP
+          && host.roles.isSubset(of: $0.roles + [.worker])
+      }
+    }.map(\.name)
   }
 
   /// Returns why a hybrid node would get no AWS credentials for its certificate.

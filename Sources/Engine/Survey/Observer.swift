@@ -143,6 +143,7 @@ package struct Observer: Sendable {
     try Refusal.check(.answers, of: survey, for: intent)
     survey.skipped = try surveyor.probe.skipped(by: answers, for: intent)
     for host in survey.skipped.keys { survey.facts[host] = nil }
+    if !survey.outage.isEmpty { survey.recordedFacts = try state.facts() }
     survey.instanceProblems = probes.compactMapValues(\.instanceProblem)
     try Refusal.check(.hosts, of: survey, for: intent)
     if intent != .renew {

@@ -96,7 +96,8 @@ package struct NewCluster: Sendable {
     if let owner = host.facts.manifestCluster {
       return fault(
         "belongs to the cluster '\(owner)' already",
-        remedy: "use that cluster's spec, or run `kubewright reset` with it first"
+        remedy:
+          "use that cluster's spec; or run `kubewright backup` and then `kubewright reset` with it"
       )
     }
     guard !host.facts.foreign.isEmpty else { return nil }

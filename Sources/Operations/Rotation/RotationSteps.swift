@@ -47,7 +47,21 @@ package struct RotationSteps: Sendable {
         remedy: "run `kubewright up` first"
       )
     }
-    return try await session.exclusively(body)
+    return try await session.exclusively {
+      let servers = session.cluster.hosts.filter { $0.roles != [.worker] }.map(\.name)
+      let answers = try await session.surveyor.probe.each(servers)
+      try requireNo(Outage(session.cluster, answers.failures().filter(\.value.isSilence)))
+      return try await body()
+    }
+  }
+
+  private func requireNo(_ outage: Outage) throws {
+    guard !outage.isEmpty else { return }
+    throw outage.refusal(
+      to: "replace keys",
+      because:
+        "a server that returns with the old keys would reject what the others sign or encrypt"
+    )
   }
 
   /// Makes sure that the command changes nothing that the user does not expect.
@@ -128,15 +142,17 @@ package struct RotationSteps: Sendable {
   }
 
   /// Brings them to the hosts.
-  /// - Throws: `Failure` or `Failures`; with `needsAll` also if workers were left out.
+  /// - Throws: `Failure` or `Failures`, also if a server was left out, or with `needsAll` a worker.
   func apply(needsAll: Bool = false, with other: Approval? = nil) async throws {
     let approval = other ?? approval
     let operation = ApplyOperation(session, timeout: timeout, verifies: false, approval: approval)
-    let skipped: [String] =
+    let (skipped, outage): ([String], Outage) =
       switch try await operation.run() {
-      case .unchanged(let plan, _, _), .applied(let plan, _, _): plan.skipped
+      case .unchanged(let plan, _, let left), .applied(let plan, _, let left):
+        (plan.skipped, left.outage)
       case .declined: throw Approval.declined
       }
+    try requireNo(outage)
     guard !needsAll || skipped.isEmpty else {
       throw Failure(
         .step,

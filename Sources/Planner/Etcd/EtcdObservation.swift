@@ -9,7 +9,11 @@ package struct EtcdObservation: Sendable {
   package var record = EtcdRecord()
   /// Whether each host has a member's data; hosts that do not answer are missing.
   package var hasData: [String: Bool] = [:]
+  /// The servers that the run leaves out.
+  package var outage = Outage()
   package var disks: [String: EtcdDisk] = [:]
+  /// How to restore the newest snapshot; nil if the hosts have none.
+  package var snapshotAdvice: String?
   /// Whether any host belongs to this cluster already.
   package var isInstalled = false
   /// Hosts that had another address when `up` last ran.

@@ -11,7 +11,7 @@ extension EtcdPlan {
       healing = EtcdStep.defragmenting(found.healthy.sorted(), leader: leader, isFull: true)
     }
     var members = sortOut(holders, found)
-    for host in hosts {
+    for host in hosts where !absent.contains(host.name) {
       switch (members.first { $0.isOn(host) }, holders.contains(host)) {
       case (let member?, true):
         if member.isLearner { learners.append(host.name) }
@@ -32,7 +32,7 @@ extension EtcdPlan {
     // etcd allows one learner at a time, so members that were added already start first.
     joining = unstarted + joining
     recordJoining(members, found)
-    present = hosts.map(\.name).filter { !joining.contains($0) } + retiring.map(\.name)
+    present = hosts.map(\.name).filter { !(joining + absent).contains($0) } + retiring.map(\.name)
     unhealthy = present.filter { !found.healthy.contains($0) && !learners.contains($0) }
     try requireQuorum(found)
   }
@@ -104,12 +104,14 @@ extension EtcdPlan {
   private func requireQuorum(_ found: EtcdObservation) throws {
     guard !(leaving + retiring).isEmpty || !learners.isEmpty || joining != unstarted else { return }
     let voters = found.members.filter { !$0.isLearner }.map(\.id)
-    let dead = unhealthy.count + leaving.count { $0.reason != .unwanted && voters.contains($0.id) }
+    let dead =
+      absent.count + unhealthy.count
+      + leaving.count { $0.reason != .unwanted && voters.contains($0.id) }
     let healthy = present.filter(found.healthy.contains)
     guard healthy.isEmpty || !Quorum(of: voters.count).isReached(by: voters.count - dead) else {
       return
     }
-    throw EtcdRefusal.noQuorum(dead: dead, of: voters.count, healthy: healthy)
+    throw EtcdRefusal.noQuorum(dead: dead, of: voters.count, healthy: healthy, rescue)
   }
 }
 

@@ -28,17 +28,12 @@ extension EtcdPlan {
     let new = batch.map(\.host).filter { joining.contains($0) && !unstarted.contains($0) }
     var steps = moves + new.map { EtcdStep(.add, [$0], asking: present) }
     // Learners do not count for quorum.
-    let stopping = batch.filter { plan in
-      !(joining + learners).contains(plan.host)
-        && plan.changes.contains {
-          $0.id.kind == Unit.kind && $0.action != .start || $0.id.kind == StaticPod.kind
-        }
-    }.map(\.host)
+    let stopping = batch.hosts { !(joining + learners).contains($0.host) && $0.stopsMember }
     let voters = names.filter { !postponed.contains($0) }
     if Quorum(of: voters.count).survivesOne, voters.contains(where: stopping.contains) {
       steps.append(EtcdStep(.awaitQuorum, stopping, asking: voters))
     }
-    let upgraded = batch.filter { $0.changes.contains { $0.id.kind == Binary.kind } }.map(\.host)
+    let upgraded = batch.hosts(where: \.changesBinary)
     steps += stopping.filter(upgraded.contains).map { EtcdStep(.checkpoint, [$0]) }
     return steps
   }
@@ -76,7 +71,7 @@ extension EtcdPlan {
   package func requireStart(in plan: ClusterPlan) throws {
     let repaired = plan.stages.filter { $0.stage <= .etcd }.flatMap(\.hosts).map(\.host)
     if let host = postponed.first, Set(repaired).isSubset(of: postponed) {
-      throw EtcdRefusal.cannotJoin(host)
+      throw EtcdRefusal.cannotJoin(host, rescue)
     }
     let started = plan.stages.filter { $0.stage == .etcd }.flatMap(\.hosts).map(\.host)
     for host in joining where !started.contains(host) { throw EtcdRefusal.runsWithoutData(host) }

@@ -52,15 +52,22 @@ package struct EtcdPlan: Sendable {
   /// Hosts without the role that may have members, if no member answers.
   private(set) var missing: [String] = []
 
+  /// Hosts with the role that the run leaves out; their members stay as they are.
+  let absent: [String]
+  let rescue: EtcdRescue
+
   var hosts: [HostSpec] { cluster.hosts(with: .etcd) }
 
   /// With `forRestore`, the data is set aside and the record names its successor.
   /// - Throws: `Failure` (`state`) if there is no safe way.
   package init(_ cluster: ClusterSpec, _ found: EtcdObservation, forRestore: Bool = false) throws {
     (self.cluster, record, leader) = (cluster, found.record, found.leader)
+    absent = found.outage.hosts(with: .etcd)
+    rescue = EtcdRescue(found)
     guard !forRestore else { return }
     try requireOneCluster(found)
     let holders = cluster.hosts.filter { [all = found.holders] in all.contains($0.name) }
+    try requireQuorum(among: holders.map(\.name), found)
     // They have left the spec, or are workers that this run leaves out.
     let gone = record.initialClusters.keys.sorted().filter { name in
       !hosts.contains { $0.name == name } && found.hasData[name] == nil
@@ -79,6 +86,7 @@ package struct EtcdPlan: Sendable {
       record = record.after(.serve)
       try compare(holders, found)
     }
+    try requireSameMembers(found)
   }
 
   /// The record after a run that has come to its end, without the members that have left.
@@ -124,7 +132,7 @@ package struct EtcdPlan: Sendable {
       throw EtcdRefusal.allMoved(group)
     }
     isUnknown = true
-    postponed = hosts.map(\.name).filter { !names.contains($0) }
+    postponed = hosts.map(\.name).filter { !(names + absent).contains($0) }
     guard !record.isFormed else { return }
     // An interrupted run left founders. They need each other first, and not the new hosts.
     var needed: [String] = []
@@ -149,7 +157,7 @@ extension EtcdObservation {
     case .none, .founding: return
     // All hosts are new machines. But a reload deletes all signs of an adopted cluster, too.
     case .running where !isInstalled && gone.isEmpty && record.adoptedData == nil: return
-    case .running, .adopted: throw EtcdRefusal.noData(gone: gone, record)
+    case .running, .adopted: throw EtcdRefusal.noData(gone: gone, record, EtcdRescue(self))
     case .restoring: throw EtcdRefusal.unfinishedRestore
     }
   }

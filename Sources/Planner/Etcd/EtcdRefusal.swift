@@ -31,8 +31,10 @@ package enum EtcdRefusal {
     remedy: Remedy("run \(.repeatRestore)")
   )
 
-  static func noData(gone: [String], _ record: EtcdRecord) -> Failure {
+  static func noData(gone: [String], _ record: EtcdRecord, _ rescue: EtcdRescue) -> Failure {
     let folders = Set((record.adoptedData ?? [:]).values).union(["/var/lib/etcd"]).sorted()
+    let empty =
+      rescue.isEmpty ? ", or `kubewright reset` and `kubewright up` for an empty cluster" : ""
     return Failure(
       .state,
       "no host with the role etcd holds this cluster's data"
@@ -41,8 +43,7 @@ package enum EtcdRefusal {
       remedy: Remedy(
         """
         \(.returnHosts(gone)), and check that \(folders.joined(separator: " or ")) is mounted \
-        there; if the data is lost, run \(.restoreBackup), or `kubewright reset` and \
-        `kubewright up` for an empty cluster
+        there; if the data is lost, \(rescue.remedy())\(empty)
         """
       )
     )
@@ -84,7 +85,9 @@ package enum EtcdRefusal {
     )
   }
 
-  static func noQuorum(dead: Int, of voters: Int, healthy: [String]) -> Failure {
+  static func noQuorum(dead: Int, of voters: Int, healthy: [String], _ rescue: EtcdRescue)
+    -> Failure
+  {
     let count =
       dead > 0
       ? "\(dead) of \(voters) members are not healthy" : "no host of the spec has a voting member"
@@ -92,12 +95,12 @@ package enum EtcdRefusal {
       .state,
       "etcd has lost its quorum, so no host can join or leave: \(count)",
       why: "healthy: \(healthy.isEmpty ? "none" : healthy.joined(separator: ", "))",
-      remedy: startOthers
+      remedy: regainQuorum(rescue)
     )
   }
 
-  static func cannotJoin(_ host: String) -> Failure {
-    Failure(.state, host: host, "cannot join \(silent)", remedy: startOthers)
+  static func cannotJoin(_ host: String, _ rescue: EtcdRescue) -> Failure {
+    Failure(.state, host: host, "cannot join \(silent)", remedy: regainQuorum(rescue))
   }
 
   static func cannotLeave(_ host: String, _ all: [String]) -> Failure {
@@ -120,6 +123,10 @@ package enum EtcdRefusal {
   /// The remedy for hosts whose members have to start before they can leave.
   static func returning(_ hosts: [String]) -> Remedy {
     "\(.giveEtcdRole(hosts)) in the spec and \(repair); then take the role away"
+  }
+
+  private static func regainQuorum(_ rescue: EtcdRescue) -> Remedy {
+    "\(startOthers)\n  if most members are lost for good, \(rescue.remedy())"
   }
 
   private static let silent = "etcd, which has lost its quorum: no member answers"

@@ -34,11 +34,16 @@ package struct EtcdStep: Sendable, Equatable, Encodable {
   /// Returns the steps that defragment `members` one at a time, and that heal a full database.
   ///
   /// The leader is last, because all writes wait for it. A full etcd has no quorum to protect.
-  package static func defragmenting(_ members: [String], leader: String?, isFull: Bool) -> [Self] {
+  package static func defragmenting(
+    _ members: [String],
+    absent: [String] = [],
+    leader: String?,
+    isFull: Bool
+  ) -> [Self] {
     let order = members.filter { $0 != leader } + members.filter { $0 == leader }
     let waits = !isFull && Quorum(of: members.count).survivesOne
     let steps = order.flatMap { host in
-      (waits ? [Self(.awaitQuorum, [host], asking: members)] : []) + [
+      (waits ? [Self(.awaitQuorum, [host], asking: members + absent)] : []) + [
         Self(.free(.defragment), [host])
       ]
     }

@@ -33,7 +33,7 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
   /// Keys and certificates that will be created or renewed on the operator's machine, one line
   /// each.
   package var credentials: [String]
-  /// Workers that stay as they are because they do not work, with the reason.
+  /// Hosts that stay as they are because they do not work, with the reason.
   package var skipped: [String] = []
   /// Their names.
   package var skippedHosts: [String] = []

@@ -35,10 +35,20 @@ package struct HostPlan: Sendable, Equatable, Encodable {
 
   var proxyAction: Change.Action? { action(of: KubeProxy.name) }
   var removesAPIServer: Bool { action(of: APIServer.name) == .remove }
+  var restartsAPIServer: Bool { action(of: APIServer.name) == .restart }
   var removesKubelet: Bool { action(of: Kubelet.name) == .remove }
   var restartsKubelet: Bool { action(of: Kubelet.name) == .restart }
   /// Whether the host restarts a service, and stays a node.
   var restartsNode: Bool { restartsServices && !removesKubelet }
+
+  /// Whether these changes of the stage `etcd` stop a member that runs.
+  var stopsMember: Bool {
+    changes.contains {
+      $0.id.kind == Unit.kind && $0.action != .start || $0.id.kind == StaticPod.kind
+    }
+  }
+
+  var changesBinary: Bool { changes.contains { $0.id.kind == Binary.kind } }
 
   private func action(of service: String) -> Change.Action? {
     let unit = ResourceID(kind: Unit.kind, name: "\(service).service")

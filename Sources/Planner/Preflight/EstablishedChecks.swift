@@ -26,6 +26,7 @@ package enum EstablishedChecks {
           "its profile cannot change while it is a member of etcd",
           why: "etcd's data are in \(old), and would be in \(new)",
           remedy: "restore the host's profile, or run `kubewright reset --host \(host)` first"
+            + cluster.caution(beforeResetOf: host)
         )
       )
     }
@@ -36,7 +37,9 @@ package enum EstablishedChecks {
           host: host,
           "has the data of a cluster of its own, which would be deleted",
           why: "controlPlane.eks makes it a worker of Amazon EKS",
-          remedy: "use other hosts, or run `kubewright reset` with the former spec first"
+          remedy:
+            "use other hosts; or run `kubewright backup` and then `kubewright reset` with the "
+            + "former spec"
         )
       )
     }
@@ -58,7 +61,7 @@ package enum EstablishedChecks {
     }
     guard cluster.manages(.allNodes) else { return faults }
     if let name = former.nodeName, name != host {
-      var fault = renamed(name, to: host)
+      var fault = renamed(name, to: host, in: cluster)
       fault.why = "its kubelet.service has this name in --hostname-override"
       fault.remedy = "if somebody has edited that file, correct it; otherwise \(fault.remedy ?? "")"
       faults.append(fault)
@@ -67,13 +70,14 @@ package enum EstablishedChecks {
   }
 
   /// A renamed node would keep the pod bridge of the old one, and no pod would start.
-  static func renamed(_ node: String, to host: String) -> Failure {
+  static func renamed(_ node: String, to host: String, in cluster: ClusterSpec) -> Failure {
     Failure(
       .preflight,
       host: host,
       "is the node \(TerminalText.escape(node)) of this cluster, and a node cannot be renamed",
       remedy:
         "restore its former name; or run `kubewright reset --host` with that name, and rename it then"
+        + cluster.caution(beforeResetOf: host)
     )
   }
 

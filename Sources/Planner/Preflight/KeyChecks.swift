@@ -176,8 +176,9 @@ package enum KeyChecks {
       host: host,
       "belongs to a cluster '\(cluster)' with another CA than the one in this state folder",
       why: why,
-      remedy: "copy the state folder from the machine that created the cluster, or delete that "
-        + "cluster first with `kubewright reset`"
+      remedy:
+        "copy the state folder from the machine that created the cluster; only if nobody needs "
+        + "its data and snapshots, delete that cluster with `kubewright reset`"
     )
   }
 }

@@ -159,7 +159,7 @@ package struct RunningCluster: Sendable, Equatable {
         nodes?.contains(where: { $0.name == host.name }) == false,
         let former = unknownNodes(cluster).first(where: { $0.address?.first == host.nodeIP })
       else { return nil }
-      return EstablishedChecks.renamed(former.name, to: host.name)
+      return EstablishedChecks.renamed(former.name, to: host.name, in: cluster)
     }
   }
 

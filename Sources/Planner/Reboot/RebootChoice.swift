@@ -76,7 +76,22 @@ struct RebootChoice {
         )
       )
     }
-    return faults
+    return faults + [outageFault].compactMap(\.self)
+  }
+
+  private var outageFault: Failure? {
+    let outage = survey.outage
+    let answering = hosts.filter { survey.skipped[$0] == nil }
+    if let member = answering.first(where: members.contains),
+      let fault = outage.quorumFault(to: "reboot \(member)", members: members)
+    {
+      return fault
+    }
+    let working = servers.filter { !outage.hosts.contains($0) }
+    guard working != servers, let last = answering.first(where: { working == [$0] }) else {
+      return nil
+    }
+    return outage.refusal(to: "reboot \(last)", because: "no other API server works")
   }
 
   var warnings: [String] {

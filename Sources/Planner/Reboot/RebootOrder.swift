@@ -19,7 +19,8 @@ struct RebootOrder {
 
   init(_ choice: RebootChoice) {
     self.choice = choice
-    (hosts, members, servers, nodes) = (choice.hosts, choice.members, choice.servers, choice.nodes)
+    (hosts, members, nodes) = (choice.hosts, choice.members, choice.nodes)
+    servers = choice.servers.filter { choice.survey.skipped[$0] == nil }
     proxies = choice.hosts(running: "kube-proxy", as: .worker)
   }
 

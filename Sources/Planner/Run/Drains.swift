@@ -90,7 +90,7 @@ package struct Drains {
     if isFirst({ !pods(of: $0).drained.isEmpty }) {
       before += on(leftCordoned.filter { !hosts.contains($0) }, .uncordon)
     }
-    before += between + on(survey.names(with: .controlPlane), .wait(.nodesFollow)) + steps
+    before += between + on(survey.apiServers, .wait(.nodesFollow)) + steps
     return (before, on(hosts.filter { !leaving.contains($0) }, .uncordon))
   }
 

@@ -31,6 +31,7 @@ extension Planner {
       plan.next = next(after: earlier, plan, survey)
     }
     plan.warnings += Drains(survey).warnings(plan.announcedSteps)
+    plan.warnings += OutageChecks(survey)?.warnings(of: plan) ?? []
     if survey.isPartial, plan.next != .done, intent == .up {
       plan.warnings.append(
         "a part of the cluster does not answer, so this plan may be incomplete; another one follows"

@@ -15,7 +15,7 @@ package struct Refusal: Sendable {
   ///
   /// The reading stops after the first phase with a refusal.
   package enum Phase: Sendable {
-    /// The facts of all hosts that answer, also of the workers that are left out.
+    /// The facts of all hosts that answer, also of those that are left out.
     case answers
     case hosts, keys, eks, runningCluster, route, resources, laterUpgrade, plan
   }
@@ -31,6 +31,7 @@ package struct Refusal: Sendable {
       $0.facts.count < $0.cluster.hosts.count ? KeyChecks.missingKeys($0) : []
     },
     Self(.answers, [.reset], MachineChecks.foreignHosts),
+    Self(.hosts, [.prepareRestore, .startRestored]) { list(OutageChecks($0)?.restore) },
     Self(eachHost: MachineChecks.faults),
     Self(eachHost: ProfileChecks.profileFaults),
     Self(eachHost: ProfileChecks.proxyFaults),
@@ -65,6 +66,7 @@ package struct Refusal: Sendable {
     },
     Self(.eks, changing, EKSChecks.clusterFaults),
     Self(.runningCluster, changing, EstablishedChecks.clusterFaults),
+    Self(.runningCluster, changing) { list(OutageChecks($0)?.releaseFault) },
     Self(.route, changing, UpgradeChecks.routeFaults),
     Self(.resources, unrestored.union([.renew])) { survey in
       list(
@@ -79,6 +81,9 @@ package struct Refusal: Sendable {
     Self(.laterUpgrade, changing) { PackageChecks.expiredKeyFaults(of: $0.hosts) },
     Self(.plan, [.renew], Renewal.unfinishedRun),
     Self(changing) { survey, plan in try survey.etcd?.requireStart(in: plan) },
+    Self(changing.union([.renew])) { survey, plan in
+      if let fault = OutageChecks(survey)?.fault(of: plan) { throw fault }
+    },
     Self([.rotate]) { survey, plan in
       guard !plan.isEmpty else { return }
       throw Failure(

@@ -126,10 +126,13 @@ package struct Removal {
   var warnings: [String] {
     guard !survey.names(with: .etcd).isEmpty, staying(.etcd).isEmpty else { return [] }
     let isPart = survey.departures.count < survey.cluster.hosts.count
+    let snapshots = HostSnapshot.advice(survey.facts).map {
+      "this also deletes etcd's snapshots; to keep the data, \($0)"
+    }
     return [
       "no other host has etcd: the cluster loses everything in its API"
         + (isPart ? ", and stops on the other hosts too" : "")
-    ]
+    ] + [snapshots].compactMap(\.self)
   }
 
   private func consequences(_ departure: Departure, isDrained: Bool) -> [String] {

@@ -66,7 +66,7 @@ package enum Renewal {
     )
   }
 
-  private static func credentials(of host: HostState) -> Set<ResourceID> {
+  static func credentials(of host: HostState) -> Set<ResourceID> {
     Set(
       host.desired.compactMap { item in
         if case .file(let file) = item.resource, file.isCredential { file.id } else { nil }

@@ -57,7 +57,7 @@ struct RunParts {
     return conditions[stage].map { on(hosts(batch, of: stage), .wait($0)) } ?? []
   }
 
-  var awaitServers: [Step] { on(survey.names(with: .controlPlane), .wait(.apiReady)) }
+  var awaitServers: [Step] { on(survey.apiServers, .wait(.apiReady)) }
 
   /// If a change has broken the first worker, the next run must not break another.
   func awaitLastRun(before stage: PlannedStage) -> [Step] {

@@ -46,8 +46,10 @@ package struct Survey: Sendable {
   package var manifests: [String: [ManifestEntry]] = [:]
   /// Why the EC2 instance of a host is unknown.
   package var instanceProblems: [String: String] = [:]
-  /// The workers that this run leaves out, because they do not work.
+  /// The hosts that this run leaves out, because they do not work.
   package var skipped: [String: Failure] = [:]
+  /// What earlier runs have recorded of the hosts, if this one leaves out a server.
+  package var recordedFacts: [String: HostFacts] = [:]
 
   /// The digest of the CA that all hosts must trust; nil if Amazon EKS has it.
   package var authority: Digest?
@@ -108,9 +110,22 @@ extension Survey {
   /// The workers that this run changes and waits for.
   package var workers: [String] { names(with: .worker).filter { skipped[$0] == nil } }
 
+  /// The control planes that this run changes and waits for.
+  package var apiServers: [String] { names(with: .controlPlane).filter { skipped[$0] == nil } }
+
+  package var outage: Outage { Outage(cluster, skipped) }
+
+  /// The spec without the hosts that this run leaves out.
+  package var working: ClusterSpec {
+    var working = cluster
+    working.hosts.removeAll { skipped[$0.name] != nil }
+    return working
+  }
+
   /// The skipped workers that are known to have no node.
   package var absent: Set<String> {
-    running?.nodes.map { Set(skipped.keys).subtracting($0.map(\.name)) } ?? []
+    let left = Set(names(with: .worker).filter { skipped[$0] != nil })
+    return running?.nodes.map { left.subtracting($0.map(\.name)) } ?? []
   }
 
   /// The release that the cluster runs; nil if that is unknown.
@@ -119,7 +134,7 @@ extension Survey {
   /// Whether a member of etcd connects to the others from another address than its own.
   package var hasHiddenMember: Bool {
     cluster.hosts(with: .etcd).contains {
-      facts[$0.name]?.hiddenAddresses?.contains($0.nodeIP) == true
+      (facts[$0.name] ?? recordedFacts[$0.name])?.hiddenAddresses?.contains($0.nodeIP) == true
     }
   }
 

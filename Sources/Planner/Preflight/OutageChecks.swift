@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Resources
+import Spec
+import Values
+
+/// Refuses the changes that are not safe during an `Outage`.
+///
+/// `EtcdPlan` checks the quorum and the changes of members.
+struct OutageChecks {
+  private let survey: Survey
+  private let outage: Outage
+
+  /// Returns nil if all servers answer.
+  init?(_ survey: Survey) {
+    (self.survey, outage) = (survey, survey.outage)
+    if outage.isEmpty { return nil }
+  }
+
+  var restore: Failure {
+    outage.refusal(
+      to: "restore the cluster",
+      because: "a restore must stop every server that uses the former data",
+      ifLost: "remove it from the spec, and run \(.repeatRestore)"
+    )
+  }
+
+  private var upgrade: Failure {
+    outage.refusal(
+      to: "upgrade the cluster",
+      because: "a server that returns with the former release may not work with the others"
+    )
+  }
+
+  /// This is known before any binary is fetched.
+  var releaseFault: Failure? {
+    survey.release.flatMap { $0 == survey.cluster.kubernetes.version ? nil : upgrade }
+  }
+
+  func fault(of plan: ClusterPlan) -> Failure? {
+    if upgrades(plan) { return upgrade }
+    if let etcd = survey.etcd, etcd.healing.isEmpty {
+      // The restart of a member that is broken or full may be its repair.
+      let working = etcd.present.filter { !etcd.unhealthy.contains($0) }
+      let stopping = plan.hosts(in: .etcd).hosts(where: \.stopsMember).filter(working.contains)
+      let action = "restart etcd on \(stopping.joined(separator: ", "))"
+      if !stopping.isEmpty,
+        let fault = outage.quorumFault(to: action, members: survey.names(with: .etcd))
+      {
+        return fault
+      }
+    }
+    guard let last = lastServer(restartedBy: plan), !onlyRenews(last) else { return nil }
+    return outage.refusal(
+      to: "restart the API server on \(last.host)",
+      because: "no other API server works"
+    )
+  }
+
+  func warnings(of plan: ClusterPlan) -> [String] {
+    guard let last = lastServer(restartedBy: plan) else { return [] }
+    return ["the API pauses while its last server, on \(last.host), restarts"]
+  }
+
+  /// A worker may catch up with an upgrade that all servers have finished.
+  private func upgrades(_ plan: ClusterPlan) -> Bool {
+    let isFinished = survey.etcdRecord.release == survey.cluster.kubernetes.version
+    let programs = ["etcd", APIServer.name] + (isFinished ? [] : [Kubelet.name])
+    return !plan.later.isEmpty
+      || plan.stages.flatMap(\.hosts).flatMap(\.changes).contains { change in
+        change.id.kind == Binary.kind && change.action == .update
+          && programs.contains { change.id.name.hasSuffix("/\($0)") }
+      }
+  }
+
+  private func lastServer(restartedBy plan: ClusterPlan) -> HostPlan? {
+    guard !outage.hosts(with: .controlPlane).isEmpty, let running = survey.running,
+      running.nodes != nil
+    else { return nil }
+    let changed = plan.hosts(in: .controlPlane)
+    // The run first starts the servers that have stopped.
+    let usable = survey.apiServers.filter { host in
+      running.releases[host] != nil || changed.contains { $0.host == host }
+    }
+    return changed.first { usable == [$0.host] && $0.restartsAPIServer }
+  }
+
+  /// A pause of the API does less harm than certificates that expire.
+  private func onlyRenews(_ plan: HostPlan) -> Bool {
+    let credentials = survey.hosts.first { $0.host == plan.host }.map(Renewal.credentials) ?? []
+    return plan.changes.allSatisfy { $0.id.kind == Unit.kind || credentials.contains($0.id) }
+  }
+}
+
+extension ClusterPlan {
+  fileprivate func hosts(in stage: Stage) -> [HostPlan] {
+    stages.filter { $0.stage == stage }.flatMap(\.hosts)
+  }
+}
