@@ -48,6 +48,16 @@ extension EtcdAPI {
     return connected.isEmpty ? nil : connected
   }
 
+  /// Returns the size limit with which the member runs, in bytes; nil if it reports none.
+  package func runningQuota() async throws -> Int? {
+    let name = "etcd_server_quota_backend_bytes "
+    let lines = try await client.send("GET", "/metrics").text.split(separator: "\n")
+    guard let line = lines.first(where: { $0.hasPrefix(name) }),
+      let bytes = Double(line.dropFirst(name.count)), bytes > 0
+    else { return nil }
+    return Int(exactly: bytes)
+  }
+
   /// Adds a member that will listen at `peerURL`; a learner cannot vote until `promote`.
   package func add(peerURL: String, asLearner: Bool) async throws {
     var body: [String: JSONValue] = ["peerURLs": .array([.string(peerURL)])]

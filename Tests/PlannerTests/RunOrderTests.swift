@@ -62,6 +62,44 @@ import Values
     }
   }
 
+  /// The steps if etcd on `cp` restarts, also for `changes`.
+  private func memberSteps(_ changes: [Change], _ edit: (inout EtcdObservation) -> Void) throws
+    -> [String]
+  {
+    var survey = survey([])
+    var found = EtcdObservation()
+    (found.hasData, found.healthy) = (["cp": true], ["cp"])
+    found.disks["cp"] = EtcdDisk(cluster: "1", member: 1)
+    found.members = [EtcdMember(id: "1", name: "cp", peerURLs: ["https://0.0.0.1:2380"])]
+    edit(&found)
+    survey.etcd = try EtcdPlan(survey.cluster, found)
+    let restart = Self.change(Unit.kind, "etcd.service", .restart)
+    let stage = PlannedStage(
+      stage: .etcd,
+      batches: [[HostPlan(host: "cp", changes: changes + [restart])]]
+    )
+    return RunOrder(survey, [stage], isRestored: false).changes.compactMap(\.description.words)
+  }
+
+  @Test(arguments: [false, true]) func aFullEtcdGetsItsFlagsFirst(isUpgrade: Bool) throws {
+    let steps = try memberSteps(isUpgrade ? [Self.binary] : []) { $0.isFull = true }
+    let (disarm, wait) = ("disarm the alarm NOSPACE", "wait until etcd is healthy")
+    let order = isUpgrade ? [disarm, "change", wait] : ["change", disarm, wait]
+    #expect(steps.filter(order.contains) == order)
+  }
+
+  @Test(arguments: [
+    (14, 9, true), (15, 16, true), (3, 32, false), (3900, 4096, true), (3000, 4096, false),
+  ])
+  func healingMustWinRoom(size: Int, quota: Int, fails: Bool) {
+    #expect((EtcdRoom(size: size << 20, quota: quota << 20).fault(on: "a") != nil) == fails)
+  }
+
+  @Test func noStepOfAMoveFollowsItself() throws {
+    let steps = try memberSteps([]) { $0.members[0].peerURLs = ["https://0.0.0.9:2380"] }
+    #expect(steps.prefix(2) == ["give the member its new address", "change"])
+  }
+
   @Test func upgradeBetweenComesBeforeTheDrainAndHoldsUpNoRepair() throws {
     var survey = survey([Self.binary, Self.restart], minor: 29)
     survey.cluster.upgrade.between.command = "healthy"

@@ -56,21 +56,41 @@ package struct EtcdChange: Sendable {
       }
     case .checkpoint:
       try await gate.clients.checkpoint(name, before: Etcd.version(for: cluster), gate.events)
+    case .awaitLeader:
+      try await gate.until("etcd on \(name) has a leader", host: name) {
+        let status = try await gate.clients.withEtcd(of: name) { try await $0.status() }
+        return status.hasLeader ? nil : "it has none"
+      }
+    case .free(.disarm):
+      let fault = try await unlessDown { try await room(on: name)?.fault(on: name) }.flatMap(\.self)
+      // Even a little room lets the cluster work until somebody has made more.
+      do { try await free(.disarm, step, EtcdRoom.remedy) } catch let failure as Failure {
+        throw fault ?? failure
+      }
+      if let fault { throw fault }
     case .free(let task):
-      _ = try await gate.clients.forwards.fleet[name]?.run(
-        task.script,
-        or: "cannot \(step.summary)",
-        remedy: task == .disarm
-          ? """
-          if the database is still full, delete objects that nobody needs, such as old events, and \
-          \(.runAgain)
-          """
-          : "the host needs etcdctl, and free space for a copy of the database"
+      try await free(
+        task,
+        step,
+        "the host needs etcdctl, and free space for a copy of the database"
       )
-      await done("\(name): \(step.summary)")
     case .record:
       try state.record(etcd: try state.etcd().after(.serve))
       try await state.share()
+    }
+  }
+
+  private func free(_ task: EtcdSpace, _ step: EtcdStep, _ remedy: Remedy) async throws {
+    let host = step.hosts.joined()
+    _ = try await gate.clients.forwards.fleet[host]?
+      .run(task.script, or: "cannot \(step.summary)", remedy: remedy)
+    await done("\(host): \(step.summary)")
+  }
+
+  private func room(on host: String) async throws -> EtcdRoom? {
+    try await gate.clients.withEtcd(of: host) { etcd in
+      guard let quota = try await etcd.runningQuota() else { return nil }
+      return EtcdRoom(size: try await etcd.status().databaseSize, quota: quota)
     }
   }
 

@@ -8,8 +8,17 @@ package import Values
 extension EtcdPlan {
   /// Frees space, promotes learners and removes dead members, before any of `hosts` changes.
   package func firstSteps(changing hosts: [String]) -> [EtcdStep] {
-    healing + moves + promotions(learners.filter { !hosts.contains($0) })
-      + removals(leaving.filter(leavesFirst))
+    let steps =
+      promotions(learners.filter { !hosts.contains($0) }) + removals(leaving.filter(leavesFirst))
+    return healing + (steps.isEmpty ? [] : moves + steps)
+  }
+
+  /// Whether a batch changes before a full database is healed, because it may bring a larger quota.
+  ///
+  /// Upgrades and changes of members need writes, so they follow.
+  func precedesHealing(_ batch: [HostPlan]) -> Bool {
+    !healing.isEmpty && moved.isEmpty
+      && batch.allSatisfy { !$0.changesBinary && !(joining + learners).contains($0.host) }
   }
 
   package func steps(before batch: [HostPlan], in stage: Stage) -> [EtcdStep] {

@@ -14,6 +14,8 @@ package struct EtcdStep: Sendable, Equatable, Encodable {
     case move(member: String)
     /// Waits until etcd keeps its quorum when the hosts stop.
     case awaitQuorum
+    /// Waits until a member takes part again; none is healthy while the database is full.
+    case awaitLeader
     /// Prepares a member's log for the next release of etcd.
     case checkpoint
     case free(EtcdSpace)
@@ -58,6 +60,7 @@ package struct EtcdStep: Sendable, Equatable, Encodable {
     case .remove, .retire: "remove the member from etcd"
     case .move: "give the member its new address"
     case .awaitQuorum: "wait until etcd has quorum without it"
+    case .awaitLeader: "wait until the member has a leader"
     case .checkpoint: "save a checkpoint of etcd's log, if the new release needs one"
     case .free(.compact): "compact etcd's history"
     case .free(.defragment): "defragment the member"

@@ -87,7 +87,13 @@ struct RunOrder {
     if stage == .addons, isRestored { Step.Action.deleteLostNodes }
     if stage == .addons, !survey.bringsNetwork { parts.awaitNodes }
     parts.begin(planned)
+    let early = batches.filter { stage == .etcd && survey.etcd?.precedesHealing($0) == true }
+    for batch in early {
+      on(batch.map(\.host), .change(batch))
+      batch.map { EtcdStep(.awaitLeader, [$0.host]) }
+    }
     if stage == .etcd { survey.etcd?.firstSteps(changing: planned.hosts.map(\.host)) }
+    parts.awaitHealth(of: early.flatMap(\.self), in: stage)
     if stage == .objects, parts.hosts(in: .controlPlane).isEmpty { parts.awaitServers }
     if stage == .workers { parts.awaitLastRun(before: planned) }
     if stage == .nodes { on(parts.uncheckedNodes, .wait(.registered)) }
@@ -99,7 +105,7 @@ struct RunOrder {
     }
     // Hosts lose a service only when the workload that replaces it runs.
     if stage == .addons, !batches.isEmpty { Step.Action.wait(.rolledOut) }
-    for batch in batches { steps(of: batch, in: stage) }
+    for batch in batches.filter({ !early.contains($0) }) { steps(of: batch, in: stage) }
     if stage == .etcd { survey.etcd?.lastSteps }
     if stage == .controlPlane { on(parts.hosts(planned.hosts, of: stage), .wait(.newCertificate)) }
   }
