@@ -44,8 +44,12 @@ package struct ApplyOperation: Sendable {
   }
 
   /// Observes, decides and acts, and then does what the plan says follows it.
-  private func run(after earlier: [ClusterPlan]) async throws -> Outcome {
-    let found = try await session.surveyor.observer(for: intent).observe()
+  private func run(after earlier: [ClusterPlan], moved: [String: IPAddress] = [:]) async throws
+    -> Outcome
+  {
+    var observer = session.surveyor.observer(for: intent)
+    observer.moved = moved
+    let found = try await observer.observe()
     let history = SpecHistory(session: session)
     let plan = try history.warning(in: Planner.plan(found.survey, for: intent, after: earlier))
     let leftOut = LeftOut(found.survey)
@@ -65,7 +69,7 @@ package struct ApplyOperation: Sendable {
     try history.record()
     if let note = plan.announcement {
       await session.events(.note(note))
-      return try await run(after: earlier + [plan])
+      return try await run(after: earlier + [plan], moved: found.survey.formerAddresses)
     }
     let checks = try await verify(found, applier.gate)
     return plan.isEmpty && earlier.isEmpty

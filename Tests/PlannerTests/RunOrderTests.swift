@@ -100,6 +100,24 @@ import Values
     #expect(steps.prefix(2) == ["give the member its new address", "change"])
   }
 
+  @Test(arguments: [Intent.up, .renew], [[], [restart]])
+  func noRunEndsWithABrokenEndpoint(intent: Intent, changes: [Change]) throws {
+    var survey = survey(changes)
+    #expect(try !Planner.plan(survey, for: intent).meetsDamage)
+    survey.isEndpointBroken = true
+    #expect(try Planner.plan(survey, for: intent).meetsDamage)
+  }
+
+  @Test(arguments: [("0.0.0.9", false, true), ("0.0.0.9", true, false), ("0.0.0.1", false, false)])
+  func anEndpointMustMoveWithItsHost(endpoint: String, keepsIt: Bool, isRefused: Bool) throws {
+    var survey = survey([])
+    survey.cluster.controlPlane.endpoint = Endpoint(host: endpoint)
+    survey.formerAddresses["cp"] = IPAddress(raw: 9)
+    survey.facts["cp"] = HostFacts(hostname: "cp", addresses: keepsIt ? [IPAddress(raw: 9)] : [])
+    let faults = try Refusal.failures(.hosts, of: survey, for: .up)
+    #expect(faults.contains { $0.what.hasSuffix("is the former address of cp") } == isRefused)
+  }
+
   @Test func upgradeBetweenComesBeforeTheDrainAndHoldsUpNoRepair() throws {
     var survey = survey([Self.binary, Self.restart], minor: 29)
     survey.cluster.upgrade.between.command = "healthy"

@@ -75,7 +75,7 @@ struct PlanCommand: AsyncParsableCommand {
   }
 
   /// Prints the plan, and returns whether it has changes.
-  /// - Throws: `ExitCode(1)` if a worker does not work, so that scheduled runs report it.
+  /// - Throws: `ExitCode(1)` if something does not work, so that scheduled runs report it.
   private func printPlan(_ console: Console) async throws -> Bool {
     try await arguments.spec.session(console, showsWarnings: true) { session in
       try session.requireHosts(host)
@@ -87,6 +87,7 @@ struct PlanCommand: AsyncParsableCommand {
       } else {
         plan = try await PlanOperation(session).run()
       }
+      let meetsDamage = plan.meetsDamage
       if !host.isEmpty { plan = plan.part(of: host) }
       let detail: PlanDetail = verbose ? .everything : brief ? .brief : .changes
       switch output {
@@ -98,7 +99,7 @@ struct PlanCommand: AsyncParsableCommand {
         await console.show(plan: PlanText.render(plan, detail, reasons: why), isResult: true)
       }
       if losses.noDestroy { try plan.requireNoLosses() }
-      guard plan.skipped.isEmpty else { throw ExitCode(1) }
+      guard !meetsDamage else { throw ExitCode(1) }
       return !plan.isEmpty
     }
   }

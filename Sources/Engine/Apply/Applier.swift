@@ -150,6 +150,8 @@ package struct Applier: Sendable {
     case .etcdHealthy: try await health.pass(.etcd, hosts: hosts)
     case .apiReady: try await health.pass(.controlPlane, hosts: hosts)
     case .newCertificate: try await servers.confirmCertificates(of: hosts)
+    case .endpointWorks:
+      try await EndpointCheck(cluster: survey.working, fleet: fleet).wait(gate, facts: survey.facts)
     case .nodesFollow: try await servers.awaitClients(of: hosts)
     case .registered: try await health.pass(.workers, hosts: hosts)
     case .ready: try await health.pass(.nodes, hosts: hosts)

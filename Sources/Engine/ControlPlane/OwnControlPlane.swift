@@ -58,6 +58,11 @@ struct OwnControlPlane: ControlPlane {
     try Refusal.check(.runningCluster, of: survey, for: intent)
     let endpoint = try await EndpointCheck(cluster: survey.working, fleet: fleet)
       .warning(survey.running?.nodes == nil ? nil : clients, facts: facts)
+    // Control planes use their own API servers.
+    survey.isEndpointBroken = endpoint?.host.map { !survey.apiServers.contains($0) } ?? false
+    // The API lists a server's former address until its lease ends.
+    let former = Set(survey.formerAddresses.values)
+    survey.running?.apiServers.removeAll(where: former.contains)
     // `FormerHosts` looks at those that have left the spec.
     var known = cluster
     known.hosts += surveyor.former.members.map(\.spec)

@@ -36,8 +36,20 @@ struct EndpointCheck: Sendable {
     if answer.contains("unresolved") { status = .unresolved }
     guard let failure = status.failure(of: endpoint, seenBy: member.spec.name) else { return nil }
     let isInUse = answer.contains("server \(endpoint.url)")
+    // sshd may forbid the port forward.
+    if isInUse, status == .silent, answer.contains("answers") { return nil }
     guard isInUse || member.spec.roles.contains(.controlPlane) else { throw failure }
     return failure
+  }
+
+  /// Waits until the endpoint works; a load balancer needs some health checks to find its servers.
+  /// - Throws: `Failure` (`preflight`) with the endpoint's problem.
+  func wait(_ gate: Gate, facts: [String: HostFacts]) async throws {
+    let limit = min(gate.timeout, .seconds(60))
+    let poll = Poll(until: Step.Condition.endpointWorks.rawValue, timeout: limit, gate.events)
+    while let failure = try await warning(gate.clients, facts: facts) {
+      guard try await poll.again(failure.what, after: .seconds(2)) else { throw failure }
+    }
   }
 
   /// Checks that the API servers keep their port, because they listen on that of the endpoint.
@@ -86,11 +98,13 @@ struct EndpointCheck: Sendable {
     }
   }
 
-  /// Prints `unresolved` if the endpoint's name is unknown, and the server that the kubelet uses.
+  /// Prints `unresolved` if the endpoint's name is unknown, `answers` if curl gets an answer
+  /// there, and the server that the kubelet uses.
   private static func script(_ endpoint: Endpoint) -> String {
     """
     getent ahosts \(Shell.quote(endpoint.host)) >/dev/null 2>&1
     [ $? -ne 2 ] || echo unresolved
+    ! curl -gks --noproxy '*' -m 3 \(Shell.quote(endpoint.url)) >/dev/null 2>&1 || echo answers
     sed -n 's/^ *server: "\\(.*\\)"$/server \\1/p' /etc/kubernetes/kubelet.conf 2>/dev/null
     exit 0
 

@@ -8,7 +8,7 @@ import PKI
 package import Planner
 import Resources
 import Spec
-import Values
+package import Values
 
 /// Reads the state folder, the hosts and the cluster into a `Survey`, and changes nothing.
 ///
@@ -17,6 +17,8 @@ import Values
 package struct Observer: Sendable {
   let surveyor: Surveyor
   let intent: Intent
+  /// The former addresses of hosts that an earlier plan of the run has moved.
+  package var moved: [String: IPAddress] = [:]
 
   private var cluster: ClusterSpec { surveyor.cluster }
   private var state: StateFolder { surveyor.state }
@@ -137,6 +139,11 @@ package struct Observer: Sendable {
   /// Reads and checks only the records and the facts of the hosts.
   private func hosts() async throws -> Survey {
     var survey = try records()
+    survey.formerAddresses = moved
+    for known in try state.knownHosts()
+    where cluster.hosts.contains(where: { $0.name == known.name && $0.nodeIP != known.nodeIP }) {
+      survey.formerAddresses[known.name] = known.nodeIP
+    }
     let answers = try await surveyor.probe.each()
     let probes = answers.compactMapValues { try? $0.get() }
     survey.facts = probes.mapValues(\.facts)

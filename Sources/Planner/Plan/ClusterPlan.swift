@@ -113,6 +113,11 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
     return part
   }
 
+  /// Whether the plan leaves something out, or has found that nodes do not reach the API.
+  package var meetsDamage: Bool {
+    !skipped.isEmpty || steps.contains { $0.action == .wait(.endpointWorks) }
+  }
+
   package var isEmpty: Bool { changeCount == 0 && credentials.isEmpty && leaving.isEmpty }
 }
 

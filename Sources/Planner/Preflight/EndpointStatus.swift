@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Facts
 package import Spec
 package import Values
 
@@ -46,6 +47,25 @@ package enum EndpointStatus: Sendable, Equatable {
       fault(
         "cannot resolve the endpoint \(endpoint.host)",
         "add it to DNS or to the host's /etc/hosts"
+      )
+    }
+  }
+}
+
+extension Survey {
+  /// Refuses an endpoint at an address that its host has given up.
+  var formerEndpointFaults: [Failure] {
+    guard let endpoint = cluster.controlPlane.endpoint, let address = IPAddress(endpoint.host),
+      address != cluster.controlPlane.virtualIP,
+      !facts.values.contains(where: { $0.addresses.contains(address) })
+    else { return [] }
+    return cluster.hosts(with: .controlPlane).filter { formerAddresses[$0.name] == address }.map {
+      Failure(
+        .preflight,
+        "controlPlane.endpoint \(endpoint) is the former address of \($0.name)",
+        why: "no node would reach the API there",
+        remedy: "set controlPlane.endpoint to "
+          + "\(Endpoint(host: $0.nodeIP.description, port: endpoint.port)), or remove it"
       )
     }
   }

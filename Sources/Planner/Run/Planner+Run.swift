@@ -24,7 +24,8 @@ extension Planner {
       plan.steps = Removal(survey).steps
       plan.warnings = Removal(survey).warnings + survey.warnings
     case .prepareRestore: plan.steps = order.preparation
-    case .renew: plan.steps = plan.isEmpty ? order.addonCredentials : order.renewal
+    case .renew:
+      plan.steps = (plan.isEmpty ? order.addonCredentials : order.renewal) + order.awaitEndpoint
     case _ where plan.isEmpty: plan.steps = order.noChanges
     default:
       plan.steps = order.changes

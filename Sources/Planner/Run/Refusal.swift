@@ -45,6 +45,7 @@ package struct Refusal: Sendable {
     Self(.hosts, changing) { HostConflicts(cluster: $0.cluster, facts: $0.facts).faults },
     Self(.hosts, changing) { ProfileChecks.storageFaults(of: $0.cluster, facts: $0.facts) },
     Self(.hosts, changing) { VirtualIPConflicts(cluster: $0.cluster, facts: $0.facts).faults },
+    Self(.hosts, changing) { $0.formerEndpointFaults },
     Self(.hosts, [.renew], Renewal.clockFaults),
     Self(.hosts, changing.union([.renew]), KeyChecks.outdatedState),
     Self(.keys, [.reboot], KeyChecks.outdatedState),

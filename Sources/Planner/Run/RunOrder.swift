@@ -35,6 +35,11 @@ struct RunOrder {
     if survey.bringsNetwork || stages.last?.stage != .addons { parts.awaitNodes }
   }
 
+  /// It comes late, because any stage may repair the endpoint.
+  @StepList var awaitEndpoint: [Step] {
+    if survey.isEndpointBroken { Step.Action.wait(.endpointWorks) }
+  }
+
   @StepList var changes: [Step] {
     Step.Action.record(.agreed)
     for stage in stages {
@@ -42,6 +47,7 @@ struct RunOrder {
     }
     if isRestored, stages.last?.stage != .addons { Step.Action.deleteLostNodes }
     if !postpones {
+      awaitEndpoint
       lastNodeWaits
       Step.Action.wait(.rolledOut)
     }
@@ -53,6 +59,7 @@ struct RunOrder {
   /// Hosts can match the spec and still not work.
   @StepList var noChanges: [Step] {
     Step.Action.record(.unchanged)
+    awaitEndpoint
     inherited
     on(parts.mayBeRejected, .wait(.ready))
     if isRestored { Step.Action.deleteLostNodes }

@@ -67,6 +67,7 @@ package struct Step: Sendable, Equatable {
     case apiReady = "the API server is ready"
     /// An API server that does not read it by itself restarts.
     case newCertificate = "it serves its current certificate"
+    case endpointWorks = "nodes reach the API at the endpoint"
     case nodesFollow = "all nodes are connected"
     case registered = "the node is registered"
     case ready = "the node is Ready"

@@ -40,6 +40,8 @@ package struct Survey: Sendable {
   package var etcdRecord = EtcdRecord()
   /// The workers that an unfinished run has changed.
   package var changedWorkers: [String] = []
+  /// The addresses that hosts had before this run, if the spec has others.
+  package var formerAddresses: [String: IPAddress] = [:]
   package var rebootRecord: RebootRecord?
 
   package var facts: [String: HostFacts] = [:]
@@ -68,6 +70,8 @@ package struct Survey: Sendable {
 
   /// nil if no host belongs to the cluster yet, or if EKS runs it.
   package var running: RunningCluster?
+  /// Whether nodes use an endpoint that does not lead to the API.
+  package var isEndpointBroken = false
   /// The specs of the upgrades that are still ahead; the last is the user's.
   package var route: [ClusterSpec]
   package var etcd: EtcdPlan?
