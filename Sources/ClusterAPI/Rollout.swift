@@ -14,7 +14,35 @@ package struct Rollout: Sendable, Equatable {
   /// Reads a Deployment, StatefulSet or DaemonSet; returns nil for kinds without a rollout.
   ///
   /// Source: the rules of `kubectl rollout status`.
-  package init?(_ object: JSONValue) {
+  package init?(_ object: JSONValue) { self.init(object, excused: 0) }
+
+  /// Whether a workload has a ready pod, and lacks only those that need one of the broken `nodes`.
+  ///
+  /// Those pods are on such a node, or must not share one of the others.
+  package static func isComplete(
+    _ object: JSONValue,
+    _ pods: [JSONValue],
+    without nodes: Set<String>
+  )
+    -> Bool
+  {
+    let stranded = pods.count { pod in
+      let isReady = (pod["status"]?["conditions"]?.array ?? []).contains {
+        $0["type"]?.string == "Ready" && $0["status"]?.string == "True"
+      }
+      let isReplaced =
+        object["kind"]?.string == "Deployment" && pod["metadata"]?["deletionTimestamp"] != nil
+      return !isReady && !isReplaced && nodes.contains(pod["spec"]?["nodeName"]?.string ?? "")
+    }
+    let homeless = pods.count { pod in
+      let rules = pod["spec"]?["affinity"]?["podAntiAffinity"]
+      return rules?["requiredDuringSchedulingIgnoredDuringExecution"] != nil
+        && PodProblem(pod)?.kind == .unschedulable
+    }
+    return Rollout(object, excused: stranded + min(homeless, nodes.count))?.missing == nil
+  }
+
+  private init?(_ object: JSONValue, excused: Int) {
     let (spec, status) = (object["spec"], object["status"])
     func count(_ name: String) -> Int { status?[name]?.integer ?? 0 }
     let wanted: Int
@@ -44,13 +72,14 @@ package struct Rollout: Sendable, Equatable {
     let generation = object["metadata"]?["generation"]?.integer ?? 0
     let isSeen = count("observedGeneration") >= generation
     self.updated = isSeen ? updated : 0
+    let needed = max(wanted - excused, min(wanted, 1))
     missing =
       !isSeen
       ? "its controller has not seen it yet"
-      : updated < wanted
+      : updated < needed
         ? "\(updated) of \(wanted) pods are up to date"
         : old > 0
           ? "\(old) pods of the old version still run"
-          : available < wanted ? "\(available) of \(wanted) pods are ready" : nil
+          : available < needed ? "\(available) of \(wanted) pods are ready" : nil
   }
 }

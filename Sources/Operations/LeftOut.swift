@@ -5,19 +5,26 @@ import Planner
 import Spec
 import Values
 
-/// The hosts that a run has left out, because they do not work.
+/// The hosts and objects that a run has left out, because they do not work.
 package struct LeftOut: Sendable {
   /// The failure of each.
   package let reasons: [String]
-  /// Those that have no node.
+  /// The hosts that have no node.
   let absent: [String]
   /// Those that stay as they were.
   let unchanged: [String]
   /// The servers among them.
-  let outage: Outage
+  var outage = Outage()
+  var hasObjects = false
 
-  /// Says in one line which hosts do not match the spec, and what to do; nil if all do.
+  /// Says in one line what does not match the spec, and what to do; nil if everything does.
   package var summary: String? {
+    guard hasObjects else { return ofHosts }
+    return "the cluster cannot take some objects now"
+      + (ofHosts.map { ", and \($0)" } ?? ": fix the cause above and run `kubewright up` again")
+  }
+
+  private var ofHosts: String? {
     let parts = [
       (absent, "did not join the cluster"), (unchanged, "did not get this run's changes"),
     ]
@@ -32,10 +39,12 @@ package struct LeftOut: Sendable {
 extension LeftOut {
   init(_ survey: Survey) {
     self.init(
-      reasons: survey.cluster.hosts.compactMap { survey.skipped[$0.name]?.description },
+      reasons: survey.cluster.hosts.compactMap { survey.skipped[$0.name]?.description }
+        + survey.skippedObjects.map(\.description),
       absent: survey.absent.sorted(),
       unchanged: Set(survey.skipped.keys).subtracting(survey.absent).sorted(),
-      outage: survey.outage
+      outage: survey.outage,
+      hasObjects: !survey.skippedObjects.isEmpty
     )
   }
 }

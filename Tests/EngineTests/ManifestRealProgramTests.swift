@@ -28,6 +28,7 @@ struct ManifestRealProgramTests {
       try await cluster.keepsUnrecordedJobs()
       try await cluster.doesOnlyWhatIsListed()
       if minor >= KubernetesVersion(1, 27, 0).minor { try await cluster.namesLosses() }
+      try await cluster.leavesOutATerminatingNamespace()
     }
   }
 }
@@ -66,6 +67,30 @@ private struct Cluster {
     let changes = try await plan(text)
     try await apply(changes, of: text)
     return changes.filter { ($0.name + $0.summary).contains("/\(name)") }.map(\.summary)
+  }
+
+  /// Without controllers, a deleted namespace stays.
+  func leavesOutATerminatingNamespace() async throws {
+    let namespace = "apiVersion: v1\nkind: Namespace\nmetadata: {name: stuck}\n"
+    func map(_ name: String, in namespace: String) -> String {
+      "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: \(name), namespace: \(namespace)}\n"
+    }
+    try await up(namespace + map("moves", in: "default"))
+    try await api.delete("/api/v1/namespaces/stuck")
+    let condition: JSONValue = [
+      "type": "NamespaceDeletionDiscoveryFailure", "status": "True", "message": "metrics is down",
+    ]
+    _ = try await api.merge(
+      ["status": ["conditions": [condition]]],
+      into: "/api/v1/namespaces/stuck/status"
+    )
+    var desired = try desired(namespace + map("moves", in: "stuck") + map("other", in: "default"))
+    desired.held = try await HeldObjects(desired.order, api)
+    #expect(try await desired.changes(api)[.addons]?.map(\.name) == ["configmap/other -n default"])
+    let reason = try #require(desired.held.reasons.first).description
+    for part in ["metrics is down", "configmap/moves -n stuck", "kubectl get apiservices"] {
+      #expect(reason.contains(part))
+    }
   }
 
   private func pod(_ more: String, in namespace: String = "default") -> String {

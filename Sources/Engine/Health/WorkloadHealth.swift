@@ -77,7 +77,11 @@ struct WorkloadHealth {
     }
     // All workers may have been left out.
     guard !survey.workers.isEmpty || survey.skipped.isEmpty else { return }
-    let watch = RolloutWatch(clients: gate.clients, objects: try await objects.workloads())
+    let watch = RolloutWatch(
+      clients: gate.clients,
+      objects: try await objects.workloads(),
+      without: objects.skippedNodes
+    )
     guard await !watch.isEmpty else { return }
     do {
       try await gate.until("add-ons and manifests run", host: nil, watch.problem, watch.check)
@@ -85,7 +89,7 @@ struct WorkloadHealth {
     } catch let failure as Failure where failure.kind == .deadline {
       let explained = try await watch.explained(failure)
       // Workloads may wait for a worker that does not work.
-      guard !survey.skipped.isEmpty else { throw explained }
+      guard !objects.skippedNodes.isEmpty else { throw explained }
       await gate.events(.note("warning: \(explained)"))
     }
   }

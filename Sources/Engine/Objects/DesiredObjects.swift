@@ -22,6 +22,7 @@ struct DesiredObjects: Sendable {
   var replacesProxy = false
   /// Whether only releases that change lose objects; no later run would find those.
   var keepsOthers = false
+  var held = HeldObjects()
 
   var releases: [Release] { order.charts.map(\.release) }
   private var hooks: [Hook] { releases.flatMap { $0.hooksBefore + $0.hooksAfter } }
@@ -37,6 +38,7 @@ struct DesiredObjects: Sendable {
     var comparison = try await ObjectComparison(
       wanted: [.objects: own, .addons: order.objects.map(\.asMember)],
       only: chosen,
+      held: held.identities,
       hooks: hooks.map(\.object),
       pruning: pruning,
       method: method,
@@ -80,11 +82,14 @@ struct DesiredObjects: Sendable {
       changing: releases.flatMap(\.objects).filter { found[$0.identity] != nil }
     )
     let forbidden = comparison.forbidden.filter { ofCharts.mayAccept($0, isForbidden: true) }
+    // An object that is left out may be the successor of one that the spec no longer has.
+    let prunes = !keepsOthers && held.reasons.isEmpty
     var lines = order.lines(
       ready: ready,
       late: Set((comparison.withoutKind + forbidden).map(\.identity)),
-      removals: comparison.removals.map(\.change).filter { !keepsOthers || $0.chart != nil }
+      removals: comparison.removals.map(\.change).filter { prunes || $0.chart != nil }
     ) { found[$0.identity] }
+    lines.removeAll { $0.chart.map(held.releases.contains) == true }
     var data = StoredData(api: api)
     // A hook replaces its former run.
     for hook in hooks where hook.runs {

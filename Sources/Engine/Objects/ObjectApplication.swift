@@ -63,7 +63,15 @@ struct ObjectApplication: Sendable {
       let mayBeStale = prerequisites.mayAccept(object, isForbidden: refusal.isForbidden)
       let limit = refusal.mayPass ? Self.timeout : mayBeStale ? Self.cacheDelay : .zero
       guard poll.elapsed < limit, try await poll.again(refusal.message, after: .milliseconds(500))
-      else { throw object.failure(refusal) }
+      else {
+        var failure = object.failure(refusal)
+        // The object may be right, while a webhook or an API is down.
+        if refusal.mayPass, !refusal.isMissingGround {
+          failure.kind = .step
+          failure.recommend(Applier.continueRemedy)
+        }
+        throw failure
+      }
     }
   }
 }

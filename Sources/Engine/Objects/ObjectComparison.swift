@@ -59,11 +59,13 @@ struct ObjectComparison: Sendable {
 
   /// Compares the objects of `wanted`, or `only` these identities, and finds those to remove.
   ///
+  /// Those that are `held` neither change nor go.
   /// `minor` is that of the spec: an older API server may not know all fields yet.
   /// - Throws: `Failure` if the API does not answer.
   init(
     wanted: [Stage: [APIObject]],
     only: Set<String>? = nil,
+    held: Set<String> = [],
     hooks: [APIObject] = [],
     pruning: Pruning,
     method: ApplyMethod,
@@ -84,6 +86,7 @@ struct ObjectComparison: Sendable {
     }
     let all = wanted.values.flatMap(\.self)
     if let only { wanted = wanted.mapValues { $0.filter { only.contains($0.identity) } } }
+    wanted = wanted.mapValues { $0.filter { !held.contains($0.identity) } }
     let staged = wanted.sorted { $0.key < $1.key }
     let objects = staged.flatMap(\.value)
     var resources = try await api.resources(

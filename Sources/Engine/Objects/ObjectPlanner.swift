@@ -19,8 +19,8 @@ package struct ObjectPlanner: Sendable {
   let manifests: [APIObject]?
   /// Empty if another upgrade follows.
   private let charts: [Chart]
-  /// Whether the run leaves out hosts.
-  private let lacksHosts: Bool
+  /// The workers that the run leaves out.
+  let skippedNodes: Set<String>
   let nodes: NodePlanner
   let clients: ClusterClients
   /// nil for an EKS cluster, which has its own add-ons.
@@ -33,6 +33,7 @@ package struct ObjectPlanner: Sendable {
   private let retiring: [String]
   /// The charts as they were rendered for the plan; no step renders them again.
   private var releases: [Release] = []
+  private(set) var held = HeldObjects()
   /// Whether the plan was made without the API.
   private(set) var isBlind = false
 
@@ -64,7 +65,7 @@ package struct ObjectPlanner: Sendable {
     self.cluster = cluster
     self.manifests = manifests
     self.charts = manifests == nil ? [] : charts
-    lacksHosts = !skipped.isEmpty
+    skippedNodes = skipped.intersection(cluster.hosts(with: .worker).map(\.name))
     self.clients = clients
     let workers = cluster.hosts(with: .worker)
     let reached = Set(workers.map(\.name)).subtracting(skipped)
@@ -113,8 +114,8 @@ package struct ObjectPlanner: Sendable {
       // Operators who join workers to EKS may lack permission for the API, so use it only if needed.
       guard try !nodes.isEmpty || !wanted(hasForeignDNS: true).isEmpty else { return [:] }
       do {
-        let (rendered, changes) = try await differences()
-        releases = rendered
+        let (rendered, found, changes) = try await differences()
+        (releases, held) = (rendered, found)
         return changes
       } catch let failure as Failure where failure.kind == .unreachable {
         // Earlier stages repair the API server, except that of EKS.
@@ -129,13 +130,15 @@ package struct ObjectPlanner: Sendable {
     return changes
   }
 
-  private func differences() async throws -> ([Release], [Stage: [ObjectChange]]) {
+  private func differences() async throws -> ([Release], HeldObjects, [Stage: [ObjectChange]]) {
     try await clients.withAnyAPI { api in
       async let patches = nodes.changes(api)
       let releases = try await render(api)
-      var changes = try await desired(releases, api).changes(api)
+      var desired = try await desired(releases, api)
+      desired.held = try await HeldObjects(desired.order, api)
+      var changes = try await desired.changes(api)
       changes[.nodes] = try await patches
-      return (releases, changes)
+      return (releases, desired.held, changes)
     }
   }
 
@@ -159,10 +162,10 @@ package struct ObjectPlanner: Sendable {
     try await clients.withAnyAPI { api in
       if stage == .nodes { return try await nodes.apply(step.changes, api, events: events) }
       try await ObjectRun(
-        desired: desired(releases, api),
+        desired: planned(api),
         isBlind: isBlind,
         timeout: timeout,
-        lacksHosts: lacksHosts,
+        skippedNodes: skippedNodes,
         api: api,
         events: events
       ).run(step)
@@ -190,7 +193,15 @@ package struct ObjectPlanner: Sendable {
     guard try wanted(hasForeignDNS: false)[.addons]?.isEmpty == false || !charts.isEmpty else {
       return []
     }
-    return try await clients.withAnyAPI { try await desired(releases, $0).order.objects }
+    let desired = try await clients.withAnyAPI { try await planned($0) }
+    return desired.order.objects.filter { !desired.held.identities.contains($0.identity) }
+  }
+
+  /// Returns the objects as the plan has seen them.
+  private func planned(_ api: KubernetesAPI) async throws -> DesiredObjects {
+    var desired = try await desired(releases, api)
+    desired.held = isBlind ? try await HeldObjects(desired.order, api) : held
+    return desired
   }
 
   private func render(_ api: KubernetesAPI?) async throws -> [Release] {

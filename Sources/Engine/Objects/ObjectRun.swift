@@ -16,8 +16,8 @@ struct ObjectRun: Sendable {
   var isBlind = false
   /// How long one hook or rollout may take.
   let timeout: Duration
-  /// Whether the run has left out hosts, for whose pods a rollout may wait in vain.
-  var lacksHosts = false
+  /// The nodes that the run leaves out, for whose pods a rollout may wait in vain.
+  var skippedNodes: Set<String> = []
   let api: KubernetesAPI
   let events: EventSink
 
@@ -114,12 +114,12 @@ struct ObjectRun: Sendable {
   }
 
   private func awaitRollout(of release: Release) async throws {
-    let watch = RolloutWatch(api: api, objects: release.objects)
+    let watch = RolloutWatch(api: api, objects: release.objects, without: skippedNodes)
     let poll = Poll(until: "the chart \(release.spec.name) runs", timeout: timeout, events)
     while let reason = try await watch.check() {
       if try await watch.problem() == nil, try await poll.again(reason) { continue }
       let failure = try await watch.explained(poll.failure(reason))
-      guard lacksHosts else { throw failure }
+      guard !skippedNodes.isEmpty else { throw failure }
       return await events(.note("warning: \(failure)"))
     }
   }

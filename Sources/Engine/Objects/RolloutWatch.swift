@@ -13,6 +13,7 @@ actor RolloutWatch {
 
   private let access: Access
   private let workloads: [APIObject]
+  private let skippedNodes: Set<String>
   /// What the logs of their pods may contain.
   private let secrets: [Sensitive]
   /// When each pod first had a lasting problem.
@@ -25,14 +26,16 @@ actor RolloutWatch {
   /// How long a lasting problem may exist before it counts: a registry may fail once.
   private static let timeout = Duration.seconds(10)
 
-  init(clients: ClusterClients, objects: [APIObject]) {
-    self.init(.anyServer(clients), objects)
+  init(clients: ClusterClients, objects: [APIObject], without nodes: Set<String> = []) {
+    self.init(.anyServer(clients), objects, nodes)
   }
 
-  init(api: KubernetesAPI, objects: [APIObject]) { self.init(.server(api), objects) }
+  init(api: KubernetesAPI, objects: [APIObject], without nodes: Set<String> = []) {
+    self.init(.server(api), objects, nodes)
+  }
 
-  private init(_ access: Access, _ objects: [APIObject]) {
-    self.access = access
+  private init(_ access: Access, _ objects: [APIObject], _ skippedNodes: Set<String>) {
+    (self.access, self.skippedNodes) = (access, skippedNodes)
     secrets = objects.flatMap { $0.passwords + $0.generated }
     workloads = objects.filter { Rollout($0.content) != nil }
   }
@@ -50,7 +53,7 @@ actor RolloutWatch {
 
   /// Returns the unfinished rollouts and the problems of their pods; nil if all workloads run.
   func check() async throws -> String? {
-    let workloads = workloads
+    let (workloads, skippedNodes) = (workloads, skippedNodes)
     let (waiting, problems) = try await withAPI { api in
       let resources = try await api.resources(of: Set(workloads.map(\.apiVersion)))
       let found = try await workloads.concurrentMap(limit: KubernetesAPI.requestLimit) {
@@ -63,6 +66,7 @@ actor RolloutWatch {
         guard let rollout = Rollout(object), let missing = rollout.missing else { return (nil, []) }
         let namespace = workload.namespace ?? "default"
         let pods = Self.newest(try await api.pods(in: namespace, labels: rollout.podLabels))
+        if Rollout.isComplete(object, pods, without: skippedNodes) { return (nil, []) }
         return ("\(workload.title): \(missing)", pods.compactMap(PodProblem.init))
       }
       return (found.compactMap(\.0), found.flatMap(\.1))

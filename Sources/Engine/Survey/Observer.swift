@@ -40,6 +40,7 @@ package struct Observer: Sendable {
       objects = try objectPlanner(survey, manifests, charts, clients)
       survey.objects = try await changes(&objects, survey)
     } while !survey.hasDifferences && !survey.route.isEmpty
+    survey.skippedObjects = objects.held.reasons
     survey.bringsNetwork = objects.bringsNetwork
     // A restore has a later plan of its own.
     if objects.isBlind, survey.running != nil, intent == .up { survey.isPartial = true }

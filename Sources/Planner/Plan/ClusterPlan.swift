@@ -39,6 +39,8 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
   package var skippedHosts: [String] = []
   /// The hosts that can join etcd only after this plan has repaired it.
   package var postponedMembers: [String] = []
+  /// Objects that the cluster cannot take now, with the reason.
+  package var skippedObjects: [String] = []
   /// What users should know before they agree.
   package var warnings: [String] = []
   /// The one of the warnings which says that a newer spec was applied.
@@ -113,9 +115,11 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
     return part
   }
 
+  package var leftOut: [String] { skipped + skippedObjects }
+
   /// Whether the plan leaves something out, or has found that nodes do not reach the API.
   package var meetsDamage: Bool {
-    !skipped.isEmpty || steps.contains { $0.action == .wait(.endpointWorks) }
+    !leftOut.isEmpty || steps.contains { $0.action == .wait(.endpointWorks) }
   }
 
   package var isEmpty: Bool { changeCount == 0 && credentials.isEmpty && leaving.isEmpty }

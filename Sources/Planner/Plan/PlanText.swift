@@ -84,9 +84,9 @@ package enum PlanText {
   }
 
   private static func skipped(_ plan: ClusterPlan) -> [String] {
-    guard !plan.skipped.isEmpty else { return [] }
+    guard !plan.leftOut.isEmpty else { return [] }
     return ["Skipped, because they do not work; run `kubewright up` again when they do"]
-      + plan.skipped.map { $0.indented(by: 2) }
+      + plan.leftOut.map { $0.indented(by: 2) }
   }
 
   /// `3 hosts: 210 to create, 2 to change, 9 units to start; 1 object`.

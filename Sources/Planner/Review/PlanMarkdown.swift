@@ -10,11 +10,11 @@ package enum PlanMarkdown {
     let former = plan.former.map { "\($0) → " } ?? ""
     var parts = ["### Plan for \(plan.cluster) (\(former)\(plan.version))"]
     parts.append(plan.isEmpty ? "No changes." : "**\(PlanText.summary(plan))**")
-    let notes = plan.skipped.map { "skipped: \($0)" } + plan.warnings.map { "warning: \($0)" }
+    let notes = plan.leftOut.map { "skipped: \($0)" } + plan.warnings.map { "warning: \($0)" }
     if !notes.isEmpty { parts.append(fenced(notes.joined(separator: "\n"), as: "text")) }
     guard !plan.isEmpty else { return parts.joined(separator: "\n\n") + "\n" }
     var changes = plan
-    (changes.skipped, changes.warnings, changes.losses) = ([], [], [])
+    (changes.skipped, changes.skippedObjects, changes.warnings, changes.losses) = ([], [], [], [])
     let ending = ending(plan.losses)
     let longest = longest - (parts + ending).joined().utf8.count
     var text = PlanText.render(changes, detail, reasons: reasons)

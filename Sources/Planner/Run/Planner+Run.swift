@@ -78,6 +78,11 @@ extension Planner {
         workersAtOnce: cluster.upgrade.maxUnavailable
       )
     )
+    // Hosts keep a service as long as the workload that replaces it may be left out.
+    if !survey.skippedObjects.isEmpty, plan.stages.last?.stage == .addons {
+      plan.stages[plan.stages.count - 1].batches = []
+      plan.stages.removeAll { $0.changeCount == 0 }
+    }
     let drains = Drains(survey)
     plan.stages = drains.splitting(plan.stages)
     if survey.release != cluster.kubernetes.version { plan.former = survey.release }
@@ -85,6 +90,7 @@ extension Planner {
     plan.postponedMembers = postponed
     plan.renewsAdmin = survey.renewsAdmin
     plan.skipped = cluster.hosts.compactMap { survey.skipped[$0.name]?.description }
+    plan.skippedObjects = survey.skippedObjects.map(\.description)
     plan.skippedHosts = survey.skipped.keys.sorted()
     plan.warnings = MachineChecks.warnings(survey) + survey.warnings
     plan.leaving = Removal(survey).leaving

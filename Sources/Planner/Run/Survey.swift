@@ -84,6 +84,8 @@ package struct Survey: Sendable {
 
   package var hosts: [HostState] = []
   package var objects: [Stage: [ObjectChange]] = [:]
+  /// Why the cluster cannot take some objects now.
+  package var skippedObjects: [Failure] = []
   /// Whether the spec's own objects contain the pod network.
   package var bringsNetwork = false
   package var later: [LaterUpgrade] = []

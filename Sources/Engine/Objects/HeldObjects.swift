@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Charts
+import ClusterAPI
+import Manifests
+import Spec
+import Values
+
+/// The objects that a run leaves out, because their namespaces are being deleted.
+///
+/// A chart is left out as a whole, so that its hooks run when its objects can follow.
+struct HeldObjects: Sendable {
+  private(set) var identities: Set<String> = []
+  /// `NAMESPACE/NAME` of each release.
+  private(set) var releases: Set<String> = []
+  /// One for each namespace.
+  private(set) var reasons: [Failure] = []
+
+  /// The API server refuses to delete these.
+  private static let permanent: Set<String> = ["default", "kube-system", "kube-public"]
+
+  init() {}
+
+  init(_ order: ChartOrder, _ api: KubernetesAPI) async throws {
+    let all = order.objects + order.charts.flatMap(\.release.everything)
+    let names = Set(all.compactMap(Self.namespace)).subtracting(Self.permanent).sorted()
+    let found = try await names.concurrentMap(limit: KubernetesAPI.requestLimit) {
+      try await api.get("/api/v1/namespaces/\($0)")
+    }
+    for case (let name, let namespace?) in zip(names, found)
+    where namespace["metadata"]?["deletionTimestamp"]?.string != nil {
+      var objects = order.objects.filter { Self.namespace(of: $0) == name }
+      var charts: [String] = []
+      for (release, followers) in order.charts
+      where release.everything.contains(where: { Self.namespace(of: $0) == name }) {
+        objects += release.everything + followers
+        releases.insert(release.spec.release)
+        charts.append(release.spec.title)
+      }
+      identities.formUnion(objects.map(\.identity))
+      reasons.append(
+        Self.reason(name, namespace, holding: (charts + objects.map(\.title)).distinct)
+      )
+    }
+  }
+
+  private static func namespace(of object: APIObject) -> String? {
+    object.groupKind == GroupKind("Namespace") ? object.name : object.namespace
+  }
+
+  private static func reason(_ name: String, _ namespace: JSONValue, holding titles: [String])
+    -> Failure
+  {
+    let conditions = (namespace["status"]?["conditions"]?.array ?? [])
+      .filter { $0["status"]?.string == "True" }
+    let messages = conditions.compactMap { $0["message"]?.string }.map { TerminalText.escape($0) }
+    let way =
+      if conditions.contains(where: { $0["type"]?.string == "NamespaceDeletionDiscoveryFailure" }) {
+        "repair or delete the APIService that `kubectl get apiservices` shows as unavailable"
+      } else {
+        "see what holds it up with `kubectl describe namespace \(name)`"
+      }
+    return Failure(
+      .step,
+      "the namespace \(name) is Terminating",
+      why: (messages + ["left out: \(ShortList.of(titles))"]).joined(separator: "\n"),
+      remedy: "\(way); when the namespace is gone, run `kubewright up`"
+    )
+  }
+}
