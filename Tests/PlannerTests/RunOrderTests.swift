@@ -103,6 +103,7 @@ import Values
   @Test(arguments: [Intent.up, .renew], [[], [restart]])
   func noRunEndsWithABrokenEndpoint(intent: Intent, changes: [Change]) throws {
     var survey = survey(changes)
+    survey.route = []
     #expect(try !Planner.plan(survey, for: intent).meetsDamage)
     survey.isEndpointBroken = true
     #expect(try Planner.plan(survey, for: intent).meetsDamage)
@@ -116,6 +117,30 @@ import Values
     survey.facts["cp"] = HostFacts(hostname: "cp", addresses: keepsIt ? [IPAddress(raw: 9)] : [])
     let faults = try Refusal.failures(.hosts, of: survey, for: .up)
     #expect(faults.contains { $0.what.hasSuffix("is the former address of cp") } == isRefused)
+  }
+
+  @Test(arguments: [true, false]) func theLastAPIServerRestartsOnlyToRenew(renews: Bool) throws {
+    var survey = survey([])
+    survey.cluster.hosts[2].roles = [.controlPlane]
+    survey.skipped["b"] = Failure(.unreachable, "no route")
+    survey.running = RunningCluster(releases: ["cp": survey.cluster.kubernetes.version], nodes: [])
+    var file = File(path: "/file", text: "", reason: "")
+    file.isCredential = renews
+    let desired: [Resource] = [
+      .file(file), .unit(Unit(name: "kube-apiserver.service", reason: "")),
+    ]
+    survey.hosts[0] = HostState(
+      host: "cp",
+      desired: desired.map { StagedResource(.controlPlane, $0) },
+      observed: [:],
+      changes: [
+        Self.change(File.kind, "/file", .update),
+        Self.change(Unit.kind, "kube-apiserver.service", .restart),
+      ]
+    )
+    let plan = try? Planner.plan(survey, for: .up)
+    let warning = "the API pauses while its last server, on cp, restarts"
+    #expect(renews ? plan?.warnings.last == warning : plan == nil)
   }
 
   @Test func upgradeBetweenComesBeforeTheDrainAndHoldsUpNoRepair() throws {

@@ -63,9 +63,9 @@ import Testing
     #expect(result.violations.isEmpty && result.log[1].contains(error), "\(result)")
   }
 
-  @Test func theLastAPIServerRestartsOnlyForCertificates() async {
+  @Test func theLastAPIServerKeepsItsFlags() async {
     let result = await Simulation.run([
-      .roles("a", [.controlPlane]), .roles("b", Self.all), .minor(19), .up, .powerOff("a"),
+      .roles("a", [.controlPlane]), .roles("b", Self.all), .up, .powerOff("a"),
       .pass(days: 250), .succeeds(.renew), .roles("c", [.etcd]), .up,
     ])
     #expect(result.violations.isEmpty, "\(result)")
