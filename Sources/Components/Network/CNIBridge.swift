@@ -28,7 +28,9 @@ enum CNIBridge: PodNetworkFiles {
       ),
     ]
     // Without this, pods send packets of 1500 bytes, which are too large for the host's network.
-    if let mtu = context.facts.smallMTUs?[context.host.nodeIP.description] {
+    if let mtu = context.cluster.network.mtu
+      ?? context.facts.smallMTUs?[context.host.nodeIP.description]
+    {
       members.append(("mtu", .integer(mtu)))
     }
     return .ordered(members)

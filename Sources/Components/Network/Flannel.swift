@@ -12,15 +12,14 @@ enum Flannel: PodNetworkFiles {
   static let settings = "/etc/kube-flannel/net-conf.json"
 
   static func plugin(_ network: PodNetwork, _ context: HostContext) -> JSONValue {
-    [
-      "type": "flannel",
-      "delegate": [
-        "bridge": .string(network.bridge), "hairpinMode": true, "isDefaultGateway": true,
-        // Otherwise the plugin has the bridge masquerade even traffic to pods of other nodes.
-        // Source: flannel_linux.go of flannel-io/cni-plugin.
-        "ipMasq": false,
-      ],
+    var bridge: [JSONValue.Entry] = [
+      ("bridge", .string(network.bridge)), ("hairpinMode", true), ("isDefaultGateway", true),
+      // Otherwise the plugin has the bridge masquerade even traffic to pods of other nodes.
+      // Source: flannel_linux.go of flannel-io/cni-plugin.
+      ("ipMasq", false),
     ]
+    if let mtu = context.cluster.network.mtu { bridge.append(("mtu", .integer(mtu))) }
+    return ["type": "flannel", "delegate": .ordered(bridge)]
   }
 
   static func files(_ context: HostContext) -> [StagedResource] {

@@ -31,6 +31,14 @@ enum NetworkModel {
       "Networks outside the cluster that may connect to etcd and the kubelets, such as those of "
         + "your monitoring. It matters only on hosts with a firewall."
     },
+    .optional(
+      "mtu",
+      \.network.mtu,
+      .integer(1280...9216, example: 1400),
+      absent: "what fits each node's interface"
+    ) {
+      "The MTU of new pods, with `bridge` or `flannel`. Lower it if large packets between nodes are lost."
+    },
     .group(
       "cni",
       "The pod network.",

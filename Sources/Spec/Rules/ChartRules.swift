@@ -3,7 +3,7 @@
 import Values
 
 enum ChartRules {
-  static let all = [origin, replacedProxy]
+  static let all = [origin, replacedProxy, ownMTU]
 
   private static let origin = Rule(
     "A chart from a repository has a name and a `version`, and over http also a `digest`. A chart "
@@ -46,6 +46,16 @@ enum ChartRules {
     if repository.hasPrefix("http://"), !reading.isWritten(path["digest"]) {
       reading.error(path["repository"], "is not encrypted: use https, or add the chart's `digest`")
     }
+  }
+
+  private static let ownMTU = Rule("`mtu` needs a pod network that Kubewright installs.") {
+    spec,
+    reading in
+    guard spec.network.mtu != nil, !spec.manages(.podNetwork) else { return }
+    reading.error(
+      SpecPath("spec", "network", "mtu"),
+      "has no effect on your own pod network: set the MTU in its settings"
+    )
   }
 
   private static let replacedProxy = Rule(

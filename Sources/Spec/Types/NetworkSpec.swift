@@ -19,6 +19,8 @@ package struct NetworkSpec: Sendable, Equatable {
   package var conntrackBuckets: Int?
   /// Networks outside the cluster for which firewalls open the ports of etcd and the kubelet.
   package var trustedSources: [CIDR] = []
+  /// The MTU of pods; nil for what fits each node's interface.
+  package var mtu: Int?
   /// A patch for kube-proxy's configuration.
   package var proxyConfig: JSONValue = [:]
   package var httpProxy: HTTPProxySpec?
