@@ -39,13 +39,20 @@ struct ClientScript {
     "http://\(IPAddress(address)?.host ?? address)\(rest)"
   }
 
-  /// Connects to the server pod on `node`, and asks it for this pod's address.
+  /// Connects to the server pod on `node`, and asks it for this pod's address and for a large page.
   mutating func reach(_ node: String, at addresses: PerFamily<String>) {
     for (mark, address) in zip(PodReport.marks, addresses.all) {
       let (page, peer) = (Self.url(address, ":8080/"), Self.url(address, ":8080/cgi-bin/peer"))
       tests.append(
-        report(.pod(node: node), mark: mark, "fetch", page, node) + " && "
-          + report(.source(node: node), mark: mark, tries: min(tries, 5), "fetch", peer)
+        report(.pod(node: node), mark: mark, "fetch", page, node) + " && { "
+          + report(.source(node: node), mark: mark, tries: min(tries, 5), "fetch", peer) + "; "
+          + report(
+            .large(node: node),
+            mark: mark,
+            tries: min(tries, 3),
+            "download",
+            Self.url(address, ":8080/large")
+          ) + "; }"
       )
     }
   }

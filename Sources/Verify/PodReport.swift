@@ -10,6 +10,8 @@ struct PodReport {
     case pod(node: String)
     /// Asks the server pod on a node which address this pod has.
     case source(node: String)
+    /// Gets many full-sized packets from the server pod on a node.
+    case large(node: String)
     /// Lists the addresses of this pod.
     case addresses
     /// Connects to the servers' service.
@@ -38,6 +40,7 @@ struct PodReport {
       switch self {
       case .pod(let node): ["pod", node]
       case .source(let node): ["source", node]
+      case .large(let node): ["large", node]
       case .addresses: ["own", "addresses"]
       case .service: ["service", "servers"]
       case .name(let query): ["dns", query.word]
@@ -108,6 +111,15 @@ struct PodReport {
         return Check(area: area, subject: subject, passed: passed, detail: detail)
       }
       return switch question {
+      case .pod(let node) where self.answer(to: .large(node: node))?.succeeded == false:
+        Check(
+          area: "pod",
+          subject: "\(source) to pod on \(node)",
+          passed: false,
+          detail:
+            "only small packets arrive, so the pods' MTU is too large; lower network.mtu, or that of your own pod network"
+        )
+      case .large: nil
       case .pod(let node): check("pod", "\(source) to pod on \(node)")
       // `SourceAddressCheck` judges these together.
       case .source, .addresses: nil

@@ -19,6 +19,8 @@ struct TestPod {
   var claim: String?
   /// The value of its label; if nil, `server` or `client`.
   var role: String?
+  /// nil for root.
+  var user: Int?
 
   /// Returns the Pod object; the image must contain /bin/busybox.
   func object(image: String) -> JSONValue {
@@ -37,6 +39,7 @@ struct TestPod {
       "containers": .array([.object(container)]),
     ]
     if node == nil, !candidates.isEmpty { spec["affinity"] = affinity }
+    if let user { spec["securityContext"] = ["runAsUser": .integer(user)] }
     if let runtimeClass { spec["runtimeClassName"] = .string(runtimeClass) }
     if let claim {
       spec["volumes"] = [

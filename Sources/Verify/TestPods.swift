@@ -82,6 +82,10 @@ struct TestPods: Sendable {
       let phase = pod?["status"]?["phase"]?.string ?? "missing"
       let address = pod?["status"]?["podIP"]?.string
       if let pod, phases.contains(phase), phase != "Running" || address != nil { return pod }
+      if phase == "Failed" {
+        let why = pod?["status"]?["message"]?.string.map(Check.brief)
+        throw Failure(.step, "the pod \(name) has failed", why: why)
+      }
       if let problem = pod.flatMap(PodProblem.init), case .image(let image) = problem.kind,
         clock.now >= created + pullTimeout
       {

@@ -150,13 +150,13 @@ package struct Verifier: Sendable {
     }
   }
 
-  /// Deletes the namespace; if that fails, the next verification reports why.
+  /// Deletes the namespace; if that fails, a later verification does.
   private func remove(_ namespace: String) async {
     let clients = clients
     // A detached task deletes the namespace even if the run was cancelled.
     await Task.detached {
       do {
-        try await clients.withAnyAPI { try await $0.delete("/api/v1/namespaces/\(namespace)") }
+        try await clients.withAnyAPI { try await TestNamespaces(api: $0).remove(namespace) }
       } catch { return }
     }.value
   }

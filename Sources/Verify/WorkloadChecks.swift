@@ -59,7 +59,7 @@ struct WorkloadChecks: Sendable {
     }
     async let scheduled = { [self] in try await scheduling() }()
     let network = try await network(servers)
-    return try await starts + [scheduled] + containers + network
+    return try await starts + scheduled + containers + network
   }
 
   /// Runs `work` for many workers at the same time; it gets the worker's index too.
@@ -222,17 +222,34 @@ struct WorkloadChecks: Sendable {
     return pair(made["spec"]?["clusterIP"], made["spec"]?["clusterIPs"]?.array)
   }
 
-  /// Checks the scheduler, which the other pods do not need.
-  private func scheduling() async throws -> Check {
-    try await Check.run("scheduler", "places a pod") {
+  /// Checks the scheduler and a user other than root, which the other pods do not need.
+  private func scheduling() async throws -> [Check] {
+    var status: JSONValue?
+    let placed = try await Check.run("scheduler", "places a pod") {
       guard !workers.isEmpty else { throw Unmet.noPods }
+      let script = "cd / && [ \"$(/bin/busybox id -u)\" = 65534 ]"
       try await pods.create(
-        TestPod(name: "scheduled", candidates: workers.map(\.name), script: "true")
+        TestPod(name: "scheduled", candidates: workers.map(\.name), script: script, user: 65534)
       )
       let ended = try await pods.ended("scheduled")
       guard let node = ended["spec"]?["nodeName"]?.string else { throw Unmet("has no node") }
+      status = ended["status"]
       return "on \(node)"
     }
+    guard let status else { return [placed] }
+    let passed = status["phase"] == "Succeeded"
+    let end = status["containerStatuses"]?[0]?["state"]?["terminated"]
+    let why =
+      (status["message"] ?? end?["message"])?.string ?? "the files of its image are for root alone"
+    return [
+      placed,
+      Check(
+        area: "pod",
+        subject: "without root",
+        passed: passed,
+        detail: passed ? placed.detail : "\(placed.detail): \(Check.brief(why))"
+      ),
+    ]
   }
 
   // MARK: Results

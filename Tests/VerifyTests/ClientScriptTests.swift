@@ -67,6 +67,7 @@ import Values
     client.reach("b", at: PerFamily(server))
     let report = try await run(client)
     #expect(report.checks(of: [.pod(node: "b")], from: "pod").map(\.passed) == [true])
+    #expect(report.answer(to: .large(node: "b"))?.succeeded == true)
     let check = SourceAddressCheck(cluster: Self.cluster, own: report.answer(to: .addresses))
       .check(report, peers: ["b"], from: "pod")
     #expect(check?.passed == (seen != nil))

@@ -39,6 +39,9 @@ fetch() {
   echo "$page"
 }
 
+# download URL
+download() { within 4 wget -q -O /dev/null "$1"; }
+
 # dial ADDRESS PORT
 dial() { bb nc -w 3 "$1" "$2" </dev/null >/dev/null; }
 

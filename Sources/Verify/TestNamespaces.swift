@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Values
+
+/// Removes the namespaces of verifications.
+struct TestNamespaces {
+  let api: KubernetesAPI
+
+  private static let collection = "/api/v1/namespaces"
+
+  /// Deletes this one, and those that killed runs have left over an hour ago.
+  func remove(_ own: String) async throws {
+    try await api.delete("\(Self.collection)/\(own)")
+    let limit = Timestamp.now().advanced(bySeconds: -3600).description
+    var ending: [String] = []
+    for metadata in try await api.list(Self.collection, { $0["metadata"] ?? .null }) {
+      guard let name = metadata["name"]?.string, Self.isOurs(name) else { continue }
+      let path = "\(Self.collection)/\(name)"
+      if metadata["deletionTimestamp"] == nil {
+        guard metadata["creationTimestamp"]?.string ?? limit < limit else { continue }
+        try await api.delete(path)
+      }
+      ending.append(path)
+    }
+    let extensions = try await api.list("/apis/apiregistration.k8s.io/v1/apiservices")
+    guard extensions.contains(where: { Self.has($0, "Available", "False") }) else { return }
+    let end = Time.now + .seconds(30)
+    for path in ending {
+      while try await !release(path), Time.now < end { try await Time.sleep(for: .seconds(1)) }
+    }
+  }
+
+  private static func isOurs(_ name: String) -> Bool {
+    name.hasPrefix(TestPods.namespacePrefix)
+      && UInt32(name.trimmingPrefix(TestPods.namespacePrefix), radix: 16) != nil
+  }
+
+  /// Ends a namespace that is empty; returns false if it is not yet.
+  ///
+  /// Kubernetes would wait for the API that is down, in which no test has created anything.
+  private func release(_ path: String) async throws -> Bool {
+    guard let namespace = try await api.get(path) else { return true }
+    guard Self.has(namespace, "NamespaceContentRemaining", "False"),
+      Self.has(namespace, "NamespaceDeletionContentFailure", "False")
+    else { return false }
+    try await api.replace(namespace.merging(["spec": ["finalizers": []]]), at: path + "/finalize")
+    return true
+  }
+
+  private static func has(_ object: JSONValue, _ type: JSONValue, _ status: JSONValue) -> Bool {
+    (object["status"]?["conditions"]?.array ?? []).contains {
+      $0["type"] == type && $0["status"] == status
+    }
+  }
+}
