@@ -94,6 +94,12 @@ let package = Package(
       name: "Planner",
       dependencies: ["Values", "Catalog", "Spec", "Facts", "PKI", "Resources", "Components"]
     ),
+    // What is wrong with a cluster: rules that turn evidence into findings.
+    .target(
+      name: "Health",
+      dependencies: ["Values", "Spec", "Facts", "PKI", "Components"],
+      resources: [.embedInCode("Shell")]
+    ),
     // Whom this machine trusts for HTTPS, and why a server's certificate was not taken.
     .target(
       name: "TLS",
@@ -139,7 +145,7 @@ let package = Package(
       dependencies: [
         "Values", "Manifests", "Spec", "Facts", "PKI", "Resources", "Components", "Addons",
         "Planner", "Artifacts", "Transport", "TLS", "ClusterAPI", "AWS", "Catalog", "EKSJoin",
-        "Platform", "Charts",
+        "Platform", "Charts", "Health",
       ],
       resources: [.embedInCode("Shell")]
     ),
@@ -157,7 +163,7 @@ let package = Package(
       dependencies: [
         "Values", "Catalog", "Manifests", "Spec", "PKI", "Facts", "Resources", "Components",
         "Planner", "Artifacts", "Transport", "ClusterAPI", "Engine", "Platform", "Verify", "Backup",
-        "YAML", "Addons", "Charts", "Conversion", system,
+        "YAML", "Addons", "Charts", "Conversion", "Health", system,
       ]
     ),
     // Logs of hosts, and a bundle of all that helps to find a fault, without secrets.
@@ -165,14 +171,14 @@ let package = Package(
       name: "Diagnosis",
       dependencies: [
         "Values", "Platform", "YAML", "Spec", "Facts", "Planner", "Transport", "ClusterAPI",
-        "Engine", "Verify", "Operations",
+        "Engine", "Verify", "Operations", "Health",
       ],
       resources: [.embedInCode("Shell")]
     ),
     // The state of a cluster as a web page, and as metrics.
     .target(
       name: "Report",
-      dependencies: ["Values", "Catalog", "ClusterAPI", "Operations"],
+      dependencies: ["Values", "Catalog", "ClusterAPI", "Operations", "Health"],
       resources: [.embedInCode("report.css")]
     ),
     // Machines to try it all on, from a topology file, on one computer.
@@ -194,7 +200,7 @@ let package = Package(
       dependencies: [
         "Values", "Spec", "Catalog", "Facts", "PKI", "Components", "Planner", "Artifacts",
         "ClusterAPI", "AWS", "Transport", "Engine", "Verify", "Operations", "Lab", "Report",
-        "Revision", "Platform", "Conversion", "Diagnosis", argumentParser, system,
+        "Revision", "Platform", "Conversion", "Diagnosis", "Health", argumentParser, system,
       ]
     ),
     .executableTarget(
@@ -237,7 +243,11 @@ let package = Package(
     ),
     .testTarget(name: "SimulationTests", dependencies: ["Values", "Spec", "PKI", "Simulation"]),
 
-    .testTarget(name: "ReportTests", dependencies: ["Values", "Catalog", "Operations", "Report"]),
+    .testTarget(
+      name: "ReportTests",
+      dependencies: ["Values", "Catalog", "Operations", "Report", "Health"]
+    ),
+    .testTarget(name: "HealthTests", dependencies: ["Values", "Spec", "Health", "TestSupport"]),
     .testTarget(
       name: "DiagnosisTests",
       dependencies: ["Values", "Planner", "Engine", "Diagnosis", "TestSupport"]

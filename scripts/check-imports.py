@@ -15,7 +15,7 @@ from typing import Any
 IMPORT = re.compile(r"^\s*(?:@\w+ )*(?:(?:public|package|internal) )?import (\w+)$", re.MULTILINE)
 PURE = {
     "Values", "Catalog", "YAML", "Manifests", "Spec", "Facts", "EKSJoin", "Resources", "Components", "Addons",
-    "Planner", "Conversion",
+    "Planner", "Conversion", "Health",
 }  # fmt: skip
 # PKI reads and writes the state folder, but the pure layers use only its values.
 FOR_PURE = PURE | {"PKI", "Crypto", "CYaml", "FoundationEssentials", "Synchronization"}

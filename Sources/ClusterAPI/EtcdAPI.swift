@@ -45,6 +45,8 @@ package struct EtcdAPI: Sendable {
     ///
     /// etcd 3.4 and later report it.
     package var isFull: Bool
+    /// Whether the data of this member differs from that of the others.
+    package var isCorrupt: Bool
   }
 
   package func status() async throws -> Status {
@@ -52,6 +54,7 @@ package struct EtcdAPI: Sendable {
     let leader = answer["leader"]?.string ?? "0"
     let member = answer["header"]?["member_id"]?.string ?? ""
     func size(_ field: String) -> Int? { answer[field]?.string.flatMap { Int($0) } }
+    let alarms = (answer["errors"]?.array ?? []).compactMap(\.string)
     return Status(
       member: member,
       version: answer["version"]?.string ?? "",
@@ -60,9 +63,16 @@ package struct EtcdAPI: Sendable {
       usedSize: size("dbSizeInUse") ?? size("dbSize") ?? 0,
       hasLeader: leader != "0",
       isLeader: leader != "0" && leader == member,
-      isFull: (answer["errors"]?.array ?? []).contains { $0.string?.contains("NOSPACE") == true }
+      isFull: alarms.contains { $0.contains("NOSPACE") },
+      // An alarm that names no member is for all.
+      isCorrupt: alarms.contains {
+        $0.contains("CORRUPT") && ($0.contains(member) || !$0.contains("memberID"))
+      }
     )
   }
+
+  /// Returns the member's metrics in the text format of Prometheus.
+  package func metrics() async throws -> [UInt8] { try await client.send("GET", "/metrics").body }
 
   /// Returns the raw value of `key`, or nil if there is none.
   package func value(of key: String) async throws -> [UInt8]? {

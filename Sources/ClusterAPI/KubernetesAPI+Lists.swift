@@ -75,7 +75,7 @@ extension KubernetesAPI {
 
 extension String {
   /// The text for a query.
-  var percentEncoded: String {
+  package var percentEncoded: String {
     utf8.map { byte in
       switch byte {
       case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),

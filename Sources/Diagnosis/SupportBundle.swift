@@ -4,6 +4,7 @@ import ClusterAPI
 import Engine
 import Facts
 import FoundationEssentials
+import Health
 package import Operations
 import Planner
 import Platform
@@ -63,7 +64,8 @@ package struct SupportBundle: Sendable {
       ("cluster.yaml", { try Self.document(spec) }),
       ("state.json", { try BundleFolder.json(Redactor.withoutFreeText(session.state.read())) }),
       ("journal.json", { try BundleFolder.json(Journal.recent(in: session.state.path)) }),
-      ("status.json", { try BundleFolder.json(await StatusOperation(session).run()) }),
+      ("status.json", { try BundleFolder.json(await StatusOperation(session).run().hosts) }),
+      ("findings.txt", { try await StatusOperation(session).run().findings.text }),
       ("plan.txt", { Redactor.text(of: try await session.surveyor.plan()) }),
     ]
     if session.cluster.manages(.keys) {

@@ -2,6 +2,7 @@
 
 import Engine
 import FoundationEssentials
+import Health
 import PKI
 import Planner
 import Spec
@@ -36,24 +37,25 @@ package struct CertificateStatus: Codable, Sendable {
 }
 
 extension [CertificateStatus] {
-  /// What somebody should do about them, a sentence for each.
-  package var problems: [String] { problems(renewal: "`kubewright up` renews them.") }
-
-  /// The same, with the sentence that says how certificates other than CAs are renewed.
-  package func problems(renewal: String) -> [String] {
-    func end(_ days: Int) -> String { days < 0 ? "has expired" : "expires in \(days) days" }
-    let due = filter(\.isDue)
-    let authorities = due.filter { $0.daysToRenewal == nil }
-    var problems = authorities.map {
-      "\($0.name) \(end($0.daysLeft)). `kubewright certs rotate-ca \($0.signedBy)` replaces it."
+  /// Returns those that are due; `renewal` is the remedy for all but the CAs.
+  func expiries(renewal: String) -> [Expiry] {
+    let due = filter(\.isDue).sorted { $0.daysLeft < $1.daysLeft }
+    let groups =
+      due.filter { $0.daysToRenewal == nil }.map {
+        ([$0], "run `kubewright certs rotate-ca \($0.signedBy)`")
+      }
+      + [(due.filter { $0.daysToRenewal != nil }, renewal)]
+    return groups.compactMap { all, remedy in
+      all.first.map {
+        Expiry(
+          name: $0.name,
+          daysLeft: $0.daysLeft,
+          isLate: all.contains(where: \.isLate),
+          others: all.count - 1,
+          remedy: remedy
+        )
+      }
     }
-    let leaves = due.filter { $0.daysToRenewal != nil }
-    if let first = leaves.map(\.daysLeft).min() {
-      problems.append(
-        "Certificates to renew: \(leaves.count). The first \(end(first)). \(renewal)"
-      )
-    }
-    return problems
   }
 }
 

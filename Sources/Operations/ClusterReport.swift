@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Health
+
 /// The state of a cluster at one time, for `kubewright report`.
 package struct ClusterReport: Sendable {
   /// Hosts that do the same, and what they connect to.
@@ -44,10 +46,11 @@ package struct ClusterReport: Sendable {
   package var settings: [Setting]
   /// The end of life of the release, and a newer patch.
   package var releaseNotes: [String] = []
+  package var findings: [Finding] = []
 
   /// What somebody should look at.
   package var problems: [String] {
-    hosts.compactMap { host in host.problem.map { "\(host.name): \($0)" } } + certificates.problems
+    findings.map(\.title)
       + (difference == nil ? [] : ["The cluster differs from its spec."])
       + hosts.compactMap(\.rebootNote) + releaseNotes
   }

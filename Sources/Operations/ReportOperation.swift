@@ -22,7 +22,7 @@ package struct ReportOperation: Sendable {
     let certificates = cluster.manages(.keys) ? try await CertificatesOperation(session).run() : []
     let network = cluster.network
     let status = StatusOperation(session)
-    let hosts = try await status.run()
+    let (hosts, findings) = try await status.run()
     return ClusterReport(
       name: cluster.name,
       version: cluster.kubernetes.version.description,
@@ -35,7 +35,8 @@ package struct ReportOperation: Sendable {
       difference: try await difference(),
       runs: Self.runs(Journal.recent(in: session.state.path)),
       settings: try await settings(),
-      releaseNotes: await status.release(hosts)?.notes(at: .now()) ?? []
+      releaseNotes: await status.release(hosts)?.notes(at: .now()) ?? [],
+      findings: findings
     )
   }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Catalog
+package import Health
 package import Operations
 package import Values
 
@@ -41,6 +42,22 @@ package struct ClusterMetrics {
       "etcd_snapshot_interval_seconds",
       "The time between two snapshots.",
       snapshotHours.map { [([:], Int64($0) * 3600)] } ?? []
+    )
+  }
+
+  package mutating func add(findings: [Finding]) {
+    let labels = findings.map {
+      ["rule": $0.rule, "severity": $0.severity.rawValue, "host": $0.host ?? ""]
+    }
+    add(
+      "broken",
+      "Whether any finding means that something is broken.",
+      [([:], findings.isBroken ? 1 : 0)]
+    )
+    add(
+      "findings",
+      "How many findings a rule has.",
+      labels.distinct.map { one in (one, Int64(labels.count { $0 == one })) }
     )
   }
 

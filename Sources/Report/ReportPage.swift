@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Health
 package import Operations
 import Values
 
@@ -24,7 +25,7 @@ package struct ReportPage {
     \(String(decoding: PackageResources.report_css, as: UTF8.self))</style>
     </head>
     <body>
-    \((head + map + hosts + difference + runs + certificates + settings).joined(separator: "\n"))
+    \([head, findings, map, hosts, difference, runs, certificates, settings].joined().joined(separator: "\n"))
     </body>
     </html>
 
@@ -82,6 +83,17 @@ package struct ReportPage {
 
   private func mark(_ text: String, isGood: Bool) -> String {
     #"<span class="\#(isGood ? "good" : "bad")">\#(self.text(text))</span>"#
+  }
+
+  private var findings: [String] {
+    func lines(_ all: [String]) -> String { all.map(text).joined(separator: "<br>") }
+    return section(
+      "Findings",
+      ["Finding", "Evidence", "Remedies"],
+      report.findings.map {
+        [text("\($0.severity.rawValue): \($0.title)"), lines($0.evidence), lines($0.remedies)]
+      }
+    )
   }
 
   private var hosts: [String] {

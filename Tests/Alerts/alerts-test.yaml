@@ -77,3 +77,13 @@ tests:
         eval_time: 4h
         exp_samples:
           - {labels: '{alertname="KubewrightStatusMissing"}', value: 1}
+
+  - interval: 5m
+    input_series:
+      - {series: 'kubewright_findings{cluster="bad",rule="addon-down",severity="broken"}', values: 1x24}
+      - {series: 'kubewright_findings{cluster="bad",rule="etcd-members",severity="advice"}', values: 1x24}
+    promql_expr_test:
+      - expr: count by (alertname, rule) (ALERTS{alertstate="firing"})
+        eval_time: 2h
+        exp_samples:
+          - {labels: '{alertname="KubewrightBroken",rule="addon-down"}', value: 1}

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import FoundationEssentials
-import Operations
 import Spec
 import TestSupport
 import Testing
 import Values
+
+@testable import Operations
 
 /// The certificates that users made for hybrid nodes, here with OpenSSL.
 @Suite struct HybridCertificateTests {
@@ -35,7 +36,7 @@ import Values
         now: Date().addingTimeInterval(days * 86_400)
       )
       #expect(found.count == 1 && found.contains(where: \.isLate) == isLate)
-      #expect(found.problems(renewal: "Save new ones.").count == problems)
+      #expect(found.expiries(renewal: "Save new ones.").count == problems)
     }
   }
 }

@@ -5,6 +5,7 @@ import Report
 import Testing
 import Values
 
+@testable import Health
 @testable import Operations
 
 struct ClusterMetricsTests {
@@ -20,6 +21,9 @@ struct ClusterMetricsTests {
       ReleaseStatus(KubernetesVersion(1, 99, 0), newestPatch: KubernetesVersion(1, 99, 1))
     )
     metrics.add(changes: nil)
+    var finding = Finding(.advice, .host("a"), "", remedies: [])
+    finding.rule = "disk-full"
+    metrics.add(findings: [finding, finding])
     let samples = metrics.text.split(separator: "\n").filter { !$0.hasPrefix("#") }
     #expect(
       samples.joined(separator: "\n") == #"""
@@ -36,6 +40,8 @@ struct ClusterMetricsTests {
         kubewright_certificate_overdue{cluster="c",certificate="\"d\\\n",kind="leaf"} 0
         kubewright_release_newer_patch_info{cluster="c",newer="v1.99.1",version="v1.99.0"} 1
         kubewright_plan_success{cluster="c"} 0
+        kubewright_broken{cluster="c"} 0
+        kubewright_findings{cluster="c",host="a",rule="disk-full",severity="advice"} 2
         """#
     )
   }

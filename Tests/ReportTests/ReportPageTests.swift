@@ -3,6 +3,7 @@
 import Report
 import Testing
 
+@testable import Health
 @testable import Operations
 
 @Suite("The report's page") struct ReportPageTests {
@@ -32,7 +33,9 @@ import Testing
       ],
       difference: difference,
       runs: [.init(start: "2026-01-30 12:00 UTC", hosts: ["a"], changes: 3, isComplete: true)],
-      settings: []
+      settings: [],
+      findings: problem.map { [Finding(.broken, .host("a"), $0, evidence: [$0], remedies: [$0])] }
+        ?? []
     )
   }
 
@@ -44,7 +47,6 @@ import Testing
     #expect(
       broken.problems == [
         "a: no answer",
-        "Certificates to renew: 1. The first expires in 200 days. `kubewright up` renews them.",
         "The cluster differs from its spec.",
       ]
     )

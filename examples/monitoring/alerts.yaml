@@ -24,6 +24,13 @@ groups:
         annotations:
           summary: The host {{ $labels.host }} of {{ $labels.cluster }} does not work.
           description: Run `kubewright status`.
+      - alert: KubewrightBroken
+        expr: kubewright_findings{severity="broken", host="", rule!="certificates-due"} > 0
+        for: 75m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.cluster }} has the finding {{ $labels.rule }}."
+          description: Run `kubewright status`.
       - alert: KubewrightRebootPending
         expr: kubewright_host_reboot_required == 1
         for: 7d

@@ -4,6 +4,7 @@ import ArgumentParser
 import Catalog
 import ClusterAPI
 import Engine
+import Health
 import Operations
 import Planner
 import Report
@@ -14,11 +15,10 @@ import Verify
 struct StatusCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
     commandName: "status",
-    abstract: "Show the services and the node of each host; exit 1 if any is not healthy.",
+    abstract: "Show each host, what is wrong and what to do; exit 1 if anything is broken.",
     discussion: """
-      It also says when certificates are due for renewal, and exits 1 if they are long overdue. A \
-      timer that runs it can tell you when the cluster needs you. Pending reboots, the release's end \
-      of life and a newer patch release are noted, and do not change the exit code.
+      It reads the hosts, etcd, the API and the certificates, and works while the API is down. Advice, \
+      pending reboots, the release's end of life and a newer patch release do not change the exit code.
 
       With -o prometheus it also makes a plan, to find drift, and exits 0 whatever the metrics say.
       """
@@ -38,11 +38,17 @@ struct StatusCommand: ConsoleCommand {
   @Flag(help: "Show the containers on each node instead, like crictl ps on a host.")
   var containers = false
 
+  @Flag(name: .customLong("findings"), help: "Show only what is wrong, the likeliest cause first.")
+  var onlyFindings = false
+
   @Flag(name: .shortAndLong, help: "Show it again every five seconds, until you press Ctrl-C.")
   var watch = false
 
   func validate() throws {
     if watch, containers { throw ValidationError("--watch cannot be combined with --containers") }
+    if onlyFindings, containers || output == .prometheus {
+      throw ValidationError("--findings cannot be combined with --containers or -o prometheus")
+    }
     if output == .prometheus, watch || containers {
       throw ValidationError("-o prometheus cannot be combined with --watch or --containers")
     }
@@ -61,26 +67,15 @@ struct StatusCommand: ConsoleCommand {
       }
       var release: ReleaseStatus?
       while true {
-        let hosts = try await operation.run()
-        let heading = "HOST ADDRESS ROLES NODE VERSION RUNTIME UNITS"
-        let text = try listing(hosts, output == .json ? .json : .text, heading, row: Self.row)
-        await console.out(text, replacing: watch)
+        let (hosts, findings) = try await operation.run()
+        await console.out(try text(hosts, findings), replacing: watch)
         try await console.requireOutput()
-        if let note = operation.missingState(hosts) { await console.say(note) }
-        let certificates = try await certificates(session)
-        let own = [CertificateStatus](ofHybridNodes: session.cluster)
-        let renewal = "Save new ones there, and run `kubewright up`."
         // A download site must not get a request every five seconds.
-        if release == nil { release = await operation.release(hosts) }
+        if release == nil, !onlyFindings { release = await operation.release(hosts) }
         let notes = hosts.compactMap(\.rebootNote) + (release?.notes(at: .now()) ?? [])
-        for note in certificates.problems + own.problems(renewal: renewal) + notes {
-          await console.say(note)
-        }
+        for note in notes where !onlyFindings { await console.say(note) }
         guard watch else {
-          guard hosts.allSatisfy(\.isHealthy), !(certificates + own).contains(where: \.isLate)
-          else {
-            throw ExitCode(1)
-          }
+          guard hosts.allSatisfy(\.isHealthy), !findings.isBroken else { throw ExitCode(1) }
           return
         }
         try await Task.sleep(for: .seconds(5))
@@ -88,13 +83,23 @@ struct StatusCommand: ConsoleCommand {
     }
   }
 
+  private func text(_ hosts: [HostStatus], _ findings: [Finding]) throws -> String {
+    if output == .json { return onlyFindings ? try jsonText(findings) : try jsonText(hosts) }
+    if onlyFindings {
+      return findings.isEmpty ? "No findings.\n" : String(findings.text.dropFirst())
+    }
+    let heading = "HOST ADDRESS ROLES NODE VERSION RUNTIME UNITS"
+    return try listing(hosts, .text, heading, row: Self.row) + findings.text
+  }
+
   private func metrics(_ session: ClusterSession, _ console: Console) async throws -> String {
     let (cluster, operation) = (session.cluster, StatusOperation(session))
-    let hosts = try await operation.run()
+    let (hosts, findings) = try await operation.run()
     let snapshots = cluster.etcd.snapshots
     var metrics = ClusterMetrics(cluster: cluster.name, time: .now())
     metrics.add(hosts, snapshotHours: snapshots.keep > 0 ? snapshots.hours : nil)
-    metrics.add(try await certificates(session) + [CertificateStatus](ofHybridNodes: cluster))
+    metrics.add(findings: findings)
+    metrics.add(try await operation.certificates() + [CertificateStatus](ofHybridNodes: cluster))
     if let release = await operation.release(hosts) { metrics.add(release) }
     do {
       let plan = try await session.surveyor.plan()
@@ -104,12 +109,6 @@ struct StatusCommand: ConsoleCommand {
       metrics.add(changes: nil)
     }
     return metrics.text
-  }
-
-  /// The cluster's certificates; none on EKS, or if `up` has yet to make some.
-  private func certificates(_ session: ClusterSession) async throws -> [CertificateStatus] {
-    guard session.state.hasAuthorities, session.cluster.manages(.keys) else { return [] }
-    do { return try await CertificatesOperation(session).run() } catch is Failure { return [] }
   }
 
   /// The states of units on a host that is not set up.

@@ -73,7 +73,7 @@ struct UpCommand: ConsoleCommand {
 }
 
 extension ApplyOperation.Outcome {
-  /// - Throws: `Declined`; `ExitCode(1)` if a check failed, or a host was left out.
+  /// - Throws: `Declined`; `ChecksFailed`; `ExitCode(1)` if a host was left out.
   func report(_ output: OutputFormat, _ console: Console) async throws {
     let report: CheckReport
     let leftOut: LeftOut
@@ -96,6 +96,7 @@ extension ApplyOperation.Outcome {
       }
     }
     if let summary = leftOut.summary { await console.say("error: \(summary)") }
-    guard report.hasPassed, leftOut.summary == nil else { throw ExitCode(1) }
+    guard report.hasPassed else { throw ChecksFailed() }
+    guard leftOut.summary == nil else { throw ExitCode(1) }
   }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Health
 import Operations
 import Verify
 
@@ -22,6 +23,10 @@ struct VerifyCommand: ConsoleCommand {
     try await arguments.spec.session(console) { session in
       let operation = VerifyOperation(session, timeout: arguments.spec.wait)
       try await CheckReport(try await operation.run(), isVerbose: verbose).print(console, output)
+      let findings = await StatusOperation(session).findings(explaining: "")
+      if !findings.isEmpty {
+        await console.say("\n`kubewright status` finds more:" + findings.text)
+      }
     }
   }
 }
@@ -40,10 +45,10 @@ struct CheckReport {
   var hasPassed: Bool { checks.allSatisfy(\.passed) }
 
   /// Shows the results.
-  /// - Throws: `ExitCode(1)` if a check failed.
+  /// - Throws: `ChecksFailed` if a check failed.
   func print(_ console: Console, _ format: OutputFormat?) async throws {
     try await show(console, format)
-    guard hasPassed else { throw ExitCode(1) }
+    guard hasPassed else { throw ChecksFailed() }
   }
 
   /// Prints the results; without a format, only failed checks to standard error.

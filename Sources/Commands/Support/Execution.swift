@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import Engine
+import Health
 import Values
 
 /// A command that writes to the console, and stops on Ctrl-C.
@@ -52,9 +53,11 @@ func execute<Result: Sendable>(
       await console.say(interruptedMessage)
       throw ExitCode(130)
     }
-    await console.say("error: \(error)")
+    let found = error as? Diagnosed ?? Diagnosed(error: error, findings: [])
+    if !(found.error is ChecksFailed) { await console.say("error: \(found.error)") }
+    if !found.findings.isEmpty { await console.say(found.findings.text) }
     await console.finish(runName.map { "\($0) failed" })
-    throw ExitCode(exitCode(of: error))
+    throw ExitCode(exitCode(of: found.error))
   }
 }
 

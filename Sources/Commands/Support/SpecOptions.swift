@@ -150,7 +150,7 @@ struct SpecOptions: ParsableArguments {
       fleet: { fleet($0, passwords) },
       events: { await progress.show($0) },
       artifactEvents: { await progress.show($0) },
-      body
+      { try await $0.diagnosing(body) }
     )
   }
 

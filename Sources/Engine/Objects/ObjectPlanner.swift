@@ -249,7 +249,7 @@ package struct ObjectPlanner: Sendable {
   /// Whether a service that Kubewright did not create has the cluster's DNS address.
   ///
   /// Such a DNS stays, unless the spec chooses one.
-  private func findsForeignDNS(_ api: KubernetesAPI?) async throws -> Bool {
+  func findsForeignDNS(_ api: KubernetesAPI?) async throws -> Bool {
     guard let api, addons != nil, cluster.addons.dns.type == nil else { return false }
     let address = cluster.network.dnsServiceAddress.description
     let services = try await api.get("/api/v1/namespaces/kube-system/services")?["items"]?.array

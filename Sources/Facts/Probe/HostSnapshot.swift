@@ -25,7 +25,11 @@ package struct HostSnapshot: Sendable, Equatable, Codable {
 
   /// Says how to restore the newest snapshot on these hosts; nil if they have none.
   package static func advice(_ facts: [String: HostFacts]) -> String? {
-    let newest = facts.compactMapValues(\.newestSnapshot).min {
+    advice(among: facts.compactMapValues(\.newestSnapshot))
+  }
+
+  package static func advice(among snapshots: [String: Self]) -> String? {
+    let newest = snapshots.min {
       ($0.value.ageSeconds, $0.key) < ($1.value.ageSeconds, $1.key)
     }
     return newest.map { host, snapshot in

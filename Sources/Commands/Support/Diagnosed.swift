@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Engine
+import Health
+import Operations
+import Values
+
+/// Checks of the cluster have failed, and were shown.
+struct ChecksFailed: Error {}
+
+/// An error, and the findings that explain it.
+struct Diagnosed: Error {
+  let error: any Error
+  let findings: [Finding]
+}
+
+extension ClusterSession {
+  /// Runs `body`, and adds the findings to an error that a sick cluster may have caused.
+  func diagnosing<Result: Sendable>(_ body: (ClusterSession) async throws -> Result) async throws
+    -> Result
+  {
+    do { return try await body(self) } catch {
+      let failures = (error as? Failures)?.failures ?? [error as? Failure].compactMap(\.self)
+      let isSymptom =
+        error is ChecksFailed || failures.contains { $0.kind == .deadline || $0.kind == .step }
+      guard isSymptom, !Task.isCancelled else { throw error }
+      await events(.phase("look for the cause"))
+      throw Diagnosed(
+        error: error,
+        findings: await StatusOperation(self).findings(explaining: "\(error)")
+      )
+    }
+  }
+}

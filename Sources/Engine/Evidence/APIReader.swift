@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Components
+import Health
+import Manifests
+import Spec
+import Values
+
+/// Reads the evidence that the API has.
+struct APIReader: Sendable {
+  typealias Node = (status: NodeStatus, evidence: NodeEvidence)
+
+  struct Reading: Sendable {
+    var api = APIEvidence()
+    /// By node name.
+    var nodes: [String: Node] = [:]
+  }
+
+  let api: KubernetesAPI
+  let clients: ClusterClients
+  let limit: Duration
+
+  /// Reads the named nodes, and everything else; the kubelets of some nodes are `running`.
+  func read(_ names: [String], running: Set<String>) async throws -> Reading {
+    async let nodes = nodes(names, running: running)
+    async let sandboxes = permitted(sandboxErrors)
+    async let webhooks = permitted(deadWebhooks)
+    async let leases = permitted(leases)
+    async let extensions = permitted {
+      try await api.list("/apis/apiregistration.k8s.io/v1/apiservices").compactMap(
+        APIEvidence.Extension.init
+      )
+    }
+    async let namespaces = permitted {
+      try await api.list("/api/v1/namespaces?fieldSelector=status.phase%3DTerminating")
+        .compactMap { APIEvidence.StuckNamespace($0, at: .now()) }
+    }
+    var reading = Reading(api: try await addons())
+    reading.api.leases = Dictionary(try await leases) { $1 }
+    reading.api.deadWebhooks = try await webhooks
+    reading.api.deadExtensions = try await extensions
+    reading.api.stuckNamespaces = try await namespaces
+    for node in try await nodes { reading.nodes[node.status.name] = node }
+    for (node, error) in try await sandboxes { reading.nodes[node]?.evidence.sandboxError = error }
+    return reading
+  }
+
+  /// An operator of EKS may be allowed to read nodes alone.
+  private func permitted<Item>(_ read: () async throws -> [Item]) async throws -> [Item] {
+    do { return try await read() } catch let failure as Failure where failure.kind == .forbidden {
+      return []
+    }
+  }
+
+  private static func node(_ object: JSONValue) -> Node {
+    let status = NodeStatus(object)
+    var node = NodeEvidence(object)
+    (node.isReady, node.lacksNetwork, node.reason) = (
+      status.ready, status.lacksNetwork, status.reason
+    )
+    node.cordon = status.isDrained ? .byRun : status.isSchedulable ? nil : .byUser
+    return (status, node)
+  }
+
+  private func nodes(_ names: [String], running: Set<String>) async throws -> [Node] {
+    guard clients.cluster.manages(.allNodes) else {
+      return try await names.concurrentMap(limit: 8) {
+        try await api.get("/api/v1/nodes/\($0.percentEncoded)").map(Self.node)
+      }.compactMap(\.self)
+    }
+    let all = try await api.list("/api/v1/nodes", Self.node)
+    return try await all.concurrentMap(limit: KubernetesAPI.requestLimit) { found in
+      guard found.status.ready, running.contains(found.status.name) else { return found }
+      var node = found
+      node.evidence.proxyError = try await Answer(within: limit) {
+        try await api.text("/api/v1/nodes/\(found.status.name)/proxy/healthz/ping")
+      }.error
+      return node
+    }
+  }
+
+  private func leases() async throws -> [(String, Int)] {
+    try await api.list("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases").compactMap {
+      lease in
+      let time = lease["spec"]?["renewTime"]?.string.flatMap(Timestamp.init(rfc3339:))
+      return time.map { (lease["metadata"]?["name"]?.string ?? "", Int($0.seconds)) }
+    }
+  }
+
+  /// Returns the nodes with a pod that has failed twice to get a sandbox, and still has none.
+  private func sandboxErrors() async throws -> [(String, String)] {
+    let since = Timestamp.now().advanced(bySeconds: -600).description
+    func time(_ event: JSONValue) -> String { event["lastTimestamp"]?.string ?? "" }
+    let events = try await api.list("/api/v1/events?fieldSelector=reason%3DFailedCreatePodSandBox")
+      .filter { time($0) > since }.sorted { time($0) > time($1) }
+    let repeated = Dictionary(grouping: events) { $0["involvedObject"]?["uid"]?.string ?? "" }
+      .values
+      .filter { $0.count > 1 || $0[0]["count"]?.integer ?? 1 > 1 }.map { $0[0] }.sorted {
+        time($0) > time($1)
+      }
+    return try await Array(repeated.prefix(20)).concurrentMap(limit: 20) {
+      event -> (String, String)? in
+      let target = event["involvedObject"]
+      // A pod with its own runtime class says nothing about the others.
+      guard
+        let pod = try await get("pods", target?["name"]?.string, in: target?["namespace"]?.string),
+        pod["metadata"]?["uid"] == target?["uid"], pod["status"]?["podIP"] == nil,
+        pod["spec"]?["runtimeClassName"] == nil,
+        let problem = PodProblem(pod), problem.kind == .creating, let node = problem.node
+      else { return nil }
+      return (node, clients.cluster.redacting(event["message"]?.string ?? ""))
+    }.compactMap(\.self)
+  }
+
+  private func deadWebhooks() async throws -> [APIEvidence.Webhook] {
+    var hooks: [APIEvidence.Webhook] = []
+    for kind in ["mutatingwebhookconfiguration", "validatingwebhookconfiguration"] {
+      hooks += try await api.list("/apis/admissionregistration.k8s.io/v1/\(kind)s").flatMap {
+        APIEvidence.Webhook.all(in: $0, kind: kind)
+      }
+    }
+    return try await hooks.concurrentMap(limit: 16) { hook -> APIEvidence.Webhook? in
+      guard let service = try await get("services", hook.service, in: hook.namespace) else {
+        return hook
+      }
+      // Without a selector, its server is outside the cluster.
+      guard service["spec"]?["selector"] != nil else { return nil }
+      let subsets =
+        try await get("endpoints", hook.service, in: hook.namespace)?["subsets"]?.array ?? []
+      return subsets.contains { $0["addresses"] != nil } ? nil : hook
+    }.compactMap(\.self)
+  }
+
+  private func addons() async throws -> APIEvidence {
+    var found = APIEvidence()
+    guard clients.cluster.manages(.addons), !clients.cluster.hosts(with: .worker).isEmpty else {
+      return found
+    }
+    let planner = ObjectPlanner(cluster: clients.cluster, podSubnets: [:], clients: clients)
+    let wanted =
+      try planner.wanted(hasForeignDNS: await planner.findsForeignDNS(api))[.addons] ?? []
+    let objects = wanted.filter {
+      ["Deployment", "Service", "ConfigMap", "ServiceAccount"].contains($0.kind)
+    }
+    let live = try await objects.concurrentMap(limit: 16) {
+      try await get(
+        $0.kind.lowercased() + "s",
+        $0.name,
+        in: $0.namespace,
+        root: $0.kind == "Deployment" ? "/apis/apps/v1" : "/api/v1"
+      )
+    }
+    for (object, live) in zip(objects, live) {
+      if live == nil { found.missingObjects.append(object.title) }
+      guard let live, let rollout = Rollout(live) else { continue }
+      var addon = APIEvidence.Addon(live)
+      if addon.ready < addon.wanted {
+        let pods = try await api.pods(in: object.namespace ?? "", labels: rollout.podLabels)
+        let problems = pods.compactMap(PodProblem.init)
+        if let worst = problems.first(where: \.isLasting) ?? problems.first {
+          addon.problem = Failure(
+            .step,
+            host: worst.node,
+            clients.cluster.redacting(worst.description),
+            remedy: worst.remedy
+          )
+        }
+      }
+      found.addons.append(addon)
+    }
+    return found
+  }
+
+  private func get(
+    _ plural: String,
+    _ name: String?,
+    in namespace: String?,
+    root: String = "/api/v1"
+  ) async throws -> JSONValue? {
+    guard let name, let namespace else { return nil }
+    return try await api.get(
+      "\(root)/namespaces/\(namespace.percentEncoded)/\(plural)/\(name.percentEncoded)"
+    )
+  }
+}

@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import ClusterAPI
+import Components
+import Facts
+package import Health
+import Planner
+import Platform
+import Spec
+import Values
+
+/// Collects the evidence for a diagnosis; it only reads, and goes on without what does not answer.
+package struct EvidenceReader: Sendable {
+  private let surveyor: Surveyor
+  private let limit: Duration
+  private let facts: [String: HostFacts]
+  private let cluster: ClusterSpec
+
+  /// A service that takes longer than `limit` counts as silent.
+  package init(_ surveyor: Surveyor, limit: Duration) throws {
+    (self.surveyor, self.limit) = (surveyor, limit)
+    facts = try surveyor.state.facts()
+    cluster = surveyor.cluster.withAddresses(facts)
+  }
+
+  /// Returns the evidence, and the nodes by host name; without `asksAPI`, only that of the hosts.
+  package func read(asksAPI: Bool) async throws -> (evidence: Evidence, nodes: [String: NodeStatus])
+  {
+    var login = Answer<ClusterClients>.unasked
+    if asksAPI, surveyor.state.exists {
+      login = try await Answer(within: limit * 12) {
+        try await surveyor.recordedControlPlane().clients
+      }
+    }
+    var evidence = Evidence(cluster, hosts: try await hosts(login.value))
+    var nodes: [String: NodeStatus] = [:]
+    if case .failed(let failure) = login { evidence.api = .failed(failure) }
+    if let clients = login.value {
+      nodes = try await addAPI(to: &evidence, clients)
+      try await addJoinFaults(to: &evidence, clients)
+    }
+    try await addLogs(to: &evidence)
+    return (evidence, nodes)
+  }
+
+  private func nodeName(_ host: String) -> String { facts[host]?.nodeName ?? host }
+
+  private func hosts(_ clients: ClusterClients?) async throws -> [HostEvidence] {
+    async let strays = EtcdObserver(cluster: cluster, state: surveyor.state, fleet: surveyor.fleet)
+      .strays()
+    let specs = Dictionary(cluster.hosts.map { ($0.name, $0) }) { $1 }
+    let found = try await surveyor.fleet.each {
+      try await host(specs[$0.spec.name] ?? $0.spec, $0, clients)
+    }
+    let data = try await strays
+    return cluster.hosts.map { spec in
+      var host = (try? found[spec.name]?.get()) ?? HostEvidence(spec)
+      if case .failure(let failure) = found[spec.name] { host.answer = .failed(failure) }
+      host.strayData = data[spec.name]
+      return host
+    }
+  }
+
+  private func host(_ spec: HostSpec, _ member: Fleet.Member, _ clients: ClusterClients?)
+    async throws -> HostEvidence
+  {
+    let start = Int(Timestamp.now().seconds)
+    let script = HostSample.script(for: spec, in: cluster, limit: limit)
+    let output = try await member.output(of: script, within: limit + .seconds(30))
+    var host = HostEvidence(spec)
+    host.answer = .given(
+      HostSample(output, during: start...max(start, Int(Timestamp.now().seconds)))
+    )
+    guard let clients else { return host }
+    if host.runs("etcd") == true {
+      let quota = Etcd.sizeLimit(of: cluster, on: facts[spec.name]?.architecture ?? .amd64)
+      host.member = try await Answer(within: limit) {
+        try await clients.withEtcd(of: spec.name) { try await $0.evidence(quota: quota) }
+      }
+    }
+    if host.runs("kube-apiserver") == true {
+      host.server = try await Answer(within: limit) {
+        let answer = try await clients.withAPI(of: spec.name) { try await $0.readiness() }
+        guard answer.ready else { throw Failure(.step, answer.detail) }
+      }
+    }
+    return host
+  }
+
+  private func addAPI(to evidence: inout Evidence, _ clients: ClusterClients) async throws
+    -> [String: NodeStatus]
+  {
+    let ready = evidence.hosts.first { $0.server.value != nil }?.name
+    let servers = evidence.hosts.filter { $0.spec.roles.contains(.controlPlane) }
+    // An API server may work on a host that refuses the login.
+    guard ready != nil || servers.isEmpty || servers.contains(where: { $0.fault != nil }) else {
+      return [:]
+    }
+    let names = cluster.hosts.map { nodeName($0.name) }
+    let running = Set(
+      evidence.hosts.filter { $0.runs("kubelet") == true }.map { nodeName($0.name) }
+    )
+    let answer = try await Answer(within: limit * 6) {
+      func read(_ api: KubernetesAPI) async throws -> APIReader.Reading {
+        try await APIReader(api: api, clients: clients, limit: limit).read(names, running: running)
+      }
+      guard let ready else { return try await clients.withAnyAPI(read) }
+      return try await clients.withAPI(of: ready, read)
+    }
+    if case .failed(let failure) = answer { evidence.api = .failed(failure) }
+    guard let reading = answer.value else { return [:] }
+    evidence.api = .given(reading.api)
+    var nodes: [String: NodeStatus] = [:]
+    for (index, name) in names.enumerated() {
+      evidence.hosts[index].node = reading.nodes[name]?.evidence
+      nodes[evidence.hosts[index].name] = reading.nodes[name]?.status
+    }
+    return nodes
+  }
+
+  private func addJoinFaults(to evidence: inout Evidence, _ clients: ClusterClients) async throws {
+    let outside = evidence.hosts.filter { $0.runs("kubelet") == true && $0.node?.isReady != true }
+    let found = try await surveyor.fleet.each(of: outside.map(\.name)) {
+      try await JoinCheck(on: $0, clients, nodeName: nodeName($0.spec.name))?.findings ?? []
+    }
+    for (index, host) in evidence.hosts.enumerated() {
+      evidence.hosts[index].joinFaults = (try? found[host.name]?.get()) ?? []
+    }
+  }
+
+  /// Reads only the logs that the findings so far ask for.
+  private func addLogs(to evidence: inout Evidence) async throws {
+    let wanted = Dictionary(grouping: evidence.findings.filter { $0.log != nil }) { $0.host ?? "" }
+    let found = try await surveyor.fleet.each(of: Array(wanted.keys)) { member in
+      let units = (wanted[member.spec.name] ?? []).compactMap(\.log).distinct
+      return cluster.redacting(try await member.output(of: HostSample.script(forLogsOf: units)))
+    }
+    for (index, host) in evidence.hosts.enumerated() {
+      for line in ((try? found[host.name]?.get()) ?? "").split(separator: "\n").prefix(50) {
+        let parts = line.split(separator: " ", maxSplits: 1).map(String.init)
+        if parts.count == 2 { evidence.hosts[index].logs[parts[0], default: []].append(parts[1]) }
+      }
+    }
+  }
+}
+
+extension Answer {
+  /// - Throws: only cancellation.
+  init(within limit: Duration, _ ask: @escaping @Sendable () async throws -> Value) async throws {
+    do {
+      let silence = Failure(.deadline, "no answer within \(limit.components.seconds) s")
+      self = try await withDeadline(limit, ask).map(Self.given) ?? .failed(silence)
+    } catch {
+      try Task.checkCancellation()
+      self = .failed(error as? Failure ?? Failure(.step, "\(error)"))
+    }
+  }
+}
+
+extension EtcdAPI {
+  fileprivate func evidence(quota: Int) async throws -> MemberEvidence {
+    let status = try await status()
+    var member = MemberEvidence(metrics: try await metrics(), quota: quota)
+    (member.hasLeader, member.usedSize) = (status.hasLeader, status.usedSize)
+    (member.isFull, member.isCorrupt) = (status.isFull, status.isCorrupt)
+    // A learner does not answer this.
+    if status.hasLeader { member.peers = (try? await members())?.flatMap(\.peerURLs) ?? [] }
+    return member
+  }
+}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+/// What the API says about itself and the add-ons.
+package struct APIEvidence: Sendable {
+  /// When the leader of each program last renewed its lease, in seconds since 1970.
+  package var leases: [String: Int] = [:]
+  package var deadWebhooks: [Webhook] = []
+  package var deadExtensions: [Extension] = []
+  package var stuckNamespaces: [StuckNamespace] = []
+  package var addons: [Addon] = []
+  /// The titles of the add-ons' objects that do not exist.
+  package var missingObjects: [String] = []
+
+  package init() {}
+
+  /// An admission webhook in the cluster, without whose answer the API rejects a write.
+  package struct Webhook: Sendable {
+    let name: String
+    /// The kind and the name of its object.
+    let configuration: String
+    package let namespace: String
+    package let service: String
+    let resources: [String]
+    /// Whether it is for kinds of Kubernetes itself, and not only for those of an application.
+    let blocksWorkloads: Bool
+
+    package static func all(in object: JSONValue, kind: String) -> [Self] {
+      (object["webhooks"]?.array ?? []).compactMap { hook in
+        func listed(_ key: String) -> [String] {
+          (hook["rules"]?.array ?? []).flatMap { $0[key]?.array ?? [] }.compactMap(\.string)
+            .distinct
+        }
+        guard hook["failurePolicy"] == "Fail", let service = hook["clientConfig"]?["service"],
+          !listed("resources").isEmpty
+        else { return nil }
+        return Self(
+          name: hook["name"]?.string ?? "",
+          configuration: "\(kind)/\(object.objectName)",
+          namespace: service["namespace"]?.string ?? "",
+          service: service["name"]?.string ?? "",
+          resources: listed("resources"),
+          blocksWorkloads: listed("apiGroups").contains { !$0.contains(".") }
+        )
+      }
+    }
+  }
+
+  /// An APIService that is not available.
+  package struct Extension: Sendable {
+    let name: String
+    let namespace: String
+    let service: String
+    let message: String
+
+    package init?(_ object: JSONValue) {
+      guard let target = object["spec"]?["service"],
+        let condition = object.conditions(with: "False").first(where: { $0["type"] == "Available" })
+      else { return nil }
+      (name, message) = (object.objectName, condition["message"]?.string ?? "")
+      (namespace, service) = (target["namespace"]?.string ?? "", target["name"]?.string ?? "")
+    }
+  }
+
+  package struct StuckNamespace: Sendable {
+    let name: String
+    let messages: [String]
+
+    /// Returns nil unless it has waited for finalizers for a minute.
+    package init?(_ object: JSONValue, at now: Timestamp) {
+      let conditions = object.conditions(with: "True")
+      guard
+        let since = object["metadata"]?["deletionTimestamp"]?.string.flatMap(
+          Timestamp.init(rfc3339:)
+        ),
+        since.advanced(bySeconds: 60) < now,
+        conditions.contains(where: { $0["type"] == "NamespaceFinalizersRemaining" })
+      else { return nil }
+      (name, messages) = (object.objectName, conditions.compactMap { $0["message"]?.string })
+    }
+  }
+
+  package struct Addon: Sendable {
+    let name: String
+    package let wanted: Int
+    package let ready: Int
+    /// Why one of its pods does not run, with that pod's node.
+    package var problem: Failure?
+
+    /// Reads a Deployment.
+    package init(_ object: JSONValue) {
+      name = object.objectName
+      wanted = object["spec"]?["replicas"]?.integer ?? 1
+      ready = object["status"]?["readyReplicas"]?.integer ?? 0
+      let refusal = object.conditions(with: "True").first { $0["type"] == "ReplicaFailure" }
+      problem = refusal?["message"]?.string.map { Failure(.step, $0) }
+    }
+  }
+}
+
+extension JSONValue {
+  fileprivate var objectName: String { self["metadata"]?["name"]?.string ?? "" }
+
+  func conditions(with status: JSONValue) -> [JSONValue] {
+    (self["status"]?["conditions"]?.array ?? []).filter { $0["status"] == status }
+  }
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Spec
+package import Values
+
+/// What the hosts, etcd and the API say about a cluster at one time.
+package struct Evidence: Sendable {
+  package let cluster: ClusterSpec
+  /// In the order of the spec.
+  package var hosts: [HostEvidence]
+  package var api = Answer<APIEvidence>.unasked
+  package var expiries: [Expiry] = []
+  /// Why this machine has no state folder.
+  package var missingState: Failure?
+
+  package init(_ cluster: ClusterSpec, hosts: [HostEvidence]) {
+    (self.cluster, self.hosts) = (cluster, hosts)
+  }
+
+  func hosts(with role: Role) -> [HostEvidence] { hosts.filter { $0.spec.roles.contains(role) } }
+
+  /// Whether a member of etcd has a leader, on another host than this one.
+  func hasQuorum(without host: String? = nil) -> Bool {
+    hosts.contains { $0.name != host && $0.strayData == nil && $0.member.value?.hasLeader == true }
+  }
+}
+
+package enum Answer<Value: Sendable>: Sendable {
+  case unasked
+  case failed(Failure)
+  case given(Value)
+
+  package var value: Value? { if case .given(let value) = self { value } else { nil } }
+
+  package var error: String? {
+    if case .failed(let failure) = self { failure.why ?? failure.what } else { nil }
+  }
+}
+
+/// The first to expire of some certificates that are due, and that one remedy renews.
+package struct Expiry: Sendable {
+  let name: String
+  let daysLeft: Int
+  let isLate: Bool
+  let others: Int
+  let remedy: String
+
+  package init(name: String, daysLeft: Int, isLate: Bool, others: Int, remedy: String) {
+    (self.name, self.daysLeft, self.isLate) = (name, daysLeft, isLate)
+    (self.others, self.remedy) = (others, remedy)
+  }
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Spec
+package import Values
+
+/// What is known about one host.
+package struct HostEvidence: Sendable {
+  package let spec: HostSpec
+  package var answer = Answer<HostSample>.unasked
+  package var member = Answer<MemberEvidence>.unasked
+  /// Given if its API server is ready.
+  package var server = Answer<Void>.unasked
+  package var node: NodeEvidence?
+  /// Says which other etcd cluster its data is from.
+  package var strayData: String?
+  /// Why it has not joined its EKS cluster.
+  package var joinFaults: [Failure] = []
+  /// The last errors of those units whose logs a finding has asked for.
+  package var logs: [String: [String]] = [:]
+
+  package init(_ spec: HostSpec) { self.spec = spec }
+
+  package var name: String { spec.name }
+  package var sample: HostSample? { answer.value }
+  package var fault: Failure? { if case .failed(let failure) = answer { failure } else { nil } }
+  var etcd: Part { .service(program: "etcd", name) }
+
+  /// Returns nil if the host does not answer, or should not have this program.
+  package func runs(_ program: String) -> Bool? {
+    sample?.units["\(program).service"].map { $0.state == "active" && $0.reply != .silent }
+  }
+
+  /// Whether any service of Kubernetes or etcd runs; a container runtime may serve others.
+  package var runsKubernetes: Bool { HostService.all().contains { runs($0.program) == true } }
+}
+
+/// What a member of etcd says.
+package struct MemberEvidence: Sendable {
+  package var hasLeader = true
+  /// Whether any member has raised the alarm NOSPACE.
+  package var isFull = false
+  /// Whether this member has the alarm CORRUPT.
+  package var isCorrupt = false
+  /// In bytes, like the quota.
+  package var usedSize = 0
+  var quota: Int
+  /// The peer URLs of all members.
+  package var peers: [String] = []
+  /// How often it has synced its log.
+  var syncs = 0
+  var slowSyncs = 0
+
+  /// The quota in `metrics` is in force, which that of the spec may not be yet.
+  package init(metrics: [UInt8], quota: Int) {
+    let lines = metrics.split(separator: 0x0A)
+    func value(_ name: String) -> Int? {
+      let start = Array("etcd_\(name) ".utf8)
+      let text = lines.first { $0.starts(with: start) }?.dropFirst(start.count)
+      return text.flatMap { Double(String(decoding: $0, as: UTF8.self)) }.flatMap {
+        $0 >= 0 ? Int(exactly: $0) : nil
+      }
+    }
+    self.quota = value("server_quota_backend_bytes").flatMap { $0 > 0 ? $0 : nil } ?? quota
+    syncs = value("disk_wal_fsync_duration_seconds_count") ?? 0
+    slowSyncs = syncs - (value(#"disk_wal_fsync_duration_seconds_bucket{le="0.128"}"#) ?? syncs)
+  }
+
+  package var usedPercent: Int { usedSize / max(1, quota / 100) }
+  package var isCrowded: Bool { usedPercent > 75 }
+}
+
+/// What the API says about a node.
+package struct NodeEvidence: Sendable {
+  package enum Cordon: Sendable {
+    case byRun
+    case byUser
+  }
+
+  package var isReady = true
+  package var lacksNetwork = false
+  package var reason = ""
+  package var cordon: Cordon?
+  /// The messages of conditions such as DiskPressure.
+  var pressures: [String: String] = [:]
+  /// Why the API server gets no answer from the kubelet.
+  package var proxyError: String?
+  /// Why a pod has no sandbox.
+  package var sandboxError: String?
+
+  /// Reads the pressures of a Node object.
+  package init(_ node: JSONValue) {
+    for condition in node.conditions(with: "True") {
+      guard let type = condition["type"]?.string, type.hasSuffix("Pressure") else { continue }
+      pressures[type] = condition["message"]?.string ?? ""
+    }
+  }
+}

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+package import Facts
+import FoundationEssentials
+import PKI
+package import Spec
+import Values
+
+/// What one short script reads on a host.
+package struct HostSample: Sendable {
+  enum Reply: String, Sendable {
+    case ok, unknown, missing, refused, silent, failing, crashing
+  }
+
+  package struct Unit: Sendable {
+    /// As `systemctl is-active` prints it.
+    package let state: String
+    let reply: Reply
+  }
+
+  struct Disk: Sendable {
+    let path: String
+    let device: String
+    let isWritable: Bool
+    let freeMiB: Int
+    let freePercent: Int
+    let freeInodes: Int
+    let freeInodePercent: Int
+  }
+
+  package private(set) var units: [String: Unit] = [:]
+  /// When the newest snapshot of etcd was made; 0 without one, and nil if the host keeps none.
+  package private(set) var snapshotTime: Int?
+  package let rebootReasons: [RebootReason]?
+  /// In seconds since 1970.
+  private(set) var time: Int
+  /// How many seconds the host's clock is ahead at least.
+  private(set) var clockSkew = 0
+  private(set) var snapshot: HostSnapshot?
+  /// One for each file system.
+  private(set) var disks: [Disk] = []
+  private(set) var freeMemoryMiB: Int?
+  private(set) var sysctls: [String: Int] = [:]
+  private(set) var addresses: [IPAddress] = []
+  private(set) var link: (server: String, reply: Reply)?
+  /// A route or a rule that is missing.
+  private(set) var networkGap: String?
+  private(set) var expiredCertificates: [String] = []
+  private var etcdFiles: Set<String> = []
+
+  var hasLostEtcdData: Bool { etcdFiles == ["founded"] }
+
+  /// Reads the untrusted output of the script, which ran within this time by this machine's clock.
+  package init(_ output: String, during span: ClosedRange<Int>) {
+    rebootReasons = RebootReason.all(in: output)
+    time = span.lowerBound
+    for line in output.split(separator: "\n").prefix(2000) {
+      let words = TerminalText.escape(String(line)).split(separator: " ").map(String.init)
+      if let key = words.first { read(key, Array(words.dropFirst())) }
+    }
+    clockSkew = time - min(max(time, span.lowerBound), span.upperBound)
+  }
+
+  private mutating func read(_ key: String, _ words: [String]) {
+    // No arithmetic of a rule overflows with these.
+    let numbers = words.compactMap { Int($0) }.map { min(max(0, $0), 1 << 48) }
+    switch (key, words.count) {
+    case ("unit", 3):
+      units[words[0]] = Unit(state: words[1], reply: Reply(rawValue: words[2]) ?? .unknown)
+    case ("time", 1): time = numbers.first ?? time
+    case ("memory", 1): freeMemoryMiB = numbers.first.map { $0 >> 10 }
+    case ("sysctl", 2): sysctls[words[0].replacing("/", with: ".")] = numbers.first
+    case ("address", 1): addresses += words.compactMap(IPAddress.init)
+    case ("link", 2): link = (words[0], Reply(rawValue: words[1]) ?? .unknown)
+    case ("network", _): networkGap = words.joined(separator: " ")
+    case ("etcd", 1): etcdFiles.insert(words[0])
+    case ("snapshot", 2):
+      snapshotTime = numbers.first
+      if let saved = numbers.first, saved > 0 {
+        snapshot = HostSnapshot(path: words[1], ageSeconds: max(0, time - saved))
+      }
+    case ("certificate", 2...):
+      let pem = words.dropFirst().joined(separator: " ").replacing(",", with: "\n")
+      let end = CertificateFacts(pem: Array(pem.utf8))?.notAfter.timeIntervalSince1970
+      if let end, end < Double(time) { expiredCertificates.append(words[0]) }
+    case ("disk", 8) where numbers.count == 6:
+      // Some file systems have no fixed size, or no fixed number of inodes.
+      func percent(_ index: Int) -> Int {
+        numbers[index] == 0 ? 100 : numbers[index + 1] * 100 / numbers[index]
+      }
+      let disk = Disk(
+        path: words[0],
+        device: words[1],
+        isWritable: words[2] == "rw",
+        freeMiB: Int(min(Double(numbers[1]) * Double(numbers[3]) / 1_048_576, 1e15)),
+        freePercent: percent(2),
+        freeInodes: numbers[5],
+        freeInodePercent: percent(4)
+      )
+      if !disks.contains(where: { $0.device == disk.device && $0.isWritable == disk.isWritable }) {
+        disks.append(disk)
+      }
+    default: return
+    }
+  }
+}
+
+extension HostSample {
+  private static let functions = Shell.library(PackageResources.sample_sh)
+
+  /// Returns the script; a service that takes longer than `limit` counts as silent.
+  package static func script(for host: HostSpec, in cluster: ClusterSpec, limit: Duration) -> String
+  {
+    var units = cluster.services(on: host).map(\.unit)
+    var (folders, certificates, others) = ([String](), [String](), ["network"])
+    if host.roles.contains(.etcd) {
+      units.append(EtcdSnapshots.service)
+      folders += ["/var/lib/etcd", HostSnapshot.folder]
+      certificates.append("/etc/etcd/pki/peer.crt")
+      others.append("etcd_files \(HostSnapshot.folder)")
+    }
+    if host.roles.contains(.controlPlane) {
+      certificates.append("/etc/kubernetes/pki/apiserver.crt")
+    }
+    if host.roles.contains(.worker) {
+      folders += ["kubelet", "containerd", "containers", "docker"].map { "/var/lib/\($0)" }
+      // The kubelets of EKS renew their own certificates, and may reach the API through a proxy.
+      if cluster.manages(.keys) {
+        certificates.append("/var/lib/kubelet/pki/kubelet.crt")
+        others.append("api_link")
+      }
+    }
+    let jobs =
+      units.map { Shell.command(["service", $0]) } + others + [
+        Shell.command(["disks"] + folders + ["/var/log", "/run"])
+      ]
+    // Each job writes short, whole lines, so that they do not mix.
+    return """
+      \(functions)
+      limit=\(limit.components.seconds)
+      machine
+      \(Shell.command(["certificates"] + certificates))
+      \(jobs.map { "\($0) &\n" }.joined())wait
+      \(RebootReason.script)
+      """
+  }
+
+  /// Returns a script that prints the last errors of units, each line after its unit's name.
+  package static func script(forLogsOf units: [String]) -> String {
+    functions + "\n" + units.map { Shell.command(["errors", $0]) + "\n" }.joined()
+  }
+}

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// Something that is wrong with a cluster.
+package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible {
+  package enum Severity: String, Sendable, Encodable {
+    case broken
+    /// The cluster works, but somebody should act.
+    case advice
+  }
+
+  /// The name of the rule that has found it.
+  package internal(set) var rule = ""
+  package let severity: Severity
+  /// nil for the cluster as a whole.
+  package let host: String?
+  package let what: String
+  package internal(set) var evidence: [String]
+  /// The safest comes first.
+  package let remedies: [String]
+
+  /// It is hidden if an earlier finding has broken this part.
+  let subject: Part
+  /// So it is if one has broken this other part.
+  var cause: Part?
+  /// The parts that it explains besides its subject and what depends on that.
+  var explains: [Part] = []
+  /// The unit on its host whose log is evidence.
+  package internal(set) var log: String?
+
+  private enum CodingKeys: CodingKey { case rule, severity, host, what, evidence, remedies }
+
+  init(
+    _ severity: Severity,
+    _ subject: Part,
+    _ what: String,
+    evidence: [String] = [],
+    log: String? = nil,
+    explains: [Part] = [],
+    remedies: [String?]
+  ) {
+    (self.severity, self.subject, host) = (severity, subject, subject.host)
+    self.what = TerminalText.escape(what)
+    self.evidence = evidence.flatMap { $0.split(separator: "\n") }.map(Self.line)
+    self.remedies = remedies.compactMap { $0.map { TerminalText.escape($0) } }
+    (self.log, self.explains) = (log, explains)
+  }
+
+  /// A finding in the words of an error.
+  init(_ failure: Failure, about subject: Part) {
+    let why = failure.why.map { [$0] } ?? []
+    self.init(.broken, subject, failure.what, evidence: why, remedies: [failure.remedy])
+  }
+
+  /// Programs put the subject first and the cause last, so both ends stay.
+  static func line(_ text: some StringProtocol) -> String {
+    TerminalText.escape(text.count <= 320 ? "\(text)" : "\(text.prefix(120))…\(text.suffix(199))")
+  }
+
+  package var title: String { (host.map { "\($0): " } ?? "") + what }
+
+  package var description: String {
+    let steps = remedies.enumerated().map { "  \($0 == 0 ? "fix" : "else"): \($1)" }
+    return (["\(severity.rawValue): \(title)"] + evidence.map { "    \($0)" } + steps)
+      .joined(separator: "\n")
+  }
+}
+
+extension [Finding] {
+  package var isBroken: Bool { contains { $0.severity == .broken } }
+
+  /// Each finding after an empty line.
+  package var text: String { map { "\n\($0)\n" }.joined() }
+
+  /// Returns those that explain a failed run, without the lines that its `error` has already.
+  ///
+  /// A run that stops halfway leaves things undone, which are no cause.
+  package func explaining(_ error: String) -> Self {
+    let undone = [ServiceMissing.name, AddonMissing.name, StateMissing.name]
+    return filter { $0.severity == .broken && !undone.contains($0.rule) }.map { finding in
+      var finding = finding
+      finding.evidence.removeAll { error.contains($0) }
+      return finding
+    }
+  }
+}

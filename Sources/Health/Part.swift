@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+
+/// A part of a cluster that can break; the texts are the names of hosts, unless they have a label.
+enum Part: Sendable, Hashable {
+  /// What this machine needs to talk to the cluster.
+  case keys
+  case host(String)
+  /// A setting or a resource of a host, on which no other part depends as a rule.
+  case machine(String, what: String)
+  case service(program: String, String)
+  case etcd
+  case api
+  /// The way from a kubelet to the API.
+  case link(String)
+  case node(String)
+  case pressure(String, condition: String)
+  /// Whether pods start and work on a node.
+  case pods(String)
+  /// Whether pods are created and get a node.
+  case scheduling
+  case leader(program: String)
+  /// An object in the API, by its kind and name.
+  case object(title: String)
+  /// The list of all kinds, which the deletion of a namespace needs.
+  case discovery
+
+  var host: String? {
+    switch self {
+    case .host(let host), .machine(let host, _), .service(_, let host), .link(let host),
+      .node(let host), .pressure(let host, _), .pods(let host):
+      host
+    case .keys, .etcd, .api, .scheduling, .leader, .object, .discovery: nil
+    }
+  }
+
+  /// Returns the parts that may fail directly because this one does.
+  func dependents(in cluster: ClusterSpec) -> [Part] {
+    switch self {
+    case .keys: return cluster.hosts.map { .host($0.name) } + [.etcd]
+    case .host(let name):
+      return cluster.hosts.filter { $0.name == name }.flatMap(cluster.services)
+        .map { .service(program: $0.program, name) }
+    case .service(let program, let host): return Self.dependents(of: program, on: host, cluster)
+    case .etcd:
+      return [.api]
+        + cluster.hosts(with: .controlPlane).map { .service(program: "kube-apiserver", $0.name) }
+    case .link(let host): return [.node(host), .service(program: "flanneld", host)]
+    case .node(let host), .pressure(let host, _): return [.pods(host)]
+    case .pods, .leader: return [.scheduling]
+    case .api, .machine, .scheduling, .object, .discovery: return []
+    }
+  }
+
+  private static func dependents(of program: String, on host: String, _ cluster: ClusterSpec)
+    -> [Part]
+  {
+    switch program {
+    case "etcd": cluster.hosts(with: .etcd).count == 1 ? [.etcd] : []
+    case "kube-apiserver":
+      [.api, .link(host)] + LeaderMissing.programs.map { .service(program: $0, host) }
+    case "kube-controller-manager", "kube-scheduler": [.leader(program: program)]
+    case "haproxy": [.link(host)]
+    case "keepalived": []
+    case "kubelet", "flanneld": [.node(host)]
+    case "kube-proxy": [.pods(host)]
+    // A container runtime.
+    default: [.service(program: "kubelet", host)]
+    }
+  }
+}

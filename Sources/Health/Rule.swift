@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Finds one kind of fault in the evidence.
+protocol Rule {
+  /// Programs rely on it: it is in JSON and in metrics.
+  static var name: String { get }
+  static func findings(in evidence: Evidence) -> [Finding]
+}
+
+/// A rule for each host that answers.
+protocol HostRule: Rule {
+  static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
+    -> [Finding]
+}
+
+extension HostRule {
+  static func findings(in evidence: Evidence) -> [Finding] {
+    evidence.hosts.flatMap { host in host.sample.map { findings(on: host, $0, in: evidence) } ?? []
+    }
+  }
+}
+
+extension Evidence {
+  /// Causes come before their consequences.
+  static var rules: [any Rule.Type] {
+    [
+      StateMissing.self, CertificatesDue.self, HostUnreachable.self, AddressLost.self,
+      ClockWrong.self, DiskReadOnly.self, DiskFull.self, MemoryLow.self, ServiceMissing.self,
+      CertificateExpired.self, EtcdStray.self, EtcdDataMissing.self, EtcdDamaged.self,
+      EtcdDown.self, EtcdQuorum.self, EtcdIsolated.self, EtcdFull.self, EtcdMembers.self,
+      EtcdSlow.self, SnapshotFailed.self, ServerDown.self, APIUnreachable.self, ServiceDown.self,
+      NodeCutOff.self, LeaderMissing.self, KernelSetting.self, ConntrackFull.self,
+      NodeNotJoined.self, NodeMissing.self, NodeNotReady.self, NodePressure.self, RulesMissing.self,
+      KubeletUnreachable.self, SandboxFails.self, NodeCordoned.self, WebhookDown.self,
+      AddonMissing.self, AddonDown.self, ExtensionDown.self, NamespaceStuck.self,
+    ]
+  }
+
+  /// What is broken and then the advice, without the consequences of earlier findings.
+  package var findings: [Finding] {
+    var (shown, broken) = ([Finding](), Set<Part>())
+    func mark(_ part: Part) {
+      guard broken.insert(part).inserted else { return }
+      for dependent in part.dependents(in: cluster) { mark(dependent) }
+    }
+    for rule in Self.rules {
+      for var finding in rule.findings(in: self) {
+        let isExplained =
+          broken.contains(finding.subject) || finding.cause.map(broken.contains) == true
+        if finding.severity == .broken {
+          for part in [finding.subject] + finding.explains { mark(part) }
+        }
+        guard !isExplained else { continue }
+        let log = finding.log.flatMap { unit in hosts.first { $0.name == finding.host }?.logs[unit]
+        }
+        finding.rule = rule.name
+        finding.evidence += (log ?? []).map(Finding.line)
+        shown.append(finding)
+      }
+    }
+    return shown.filter { $0.severity == .broken } + shown.filter { $0.severity == .advice }
+  }
+}

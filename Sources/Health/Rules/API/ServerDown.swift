@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// An API server is stopped, crashes, hangs or is not ready.
+enum ServerDown: HostRule {
+  static let name = "api-server-down"
+
+  static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
+    -> [Finding]
+  {
+    let (program, unit) = ("kube-apiserver", "kube-apiserver.service")
+    let faults = host.serviceFaults(in: evidence.cluster) { $0 == program }
+    guard faults.isEmpty, let why = host.server.error else { return faults }
+    return [
+      Finding(
+        .broken,
+        .service(program: program, host.name),
+        "the API server is not ready",
+        evidence: [why],
+        log: unit,
+        remedies: [
+          Remedies.up + ", which restores its files", Remedies.log(of: unit, on: host.name),
+        ]
+      )
+    ]
+  }
+}

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// A member's files are damaged.
+enum EtcdDamaged: HostRule {
+  static let name = "etcd-damaged"
+
+  /// etcd has no exit code for damage, so these errors of bbolt and of its log stand for one.
+  private static let errors = [
+    "freepages: failed", "invalid database", "invalid freelist", "invalid page type",
+    "checksum error",
+    "file size too small", "Page expected to be", "crc mismatch", "snapshot file doesn't exist",
+    "database file does not match", "max entry size limit exceeded", "raft log corrupted",
+  ]
+
+  static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
+    -> [Finding]
+  {
+    let unit = sample.units["etcd.service"]
+    let crashes =
+      ["activating", "failed"].contains(unit?.state)
+      && host.logs["etcd.service", default: []].contains { line in
+        errors.contains { line.contains($0) }
+      }
+    guard crashes || host.member.value?.isCorrupt == true else { return [] }
+    let aside =
+      "on the host, run `systemctl stop etcd && mv /var/lib/etcd/member /var/lib/etcd/damaged-$(date +%s)`"
+    return [
+      Finding(
+        .broken,
+        host.etcd,
+        "etcd's database is damaged",
+        evidence: crashes ? [] : ["alarm CORRUPT"],
+        log: "etcd.service",
+        // The alarm also stops the other members.
+        explains: crashes ? [] : [.etcd],
+        remedies: crashes && evidence.hasQuorum(without: host.name)
+          ? ["\(aside); then \(Remedies.rejoin)"] : Remedies.restore(evidence, without: host.name)
+      )
+    ]
+  }
+}

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// A file system with data of the cluster runs out of space or inodes.
+enum DiskFull: HostRule {
+  static let name = "disk-full"
+
+  static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
+    -> [Finding]
+  {
+    let pressure = Part.pressure(host.name, condition: "DiskPressure")
+    let evicts = host.node?.pressures["DiskPressure"] != nil
+    return sample.disks.compactMap { disk in
+      let free = min(disk.freePercent, disk.freeInodePercent)
+      // Kubelets evict below 5 to 15 %, depending on their settings.
+      guard free < (evicts ? 15 : 10) else { return nil }
+      let isInodes = disk.freeInodePercent < disk.freePercent
+      let isFull = isInodes ? disk.freeInodes < 16 : disk.freeMiB < 64 && free < 1
+      let search = "du -x \(isInodes ? "--inodes" : "-m") -d 2 \(disk.path) | sort -n | tail"
+      return Finding(
+        isFull || evicts ? .broken : .advice,
+        .machine(host.name, what: disk.path),
+        "the file system of \(disk.path) has used \(100 - free) % of its \(isInodes ? "inodes" : "space")",
+        evidence: [isInodes ? "\(disk.freeInodes) inodes are free" : "\(disk.freeMiB) MiB are free"]
+          + (evicts ? ["the node has DiskPressure, and evicts pods"] : []),
+        explains: [pressure] + (isFull ? [.host(host.name)] : []),
+        remedies: ["enlarge it, or delete files that you do not need; begin with `\(search)`"]
+      )
+    }
+  }
+}

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+
+/// Something has turned off a setting that the traffic of pods needs.
+enum KernelSetting: HostRule {
+  static let name = "kernel-setting"
+
+  static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
+    -> [Finding]
+  {
+    let network = evidence.cluster.network
+    guard host.runs("kubelet") == true else { return [] }
+    var needed = network.byFamily.map {
+      $0.isIPv6 ? "net.ipv6.conf.all.forwarding" : "net.ipv4.ip_forward"
+    }
+    if evidence.cluster.manages(.podNetwork) { needed.append("net.bridge.bridge-nf-call-iptables") }
+    return needed.filter { sample.sysctls[$0] == 0 }.map {
+      Finding(
+        .broken,
+        .machine(host.name, what: $0),
+        "\($0) is 0, so pods lose traffic",
+        explains: [.pods(host.name)],
+        remedies: [
+          Remedies.up + "; if it returns, look for it in /etc/sysctl.conf and /etc/sysctl.d"
+        ]
+      )
+    }
+  }
+}

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+
+extension HostEvidence {
+  /// Returns a finding for each of the `chosen` services that is stopped, crashes or hangs.
+  func serviceFaults(in cluster: ClusterSpec, of chosen: (String) -> Bool) -> [Finding] {
+    cluster.services(on: spec).filter { chosen($0.program) }.compactMap { service in
+      guard let unit = sample?.units[service.unit] else { return nil }
+      let (program, subject) = (service.program, Part.service(program: service.program, name))
+      let (logs, restart) = (
+        Remedies.log(of: service.unit, on: name), Remedies.restart(service.unit)
+      )
+      let repair = Remedies.up + ", which restores its files and starts it"
+      switch (unit.state, unit.reply) {
+      case ("active", .silent):
+        return Finding(
+          .broken,
+          subject,
+          "\(program) runs, but does not answer",
+          remedies: [restart]
+        )
+      case ("active", .failing):
+        return Finding(
+          .broken,
+          subject,
+          "\(program) fails its health check",
+          log: service.unit,
+          remedies: [logs, restart]
+        )
+      case ("active", .crashing), ("activating", _), ("failed", _):
+        return Finding(
+          .broken,
+          subject,
+          "\(program) does not start",
+          log: service.unit,
+          remedies: [repair, logs]
+        )
+      case ("active", _): return nil
+      default: return Finding(.broken, subject, "\(program) is stopped", remedies: [repair])
+      }
+    }
+  }
+}

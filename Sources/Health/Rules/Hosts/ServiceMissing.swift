@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+
+/// A host lacks services of its roles: it is new, or a run has stopped early.
+enum ServiceMissing: HostRule {
+  static let name = "service-missing"
+
+  static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
+    -> [Finding]
+  {
+    let missing = evidence.cluster.services(on: host.spec).filter {
+      sample.units[$0.unit]?.reply == .missing
+    }
+    guard let first = missing.first else { return [] }
+    return [
+      Finding(
+        .broken,
+        .service(program: first.program, host.name),
+        "lacks \(missing.map(\.program).joined(separator: ", "))",
+        explains: missing.map { .service(program: $0.program, host.name) },
+        remedies: [Remedies.up]
+      )
+    ]
+  }
+}

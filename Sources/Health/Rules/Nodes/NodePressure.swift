@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// A kubelet evicts pods, and takes no new ones.
+enum NodePressure: HostRule {
+  static let name = "node-pressure"
+  static let memoryRemedy =
+    "give the host more memory, or limit what `ps aux --sort=-rss | head` shows there"
+
+  private static let remedies = [
+    "MemoryPressure": memoryRemedy,
+    "DiskPressure": "free space on the disks of the kubelet and the container runtime",
+    "PIDPressure": "stop what `ps -eo nlwp,comm --sort=-nlwp | head` shows on the host",
+  ]
+
+  static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
+    -> [Finding]
+  {
+    guard let node = host.node, node.isReady else { return [] }
+    return node.pressures.sorted { $0.key < $1.key }.map { condition, message in
+      Finding(
+        .broken,
+        .pressure(host.name, condition: condition),
+        "its node has \(condition), and evicts pods",
+        evidence: [message],
+        remedies: [
+          remedies[condition],
+          "if that is done, wait: the kubelet keeps the condition for five minutes",
+        ]
+      )
+    }
+  }
+}

@@ -1,0 +1,117 @@
+# shellcheck shell=sh disable=SC2154 # the caller sets $limit, the seconds that an answer may take
+# SPDX-License-Identifier: Apache-2.0
+# Prints the state of a host, a line for each fact. It only reads, and works with a full disk.
+
+# answer COMMAND...: prints the command's word, `silent`, `refused`, or `unknown` without the tools.
+answer() {
+  said=$(timeout "$limit" "$@" 2>/dev/null </dev/null)
+  case $? in
+    0) echo "${said:-ok}" ;;
+    124 | 143) echo silent ;;
+    1) echo refused ;;
+    *) echo unknown ;;
+  esac
+}
+
+# health PORT: a port with TLS rejects this request, which is an answer too.
+health() {
+  # shellcheck disable=SC2016 # bash expands it
+  answer bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$0" || exit 1
+    printf "GET /healthz HTTP/1.0\r\n\r\n" >&3
+    read -r _ code _ <&3
+    case $code in 5??) echo failing ;; esac' "$1"
+}
+
+# process PID: prints its state, and its start in hundredths of a second since the boot.
+process() { sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | cut -d ' ' -f 1,20; }
+
+# service UNIT: prints its state, and whether it answers.
+service() {
+  state=$(systemctl is-active "$1" 2>/dev/null) pid=0 restarts=0 reply=unknown
+  for field in $(systemctl show -p LoadState -p MainPID -p NRestarts "$1" 2>/dev/null); do
+    case $field in
+      LoadState=not-found) reply=missing ;;
+      MainPID=*) pid=${field#*=} ;;
+      NRestarts=*) restarts=${field#*=} ;;
+    esac
+  done
+  main=$(process "$pid") own=$(process $$)
+  case $state:${main%% *}:${1%.service} in
+    active:[Tt]:*) reply=silent ;;
+    active:?:kubelet) reply=$(health 10248) ;;
+    active:?:kube-proxy) reply=$(health 10256) ;;
+    active:?:kube-controller-manager) reply=$(health 10257) ;;
+    active:?:kube-scheduler) reply=$(health 10259) ;;
+    active:?:containerd) reply=$(answer sh -c 'exec ctr version >/dev/null') ;;
+    active:?:docker) reply=$(answer sh -c 'exec docker version >/dev/null') ;;
+  esac
+  # A closed port alone proves nothing: the spec may have moved it.
+  if [ "$reply" = refused ] && [ "$restarts" -gt 0 ] && [ $((${own#* } - ${main#* })) -lt 1500 ]; then
+    reply=crashing
+  fi
+  printf 'unit %s %s %s\n' "$1" "${state:-unknown}" "$reply"
+}
+
+disks() {
+  for path; do
+    [ -d "$path" ] || continue
+    access=rw
+    [ -w "$path" ] || access=ro
+    printf 'disk %s %s %s %s\n' "$path" "$(stat -L -c %d "$path")" $access "$(stat -f -c '%S %b %a %c %d' "$path")"
+  done
+}
+
+# api_link: connects to the server that the kubelet uses.
+api_link() {
+  server=$(sed -n 's|^ *server: "https://\(.*\)"$|\1|p' /etc/kubernetes/kubelet.conf 2>/dev/null)
+  [ -n "$server" ] || return 0
+  # shellcheck disable=SC2016 # bash expands it
+  printf 'link %s %s\n' "$server" \
+    "$(answer bash -c 'exec 3<>"/dev/tcp/$0/$1"' "$(echo "${server%:*}" | tr -d '[]')" "${server##*:}")"
+}
+
+# network: asks the script that has set the routes and the rules whether they are still there.
+network() {
+  script=$(systemctl show -p ExecReload kubewright-routes.service 2>/dev/null | sed -n 's/.*path=\([^ ]*\) .*/\1/p')
+  [ -x "$script" ] || return 0
+  said=$(timeout "$limit" "$script" check 2>/dev/null </dev/null)
+  [ $? != 1 ] || printf 'network %s\n' "$(echo "$said" | head -n 1)"
+}
+
+machine() {
+  printf 'time %s\n' "$(date +%s)"
+  sed -n 's/^MemAvailable: *\([0-9]*\) kB/memory \1/p' /proc/meminfo
+  for name in net/ipv4/ip_forward net/ipv6/conf/all/forwarding net/bridge/bridge-nf-call-iptables \
+    net/netfilter/nf_conntrack_count net/netfilter/nf_conntrack_max; do
+    [ ! -r /proc/sys/$name ] || printf 'sysctl %s %s\n' $name "$(cat /proc/sys/$name)"
+  done
+  ip -o address 2>/dev/null | while read -r _ name _ address _; do
+    case $name:$address in
+      kube-ipvs0:* | *:fe80:*) ;;
+      *) printf 'address %s\n' "${address%/*}" ;;
+    esac
+  done
+}
+
+certificates() {
+  for path; do
+    [ ! -r "$path" ] || printf 'certificate %s %s\n' "$path" "$(sed '/^-----END/q' "$path" | tr '\n' ',')"
+  done
+}
+
+etcd_files() {
+  [ ! -d /var/lib/etcd/member ] || echo 'etcd data'
+  [ ! -e /etc/etcd/founded ] || echo 'etcd founded'
+  [ -d "$1" ] || return 0
+  echo 'snapshot 0 none'
+  stat -c 'snapshot %Y %n' "$1"/*.db 2>/dev/null | sort | tail -n 1
+}
+
+# errors UNIT: prints its last errors of two minutes, or else its last lines.
+errors() {
+  {
+    journalctl -u "$1" --since=-2min -n 400 --no-pager -o cat 2>/dev/null \
+      | grep -E '^[EF][0-9]{4} |^(panic|fatal error|[Ee]rror|containerd):| [CE] \| |level"?[=:]"?(error|fatal|panic)|Failed at step' \
+      || journalctl -u "$1" -n 3 --no-pager -q -o cat 2>/dev/null
+  } | uniq | tail -n 3 | sed "s/^/$1 /"
+}

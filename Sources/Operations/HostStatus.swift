@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import ClusterAPI
+import Components
+import Facts
+package import Health
+import Spec
+import Values
+
+/// One host as `status` shows it.
+package struct HostStatus: Encodable, Sendable {
+  package var name: String
+  package var address: String
+  package var roles: [String]
+  /// The state of each unit (`active`, `failed`, …); empty if the host does not answer.
+  ///
+  /// Of an etcd that is full, nearly full, or of another cluster, it says so. The service that makes
+  /// snapshots of etcd is listed only if it failed.
+  package var units: [String: String]
+  package var node: NodeStatus?
+  /// Why the host does not answer.
+  package var fault: String?
+  package var worker: Bool
+  /// Why the host needs a reboot; nil if it needs none.
+  package var rebootReasons: [String]?
+  /// When its newest snapshot of etcd was made, in seconds since 1970; 0 if it has none, and nil
+  /// if the host keeps no snapshots.
+  package var snapshotTime: Int64?
+  /// Its own, and those of the cluster as a whole.
+  package var findings: [Finding] = []
+
+  /// Says that the host needs a reboot, and why.
+  package var rebootNote: String? {
+    rebootReasons.map { "\(name) needs a reboot: \($0.joined(separator: "; "))." }
+  }
+
+  package var isHealthy: Bool { problem == nil }
+
+  /// Whether any service of Kubernetes or etcd runs; a container runtime may serve others.
+  package var runsKubernetes: Bool { HostService.all().contains { units[$0.unit] == "active" } }
+
+  /// What does not work there; nil if everything does.
+  package var problem: String? {
+    if let fault { return fault }
+    if let own = findings.first(where: { $0.host == name && $0.severity == .broken }) {
+      return own.what
+    }
+    let stopped = units.filter { $0.value != "active" }.map { "\($0.key) is \($0.value)" }
+    guard stopped.isEmpty else { return stopped.sorted().joined(separator: ", ") }
+    guard worker, node?.ready != true else { return nil }
+    return node.map { "the node is not Ready: \($0.reason)" } ?? "it has no node in the cluster"
+  }
+}
+
+extension HostStatus {
+  init(_ host: HostEvidence, node: NodeStatus?, _ all: [Finding]) {
+    self.init(
+      name: host.name,
+      address: host.spec.nodeIP.description,
+      roles: host.spec.roles.map(\.rawValue).sorted(),
+      units: host.sample?.units.mapValues(\.state) ?? [:],
+      node: node,
+      fault: host.fault?.what,
+      worker: host.spec.roles.contains(.worker),
+      rebootReasons: host.sample?.rebootReasons?.map(\.description),
+      snapshotTime: host.sample?.snapshotTime.map(Int64.init),
+      findings: all.filter { $0.host ?? host.name == host.name }
+    )
+    // A timer starts the snapshot service, so inactive is normal.
+    if units[EtcdSnapshots.service] != "failed" { units[EtcdSnapshots.service] = nil }
+    let space = host.member.value.flatMap {
+      $0.isFull
+        ? EtcdAPI.outOfSpace : $0.isCrowded ? "at \($0.usedPercent)% of its size limit" : nil
+    }
+    if let state = host.strayData ?? space { units["etcd.service"] = state }
+  }
+}

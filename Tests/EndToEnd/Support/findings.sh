@@ -1,0 +1,58 @@
+# SPDX-License-Identifier: Apache-2.0
+# Causes a fault, finds it with `status`, and follows the printed remedy. Source it after checks.sh.
+# shellcheck shell=sh disable=SC2154 # the script that sources this file sets the variables
+
+# The commands as remedies name them.
+kubewright() {
+  case "$1 ${2-}" in
+    up\ *) set -- "$@" --yes --no-verify ;;
+    restore\ * | 'etcd defragment') set -- "$@" --yes ;;
+  esac
+  "$kubewright" "$@" -f "$spec"
+}
+kubectl() { "$programs/kubectl" --kubeconfig "$pki/../admin.conf" --cache-dir "$work/kubectl" --request-timeout 20s "$@"; }
+
+# diagnosis FILTER: the findings satisfy it, and the exit code fits them. Lab hosts share the computer's disk, so
+# advice about its space and its speed does not count.
+diagnosis() {
+  kubewright status --findings -o json >"$work/all.json" && exit_code=0 || exit_code=$?
+  jq -c 'map(select(.severity == "broken" or (.rule != "disk-full" and .rule != "etcd-slow")))' "$work/all.json" \
+    | tee "$work/findings.json" | satisfies "($1) and $exit_code == if any(.severity == \"broken\") then 1 else 0 end"
+}
+
+# soon FILTER: likewise, within three minutes.
+soon() {
+  end=$(($(date +%s) + 180))
+  until diagnosis "$1" >/dev/null; do
+    [ "$(date +%s)" -lt $end ] || { cat "$work/findings.json"; return 1; }
+    sleep 2
+  done
+}
+
+# follow [NUMBER]: runs the commands in a remedy of the first finding.
+follow() {
+  satisfies -r ".[0].remedies[${1:-0}] | match(\"\`([^\`]+)\`\"; \"g\").captures[0].string" "$work/findings.json" \
+    >"$work/commands" || return 1
+  while read -r command; do
+    case $command in
+      kubewright\ * | kubectl\ *) eval "$command" ;;
+      *) on "$(jq -r '.[0].host' "$work/findings.json")" sh -c "$command" ;;
+    esac </dev/null || return 1
+  done <"$work/commands"
+}
+
+# says TEXT: a remedy of the first finding asks for what the scenario then does by hand.
+says() { jq -r '.[0].remedies[]' "$work/findings.json" | grep -F -- "$1"; }
+
+# fault WHAT 'RULE [HOST]' COMMAND...
+fault() {
+  fault=$1 finding=$2
+  shift 2
+  check "$fault: status names $finding first" is_named "$@"
+  jq -r '.[] | "     \(.rule) \(.host // ""): \(.what)", "       " + .evidence[]' "$work/findings.json" >&2
+}
+is_named() { "$@" && soon "(.[0] | [.rule, .host // empty] | join(\" \")) == \"$finding\""; }
+
+# cure COMMANDS
+cure() { check "$fault: the remedy brings health back" is_cured "$1"; }
+is_cured() { eval "$1" && soon '. == []'; }

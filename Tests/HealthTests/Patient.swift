@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+import Values
+
+@testable import Health
+
+/// A healthy cluster that a test makes sick: a, b and c have etcd, a the API, and b and c nodes.
+struct Patient {
+  var evidence: Evidence
+  var api: APIEvidence? = APIEvidence()
+  private var lines: [String: String] = [:]
+
+  init() {
+    let hosts = ["a", "b", "c"].enumerated().map { index, name in
+      HostSpec(
+        name: name,
+        ssh: nil,
+        nodeIP: IPAddress(raw: 0x0A00_0001 + .init(index)),
+        roles: [.etcd, name == "a" ? .controlPlane : .worker]
+      )
+    }
+    let cluster = ClusterSpec(
+      name: "test",
+      kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 3)),
+      controlPlane: ControlPlaneSpec(),
+      hosts: hosts
+    )
+    evidence = Evidence(cluster, hosts: hosts.map(HostEvidence.init))
+    for host in hosts {
+      say(host.name, "time 1000\nmemory 900000\ndisk /var/log 9 rw 4096 1000000 500000 0 0")
+      for service in cluster.services(on: host) { say(host.name, "unit \(service.unit) active ok") }
+      member(host.name) { _ in }
+      if host.name != "a" { self[host.name].node = NodeEvidence(.null) }
+    }
+  }
+
+  subscript(name: String) -> HostEvidence {
+    get { evidence.hosts[index(name)] }
+    set { evidence.hosts[index(name)] = newValue }
+  }
+
+  private func index(_ name: String) -> Int { evidence.hosts.prefix { $0.name != name }.count }
+
+  /// Adds lines to the output of a host's script.
+  mutating func say(_ host: String, _ text: String) {
+    lines[host, default: ""] += text + "\n"
+    self[host].answer = .given(HostSample(lines[host] ?? "", during: 1000...1001))
+  }
+
+  mutating func member(_ host: String, metrics: String = "", _ edit: (inout MemberEvidence) -> Void)
+  {
+    var member = MemberEvidence(metrics: Array(metrics.utf8), quota: 100 << 20)
+    edit(&member)
+    self[host].member = .given(member)
+  }
+
+  mutating func kill(_ host: String) {
+    self[host].answer = .failed(Failure(.unreachable, "no route"))
+    self[host].member = .unasked
+    self[host].node?.isReady = false
+  }
+
+  mutating func damage(_ host: String) {
+    say(
+      host,
+      "unit etcd.service activating unknown\nsnapshot 910 /var/lib/etcd-snapshots/etcd-1.db"
+    )
+    self[host].member = .unasked
+    self[host].logs["etcd.service"] = ["panic: freepages: failed to get all reachable pages"]
+  }
+
+  mutating func loseAPI() {
+    api = nil
+    self["a"].server = .failed(Failure(.step, "[-]etcd failed"))
+    say("a", "unit kube-scheduler.service activating unknown")
+    for host in ["b", "c"] { self[host].node = nil }
+  }
+
+  mutating func loseDNS(on node: String?) {
+    var addon = APIEvidence.Addon(["metadata": ["name": "coredns"]])
+    addon.problem = Failure(.step, host: node, "crashes")
+    api?.addons = [addon]
+  }
+
+  var findings: [Finding] {
+    var evidence = evidence
+    if let api { evidence.api = .given(api) }
+    return evidence.findings
+  }
+}

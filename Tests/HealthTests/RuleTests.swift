@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+import TestSupport
+import Testing
+import Values
+
+@testable import Health
+
+struct RuleTests {
+  /// `found` has the rule and the host of each finding, and `?` after advice.
+  struct Case: Sendable, CustomTestStringConvertible {
+    let testDescription: String
+    let harm: @Sendable (inout Patient) -> Void
+
+    init(_ found: String, _ harm: @escaping @Sendable (inout Patient) -> Void) {
+      (testDescription, self.harm) = (found, harm)
+    }
+
+    init(_ found: String, b line: String) { self.init(found) { $0.say("b", line) } }
+  }
+
+  private static func object(_ type: JSONValue, _ status: JSONValue) -> JSONValue {
+    [
+      "metadata": ["name": "x", "deletionTimestamp": "2020-01-01T00:00:00Z"],
+      "spec": ["service": ["name": "s"]],
+      "status": ["conditions": [["type": type, "status": status]]],
+    ]
+  }
+
+  private static func hooks(_ policy: JSONValue, _ group: JSONValue) -> [APIEvidence.Webhook] {
+    let hook: JSONValue = [
+      "failurePolicy": policy, "clientConfig": ["service": [:]],
+      "rules": [["apiGroups": [group], "resources": ["*"]]],
+    ]
+    return APIEvidence.Webhook.all(in: ["webhooks": [hook]], kind: "k")
+  }
+
+  private static let evicting = NodeEvidence(object("DiskPressure", "True"))
+  private static let stuck = [
+    APIEvidence.StuckNamespace(object("NamespaceFinalizersRemaining", "True"), at: .now())
+  ].compactMap(\.self)
+
+  static let cases: [Case] = [
+    Case(
+      "",
+      b:
+        "unit kubelet.service active refused\ndisk /x 1 rw 9223372036854775807 -1 9223372036854775807 0 0"
+    ),
+    Case("address-lost b", b: "address 10.0.0.9\nunit etcd.service activating unknown"),
+    Case("clock-wrong b", b: "time 1062"), Case("", b: "time 1061"),
+    Case("clock-wrong?") { for host in ["a", "b", "c"] { $0.say(host, "time 2000") } },
+    Case(
+      "disk-read-only b",
+      b: "disk /x 1 ro 4096 100 50 0 0\nunit kubelet.service failed unknown"
+    ),
+    Case("disk-full b", b: "disk /x 1 rw 4096 100 50 1000 0\nunit kubelet.service failed unknown"),
+    Case(
+      "service-down b, disk-full b?",
+      b: "disk /x 1 rw 4096 100 9 0 0\nunit kubelet.service failed unknown"
+    ),
+    Case("disk-full b") {
+      $0.say("b", "disk /x 1 rw 4096 100 4 0 0")
+      $0["b"].node = evicting
+      $0.loseDNS(on: nil)
+    },
+    Case("node-pressure b") { $0["b"].node = evicting },
+    Case("memory-low b", b: "memory 50000"),
+    Case("service-missing b") {
+      $0.say("b", "unit kubelet.service inactive missing")
+      $0["b"].node = nil
+    },
+    Case("service-down b") {
+      $0.say("b", "unit containerd.service active silent\nunit kubelet.service active crashing")
+      $0["b"].node?.isReady = false
+    },
+    Case(
+      "kernel-setting b",
+      b: "sysctl net/ipv4/ip_forward 0\nsysctl net/ipv6/conf/all/forwarding 0"
+    ),
+    Case(
+      "conntrack-full b",
+      b: "sysctl net/netfilter/nf_conntrack_count 999\nsysctl net/netfilter/nf_conntrack_max 1000"
+    ),
+    Case("host-unreachable b") {
+      $0.kill("b")
+      $0.loseDNS(on: "b")
+    },
+    Case("host-unreachable b, addon-down") {
+      $0.kill("b")
+      $0.loseDNS(on: "c")
+    },
+    Case("host-unreachable b, host-unreachable c, etcd-quorum") {
+      $0.kill("b")
+      $0.kill("c")
+      $0.member("a") { $0.hasLeader = false }
+      $0.loseAPI()
+    },
+    Case("host-unreachable a, host-unreachable b, host-unreachable c") {
+      for host in ["a", "b", "c"] { $0.kill(host) }
+      $0.api = nil
+    },
+    Case("state-missing") { $0.evidence.missingState = Failure(.state, "no keys") },
+    Case("certificates-due") {
+      $0.evidence.expiries = [
+        Expiry(name: "a", daysLeft: -1, isLate: true, others: 0, remedy: "renew")
+      ]
+      $0.loseAPI()
+    },
+    Case("etcd-stray b") {
+      $0.damage("b")
+      $0["b"].strayData = "in another cluster"
+    },
+    Case("etcd-damaged b") { $0.damage("b") },
+    Case("etcd-down b") {
+      $0.damage("b")
+      $0.say("b", "unit etcd.service inactive unknown")
+    },
+    Case("etcd-data-missing b", b: "etcd founded\nunit etcd.service activating unknown"),
+    Case("etcd-isolated b") { $0.member("b") { $0.hasLeader = false } },
+    Case("etcd-full") {
+      $0.member("b") { $0.isFull = true }
+      $0.loseAPI()
+    },
+    Case("etcd-full") {
+      $0.member("b", metrics: "etcd_server_quota_backend_bytes 1e+07") { $0.usedSize = 8_000_000 }
+    },
+    Case("etcd-members?") {
+      $0.member("a") { $0.peers = ["https://10.0.0.1:2380", "https://10.0.0.9:2380"] }
+    },
+    Case("etcd-slow b?") {
+      let name = "etcd_disk_wal_fsync_duration_seconds"
+      $0.member("b", metrics: "\(name)_bucket{le=\"0.128\"} 170\n\(name)_count 200") { _ in }
+    },
+    Case("snapshot-failed b", b: "unit kubewright-etcd-snapshot.service failed unknown"),
+    Case("api-server-down a") {
+      $0.loseAPI()
+      $0.say("b", "link 10.0.0.1:6443 refused")
+    },
+    Case("api-unreachable") {
+      $0.api = nil
+      $0.evidence.api = .failed(Failure(.unreachable, "timeout"))
+    },
+    Case("leader-missing") {
+      $0.api?.leases = ["kube-scheduler": 900, "kube-controller-manager": 990]
+    },
+    Case("node-cut-off b") {
+      $0.say("b", "link 10.0.0.1:6443 silent")
+      $0["b"].node?.isReady = false
+    },
+    Case("node-not-joined b") {
+      $0["b"].joinFaults = [Failure(.step, "no role", remedy: "add one")]
+      $0["b"].node = nil
+    },
+    Case("node-missing b") { $0["b"].node = nil },
+    Case("node-not-ready b") { $0["b"].node?.isReady = false },
+    Case("network-rules-missing b", b: "network FORWARD lacks a rule"),
+    Case("kubelet-unreachable b") { $0["b"].node?.proxyError = "timeout" },
+    Case("sandbox-fails b") { $0["b"].node?.sandboxError = "no plugin" },
+    Case("node-cordoned b?") { $0["b"].node?.cordon = .byRun },
+    Case("") { $0["b"].node?.cordon = .byUser },
+    Case("webhook-down") { $0.api?.deadWebhooks = hooks("Fail", "apps") },
+    Case("webhook-down?") {
+      $0.api?.deadWebhooks = hooks("Fail", "shop.example") + hooks("Ignore", "")
+    },
+    Case("addon-missing") { $0.api?.missingObjects = ["service/kube-dns"] },
+    Case("api-service-down") {
+      $0.api?.deadExtensions = [APIEvidence.Extension(object("Available", "False"))].compactMap(
+        \.self
+      )
+      $0.api?.stuckNamespaces = stuck
+    },
+    Case("namespace-stuck?") { $0.api?.stuckNamespaces = stuck },
+  ]
+
+  @Test(arguments: cases) func theCauseIsNamedAndHidesItsConsequences(_ sickness: Case) {
+    var patient = Patient()
+    sickness.harm(&patient)
+    let found = patient.findings.map {
+      [$0.rule, $0.host].compactMap(\.self).joined(separator: " ")
+        + ($0.severity == .advice ? "?" : "")
+    }
+    #expect(found.joined(separator: ", ") == sickness.testDescription)
+  }
+
+  @Test func damageIsMendedFromTheOtherMembersOrElseFromTheNewestSnapshot() {
+    var patient = Patient()
+    patient.damage("a")
+    #expect(
+      patient.findings.flatMap(\.remedies).map { $0.hasSuffix("from the other members") } == [true]
+    )
+    for host in ["b", "c"] { patient.damage(host) }
+    #expect(
+      patient.findings.first?.description == """
+        broken: a: etcd's database is damaged
+            panic: freepages: failed to get all reachable pages
+          fix: restore the newest snapshot, which is 90 s old: `kubewright restore --from a --snapshot /var/lib/etcd-snapshots/etcd-1.db`
+          else: run `kubewright restore BACKUP` with your newest backup
+        """
+    )
+  }
+
+  @Test(arguments: [["dash"], ["bash"], ["busybox", "sh"]])
+  func theScriptReadsDisksMemoryAndCertificates(shell: [String]) async throws {
+    let scratch = try Scratch()
+    defer { scratch.remove() }
+    let script =
+      HostSample.script(forLogsOf: []) + """
+        cd \(Shell.quote(scratch.path))
+        openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=a -days 1 -keyout k -out c 2>/dev/null
+        machine; disks . ./ absent; certificates c
+        echo time 9999999999; certificates ./c
+        """
+    let output = try await Command.run(shell + ["-c", script]).output
+    let sample = HostSample(output, during: 0...0)
+    #expect(sample.disks.map(\.path) == ["."] && sample.freeMemoryMiB != nil)
+    #expect(sample.expiredCertificates == ["./c"])
+  }
+}
