@@ -82,10 +82,6 @@ package struct ApplyOperation: Sendable {
     guard verifies, try session.state.hasPendingChecks(),
       try await !gate.lacksNetwork(found.survey.workers)
     else { return [] }
-    guard found.survey.outage.hosts(with: .etcd).isEmpty else {
-      await session.events(.note("the checks follow in the next run that has all members of etcd"))
-      return []
-    }
     await session.events(.phase("verify"))
     let checks = try await VerifyOperation(session).run(
       found.clients,

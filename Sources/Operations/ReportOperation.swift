@@ -65,7 +65,7 @@ package struct ReportOperation: Sendable {
   private func difference() async throws -> String? {
     do {
       let plan = try await session.surveyor.plan()
-      return plan.isEmpty && plan.skipped.isEmpty ? nil : PlanText.render(plan, .brief)
+      return plan.isEmpty && !plan.meetsDamage ? nil : PlanText.render(plan, .brief)
     } catch let failure as Failure {
       return failure.description
     } catch let failures as Failures {

@@ -72,7 +72,7 @@ struct ControlPlaneChecks: Sendable {
   }
 
   /// Checks that every etcd member is healthy, and that the members are the hosts of the spec.
-  func etcd() async throws -> [Check] {
+  func etcd(besides others: Set<String> = []) async throws -> [Check] {
     var checks: [Check] = []
     let hosts = cluster.hosts(with: .etcd)
     let wanted = hosts.map(\.name).sorted()
@@ -83,7 +83,8 @@ struct ControlPlaneChecks: Sendable {
             if let problem = try await etcd.problem() {
               throw Unmet("reports that it is \(problem)", isTransient: true)
             }
-            let members = try await etcd.members().map(\.name).sorted()
+            let members = try await etcd.members().map(\.name).filter { !others.contains($0) }
+              .sorted()
             guard members == wanted else {
               throw Unmet(
                 "its members are \(members.joined(separator: ", ")), the spec says "

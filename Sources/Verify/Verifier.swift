@@ -55,7 +55,7 @@ package struct Verifier: Sendable {
     checks += try await VirtualIPCheck(cluster: cluster, clients: clients, probe: probe).run(
       retries
     )
-    checks += try await control.etcd()
+    checks += try await control.etcd(besides: others)
     let nodes = try await control.nodes(besides: others)
     checks += nodes
     let ready = Set(nodes.filter(\.passed).map(\.subject))
