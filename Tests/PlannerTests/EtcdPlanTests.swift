@@ -355,17 +355,6 @@ import Values
     #expect(failure.description.contains("reset") != has)
   }
 
-  @Test(arguments: [
-    ("a", "", "damaged: SNAPSHOT"), ("ab", "", "`kubewright restore --from b`; or SNAPSHOT"),
-    ("abc", "bc", "damaged: run `kubewright reset --host a`"),
-  ])
-  func aDamagedMemberIsResetOnlyBesideAQuorum(all: String, healthy: String, text: String) throws {
-    var found = Self.observation(all, all)
-    (found.healthy, found.snapshotAdvice) = (Set(healthy.map(String.init)), "SNAPSHOT")
-    let remedy = try EtcdPlan(Self.cluster(all.map(String.init)), found).remedy(forDamageOn: "a")
-    #expect(remedy.text.contains(text) && remedy.text.contains("reset") != healthy.isEmpty)
-  }
-
   @Test func aFullDatabaseIsHealedBeforeMembersChange() throws {
     var found = Self.observation("ab", "abc")
     (found.isFull, found.leader) = (true, "a")

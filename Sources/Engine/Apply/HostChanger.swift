@@ -81,9 +81,6 @@ struct HostChanger: Sendable {
     var remedy = Applier.continueRemedy
     if subject == ResourceID(kind: Unit.kind, name: "etcd.service") {
       remedy = "\(remedy)\(advice(for: plan.host))"
-      if let etcd = survey.etcd, survey.facts[plan.host]?.holdsEtcdData == true {
-        remedy = "\(remedy)\n  \(etcd.remedy(forDamageOn: plan.host).text)"
-      }
     }
     throw Failure(
       .step,
