@@ -15,15 +15,17 @@ enum Remedies {
   }
 
   /// Returns the ways to get etcd back without a quorum; that with the newest data comes first.
-  static func restore(_ evidence: Evidence, without damaged: String? = nil) -> [String?] {
+  static func restore(_ evidence: Evidence) -> [String?] {
     let members = evidence.hosts(with: .etcd)
-    let survivor = members.first {
-      $0.name != damaged && $0.member.value != nil && $0.strayData == nil
+    // A member that starts without a quorum does not answer, and has its data all the same.
+    let intact = members.filter {
+      $0.sample?.hasEtcdData == true && $0.strayData == nil && !EtcdDamaged.isDamaged($0)
     }
+    let survivor = intact.first { $0.member.value != nil } ?? intact.first
     let snapshots = members.compactMap { host in host.sample?.snapshot.map { (host.name, $0) } }
     return [
       survivor.map {
-        "if the other members are lost for good, run `kubewright restore --from \($0.name)`"
+        "continue with the data of one member: `kubewright restore --from \($0.name)`"
       },
       HostSnapshot.advice(among: Dictionary(snapshots) { $1 }),
       "run `kubewright restore BACKUP` with your newest backup",

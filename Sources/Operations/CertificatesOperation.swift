@@ -47,13 +47,18 @@ extension [CertificateStatus] {
       + [(due.filter { $0.daysToRenewal != nil }, renewal)]
     return groups.compactMap { all, remedy in
       all.first.map {
-        Expiry(
+        var expiry = Expiry(
           name: $0.name,
           daysLeft: $0.daysLeft,
           isLate: all.contains(where: \.isLate),
           others: all.count - 1,
           remedy: remedy
         )
+        let own = [LeafName.admin, .etcdHealthcheckClient].map(\.description)
+        expiry.locksOut = all.contains {
+          $0.daysLeft < 0 && ($0.daysToRenewal == nil || own.contains($0.name))
+        }
+        return expiry
       }
     }
   }

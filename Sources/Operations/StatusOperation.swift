@@ -29,6 +29,8 @@ package struct StatusOperation: Sendable {
 
   /// Returns the findings that explain a failed run or check; none if they cannot be read.
   package func findings(explaining error: String) async -> [Finding] {
+    // A restore stops services on purpose, and only the same restore can go on.
+    guard (try? session.state.etcd().phase) != .restoring else { return [] }
     // On EKS, waits and checks ask the hosts why they have not joined, which takes long.
     let found = try? await read(asksAPI: session.cluster.manages(.servers))
     return found?.evidence.findings.explaining(error) ?? []

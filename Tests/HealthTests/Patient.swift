@@ -16,7 +16,7 @@ struct Patient {
       HostSpec(
         name: name,
         ssh: nil,
-        nodeIP: IPAddress(raw: 0x0A00_0001 + .init(index)),
+        nodeIP: IPAddress(raw: 0x0A00_0001 + UInt32(index)),
         roles: [.etcd, name == "a" ? .controlPlane : .worker]
       )
     }
@@ -28,7 +28,10 @@ struct Patient {
     )
     evidence = Evidence(cluster, hosts: hosts.map(HostEvidence.init))
     for host in hosts {
-      say(host.name, "time 1000\nmemory 900000\ndisk /var/log 9 rw 4096 1000000 500000 0 0")
+      say(
+        host.name,
+        "time 1000\netcd data\nmemory 900000\ndisk /var/log 9 rw 4096 1000000 500000 0 0"
+      )
       for service in cluster.services(on: host) { say(host.name, "unit \(service.unit) active ok") }
       member(host.name) { _ in }
       if host.name != "a" { self[host.name].node = NodeEvidence(.null) }
@@ -43,7 +46,8 @@ struct Patient {
   private func index(_ name: String) -> Int { evidence.hosts.prefix { $0.name != name }.count }
 
   /// Adds lines to the output of a host's script.
-  mutating func say(_ host: String, _ text: String) {
+  mutating func say(_ host: String, _ text: String, without former: String = "") {
+    if !former.isEmpty { lines[host]?.replace(former, with: "") }
     lines[host, default: ""] += text + "\n"
     self[host].answer = .given(HostSample(lines[host] ?? "", during: 1000...1001))
   }

@@ -105,6 +105,7 @@ struct RuleTests {
       $0.evidence.expiries = [
         Expiry(name: "a", daysLeft: -1, isLate: true, others: 0, remedy: "renew")
       ]
+      $0.evidence.expiries[0].locksOut = true
       $0.loseAPI()
     },
     Case("etcd-stray b") {
@@ -116,7 +117,13 @@ struct RuleTests {
       $0.damage("b")
       $0.say("b", "unit etcd.service inactive unknown")
     },
-    Case("etcd-data-missing b", b: "etcd founded\nunit etcd.service activating unknown"),
+    Case("etcd-data-missing b") {
+      $0.say("b", "etcd founded\nunit etcd.service activating unknown", without: "etcd data")
+    },
+    Case("etcd-down a, etcd-down b, etcd-down c") {
+      for host in ["a", "b", "c"] { $0[host].member = .failed(Failure(.unreachable, "unknown CA")) }
+      $0.api = nil
+    },
     Case("etcd-isolated b") { $0.member("b") { $0.hasLeader = false } },
     Case("etcd-full") {
       $0.member("b") { $0.isFull = true }
@@ -189,7 +196,11 @@ struct RuleTests {
     #expect(
       patient.findings.flatMap(\.remedies).map { $0.hasSuffix("from the other members") } == [true]
     )
-    for host in ["b", "c"] { patient.damage(host) }
+    patient.damage("b")
+    patient.say("c", "unit etcd.service activating unknown")
+    patient["c"].member = .unasked
+    #expect(patient.findings.first?.remedies.first?.hasSuffix("restore --from c`") == true)
+    patient.damage("c")
     #expect(
       patient.findings.first?.description == """
         broken: a: etcd's database is damaged

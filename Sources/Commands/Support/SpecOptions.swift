@@ -86,16 +86,19 @@ struct SpecOptions: ParsableArguments {
   /// Reads the spec, and runs `body` with its cluster.
   ///
   /// `needsRelease`: whether to choose a Kubernetes release if the spec names none. `showsWarnings`:
-  /// whether to print warnings about the spec.
+  /// whether to print warnings about the spec. `diagnoses`: whether errors end with the findings.
   func session<Result: Sendable>(
     _ console: Console,
     needsRelease: Bool = true,
     showsWarnings: Bool = false,
+    diagnoses: Bool = true,
     _ body: (ClusterSession) async throws -> Result
   ) async throws -> Result {
     let text = try text()
     let spec = try await read(text, console, showsWarnings: showsWarnings)
-    return try await session(spec, text: text, console, needsRelease: needsRelease, body)
+    return try await session(spec, text: text, console, needsRelease: needsRelease) {
+      diagnoses ? try await $0.diagnosing(body) : try await body($0)
+    }
   }
 
   /// Runs `body` with the spec that the user last agreed to apply, without its manifests and charts.
@@ -113,7 +116,9 @@ struct SpecOptions: ParsableArguments {
     }
     var spec = try await read(text, console, showsWarnings: false)
     (spec.manifests, spec.charts) = ([], [])
-    return try await session(spec, text: text, console, needsRelease: true, body)
+    return try await session(spec, text: text, console, needsRelease: true) {
+      try await $0.diagnosing(body)
+    }
   }
 
   /// Returns the name in the spec; if an edit has made that invalid, the only state folder's.
@@ -150,7 +155,7 @@ struct SpecOptions: ParsableArguments {
       fleet: { fleet($0, passwords) },
       events: { await progress.show($0) },
       artifactEvents: { await progress.show($0) },
-      { try await $0.diagnosing(body) }
+      body
     )
   }
 

@@ -24,15 +24,15 @@ struct APIReader: Sendable {
   /// Reads the named nodes, and everything else; the kubelets of some nodes are `running`.
   func read(_ names: [String], running: Set<String>) async throws -> Reading {
     async let nodes = nodes(names, running: running)
-    async let sandboxes = permitted(sandboxErrors)
-    async let webhooks = permitted(deadWebhooks)
-    async let leases = permitted(leases)
-    async let extensions = permitted {
+    async let sandboxes = optional { try await self.sandboxErrors() }
+    async let webhooks = optional { try await self.deadWebhooks() }
+    async let leases = optional { try await self.leases() }
+    async let extensions = optional {
       try await api.list("/apis/apiregistration.k8s.io/v1/apiservices").compactMap(
         APIEvidence.Extension.init
       )
     }
-    async let namespaces = permitted {
+    async let namespaces = optional {
       try await api.list("/api/v1/namespaces?fieldSelector=status.phase%3DTerminating")
         .compactMap { APIEvidence.StuckNamespace($0, at: .now()) }
     }
@@ -46,11 +46,11 @@ struct APIReader: Sendable {
     return reading
   }
 
-  /// An operator of EKS may be allowed to read nodes alone.
-  private func permitted<Item>(_ read: () async throws -> [Item]) async throws -> [Item] {
-    do { return try await read() } catch let failure as Failure where failure.kind == .forbidden {
-      return []
-    }
+  /// An operator of EKS may be allowed to read nodes alone, and a long list may take too long.
+  private func optional<Item: Sendable>(_ read: @escaping @Sendable () async throws -> [Item])
+    async throws -> [Item]
+  {
+    try await Answer(within: limit * 2, read).value ?? []
   }
 
   private static func node(_ object: JSONValue) -> Node {
@@ -88,18 +88,15 @@ struct APIReader: Sendable {
     }
   }
 
-  /// Returns the nodes with a pod that has failed twice to get a sandbox, and still has none.
+  /// Returns the nodes with a pod that failed to get a sandbox over 20 s ago, and still has none.
   private func sandboxErrors() async throws -> [(String, String)] {
-    let since = Timestamp.now().advanced(bySeconds: -600).description
-    func time(_ event: JSONValue) -> String { event["lastTimestamp"]?.string ?? "" }
+    let before = Timestamp.now().advanced(bySeconds: -20).description
+    func time(_ event: JSONValue) -> String { event["firstTimestamp"]?.string ?? "" }
+    var pods: Set<String?> = []
     let events = try await api.list("/api/v1/events?fieldSelector=reason%3DFailedCreatePodSandBox")
-      .filter { time($0) > since }.sorted { time($0) > time($1) }
-    let repeated = Dictionary(grouping: events) { $0["involvedObject"]?["uid"]?.string ?? "" }
-      .values
-      .filter { $0.count > 1 || $0[0]["count"]?.integer ?? 1 > 1 }.map { $0[0] }.sorted {
-        time($0) > time($1)
-      }
-    return try await Array(repeated.prefix(20)).concurrentMap(limit: 20) {
+      .filter { time($0) < before }.sorted { time($0) > time($1) }
+      .filter { pods.insert($0["involvedObject"]?["uid"]?.string).inserted }
+    return try await Array(events.prefix(20)).concurrentMap(limit: 20) {
       event -> (String, String)? in
       let target = event["involvedObject"]
       // A pod with its own runtime class says nothing about the others.

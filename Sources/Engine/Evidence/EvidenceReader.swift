@@ -133,7 +133,9 @@ package struct EvidenceReader: Sendable {
     let wanted = Dictionary(grouping: evidence.findings.filter { $0.log != nil }) { $0.host ?? "" }
     let found = try await surveyor.fleet.each(of: Array(wanted.keys)) { member in
       let units = (wanted[member.spec.name] ?? []).compactMap(\.log).distinct
-      return cluster.redacting(try await member.output(of: HostSample.script(forLogsOf: units)))
+      return Redactor(ClusterSecrets(of: cluster, state: surveyor.state).values).redact(
+        try await member.output(of: HostSample.script(forLogsOf: units))
+      )
     }
     for (index, host) in evidence.hosts.enumerated() {
       for line in ((try? found[host.name]?.get()) ?? "").split(separator: "\n").prefix(50) {

@@ -23,7 +23,7 @@ package struct APIEvidence: Sendable {
     package let namespace: String
     package let service: String
     let resources: [String]
-    /// Whether it is for kinds of Kubernetes itself, and not only for those of an application.
+    /// Whether it is for kinds of Kubernetes itself, and not only for one application.
     let blocksWorkloads: Bool
 
     package static func all(in object: JSONValue, kind: String) -> [Self] {
@@ -35,13 +35,20 @@ package struct APIEvidence: Sendable {
         guard hook["failurePolicy"] == "Fail", let service = hook["clientConfig"]?["service"],
           !listed("resources").isEmpty
         else { return nil }
+        let isOptIn = ["namespaceSelector", "objectSelector"].contains { key in
+          let operators = (hook[key]?["matchExpressions"]?.array ?? []).compactMap {
+            $0["operator"]?.string
+          }
+          return hook[key]?["matchLabels"] != nil
+            || operators.contains(where: ["In", "Exists"].contains)
+        }
         return Self(
           name: hook["name"]?.string ?? "",
           configuration: "\(kind)/\(object.objectName)",
           namespace: service["namespace"]?.string ?? "",
           service: service["name"]?.string ?? "",
           resources: listed("resources"),
-          blocksWorkloads: listed("apiGroups").contains { !$0.contains(".") }
+          blocksWorkloads: !isOptIn && listed("apiGroups").contains { !$0.contains(".") }
         )
       }
     }

@@ -44,6 +44,8 @@ package struct Expiry: Sendable {
   let isLate: Bool
   let others: Int
   let remedy: String
+  /// Whether one has expired that this machine needs for etcd or the API.
+  package var locksOut = false
 
   package init(name: String, daysLeft: Int, isLate: Bool, others: Int, remedy: String) {
     (self.name, self.daysLeft, self.isLate) = (name, daysLeft, isLate)

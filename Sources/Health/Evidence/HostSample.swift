@@ -49,7 +49,9 @@ package struct HostSample: Sendable {
   private(set) var expiredCertificates: [String] = []
   private var etcdFiles: Set<String> = []
 
-  var hasLostEtcdData: Bool { etcdFiles == ["founded"] }
+  var hasEtcdData: Bool { etcdFiles.contains("data") }
+  /// Only founders have a mark, but any member with a snapshot had data once.
+  var hasLostEtcdData: Bool { !hasEtcdData && (etcdFiles.contains("founded") || snapshot != nil) }
 
   /// Reads the untrusted output of the script, which ran within this time by this machine's clock.
   package init(_ output: String, during span: ClosedRange<Int>) {
@@ -124,7 +126,9 @@ extension HostSample {
       certificates.append("/etc/kubernetes/pki/apiserver.crt")
     }
     if host.roles.contains(.worker) {
-      folders += ["kubelet", "containerd", "containers", "docker"].map { "/var/lib/\($0)" }
+      folders += [
+        "kubelet", host.runtime.engine == .crio ? "containers" : host.runtime.engine.rawValue,
+      ].map { "/var/lib/\($0)" }
       // The kubelets of EKS renew their own certificates, and may reach the API through a proxy.
       if cluster.manages(.keys) {
         certificates.append("/var/lib/kubelet/pki/kubelet.crt")

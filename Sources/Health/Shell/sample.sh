@@ -82,7 +82,7 @@ machine() {
   printf 'time %s\n' "$(date +%s)"
   sed -n 's/^MemAvailable: *\([0-9]*\) kB/memory \1/p' /proc/meminfo
   for name in net/ipv4/ip_forward net/ipv6/conf/all/forwarding net/bridge/bridge-nf-call-iptables \
-    net/netfilter/nf_conntrack_count net/netfilter/nf_conntrack_max; do
+    net/bridge/bridge-nf-call-ip6tables net/netfilter/nf_conntrack_count net/netfilter/nf_conntrack_max; do
     [ ! -r /proc/sys/$name ] || printf 'sysctl %s %s\n' $name "$(cat /proc/sys/$name)"
   done
   ip -o address 2>/dev/null | while read -r _ name _ address _; do
@@ -110,7 +110,7 @@ etcd_files() {
 # errors UNIT: prints its last errors of two minutes, or else its last lines.
 errors() {
   {
-    journalctl -u "$1" --since=-2min -n 400 --no-pager -o cat 2>/dev/null \
+    journalctl -u "$1" --since=-2min --no-pager -o cat 2>/dev/null \
       | grep -E '^[EF][0-9]{4} |^(panic|fatal error|[Ee]rror|containerd):| [CE] \| |level"?[=:]"?(error|fatal|panic)|Failed at step' \
       || journalctl -u "$1" -n 3 --no-pager -q -o cat 2>/dev/null
   } | uniq | tail -n 3 | sed "s/^/$1 /"

@@ -12,16 +12,19 @@ enum EtcdDamaged: HostRule {
     "database file does not match", "max entry size limit exceeded", "raft log corrupted",
   ]
 
-  static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
-    -> [Finding]
-  {
-    let unit = sample.units["etcd.service"]
-    let crashes =
-      ["activating", "failed"].contains(unit?.state)
+  static func isDamaged(_ host: HostEvidence) -> Bool {
+    if let member = host.member.value { return member.isCorrupt }
+    return ["activating", "failed"].contains(host.sample?.units["etcd.service"]?.state)
       && host.logs["etcd.service", default: []].contains { line in
         errors.contains { line.contains($0) }
       }
-    guard crashes || host.member.value?.isCorrupt == true else { return [] }
+  }
+
+  static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
+    -> [Finding]
+  {
+    guard isDamaged(host) else { return [] }
+    let crashes = host.member.value == nil
     let aside =
       "on the host, run `systemctl stop etcd && mv /var/lib/etcd/member /var/lib/etcd/damaged-$(date +%s)`"
     return [
@@ -34,7 +37,7 @@ enum EtcdDamaged: HostRule {
         // The alarm also stops the other members.
         explains: crashes ? [] : [.etcd],
         remedies: crashes && evidence.hasQuorum(without: host.name)
-          ? ["\(aside); then \(Remedies.rejoin)"] : Remedies.restore(evidence, without: host.name)
+          ? ["\(aside); then \(Remedies.rejoin)"] : Remedies.restore(evidence)
       )
     ]
   }

@@ -8,12 +8,15 @@ enum EtcdQuorum: Rule {
 
   static func findings(in evidence: Evidence) -> [Finding] {
     let members = evidence.hosts(with: .etcd)
-    // Members that this machine could not ask may work.
-    let down = members.filter {
-      $0.member.value?.hasLeader == false || $0.member.error != nil || $0.runs("etcd") == false
+    let installed = members.filter { $0.sample?.units["etcd.service"]?.reply != .missing }
+    let stopped = installed.count { $0.runs("etcd") == false }
+    let isLeaderless = members.contains { $0.member.value?.hasLeader == false }
+    // Hosts that do not answer prove nothing by themselves: this machine may be cut off.
+    let isMinority =
+      stopped > 0 && (stopped + members.count { $0.fault != nil }) * 2 >= members.count
+    guard isLeaderless || isMinority, !evidence.hasQuorum(), evidence.api.value == nil else {
+      return []
     }
-    let isSeen = members.contains { $0.member.value != nil } || down.count * 2 >= members.count
-    guard !down.isEmpty, isSeen, !evidence.hasQuorum(), evidence.api.value == nil else { return [] }
     let running = members.count { $0.member.value != nil }
     return [
       Finding(

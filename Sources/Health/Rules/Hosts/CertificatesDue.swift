@@ -12,7 +12,7 @@ enum CertificatesDue: Rule {
         .object(title: expiry.name),
         "the certificate \(expiry.name) \(end)",
         evidence: expiry.others > 0 ? ["\(expiry.others) more are due"] : [],
-        explains: expiry.daysLeft < 0 ? [.keys] : [],
+        explains: expiry.locksOut ? [.keys] : [],
         remedies: [expiry.remedy]
       )
     }

@@ -14,7 +14,9 @@ enum KernelSetting: HostRule {
     var needed = network.byFamily.map {
       $0.isIPv6 ? "net.ipv6.conf.all.forwarding" : "net.ipv4.ip_forward"
     }
-    if evidence.cluster.manages(.podNetwork) { needed.append("net.bridge.bridge-nf-call-iptables") }
+    if evidence.cluster.manages(.podNetwork) {
+      needed += network.byFamily.map { "net.bridge.bridge-nf-call-ip\($0.isIPv6 ? "6" : "")tables" }
+    }
     return needed.filter { sample.sysctls[$0] == 0 }.map {
       Finding(
         .broken,
