@@ -80,10 +80,10 @@ tests:
 
   - interval: 5m
     input_series:
-      - {series: 'kubewright_findings{cluster="bad",rule="addon-down",severity="broken"}', values: 1x24}
-      - {series: 'kubewright_findings{cluster="bad",rule="etcd-members",severity="advice"}', values: 1x24}
+      - {series: 'kubewright_broken{cluster="bad"}', values: 1x24}
+      - {series: 'kubewright_broken{cluster="good"}', values: 0x24}
     promql_expr_test:
-      - expr: count by (alertname, rule) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
         eval_time: 2h
         exp_samples:
-          - {labels: '{alertname="KubewrightBroken",rule="addon-down"}', value: 1}
+          - {labels: '{alertname="KubewrightBroken",cluster="bad"}', value: 1}

@@ -25,11 +25,11 @@ groups:
           summary: The host {{ $labels.host }} of {{ $labels.cluster }} does not work.
           description: Run `kubewright status`.
       - alert: KubewrightBroken
-        expr: kubewright_findings{severity="broken", host="", rule!="certificates-due"} > 0
+        expr: kubewright_broken == 1 unless on (cluster) kubewright_host_healthy == 0
         for: 75m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.cluster }} has the finding {{ $labels.rule }}."
+          summary: Something in {{ $labels.cluster }} is broken, although its hosts work.
           description: Run `kubewright status`.
       - alert: KubewrightRebootPending
         expr: kubewright_host_reboot_required == 1
