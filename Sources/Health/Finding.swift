@@ -18,7 +18,7 @@ package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible 
   package let what: String
   package internal(set) var evidence: [String]
   /// The safest comes first.
-  package let remedies: [String]
+  package internal(set) var remedies: [String]
 
   /// It is hidden if an earlier finding has broken this part.
   let subject: Part
@@ -78,9 +78,20 @@ extension [Finding] {
   /// A run that stops halfway leaves things undone, which are no cause.
   package func explaining(_ error: String) -> Self {
     let undone = [ServiceMissing.name, AddonMissing.name, StateMissing.name]
-    return filter { $0.severity == .broken && !undone.contains($0.rule) }.map { finding in
+    return filter { $0.severity == .broken && !undone.contains($0.rule) }.compactMap { finding in
       var finding = finding
       finding.evidence.removeAll { error.contains($0) }
+      let isNew = !([finding.what] + finding.remedies).allSatisfy { error.contains($0) }
+      return isNew || !finding.evidence.isEmpty ? finding : nil
+    }
+  }
+
+  /// The services that fail, without remedies: a restore stops others on purpose, and only the same
+  /// restore can go on.
+  package var duringRestore: Self {
+    filter { $0.log != nil }.map { finding in
+      var finding = finding
+      finding.remedies = []
       return finding
     }
   }

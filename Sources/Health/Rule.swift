@@ -31,7 +31,8 @@ extension Evidence {
       EtcdSlow.self, SnapshotFailed.self, ServerDown.self, APIUnreachable.self, ServiceDown.self,
       NodeCutOff.self, LeaderMissing.self, KernelSetting.self, ConntrackFull.self,
       NodeNotJoined.self, NodeMissing.self, NodeNotReady.self, NodePressure.self, RulesMissing.self,
-      KubeletUnreachable.self, SandboxFails.self, NodeCordoned.self, WebhookDown.self,
+      ProxyUnsynced.self, KubeletUnreachable.self, SandboxFails.self, NodeCordoned.self,
+      WebhookDown.self,
       AddonMissing.self, AddonDown.self, ExtensionDown.self, NamespaceStuck.self,
     ]
   }

@@ -78,7 +78,7 @@ package struct ApplyOperation: Sendable {
   }
 
   /// Runs the checks, unless they have passed since the last change.
-  private func verify(_ found: Findings, _ gate: Gate) async throws -> [Check] {
+  private func verify(_ found: Observed, _ gate: Gate) async throws -> [Check] {
     guard verifies, try session.state.hasPendingChecks(),
       try await !gate.lacksNetwork(found.survey.workers)
     else { return [] }

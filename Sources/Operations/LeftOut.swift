@@ -16,6 +16,8 @@ package struct LeftOut: Sendable {
   /// The servers among them.
   var outage = Outage()
   var hasObjects = false
+  /// Whether one of the hosts answers, so that a diagnosis can say more.
+  package var hasFailedHosts = false
 
   /// Says in one line what does not match the spec, and what to do; nil if everything does.
   package var summary: String? {
@@ -44,7 +46,8 @@ extension LeftOut {
       absent: survey.absent.sorted(),
       unchanged: Set(survey.skipped.keys).subtracting(survey.absent).sorted(),
       outage: survey.outage,
-      hasObjects: !survey.skippedObjects.isEmpty
+      hasObjects: !survey.skippedObjects.isEmpty,
+      hasFailedHosts: survey.skipped.values.contains { $0.kind != .unreachable }
     )
   }
 }

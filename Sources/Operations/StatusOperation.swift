@@ -21,7 +21,7 @@ package struct StatusOperation: Sendable {
 
   /// Returns the hosts in the order of the spec, and what is wrong.
   package func run() async throws -> (hosts: [HostStatus], findings: [Finding]) {
-    let (evidence, nodes) = try await read(asksAPI: true)
+    let (evidence, nodes) = try await read()
     let findings = evidence.findings
     let hosts = evidence.hosts.map { HostStatus($0, node: nodes[$0.name], findings) }
     return (hosts, findings)
@@ -29,18 +29,14 @@ package struct StatusOperation: Sendable {
 
   /// Returns the findings that explain a failed run or check; none if they cannot be read.
   package func findings(explaining error: String) async -> [Finding] {
-    // A restore stops services on purpose, and only the same restore can go on.
-    guard (try? session.state.etcd().phase) != .restoring else { return [] }
-    // On EKS, waits and checks ask the hosts why they have not joined, which takes long.
-    let found = try? await read(asksAPI: session.cluster.manages(.servers))
-    return found?.evidence.findings.explaining(error) ?? []
+    let found = (try? await read())?.evidence.findings.explaining(error) ?? []
+    return (try? session.state.etcd().phase) == .restoring ? found.duringRestore : found
   }
 
-  private func read(asksAPI: Bool) async throws -> (evidence: Evidence, nodes: [String: NodeStatus])
-  {
+  private func read() async throws -> (evidence: Evidence, nodes: [String: NodeStatus]) {
     // --timeout is for whole stages, and far too long for one answer.
     let limit = session.minimumTimeout.limit(.seconds(180)) / 36
-    var found = try await EvidenceReader(session.surveyor, limit: limit).read(asksAPI: asksAPI)
+    var found = try await EvidenceReader(session.surveyor, limit: limit).read()
     found.evidence.missingState = missingState(found.evidence.hosts)
     found.evidence.expiries =
       try await certificates().expiries(

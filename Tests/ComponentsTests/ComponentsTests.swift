@@ -177,6 +177,12 @@ import Values
     fixture.supplied = ["flannel", "flanneld"]
     let other = try fixture.resources("gamma").text("/etc/cni/net.d/10-kubewright.conflist")
     #expect(other.contains("flannel") && !other.contains("mtu"))
+    fixture.cluster.network.mtu = 1380
+    for type in [fixture.cluster.network.cni, Fixture().cluster.network.cni] {
+      fixture.cluster.network.cni = type
+      let set = try fixture.resources("gamma").text("/etc/cni/net.d/10-kubewright.conflist")
+      #expect(set.contains("\"mtu\": 1380"))
+    }
   }
 
   @Test(arguments: [

@@ -91,7 +91,7 @@ import Values
       )
     }
     let applier = Applier(
-      Findings(
+      Observed(
         survey: survey,
         objects: ObjectPlanner(cluster: cluster, podSubnets: [:], clients: clients)
       ),

@@ -117,7 +117,8 @@ import Values
       let used = Case(port: server.port, answer: inUse).check()
       #expect(try await used.warning(strangers, facts: [:]) == refusal)
       let gate = Gate(clients: strangers, timeout: .zero, events: { _ in })
-      await #expect(throws: refusal) { try await used.wait(gate, facts: [:]) }
+      let late = await #expect(throws: Failure.self) { try await used.wait(gate, facts: [:]) }
+      #expect(late?.kind == .deadline && late?.what == (refusal as Failure?)?.what)
       // Nodes with their own API servers do not use the endpoint.
       let alone = Case(port: server.port, roles: Set(Role.allCases)).check()
       #expect(try await alone.warning(strangers, facts: [:])?.host == "n0")

@@ -162,6 +162,7 @@ struct RuleTests {
     Case("node-missing b") { $0["b"].node = nil },
     Case("node-not-ready b") { $0["b"].node?.isReady = false },
     Case("network-rules-missing b", b: "network FORWARD lacks a rule"),
+    Case("proxy-unsynced b") { $0["b"].lacksServiceRules = true },
     Case("kubelet-unreachable b") { $0["b"].node?.proxyError = "timeout" },
     Case("sandbox-fails b") { $0["b"].node?.sandboxError = "no plugin" },
     Case("node-cordoned b?") { $0["b"].node?.cordon = .byRun },
@@ -209,6 +210,21 @@ struct RuleTests {
           else: run `kubewright restore BACKUP` with your newest backup
         """
     )
+  }
+
+  @Test func anErrorIsNotRepeated() {
+    var patient = Patient()
+    let fault = Failure(.step, "no role", why: "403", remedy: "add one")
+    patient["b"].joinFaults = [fault]
+    #expect(patient.findings.explaining("\(fault)").isEmpty)
+    #expect(patient.findings.explaining("got 403").map(\.evidence) == [[]])
+  }
+
+  @Test func aRestoreStopsServicesOnPurpose() {
+    var patient = Patient()
+    patient.say("a", "unit kube-apiserver.service inactive unknown")
+    patient.say("b", "unit etcd.service failed unknown")
+    #expect(patient.findings.duringRestore.text == "\nbroken: b: etcd does not start\n")
   }
 
   @Test(arguments: [["dash"], ["bash"], ["busybox", "sh"]])

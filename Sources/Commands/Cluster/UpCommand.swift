@@ -96,7 +96,9 @@ extension ApplyOperation.Outcome {
       }
     }
     if let summary = leftOut.summary { await console.say("error: \(summary)") }
-    guard report.hasPassed else { throw ChecksFailed() }
+    guard report.hasPassed, !leftOut.hasFailedHosts else {
+      throw ChecksFailed(description: (leftOut.reasons + [report.failures]).joined(separator: "\n"))
+    }
     guard leftOut.summary == nil else { throw ExitCode(1) }
   }
 }

@@ -44,11 +44,13 @@ struct CheckReport {
 
   var hasPassed: Bool { checks.allSatisfy(\.passed) }
 
+  var failures: String { checks.filter { !$0.passed }.map(\.detail).joined(separator: "\n") }
+
   /// Shows the results.
   /// - Throws: `ChecksFailed` if a check failed.
   func print(_ console: Console, _ format: OutputFormat?) async throws {
     try await show(console, format)
-    guard hasPassed else { throw ChecksFailed() }
+    guard hasPassed else { throw ChecksFailed(description: failures) }
   }
 
   /// Prints the results; without a format, only failed checks to standard error.

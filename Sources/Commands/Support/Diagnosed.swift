@@ -5,8 +5,11 @@ import Health
 import Operations
 import Values
 
-/// Checks of the cluster have failed, and were shown.
-struct ChecksFailed: Error {}
+/// Checks have failed, or a run has left out what does not work; the user has seen that.
+struct ChecksFailed: Error, CustomStringConvertible {
+  /// What was shown.
+  let description: String
+}
 
 /// An error, and the findings that explain it.
 struct Diagnosed: Error {

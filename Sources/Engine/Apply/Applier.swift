@@ -11,14 +11,14 @@ import Values
 ///
 /// It decides nothing: the findings only supply contents and clients.
 package struct Applier: Sendable {
-  private let found: Findings
+  private let found: Observed
   private let fleet: Fleet
   private let surveyor: Surveyor
   private let journal: Journal
   package let gate: Gate
 
   /// `timeout` is the time limit of each wait.
-  package init(_ found: Findings, _ surveyor: Surveyor, timeout: Duration) {
+  package init(_ found: Observed, _ surveyor: Surveyor, timeout: Duration) {
     self.found = found
     self.surveyor = surveyor
     fleet = Fleet(

@@ -23,11 +23,10 @@ package struct EvidenceReader: Sendable {
     cluster = surveyor.cluster.withAddresses(facts)
   }
 
-  /// Returns the evidence, and the nodes by host name; without `asksAPI`, only that of the hosts.
-  package func read(asksAPI: Bool) async throws -> (evidence: Evidence, nodes: [String: NodeStatus])
-  {
+  /// Returns the evidence, and the nodes by host name.
+  package func read() async throws -> (evidence: Evidence, nodes: [String: NodeStatus]) {
     var login = Answer<ClusterClients>.unasked
-    if asksAPI, surveyor.state.exists {
+    if surveyor.state.exists {
       login = try await Answer(within: limit * 12) {
         try await surveyor.recordedControlPlane().clients
       }
@@ -72,6 +71,12 @@ package struct EvidenceReader: Sendable {
       HostSample(output, during: start...max(start, Int(Timestamp.now().seconds)))
     )
     guard let clients else { return host }
+    if host.runs("kube-proxy") == true {
+      let sync = try await Answer(within: limit) {
+        try await member.access.proxySync(in: cluster.network)
+      }
+      host.lacksServiceRules = sync.value == .pending
+    }
     if host.runs("etcd") == true {
       let quota = Etcd.sizeLimit(of: cluster, on: facts[spec.name]?.architecture ?? .amd64)
       host.member = try await Answer(within: limit) {

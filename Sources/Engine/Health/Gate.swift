@@ -90,14 +90,6 @@ package struct Gate: Sendable {
     await events(.gatePassed(stage.rawValue))
   }
 
-  /// Returns the first few of `hosts` that may hold up a stage: not those whose nodes have passed
-  /// it.
-  func suspects(among hosts: [String], in stage: Stage) async -> [String] {
-    let nodes = stage >= .workers ? (try? await nodes(of: hosts)) ?? [:] : [:]
-    let behind = hosts.filter { stage == .workers ? nodes[$0] == nil : nodes[$0]?.ready != true }
-    return Array((behind.isEmpty ? hosts : behind).prefix(5))
-  }
-
   /// Whether one of `hosts` waits for a pod network that the user has to install.
   ///
   /// An operator who may not see the nodes cannot tell.

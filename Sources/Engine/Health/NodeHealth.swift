@@ -8,7 +8,7 @@ import Values
 
 /// Waits for nodes whose services have changed.
 ///
-/// Each wait throws `Failure` (`deadline`) with the reason and the services' logs.
+/// Each wait throws `Failure` (`deadline`) with the reason.
 struct NodeHealth {
   let health: StageHealth
 
@@ -128,8 +128,7 @@ struct NodeHealth {
       waiting = problems.values.flatMap(\.self).sorted()
       return problems.map { "\(ShortList.of($0.value)): \($0.key)" }.sorted().reason
     }
-    let blamed = { waiting }
-    try await health.watching(.workers, hosts, blamed: blamed) {
+    try await health.watching(.workers, hosts) {
       try await gate.until("kube-proxy has written its rules", host: nil, $0, problem)
     }
     guard !unknown.isEmpty else { return }

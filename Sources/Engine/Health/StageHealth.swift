@@ -7,7 +7,7 @@ import Spec
 import Transport
 import Values
 
-/// Waits until hosts pass the health checks of a stage, and finds out why if they do not.
+/// Waits until hosts pass the health checks of a stage.
 struct StageHealth: Sendable {
   let survey: Survey
   let fleet: Fleet
@@ -85,27 +85,16 @@ struct StageHealth: Sendable {
   }
 
   /// Runs a wait with a check for crash loops of the stage's units.
-  /// - Throws: after a timeout, the failure with the last log lines of the hosts that are `blamed`.
   func watching(
     _ stage: Stage,
     _ hosts: [String],
-    blamed: () -> [String]? = { nil },
     _ wait: (@escaping @Sendable () async throws -> String?) async throws -> Void
   ) async throws {
     do {
       try await wait(watch(stage, hosts).check)
     } catch var failure as Failure where failure.kind == .deadline {
       if stage <= .controlPlane, let advice = survey.etcd?.advice { failure.recommend(advice) }
-      var report = [failure.why ?? ""]
-      for name in await gate.suspects(among: blamed() ?? hosts, in: stage) {
-        let script = units(of: stage, on: name).map(\.name).map { unit in
-          "printf '%s\\n' \(Shell.quote("--- \(name) \(unit)"))\n"
-            + "systemctl is-active \(Shell.quote(unit)) 2>/dev/null\n"
-            + "journalctl -u \(Shell.quote(unit)) -n 8 --no-pager -o cat 2>/dev/null\n"
-        }.joined()
-        report.append((try? await fleet[name]?.output(of: script)) ?? "--- \(name) does not answer")
-      }
-      failure.why = survey.cluster.redacting(report.joined(separator: "\n"))
+      failure.why = failure.why.map(survey.cluster.redacting)
       throw failure
     }
   }

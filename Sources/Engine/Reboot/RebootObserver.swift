@@ -20,7 +20,7 @@ package struct RebootObserver: Sendable {
   }
 
   /// First waits for the hosts that an interrupted run has told to reboot.
-  package func observe(timeout: Duration) async throws -> Findings {
+  package func observe(timeout: Duration) async throws -> Observed {
     let (cluster, state, fleet) = (surveyor.cluster, surveyor.state, surveyor.fleet)
     var survey = try surveyor.observer(for: .reboot).records()
     survey.rebootRecord = try state.read().reboot
@@ -44,7 +44,7 @@ package struct RebootObserver: Sendable {
       try await clients.podMoves(of: drained, ending: [], to: [], isReboot: true)
     }
     survey.warnings = moves?.warnings ?? []
-    return Findings(
+    return Observed(
       survey: survey,
       objects: ObjectPlanner(cluster: cluster, podSubnets: [:], clients: clients)
     )

@@ -43,11 +43,12 @@ struct EndpointCheck: Sendable {
   }
 
   /// Waits until the endpoint works; a load balancer needs some health checks to find its servers.
-  /// - Throws: `Failure` (`preflight`) with the endpoint's problem.
+  /// - Throws: `Failure` (`deadline`) with the endpoint's problem.
   func wait(_ gate: Gate, facts: [String: HostFacts]) async throws {
     let limit = min(gate.timeout, .seconds(60))
     let poll = Poll(until: Step.Condition.endpointWorks.rawValue, timeout: limit, gate.events)
-    while let failure = try await warning(gate.clients, facts: facts) {
+    while var failure = try await warning(gate.clients, facts: facts) {
+      failure.kind = .deadline
       guard try await poll.again(failure.what, after: .seconds(2)) else { throw failure }
     }
   }

@@ -25,7 +25,7 @@ package struct Observer: Sendable {
   private var events: EventSink { surveyor.events }
 
   /// - Throws: `Failure` or `Failures`.
-  package func observe() async throws -> Findings {
+  package func observe() async throws -> Observed {
     guard intent != .renew else { return try await observeCredentials() }
     let (manifests, charts, files) = try await namedFiles()
     var survey = try await hosts()
@@ -59,11 +59,11 @@ package struct Observer: Sendable {
     try await FormerHosts(state: state, fleet: surveyor.former, clients: clients, events: events)
       .add(to: &survey)
     try await Consequences(clients: clients).add(to: &survey)
-    return Findings(survey: survey, objects: objects, controlPlane: controlPlane)
+    return Observed(survey: survey, objects: objects, controlPlane: controlPlane)
   }
 
   /// Reads only the credentials on the hosts, and the services that use them.
-  private func observeCredentials() async throws -> Findings {
+  private func observeCredentials() async throws -> Observed {
     var survey = try await hosts()
     let controlPlane = try await cluster.controlPlaneType.init(.live(intent), &survey, surveyor)
     survey.cluster = survey.route.removeFirst()
@@ -72,11 +72,11 @@ package struct Observer: Sendable {
     survey.hosts = try await resources(Dictionary(uniqueKeysWithValues: pairs), survey)
     try Refusal.check(.resources, of: survey, for: intent)
     let objects = try objectPlanner(survey, [], [], controlPlane.clients)
-    return Findings(survey: Renewal.narrowed(survey), objects: objects, controlPlane: controlPlane)
+    return Observed(survey: Renewal.narrowed(survey), objects: objects, controlPlane: controlPlane)
   }
 
   /// Reads the hosts that are to be reset, which works without keys and without the cluster.
-  package func observe(leaving hosts: [String]) async throws -> Findings {
+  package func observe(leaving hosts: [String]) async throws -> Observed {
     var survey = try records()
     let probes = try await surveyor.probe.all(hosts)
     survey.facts = probes.mapValues(\.facts)
@@ -91,7 +91,7 @@ package struct Observer: Sendable {
       clients = ClusterClients(cluster: cluster, unavailable: failure)
     }
     try await Consequences(clients: clients).addReset(to: &survey)
-    return Findings(
+    return Observed(
       survey: survey,
       objects: ObjectPlanner(cluster: cluster, podSubnets: [:], clients: clients)
     )

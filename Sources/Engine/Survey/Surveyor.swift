@@ -9,7 +9,7 @@ package import Spec
 import Values
 
 /// What a reading has found: the survey, and the keys and clients that steps need.
-package struct Findings: Sendable {
+package struct Observed: Sendable {
   package let survey: Survey
   let objects: ObjectPlanner
   /// nil for a reset, which also works without one.

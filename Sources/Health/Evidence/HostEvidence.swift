@@ -11,6 +11,8 @@ package struct HostEvidence: Sendable {
   /// Given if its API server is ready.
   package var server = Answer<Void>.unasked
   package var node: NodeEvidence?
+  /// Whether its kube-proxy has written no rules since it started.
+  package var lacksServiceRules = false
   /// Says which other etcd cluster its data is from.
   package var strayData: String?
   /// Why it has not joined its EKS cluster.

@@ -3,7 +3,7 @@
 import Planner
 import Spec
 
-extension Findings {
+extension Observed {
   /// Stores how far a run has come, so that an interrupted one can continue.
   func record(_ milestone: Step.Milestone, _ hosts: [String], in state: StateFolder) throws {
     switch milestone {

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// kube-proxy passes its health check even if it has never reached the API.
+enum ProxyUnsynced: HostRule {
+  static let name = "proxy-unsynced"
+
+  static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
+    -> [Finding]
+  {
+    guard host.lacksServiceRules, evidence.api.value != nil else { return [] }
+    return [
+      Finding(
+        .broken,
+        .pods(host.name),
+        "kube-proxy has not written the rules for services",
+        log: "kube-proxy.service",
+        remedies: [
+          Remedies.up + ", which restores its files", Remedies.log(of: "kube-proxy", on: host.name),
+        ]
+      )
+    ]
+  }
+}
