@@ -43,13 +43,21 @@ struct GeneratedValues {
     // A password comes before the URL that contains it, and before its copy in a new object.
     func rank(_ text: Text) -> (Int, Int) { (text.first.utf8.count, text.live == nil ? 1 : 0) }
     for text in texts.sorted(by: { rank($0) < rank($1) }) { values.add(text) }
-    return objects.map { versions in
+    var result = objects.map { versions in
       var object = versions.first
-      guard object.content != versions.second else { return object }
       object.content = merge(versions, restartsPods) { values.kept[$0.first] ?? $0.first }
       object.generated = values.sources.map { Sensitive($0.kept) }
       return object
     }
+    // A password that the chart looks up in the cluster is the same in both renderings.
+    let passwords = result.filter(\.isSecret).flatMap { secret in
+      let data = (secret.content["data"]?.object ?? [:]).compactMapValues {
+        $0.string?.base64Decoded.map(JSONValue.string)
+      }
+      return JSONValue.object(data).passwords + (secret.content["stringData"]?.passwords ?? [])
+    }
+    for index in result.indices { result[index].passwords += passwords }
+    return result
   }
 
   private mutating func add(_ text: Text) {

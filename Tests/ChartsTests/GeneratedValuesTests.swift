@@ -41,6 +41,21 @@ struct GeneratedValuesTests {
     #expect(try keep([template], live: [live]) == [try value(expected)])
   }
 
+  @Test(arguments: [("pin", "second"), ("password", "first1")])
+  func aHookThatReadsASecretHidesItToo(key: String, second: String) throws {
+    func secret(_ text: String) throws -> JSONValue {
+      try value("{apiVersion: v1, kind: Secret, data: {\(key): '\(text.base64)'}}")
+    }
+    let job = GeneratedValues.keep(
+      in: [
+        .init(first: APIObject(["kind": "Job"], reason: ""), second: ["kind": "Job"]),
+        .init(first: APIObject(try secret("first1"), reason: ""), second: try secret(second)),
+      ],
+      restartsPods: false
+    )[0]
+    #expect(Redactor(job.passwords + job.generated).redact("got first1") == "got [redacted]")
+  }
+
   /// A webhook has the CA of a Secret in base64, and an interrupted run may not have created it.
   @Test func aNewObjectGetsTheValueOfAnother() {
     func secret(_ text: String) -> JSONValue {
