@@ -94,10 +94,12 @@ package struct Removal {
   /// Those that are gone may come back, and stay on record.
   @StepList var departure: [Step] {
     on(leaving.map(\.host), .begin(changes: 0))
-    on(hosts.map(\.host.name), .record(.leaving))
     steps
     on(hosts.map(\.host.name), .record(.left))
   }
+
+  /// Comes before etcd's stage: without its member, nothing else may tell that a host must be wiped.
+  @StepList var mark: [Step] { on(hosts.map(\.host.name), .record(.leaving)) }
 
   /// The lines of the plan.
   var leaving: [LeavingHost] {

@@ -42,6 +42,7 @@ struct RunOrder {
 
   @StepList var changes: [Step] {
     Step.Action.record(.agreed)
+    Removal(survey).mark
     for stage in stages {
       (transfers.steps(before: stage.stage) + steps(of: stage)).within(stage.stage)
     }
