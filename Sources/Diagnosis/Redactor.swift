@@ -25,6 +25,7 @@ extension Redactor {
   /// Returns a record without its copy of the spec.
   static func withoutFreeText(_ record: StateRecord) -> StateRecord {
     var record = record
+    record.agreedFiles = nil
     record.agreedSpec = record.agreedSpec.map { _ in mark }
     return record
   }

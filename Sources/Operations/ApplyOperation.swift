@@ -40,7 +40,8 @@ package struct ApplyOperation: Sendable {
   }
 
   package func run() async throws -> Outcome {
-    try await session.exclusively(createsState: false) { try await run(after: []) }
+    if intent == .up { await approval.begin(with: try? await NamedContents(of: session.cluster)) }
+    return try await session.exclusively(createsState: false) { try await run(after: []) }
   }
 
   /// Observes, decides and acts, and then does what the plan says follows it.
@@ -63,6 +64,7 @@ package struct ApplyOperation: Sendable {
       try session.createState()
       if verifies { try session.state.record(hasPendingChecks: true) }
       try history.record()
+      if let files { try history.record(files) }
     }
     let applier = Applier(found, session.surveyor, timeout: timeout)
     try await applier.run(plan.steps)

@@ -101,6 +101,36 @@ import Values
     }
   }
 
+  @Test func anEditWhileTheFirstPlanIsMadeIsNotAgreed() async throws {
+    let after = try await inCheckout(edited: "token") { try await NamedContents(of: $0.cluster) }
+    let (approval, first) = (Approval { $0.next != .done }, Self.plan())
+    await approval.begin(with: try await inCheckout { try await NamedContents(of: $0.cluster) })
+    #expect(try await approval.allows(first, from: after, after: []) { _ in })
+    var second = first
+    second.next = .done
+    await #expect(throws: Approval.declined) {
+      try await approval.allows(second, from: after, after: [first]) { _ in }
+    }
+  }
+
+  @Test func aPlanDoesNotCountAgainAfterANewerSecret() async throws {
+    let newer = try await inCheckout(edited: "token") { try await NamedContents(of: $0.cluster) }
+    try await inCheckout { session in
+      let own = try await NamedContents(of: session.cluster)
+      let (seal, spec) = (try own.seal(key: session.sealKey), Digest(of: session.specText ?? ""))
+      var saved = SavedPlan(Self.plan(), again: Self.plan(), spec: spec, files: seal)
+      try SpecHistory(session: session).record(own)
+      _ = try await ReviewedPlan(saved, from: "p", for: session)
+      try SpecHistory(session: session).record(newer)
+      let failure = await #expect(throws: Failure.self) {
+        try await ReviewedPlan(saved, from: "p", for: session)
+      }
+      #expect(failure?.why?.hasPrefix("another run") == true)
+      saved.formerFiles = try session.state.read().agreedFiles
+      _ = try await ReviewedPlan(saved, from: "p", for: session)
+    }
+  }
+
   @Test func aPlanWithoutASealCoversNoFiles() async {
     let failure = await #expect(throws: Failure.self) {
       try await inCheckout { session in

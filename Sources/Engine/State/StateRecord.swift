@@ -29,6 +29,8 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package var agreedSpec: String?
   /// The specs before it, the oldest first; nil if there were none.
   package var replacedSpecs: [ReplacedSpec]?
+  /// The files that the spec named when `up` last changed something.
+  package var agreedFiles: SavedPlan.Seal?
   /// Whether a run has changed the cluster, and its checks have not passed since.
   package var hasPendingChecks = false
   /// The workers that runs have changed since the last one that came to its end, sorted.

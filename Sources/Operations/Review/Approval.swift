@@ -52,6 +52,9 @@ package actor Approval {
     }
   }
 
+  /// Notes the files before the first plan reads them; an edit after that is new.
+  func begin(with present: NamedContents?) { files = files ?? present }
+
   /// Returns whether `plan` may run after the plans `earlier`.
   /// - Throws: `Failure` (`state`) for a loss that is not allowed, for anything that a saved plan
   ///   lacks, and if the user declines after the run has begun.
@@ -64,7 +67,7 @@ package actor Approval {
     -> Bool
   {
     if !allowsLosses { try plan.requireNoLosses() }
-    files = files ?? present
+    begin(with: present)
     let isEdited = present != nil && present != files
     let news =
       (isEdited ? ["changed: a file that the spec names"] : [])
@@ -89,7 +92,7 @@ package actor Approval {
       throw Self.declined
     }
     agreement.add(plan)
-    files = present ?? files
+    if !isFirst { files = present ?? files }
     return true
   }
 }

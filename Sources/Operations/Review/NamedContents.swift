@@ -43,6 +43,10 @@ struct NamedContents: Sendable, Equatable {
 
   var isEmpty: Bool { digests.isEmpty }
 
+  func matches(_ former: SavedPlan.Seal, key: Sensitive?) throws -> Bool {
+    try seal(key: former.method == .hmac ? key : nil, salt: former.salt) == former
+  }
+
   /// Returns nil if there are no files.
   func seal(key: Sensitive?, salt: String = UUID().uuidString) throws -> SavedPlan.Seal? {
     guard !isEmpty else { return nil }

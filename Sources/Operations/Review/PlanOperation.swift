@@ -24,6 +24,8 @@ package struct PlanOperation: Sendable {
     let plan = try await run()
     let again = plan.isEmpty ? plan : try await session.surveyor.plan()
     let spec = Digest(of: session.specText ?? "")
-    return (plan, SavedPlan(plan, again: again, spec: spec, files: files))
+    var saved = SavedPlan(plan, again: again, spec: spec, files: files)
+    saved.formerFiles = try session.state.read().agreedFiles
+    return (plan, saved)
   }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Engine
 package import Planner
 import Spec
 import Values
@@ -36,10 +37,16 @@ package struct ReviewedPlan: Sendable {
         remedy: "run `kubewright state pull` first"
       )
     }
-    guard try contents.seal(key: seal.method == .hmac ? key : nil, salt: seal.salt) == seal else {
+    guard try contents.matches(seal, key: key) else {
       throw refusal(
         "a file that the spec names, or the admin's key, has changed since the plan was saved"
       )
+    }
+    // A plan does not show which secret it replaces.
+    if let applied = try session.state.read().agreedFiles, applied != plan.formerFiles,
+      try !contents.matches(applied, key: key)
+    {
+      throw refusal("another run has applied other files since the plan was saved")
     }
   }
 

@@ -26,6 +26,17 @@ struct SpecHistory {
     }
   }
 
+  /// Records the files of a plan that begins to run.
+  func record(_ files: NamedContents) throws {
+    let key = session.sealKey
+    if let known = try session.state.read().agreedFiles, try files.matches(known, key: key) {
+      return
+    }
+    // With a fixed salt, operators of EKS who share no state have the same record.
+    let seal = try files.seal(key: key, salt: session.cluster.name)
+    try session.state.update { $0.agreedFiles = seal }
+  }
+
   /// Returns `plan`, with a warning if its spec is older than the one that was applied last.
   func warning(in plan: ClusterPlan) throws -> ClusterPlan {
     let record = try session.state.read()

@@ -32,6 +32,8 @@ package struct SavedPlan: Sendable, Equatable, Codable {
   package let spec: Digest
   /// nil if the spec names no files, and in format 1.
   package let files: Seal?
+  /// The files that were applied last when it was saved.
+  package var formerFiles: Seal?
   /// What happens to each thing, by its name.
   private var items: [String: Effect.Item]
 
