@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
+import Facts
 import Resources
 import Spec
 import Testing
@@ -71,6 +72,17 @@ import Values
     let deletion = Step.Action.deleteNode("c", machine: nil)
     #expect(plans.map { $0.steps.map(\.action).contains(deletion) } == [false, true])
     #expect(plans.map(\.next) == [.charts, .afterDepartures])
+  }
+
+  @Test func aHostThatLeavesInTheNextPlanIsRecordedAtOnce() throws {
+    var now = survey([.nextPlan])
+    let host = HostSpec(name: "e", ssh: nil, nodeIP: IPAddress(raw: 2), roles: [.etcd])
+    let held = [ManifestEntry(id: ResourceID(kind: File.kind, name: "/etc/x"))]
+    now.departures = [
+      Departure(host, facts: HostFacts(hostname: "e"), recorded: nil, manifest: held)
+    ]
+    let steps = try Planner.plan(now, for: .up).steps
+    #expect(steps.prefix(2).map(\.action) == [.record(.agreed), .record(.leaving)])
   }
 
   @Test func aChartIsNotPostponedForEver() throws {
