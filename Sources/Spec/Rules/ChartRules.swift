@@ -51,7 +51,7 @@ enum ChartRules {
   private static let ownMTU = Rule("`mtu` needs a pod network that Kubewright installs.") {
     spec,
     reading in
-    guard spec.network.mtu != nil, !spec.manages(.podNetwork) else { return }
+    guard spec.network.mtu != nil, !spec.isEKS, !spec.manages(.podNetwork) else { return }
     reading.error(
       SpecPath("spec", "network", "mtu"),
       "has no effect on your own pod network: set the MTU in its settings"

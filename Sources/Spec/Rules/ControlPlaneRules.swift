@@ -23,7 +23,7 @@ enum ControlPlaneRules {
       "apiServer", "controllerManager", "scheduler",
       "virtualIP", "oidc",
     ].map { SpecPath("spec", "controlPlane", $0) }
-    + ["podCIDR", "serviceCIDR", "nodePrefix", "nodePorts", "proxy"].map {
+    + ["podCIDR", "serviceCIDR", "nodePrefix", "nodePorts", "mtu", "proxy"].map {
       SpecPath("spec", "network", $0)
     }
 
