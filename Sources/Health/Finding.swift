@@ -75,10 +75,12 @@ extension [Finding] {
 
   /// Returns those that explain a failed run, without the lines that its `error` has already.
   ///
-  /// A run that stops halfway leaves things undone, which are no cause.
+  /// A run that stops halfway leaves things undone, which are no cause. Advice counts only if
+  /// nothing is broken.
   package func explaining(_ error: String) -> Self {
     let undone = [ServiceMissing.name, AddonMissing.name, StateMissing.name]
-    return filter { $0.severity == .broken && !undone.contains($0.rule) }.compactMap { finding in
+    let causes = filter { !undone.contains($0.rule) }
+    return causes.filter { $0.severity == .broken || !causes.isBroken }.compactMap { finding in
       var finding = finding
       finding.evidence.removeAll { error.contains($0) }
       let isNew = !([finding.what] + finding.remedies).allSatisfy { error.contains($0) }

@@ -11,6 +11,8 @@ enum Part: Sendable, Hashable {
   case machine(String, what: String)
   case service(program: String, String)
   case etcd
+  /// Whether every member answers: API servers spread their requests over all.
+  case members
   case api
   /// The way from a kubelet to the API.
   case link(String)
@@ -31,7 +33,7 @@ enum Part: Sendable, Hashable {
     case .host(let host), .machine(let host, _), .service(_, let host), .link(let host),
       .node(let host), .pressure(let host, _), .pods(let host):
       host
-    case .keys, .etcd, .api, .scheduling, .leader, .object, .discovery: nil
+    case .keys, .etcd, .members, .api, .scheduling, .leader, .object, .discovery: nil
     }
   }
 
@@ -49,7 +51,7 @@ enum Part: Sendable, Hashable {
     case .link(let host): return [.node(host), .service(program: "flanneld", host)]
     case .node(let host), .pressure(let host, _): return [.pods(host)]
     case .pods, .leader: return [.scheduling]
-    case .api, .machine, .scheduling, .object, .discovery: return []
+    case .members, .api, .machine, .scheduling, .object, .discovery: return []
     }
   }
 
@@ -57,7 +59,7 @@ enum Part: Sendable, Hashable {
     -> [Part]
   {
     switch program {
-    case "etcd": cluster.hosts(with: .etcd).count == 1 ? [.etcd] : []
+    case "etcd": cluster.hosts(with: .etcd).count == 1 ? [.etcd] : [.members]
     case "kube-apiserver":
       [.api, .link(host)] + LeaderMissing.programs.map { .service(program: $0, host) }
     case "kube-controller-manager", "kube-scheduler": [.leader(program: program)]

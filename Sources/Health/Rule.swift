@@ -29,7 +29,8 @@ extension Evidence {
       CertificateExpired.self, EtcdStray.self, EtcdDataMissing.self, EtcdDamaged.self,
       EtcdDown.self, EtcdQuorum.self, EtcdIsolated.self, EtcdFull.self, EtcdMembers.self,
       EtcdSlow.self, SnapshotFailed.self, ServerDown.self, APIUnreachable.self, ServiceDown.self,
-      NodeCutOff.self, LeaderMissing.self, KernelSetting.self, ConntrackFull.self,
+      NodeCutOff.self, TokenKeyChanged.self, LeaderMissing.self, KernelSetting.self,
+      ConntrackFull.self,
       NodeNotJoined.self, NodeMissing.self, NodeNotReady.self, NodePressure.self, RulesMissing.self,
       ProxyUnsynced.self, KubeletUnreachable.self, SandboxFails.self, NodeCordoned.self,
       WebhookDown.self,
@@ -55,7 +56,8 @@ extension Evidence {
         let log = finding.log.flatMap { unit in hosts.first { $0.name == finding.host }?.logs[unit]
         }
         finding.rule = rule.name
-        finding.evidence += (log ?? []).map(Finding.line)
+        finding.evidence += UnitLog.essence(of: log ?? []).map(Finding.line)
+        finding.remedies = KnownError.remedies(for: finding) + finding.remedies
         shown.append(finding)
       }
     }

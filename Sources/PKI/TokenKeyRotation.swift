@@ -28,6 +28,13 @@ extension PKIStore {
     return try files.read(PKIPath.oldServiceAccountKey) == nil ? .none : .signing
   }
 
+  /// Returns the public keys whose tokens are valid.
+  package func tokenKeys() throws -> [String] {
+    let reading = PKIReading(files: files)
+    guard let present = try reading.key(PKIPath.serviceAccountKey) else { return [] }
+    return try [present.publicKeyPEM] + reading.otherTokenKeys()
+  }
+
   /// Makes a key whose tokens servers accept.
   package func addTokenKey(in cluster: ClusterSpec) throws {
     let key = try SigningKey.generate(cluster.pki.algorithm)

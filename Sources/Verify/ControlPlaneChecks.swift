@@ -84,7 +84,7 @@ struct ControlPlaneChecks: Sendable {
               throw Unmet("reports that it is \(problem)", isTransient: true)
             }
             let members = try await etcd.members().map(\.name).filter { !others.contains($0) }
-              .sorted()
+              .map { $0.isEmpty ? "(never started)" : $0 }.sorted()
             guard members == wanted else {
               throw Unmet(
                 "its members are \(members.joined(separator: ", ")), the spec says "

@@ -148,6 +148,15 @@ struct RuleTests {
       $0.api = nil
       $0.evidence.api = .failed(Failure(.unreachable, "timeout"))
     },
+    Case("token-key-changed a") {
+      $0.evidence.tokenKeys = [Digest(of: "ours")]
+      $0.say("a", "token-key \(Digest(of: "other").hex)  -")
+      $0.say("b", "token-key \(Digest(of: "ours").hex)  -")
+    },
+    Case("etcd-down b") {
+      $0.say("b", "unit etcd.service active silent")
+      $0.loseAPI()
+    },
     Case("leader-missing") {
       $0.api?.leases = ["kube-scheduler": 900, "kube-controller-manager": 990]
     },
@@ -210,6 +219,23 @@ struct RuleTests {
           else: run `kubewright restore BACKUP` with your newest backup
         """
     )
+  }
+
+  @Test(arguments: [
+    ("kubelet", "bind: address already in use", "ss -ltnp"),
+    ("kubelet", "could not restore state from checkpoint", "manager_state"),
+    ("etcd", "open /var/lib/etcd/member/snap/db: permission denied", "chown"),
+    ("containerd", "panic: invalid freelist page: 0", "is damaged"),
+    ("kubelet", "checksum error", "restores its files"),
+  ])
+  func theErrorBeforeTheExitChoosesTheRemedy(program: String, error: String, remedy: String) {
+    var patient = Patient()
+    patient.say("b", "unit \(program).service activating unknown")
+    patient["b"].member = .unasked
+    let runs = [1, 2].flatMap { ["E1227 22:36:1\($0).3   13160 run.go:72] \(error)", "(exit), 1"] }
+    patient["b"].logs["\(program).service"] = runs + ["x", "y", "z"]
+    #expect(patient.findings.map(\.evidence) == [[error, "y", "z"]])
+    #expect(patient.findings.first?.remedies.first?.contains(remedy) == true)
   }
 
   @Test func anErrorIsNotRepeated() {

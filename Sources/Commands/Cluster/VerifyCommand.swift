@@ -24,7 +24,7 @@ struct VerifyCommand: ConsoleCommand {
       let operation = VerifyOperation(session, timeout: arguments.spec.wait)
       try await CheckReport(try await operation.run(), isVerbose: verbose).print(console, output)
       let findings = await StatusOperation(session).findings(explaining: "")
-      if !findings.isEmpty {
+      if findings.isBroken {
         await console.say("\n`kubewright status` finds more:" + findings.text)
       }
     }

@@ -156,10 +156,13 @@ struct APIReader: Sendable {
         let pods = try await api.pods(in: object.namespace ?? "", labels: rollout.podLabels)
         let problems = pods.compactMap(PodProblem.init)
         if let worst = problems.first(where: \.isLasting) ?? problems.first {
+          let log = try await optional { try await api.details(of: worst) }
           addon.problem = Failure(
             .step,
             host: worst.node,
-            clients.cluster.redacting(worst.description),
+            clients.cluster.redacting(
+              ([worst.description] + log.suffix(3)).joined(separator: "\n")
+            ),
             remedy: worst.remedy
           )
         }

@@ -4,6 +4,7 @@ package import ClusterAPI
 import Components
 import Facts
 package import Health
+import PKI
 import Planner
 import Platform
 import Spec
@@ -32,6 +33,9 @@ package struct EvidenceReader: Sendable {
       }
     }
     var evidence = Evidence(cluster, hosts: try await hosts(login.value))
+    evidence.tokenKeys = ((try? PKIStore(directory: surveyor.state.pki).tokenKeys()) ?? []).map {
+      Digest(of: $0)
+    }
     var nodes: [String: NodeStatus] = [:]
     if case .failed(let failure) = login { evidence.api = .failed(failure) }
     if let clients = login.value {
@@ -75,7 +79,7 @@ package struct EvidenceReader: Sendable {
       let sync = try await Answer(within: limit) {
         try await member.access.proxySync(in: cluster.network)
       }
-      host.lacksServiceRules = sync.value == .pending
+      host.lacksServiceRules = sync.value == .pending || sync.value == .silent
     }
     if host.runs("etcd") == true {
       let quota = Etcd.sizeLimit(of: cluster, on: facts[spec.name]?.architecture ?? .amd64)
@@ -143,7 +147,7 @@ package struct EvidenceReader: Sendable {
       )
     }
     for (index, host) in evidence.hosts.enumerated() {
-      for line in ((try? found[host.name]?.get()) ?? "").split(separator: "\n").prefix(50) {
+      for line in ((try? found[host.name]?.get()) ?? "").split(separator: "\n").prefix(400) {
         let parts = line.split(separator: " ", maxSplits: 1).map(String.init)
         if parts.count == 2 { evidence.hosts[index].logs[parts[0], default: []].append(parts[1]) }
       }

@@ -150,7 +150,7 @@ extension KubernetesAPI {
   }
 
   /// Returns the last lines of the container's log; after a crash, those of the crashed container.
-  fileprivate func details(of problem: PodProblem) async throws -> [String] {
+  func details(of problem: PodProblem) async throws -> [String] {
     let pods = "/api/v1/namespaces/\(problem.namespace)/pods"
     switch problem.kind {
     case .crash(let container), .unready(let container):

@@ -10,6 +10,8 @@ package struct Evidence: Sendable {
   package var hosts: [HostEvidence]
   package var api = Answer<APIEvidence>.unasked
   package var expiries: [Expiry] = []
+  /// The digests of the state folder's public keys for tokens.
+  package var tokenKeys: [Digest] = []
   /// Why this machine has no state folder.
   package var missingState: Failure?
 

@@ -47,6 +47,8 @@ package struct HostSample: Sendable {
   /// A route or a rule that is missing.
   private(set) var networkGap: String?
   private(set) var expiredCertificates: [String] = []
+  /// The digest of the public key with which its API server signs tokens.
+  private(set) var tokenKey: Digest?
   private var etcdFiles: Set<String> = []
 
   var hasEtcdData: Bool { etcdFiles.contains("data") }
@@ -76,6 +78,7 @@ package struct HostSample: Sendable {
     case ("address", 1): addresses += words.compactMap(IPAddress.init)
     case ("link", 2): link = (words[0], Reply(rawValue: words[1]) ?? .unknown)
     case ("network", _): networkGap = words.joined(separator: " ")
+    case ("token-key", 2): tokenKey = Digest(hex: words[0])
     case ("etcd", 1): etcdFiles.insert(words[0])
     case ("snapshot", 2):
       snapshotTime = numbers.first
@@ -119,11 +122,14 @@ extension HostSample {
     if host.roles.contains(.etcd) {
       units.append(EtcdSnapshots.service)
       folders += ["/var/lib/etcd", HostSnapshot.folder]
-      certificates.append("/etc/etcd/pki/peer.crt")
+      certificates += ["peer", "server"].map { "/etc/etcd/pki/\($0).crt" }
       others.append("etcd_files \(HostSnapshot.folder)")
     }
     if host.roles.contains(.controlPlane) {
-      certificates.append("/etc/kubernetes/pki/apiserver.crt")
+      certificates += [
+        "apiserver", "apiserver-etcd-client", "apiserver-kubelet-client", "front-proxy-client",
+      ].map { "/etc/kubernetes/pki/\($0).crt" }
+      others.append("token_key")
     }
     if host.roles.contains(.worker) {
       folders += [

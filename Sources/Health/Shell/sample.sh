@@ -99,6 +99,12 @@ certificates() {
   done
 }
 
+# token_key: API servers sign with the first key of the file.
+token_key() {
+  key=$(sed -n -e '/^-----BEGIN PUBLIC KEY/,$p' -e '/^-----END/q' /etc/kubernetes/pki/sa.pub 2>/dev/null)
+  [ -z "$key" ] || printf 'token-key %s\n' "$(echo "$key" | sha256sum)"
+}
+
 etcd_files() {
   [ ! -d /var/lib/etcd/member ] || echo 'etcd data'
   [ ! -e /etc/etcd/founded ] || echo 'etcd founded'
@@ -107,11 +113,11 @@ etcd_files() {
   stat -c 'snapshot %Y %n' "$1"/*.db 2>/dev/null | sort | tail -n 1
 }
 
-# errors UNIT: prints its last errors of two minutes, or else its last lines.
+# errors UNIT: prints its last errors and exits of two minutes, or else its last lines.
 errors() {
   {
     journalctl -u "$1" --since=-2min --no-pager -o cat 2>/dev/null \
-      | grep -E '^[EF][0-9]{4} |^(panic|fatal error|[Ee]rror|containerd):| [CE] \| |level"?[=:]"?(error|fatal|panic)|Failed at step' \
+      | grep -E '^[EF][0-9]{4} |^(panic|fatal error|[Ee]rror|containerd):| [CE] \| |level"?[=:]"?(error|fatal|panic)|Failed at step|ain process exited' \
       || journalctl -u "$1" -n 3 --no-pager -q -o cat 2>/dev/null
-  } | uniq | tail -n 3 | sed "s/^/$1 /"
+  } | tail -n 40 | sed "s/.*ain process exited/(exit)/; s/^/$1 /"
 }

@@ -8,14 +8,15 @@ enum APIUnreachable: Rule {
 
   static func findings(in evidence: Evidence) -> [Finding] {
     guard case .failed(let failure) = evidence.api else { return [] }
-    return [
-      Finding(
-        .broken,
-        .api,
-        "the API does not answer",
-        evidence: [failure.what, failure.why ?? ""],
-        remedies: [failure.remedy ?? "check this machine's connection to it"]
-      )
-    ]
+    var finding = Finding(
+      .broken,
+      .api,
+      "the API does not answer",
+      evidence: [failure.what, failure.why ?? ""],
+      remedies: [failure.remedy ?? "check this machine's connection to it"]
+    )
+    // A server that says that it is ready may still wait for one member.
+    if evidence.hosts.contains(where: { $0.server.value != nil }) { finding.cause = .members }
+    return [finding]
   }
 }

@@ -10,17 +10,18 @@ enum ServerDown: HostRule {
     let (program, unit) = ("kube-apiserver", "kube-apiserver.service")
     let faults = host.serviceFaults(in: evidence.cluster) { $0 == program }
     guard faults.isEmpty, let why = host.server.error else { return faults }
-    return [
-      Finding(
-        .broken,
-        .service(program: program, host.name),
-        "the API server is not ready",
-        evidence: [why],
-        log: unit,
-        remedies: [
-          Remedies.up + ", which restores its files", Remedies.log(of: unit, on: host.name),
-        ]
-      )
-    ]
+    var finding = Finding(
+      .broken,
+      .service(program: program, host.name),
+      "the API server is not ready",
+      evidence: [why],
+      log: unit,
+      remedies: [
+        Remedies.up + ", which restores its files", Remedies.log(of: unit, on: host.name),
+      ]
+    )
+    // The name of a check of /readyz.
+    if why.contains("[-]etcd") { finding.cause = .members }
+    return [finding]
   }
 }

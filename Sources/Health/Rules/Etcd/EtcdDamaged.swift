@@ -5,17 +5,16 @@ enum EtcdDamaged: HostRule {
   static let name = "etcd-damaged"
 
   /// etcd has no exit code for damage, so these errors of bbolt and of its log stand for one.
-  private static let errors = [
-    "freepages: failed", "invalid database", "invalid freelist", "invalid page type",
-    "checksum error",
-    "file size too small", "Page expected to be", "crc mismatch", "snapshot file doesn't exist",
-    "database file does not match", "max entry size limit exceeded", "raft log corrupted",
-  ]
+  private static let errors =
+    KnownError.ofDatabase + [
+      "crc mismatch", "snapshot file doesn't exist",
+      "database file does not match", "max entry size limit exceeded", "raft log corrupted",
+    ]
 
   static func isDamaged(_ host: HostEvidence) -> Bool {
     if let member = host.member.value { return member.isCorrupt }
     return ["activating", "failed"].contains(host.sample?.units["etcd.service"]?.state)
-      && host.logs["etcd.service", default: []].contains { line in
+      && UnitLog.essence(of: host.logs["etcd.service", default: []]).contains { line in
         errors.contains { line.contains($0) }
       }
   }

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// Picks the lines that matter from the errors of a unit.
+enum UnitLog {
+  /// Returns the last errors before its last exit, and those after it, each once.
+  static func essence(of lines: [String]) -> [String] {
+    func isExit(_ line: String) -> Bool { line.hasPrefix("(exit)") }
+    func last(_ part: ArraySlice<String>) -> [String] {
+      let texts = part.filter { !isExit($0) }.map {
+        $0.replacing(/^[EF]\d{4} \S+ +\d+ \S+\]\s/, with: "")
+      }
+      return Array(texts.reversed()).distinct.prefix(2).reversed()
+    }
+    let exit = lines.lastIndex(where: isExit) ?? 0
+    let errors = (last(lines[..<exit]) + last(lines[exit...])).distinct
+    return errors.isEmpty ? lines.suffix(1) : errors
+  }
+}

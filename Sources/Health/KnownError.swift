@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// An error of a program that `up` cannot mend, with what does.
+///
+/// The programs have no codes for these. The text adds a remedy, and decides nothing else.
+struct KnownError {
+  /// The unit that logs it; nil for any evidence.
+  var unit: String?
+  let texts: [String]
+  let remedy: String
+
+  /// What bbolt, the database of etcd and containerd, says about a damaged file.
+  static let ofDatabase = [
+    "freepages: failed", "invalid database", "invalid freelist", "invalid page type",
+    "checksum error", "file size too small", "Page expected to be",
+  ]
+
+  private static let all = [
+    Self(
+      texts: ["address already in use"],
+      remedy: "stop the program that holds the port; on the host, `ss -ltnp` names it"
+    ),
+    Self(
+      unit: "etcd.service",
+      texts: ["db: permission denied", ".wal: permission denied"],
+      remedy: "on the host, run `chown -R etcd:etcd /var/lib/etcd`"
+    ),
+    Self(
+      unit: "kubelet.service",
+      texts: ["could not restore state from checkpoint"],
+      remedy: "on the host, run `rm /var/lib/kubelet/*_manager_state`; "
+        + "then restart the pods that have CPUs of their own"
+    ),
+    Self(
+      unit: "containerd.service",
+      texts: ofDatabase,
+      remedy: "its database is damaged: move /var/lib/containerd aside, which has its images and "
+        + "containers, reboot the host, and \(Remedies.up)"
+    ),
+    Self(
+      texts: ["no IP addresses available in range"],
+      remedy: "in /var/lib/cni/networks on the host, delete the addresses that no pod has"
+    ),
+    Self(
+      texts: ["plugin/loop"],
+      remedy: "DNS forwards to itself: set addons.dns.upstreams, and \(Remedies.up)"
+    ),
+  ]
+
+  static func remedies(for finding: Finding) -> [String] {
+    let evidence = finding.evidence.joined(separator: "\n")
+    return all.filter { known in
+      (known.unit == nil || known.unit == finding.log)
+        && known.texts.contains { evidence.contains($0) }
+    }.map(\.remedy)
+  }
+}

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// An API server with another key rejects the tokens that pods have.
+enum TokenKeyChanged: HostRule {
+  static let name = "token-key-changed"
+
+  static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
+    -> [Finding]
+  {
+    guard let key = sample.tokenKey, !evidence.tokenKeys.isEmpty, !evidence.tokenKeys.contains(key)
+    else { return [] }
+    return [
+      Finding(
+        .broken,
+        .machine(host.name, what: name),
+        "its key for the tokens of pods is not the one in the state folder",
+        remedies: [
+          "if somebody has rotated it, get their state folder",
+          "if the host's key is the wrong one, run `mv /etc/kubernetes/pki/sa.pub /root` there, and "
+            + Remedies.up,
+        ]
+      )
+    ]
+  }
+}
