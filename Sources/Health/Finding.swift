@@ -73,7 +73,7 @@ extension [Finding] {
   /// Each finding after an empty line.
   package var text: String { map { "\n\($0)\n" }.joined() }
 
-  /// Returns those that explain a failed run, without the lines that its `error` has already.
+  /// Returns those that explain a failed run, without evidence that its `error` has already.
   ///
   /// A run that stops halfway leaves things undone, which are no cause. Advice counts only if
   /// nothing is broken.
@@ -82,7 +82,7 @@ extension [Finding] {
     let causes = filter { !undone.contains($0.rule) }
     return causes.filter { $0.severity == .broken || !causes.isBroken }.compactMap { finding in
       var finding = finding
-      finding.evidence.removeAll { error.contains($0) }
+      if finding.evidence.allSatisfy({ error.contains($0) }) { finding.evidence = [] }
       let isNew = !([finding.what] + finding.remedies).allSatisfy { error.contains($0) }
       return isNew || !finding.evidence.isEmpty ? finding : nil
     }

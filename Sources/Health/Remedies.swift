@@ -21,14 +21,19 @@ enum Remedies {
     let intact = members.filter {
       $0.sample?.hasEtcdData == true && $0.strayData == nil && !EtcdDamaged.isDamaged($0)
     }
-    let survivor = intact.first { $0.member.value != nil } ?? intact.first
+    func age(_ host: HostEvidence) -> Int { host.sample?.etcdAge ?? 0 }
+    let survivor = intact.first { $0.member.value != nil } ?? intact.min { age($0) < age($1) }
     let snapshots = members.compactMap { host in host.sample?.snapshot.map { (host.name, $0) } }
-    return [
+    var ways = [
       survivor.map {
-        "continue with the data of one member: `kubewright restore --from \($0.name)`"
+        "continue with the data of one member, last written \(age($0) / 60) min ago: "
+          + "`kubewright restore --from \($0.name)`"
       },
       HostSnapshot.advice(among: Dictionary(snapshots) { $1 }),
-      "run `kubewright restore BACKUP` with your newest backup",
     ]
+    if let survivor, snapshots.contains(where: { $0.1.ageSeconds < age(survivor) }) {
+      ways.reverse()
+    }
+    return ways + ["run `kubewright restore BACKUP` with your newest backup"]
   }
 }

@@ -173,7 +173,9 @@ struct RuleTests {
     Case("network-rules-missing b", b: "network FORWARD lacks a rule"),
     Case("proxy-unsynced b") { $0["b"].lacksServiceRules = true },
     Case("kubelet-unreachable b") { $0["b"].node?.proxyError = "timeout" },
-    Case("sandbox-fails b") { $0["b"].node?.sandboxError = "no plugin" },
+    Case("sandbox-fails b") { $0["b"].node?.sandboxErrors = ["a": "no plugin", "b": "no plugin"] },
+    Case("sandbox-fails b?") { $0["b"].node?.sandboxErrors = ["shop": "the name is too long"] },
+    Case("") { $0["b"].node = NodeEvidence(object("FDPressure", "True")) },
     Case("node-cordoned b?") { $0["b"].node?.cordon = .byRun },
     Case("") { $0["b"].node?.cordon = .byUser },
     Case("webhook-down") { $0.api?.deadWebhooks = hooks("Fail", "apps") },
@@ -210,6 +212,8 @@ struct RuleTests {
     patient.say("c", "unit etcd.service activating unknown")
     patient["c"].member = .unasked
     #expect(patient.findings.first?.remedies.first?.hasSuffix("restore --from c`") == true)
+    patient.say("c", "written 900")
+    #expect(patient.findings.first?.remedies.first?.hasPrefix("restore the newest") == true)
     patient.damage("c")
     #expect(
       patient.findings.first?.description == """
@@ -251,6 +255,17 @@ struct RuleTests {
     patient.say("a", "unit kube-apiserver.service inactive unknown")
     patient.say("b", "unit etcd.service failed unknown")
     #expect(patient.findings.duringRestore.text == "\nbroken: b: etcd does not start\n")
+  }
+
+  @Test(arguments: [
+    ("hello\nit is too large", ["hello", "it is too large"]),
+    ("panic: bad\n  frame\n  frame", ["panic: bad"]),
+  ])
+  func theScriptFindsWhyAUnitExits(log: String, wanted: [String]) async throws {
+    let text = Shell.quote("\(log)\nu: Main process exited, status=1\nu: Scheduled restart")
+    let script = "journalctl() { echo \(text); }\n" + HostSample.script(forLogsOf: ["u"])
+    let lines = try await Command.run(["dash", "-c", script]).output.split(separator: "\n")
+    #expect(UnitLog.essence(of: lines.map { String($0.dropFirst(2)) }) == wanted)
   }
 
   @Test(arguments: [["dash"], ["bash"], ["busybox", "sh"]])

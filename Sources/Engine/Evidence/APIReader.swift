@@ -42,7 +42,9 @@ struct APIReader: Sendable {
     reading.api.deadExtensions = try await extensions
     reading.api.stuckNamespaces = try await namespaces
     for node in try await nodes { reading.nodes[node.status.name] = node }
-    for (node, error) in try await sandboxes { reading.nodes[node]?.evidence.sandboxError = error }
+    for (node, namespace, error) in try await sandboxes {
+      reading.nodes[node]?.evidence.sandboxErrors[namespace] = error
+    }
     return reading
   }
 
@@ -88,8 +90,8 @@ struct APIReader: Sendable {
     }
   }
 
-  /// Returns the nodes with a pod that failed to get a sandbox over 20 s ago, and still has none.
-  private func sandboxErrors() async throws -> [(String, String)] {
+  /// Returns node, namespace and error of the pods that have failed to get a sandbox for over 20 s.
+  private func sandboxErrors() async throws -> [(String, String, String)] {
     let before = Timestamp.now().advanced(bySeconds: -20).description
     func time(_ event: JSONValue) -> String { event["firstTimestamp"]?.string ?? "" }
     var pods: Set<String?> = []
@@ -97,7 +99,7 @@ struct APIReader: Sendable {
       .filter { time($0) < before }.sorted { time($0) > time($1) }
       .filter { pods.insert($0["involvedObject"]?["uid"]?.string).inserted }
     return try await Array(events.prefix(20)).concurrentMap(limit: 20) {
-      event -> (String, String)? in
+      event -> (String, String, String)? in
       let target = event["involvedObject"]
       // A pod with its own runtime class says nothing about the others.
       guard
@@ -106,7 +108,7 @@ struct APIReader: Sendable {
         pod["spec"]?["runtimeClassName"] == nil,
         let problem = PodProblem(pod), problem.kind == .creating, let node = problem.node
       else { return nil }
-      return (node, clients.cluster.redacting(event["message"]?.string ?? ""))
+      return (node, problem.namespace, clients.cluster.redacting(event["message"]?.string ?? ""))
     }.compactMap(\.self)
   }
 

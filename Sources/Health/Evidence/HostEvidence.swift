@@ -86,13 +86,15 @@ package struct NodeEvidence: Sendable {
   var pressures: [String: String] = [:]
   /// Why the API server gets no answer from the kubelet.
   package var proxyError: String?
-  /// Why a pod has no sandbox.
-  package var sandboxError: String?
+  /// Why pods have no sandbox, by their namespaces.
+  package var sandboxErrors: [String: String] = [:]
 
   /// Reads the pressures of a Node object.
   package init(_ node: JSONValue) {
     for condition in node.conditions(with: "True") {
-      guard let type = condition["type"]?.string, type.hasSuffix("Pressure") else { continue }
+      guard let type = condition["type"]?.string, NodePressure.remedies[type] != nil else {
+        continue
+      }
       pressures[type] = condition["message"]?.string ?? ""
     }
   }

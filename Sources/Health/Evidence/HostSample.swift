@@ -49,6 +49,8 @@ package struct HostSample: Sendable {
   private(set) var expiredCertificates: [String] = []
   /// The digest of the public key with which its API server signs tokens.
   private(set) var tokenKey: Digest?
+  /// How many seconds ago its member of etcd last wrote to its log.
+  private(set) var etcdAge: Int?
   private var etcdFiles: Set<String> = []
 
   var hasEtcdData: Bool { etcdFiles.contains("data") }
@@ -79,6 +81,7 @@ package struct HostSample: Sendable {
     case ("link", 2): link = (words[0], Reply(rawValue: words[1]) ?? .unknown)
     case ("network", _): networkGap = words.joined(separator: " ")
     case ("token-key", 2): tokenKey = Digest(hex: words[0])
+    case ("written", 1): etcdAge = numbers.first.map { max(0, time - $0) }
     case ("etcd", 1): etcdFiles.insert(words[0])
     case ("snapshot", 2):
       snapshotTime = numbers.first

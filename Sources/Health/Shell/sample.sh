@@ -45,10 +45,11 @@ service() {
     active:?:containerd) reply=$(answer sh -c 'exec ctr version >/dev/null') ;;
     active:?:docker) reply=$(answer sh -c 'exec docker version >/dev/null') ;;
   esac
-  # A closed port alone proves nothing: the spec may have moved it.
-  if [ "$reply" = refused ] && [ "$restarts" -gt 0 ] && [ $((${own#* } - ${main#* })) -lt 1500 ]; then
-    reply=crashing
-  fi
+  # A closed port alone proves nothing: the spec may have moved it. A kubelet may answer before each crash.
+  case $reply:$restarts in
+    refused:0 | ok:[01]) ;;
+    refused:* | ok:*) [ $((${own#* } - ${main#* })) -ge 1500 ] || reply=crashing ;;
+  esac
   printf 'unit %s %s %s\n' "$1" "${state:-unknown}" "$reply"
 }
 
@@ -107,6 +108,7 @@ token_key() {
 
 etcd_files() {
   [ ! -d /var/lib/etcd/member ] || echo 'etcd data'
+  stat -c 'written %Y' /var/lib/etcd/member/wal/*.wal 2>/dev/null | sort | tail -n 1
   [ ! -e /etc/etcd/founded ] || echo 'etcd founded'
   [ -d "$1" ] || return 0
   echo 'snapshot 0 none'
@@ -115,9 +117,12 @@ etcd_files() {
 
 # errors UNIT: prints its last errors and exits of two minutes, or else its last lines.
 errors() {
-  {
-    journalctl -u "$1" --since=-2min --no-pager -o cat 2>/dev/null \
-      | grep -E '^[EF][0-9]{4} |^(panic|fatal error|[Ee]rror|containerd):| [CE] \| |level"?[=:]"?(error|fatal|panic)|Failed at step|ain process exited' \
-      || journalctl -u "$1" -n 3 --no-pager -q -o cat 2>/dev/null
-  } | tail -n 40 | sed "s/.*ain process exited/(exit)/; s/^/$1 /"
+  log=$(journalctl -u "$1" --since=-2min --no-pager -q -o cat 2>/dev/null | tail -n 5000)
+  error='^[EF][0-9]{4} |^(panic:|fatal error:|[Ee]rror[: ]|containerd:|.ALERT)| [CE] \| '
+  error=$error'|level"?[=:]"?(error|fatal|panic)|Failed at step'
+  if printf '%s\n' "$log" | grep -Eq "$error"; then
+    printf '%s\n' "$log" | grep -E "$error|ain process exited"
+  else
+    printf '%s\n' "$log" | grep -B 2 'ain process exited' || journalctl -u "$1" -n 3 --no-pager -q -o cat 2>/dev/null
+  fi | tail -n 40 | sed "/^--$/d; s/.*ain process exited/(exit)/; s/^/$1 /"
 }

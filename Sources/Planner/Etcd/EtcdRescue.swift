@@ -14,11 +14,12 @@ struct EtcdRescue: Sendable {
   /// Whether no host has a copy that `reset` would delete.
   var isEmpty: Bool { holders.isEmpty && snapshot == nil }
 
-  /// Returns the ways to restore, the newest data first.
+  /// Returns the ways to restore; members usually have newer data than snapshots.
   func remedy() -> Remedy {
     var way: Remedy = "run \(.restoreBackup)"
     if let snapshot { way = "\(snapshot); or \(way)" }
     guard let holder = holders.first else { return way }
-    return "continue with the data of one member: \(.restoreFrom(holder)); or \(way)"
+    return
+      "continue with the data of one member: \(.restoreFrom(holder)); or \(way) (`kubewright status` tells which is newest)"
   }
 }

@@ -23,7 +23,8 @@ enum ClockWrong: Rule {
     }
     return wrong.map {
       Finding(
-        .broken,
+        // With one host, nothing tells which of the two is wrong.
+        skews.count > 1 ? .broken : .advice,
         .machine($0.host, what: "clock"),
         "its clock is \(text($0.seconds)) this machine's",
         remedies: [remedy]

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Spec
 import Values
 
 /// Kubewright cannot log in to a host.
@@ -11,17 +12,20 @@ enum HostUnreachable: Rule {
       guard let failure = host.fault else { return nil }
       let works = host.node?.isReady == true
       let subject = Part.machine(host.name, what: "login")
+      let isVital = evidence.api.value == nil && host.spec.roles != [.worker]
       return Finding(
         .broken,
         subject,
-        "does not answer",
+        "does not answer" + (isVital ? ", and neither does the API" : ""),
         evidence: [
           failure.what, failure.why, works ? "its node was Ready at its last report" : nil,
         ].compactMap(\.self),
         explains: [.host(host.name)],
         remedies: [
           "start the machine, or repair its network; then run `kubewright up`", failure.remedy,
-          "if it is lost, take it out of the spec or put another in its place, and run `kubewright up`",
+          isVital && !evidence.hasQuorum()
+            ? "if it is lost, put another in its place in the spec, and use `kubewright restore`"
+            : "if it is lost, put another in its place or take it out of the spec, and run `kubewright up`",
         ]
       )
     }

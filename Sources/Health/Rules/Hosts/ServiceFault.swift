@@ -34,7 +34,7 @@ extension HostEvidence {
           subject,
           "\(program) does not start",
           log: service.unit,
-          remedies: [repair, logs]
+          remedies: ["if it rejects a setting of the spec, correct that; then \(repair)", logs]
         )
       case ("active", _): return nil
       default: return Finding(.broken, subject, "\(program) is stopped", remedies: [repair])

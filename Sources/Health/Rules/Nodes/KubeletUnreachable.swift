@@ -14,6 +14,7 @@ enum KubeletUnreachable: HostRule {
         .node(host.name),
         "the API server does not reach its kubelet, so logs and exec fail",
         evidence: [why],
+        log: "kubelet.service",
         remedies: [
           "open its port 10250 for the control planes",
           Remedies.up + ", which restores its certificate",

@@ -6,7 +6,8 @@ enum NodePressure: HostRule {
   static let memoryRemedy =
     "give the host more memory, or limit what `ps aux --sort=-rss | head` shows there"
 
-  private static let remedies = [
+  /// By the kubelet's own conditions.
+  static let remedies = [
     "MemoryPressure": memoryRemedy,
     "DiskPressure": "free space on the disks of the kubelet and the container runtime",
     "PIDPressure": "stop what `ps -eo nlwp,comm --sort=-nlwp | head` shows on the host",

@@ -9,14 +9,19 @@ enum SandboxFails: HostRule {
   static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
     -> [Finding]
   {
-    guard let why = host.node?.sandboxError else { return [] }
+    let errors = host.node?.sandboxErrors ?? [:]
+    guard let (namespace, why) = errors.min(by: { $0.key < $1.key }) else { return [] }
+    // The pods of one application may ask for something impossible.
+    let isNode =
+      errors.count > 1 || namespace == "kube-system" || namespace.hasPrefix("kubewright-verify-")
     return [
       Finding(
-        .broken,
+        isNode ? .broken : .advice,
         .pods(host.name),
-        "cannot start new pods",
+        isNode ? "cannot start new pods" : "cannot start a pod of the namespace \(namespace)",
         evidence: [why],
         remedies: [
+          isNode ? nil : "`kubewright verify` shows whether other pods start there",
           Remedies.up + ", which restores plugins and images",
           Remedies.log(of: host.spec.runtime.engine.unit, on: host.name),
         ]
