@@ -138,6 +138,8 @@ struct CRIOResourceTests {
     echo "$*" >>/stub/skopeo.log
     index=/var/lib/containers/storage/overlay-images/images.json
     mkdir -p "${index%/*}"
+    layer=/var/lib/containers/storage/overlay/a/diff
+    [ -d $layer ] || { mkdir -p $layer && chmod a-w $layer; }
     for last; do :; done
     case $2 in
       copy) printf '[{"id":"x","names":["%s"]}]\n' "${last##*]}" >>"$index" ;;
@@ -167,6 +169,20 @@ struct CRIOResourceTests {
 
         """
     )
+  }
+
+  @Test("every user may enter an image, also one that was closed", arguments: Userland.allCases)
+  func layers(_ userland: Userland) async throws {
+    let sandbox = try await Sandbox(userland)
+    try sandbox.write(Self.skopeo, to: "/stub/skopeo", mode: 0o755)
+    let (images, layer) = (
+      [Resource.image(Self.image)], "/var/lib/containers/storage/overlay/a/diff"
+    )
+    for _ in 1...2 {
+      try await sandbox.converge(images)
+      #expect(try await sandbox.changes(for: images).isEmpty)
+      #expect(try await sandbox.run("stat -c %a \(layer); chmod 0500 \(layer)\n").output == "555\n")
+    }
   }
 
   @Test("an archive's images are loaded under all its names", arguments: [true, false])

@@ -11,13 +11,9 @@ extension ContainerImage {
   var importingIntoCRIO: String {
     ([reference] + aliases).map { name in
       // Early releases of skopeo accept no name here, and need none for a single image.
-      let source = archive + (aliases.isEmpty ? "" : ":\(name)")
-      guard isOCILayout else {
-        return "import_crio_image \(Shell.command([name, source, storageDriver])) || return 1\n"
-      }
-      return "skopeo --insecure-policy copy -q \(Shell.quote("oci-archive:\(source)")) "
-        + "\(Shell.quote("containers-storage:[\(storageDriver)@"))\"$crio_store\""
-        + "\(Shell.quote("]\(name)")) || return 1\n"
+      let source =
+        "\(isOCILayout ? "oci" : "docker")-archive:\(archive)" + (aliases.isEmpty ? "" : ":\(name)")
+      return "import_crio_image \(Shell.command([name, source, storageDriver])) || return 1\n"
     }.joined()
   }
 

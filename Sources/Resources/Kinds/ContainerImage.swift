@@ -60,7 +60,10 @@ extension ContainerImage: HostResource {
 
   package func change(from observed: Observation, in context: PlanContext) -> Change? {
     let delivered = context.changed.contains(ResourceID(kind: Binary.kind, name: archive))
-    if observed.exists, !delivered { return nil }
+    if observed.exists, !delivered {
+      return observed["value"] == "closed"
+        ? change(.update, "open the layers in \(engine)'s store to users other than root") : nil
+    }
     let names = aliases.isEmpty ? "" : " under \(aliases.count + 1) names"
     return change(observed.exists ? .update : .create, "load \(archive) into \(engine)\(names)")
   }

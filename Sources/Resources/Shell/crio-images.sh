@@ -4,10 +4,11 @@
 
 crio_store='/var/lib/containers/storage+/run/containers/storage'
 
-# import_crio_image REFERENCE ARCHIVE DRIVER: the archive is ours, so no policy has a say.
+# import_crio_image REFERENCE SOURCE DRIVER: the archive is ours, so no policy has a say. skopeo applies the umask
+# to each layer's top folder, and leaves a layer that exists as it is.
 import_crio_image() {
-  skopeo --insecure-policy copy -q "docker-archive:$2" \
-    "containers-storage:[$3@$crio_store]$1" || return 1
+  (umask 022 && skopeo --insecure-policy copy -q "$2" "containers-storage:[$3@$crio_store]$1") || return 1
+  closed_layers | while read -r layer; do chmod 0555 "$layer" || exit 1; done || return 1
   has_crio_image "$1" || { refuse "$2 holds no image $1"; return 1; }
 }
 
