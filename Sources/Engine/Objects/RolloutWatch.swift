@@ -18,6 +18,8 @@ actor RolloutWatch {
   private let secrets: [Sensitive]
   /// When each pod first had a lasting problem.
   private var firstSeen: [String: Duration] = [:]
+  /// How often each pod had restarted when the watch first saw it.
+  private var formerRestarts: [String: Int] = [:]
   /// The unfinished rollouts of the last check.
   private var waiting: [String] = []
   /// The problems of the last check, lasting ones first.
@@ -54,10 +56,10 @@ actor RolloutWatch {
   /// Returns the unfinished rollouts and the problems of their pods; nil if all workloads run.
   func check() async throws -> String? {
     let (workloads, skippedNodes) = (workloads, skippedNodes)
-    let (waiting, problems) = try await withAPI { api in
+    let (waiting, pods) = try await withAPI { api in
       let resources = try await api.resources(of: Set(workloads.map(\.apiVersion)))
       let found = try await workloads.concurrentMap(limit: KubernetesAPI.requestLimit) {
-        workload -> (String?, [PodProblem]) in
+        workload -> (String?, [JSONValue]) in
         guard let resource = resources[workload] else { return (nil, []) }
         let path = resource.path(name: workload.name, namespace: workload.namespace)
         guard let object = try await api.get(path) else {
@@ -67,11 +69,11 @@ actor RolloutWatch {
         let namespace = workload.namespace ?? "default"
         let pods = Self.newest(try await api.pods(in: namespace, labels: rollout.podLabels))
         if Rollout.isComplete(object, pods, without: skippedNodes) { return (nil, []) }
-        return ("\(workload.title): \(missing)", pods.compactMap(PodProblem.init))
+        return ("\(workload.title): \(missing)", pods)
       }
       return (found.compactMap(\.0), found.flatMap(\.1))
     }
-    note(problems)
+    note(pods)
     self.waiting = waiting
     guard !waiting.isEmpty else { return nil }
     return (waiting + problems.map(\.description)).joined(separator: "; ")
@@ -89,10 +91,26 @@ actor RolloutWatch {
     return newest == nil ? pods : pods.filter { version($0) == newest }
   }
 
-  private func note(_ problems: [PodProblem]) {
+  /// Whether the pod crashed before the wait, and the run may have repaired the cause.
+  ///
+  /// It gets two more starts: at the first, it may still see the former ConfigMap.
+  private func mayRecover(_ pod: JSONValue) -> Bool {
+    let restarts =
+      ["initContainerStatuses", "containerStatuses"]
+      .flatMap { pod["status"]?[$0]?.array ?? [] }.compactMap { $0["restartCount"]?.integer }.max()
+      ?? 0
+    let uid = pod["metadata"]?["uid"]?.string ?? ""
+    let former = formerRestarts[uid] ?? restarts
+    formerRestarts[uid] = former
+    return former > 0 && max(0, restarts) - former < 2
+  }
+
+  private func note(_ pods: [JSONValue]) {
+    let problems = pods.compactMap(PodProblem.init)
+    let settled = pods.filter { !mayRecover($0) }.compactMap(PodProblem.init)
     let now = Time.now
     firstSeen = firstSeen.filter { pod, _ in problems.contains { $0.pod == pod } }
-    for problem in problems where problem.isLasting && firstSeen[problem.pod] == nil {
+    for problem in settled where problem.isLasting && firstSeen[problem.pod] == nil {
       firstSeen[problem.pod] = now
     }
     // Every pod is created at some time, so that explains least.
