@@ -21,17 +21,23 @@ enum Remedies {
     let intact = members.filter {
       $0.sample?.hasEtcdData == true && $0.strayData == nil && !EtcdDamaged.isDamaged($0)
     }
-    func age(_ host: HostEvidence) -> Int { host.sample?.etcdAge ?? 0 }
-    let survivor = intact.first { $0.member.value != nil } ?? intact.min { age($0) < age($1) }
+    func age(_ host: HostEvidence) -> Int { host.sample?.etcdAge ?? .max }
+    func rank(_ host: HostEvidence) -> (Int, Int) { (age(host), host.member.value == nil ? 1 : 0) }
+    let survivor = intact.min { rank($0) < rank($1) }
     let snapshots = members.compactMap { host in host.sample?.snapshot.map { (host.name, $0) } }
     var ways = [
-      survivor.map {
-        "continue with the data of one member, last written \(age($0) / 60) min ago: "
-          + "`kubewright restore --from \($0.name)`"
+      survivor.map { host in
+        let written = host.sample?.etcdAge.map { ", last written \($0 / 60) min ago" } ?? ""
+        return
+          "continue with the data of one member\(written): `kubewright restore --from \(host.name)`"
       },
       HostSnapshot.advice(among: Dictionary(snapshots) { $1 }),
     ]
-    if let survivor, snapshots.contains(where: { $0.1.ageSeconds < age(survivor) }) {
+    // The timer also saves a member without a leader, whose data gets no newer.
+    let saved = members.compactMap(\.sample).compactMap { sample in
+      sample.snapshot.map { max($0.ageSeconds, sample.etcdAge ?? 0) }
+    }
+    if let written = survivor?.sample?.etcdAge, saved.contains(where: { $0 < written }) {
       ways.reverse()
     }
     return ways + ["run `kubewright restore BACKUP` with your newest backup"]

@@ -214,6 +214,8 @@ struct RuleTests {
     #expect(patient.findings.first?.remedies.first?.hasSuffix("restore --from c`") == true)
     patient.say("c", "written 900")
     #expect(patient.findings.first?.remedies.first?.hasPrefix("restore the newest") == true)
+    for host in ["a", "b"] { patient.say(host, "written 800") }
+    #expect(patient.findings.first?.remedies.first?.hasSuffix("restore --from c`") == true)
     patient.damage("c")
     #expect(
       patient.findings.first?.description == """
@@ -237,9 +239,18 @@ struct RuleTests {
     patient.say("b", "unit \(program).service activating unknown")
     patient["b"].member = .unasked
     let runs = [1, 2].flatMap { ["E1227 22:36:1\($0).3   13160 run.go:72] \(error)", "(exit), 1"] }
-    patient["b"].logs["\(program).service"] = runs + ["x", "y", "z"]
+    patient["b"].logs["\(program).service"] = ["mended", "(exit), 1"] + runs + ["x", "y", "z"]
     #expect(patient.findings.map(\.evidence) == [[error, "y", "z"]])
     #expect(patient.findings.first?.remedies.first?.contains(remedy) == true)
+  }
+
+  @Test func membersThatWereNotAskedAreNoReasonForARestore() {
+    var patient = Patient()
+    patient.kill("a")
+    patient.api = nil
+    for host in ["b", "c"] { patient[host].member = .unasked }
+    #expect(patient.findings.map(\.what) == ["does not answer"])
+    #expect(!patient.findings.text.contains("restore"))
   }
 
   @Test func anErrorIsNotRepeated() {

@@ -14,7 +14,9 @@ enum UnitLog {
       return Array(texts.reversed()).distinct.prefix(2).reversed()
     }
     let exit = lines.lastIndex(where: isExit) ?? 0
-    let errors = (last(lines[..<exit]) + last(lines[exit...])).distinct
+    // Earlier runs may have failed for another reason.
+    let start = lines[..<exit].lastIndex(where: isExit) ?? 0
+    let errors = (last(lines[start..<exit]) + last(lines[exit...])).distinct
     return errors.isEmpty ? lines.suffix(1) : errors
   }
 }

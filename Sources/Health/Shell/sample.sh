@@ -46,9 +46,9 @@ service() {
     active:?:docker) reply=$(answer sh -c 'exec docker version >/dev/null') ;;
   esac
   # A closed port alone proves nothing: the spec may have moved it. A kubelet may answer before each crash.
-  case $reply:$restarts in
-    refused:0 | ok:[01]) ;;
-    refused:* | ok:*) [ $((${own#* } - ${main#* })) -ge 1500 ] || reply=crashing ;;
+  case $reply:$restarts:$1 in
+    refused:0:* | ok:[01]:*) ;;
+    refused:* | ok:*:kubelet.service) [ $((${own#* } - ${main#* })) -ge 1500 ] || reply=crashing ;;
   esac
   printf 'unit %s %s %s\n' "$1" "${state:-unknown}" "$reply"
 }

@@ -12,7 +12,10 @@ enum HostUnreachable: Rule {
       guard let failure = host.fault else { return nil }
       let works = host.node?.isReady == true
       let subject = Part.machine(host.name, what: "login")
-      let isVital = evidence.api.value == nil && host.spec.roles != [.worker]
+      let isVital = evidence.api.error != nil && host.spec.roles.contains(.controlPlane)
+      let needsRestore =
+        host.spec.roles.contains(.etcd)
+        && (evidence.hosts(with: .etcd).count == 1 || !EtcdQuorum.findings(in: evidence).isEmpty)
       return Finding(
         .broken,
         subject,
@@ -23,7 +26,7 @@ enum HostUnreachable: Rule {
         explains: [.host(host.name)],
         remedies: [
           "start the machine, or repair its network; then run `kubewright up`", failure.remedy,
-          isVital && !evidence.hasQuorum()
+          needsRestore
             ? "if it is lost, put another in its place in the spec, and use `kubewright restore`"
             : "if it is lost, put another in its place or take it out of the spec, and run `kubewright up`",
         ]
