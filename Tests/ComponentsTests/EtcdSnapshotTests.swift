@@ -20,7 +20,7 @@ import Values
     }
     let end = octets.map { "\\\(String(Int($0) + 512, radix: 8).dropFirst())" }.joined()
     try sandbox.write(
-      "#!/bin/sh\nfor file; do :; done\nprintf 'data\(end)' >\"$file\"\n",
+      "#!/bin/sh\nfor file; do :; done\n[ $file != status ] || exit 0\nprintf 'data\(end)' >\"$file\"\n",
       to: "/local/bin/etcdctl",
       mode: 0o755
     )

@@ -28,6 +28,14 @@ free_space() {
   df -Pk "$folder" | { read -r _; read -r _ _ _ free _; echo "$free"; }
 }
 
+ask() {
+  /usr/local/bin/etcdctl --endpoints https://127.0.0.1:2379 --cacert $pki/ca.crt --cert $pki/server.crt \
+    --key $pki/server.key "$@" >/dev/null
+}
+
+# Unlike this question, a snapshot has no timeout.
+ask --command-timeout 30s endpoint status || fail "no snapshot: the member does not answer"
+
 # etcd stops when its disk is full, and this folder is often on the same one.
 size=$(du -k /var/lib/etcd/member/snap/db)
 size=${size%%[!0-9]*}
@@ -35,8 +43,7 @@ while [ "$(free_space)" -lt $((3 * size + 102400)) ]; do
   remove_oldest || fail "no snapshot: $folder has too little space for $size KiB"
 done
 
-/usr/local/bin/etcdctl --endpoints https://127.0.0.1:2379 --cacert $pki/ca.crt --cert $pki/server.crt \
-  --key $pki/server.key snapshot save "$new.part" >/dev/null
+ask snapshot save "$new.part"
 
 # A snapshot ends with the digest of everything before.
 bytes=$(wc -c <"$new.part")
