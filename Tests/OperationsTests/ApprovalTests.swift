@@ -128,6 +128,11 @@ import Values
       #expect(failure?.why?.hasPrefix("another run") == true)
       saved.formerFiles = try session.state.read().agreedFiles
       _ = try await ReviewedPlan(saved, from: "p", for: session)
+      let first = try newer.seal(key: nil)
+      try session.state.update { $0.agreedFiles = first }
+      saved.formerFiles = first?.hidden(by: session.sealKey)
+      #expect(saved.formerFiles?.digest != first?.digest)
+      _ = try await ReviewedPlan(saved, from: "p", for: session)
     }
   }
 

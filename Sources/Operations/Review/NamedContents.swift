@@ -58,6 +58,18 @@ struct NamedContents: Sendable, Equatable {
   }
 }
 
+extension SavedPlan.Seal {
+  /// Returns it as a saved plan may show it: the first `up` records a seal before there is a key.
+  func hidden(by key: Sensitive?) -> Self {
+    guard method == .scrypt, let key else { return self }
+    return Self(
+      method: .hmac,
+      salt: salt,
+      digest: Sensitive(digest.hex).digest(key: key, salt: salt)
+    )
+  }
+}
+
 extension ClusterSession {
   /// The admin's key, which all operators have and which a renewal keeps.
   var sealKey: Sensitive? {

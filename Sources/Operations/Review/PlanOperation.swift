@@ -25,7 +25,7 @@ package struct PlanOperation: Sendable {
     let again = plan.isEmpty ? plan : try await session.surveyor.plan()
     let spec = Digest(of: session.specText ?? "")
     var saved = SavedPlan(plan, again: again, spec: spec, files: files)
-    saved.formerFiles = try session.state.read().agreedFiles
+    saved.formerFiles = try session.state.read().agreedFiles?.hidden(by: session.sealKey)
     return (plan, saved)
   }
 }
