@@ -22,22 +22,28 @@ enum Remedies {
       $0.sample?.hasEtcdData == true && $0.strayData == nil && !EtcdDamaged.isDamaged($0)
     }
     func age(_ host: HostEvidence) -> Int { host.sample?.etcdAge ?? .max }
-    func rank(_ host: HostEvidence) -> (Int, Int) { (age(host), host.member.value == nil ? 1 : 0) }
-    let survivor = intact.min { rank($0) < rank($1) }
-    let snapshots = members.compactMap { host in host.sample?.snapshot.map { (host.name, $0) } }
+    // Hosts are not asked in the same second.
+    let tolerance = 5
+    let newest = intact.filter { age($0) - tolerance <= intact.map(age).min() ?? 0 }
+    let survivor = newest.first { $0.member.value != nil } ?? newest.first
+    var snapshots: [String: HostSnapshot] = [:]
+    for host in members {
+      guard var snapshot = host.sample?.snapshot else { continue }
+      // The timer also saves a member without a leader, whose data gets no newer.
+      snapshot.ageSeconds = max(snapshot.ageSeconds, host.sample?.etcdAge ?? 0)
+      snapshots[host.name] = snapshot
+    }
     var ways = [
       survivor.map { host in
         let written = host.sample?.etcdAge.map { ", last written \($0 / 60) min ago" } ?? ""
         return
           "continue with the data of one member\(written): `kubewright restore --from \(host.name)`"
       },
-      HostSnapshot.advice(among: Dictionary(snapshots) { $1 }),
+      HostSnapshot.advice(among: snapshots),
     ]
-    // The timer also saves a member without a leader, whose data gets no newer.
-    let saved = members.compactMap(\.sample).compactMap { sample in
-      sample.snapshot.map { max($0.ageSeconds, sample.etcdAge ?? 0) }
-    }
-    if let written = survivor?.sample?.etcdAge, saved.contains(where: { $0 < written }) {
+    if let written = survivor?.sample?.etcdAge,
+      snapshots.values.contains(where: { $0.ageSeconds < written - tolerance })
+    {
       ways.reverse()
     }
     return ways + ["run `kubewright restore BACKUP` with your newest backup"]

@@ -216,7 +216,8 @@ struct RuleTests {
     #expect(patient.findings.first?.remedies.first?.hasPrefix("restore the newest") == true)
     for host in ["a", "b"] { patient.say(host, "written 800") }
     #expect(patient.findings.first?.remedies.first?.hasSuffix("restore --from c`") == true)
-    patient.damage("c")
+    patient = Patient()
+    for host in ["a", "b", "c"] { patient.damage(host) }
     #expect(
       patient.findings.first?.description == """
         broken: a: etcd's database is damaged
@@ -242,6 +243,29 @@ struct RuleTests {
     patient["b"].logs["\(program).service"] = ["mended", "(exit), 1"] + runs + ["x", "y", "z"]
     #expect(patient.findings.map(\.evidence) == [[error, "y", "z"]])
     #expect(patient.findings.first?.remedies.first?.contains(remedy) == true)
+  }
+
+  @Test func aNewSnapshotOfOldDataIsNotTheNewest() {
+    var patient = Patient()
+    for host in ["a", "b", "c"] { patient.damage(host) }
+    patient.say("a", "written 100")
+    #expect(patient.findings.first?.remedies.first?.contains("--from b --snapshot") == true)
+  }
+
+  @Test(arguments: [["a", "b"], ["a", "b", "c"]])
+  func aLostMajorityNeedsARestore(hosts: [String]) {
+    var patient = Patient()
+    patient["c"].member = .unasked
+    for host in hosts { patient.kill(host) }
+    patient.api = nil
+    #expect(patient.findings.text.contains("use `kubewright restore`"))
+  }
+
+  @Test func failedLoginsAreNoReasonForARestore() {
+    var patient = Patient()
+    for host in ["a", "b"] { patient.kill(host) }
+    #expect(patient.findings.text.contains("does not answer"))
+    #expect(!patient.findings.text.contains("restore"))
   }
 
   @Test func membersThatWereNotAskedAreNoReasonForARestore() {

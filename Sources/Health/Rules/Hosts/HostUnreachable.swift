@@ -13,9 +13,13 @@ enum HostUnreachable: Rule {
       let works = host.node?.isReady == true
       let subject = Part.machine(host.name, what: "login")
       let isVital = evidence.api.error != nil && host.spec.roles.contains(.controlPlane)
+      let members = evidence.hosts(with: .etcd)
+      let isMinorityLeft =
+        members.count { $0.fault == nil } * 2 <= members.count
+        && (members.count == 1 || evidence.api.value == nil && !evidence.hasQuorum())
       let needsRestore =
         host.spec.roles.contains(.etcd)
-        && (evidence.hosts(with: .etcd).count == 1 || !EtcdQuorum.findings(in: evidence).isEmpty)
+        && (isMinorityLeft || !EtcdQuorum.findings(in: evidence).isEmpty)
       return Finding(
         .broken,
         subject,
