@@ -16,17 +16,9 @@ actor RolloutWatch {
   private let skippedNodes: Set<String>
   /// What the logs of their pods may contain.
   private let secrets: [Sensitive]
-  /// When each pod first had a lasting problem.
-  private var firstSeen: [String: Duration] = [:]
-  /// How often each pod had restarted when the watch first saw it.
-  private var formerRestarts: [String: Int] = [:]
+  private var history = PodHistory()
   /// The unfinished rollouts of the last check.
   private var waiting: [String] = []
-  /// The problems of the last check, lasting ones first.
-  private var problems: [PodProblem] = []
-
-  /// How long a lasting problem may exist before it counts: a registry may fail once.
-  private static let timeout = Duration.seconds(10)
 
   init(clients: ClusterClients, objects: [APIObject], without nodes: Set<String> = []) {
     self.init(.anyServer(clients), objects, nodes)
@@ -73,10 +65,10 @@ actor RolloutWatch {
       }
       return (found.compactMap(\.0), found.flatMap(\.1))
     }
-    note(pods)
+    history.note(pods, at: Time.now)
     self.waiting = waiting
     guard !waiting.isEmpty else { return nil }
-    return (waiting + problems.map(\.description)).joined(separator: "; ")
+    return (waiting + history.problems.map(\.description)).joined(separator: "; ")
   }
 
   /// Leaves out the pods of a Deployment's earlier versions, which stay until the new ones run.
@@ -91,46 +83,12 @@ actor RolloutWatch {
     return newest == nil ? pods : pods.filter { version($0) == newest }
   }
 
-  /// Whether the pod crashed before the wait, and the run may have repaired the cause.
-  ///
-  /// It gets two more starts: at the first, it may still see the former ConfigMap.
-  private func mayRecover(_ pod: JSONValue) -> Bool {
-    let restarts =
-      ["initContainerStatuses", "containerStatuses"]
-      .flatMap { pod["status"]?[$0]?.array ?? [] }.compactMap { $0["restartCount"]?.integer }.max()
-      ?? 0
-    let uid = pod["metadata"]?["uid"]?.string ?? ""
-    let former = formerRestarts[uid] ?? restarts
-    formerRestarts[uid] = former
-    return former > 0 && max(0, restarts) - former < 2
-  }
-
-  private func note(_ pods: [JSONValue]) {
-    let problems = pods.compactMap(PodProblem.init)
-    let settled = pods.filter { !mayRecover($0) }.compactMap(PodProblem.init)
-    let now = Time.now
-    firstSeen = firstSeen.filter { pod, _ in problems.contains { $0.pod == pod } }
-    for problem in settled where problem.isLasting && firstSeen[problem.pod] == nil {
-      firstSeen[problem.pod] = now
-    }
-    // Every pod is created at some time, so that explains least.
-    func rank(_ problem: PodProblem) -> Int {
-      problem.isLasting ? 0 : problem.kind == .creating ? 2 : 1
-    }
-    self.problems = (0...2).flatMap { wanted in problems.filter { rank($0) == wanted } }
-  }
-
   /// Returns a problem that waiting does not solve, if there is one.
-  func problem() async throws -> String? {
-    guard let worst = problems.first, worst.isLasting, let since = firstSeen[worst.pod],
-      Time.now - since >= Self.timeout
-    else { return nil }
-    return worst.description
-  }
+  func problem() async throws -> String? { history.hopeless(at: Time.now)?.description }
 
   /// Returns the failure with the worst problem, the log of its pod, and a remedy.
   func explained(_ failure: Failure) async throws -> Failure {
-    guard let found = problems.first else { return failure }
+    guard let found = history.problems.first else { return failure }
     var failure = failure
     let (worst, details) = try await withAPI { api in
       let worst = found.told(by: try await api.event(about: found) ?? found.message)
@@ -139,7 +97,7 @@ actor RolloutWatch {
     failure.why = Redactor(secrets).redact(
       (waiting + [worst.description] + details).joined(separator: "\n")
     )
-    failure.remedy = worst.remedy
+    failure.remedy = history.remedy(for: worst)
     return failure
   }
 }
