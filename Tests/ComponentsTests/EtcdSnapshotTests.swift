@@ -54,6 +54,13 @@ import Values
     #expect(try await Self.save("2", on: sandbox) == ["etcd-5.db", "etcd-6.db"])
   }
 
+  @Test func aMemberThatDoesNotAnswerIsNamed() async throws {
+    let sandbox = try await Self.host()
+    try sandbox.write("#!/bin/sh\nexit 1\n", to: "/local/bin/etcdctl", mode: 0o755)
+    let result = try await sandbox.run("set -- 2\n" + Self.script)
+    #expect(result.exitCode == 1 && result.error.contains("the member does not answer"))
+  }
+
   @Test("a full disk keeps only the newest snapshot")
   func fullDisk() async throws {
     let sandbox = try await Self.host()

@@ -33,7 +33,7 @@ ask() {
     --key $pki/server.key "$@" >/dev/null
 }
 
-# Unlike this question, a snapshot has no timeout.
+# A snapshot would wait much longer.
 ask --command-timeout 30s endpoint status || fail "no snapshot: the member does not answer"
 
 # etcd stops when its disk is full, and this folder is often on the same one.
@@ -43,7 +43,7 @@ while [ "$(free_space)" -lt $((3 * size + 102400)) ]; do
   remove_oldest || fail "no snapshot: $folder has too little space for $size KiB"
 done
 
-ask snapshot save "$new.part"
+ask --command-timeout 20m snapshot save "$new.part"
 
 # A snapshot ends with the digest of everything before.
 bytes=$(wc -c <"$new.part")

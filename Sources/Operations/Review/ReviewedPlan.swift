@@ -44,7 +44,7 @@ package struct ReviewedPlan: Sendable {
     }
     // A plan does not show which secret it replaces.
     if let applied = try session.state.read().agreedFiles,
-      applied.hidden(by: key) != plan.formerFiles,
+      applied.hidden(by: key) != plan.formerFiles?.hidden(by: key),
       try !contents.matches(applied, key: key)
     {
       throw refusal("another run has applied other files since the plan was saved")
