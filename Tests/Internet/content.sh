@@ -46,6 +46,16 @@ etcd_release() {
   "$1/etcd/programs/etcd" --version | sed -n 's/^etcd Version: //p'
 }
 
+# containerd_programs FOLDER fills a new folder with containerd 2 and runc. Those of Ubuntu 22.04 also run on Debian 12.
+containerd_programs() (
+  set -e
+  install_ubuntu_keyring >&2
+  packages=$(download_packages ubuntu 'jammy jammy-updates' containerd)
+  mkdir "$1"
+  dpkg-deb --fsys-tarfile "$packages"/containerd_*.deb | tar -x -C "$1" --strip-components 3 ./usr/bin
+  dpkg-deb --fsys-tarfile "$packages"/runc_*.deb | tar -x -C "$1" --strip-components 3 ./usr/sbin/runc
+)
+
 # collect_content FOLDER VERSION... fills a new folder, with the programs of these Kubernetes releases.
 collect_content() (
   set -e
@@ -80,6 +90,7 @@ collect_content() (
   packages=$(download_packages ubuntu bionic busybox-static)
   extract "$packages" busybox-static busybox "$content/images/busybox-old"
 
+  containerd_programs "$content/runtime"
   packages=$(download_packages ubuntu 'noble noble-updates' \
     chrony conntrack containerd haproxy ipset iptables nftables socat)
   ln -s "$packages" "$content/packages"

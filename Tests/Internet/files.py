@@ -19,6 +19,11 @@ ARCHITECTURES = ("amd64", "arm64")
 SERVERS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy")
 CLIENTS = ("kubectl", "kubeadm")
 PLUGINS = ("bridge", "host-local", "loopback", "portmap")
+CONTAINERD = ("containerd", "containerd-shim-runc-v2", "ctr")
+SIGNED = (
+    b"-----BEGIN PGP SIGNED MESSAGE-----\nHash: SHA512\n\n%s"
+    b"-----BEGIN PGP SIGNATURE-----\n\nbm9uZQ==\n-----END PGP SIGNATURE-----\n"
+)
 PLACEHOLDER = b'#!/bin/sh\necho "$0 is published, but the stand-in internet has no build of it" >&2\nexit 1\n'
 
 
@@ -76,6 +81,8 @@ class Sites:
             "cni-plugins": self.cni_plugins,
             "ecr-credential-provider": self.ecr_credential_provider,
             "aws-iam-authenticator": self.authenticator,
+            "containerd": self.containerd,
+            "runc": self.runc,
             "flannel": self.flannel,
             "flannel-cni-plugin": self.flannel_plugin,
             "kata": self.kata,
@@ -149,6 +156,25 @@ class Sites:
         base = github("kubernetes-sigs/aws-iam-authenticator", version)
         yield from ((f"{base}/{name}", body) for name, body in programs.items())
         yield f"{base}/authenticator_{version[1:]}_checksums.txt", digest_list(programs)
+
+    def containerd(self, version: str) -> Entries:
+        base = github("containerd/containerd", version)
+        for architecture in ARCHITECTURES:
+            members = tuple((f"bin/{name}", self.build(architecture, f"runtime/{name}")) for name in CONTAINERD)
+            name = f"containerd-static-{version[1:]}-linux-{architecture}.tar.gz"
+            body = functools.partial(pack, members)
+            yield f"{base}/{name}", body
+            yield f"{base}/{name}.sha256sum", digest_list({name: body})
+
+    def runc(self, version: str) -> Entries:
+        """Its list of digests has a signature around it."""
+        base = github("opencontainers/runc", version)
+        programs: dict[str, Body] = {
+            f"runc.{architecture}": functools.partial(read, self.build(architecture, "runtime/runc"))
+            for architecture in ARCHITECTURES
+        }
+        yield from ((f"{base}/{name}", body) for name, body in programs.items())
+        yield f"{base}/runc.sha256sum", lambda: SIGNED % digest_list(programs)()
 
     def flannel(self, version: str) -> Entries:
         for architecture in ARCHITECTURES:

@@ -101,7 +101,7 @@ import Values
     }
     var facts = HostFacts(hostname: "a", osID: "rocky", packageManager: .dnf)
     spoil(&facts)
-    return PackageChecks.containerdWarning(
+    return ContainerdChecks.missingWarning(
       cluster: ClusterSpec(
         name: "test",
         kubernetes: KubernetesSpec(version: KubernetesVersion(1, 36, 2)),

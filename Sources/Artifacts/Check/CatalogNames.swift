@@ -19,7 +19,10 @@ extension DownloadSite {
         version: version,
         architecture: architecture,
         needed: ArtifactName.hostPrograms.filter { $0.family != .image }
-          + [.kubectl, .kubeadm, .flanneld, .flannelPlugin, .iamAuthenticator, .kata, .gvisor]
+          + [
+            .kubectl, .kubeadm, .flanneld, .flannelPlugin, .iamAuthenticator, .kata, .gvisor,
+            .containerd, .runc,
+          ]
       )
       if !request.cloudProviderVersion.isEmpty { request.needed.append(.ecrCredentialProvider) }
       return releases(of: request.needed, request)

@@ -105,6 +105,13 @@ struct DownloadSite: Sendable {
         "cni-plugins-\(isOld ? "" : "linux-")\(architecture)-\(version).tgz",
         member: "./\(name.rawValue)"
       )
+    case .containerd:
+      // The other archive needs glibc 2.35, which RHEL 9 lacks.
+      let archive = "containerd-static-\(version.dropFirst())-linux-\(architecture).tar.gz"
+      let member = "bin/\(name.rawValue)"
+      return asset("containerd/containerd", archive, list: "\(archive).sha256sum", member: member)
+    case .runc:
+      return asset("opencontainers/runc", "runc.\(architecture)", list: "runc.sha256sum")
     case .flannel:
       return asset("flannel-io/flannel", "flanneld-\(architecture)")
     case .flannelPlugin:

@@ -159,6 +159,8 @@ struct ArtifactCache: Sendable {
       case .kubernetes: version
       case .etcd: "etcd-\(version)"
       case .networkPlugins: "cni-plugins-\(version)"
+      case .containerd: "containerd-\(version)"
+      case .runc: "runc-\(version)"
       case .flannel: "flannel-\(version)"
       case .flannelPlugin: "flannel-cni-plugin-\(version)"
       case .image: version.fileNameSafe

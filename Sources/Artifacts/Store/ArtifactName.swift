@@ -31,6 +31,10 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   package static let busybox = Self("busybox.tar")
   package static let flanneld = Self("flanneld")
   package static let flannelPlugin = Self("flannel")
+  package static let containerd = Self("containerd")
+  package static let runcShim = Self("containerd-shim-runc-v2")
+  package static let ctr = Self("ctr")
+  package static let runc = Self("runc")
   /// Connects kubelets from 1.24 on to Docker.
   package static let criDockerd = Self("cri-dockerd")
   /// Gets tokens for the kubelets of EKS workers.
@@ -64,13 +68,17 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   /// Whether a file in a folder of the user wins over a download, wherever the folder stands.
   ///
   /// The spec has no key for the releases of these, so a folder is how users choose one.
-  var prefersFolders: Bool { [.flannel, .flannelPlugin, .kata, .gvisor].contains(family) }
+  var prefersFolders: Bool {
+    [.flannel, .flannelPlugin, .kata, .gvisor, .containerd, .runc].contains(family)
+  }
 
   /// Artifacts that are released together, under one version.
   enum Family: Sendable {
     case kubernetes
     case etcd
     case networkPlugins
+    case containerd
+    case runc
     /// flannel-io/flannel.
     case flannel
     /// flannel-io/cni-plugin.
@@ -93,6 +101,8 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
       .kubernetes
     case .etcd, .etcdctl, .etcdutl: .etcd
     case .bridge, .hostLocal, .loopback, .portmap: .networkPlugins
+    case .containerd, .runcShim, .ctr: .containerd
+    case .runc: .runc
     case .flanneld: .flannel
     case .flannelPlugin: .flannelPlugin
     case .pause, .busybox: .image

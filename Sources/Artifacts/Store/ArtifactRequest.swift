@@ -91,6 +91,8 @@ package struct ArtifactRequest: Sendable, Equatable {
     case .kubernetes: version.description
     case .etcd: "v" + etcdVersion.trimmingRelease()
     case .networkPlugins: "v" + cniVersion.trimmingRelease()
+    case .containerd: "v" + Catalog.standard.fact(.containerdVersion, at: version.minor)
+    case .runc: "v" + Catalog.standard.fact(.runcVersion, at: version.minor)
     case .flannel: "v" + Catalog.standard.fact(.flannelVersion, at: version.minor)
     case .flannelPlugin: "v" + Catalog.standard.fact(.flannelPluginVersion, at: version.minor)
     case .image: name == .pause ? pauseReference : BusyboxImage.reference

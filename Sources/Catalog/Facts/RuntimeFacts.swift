@@ -33,6 +33,14 @@ extension Catalog {
       .last { $0.since <= minor }?.oldest
   }
 
+  /// The `ID` in os-release of distributions without a package `containerd`.
+  package static let withoutContainerd: Set = ["almalinux", "centos", "ol", "rhel", "rocky"]
+
+  /// The containerd of Debian's releases, for hosts on which apt has no lists yet.
+  ///
+  /// Source: the package lists of these releases.
+  package static let containerdOfDebian = ["11": Minor(1, 4), "12": Minor(1, 6), "13": Minor(1, 7)]
+
   /// Returns the fingerprint of the key that signs the CRI-O project's packages of a minor; nil if
   /// there are none.
   package func crioKeyFingerprint(at minor: Minor) -> String? {

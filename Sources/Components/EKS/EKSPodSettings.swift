@@ -35,21 +35,4 @@ enum EKSPodSettings: Component {
   static func containerdLines(_ context: HostContext) -> String {
     context.eks == nil ? "" : "\n  # The default from containerd 2.0 on.\n  enable_cdi = true"
   }
-
-  /// Returns the limit of open files, which containers inherit from containerd.
-  ///
-  /// The unit of containerd 2 leaves it at 1024. AWS's soft limit of 65536 would lower that of
-  /// older units, so both are AWS's hard limit.
-  static func containerdFiles(_ context: HostContext) -> [Resource] {
-    guard context.eks != nil else { return [] }
-    return [
-      .file(
-        File(
-          path: "\(UnitFile.directory)/containerd.service.d/81-kubewright-eks.conf",
-          text: "# Written by kubewright.\n[Service]\nLimitNOFILE=1048576\n",
-          reason: "Containers may open as many files as on AWS's own nodes."
-        )
-      )
-    ]
-  }
 }

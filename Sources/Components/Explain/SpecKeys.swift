@@ -34,6 +34,8 @@ enum SpecKeys {
     ("\(Layout.binaries)/etcd", "spec.etcd.version"),
     ("\(Layout.binaries)/cri-dockerd", "spec.hosts[].runtime.engine"),
     ("\(Layout.binaries)/runsc", "spec.hosts[].runtime.handlers"),
+    ("\(Layout.binaries)/ctr", "spec.hosts[].runtime.containerd.source"),
+    (ProjectContainerd.folder, "spec.hosts[].runtime.containerd.source"),
     (Layout.binaries, "spec.kubernetes.version"),
     ("\(Layout.cniConfigurations)", "spec.network.cni.type"),
     (Layout.cniPlugins, "spec.network.cni.type"),

@@ -18,6 +18,8 @@ package enum Disruption: Sendable {
   case staticPods
   /// The container runtime restarts all containers.
   case runtimeMinor
+  /// The project's containerd takes the place of the host's.
+  case runtimeSource
   /// The host stops being a node.
   case lostRole
 
@@ -35,6 +37,7 @@ extension Change {
     switch (id.kind, action) {
     case (Binary.kind, .update) where id.name.hasSuffix("/\(Kubelet.name)"): [.kubeletRelease]
     case (Package.kind, .update) where id.name == CRIO.packageName: [.runtimeMinor]
+    case (Binary.kind, .create) where id == ProjectContainerd.daemon: [.runtimeSource]
     case (Unit.kind, .remove) where id.name == "\(Kubelet.name).service": [.lostRole]
     case (File.kind, .update) where id.name.hasSuffix("/kubelet/config.yaml"):
       Disruption.kubeletFields.filter { contents?.changes($0.name, default: $0.default) == true }

@@ -1,15 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
-import Facts
+package import Facts
 import Resources
-import Spec
-import Values
+package import Spec
+package import Values
 
-/// The container runtime containerd of the distribution, with our configuration and preloaded
-/// images.
+/// The container runtime containerd, with our configuration and preloaded images.
 package enum Containerd: Component {
   package static let name = "containerd"
+
+  /// Returns the release that a worker will run; nil if it is not known, or has another runtime.
+  package static func release(on host: HostSpec, at minor: Minor, facts: HostFacts)
+    -> KubernetesVersion?
+  {
+    guard host.runtime.engine == .containerd else { return nil }
+    return switch host.runtime.containerd.source {
+    case .project: Catalog.standard.release(.containerdVersion, at: minor)
+    case .distribution: KubernetesVersion(facts.containerdVersion ?? facts.offeredContainerd ?? "")
+    }
+  }
 
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
     guard context.isWorker, context.host.runtime.engine == .containerd else { return [] }
@@ -22,8 +32,8 @@ package enum Containerd: Component {
       )
     )
     let files =
-      try [configuration] + place(context) + EKSPodSettings.containerdFiles(context)
-      + HTTPProxy.runtimeFiles(context)
+      try [configuration] + place(context) + [openFiles(context)]
+      + HTTPProxy.runtimeFiles(context) + ProjectContainerd.resources(context)
     let delivered = try PreloadedImages(context, engine: name)
     return
       (directories + package + client(context, for: delivered) + delivered.archives)
@@ -37,6 +47,22 @@ package enum Containerd: Component {
           )
         )
       ] + delivered.first).staged(.workers)
+  }
+
+  /// Returns the limit of open files, which containers inherit from containerd.
+  ///
+  /// The units of containerd 2 leave it at 1024, and an update of the package may bring one at any
+  /// time. The value is the hard limit of AWS's nodes, and what `infinity` means on Debian 12.
+  private static func openFiles(_ context: HostContext) -> Resource {
+    // Drop-ins with later names win.
+    let name = context.eks == nil ? "00-kubewright-files" : "81-kubewright-eks"
+    return .file(
+      File(
+        path: "\(UnitFile.directory)/containerd.service.d/\(name).conf",
+        text: "# Written by kubewright.\n[Service]\nLimitNOFILE=1048576\n",
+        reason: "Containers may open as many files with any release of containerd."
+      )
+    )
   }
 
   /// Tells Flatcar's containerd where our configuration is; it reads one in /usr/share otherwise.
@@ -78,8 +104,13 @@ package enum Containerd: Component {
 
   /// Returns the package, even if the host already has it: otherwise the next run would remove what
   /// the first one installed.
+  ///
+  /// It also stays beside the project's containerd, because running pods need its shim and runc.
   /// - Throws: `Failure` (`preflight`) if there is neither containerd nor a package manager.
   private static func package(_ context: HostContext) throws -> [Resource] {
+    if ProjectContainerd.isUsed(on: context.host), context.facts.containerdVersion == nil {
+      return []
+    }
     if let manager = context.packageManager {
       return [
         .package(
@@ -98,7 +129,7 @@ package enum Containerd: Component {
         .preflight,
         host: context.host.name,
         "has no containerd, and no package manager to install it with",
-        remedy: "install containerd 1.6 or newer on the host"
+        remedy: "set runtime.containerd.source to project, or install containerd on the host"
       )
     }
     return []
@@ -106,7 +137,9 @@ package enum Containerd: Component {
 
   /// Returns the package with `ctr`, which SUSE's containerd lacks, if there are archives to load.
   private static func client(_ context: HostContext, for delivered: PreloadedImages) -> [Resource] {
-    guard context.packageManager == .zypper, !delivered.images.isEmpty else { return [] }
+    guard context.packageManager == .zypper, !delivered.images.isEmpty,
+      !ProjectContainerd.isUsed(on: context.host)
+    else { return [] }
     return [
       .package(
         Package(

@@ -12,15 +12,15 @@ enum ContainerdHandlers {
   /// Source: containerd docs/cri/config.md of 1.6 and 2.0; kata-containers
   /// docs/how-to/containerd-kata.md; gvisor g3doc/user_guide/containerd/configuration.md.
   static func containerd(_ context: HostContext) -> String {
-    context.handlerPrograms.map { table($0, context.facts) }.joined()
+    context.handlerPrograms.map { table($0, context) }.joined()
   }
 
-  private static func table(_ program: HandlerProgram, _ facts: HostFacts) -> String {
+  private static func table(_ program: HandlerProgram, _ context: HostContext) -> String {
     let handler = program.handler
     let name = "[plugins.\"io.containerd.grpc.v1.cri\".containerd.runtimes.\(handler.name)"
     // Kata's program is a shim under any name.
     let isShim = program.shim != nil || handler.type == .kata
-    let type = isShim ? shimType(program, facts) : "io.containerd.runc.v2"
+    let type = isShim ? shimType(program, context) : "io.containerd.runc.v2"
     var lines = ["", "      \(name)]"]
     lines.append("        # Runs pods of the handler \(handler.name): \(handler.type.rawValue).")
     lines.append("        runtime_type = \(type.jsonQuoted)")
@@ -32,7 +32,7 @@ enum ContainerdHandlers {
       lines.append("        privileged_without_host_devices = true")
       lines.append("        pod_annotations = [\"io.katacontainers.*\"]")
     }
-    let options = isShim ? shimOptions(program) : runcOptions(program, facts)
+    let options = isShim ? shimOptions(program) : runcOptions(program, context.facts)
     if !options.isEmpty {
       lines += ["", "        \(name).options]"] + options.map { "          \($0)" }
     }
@@ -45,8 +45,8 @@ enum ContainerdHandlers {
   /// it also for pods that started under another type.
   ///
   /// Source: containerd container.go of these releases; runtime/v2/README.md.
-  private static func shimType(_ program: HandlerProgram, _ facts: HostFacts) -> String {
-    let takesPaths = facts.containerdVersion.flatMap { KubernetesVersion($0) }
+  private static func shimType(_ program: HandlerProgram, _ context: HostContext) -> String {
+    let takesPaths = Containerd.release(on: context.host, at: context.minor, facts: context.facts)
       .map { $0.minor >= Catalog.firstContainerdWithShimPaths }
     guard let shim = program.shim, program.isInPATH || takesPaths == false else {
       return program.path

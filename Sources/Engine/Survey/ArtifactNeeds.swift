@@ -18,18 +18,21 @@ extension ClusterSpec {
       architecture: architecture,
       etcd: etcd.version,
       needed: (manages(.servers) ? ArtifactName.hostPrograms + etcdTools : workerPrograms)
-        + chosenPrograms + sandboxes(for: architecture, facts: facts)
+        + chosenPrograms + runtimes(for: architecture, facts: facts)
     )
   }
 
-  private func sandboxes(
+  private func runtimes(
     for architecture: Architecture,
     facts: [String: HostFacts]?
   ) -> [ArtifactName] {
     guard Catalog.publishedArchitectures.contains(architecture) else { return [] }
-    let used = hosts.filter { facts == nil || facts?[$0.name]?.architecture == architecture }
-      .flatMap { HandlerArchive.all(on: $0, in: self, facts: facts?[$0.name]) }
-    return HandlerArchive.allCases.filter(used.contains).map { ArtifactName(rawValue: $0.rawValue) }
+    let hosts = hosts.filter { facts == nil || facts?[$0.name]?.architecture == architecture }
+    let used = hosts.flatMap { HandlerArchive.all(on: $0, in: self, facts: facts?[$0.name]) }
+    let containerd =
+      hosts.contains(where: ProjectContainerd.isUsed) ? ProjectContainerd.programs : []
+    return (containerd + HandlerArchive.allCases.filter(used.contains).map(\.rawValue))
+      .map(ArtifactName.init(rawValue:))
   }
 
   private var etcdTools: [ArtifactName] {

@@ -55,6 +55,16 @@ package struct NewCluster: Sendable {
       spec.network.cni = .flannel
       notes.append("the pod network is flannel, because \(Self.reason(of: obstacle))")
     }
+    let lacking = hosts.indices.filter {
+      spec.hosts[$0].roles.contains(.worker)
+        && ContainerdChecks.prefersProject(hosts[$0].facts, at: release.minor)
+    }
+    for index in lacking { spec.hosts[index].runtime.containerd.source = .project }
+    if !lacking.isEmpty {
+      notes.append(
+        "containerd comes from its project, where the distribution has none for \(release.minor)"
+      )
+    }
     notes += spec.hosts.filter { $0.ssh?.hostKey == nil }.map {
       "\($0.name) has no ssh.hostKey, because ssh did not verify it by a key in known_hosts"
     }

@@ -29,7 +29,11 @@ package struct HostPlan: Sendable, Equatable, Encodable {
   }
 
   /// What the changes do to pods.
-  package var disruptions: Set<Disruption> { Set(changes.flatMap(\.disruptions)) }
+  package var disruptions: Set<Disruption> {
+    // A new node has no former runtime.
+    Set(changes.flatMap(\.disruptions))
+      .subtracting(action(of: Kubelet.name) == .start ? [.runtimeSource] : [])
+  }
 
   static let proxyUnit = ResourceID(kind: Unit.kind, name: "\(KubeProxy.name).service")
 

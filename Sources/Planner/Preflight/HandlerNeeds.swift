@@ -70,14 +70,14 @@ struct HandlerNeeds {
     }
     let oldest =
       archive == .gvisor ? Catalog.oldestContainerdForGVisor : Catalog.firstContainerdWithShimPaths
-    guard host.runtime.engine == .containerd,
-      let version = facts.containerdVersion ?? facts.offeredContainerd,
-      let containerd = KubernetesVersion(version), containerd.minor < oldest
+    let minor = cluster.kubernetes.version.minor
+    guard let containerd = Containerd.release(on: host, at: minor, facts: facts),
+      containerd.minor < oldest
     else { return nil }
     return fault(
       what,
       why: "it needs containerd \(oldest) or later, not \(containerd.minor)",
-      remedy: "install a newer containerd on the host, or \(older)"
+      remedy: "\(ContainerdChecks.remedy), or \(older)"
     )
   }
 

@@ -12,8 +12,8 @@ package enum MachineChecks {
   static func warnings(_ survey: Survey) -> [String] {
     let (cluster, facts) = (survey.cluster, survey.facts)
     return [
-      PodNetworkObstacle.warning, PackageChecks.containerdWarning,
-      PackageChecks.oldContainerdWarning,
+      PodNetworkObstacle.warning, ContainerdChecks.missingWarning,
+      ContainerdChecks.untestedWarning,
       PackageChecks.kernelWarning,
     ].compactMap { $0(cluster, facts) } + HostConflicts(cluster: cluster, facts: facts).warnings
       + DiscardedSettings.warnings(of: survey.hosts, facts: facts, manifests: survey.manifests)

@@ -72,39 +72,6 @@ package enum PackageChecks {
     }
   }
 
-  /// Returns a warning if workers need containerd, but their distribution does not have it.
-  package static func containerdWarning(
-    cluster: ClusterSpec,
-    facts: [String: HostFacts]
-  ) -> String? {
-    let hosts = cluster.hosts(with: .worker).filter { host in
-      guard host.runtime.engine == .containerd, let facts = facts[host.name] else { return false }
-      return facts.tools["containerd"] == nil && withoutContainerd.contains(facts.osID)
-        && (facts.packageManager == .dnf || facts.packageManager == .yum)
-    }.map(\.name)
-    guard !hosts.isEmpty else { return nil }
-    return "no containerd on \(list(hosts)), and RHEL and its "
-      + "relatives have no package for it: run `curl -o /etc/yum.repos.d/docker-ce.repo "
-      + "https://download.docker.com/linux/centos/docker-ce.repo` there to install Docker's, or set "
-      + "runtime.engine to crio"
-  }
-
-  /// Returns a warning if workers have an older containerd than its project tests with the minor.
-  static func oldContainerdWarning(cluster: ClusterSpec, facts: [String: HostFacts]) -> String? {
-    let minor = cluster.kubernetes.version.minor
-    guard let oldest = Catalog.standard.testedContainerd(at: minor) else { return nil }
-    let hosts = cluster.hosts(with: .worker).compactMap { host -> String? in
-      guard host.runtime.engine == .containerd, let facts = facts[host.name],
-        let version = KubernetesVersion(facts.containerdVersion ?? facts.offeredContainerd ?? ""),
-        version.minor < oldest
-      else { return nil }
-      return "\(host.name) (\(version.minor))"
-    }
-    guard !hosts.isEmpty else { return nil }
-    return "Kubernetes \(minor) is tested with containerd \(oldest) or later, and some features of "
-      + "pods need that; install a newer one, such as Docker's containerd.io, on \(list(hosts))"
-  }
-
   /// Returns a warning if hosts have an older kernel than Kubernetes is tested with.
   package static func kernelWarning(
     cluster: ClusterSpec,
@@ -129,7 +96,4 @@ package enum PackageChecks {
     hosts.prefix(3).joined(separator: ", ")
       + (hosts.count > 3 ? " and \(hosts.count - 3) more" : "")
   }
-
-  /// The `ID` in os-release of distributions without a package `containerd`.
-  private static let withoutContainerd: Set = ["almalinux", "centos", "ol", "rhel", "rocky"]
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
+import Components
 import Facts
 import Spec
 import Values
@@ -31,7 +32,12 @@ enum RegistryChecks {
       $0.caFile != nil || !$0.mirrors.isEmpty || $0.protocol == .http
     }
     let first = Catalog.firstContainerdWithHosts
-    guard needsFiles, let version = facts.containerdVersion.flatMap(KubernetesVersion.init),
+    guard needsFiles,
+      let version = Containerd.release(
+        on: host,
+        at: cluster.kubernetes.version.minor,
+        facts: facts
+      ),
       version.minor < first
     else { return [] }
     return [
@@ -40,7 +46,7 @@ enum RegistryChecks {
         host: host.name,
         "its containerd \(version) does not support the settings of spec.registries",
         why: "mirrors, CAs and plain HTTP need containerd \(first) or newer",
-        remedy: "upgrade containerd on the host, or leave only logins in spec.registries"
+        remedy: "\(ContainerdChecks.remedy), or leave only logins in spec.registries"
       )
     ]
   }

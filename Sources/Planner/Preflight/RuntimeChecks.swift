@@ -15,6 +15,7 @@ enum RuntimeChecks {
   ) -> [Failure] {
     guard host.roles.contains(.worker) else { return [] }
     return kubeletFaults(of: host, at: cluster.kubernetes.version.minor, facts: facts)
+      + ContainerdChecks.faults(of: host, in: cluster, facts: facts)
       + crioFaults(of: host, facts: facts) + HandlerNeeds(host, in: cluster, facts: facts).faults
       + storageFaults(of: host, facts: facts)
   }
@@ -25,53 +26,19 @@ enum RuntimeChecks {
     at minor: Minor,
     facts: HostFacts
   ) -> [Failure] {
-    var faults: [Failure] = []
-    if facts.cgroup == .v2, let first = Catalog.standard.record(of: .cgroupV2)?.first,
+    guard facts.cgroup == .v2, let first = Catalog.standard.record(of: .cgroupV2)?.first,
       minor < first
-    {
-      faults.append(
-        Failure(
-          .preflight,
-          host: host.name,
-          "uses cgroup version 2, which Kubernetes \(minor) does not support",
-          remedy:
-            "boot it with systemd.unified_cgroup_hierarchy=0 on the kernel command line, or set "
-            + "kubernetes.version to a release of \(first) or later"
-        )
+    else { return [] }
+    return [
+      Failure(
+        .preflight,
+        host: host.name,
+        "uses cgroup version 2, which Kubernetes \(minor) does not support",
+        remedy:
+          "boot it with systemd.unified_cgroup_hierarchy=0 on the kernel command line, or set "
+          + "kubernetes.version to a release of \(first) or later"
       )
-    }
-    guard host.runtime.engine == .containerd,
-      let version = facts.containerdVersion ?? facts.offeredContainerd,
-      let containerd = KubernetesVersion(version)
-    else { return faults }
-    let whose = facts.containerdVersion == nil ? "its distribution's" : "its"
-    let oldest = Catalog.standard.release(.containerdMinimum, at: minor)
-    if containerd < oldest {
-      faults.append(
-        Failure(
-          .preflight,
-          host: host.name,
-          "\(whose) containerd \(containerd) is too old for Kubernetes \(minor)",
-          why: "the kubelet needs containerd \(oldest) or later",
-          remedy: "install a newer containerd on the host"
-        )
-      )
-    }
-    if containerd.minor.major >= 2, let first = Catalog.standard.record(of: .criV1)?.first,
-      minor < first
-    {
-      faults.append(
-        Failure(
-          .preflight,
-          host: host.name,
-          "\(whose) containerd \(containerd) is too new for Kubernetes \(minor)",
-          why: "containerd 2 lacks the interface that this kubelet uses",
-          remedy: "install containerd 1.7 on the host, or set kubernetes.version to a release of "
-            + "\(first) or later"
-        )
-      )
-    }
-    return faults
+    ]
   }
 
   /// Returns an error if the runtime's file system is XFS without file types, which older CentOS 7

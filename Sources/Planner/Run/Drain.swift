@@ -7,7 +7,7 @@ package struct Drain: Sendable, Equatable {
   package enum Reason: Sendable, Equatable {
     /// The kubelet gets this minor.
     case upgrade(Minor)
-    /// The kubelet terminates pods when it restarts.
+    /// The kubelet or the runtime may end pods when it restarts.
     case restart
     case reboot
     case lostRole

@@ -141,6 +141,14 @@ enum Choices {
     }
   }
 
+  static let containerdSource = Form.choice(of: "a source of containerd") {
+    (source: ContainerdSpec.Source) in
+    switch source {
+    case .distribution: "The containerd that the host has, or else the distribution's package."
+    case .project: "The releases of containerd 2 and runc, from `artifacts.sources`."
+    }
+  }
+
   static let crioSource = Form.choice(of: "a source of CRI-O") { (source: CRIOSource) in
     switch source {
     case .repository: "Signed packages from the CRI-O project's repository, or the one named."

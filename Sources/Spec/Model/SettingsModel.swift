@@ -103,6 +103,9 @@ enum SettingsModel {
   static let containerd: Field<HostSpec> = .group(
     "containerd",
     "Settings of containerd.",
+    .defaulted("source", \.runtime.containerd.source, Choices.containerdSource) {
+      "Where containerd and runc come from."
+    },
     .optional(
       "root",
       \.runtime.containerd.root,

@@ -18,6 +18,12 @@ package struct ProgramSettings: Sendable, Equatable {
 }
 
 package struct ContainerdSpec: Sendable, Equatable {
+  package enum Source: String, Sendable, CaseIterable {
+    case distribution
+    case project
+  }
+
+  package var source = Source.distribution
   /// The folder of images and containers; nil: it stays where it is.
   package var root: String?
   /// Settings for version 2 of containerd's file.

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Facts
+package import Resources
+package import Spec
+
+/// containerd and runc from their projects' releases.
+///
+/// They have a folder of their own, which only containerd searches. So other software keeps the
+/// host's runc, and the probe finds only the host's containerd.
+package enum ProjectContainerd {
+  package static let programs = ["containerd", "containerd-shim-runc-v2", "runc", "ctr"]
+
+  /// SELinux lets systemd start programs in folders with the name `bin`.
+  static let folder = "/usr/local/kubewright/bin"
+
+  package static let daemon = ResourceID(kind: Binary.kind, name: "\(folder)/containerd")
+
+  package static func isUsed(on host: HostSpec) -> Bool {
+    host.roles.contains(.worker) && host.runtime.engine == .containerd
+      && host.runtime.containerd.source == .project
+  }
+
+  /// Returns the programs, and a unit that takes the place of the package's.
+  static func resources(_ context: HostContext) throws -> [Resource] {
+    guard isUsed(on: context.host) else { return [] }
+    let unit = UnitFile(
+      name: RuntimeEngine.containerd.unit,
+      description: "containerd, runs containers",
+      after: ["network.target", "dbus.service"],
+      command: [daemon.name],
+      service: [
+        (
+          "Environment",
+          "PATH=\(folder):/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+        ),
+        ("Type", "notify"), ("TasksMax", "infinity"), ("LimitNPROC", "infinity"),
+        ("LimitCORE", "infinity"),
+        // Containers and their shims keep running when containerd restarts.
+        ("KillMode", "process"), ("Delegate", "yes"),
+      ] + UnitFile.alwaysRestarted
+        + (context.facts.mayLowerOOMScore ? [("OOMScoreAdjust", "-999")] : [])
+    )
+    return try programs.map { name in
+      try context.binary(
+        name,
+        in: name == "ctr" ? Layout.binaries : folder,
+        reason: "A part of the container runtime, from its project's release."
+      )
+    } + [.file(unit.file(reason: "Starts the containerd that Kubewright installs."))]
+  }
+}

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+import Components
+package import Facts
+import Resources
+package import Spec
+package import Values
+
+/// Checks that workers get a containerd that fits their kubelet, and can change over to it.
+package enum ContainerdChecks {
+  static let remedy = "set runtime.containerd.source to project"
+
+  /// Whether a new host should get the project's containerd, because its own is missing or too old.
+  package static func prefersProject(_ facts: HostFacts, at minor: Minor) -> Bool {
+    let catalog = Catalog.standard
+    guard facts.tools["dockerd"] == nil, catalog.has(.criV1, at: minor),
+      Catalog.publishedArchitectures.contains(facts.architecture)
+    else { return false }
+    let own =
+      KubernetesVersion(facts.containerdVersion ?? facts.offeredContainerd ?? "")?.minor
+      ?? (facts.osID == "debian" ? Catalog.containerdOfDebian[facts.osVersion] : nil)
+    guard let own else { return facts.packageManager == nil || lacksPackage(facts) }
+    return own < catalog.testedContainerd(at: minor)
+      ?? catalog.release(.containerdMinimum, at: minor).minor
+  }
+
+  private static func lacksPackage(_ facts: HostFacts) -> Bool {
+    facts.tools["containerd"] == nil && Catalog.withoutContainerd.contains(facts.osID)
+      && (facts.packageManager == .dnf || facts.packageManager == .yum)
+  }
+
+  static func faults(of host: HostSpec, in cluster: ClusterSpec, facts: HostFacts) -> [Failure] {
+    let minor = cluster.kubernetes.version.minor
+    guard let release = Containerd.release(on: host, at: minor, facts: facts) else { return [] }
+    let isProjects = ProjectContainerd.isUsed(on: host)
+    let whose =
+      isProjects ? "the project's" : facts.containerdVersion == nil ? "its distribution's" : "its"
+    func fault(_ what: String, why: String? = nil, remedy: String) -> [Failure] {
+      let what = "\(whose) containerd \(release) \(what)"
+      return [Failure(.preflight, host: host.name, what, why: why, remedy: remedy)]
+    }
+    let back = "take out runtime.containerd.source"
+    if isProjects, !Catalog.publishedArchitectures.contains(facts.architecture) {
+      return fault("is not published for \(facts.architecture.rawValue)", remedy: back)
+    }
+    if case let oldest = Catalog.standard.release(.containerdMinimum, at: minor), release < oldest {
+      return fault(
+        "is too old for Kubernetes \(minor)",
+        why: "the kubelet needs containerd \(oldest) or later",
+        remedy: "\(remedy), or install a newer containerd on the host"
+      )
+    }
+    guard release.minor.major >= 2, let first = Catalog.standard.record(of: .criV1)?.first,
+      minor < first
+    else { return [] }
+    return fault(
+      "is too new for Kubernetes \(minor)",
+      why: "containerd 2 lacks the interface that this kubelet uses",
+      remedy: (isProjects ? back : "install containerd 1.7 on the host")
+        + ", or set kubernetes.version to a release of \(first) or later"
+    )
+  }
+
+  /// Returns the errors of hosts whose containers would not survive another source of containerd.
+  static func sourceFaults(_ survey: Survey) -> [Failure] {
+    survey.hosts.compactMap { host in
+      guard let facts = survey.facts[host.host], survey.workers.contains(host.host),
+        let change = host.changes.first(where: { $0.id == ProjectContainerd.daemon })
+      else { return nil }
+      func fault(_ what: String, why: String, remedy: String) -> Failure {
+        Failure(.preflight, host: host.host, what, why: why, remedy: remedy)
+      }
+      if change.action == .create, facts.tools["dockerd"] != nil {
+        return fault(
+          "has Docker, which would get the project's containerd too",
+          why: "each release of Docker is made for the containerd of its own packages",
+          remedy: "remove Docker; or keep runtime.containerd.source at distribution for this host, "
+            + "and get containerd 2 with Docker's own packages"
+        )
+      }
+      let unit = host.observed[ResourceID(kind: Unit.kind, name: RuntimeEngine.containerd.unit)]
+      // Without a stamp, the last change has failed, and the user may take it back.
+      guard unit?.attributes["stamp"] != nil else { return nil }
+      let ours = Catalog.standard.release(
+        .containerdVersion,
+        at: survey.cluster.kubernetes.version.minor
+      )
+      let isOlder = KubernetesVersion(facts.containerdVersion ?? "").map { ours.minor < $0.minor }
+      guard change.action == .remove || change.action == .create && isOlder == true else {
+        return nil
+      }
+      return fault(
+        "cannot change to that source of containerd while it is a node",
+        why: change.action == .remove
+          ? "its pods need the programs of the project's containerd"
+          : "the project's containerd \(ours) is older than the one that runs its pods",
+        remedy:
+          "restore runtime.containerd.source, or run `kubewright reset --host \(host.host)` first"
+          + survey.cluster.caution(beforeResetOf: host.host)
+      )
+    }
+  }
+
+  /// Returns a warning if workers need their distribution's containerd, and it has none.
+  package static func missingWarning(cluster: ClusterSpec, facts: [String: HostFacts]) -> String? {
+    let hosts = cluster.hosts(with: .worker).filter { host in
+      host.runtime.engine == .containerd && !ProjectContainerd.isUsed(on: host)
+        && facts[host.name].map(lacksPackage) == true
+    }.map(\.name)
+    guard !hosts.isEmpty else { return nil }
+    return "no containerd on \(PackageChecks.list(hosts)), and RHEL and its relatives have no "
+      + "package for it: \(remedy)"
+  }
+
+  /// Returns a warning if workers have an older containerd than its project tests with the minor.
+  static func untestedWarning(cluster: ClusterSpec, facts: [String: HostFacts]) -> String? {
+    let minor = cluster.kubernetes.version.minor
+    guard let oldest = Catalog.standard.testedContainerd(at: minor) else { return nil }
+    let hosts = cluster.hosts(with: .worker).compactMap { host -> String? in
+      guard let facts = facts[host.name],
+        let release = Containerd.release(on: host, at: minor, facts: facts), release.minor < oldest
+      else { return nil }
+      return "\(host.name) (\(release.minor))"
+    }
+    guard !hosts.isEmpty else { return nil }
+    return "Kubernetes \(minor) is tested with containerd \(oldest) or later, and some features of "
+      + "pods need that; \(remedy) on \(PackageChecks.list(hosts))"
+  }
+}
