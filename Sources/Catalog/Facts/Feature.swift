@@ -56,6 +56,8 @@ package enum Feature: String, Sendable, CaseIterable {
   case crioRegistriesDropIns
   /// CRI-O keeps its images when it gets another minor.
   case crioKeepsImages
+  /// A reload is enough for CRI-O to pin other images.
+  case crioRereadsPins
   /// CRI-O needs socat to forward ports of pods.
   case crioSocat
   /// Clear Containers work with CRI-O.

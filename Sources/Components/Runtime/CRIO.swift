@@ -26,11 +26,13 @@ package enum CRIO: Component {
     let registries = CRIORegistries(context)
     let delivered = try PreloadedImages(context, engine: ContainerImage.crio)
     let skopeo = delivered.archives.isEmpty ? [] : CRIOPackages.skopeo(context)
+    let pins = try CRIOFiles.pins(delivered.images, at: context.crioMinor)
+    let rereadsPins = Catalog.standard.has(.crioRereadsPins, at: context.crioMinor)
     let service = Resource.unit(
       Unit(
         name: unit,
-        dependsOn: (packages + files).dependencies,
-        rereads: registries.reread,
+        dependsOn: (packages + files).dependencies + (rereadsPins ? [] : pins.map(\.id)),
+        rereads: registries.reread + (rereadsPins ? pins : []),
         reason: "CRI-O runs, now and after a reboot."
       )
     )
@@ -39,7 +41,7 @@ package enum CRIO: Component {
       // Another minor may come no earlier than that of the kubelet, also by an update that somebody
       // else starts.
       + (repository + packages + CRIOFiles.absences + files + registries.resources
-      + delivered.images + [service]).staged(.workers)
+      + pins.map(Resource.file) + delivered.images + [service]).staged(.workers)
   }
 
   /// Created before the packages, which would create them too: `reset` keeps directories that

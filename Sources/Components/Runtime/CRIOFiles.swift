@@ -59,7 +59,39 @@ enum CRIOFiles {
             reason: "crictl connects to CRI-O by default."
           )
         ),
-      ] + registries(context) + unit(context)
+      ] + registries(context) + unit(context) + (try runc(context))
+  }
+
+  /// Chooses the runc of the project's packages for cgroup version 1, which crun has deprecated.
+  ///
+  /// A node keeps its runtime, because another one would not know its containers.
+  ///
+  /// Source: cri-o/packaging templates/latest/cri-o/bundle/10-crio.conf; cri-o/cri-o#6581.
+  private static func runc(_ context: HostContext) throws -> [Resource] {
+    let paths = context.facts.paths
+    let isBetter =
+      context.facts.cgroup != .v2 && context.crio.followsMinor
+      && !Catalog.standard.fact(.crioRepository, at: context.crioMinor).isEmpty
+    guard paths.contains(Probe.crioRuntime) || isBetter && !paths.contains("\(Layout.kubelet)/pods")
+    else { return [] }
+    let reason = "The host had cgroup version 1 when it became a node."
+    var keys = CRIOKeys(minor: context.crioMinor)
+    try keys.set("runtime.default_runtime", .text("runc"), reason)
+    return [.file(File(path: Probe.crioRuntime, text: keys.text, reason: reason))]
+  }
+
+  /// Returns the file that keeps a kubelet that needs space from deleting these images.
+  static func pins(_ images: [Resource], at minor: Minor) throws -> [File] {
+    var names: [String] = []
+    for case .image(let image) in images { names += [image.reference] + image.aliases }
+    let reason =
+      "Images from archives stay when the disk gets full, because no registry may have them."
+    var keys = CRIOKeys(minor: minor)
+    guard !names.isEmpty, try keys.setIfKnown("image.pinned_images", .texts(names), reason)
+    else { return [] }
+    return [
+      File(path: "/etc/crio/crio.conf.d/51-kubewright-images.conf", text: keys.text, reason: reason)
+    ]
   }
 
   /// Older releases have the list in crio.conf.

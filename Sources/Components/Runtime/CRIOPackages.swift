@@ -11,7 +11,7 @@ package enum CRIOPackages {
   static let rpmKey = "/etc/pki/rpm-gpg/RPM-GPG-KEY-kubewright-cri-o"
   static let debKey = "/etc/apt/kubewright-cri-o.asc"
   /// Stands for CRI-O's minor in the URL of a repository.
-  private static let placeholder = "MINOR"
+  fileprivate static let placeholder = "MINOR"
 
   /// Returns the packages; none if the host provides CRI-O.
   /// - Throws: `Failure` (`preflight`) if there is no package manager.
@@ -38,8 +38,7 @@ package enum CRIOPackages {
   ///
   /// Source: cri-o server/server.go, wipeIfAppropriate.
   private static func upgrade(_ context: HostContext) -> PackageUpgrade? {
-    guard context.crio.source == .repository,
-      context.crio.repository.url?.contains(placeholder) != false,
+    guard context.crio.followsMinor,
       Catalog.standard.has(.crioKeepsImages, at: context.crioMinor)
     else { return nil }
     return PackageUpgrade(
@@ -259,5 +258,12 @@ package enum CRIOPackages {
     gpgkey=\(key)
 
     """
+  }
+}
+
+extension CRIOSpec {
+  /// Whether each minor has a repository of its own, as with the project and its mirrors.
+  var followsMinor: Bool {
+    source == .repository && repository.url?.contains(CRIOPackages.placeholder) != false
   }
 }

@@ -17,7 +17,9 @@ package enum SystemPreparation: Component {
       resources.append(
         .swap(SwapOff(reason: "The kubelet's memory limits hold only without swap."))
       )
-      resources += modules(context) + sysctls(for: context.cluster.network).map(Resource.sysctl)
+      resources +=
+        modules(context) + sysctls(for: context.cluster.network).map(Resource.sysctl)
+        + detachedMounts(context.facts)
     }
     return resources.staged(.prepare)
   }
@@ -132,6 +134,17 @@ package enum SystemPreparation: Component {
           reason: "Services are tracked connections; its options give the table's size."
         )
       ),
+    ]
+  }
+
+  /// Only the kernel of RHEL 7 has this setting.
+  ///
+  /// Source: cri-o internal/config/node/node_linux.go; cri-o/cri-o#4210.
+  private static func detachedMounts(_ facts: HostFacts) -> [Resource] {
+    guard facts.kernel.hasPrefix("3.10.") else { return [] }
+    let reason = "Pods' mounts can be removed while other containers see them; CRI-O demands it."
+    return [
+      .sysctl(Sysctl(key: "fs.may_detach_mounts", value: "1", optional: true, reason: reason))
     ]
   }
 

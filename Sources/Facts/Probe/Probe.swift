@@ -38,7 +38,11 @@ package enum Probe {
       "/etc/etcd/founded", "/var/lib/kubelet/pods",
       "/var/lib/kubewright", "/usr/local/libexec/kubewright-nodes",
       "/var/run/docker.sock", "/etc/Eos-release", "/etc/arista-release", mountedPrograms,
+      crioRuntime,
     ] + kubeadmSettings + InterfaceManager.allCases.map(\.path)
+
+  /// The file that makes runc the default runtime of CRI-O.
+  package static let crioRuntime = "/etc/crio/crio.conf.d/15-kubewright-runc.conf"
 
   /// The folder that Kubewright mounts at /usr/local where /usr is read-only.
   package static let mountedPrograms = "/opt/kubewright-usr-local"

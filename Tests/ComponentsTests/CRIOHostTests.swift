@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Facts
+import Resources
+import Spec
+import TOMLKit
+import Testing
+import Values
+
+/// What CRI-O needs on old kernels, and for images that no registry has.
+@Suite struct CRIOHostTests {
+  @Test(arguments: RecordedHost.allCases)
+  func centOS7MayDetachMounts(host: RecordedHost) throws {
+    var fixture = Fixture.crio(Minor(1, 31), handlers: [])
+    fixture.facts.kernel = try host.facts().kernel
+    let setting = try fixture.resources("gamma").first {
+      $0.resource.id.name == "fs.may_detach_mounts"
+    }
+    #expect(setting?.stage == (host == .centOS7 ? .prepare : nil))
+  }
+
+  @Test(
+    arguments: [
+      (CgroupLayout.v1, [], true), (.hybrid, [], true), (.v2, [], false),
+      (.v1, ["/var/lib/kubelet/pods"], false),
+      (.v2, ["/var/lib/kubelet/pods", Probe.crioRuntime], true),
+    ] as [(CgroupLayout, [String], Bool)]
+  )
+  func newNodesWithOldCgroupsGetRunc(cgroup: CgroupLayout, paths: [String], isRunc: Bool) throws {
+    var fixture = Fixture.crio(Minor(1, 31), handlers: [])
+    fixture.cluster.hosts[2].runtime.crio = nil
+    (fixture.facts.cgroup, fixture.facts.paths) = (cgroup, .init(paths))
+    let text = try fixture.resources("gamma").text(Probe.crioRuntime)
+    #expect(text.contains("default_runtime = \"runc\"") == isRunc)
+  }
+
+  @Test(arguments: [(27, false), (28, true), (37, true)])
+  func loadedImagesArePinned(minor: Int, isPinned: Bool) throws {
+    let text = try Fixture.crio(Minor(1, minor), handlers: []).resources("gamma")
+      .text("/etc/crio/crio.conf.d/51-kubewright-images.conf")
+    let names = try TOMLTable(string: text)["crio"]?.table?["image"]?.table?["pinned_images"]?.array
+    #expect((names?.contains { $0.string == ShellImage.delivered } == true) == isPinned)
+  }
+}
