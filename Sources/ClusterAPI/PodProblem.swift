@@ -59,7 +59,7 @@ package struct PodProblem: Sendable, Equatable {
         kind = .configuration
       default: continue
       }
-      self.message = TerminalText.escape(message)
+      self.message = Self.line(message)
       return
     }
     let unscheduled = status?["conditions"]?.array.first {
@@ -83,6 +83,11 @@ package struct PodProblem: Sendable, Equatable {
     guard let unready else { return nil }
     kind = .unready(container: unready["name"]?.string ?? "")
     message = "its readiness probe fails"
+  }
+
+  /// CRI-O passes on the line ends of its runtime.
+  private static func line(_ message: String) -> String {
+    TerminalText.escape(message.split(whereSeparator: \.isNewline).joined(separator: " "))
   }
 
   /// What a kubelet says while it has no connection to the API, or its container runtime is slow.
@@ -109,7 +114,7 @@ package struct PodProblem: Sendable, Equatable {
     var problem = self
     switch kind {
     case .image where message.hasPrefix("Back-off"): problem.message = PullError(event).reason
-    case .creating: problem.message = TerminalText.escape(event)
+    case .creating: problem.message = Self.line(event)
     default: break
     }
     return problem

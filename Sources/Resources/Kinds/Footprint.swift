@@ -89,13 +89,13 @@ extension Footprint: HostResource {
     var calls = containers.contains("docker") ? ["remove_docker_pods"] : []
     calls += containers.contains("pods") ? ["kill_pods"] : []
     calls += entry.values("mounts").map { "unmount_below_if_there \(Shell.quote($0))" }
+    if !entry.values("pinned").isEmpty { calls.append("remove_crio_state") }
     if containers.contains("pods") {
-      calls += ["close_localnet", "remove_shutdown_delay"]
+      calls += ["close_localnet", "remove_shutdown_delay", "remove_pod_groups"]
       calls += entry.values("mounts").compactMap { runtimeStates[$0] }
         .map { "remove_runtime_state \(Shell.command($0))" }
     }
     calls += entry.values("namespaces").map { "remove_namespaces \(Shell.quote($0))" }
-    if !entry.values("pinned").isEmpty { calls.append("remove_crio_state") }
     calls += entry.values("interface").map { "remove_interfaces \(Shell.quote($0))" }
     // Pods of the next cluster would get addresses of this subnet until flannel has written its
     // own.
@@ -132,7 +132,8 @@ extension Footprint: HostResource {
     return (entry.values("containers").isEmpty ? [] : ["containers of pods"])
       + line("mounts", "mounts below")
       + line("namespaces", "network namespaces", "*")
-      + (entry.values("pinned").isEmpty ? [] : ["namespaces that CRI-O pinned, and /run/crio"])
+      + (entry.values("pinned").isEmpty
+        ? [] : ["CRI-O's namespaces, hostPort rules, logs and state"])
       + line("interface", "network interfaces") + (hasFlannel(entry) ? ["/run/flannel"] : [])
       + line("chains", "iptables chains and the rules that lead to them:", "*")
       + line("nft", "nftables tables")

@@ -67,7 +67,7 @@ interfaces() {
   done
 }
 
-# remove_crio_state: removes CRI-O's records, and the namespaces that it pinned under UUIDs.
+# remove_crio_state: removes CRI-O's records and rules, and the namespaces that it pinned under UUIDs.
 # /run/netns has namespaces of other software too.
 remove_crio_state() {
   hex='[0-9a-f]' four='[0-9a-f][0-9a-f][0-9a-f][0-9a-f]'
@@ -80,7 +80,13 @@ remove_crio_state() {
     done
     [ "$kind" = net ] || rmdir "/run/${kind}ns" 2>/dev/null
   done
-  rm -rf /run/crio
+  # Each runtime has a folder in /run, which it shares with podman.
+  for bundle in /run/containers/storage/*-containers/*; do
+    grep -qs io.kubernetes.pod.uid "$bundle/userdata/config.json" || continue
+    rm -rf /run/*/"${bundle##*/}"* /run/*/*/"${bundle##*/}"* || return 1
+  done
+  rmdir /run/runc /run/crun /run/runsc/* /run/runsc /run/vc/* /run/vc 2>/dev/null
+  rm -rf /run/crio /var/log/crio && remove_chains CRIO- && remove_tables crio-hostports
 }
 
 # ports BRIDGE: prints its interfaces. The ip of busybox cannot list them.

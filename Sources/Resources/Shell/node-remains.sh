@@ -23,6 +23,15 @@ remove_shutdown_delay() {
   return 0
 }
 
+# remove_pod_groups: removes the control groups of pods, as far as they are empty.
+remove_pod_groups() {
+  for group in /sys/fs/cgroup/kubepods* /sys/fs/cgroup/*/kubepods*; do
+    case $group in */kubepods.slice) [ ! -d "$group" ] || systemctl stop kubepods.slice ;; esac
+    [ ! -d "$group" ] || find "$group" -depth -type d -exec rmdir {} +
+  done 2>/dev/null
+  return 0
+}
+
 # remove_runtime_state FOLDER PROGRAMS: the folder stays while containers of others use it.
 remove_runtime_state() {
   [ -d "$1" ] || return 0
