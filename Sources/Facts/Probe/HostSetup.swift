@@ -40,6 +40,8 @@ package struct HostSetup: Sendable, Equatable, Codable {
   package var dropsForwarded = false
   /// The UUID in the machine's firmware; nil in a container.
   package var productUUID: String?
+  /// The files of yum that name the mirrors of CentOS, which ended in July 2024.
+  package var deadRepositories: [String]?
 
   package init() {}
 
@@ -89,6 +91,10 @@ package struct HostSetup: Sendable, Equatable, Codable {
         !settings.contains(where: { [$0.key, $0.value] == parts })
       else { return }
       ProbeReader.append(Setting(key: parts[0], value: parts[1], file: words[1]), to: &settings)
+    case "dead-repository":
+      var files = deadRepositories ?? []
+      ProbeReader.append(value, to: &files)
+      deadRepositories = files
     case "closed-port": ProbeReader.append(value, to: &closedPorts)
     case "drops-forwarded": dropsForwarded = true
     case "product-uuid": productUUID = value.isEmpty ? nil : value.lowercased()

@@ -154,7 +154,25 @@ cni_argument() {
   sed -n "s/.*\[\"$1\", *\"\([^\"]*\)\"\].*/\1/p" "$file" 2>/dev/null
 }
 
+# dead_repositories: prints the files with a repository that yum needs, and that is only on the mirrors of CentOS.
+dead_repositories() {
+  for file in /etc/yum.repos.d/*.repo; do
+    [ -f "$file" ] || continue
+    { compact <"$file"; echo '['; } | while read -r line; do
+      case $line in
+        '['*)
+          [ "${dead-}${spared-}" != dead ] || { printf 'dead-repository %s\n' "$file"; break; }
+          dead='' spared=''
+          ;;
+        mirrorlist=*://mirrorlist.centos.org[/?]* | baseurl=*://mirror.centos.org/*) dead=dead ;;
+        baseurl=* | enabled=[0fFnN]* | skip_if_unavailable=[1tTyY]*) spared=spared ;;
+      esac
+    done
+  done
+}
+
 setup() {
+  dead_repositories
   used_networks
   resolvers
   other_networks

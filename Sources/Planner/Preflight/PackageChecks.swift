@@ -51,6 +51,31 @@ package enum PackageChecks {
     )
   }
 
+  static func deadRepositoryFaults(_ survey: Survey) -> [Failure] {
+    survey.hosts.compactMap { deadRepositoryFault(of: $0, facts: survey.facts[$0.host]) }
+  }
+
+  /// Returns an error if a host needs packages, and yum would stop at a repository that is gone.
+  package static func deadRepositoryFault(of host: HostState, facts: HostFacts?) -> Failure? {
+    let coming = host.changes.filter { $0.action != .remove }.map(\.id)
+    let packages = coming.filter { $0.kind == Package.kind }.map(\.name)
+    let files = (facts?.setup?.deadRepositories ?? []).filter {
+      !coming.contains(ResourceID(kind: File.kind, name: $0))
+    }.map { TerminalText.escape($0) }
+    guard !packages.isEmpty, !files.isEmpty else { return nil }
+    let edit =
+      #"/^mirrorlist=.*centos.org/d; s|^#* *baseurl=.*//mirror.centos|baseurl=https://vault.centos|"#
+    return Failure(
+      .preflight,
+      host: host.host,
+      "cannot install \(list(packages))",
+      why: "the mirrors of CentOS ended in July 2024, and are still in \(list(files))",
+      remedy:
+        "use the vault of CentOS: on the host, run `\(Shell.command(["sed", "-i", edit] + files))`; or replace "
+        + "these files with system.files, as examples/clusters/centos-crio does"
+    )
+  }
+
   /// Returns an error for each host that would get CRI-O from a repository whose key has expired.
   package static func expiredKeyFaults(
     of hosts: [HostState],

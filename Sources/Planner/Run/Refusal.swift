@@ -76,11 +76,13 @@ package struct Refusal: Sendable {
     },
     Self(.resources, changing) { PackageChecks.readOnlyFaults(of: $0.hosts, facts: $0.facts) },
     Self(.resources, changing) { PackageChecks.expiredKeyFaults(of: $0.hosts) },
+    Self(.resources, changing, PackageChecks.deadRepositoryFaults),
     Self(.resources, unrestored, EstablishedChecks.hostFaults),
     Self(.resources, unrestored, ContainerdChecks.sourceFaults),
     Self(.resources, unrestored) { $0.hosts.flatMap(EstablishedChecks.folderFaults) },
     Self(.resources, unrestored) { HandlerFiles($0.hosts).faults },
     Self(.laterUpgrade, changing) { PackageChecks.expiredKeyFaults(of: $0.hosts) },
+    Self(.laterUpgrade, changing, PackageChecks.deadRepositoryFaults),
     Self(.plan, [.renew], Renewal.unfinishedRun),
     Self(changing) { survey, plan in try survey.etcd?.requireStart(in: plan) },
     Self(changing.union([.renew])) { survey, plan in

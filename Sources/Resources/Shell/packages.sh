@@ -141,6 +141,8 @@ run_rpm() {
     *) online "$manager" -y install "$@" ;;
   esac >"$state/tmp/packages" 2>&1 && return
   cat "$state/tmp/packages"
+  # The operator sees only the last lines, and yum follows the cause with a page of advice.
+  grep -E 'Could not retrieve mirrorlist|curl#[0-9]|\[Errno 14\]' "$state/tmp/packages" | tail -n 2
   conflict=$(grep ' conflicts with ' "$state/tmp/packages" | head -n 1)
   [ -z "$conflict" ] || echo "${conflict#*: }; remove the host's package yourself if the host \
 does not need it, or do without the new package"
