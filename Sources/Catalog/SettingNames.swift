@@ -40,7 +40,7 @@ package enum SettingNames: Sendable, Equatable {
     switch self {
     case .flags, .fields: Catalog.standard.supported.contains(minor)
     case .etcdFlags: (Minor(3, 2)...Minor(3, 7)).contains(minor)
-    // Those of 1.37 are from its release notes, which do not name all.
+    // Those of 1.37 are from its command reference, which omits stable and deprecated gates.
     case .featureGates: (Minor(1, 20)...Minor(1, 36)).contains(minor)
     }
   }

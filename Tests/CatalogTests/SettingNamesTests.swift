@@ -11,6 +11,8 @@ struct SettingNamesTests {
     (.featureGates, "SidecarContainers", Minor(1, 37), .removed(in: Minor(1, 37))),
     (.featureGates, "EphemeralContainers", Minor(1, 34), .removed(in: Minor(1, 27))),
     (.featureGates, "EphemeralContainers", nil, nil),
+    (.featureGates, "AuthorizeWithSelectors", Minor(1, 37), .removed(in: Minor(1, 37))),
+    (.featureGates, "H2CContainerProbe", Minor(1, 37), nil),
     (.featureGates, "Nodeswap", Minor(1, 34), .unknown(nearest: "NodeSwap")),
     (.etcdFlags, "enable-v2", Minor(3, 5), nil),
     (.etcdFlags, "enable-v2", Minor(3, 6), .removed(in: Minor(3, 6))),
