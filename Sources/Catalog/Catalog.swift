@@ -7,6 +7,8 @@ package struct Catalog: Sendable {
   package static let standard = Self()
 
   /// The newest release that the data covers.
+  ///
+  /// The tables also have the changes that pre-releases of the next minor announce.
   package var newest: KubernetesVersion { KubernetesVersion(1, 37, 3) }
 
   /// The newest release that has passed the conformance tests: `docs/conformance.md`.

@@ -13,6 +13,8 @@ struct SettingNamesTests {
     (.featureGates, "EphemeralContainers", nil, nil),
     (.featureGates, "AuthorizeWithSelectors", Minor(1, 37), .removed(in: Minor(1, 37))),
     (.featureGates, "H2CContainerProbe", Minor(1, 37), nil),
+    (.featureGates, "DynamicResourceAllocation", Minor(1, 38), .removed(in: Minor(1, 38))),
+    (.fields(.kubelet), "serverCertificateKeyAlgorithm", Minor(1, 37), .added(in: Minor(1, 38))),
     (.featureGates, "Nodeswap", Minor(1, 34), .unknown(nearest: "NodeSwap")),
     (.etcdFlags, "enable-v2", Minor(3, 5), nil),
     (.etcdFlags, "enable-v2", Minor(3, 6), .removed(in: Minor(3, 6))),

@@ -25,16 +25,25 @@ struct SpanTableTests {
   }
 
   @Test(arguments: tables.keys.sorted())
-  func everyRangeTouchesTheSupportedMinors(name: String) throws {
+  func everyRangeTouchesTheSupportedMinorsOrTheNext(name: String) throws {
     let table = try #require(Self.tables[name])
     let supported = Catalog.standard.supported
+    let next = Minor(1, supported.upperBound.minor + 1)
     for (entry, record) in table.records {
-      #expect((record.first ?? supported.lowerBound) <= supported.upperBound, "\(entry)")
+      #expect((record.first ?? supported.lowerBound) <= next, "\(entry)")
       #expect((record.last ?? supported.upperBound) >= supported.lowerBound, "\(entry)")
       #expect(!record.source.isEmpty, "\(entry)")
       if let deprecated = record.deprecated, let last = record.last {
         #expect(deprecated <= Minor(last.major, last.minor + 1), "\(entry)")
       }
+    }
+  }
+
+  @Test func aLockEndsWithItsGate() throws {
+    for (entry, lock) in SpanTable.lockedFeatureGates.records where lock.last == nil {
+      let name = String(entry.prefix { $0 != "=" })
+      let gate = try #require(SpanTable.featureGates.records[name], "\(entry)")
+      #expect(gate.last == nil, "\(entry)")
     }
   }
 
