@@ -94,6 +94,31 @@ import Values
     )
   }
 
+  @Test(arguments: [37, 38], [CgroupLayout.v1, .v2])
+  func onlyAnotherDriverDisruptsAKubeletThatAsksTheRuntime(_ minor: Int, _ layout: CgroupLayout)
+    throws
+  {
+    let path = "/var/lib/kubelet/config.yaml"
+    func text(_ minor: Int, _ layout: CgroupLayout) throws -> String {
+      var fixture = Fixture(Minor(1, minor))
+      fixture.facts.cgroup = layout
+      return try fixture.resources("gamma").text(path)
+    }
+    let (old, new) = try (text(minor, layout), text(38, .v2))
+    #expect(old.contains("\ncgroupDriver:") == (minor == 37))
+    #expect(new.hasSuffix("\n# from the runtime: cgroupDriver: systemd\n"))
+    let file = File(path: path, text: new, reason: "a test needs it")
+    let change = Change(
+      id: file.id,
+      action: .update,
+      summary: "",
+      contents: ContentChange(old: Array(old.utf8), new: file.bytes, path: path),
+      reason: ""
+    )
+    let expected: [Disruption] = layout == .v2 ? [] : [.cgroupDriver]
+    #expect(change.disruptions == expected)
+  }
+
   /// Another driver would end all pods.
   @Test(arguments: [("cgroupfs", true), ("systemd", false), ("x", false)])
   func anAdoptedKubeletKeepsItsDriver(_ driver: String, _ isRecorded: Bool) throws {

@@ -78,6 +78,10 @@ struct ProbeTests {
         "cgroupfs"
       ),
       ("kubelet", "--client-ca-file /opt/ca.pem", "clientCAFile: /none", "cgroupfs"),
+      (
+        "kubelet", "", "clientCAFile: ca.pem\n# from the runtime: cgroupDriver: systemd\n",
+        "systemd"
+      ),
       ("kube-apiserver", "--client-ca-file=/opt/ca.pem", "", nil),
     ] as [(String, String, String, String?)] {
       let path = "/etc/systemd/system/\(unit).service"

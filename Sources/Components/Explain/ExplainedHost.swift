@@ -202,7 +202,7 @@ struct ExplainedHost {
     var path: [(indent: Int, key: String)] = []
     return yaml.split(separator: "\n").compactMap { line in
       let indent = line.prefix { $0 == " " }.count
-      let rest = line.dropFirst(indent)
+      let rest = line.dropFirst(indent).trimmingPrefix(KubeletConfiguration.fromRuntime)
       guard !rest.hasPrefix("- "), let colon = rest.firstIndex(of: ":") else { return nil }
       path.removeAll { $0.indent >= indent }
       path.append((indent, String(rest[..<colon])))

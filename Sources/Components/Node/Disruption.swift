@@ -52,7 +52,10 @@ extension ContentChange {
   fileprivate func changes(_ field: String, default standard: String?) -> Bool {
     func value(in file: [UInt8]) -> String? {
       let start = Array("\(field): ".utf8)
-      let line = file.split(separator: 0x0A).first { $0.starts(with: start) }
+      let comment = Array(KubeletConfiguration.fromRuntime.utf8)
+      let lines: [ArraySlice<UInt8>] = file.split(separator: 0x0A)
+      let line = lines.map { $0.starts(with: comment) ? $0.dropFirst(comment.count) : $0 }
+        .first { $0.starts(with: start) }
       // kubeadm writes text without quotes.
       let value = line?.dropFirst(start.count).filter { $0 != 0x22 }
       return value.map { String(decoding: $0, as: UTF8.self) } ?? standard

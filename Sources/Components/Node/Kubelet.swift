@@ -78,7 +78,7 @@ package enum Kubelet: Component {
     let settings = Resource.file(
       File(
         path: Layout.kubeletConfig,
-        text: try KubeletConfiguration.document(context).yaml,
+        text: try KubeletConfiguration.text(context),
         mode: 0o600,
         reason: "The kubelet's settings (CIS 4.1.9, 4.2)."
       )

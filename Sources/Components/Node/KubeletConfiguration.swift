@@ -15,6 +15,20 @@ enum KubeletConfiguration {
     Catalog.standard.has(field: field, of: .kubelet, at: minor)
   }
 
+  /// Starts a comment with a field that the kubelet gets from the runtime.
+  ///
+  /// `probe.sh` reads it too.
+  static let fromRuntime = "# from the runtime: "
+
+  /// Returns the file.
+  ///
+  /// It names the cgroup driver even if the kubelet rejects that field. So another driver still
+  /// drains the node and restarts the kubelet, and an adopted node keeps its driver.
+  static func text(_ context: HostContext) throws -> String {
+    let comment = "\(fromRuntime)cgroupDriver: \(cgroupDriver(context))\n"
+    return try document(context).yaml + (setsCgroupDriver(context) ? "" : comment)
+  }
+
   static func document(_ context: HostContext) throws -> JSONValue {
     let node = context.eks == nil ? nil : try context.eksNode()
     return JSONValue.ordered(
@@ -109,9 +123,14 @@ enum KubeletConfiguration {
     return isDocker ? CgroupDriver.ofDocker(context.facts) : CgroupDriver(context.facts).rawValue
   }
 
+  private static func setsCgroupDriver(_ context: HostContext) -> Bool {
+    Catalog.standard.recommends(field: "cgroupDriver", of: .kubelet, at: context.minor)
+  }
+
   private static func kernel(_ context: HostContext) -> [JSONValue.Entry] {
-    [
-      ("cgroupDriver", .string(cgroupDriver(context))),
+    let driver: [JSONValue.Entry] =
+      setsCgroupDriver(context) ? [("cgroupDriver", .string(cgroupDriver(context)))] : []
+    return driver + [
       ("failSwapOn", true),
       // Kubewright sets the kernel settings that the kubelet would otherwise write.
       ("protectKernelDefaults", true),
@@ -164,7 +183,7 @@ enum KubeletConfiguration {
     return fields + DualStack.fields(context)
   }
 
-  private static func document(_ taint: Taint) -> JSONValue {
+  static func document(_ taint: Taint) -> JSONValue {
     [
       "key": .string(taint.key), "value": .string(taint.value),
       "effect": .string(taint.effect.rawValue),

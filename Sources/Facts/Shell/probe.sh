@@ -18,9 +18,11 @@ setting() {
   sed -n "s/.*--$1[= ][= ]*\"\{0,1\}\([^\" \\\\]*\).*/\1/p" "$unit" | tail -n 1
 }
 
-# field NAME FILE: the value of a field of a configuration file, in YAML or JSON.
+# field NAME FILE: the value of a field of a configuration file, in YAML or JSON. Our file for the
+# kubelet has a comment in place of a field that the runtime reports.
 field() {
-  [ ! -f "$2" ] || sed -n "s/^[^#]*$1[\"']\{0,1\}: *[\"']\{0,1\}\([^\"' ,}]*\).*/\1/p" "$2" | tail -n 1
+  [ ! -f "$2" ] || sed -n -e 's/^# from the runtime: //' \
+    -e "s/^[^#]*$1[\"']\{0,1\}: *[\"']\{0,1\}\([^\"' ,}]*\).*/\1/p" "$2" | tail -n 1
 }
 
 # other_cluster: the CA that a kubelet or an API server trusts shows whose cluster it is.
