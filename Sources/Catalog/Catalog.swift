@@ -12,6 +12,8 @@ package struct Catalog: Sendable {
   package var newest: KubernetesVersion { KubernetesVersion(1, 37, 3) }
 
   /// The newest release that has passed the conformance tests: `docs/conformance.md`.
+  ///
+  /// `init` and all examples name it.
   package var proven: KubernetesVersion { KubernetesVersion(1, 36, 3) }
 
   /// The minors that the data covers.

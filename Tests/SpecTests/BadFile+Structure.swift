@@ -204,7 +204,7 @@ extension BadFile {
         ("roles: [worker]", "roles: [wroker]"),
       ],
       expected: [
-        "c.yaml:7:14: error: spec.kubernetes.version: 'v9' is not a release of Kubernetes, such as \(Catalog.standard.newest)",
+        "c.yaml:7:14: error: spec.kubernetes.version: 'v9' is not a release of Kubernetes, such as \(Catalog.standard.proven)",
         "c.yaml:13:17: error: spec.network.nodePrefix: 'x' is not a number from 8 to 126",
         "c.yaml:27:15: error: spec.hosts[1].roles[0]: 'wroker' is not a role (allowed: etcd, control-plane, worker); did you mean 'worker'?",
       ]

@@ -119,7 +119,7 @@ extension BadFile {
         ("v1.30.4", "v1.30.4-rc.1")
       ],
       expected: [
-        "c.yaml:7:14: error: spec.kubernetes.version: 'v1.30.4-rc.1' is not a release of Kubernetes, such as \(Catalog.standard.newest)"
+        "c.yaml:7:14: error: spec.kubernetes.version: 'v1.30.4-rc.1' is not a release of Kubernetes, such as \(Catalog.standard.proven)"
       ]
     ),
     Self(

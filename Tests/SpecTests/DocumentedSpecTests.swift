@@ -76,6 +76,31 @@ struct DocumentedSpecTests {
     #expect(errors.isEmpty || errors.contains([]), "\(errors)")
   }
 
+  @Test func allNameTheReleaseOfInit() throws {
+    let folder = "\(Self.root)/examples/clusters"
+    let examples = try FileManager.default.contentsOfDirectory(atPath: folder)
+      .filter { $0 != "README.md" }.map { name in
+        let bytes = try Data(contentsOf: URL(filePath: "\(folder)/\(name)/cluster.yaml"))
+        return Block(testDescription: name, text: String(decoding: bytes, as: UTF8.self))
+      }
+    for block in try Self.blocks() + examples {
+      for file in try Self.files(with: block) {
+        // The workers of EKS get the release of their cluster.
+        guard let release = file["spec"]?["kubernetes"]?["version"]?.string else { continue }
+        let hasOldKernel = block.testDescription == "centos-crio"
+        #expect(
+          release == (hasOldKernel ? "v1.31.14" : Catalog.standard.proven.description),
+          "\(block.testDescription)"
+        )
+      }
+    }
+  }
+
+  /// Kubernetes supports its three newest minors.
+  @Test func theReleaseOfInitIsSupported() {
+    #expect(Catalog.standard.minors.suffix(3).contains(Catalog.standard.proven.minor))
+  }
+
   @Test func mostBlocksAreChecked() throws {
     let blocks = try Self.blocks()
     #expect(try blocks.count { try !Self.files(with: $0).isEmpty } > max(25, blocks.count / 2))

@@ -22,7 +22,10 @@ struct ArtifactsCommand: AsyncParsableCommand {
 }
 
 struct ArtifactOptions: ParsableArguments {
-  @Option(name: .customLong("kubernetes"), help: "The Kubernetes version, such as v1.34.3.")
+  @Option(
+    name: .customLong("kubernetes"),
+    help: "The Kubernetes version, such as \(Catalog.standard.proven)."
+  )
   var version: String
 
   @Option(help: ArgumentHelp("amd64, 386, arm64 or arm.", valueName: "arch"))
@@ -39,7 +42,7 @@ struct ArtifactOptions: ParsableArguments {
     else {
       throw ValidationError(
         "'\(version)' is not a version from \(Catalog.standard.installable.lowerBound) to "
-          + "\(Catalog.standard.installable.upperBound), such as v1.20.2"
+          + "\(Catalog.standard.installable.upperBound), such as \(Catalog.standard.proven)"
       )
     }
     guard let architecture = Architecture(rawValue: arch) else {

@@ -56,7 +56,7 @@ enum ClusterModel {
 
   static let version = Form<KubernetesVersion>.version(
     of: "Kubernetes",
-    example: Catalog.standard.newest.description
+    example: Catalog.standard.proven.description
   )
 
   private static let kubernetes: Field<ClusterSpec> = .group(
