@@ -15,6 +15,7 @@ extension HostConflictTests {
     (proxy("localhost"), .refuses("add 192.0.2.0/24 to NO_PROXY")),
     (proxy("192.0.2.*", "192.0.2.0/33"), .refuses("NO_PROXY")),
     (proxy("192.0.2.1"), .nothing), (proxy("192.0.2.9/24"), .nothing), (proxy("*"), .nothing),
+    ("lacks-memory-cgroup yes", .refuses("`cgroup_enable=memory`")), ("page-kib 16", .nothing),
     ("noexec /opt/cni/bin /opt", .refuses("`mount -o remount,exec /opt`")),
     ("noexec /usr/local/bin /usr/local", .refuses("cannot run programs in /usr/local/bin")),
     (dropping, .refuses("`iptables-legacy -I FORWARD -s 10.244.0.0/16 -j ACCEPT`")),
@@ -33,7 +34,7 @@ extension HostConflictTests {
     try Self.expect(verdict, lines)
   }
 
-  @Test(arguments: [proxy(), dropping, "noexec /opt/cni/bin /opt"])
+  @Test(arguments: [proxy(), dropping, "noexec /opt/cni/bin /opt", "lacks-memory-cgroup yes"])
   func settingNeverLocksOutAMember(lines: String) throws {
     try Self.expect(.warns("a: "), lines, members: ["a", "b"])
   }
@@ -59,6 +60,22 @@ extension HostConflictTests {
     try Self.expect(isDirect ? .nothing : .refuses("add api.example.com to"), Self.proxy(exception))
     {
       $0.controlPlane.endpoint = Endpoint(host: "api.example.com")
+    }
+  }
+
+  @Test func onlyWorkersNeedTheMemoryCgroup() throws {
+    try Self.expect(.nothing, "lacks-memory-cgroup yes") { $0.hosts[0].roles = [.etcd] }
+  }
+
+  static let pageSizes: [(String, Set<String>, Verdict)] = [
+    ("", [], .nothing), ("page-kib 4", [], .nothing), ("page-kib 16", [], .refuses("not 16 KiB")),
+    ("page-kib 64", ["a", "b"], .warns("not 64 KiB")),
+  ]
+
+  @Test(arguments: pageSizes)
+  func gVisorNeedsSmallPages(lines: String, members: Set<String>, verdict: Verdict) throws {
+    try Self.expect(verdict, lines, members: members) {
+      $0.hosts[0].runtime.handlers = [HandlerSpec(name: "untrusted", type: .gvisor)]
     }
   }
 }

@@ -68,4 +68,25 @@ struct SystemProbeTests {
     )
     #expect(found.acceptedSources.map(\.description) == (used == dropping ? [] : ["10.1.0.0/16"]))
   }
+
+  static let cgroups: [(String, Bool?)] = [
+    ("echo cpuset cpu io pids >cgroup.controllers", true),
+    ("echo cpuset cpu io memory pids >cgroup.controllers", nil),
+    ("mkdir cpu", true), ("mkdir cpu memory", nil), (":", nil),
+  ]
+
+  @Test(arguments: Userland.allCases) func memoryCgroup(_ userland: Userland) async throws {
+    let sandbox = try await Sandbox(userland)
+    for (layout, lacks) in Self.cgroups {
+      let commands = "mount -t tmpfs groups /sys/fs/cgroup && (cd /sys/fs/cgroup && \(layout))"
+      let found = try await Self.probe(sandbox, after: commands)
+      #expect(found.lacksMemoryCgroup == lacks, "\(layout)")
+    }
+  }
+
+  @Test(arguments: Userland.allCases) func pageSize(_ userland: Userland) async throws {
+    let found = try await Self.probe(Sandbox(userland))
+    let reference = try await Command.run(["getconf", "PAGESIZE"]).output
+    #expect(found.pageKiB.map { "\($0 * 1024)\n" } == reference)
+  }
 }

@@ -13,6 +13,10 @@ package struct SystemSettings: Sendable, Equatable, Codable {
   package var droppingChains: [String: [String]] = [:]
   /// The sources that rules of that backend accept.
   package var acceptedSources: [CIDR] = []
+  /// Whether the kernel runs without the cgroup controller for memory; nil if it has it.
+  package var lacksMemoryCgroup: Bool?
+  /// The size of the kernel's memory pages; nil if it is not known.
+  package var pageKiB: Int?
 
   package init() {}
 
@@ -41,6 +45,8 @@ package struct SystemSettings: Sendable, Equatable, Codable {
       ProbeReader.append(words[1], to: &droppingChains[words[0], default: []])
     case "other-accepts":
       if let source = CIDR(value) { ProbeReader.append(source, to: &acceptedSources) }
+    case "lacks-memory-cgroup": lacksMemoryCgroup = true
+    case "page-kib": pageKiB = Int(value)
     default: return
     }
   }

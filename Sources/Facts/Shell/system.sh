@@ -48,7 +48,25 @@ other_backend() {
   done
 } 2>/dev/null
 
+# memory_cgroup: /proc/cgroups may lack a controller of version 2, and the kernel's command line may both
+# disable and enable it. So only the mounts count.
+memory_cgroup() {
+  if read -r controllers </sys/fs/cgroup/cgroup.controllers; then
+    case " $controllers " in *' memory '*) return 0 ;; esac
+  elif [ -d /sys/fs/cgroup/memory ] || [ ! -d /sys/fs/cgroup/cpu ]; then
+    return 0
+  fi
+  echo 'lacks-memory-cgroup yes'
+} 2>/dev/null
+
+# page_size: not all hosts have getconf.
+page_size() {
+  sed -n '/^KernelPageSize:/{s/[^0-9]//g;s/^/page-kib /p;q;}' /proc/self/smaps
+} 2>/dev/null
+
 system_settings() {
+  memory_cgroup
+  page_size
   default_proxy
   noexec /usr/local/bin /opt/cni/bin
   other_backend

@@ -56,11 +56,13 @@ struct HostConflicts {
     var doubts: [(host: String, text: String)] = []
     // A host with another cluster is refused for that, and the rest follows from it.
     for host in hosts where host.facts.foreign.isEmpty {
+      let system =
+        SystemConflicts(cluster: cluster, host: host).conflicts
+        + KernelConflicts(cluster: cluster, host: host).conflicts
       let conflicts =
         networks.conflicts(on: host) + resolvers.conflicts(on: host)
         + Leftovers(cluster: cluster, host: host).conflicts + Self.closedPorts(of: host)
-        + SystemConflicts(cluster: cluster, host: host).conflicts
-        + Self.sharedUUID(of: host, with: uuids[host.setup.productUUID] ?? [])
+        + system + Self.sharedUUID(of: host, with: uuids[host.setup.productUUID] ?? [])
       for conflict in conflicts {
         let (name, what, why) = (host.spec.name, conflict.what, conflict.why)
         if conflict.severity == .fatal, host.isNew {

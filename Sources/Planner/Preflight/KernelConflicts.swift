@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Facts
+import Spec
+
+/// Finds what a worker's kernel lacks until it boots in another way, as on a Raspberry Pi.
+struct KernelConflicts {
+  let cluster: ClusterSpec
+  let host: ProbedHost
+
+  var conflicts: [Conflict] { host.isWorker ? [memoryCgroup, pageSize].compactMap(\.self) : [] }
+
+  /// Source: raspberrypi/linux issue 6980.
+  private var memoryCgroup: Conflict? {
+    guard host.facts.system?.lacksMemoryCgroup == true else { return nil }
+    return Conflict(
+      .fatal,
+      "its kernel runs without the memory cgroup",
+      why: "the kubelet needs it to limit the memory of pods",
+      remedy: "add `cgroup_enable=memory` to the line in /boot/firmware/cmdline.txt on a Raspberry "
+        + "Pi, or remove `cgroup_disable=memory` from the kernel command line; then reboot"
+    )
+  }
+
+  /// The Raspberry Pi's own kernel with small pages is no remedy: it has 39-bit addresses.
+  ///
+  /// Source: google/gvisor issues 8196 and 9618.
+  private var pageSize: Conflict? {
+    guard let size = host.facts.system?.pageKiB, size != 4,
+      HandlerArchive.all(on: host.spec, in: cluster, facts: host.facts).contains(.gvisor)
+    else { return nil }
+    return Conflict(
+      .fatal,
+      "cannot run the gVisor that Kubewright installs",
+      why: "it needs memory pages of 4 KiB, not \(size) KiB",
+      remedy: "boot a kernel with 4 KiB pages and 48-bit addresses, or remove the handler"
+    )
+  }
+}
