@@ -148,4 +148,12 @@ import Values
     let routes = ["10.0.0.0/8", "172.16.0.0/12", "198.18.0.0/15", "100.64.0.0/10"]
     #expect(Self.error([try Self.host(1, routes: routes)]).contains("no network is free"))
   }
+
+  @Test func aRaspberryPiNeedsThe64BitSystem() throws {
+    var host = try Self.host(1)
+    host.facts.architecture = .arm
+    #expect(Self.error([host]).contains("host-1: has a 32-bit ARM system on its 64-bit kernel"))
+    host.facts.architecture = .arm64
+    #expect(try Self.spec([host]).hosts.count == 1)
+  }
 }

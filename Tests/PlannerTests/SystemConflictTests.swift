@@ -2,6 +2,7 @@
 
 import Spec
 import Testing
+import Values
 
 /// Settings for all programs of a host.
 extension HostConflictTests {
@@ -77,5 +78,15 @@ extension HostConflictTests {
     try Self.expect(verdict, lines, members: members) {
       $0.hosts[0].runtime.handlers = [HandlerSpec(name: "untrusted", type: .gvisor)]
     }
+  }
+
+  @Test(arguments: [(26, false, false), (27, false, true), (34, true, false)])
+  func armNeedsBinaries(minor: Int, hasOwn: Bool, isRefused: Bool) throws {
+    let arm = "elf 7f454c4601010100000000000000000003002800"
+    try Self.expect(isRefused ? .refuses("install a 64-bit system") : .nothing, arm) {
+      $0.kubernetes.version = KubernetesVersion(1, minor, 0)
+      if hasOwn { $0.artifacts.sources.append(.folder("binaries")) }
+    }
+    try Self.expect(.nothing, arm, members: ["a", "b"])
   }
 }

@@ -17,6 +17,11 @@ extension Catalog {
   /// The architectures for which all files and images of the catalog are published.
   package static let publishedArchitectures: [Architecture] = [.amd64, .arm64]
 
+  /// The last minor with published binaries for 32-bit ARM.
+  ///
+  /// Source: kubernetes/kubernetes PR 115742.
+  package static let lastMinorForARM = Minor(1, 26)
+
   /// Every image that a fact names, each once.
   package var images: [String] {
     Set(Self.imageFacts.flatMap(\.steps).map(\.value)).subtracting([""]).sorted()

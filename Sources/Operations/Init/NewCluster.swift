@@ -26,7 +26,11 @@ package struct NewCluster: Sendable {
 
   /// - Throws: `Failure` or `Failures` (`preflight`) if the hosts cannot form a new cluster.
   init(name: String, release: KubernetesVersion, hosts: [Host]) throws {
-    let faults = hosts.indices.compactMap { Self.fault(of: hosts[$0], after: hosts[..<$0]) }
+    let faults = hosts.indices.compactMap { index -> Failure? in
+      let host = hosts[index]
+      return Self.fault(of: host, after: hosts[..<index])
+        ?? MachineChecks.architectureFault(of: host.argument, facts: host.facts, at: release)
+    }
     guard faults.isEmpty else { throw Failures(faults) }
     let addresses = try NodeAddresses.choose(for: hosts)
     let names = HostNames.choose(for: hosts.map { ($0.facts.hostname, $0.ssh.address) })

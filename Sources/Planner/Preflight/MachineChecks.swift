@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Components
 package import Facts
 import Resources
@@ -86,7 +87,31 @@ package enum MachineChecks {
         remedy: "set both clocks (chronyc makestep): new certificates are not valid in the past"
       )
     }
+    // A member may run binaries that the user has built into the cache.
+    if facts.manifestCluster == nil,
+      [[.published], [.published, .build]].contains(cluster.artifacts.sources),
+      let lack = architectureFault(of: host.name, facts: facts, at: cluster.kubernetes.version)
+    {
+      faults.append(lack)
+    }
     return faults
+  }
+
+  /// Returns an error if Kubernetes has stopped publishing binaries for the host.
+  package static func architectureFault(
+    of host: String,
+    facts: HostFacts,
+    at release: KubernetesVersion
+  ) -> Failure? {
+    guard facts.architecture == .arm, release.minor > Catalog.lastMinorForARM else { return nil }
+    return Failure(
+      .preflight,
+      host: host,
+      "has a 32-bit ARM system" + (facts.kernelIs64Bit ? " on its 64-bit kernel" : ""),
+      why: "Kubernetes publishes no binaries for it after \(Catalog.lastMinorForARM)",
+      remedy: "install a 64-bit system, such as Raspberry Pi OS (64-bit); or write a spec with "
+        + "your own binaries in spec.artifacts.sources"
+    )
   }
 
   static func portFaults(of host: HostSpec, in cluster: ClusterSpec, facts: HostFacts) -> [Failure]
