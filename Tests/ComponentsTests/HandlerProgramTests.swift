@@ -145,6 +145,13 @@ import Values
     #expect(try Self.ids(Self.containerd(handler)) == ids)
   }
 
+  @Test(arguments: PackageManager.allCases)
+  func tarIsInstalledWhereItCanBeMissing(_ manager: PackageManager) throws {
+    var fixture = Self.containerd(Self.gvisor)
+    fixture.facts.packageManager = manager
+    #expect(try Self.ids(fixture).contains("package:tar") == (manager != .apt))
+  }
+
   @Test(arguments: [(kata, true), (packaged, true), (custom(goShim), true), (nvidia, false)])
   func resetUnmountsTheVolumesOfKata(_ handler: HandlerSpec, _ isKata: Bool) throws {
     let resources = try PodFootprint.resources(Self.containerd(handler).context("gamma"))

@@ -25,6 +25,7 @@ struct CacheTransferTests {
   private static func download(
     _ binaries: [Binary],
     desired: [Resource] = [],
+    after commands: String = "",
     in sandbox: Sandbox
   ) async throws -> [CacheTransfer.Report] {
     try sandbox.write(content, to: "/site/whole")
@@ -35,6 +36,7 @@ struct CacheTransferTests {
       /busybox/ip link set lo up
       (cd /site && tar -czf all.tgz bin)
       /busybox/httpd -p 127.0.0.1:80 -h /site
+      \(commands)
       (\(CacheTransfer.download(binaries, desired: desired)))
       ls \(cache) >/tmp/names
       """
@@ -82,6 +84,18 @@ struct CacheTransferTests {
       try await Self.download([Self.binary("one", at: url)], in: sandbox) == [.failed(reason)]
     )
     #expect(sandbox.text(of: "/tmp/names") == "")
+  }
+
+  @Test(arguments: ["tar", "gzip"]) func onlyArchivesNeedAnUnpacker(_ program: String) async throws
+  {
+    let whole = Self.binary(Self.content, at: "http://127.0.0.1/whole")
+    let reports = try await Self.download(
+      [whole, Self.binary("one", at: "http://127.0.0.1/all.tgz#bin/one")],
+      after: "mount --bind /dev/null /usr/bin/\(program); hash -r",
+      in: Sandbox()
+    )
+    #expect(reports.count == 2 && reports.contains(.verified(whole.digest)))
+    #expect(reports.contains(.failed("it has no \(program) to unpack archives")))
   }
 
   @Test func theProxyOfTheSpecIsUsedBeforeTheHostHasIt() async throws {

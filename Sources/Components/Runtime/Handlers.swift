@@ -29,15 +29,17 @@ package enum Handlers: Component {
       + (clearContainers(handlers) + gvisor(handlers, context)).staged(.workers)
   }
 
-  /// Systems without a package manager, such as Flatcar, come with zstd.
+  /// Systems without a package manager, such as Flatcar, come with zstd and tar.
+  ///
+  /// dpkg itself needs tar, but minimal installations of RHEL and its relatives lack it.
   private static func unpacker(_ context: HostContext) -> [Resource] {
-    guard let manager = context.packageManager,
-      !context.host.runtime.handlers.contains(where: { $0.packages.contains("zstd") })
-    else { return [] }
+    guard let manager = context.packageManager else { return [] }
+    let named = context.host.runtime.handlers.flatMap(\.packages)
+    let programs = manager == .apt ? ["zstd"] : ["zstd", "tar"]
     let reason = "Unpacks the archives of sandboxes."
-    return [
-      .package(Package(name: "zstd", manager: manager.rawValue, program: "zstd", reason: reason))
-    ]
+    return programs.filter { !named.contains($0) }.map {
+      .package(Package(name: $0, manager: manager.rawValue, program: $0, reason: reason))
+    }
   }
 
   /// Returns the programs that the user provides, each once.

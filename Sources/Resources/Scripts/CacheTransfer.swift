@@ -24,6 +24,8 @@ package enum CacheTransfer {
       switch (words.first, words.dropFirst().first, words.last.flatMap { Int($0) }) {
       case ("bytes", _, let count?) where count >= 0: self = .received(count)
       case ("failed", "digest", _): self = .failed("a download has another digest")
+      case ("failed", "tar", _), ("failed", "gzip", _):
+        self = .failed("it has no \(words[1]) to unpack archives")
       case ("failed", "wget", 127): self = .failed("it has neither curl nor wget")
       case ("failed", "wget", let code?): self = .failed("wget exited with code \(code)")
       case ("failed", "curl", let code?):

@@ -43,6 +43,11 @@ transfer() {
 download() (
   url=$1 part=$cache/$2.$$.download
   shift
+  if [ "$2" != - ]; then
+    for tool in tar gzip; do
+      command -v "$tool" >/dev/null 2>&1 || { echo "failed $tool"; exit 1; }
+    done
+  fi
   # The download of an interrupted run may still write to its file.
   for former in "$cache/$1".*.download; do
     [ ! -f "$former" ] || { cp "$former" "$part.new" && rm -f "$former" && mv "$part.new" "$part"; }
