@@ -35,6 +35,22 @@ struct HostFilesTests {
     #expect(files["system.txt"]?.contains("MemTotal") == true)
   }
 
+  @Test(arguments: Userland.allCases) func anOldSystemctlShowsAllUnits(_ userland: Userland)
+    async throws
+  {
+    let sandbox = try await Sandbox(userland)
+    let systemctl = """
+      #!/bin/sh
+      for word; do
+        case $word in *.service) echo "Id=$word"; exit 1 ;; esac
+      done
+      """
+    try sandbox.write(systemctl, to: "/stub/systemctl", mode: 0o755)
+    let host = HostFiles(units: ["etcd.service", "kubelet.service"], range: .lines(1))
+    let files = host.parse(try await sandbox.run(host.script).output)
+    #expect(files["units.txt"]?.hasPrefix("Id=etcd.service\n\nId=kubelet.service\n") == true)
+  }
+
   @Test func aHostCannotNameAFileElsewhere() throws {
     let host = HostFiles(units: [], range: .lines(1))
     let boundary = try #require(host.script.firstMatch(of: /boundary=(\S+)/)).1

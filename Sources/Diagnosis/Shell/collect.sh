@@ -27,9 +27,13 @@ collect() {
     [ ! -e "$path" ] || units="$units ${path##*/}"
   done
   file units.txt
-  # shellcheck disable=SC2086 # one word for each unit
-  show systemctl show -p Id,LoadState,ActiveState,SubState,UnitFileState,Result,NRestarts \
-    -p ExecMainStatus,ActiveEnterTimestamp,DropInPaths $units
+  # The systemctl of CentOS 7 ends after the first unit, because it does not know NRestarts.
+  # shellcheck disable=SC2016,SC2086 # one time limit for all units, and one word for each
+  last sh -c 'for unit; do
+    systemctl show -p Id,LoadState,ActiveState,SubState,UnitFileState,Result,NRestarts \
+      -p ExecMainStatus,ActiveEnterTimestamp,DropInPaths "$unit"
+    echo
+  done' sh $units
   show systemctl list-units --failed --no-pager
   show systemctl list-timers --all --no-pager
   file system.txt
