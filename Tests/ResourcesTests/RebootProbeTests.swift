@@ -95,4 +95,17 @@ struct RebootProbeTests {
     )
     #expect(facts.rebootReasons == [.packages(names: ["glibc"])])
   }
+
+  @Test(arguments: Userland.allCases) func packagesOfDebian(_ userland: Userland) async throws {
+    let facts = try await Self.probe(
+      userland,
+      sinceBoot: """
+        mkdir -p /var/lib/dpkg/info; cd /var/lib/dpkg/info
+        touch libc6:amd64.list libc6:i386.list libssl1.1:amd64.list intel-microcode.list
+        touch libc6-dev:amd64.list libssl-dev:amd64.list systemd-sysv.list
+        touch -t 202001010000 systemd.list; cd /
+        """
+    )
+    #expect(facts.rebootReasons == [.packages(names: ["libc6", "libssl1.1", "intel-microcode"])])
+  }
 }
