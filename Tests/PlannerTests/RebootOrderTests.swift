@@ -140,4 +140,31 @@ import Values
     let survey = survey
     #expect(throws: Failures.self) { try Planner.plan(RebootRequest(), survey) }
   }
+
+  static let releases: [(String, String?, Bool, Bool)] = [
+    ("2023", nil, true, true), ("2023", "2023.6.20241031", false, true),
+    ("2023", "latest", false, false), ("2", nil, false, false),
+  ]
+
+  @Test(arguments: releases)
+  mutating func amazonLinuxNeedsARelease(
+    version: String,
+    release: String?,
+    isRefused: Bool,
+    warns: Bool
+  ) throws {
+    var system = SystemSettings()
+    system.dnfRelease = release
+    survey.facts["x"]?.osID = "amzn"
+    survey.facts["x"]?.osVersion = version
+    survey.facts["x"]?.system = system
+    let request = RebootRequest(updates: true)
+    let faults = RebootChoice(survey: survey, request: request).faults
+    #expect(faults.compactMap(\.host) == (isRefused ? ["x"] : []))
+    #expect(try reboots().count == 6)
+
+    survey.rebootRecord = RebootRecord(request, pending: ["x"], after: nil)
+    let warnings = try Planner.plan(request, survey).warnings
+    #expect(warnings.contains { $0.contains("releasever") } == warns)
+  }
 }

@@ -89,4 +89,11 @@ struct SystemProbeTests {
     let reference = try await Command.run(["getconf", "PAGESIZE"]).output
     #expect(found.pageKiB.map { "\($0 * 1024)\n" } == reference)
   }
+
+  @Test func releaseOfDNF() async throws {
+    let sandbox = try await Sandbox()
+    #expect(try await Self.probe(sandbox).dnfRelease == nil)
+    try sandbox.write("latest", to: "/etc/dnf/vars/releasever")
+    #expect(try await Self.probe(sandbox).dnfRelease == "latest")
+  }
 }

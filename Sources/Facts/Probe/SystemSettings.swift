@@ -17,6 +17,8 @@ package struct SystemSettings: Sendable, Equatable, Codable {
   package var lacksMemoryCgroup: Bool?
   /// The size of the kernel's memory pages; nil if it is not known.
   package var pageKiB: Int?
+  /// The release from which dnf takes packages; nil if that is the installed one.
+  package var dnfRelease: String?
 
   package init() {}
 
@@ -47,6 +49,7 @@ package struct SystemSettings: Sendable, Equatable, Codable {
       if let source = CIDR(value) { ProbeReader.append(source, to: &acceptedSources) }
     case "lacks-memory-cgroup": lacksMemoryCgroup = true
     case "page-kib": pageKiB = Int(value)
+    case "dnf-release": dnfRelease = value.isEmpty ? nil : value
     default: return
     }
   }

@@ -67,6 +67,7 @@ page_size() {
 system_settings() {
   memory_cgroup
   page_size
+  first_line dnf-release /etc/dnf/vars/releasever
   default_proxy
   noexec /usr/local/bin /opt/cni/bin
   other_backend

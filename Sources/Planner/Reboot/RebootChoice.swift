@@ -76,7 +76,32 @@ struct RebootChoice {
         )
       )
     }
-    return faults + [outageFault].compactMap(\.self)
+    return faults + releaseFaults + [outageFault].compactMap(\.self)
+  }
+
+  /// The hosts to update whose repository never changes, because it is that of one release.
+  ///
+  /// Source: Amazon Linux 2023 user guide, "Deterministic upgrades through versioned repositories".
+  private var locked: [String] {
+    hosts.filter { name in
+      guard request.updates, let facts = survey.facts[name] else { return false }
+      return facts.osID == "amzn" && facts.osVersion != "2" && facts.system?.dnfRelease != "latest"
+    }
+  }
+
+  /// An interrupted run may finish, because it has cordoned nodes.
+  private var releaseFaults: [Failure] {
+    guard record == nil else { return [] }
+    return locked.filter { survey.facts[$0]?.system?.dnfRelease == nil }.map { name in
+      Failure(
+        .preflight,
+        host: name,
+        "would get no updates",
+        why: "Amazon Linux takes packages only from the release that is installed",
+        remedy: "run `echo latest | sudo tee /etc/dnf/vars/releasever` there, or write a release "
+          + "that `dnf check-release-update` lists into that file"
+      )
+    }
   }
 
   private var outageFault: Failure? {
@@ -121,6 +146,11 @@ struct RebootChoice {
     lines += warning(
       request.updates ? hosts.filter { survey.facts[$0]?.packageManager == nil } : [],
       "no update, because Kubewright finds no apt, dnf, yum or zypper"
+    )
+    lines += warning(
+      locked,
+      "updates come from one release of Amazon Linux; later fixes need a later one, or `latest`, "
+        + "in /etc/dnf/vars/releasever"
     )
     return lines
   }
