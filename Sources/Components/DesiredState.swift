@@ -12,7 +12,7 @@ package enum DesiredState {
   /// Docker, which takes 5 s on hosts without it.
   static let components: [any Component.Type] = [
     HTTPProxy.self, SystemPreparation.self, TimeService.self, Etcd.self, EtcdSnapshots.self,
-    APIServer.self,
+    APIServer.self, AppArmor.self,
     ControllerManager.self, Scheduler.self, LocalLoadBalancer.self, PodFootprint.self,
     VPCNetwork.self, EKSPodSettings.self,
     Handlers.self, Containerd.self,

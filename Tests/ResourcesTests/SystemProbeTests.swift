@@ -96,4 +96,15 @@ struct SystemProbeTests {
     try sandbox.write("latest", to: "/etc/dnf/vars/releasever")
     #expect(try await Self.probe(sandbox).dnfRelease == "latest")
   }
+
+  @Test(arguments: Userland.allCases) func restrictionOfAppArmor(_ userland: Userland) async throws
+  {
+    let key = "kernel.apparmor_restrict_unprivileged_unconfined"
+    let file = "/usr/lib/sysctl.d/10-apparmor.conf"
+    let sandbox = try await Sandbox(userland)
+    try sandbox.write("\(key) = 0\n", to: "/etc/sysctl.d/99-zz-kubewright-\(key).conf")
+    let ubuntu = "mount -t tmpfs files /usr/lib/sysctl.d && echo '\(key) = 1' >\(file)\n"
+    let facts = try Probe.parse(await sandbox.run(ubuntu + Probe.program()).output).facts
+    #expect(facts.setup?.settings == [HostSetup.Setting(key: key, value: "1", file: file)])
+  }
 }

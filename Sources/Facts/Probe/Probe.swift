@@ -32,7 +32,7 @@ package enum Probe {
       "/dev/kmsg", "/dev/kvm", "/lib/modules", "/mnt/flash", "/proc/sys/net/bridge",
       "/proc/sys/net/netfilter/nf_conntrack_max", "/run/containerd/containerd.sock",
       "/run/systemd/netif/state", "/run/systemd/resolve/resolv.conf", "/sys/fs/selinux",
-      "/sys/kernel/security/apparmor", "/etc/apparmor.d/usr.sbin.haproxy",
+      "/sys/kernel/security/apparmor", "/etc/apparmor.d/usr.sbin.haproxy", "/etc/apparmor.d/curl",
       "/sys/module/nf_conntrack", "/sys/module/overlay",
       "/var/lib/cloud/scripts/per-boot/kubewright", "/var/lib/etcd/member", "/var/lib/etcd/aside",
       "/etc/etcd/founded", "/var/lib/kubelet/pods",

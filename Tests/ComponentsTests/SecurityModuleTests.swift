@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Facts
+import Resources
+import Spec
+import Testing
+import Values
+
+/// What hosts get for their AppArmor or SELinux.
+@Suite struct SecurityModuleTests {
+  private static let key = "kernel.apparmor_restrict_unprivileged_unconfined"
+
+  /// Returns a cluster with a virtual IP, and with the interface of alpha.
+  private static func withVirtualIP() throws -> Fixture {
+    var fixture = Fixture(Minor(1, 34))
+    fixture.cluster.controlPlane.virtualIP = IPAddress(raw: 0x0A00_0064)
+    let answer = """
+      kubewright-probe 1
+      elf 7f454c4602010100000000000000000003003e00
+      uses address 2: eth0 inet 10.0.0.11/24 scope global eth0
+      manifest
+      end
+      """
+    fixture.facts.setup = try Probe.parse(answer).facts.setup
+    return fixture
+  }
+
+  @Test(arguments: [
+    ("gamma", "1", "", ["0"]), ("gamma", "0", "", []), ("beta", "1", "", []),
+    ("gamma", "1", "1", ["1"]),
+  ])
+  func containersMaySendSignals(host: String, found: String, own: String, values: [String]) throws {
+    var fixture = Fixture(Minor(1, 34))
+    var setup = HostSetup()
+    setup.settings = [HostSetup.Setting(key: Self.key, value: found, file: "10-apparmor.conf")]
+    fixture.facts.setup = setup
+    if !own.isEmpty { fixture.cluster.hosts[2].system.sysctls[Self.key] = own }
+    let wanted = try fixture.resources(host).compactMap { item -> String? in
+      guard case .sysctl(let setting) = item.resource, setting.key == Self.key else { return nil }
+      return setting.value
+    }
+    #expect(wanted == values)
+  }
+
+  @Test(arguments: [("alpha", true), ("gamma", false)])
+  func curlReadsAKeyOnlyForTheVirtualIP(host: String, readsKey: Bool) throws {
+    var fixture = try Self.withVirtualIP()
+    let before = try fixture.resources(host)
+    fixture.facts.paths.append("/etc/apparmor.d/curl")
+    let added = try fixture.resources(host).compactMap { item -> ManagedBlock? in
+      if case .block(let block) = item.resource, !before.contains(item) { block } else { nil }
+    }
+    #expect(added.map(\.path) == ["/etc/apparmor.d/local/curl"])
+    #expect(added.flatMap(\.lines).contains { $0.contains("key") } == readsKey)
+  }
+}
