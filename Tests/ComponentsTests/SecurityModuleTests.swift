@@ -54,4 +54,25 @@ import Values
     #expect(added.map(\.path) == ["/etc/apparmor.d/local/curl"])
     #expect(added.flatMap(\.lines).contains { $0.contains("key") } == readsKey)
   }
+
+  @Test(arguments: ["haproxy", "keepalived"], [219, 252])
+  func selinuxDoesNotConfineTheWayToTheAPI(program: String, systemd: Int) throws {
+    var fixture = try Self.withVirtualIP()
+    if program == "haproxy" { fixture.cluster.controlPlane = ControlPlaneSpec() }
+    fixture.facts.systemdVersion = systemd
+    func unit(of fixture: Fixture) throws -> File {
+      let files = try fixture.resources(program == "haproxy" ? "gamma" : "alpha").files
+      return try #require(files.first { $0.path.hasSuffix("/kubewright-\(program).service") })
+    }
+    let plain = try unit(of: fixture)
+    #expect(String(decoding: plain.bytes, as: UTF8.self).contains("\nExecStart=/bin/sh "))
+
+    fixture.facts.paths.append("/sys/fs/selinux")
+    let file = try unit(of: fixture)
+    let lines = String(decoding: file.bytes, as: UTF8.self).split(separator: "\n")
+    let commands = lines.filter { $0.hasPrefix("ExecStart=") || $0.hasPrefix("ExecReload=") }
+    #expect(commands.count > 1 && commands.allSatisfy { $0.contains("=/usr/bin/env ") })
+    #expect(lines.contains("NoNewPrivileges=true") == (systemd > 219))
+    #expect(file.former == (systemd > 219 ? plain.content : nil))
+  }
 }

@@ -88,7 +88,8 @@ package enum VirtualIP: Component {
       reason: "The virtual IP, and the other hosts that can have it."
     )
     let file = Resource.file(
-      unitFile(address, interface).file(reason: "Starts keepalived with that configuration.")
+      unitFile(address, interface)
+        .unconfinedFile(on: context.facts, reason: "Starts keepalived with that configuration.")
     )
     let unit = Unit(
       name: unit,
@@ -171,7 +172,7 @@ package enum VirtualIP: Component {
       """
   }
 
-  /// sh starts it because of SELinux, which would not let keepalived run the check.
+  /// The command does not need sh, but another text would restart keepalived on all hosts.
   private static func unitFile(_ address: IPAddress, _ interface: String) -> UnitFile {
     let folder = "kubewright-keepalived"
     return UnitFile(

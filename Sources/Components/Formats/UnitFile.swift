@@ -55,6 +55,31 @@ struct UnitFile: Sendable {
     return result
   }
 
+  /// Returns the file for a program of the distribution, whose own SELinux domain may not use the
+  /// port of the API server.
+  ///
+  /// systemd starts `env` as unconfined_service_t, from which no program changes its domain. The
+  /// policy of CentOS 7 may keep a service with NoNewPrivileges in init_t instead. On later systems,
+  /// a unit without `env` works too, with a denial in the audit log, and so may stay.
+  ///
+  /// Source: fedora-selinux/selinux-policy, unconfined.te; systemd issue 3845.
+  func unconfinedFile(on facts: HostFacts, reason: String) -> File {
+    guard facts.paths.contains("/sys/fs/selinux") else { return file(reason: reason) }
+    let env = "/usr/bin/env"
+    var unit = self
+    unit.command.insert(env, at: 0)
+    for index in service.indices where service[index].key == "ExecReload" {
+      unit.service[index].value = "\(env) \(service[index].value)"
+    }
+    guard facts.systemdVersion > 219 else {
+      unit.service.removeAll { $0.key == "NoNewPrivileges" }
+      return unit.file(reason: reason)
+    }
+    var result = unit.file(reason: reason)
+    result.former = file(reason: reason).content
+    return result
+  }
+
   var text: String {
     var lines = ["# Written by kubewright.", "[Unit]", "Description=\(description)"]
     if !after.isEmpty { lines.append("After=" + after.joined(separator: " ")) }

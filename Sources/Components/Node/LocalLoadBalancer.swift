@@ -51,7 +51,9 @@ package enum LocalLoadBalancer: Component {
       text: configuration(context),
       reason: "The API servers, and how haproxy checks their health."
     )
-    let file = Resource.file(unitFile.file(reason: "Starts haproxy with that configuration."))
+    let file = Resource.file(
+      unitFile.unconfinedFile(on: context.facts, reason: "Starts haproxy with that configuration.")
+    )
     let package = Resource.package(
       Package(
         name: name,
@@ -157,9 +159,6 @@ package enum LocalLoadBalancer: Component {
   /// the old one finishes its connections.
   ///
   /// Up to 1.7, a separate wrapper does that.
-  ///
-  /// sh starts it because of SELinux too, which limits a haproxy that systemd starts itself to the
-  /// ports of web servers. Source: fedora-selinux/selinux-policy unconfined.te and rhcs.te.
   private static let unitFile: UnitFile = {
     let program = "/usr/sbin/haproxy"
     let wrapper = "\(program)-systemd-wrapper"
