@@ -30,6 +30,13 @@ import Values
       ]
     ),
     (.nmCloudSetup, ["file:\(units)/nm-cloud-setup.service.d/80-kubewright.conf"]),
+    (
+      .networkManager,
+      [
+        "file:/usr/local/libexec/kubewright-vpc-dhcp",
+        "file:\(units)/kubewright-vpc-network.service.d/80-kubewright.conf",
+      ]
+    ),
     (.cloudInit, ["file:/etc/cloud/cloud.cfg.d/99-kubewright-hotplug.cfg"]),
     (.cloudNetconfig, ["file:/etc/default/cloud-netconfig"]),
   ])

@@ -14,6 +14,7 @@ import Values
 enum VPCNetwork: Component {
   private static let unit = "kubewright-vpc-network.service"
   private static let script = "/usr/local/libexec/kubewright-vpc-network"
+  private static let dhcpScript = "/usr/local/libexec/kubewright-vpc-dhcp"
 
   static func resources(_ context: HostContext) throws -> [StagedResource] {
     guard let eks = context.eks, eks.hybrid == nil, let instance = context.facts.instance else {
@@ -21,16 +22,12 @@ enum VPCNetwork: Component {
     }
     let installed = InterfaceManager.allCases.filter { context.facts.paths.contains($0.path) }
     let files =
-      installed.flatMap(turningOff) + [
+      installed.flatMap { turningOff($0, address: instance.address) } + [
         macAddresses,
-        .file(
-          File(
-            path: script,
-            text: "#!/bin/sh\n# Written by kubewright.\n"
-              + Shell.library(PackageResources.vpc_network_sh) + "\n",
-            mode: 0o755,
-            reason: "Makes the running system release the interfaces and addresses of pods."
-          )
+        program(
+          script,
+          PackageResources.vpc_network_sh,
+          reason: "Makes the running system release the interfaces and addresses of pods."
         ),
         unitFile(address: instance.address),
       ]
@@ -44,7 +41,7 @@ enum VPCNetwork: Component {
     return (files + [.unit(running)]).staged(.workers)
   }
 
-  private static func turningOff(_ manager: InterfaceManager) -> [Resource] {
+  private static func turningOff(_ manager: InterfaceManager, address: IPAddress) -> [Resource] {
     switch manager {
     case .ec2NetUtils:
       skipping(
@@ -68,6 +65,24 @@ enum VPCNetwork: Component {
         [manager.rawValue],
         reason: "nm-cloud-setup would add routing rules for the addresses of pods."
       )
+    case .networkManager:
+      [
+        program(
+          dhcpScript,
+          PackageResources.vpc_dhcp_sh,
+          reason: "NetworkManager would run DHCP on the interfaces of the VPC CNI."
+        ),
+        file(
+          "\(UnitFile.directory)/\(unit).d/80-kubewright.conf",
+          """
+          [Service]
+          ExecStart=\(dhcpScript) start \(address)
+          ExecReload=\(dhcpScript) start \(address)
+          ExecStop=\(dhcpScript) stop
+          """,
+          reason: "Runs the script for NetworkManager too."
+        ),
+      ]
     case .cloudInit:
       [
         file(
@@ -132,5 +147,10 @@ enum VPCNetwork: Component {
 
   private static func file(_ path: String, _ text: String, reason: String) -> Resource {
     .file(File(path: path, text: "# Written by kubewright.\n\(text)\n", reason: reason))
+  }
+
+  private static func program(_ path: String, _ source: [UInt8], reason: String) -> Resource {
+    let text = "#!/bin/sh\n# Written by kubewright.\n\(Shell.library(source))\n"
+    return .file(File(path: path, text: text, mode: 0o755, reason: reason))
   }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Software of EC2 images that configures network interfaces from the instance metadata.
+/// Software of EC2 images that configures network interfaces on its own.
 package enum InterfaceManager: String, Sendable, CaseIterable {
   /// amazon-ec2-net-utils 2, in Amazon Linux 2023 and Debian.
   case ec2NetUtils = "policy-routes@.service"
@@ -10,6 +10,8 @@ package enum InterfaceManager: String, Sendable, CaseIterable {
   case cloudInit = "cloud-init-hotplugd.socket"
   /// NetworkManager's nm-cloud-setup, in RHEL.
   case nmCloudSetup = "nm-cloud-setup.service"
+  /// NetworkManager, which runs DHCP on interfaces without a profile.
+  case networkManager = "NetworkManager.service"
   /// SUSE's cloud-netconfig.
   case cloudNetconfig = "cloud-netconfig.service"
 
