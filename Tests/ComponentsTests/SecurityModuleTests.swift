@@ -11,18 +11,14 @@ import Values
 @Suite struct SecurityModuleTests {
   private static let key = "kernel.apparmor_restrict_unprivileged_unconfined"
 
-  /// Returns a cluster with a virtual IP, and with the interface of alpha.
-  private static func withVirtualIP() throws -> Fixture {
+  private static func withVirtualIP() -> Fixture {
     var fixture = Fixture(Minor(1, 34))
     fixture.cluster.controlPlane.virtualIP = IPAddress(raw: 0x0A00_0064)
-    let answer = """
-      kubewright-probe 1
-      elf 7f454c4602010100000000000000000003003e00
-      uses address 2: eth0 inet 10.0.0.11/24 scope global eth0
-      manifest
-      end
-      """
-    fixture.facts.setup = try Probe.parse(answer).facts.setup
+    var setup = HostSetup()
+    setup.networks = fixture.cluster.hosts.map(\.nodeIP).map {
+      NetworkUse(.address($0), network: CIDR(base: $0, prefix: 24), interface: "eth0")
+    }
+    fixture.facts.setup = setup
     return fixture
   }
 
@@ -45,19 +41,19 @@ import Values
 
   @Test(arguments: [("alpha", true), ("gamma", false)])
   func curlReadsAKeyOnlyForTheVirtualIP(host: String, readsKey: Bool) throws {
-    var fixture = try Self.withVirtualIP()
+    var fixture = Self.withVirtualIP()
     let before = try fixture.resources(host)
     fixture.facts.paths.append("/etc/apparmor.d/curl")
     let added = try fixture.resources(host).compactMap { item -> ManagedBlock? in
       if case .block(let block) = item.resource, !before.contains(item) { block } else { nil }
     }
     #expect(added.map(\.path) == ["/etc/apparmor.d/local/curl"])
-    #expect(added.flatMap(\.lines).contains { $0.contains("key") } == readsKey)
+    #expect((added.first?.lines.last?.hasSuffix("key} r,") == true) == readsKey)
   }
 
   @Test(arguments: ["haproxy", "keepalived"], [219, 252])
   func selinuxDoesNotConfineTheWayToTheAPI(program: String, systemd: Int) throws {
-    var fixture = try Self.withVirtualIP()
+    var fixture = Self.withVirtualIP()
     if program == "haproxy" { fixture.cluster.controlPlane = ControlPlaneSpec() }
     fixture.facts.systemdVersion = systemd
     func unit(of fixture: Fixture) throws -> File {
