@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Values
 
 /// The artifacts from a source, and why others are missing.
@@ -27,7 +28,12 @@ struct SourceResult: Sendable {
       "\(request.architecture.rawValue)/\($0.rawValue)"
     }
     let remedy =
-      if lacksRelease, lacksKubernetes {
+      if lacksRelease, lacksKubernetes,
+        !Catalog.publishedArchitectures.contains(request.architecture)
+      {
+        "Kubernetes publishes few releases or none for \(request.architecture.rawValue): use a 64-bit "
+          + "system, or add a folder with your own build to spec.artifacts.sources"
+      } else if lacksRelease, lacksKubernetes {
         "choose a release that https://kubernetes.io/releases lists"
       } else if hasOtherRelease, lacksKubernetes {
         "add a source that has \(request.version) to spec.artifacts.sources, or correct "

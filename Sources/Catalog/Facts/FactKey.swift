@@ -26,9 +26,9 @@ package enum FactKey: String, Sendable, CaseIterable {
   case flannelPluginVersion
   /// The oldest containerd that serves the CRI that the kubelet needs: `1.6.0`.
   case containerdMinimum
-  /// The containerd that Kubewright installs from its project: `2.3.6`.
+  /// The containerd that Kubewright installs from its project: `2.3.7`.
   case containerdVersion
-  /// The runc for it: `1.5.2`.
+  /// The runc for it: `1.5.3`.
   case runcVersion
   /// The oldest kernel that Kubernetes is tested with: `4.19.0`.
   case kernelMinimum
