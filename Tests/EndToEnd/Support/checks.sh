@@ -176,3 +176,10 @@ summary() {
   printf '%s passed, %s failed\n' "$passed" "$failed"
   [ "$failed" = 0 ]
 }
+
+# skip WHY ends a scenario that cannot run here.
+skip() {
+  say "skipped: $1"
+  summary
+  exit
+}
