@@ -372,8 +372,11 @@ for target in package.targets where target.type != .system {
     .enableUpcomingFeature("InternalImportsByDefault"),
     .enableUpcomingFeature("MemberImportVisibility"),
     .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
-    .treatAllWarnings(as: .error),
   ]
+  // Only our checks set this: a warning of a newer compiler must not stop a user's build.
+  if Context.environment["KUBEWRIGHT_WARNINGS"] == "error" {
+    target.swiftSettings?.append(.treatAllWarnings(as: .error))
+  }
   #if os(macOS)
   // macOS has no part of Foundation with this name, only the whole.
   target.swiftSettings?.append(

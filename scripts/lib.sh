@@ -13,6 +13,8 @@ say() {
 
 # alone COMMAND... runs COMMAND when no other script does the same kind of work: building or installing.
 alone() {
+  # macOS has no flock. SwiftPM locks its own folder.
+  command -v flock >/dev/null || { "$@"; return; }
   mkdir -p "$KUBEWRIGHT_CACHE"
   case $1 in
     swift) flock "$KUBEWRIGHT_CACHE/build.lock" "$@" ;;
@@ -85,6 +87,14 @@ python_with() {
   export PATH
 }
 
+# swift_build ARGUMENT... and swift_test ARGUMENT... name the build system: from Swift 6.4 on, the default one does not
+# write the list of objects that link_statically reads. swift_test runs the tests that scripts/test has built.
+swift_build() { alone swift build --build-system native "$@" >&2; }
+swift_test() { swift test --build-system native --skip-build --scratch-path "$KUBEWRIGHT_BUILD" "$@"; }
+
+# forbid_warnings makes warnings in our targets errors (Package.swift). All checks call it, so they share one build.
+forbid_warnings() { export KUBEWRIGHT_WARNINGS="${KUBEWRIGHT_WARNINGS:-error}"; }
+
 # build_program builds kubewright and prints the path of the binary. If KUBEWRIGHT_PROGRAM names one, it is
 # taken as it is.
 build_program() {
@@ -93,13 +103,13 @@ build_program() {
     return
   fi
   say "building kubewright (a few minutes the first time, with all dependencies)"
-  alone swift build --scratch-path "$KUBEWRIGHT_BUILD" --product kubewright >&2
+  swift_build --scratch-path "$KUBEWRIGHT_BUILD" --product kubewright
   printf '%s\n' "$KUBEWRIGHT_BUILD/debug/kubewright"
 }
 
 # build_release PRODUCT: a small program is worth more than some percent of speed.
 build_release() {
-  alone swift build -c release -Xswiftc -Osize --scratch-path "$KUBEWRIGHT_RELEASE" --product "$1" >&2
+  swift_build -c release -Xswiftc -Osize --scratch-path "$KUBEWRIGHT_RELEASE" --product "$1"
 }
 
 # conda_forge FOLDER PACKAGE... installs packages without what they depend on. An interruption leaves no FOLDER.

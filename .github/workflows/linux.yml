@@ -14,5 +14,6 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
+      - uses: ./.github/actions/swift
       - uses: mamba-org/setup-micromamba@v2
       - run: sudo env "PATH=$PATH" scripts/test

@@ -9,6 +9,8 @@ jobs:
   test:
     runs-on: macos-26
     timeout-minutes: 60
+    env:
+      DEVELOPER_DIR: /Applications/Xcode_26.6.app/Contents/Developer
     steps:
       - uses: actions/checkout@v5
       - name: Install what tests compare with
@@ -18,10 +20,10 @@ jobs:
           python_with moto flask yaml jsonschema awscli
           echo "$KUBEWRIGHT_CACHE/python/bin" >> "$GITHUB_PATH"
           echo "$(brew --prefix openssl@3)/bin" >> "$GITHUB_PATH"
-      - run: swift build --build-tests
+      - run: swift build --build-system native --build-tests
       # Left out: tests that run scripts for hosts, or that make hosts, users or packages.
       - run: >
-          swift test --skip-build
+          swift test --build-system native --skip-build
           --skip ArtifactsTests --skip ComponentsTests --skip EKSJoinTests --skip EKSSurveyTests
           --skip KernelRuntimeTests --skip LabTests
           --skip ResourcesTests --skip ShellQuotingTests --skip ShellTextTests --skip TransportTests

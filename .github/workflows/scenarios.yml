@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Every end-to-end scenario, each on a runner of its own, and the fuzzers and the simulation
-# with new seeds.
+# with new seeds, and the static build with the oldest and the newest Swift.
 name: Scenarios
 on:
   schedule:
@@ -31,17 +31,31 @@ jobs:
       - uses: actions/checkout@v5
         # former-version builds the program of an earlier commit.
         with: {fetch-depth: 0}
+      - uses: ./.github/actions/swift
       - uses: mamba-org/setup-micromamba@v2
       - run: sudo env "PATH=$PATH" scripts/test --prepare
       - run: sudo env "PATH=$PATH" scripts/end-to-end "$NAME"
         env:
           NAME: ${{ matrix.name }}
 
+  static:
+    strategy:
+      fail-fast: false
+      matrix:
+        swift: ["6.2", "6.4"]
+    runs-on: ubuntu-24.04
+    container: swift:${{ matrix.swift }}-noble
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - run: program=$(scripts/static) && "$program" version
+
   fuzz:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
+      - uses: ./.github/actions/swift
       - run: sudo env "PATH=$PATH" KUBEWRIGHT_FUZZ_SECONDS=600 scripts/test --filter FuzzTests
 
   simulate:
@@ -49,4 +63,5 @@ jobs:
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
+      - uses: ./.github/actions/swift
       - run: sudo env "PATH=$PATH" scripts/simulate 100000
