@@ -67,6 +67,7 @@ install_ubuntu_keyring() {
 # preset_kernel sets what nodes need of the kernel that all lab hosts share. Otherwise a host that stops being a
 # node would put the former values back for all others.
 preset_kernel() {
+  install_missing sysctl:procps
   sysctl -q -w vm.overcommit_memory=1 vm.panic_on_oom=0 kernel.panic=10 kernel.panic_on_oops=1 \
     kernel.keys.root_maxkeys=1000000 kernel.keys.root_maxbytes=25000000 fs.inotify.max_user_instances=8192 \
     fs.inotify.max_user_watches=524288 vm.max_map_count=1048576

@@ -31,7 +31,7 @@ jobs:
           test "v$("$program" --version)" = "$GITHUB_REF_NAME"
           scripts/package packages "$program"
           # An overlay cannot keep its changes on the container's own overlay.
-          TMPDIR=$RUNNER_TEMP KUBEWRIGHT_STATIC=$program scripts/end-to-end packages
+          TMPDIR=$RUNNER_TEMP KUBEWRIGHT_STATIC=$program Tests/EndToEnd/packages
           # Both architectures have one.
           mv packages/SHA256SUMS "packages/SHA256SUMS-$(uname -m)"
       - uses: actions/upload-artifact@v5
