@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Makes the packages of a release when somebody pushes its tag, and adds them to a draft of it.
+# Makes the packages of a release when somebody pushes its tag, attests them, and adds them to a draft of it.
 # When somebody publishes the draft, its Homebrew formula goes to Formula/, which makes this repository a tap.
 name: Release
 on:
@@ -8,7 +8,7 @@ on:
   release:
     types: [released]
 permissions:
-  contents: write
+  contents: read
 
 jobs:
   packages:
@@ -32,8 +32,8 @@ jobs:
           scripts/package packages "$program"
           # An overlay cannot keep its changes on the container's own overlay.
           TMPDIR=$RUNNER_TEMP KUBEWRIGHT_STATIC=$program Tests/EndToEnd/packages
-          # Both architectures have one.
-          mv packages/SHA256SUMS "packages/SHA256SUMS-$(uname -m)"
+          # The release gets one list for both architectures.
+          rm packages/SHA256SUMS
       - uses: actions/upload-artifact@v5
         with:
           name: packages-${{ matrix.runner }}
@@ -41,6 +41,10 @@ jobs:
 
   release:
     needs: packages
+    permissions:
+      contents: write
+      id-token: write
+      attestations: write
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v5
@@ -48,11 +52,12 @@ jobs:
         with:
           path: packages
           merge-multiple: true
-      - name: Add the source and the Homebrew formula
-        run: |
-          version=${GITHUB_REF_NAME#v}
-          git archive --prefix "kubewright-$version/" --output "packages/kubewright-$version-source.tar.gz" HEAD
-          scripts/formula "$version" "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" packages >packages/kubewright.rb
+      - run: scripts/release-files "${GITHUB_REF_NAME#v}" "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" packages
+      # Most plans of GitHub have attestations only for public repositories.
+      - if: ${{ !github.event.repository.private }}
+        uses: actions/attest@v4
+        with:
+          subject-path: packages/*
       - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag packages/*
         env:
           GH_TOKEN: ${{ github.token }}
@@ -61,6 +66,8 @@ jobs:
   # The files of a draft cannot be downloaded, so the formula waits for the release.
   formula:
     if: github.event_name == 'release'
+    permissions:
+      contents: write
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v5
