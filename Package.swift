@@ -103,7 +103,7 @@ let package = Package(
     // Whom this machine trusts for HTTPS, and why a server's certificate was not taken.
     .target(
       name: "TLS",
-      dependencies: ["Values", nioCore, nioPosix, nioSSL, swiftASN1, x509]
+      dependencies: ["Values", "Platform", nioCore, nioPosix, nioSSL, swiftASN1, x509]
     ),
     // Programs (binaries) a cluster needs: listed, fetched, built, cached by content.
     .target(
@@ -223,7 +223,7 @@ let package = Package(
 
     .target(
       name: "TestSupport",
-      dependencies: ["Values", "Platform", "Resources", "Transport", subprocess, system],
+      dependencies: ["Values", "Platform", "Resources", "Transport", subprocess],
       path: "Tests/TestSupport"
     ),
     // Machines in memory, on which the real operations run: what happens to living clusters.
@@ -252,7 +252,7 @@ let package = Package(
       name: "DiagnosisTests",
       dependencies: ["Values", "Planner", "Engine", "Diagnosis", "TestSupport"]
     ),
-    .testTarget(name: "ValuesTests", dependencies: ["Values", "Platform", "TestSupport"]),
+    .testTarget(name: "ValuesTests", dependencies: ["Values", "TestSupport"]),
     .testTarget(name: "PlatformTests", dependencies: ["Values", "Platform", "TestSupport"]),
     .testTarget(name: "YAMLTests", dependencies: ["Values", "YAML", "TestSupport"]),
     .testTarget(name: "ManifestsTests", dependencies: ["Values", "Manifests", "TestSupport"]),
@@ -262,10 +262,13 @@ let package = Package(
     ),
     .testTarget(
       name: "SpecTests",
-      dependencies: ["Values", "YAML", "Platform", "Catalog", "Spec", "TestSupport"]
+      dependencies: ["Values", "YAML", "Catalog", "Spec", "TestSupport"]
     ),
     .testTarget(name: "ConversionTests", dependencies: ["Values", "Spec", "Conversion"]),
-    .testTarget(name: "CatalogTests", dependencies: ["Values", "Platform", "Catalog"]),
+    .testTarget(
+      name: "CatalogTests",
+      dependencies: ["Values", "Platform", "Catalog", "TestSupport"]
+    ),
     .testTarget(name: "FactsTests", dependencies: ["Values", "Facts", "TestSupport"]),
     .testTarget(
       name: "EKSJoinTests",
@@ -360,7 +363,7 @@ let package = Package(
       name: "CommandsTests",
       dependencies: [
         "Values", "Platform", "Spec", "Facts", "Verify", "Operations", "Commands", "TestSupport",
-        "Transport", "kubewright", argumentParser, subprocess, system,
+        "Transport", "kubewright", argumentParser, subprocess,
       ]
     ),
   ]

@@ -2,6 +2,7 @@
 """Checks that each target declares the targets that it imports, and no others, and that the pure layers stay pure.
 
 SwiftPM's own check accepts whatever a dependency depends on, and no check of it finds unused dependencies.
+It also refuses code that is known not to compile on macOS.
 Usage: swift package dump-package | python3 scripts/check-imports.py
 """
 
@@ -20,6 +21,14 @@ PURE = {
 # PKI reads and writes the state folder, but the pure layers use only its values.
 FOR_PURE = PURE | {"PKI", "Crypto", "CYaml", "FoundationEssentials", "Synchronization"}
 EFFECT = re.compile(r"\b(FileManager|PKIStore|print\(|Data\(contentsOf:|String\(contentsOf)")
+# Code that compiles only on Linux: the imports with which it fails on macOS, its pattern, and what to use instead.
+LINUX_ONLY: list[tuple[set[str], str, str]] = [
+    (set(), r"\bimport Foundation$", "FoundationEssentials"),
+    (set(), r"isDirectory: &", "PathKind"),
+    ({"Platform"}, r"(?<![.\w])(popen|system)\(", "LocalCommand, or Command.shell in tests"),
+    ({"Subprocess"}, r"\bFilePath\(|\.fileDescriptor\((?!\s*ForSubprocess)", "ForSubprocess"),
+    ({"FoundationEssentials", "Resources"}, r"(?<![.\w])Unit[.(]", "Resources.Unit"),
+]
 
 
 def faults(target: dict[str, Any], libraries: set[str]) -> Iterator[str]:
@@ -33,6 +42,9 @@ def faults(target: dict[str, Any], libraries: set[str]) -> Iterator[str]:
         imported |= modules
         for module in sorted(modules & libraries - declared):
             yield f"{file}: imports {module}, which Package.swift does not declare for {name}"
+        for imports, pattern, instead in LINUX_ONLY:
+            if imports <= modules and (match := re.search(pattern, text, re.MULTILINE)):
+                yield f"{file}: '{match[0]}' does not compile on macOS; use {instead}"
         if name in PURE:
             for effect in sorted(modules - FOR_PURE) + EFFECT.findall(text):
                 yield f"{file}: uses {effect.rstrip('(:')}, but {name} must have no effects"

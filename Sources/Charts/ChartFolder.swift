@@ -11,15 +11,14 @@ package enum ChartFolder {
   /// Hidden files do not count, because they differ between the machines of two operators.
   /// - Throws: `Failure` (`invalidInput`) if there is no chart.
   package static func digest(of path: String) throws -> Digest {
-    var isFolder = false
-    guard FileManager.default.fileExists(atPath: path, isDirectory: &isFolder) else {
+    guard let kind = PathKind(at: path) else {
       throw Failure(
         .invalidInput,
         "spec.charts names \(path), which does not exist",
         remedy: "correct the path, or add `repository` and `version` for a published chart"
       )
     }
-    guard isFolder else { return Digest(of: try bytes(path)) }
+    guard kind == .folder else { return Digest(of: try bytes(path)) }
     guard FileManager.default.fileExists(atPath: "\(path)/Chart.yaml") else {
       throw Failure(
         .invalidInput,
@@ -41,10 +40,8 @@ package enum ChartFolder {
       throw Failure(.invalidInput, "cannot read \(folder)", why: Failure.reason(of: error))
     }
     return try names.sorted().flatMap { name -> [String] in
-      var isFolder = false
-      guard name != ".git", manager.fileExists(atPath: "\(folder)/\(name)", isDirectory: &isFolder)
-      else { return [] }
-      return isFolder ? try files(in: "\(folder)/\(name)").map { "\(name)/\($0)" } : [name]
+      guard name != ".git", let kind = PathKind(at: "\(folder)/\(name)") else { return [] }
+      return kind == .folder ? try files(in: "\(folder)/\(name)").map { "\(name)/\($0)" } : [name]
     }
   }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Subprocess
-import SystemPackage
 import Values
 
 /// A command that runs on this computer.
@@ -58,7 +57,7 @@ package struct LocalCommand: Sendable, Equatable {
         executable,
         arguments: Arguments(Array(words.dropFirst())),
         environment: .inherit.updating(changes),
-        workingDirectory: folder.map { FilePath($0) },
+        workingDirectory: folder.map { ForSubprocess.path($0) },
         platformOptions: options,
         input: .string(input),
         output: .string(limit: Self.outputLimit),
@@ -104,7 +103,7 @@ package struct LocalCommand: Sendable, Equatable {
   }
 
   private var executable: Executable {
-    words[0].contains("/") ? .path(FilePath(words[0])) : .name(words[0])
+    words[0].contains("/") ? .path(ForSubprocess.path(words[0])) : .name(words[0])
   }
 
   private static func exitCode(_ status: TerminationStatus) -> Int32 {

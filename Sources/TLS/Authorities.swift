@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import FoundationEssentials
+import Platform
 package import Values
 
 /// The certificate authorities that this machine trusts for HTTPS.
@@ -71,10 +72,8 @@ package struct Authorities: Sendable, Equatable {
 
   /// Returns whether `path` is a folder; throws if it has no certificates.
   private static func isFolder(_ path: String) throws(Fault) -> Bool {
-    var isFolder = false
-    guard FileManager.default.fileExists(atPath: path, isDirectory: &isFolder) else {
-      throw Fault(text: "does not exist")
-    }
+    guard let kind = PathKind(at: path) else { throw Fault(text: "does not exist") }
+    let isFolder = kind == .folder
     if isFolder {
       let names = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
       guard names.contains(where: isHashed) else {

@@ -46,7 +46,7 @@ struct RootSession: Sendable {
     options.teardownSequence = Self.teardown
     let configuration = Subprocess.Configuration(
       executable: launch.executable.hasPrefix("/")
-        ? .path(FilePath(launch.executable)) : .name(launch.executable),
+        ? .path(ForSubprocess.path(launch.executable)) : .name(launch.executable),
       arguments: Arguments(launch.arguments),
       environment: .inherit.updating(["SSH_ASKPASS_REQUIRE": "never"]),
       platformOptions: options
@@ -57,7 +57,10 @@ struct RootSession: Sendable {
       if password == nil, case .file(let file) = input {
         let result = try await Subprocess.run(
           configuration,
-          input: .fileDescriptor(file, closeAfterSpawningProcess: false),
+          input: .fileDescriptor(
+            ForSubprocess.descriptor(file.rawValue),
+            closeAfterSpawningProcess: false
+          ),
           output: .sequence,
           error: .sequence
         ) { try await converse($0, writer: nil, onLine: onLine) }

@@ -130,7 +130,10 @@ actor SSHConnection {
       arguments.master,
       host: host,
       timeout: arguments.limits.login,
-      error: .fileDescriptor(log, closeAfterSpawningProcess: true)
+      error: .fileDescriptor(
+        ForSubprocess.descriptor(log.rawValue),
+        closeAfterSpawningProcess: true
+      )
     )
     let diagnosis = SSHDiagnosis(
       log: readLog(arguments.log),

@@ -2,6 +2,7 @@
 
 import Catalog
 import Platform
+import TestSupport
 import Testing
 import Values
 
@@ -95,13 +96,7 @@ struct RealPrograms {
   /// Standard output and error of a run; help is all that these runs do.
   func output(of program: ServerProgram, _ arguments: [String]) -> String {
     let words = ["\(folder)/\(program.rawValue)"] + arguments
-    guard let pipe = popen(Shell.command(words) + " 2>&1", "r") else { return "" }
-    defer { pclose(pipe) }
-    var bytes: [UInt8] = []
-    var buffer = [UInt8](repeating: 0, count: 65_536)
-    while case let count = fread(&buffer, 1, buffer.count, pipe), count > 0 {
-      bytes += buffer[..<count]
-    }
+    let bytes = (try? Command.shell(Shell.command(words)))?.output ?? []
     return String(decoding: bytes, as: UTF8.self)
   }
 

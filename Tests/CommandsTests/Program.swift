@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import FoundationEssentials
+import Platform
 import Subprocess
-import SystemPackage
 import TestSupport
 import Testing
 
@@ -34,14 +34,14 @@ struct Program {
     environment: [String: String] = [:]
   ) async throws -> Outcome {
     let result = try await run(
-      .path(FilePath(Self.path)),
+      .path(ForSubprocess.path(Self.path)),
       arguments: Arguments(arguments),
       environment: .inherit.updating(
         Dictionary(
           uniqueKeysWithValues: environment.map { (Environment.Key(stringLiteral: $0), $1) }
         )
       ),
-      workingDirectory: FilePath(folder.path),
+      workingDirectory: ForSubprocess.path(folder.path),
       output: .string(limit: 1 << 22),
       error: .string(limit: 1 << 22)
     )

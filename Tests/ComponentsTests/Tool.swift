@@ -9,18 +9,8 @@ import Values
 enum Tool {
   /// Standard output and error of a shell command, and its exit code.
   static func shell(_ command: String) throws -> (output: String, code: Int32) {
-    guard let stream = popen("{ \(command)\n} 2>&1", "r") else {
-      throw Failure(.internalError, "cannot run sh")
-    }
-    var output: [UInt8] = []
-    var buffer = [UInt8](repeating: 0, count: 4096)
-    while true {
-      let count = fread(&buffer, 1, buffer.count, stream)
-      if count == 0 { break }
-      output += buffer[..<count]
-    }
-    let status = pclose(stream)
-    return (String(decoding: output, as: UTF8.self), (status >> 8) & 0xff)
+    let (output, code) = try Command.shell(command)
+    return (String(decoding: output, as: UTF8.self), code)
   }
 
   /// Runs `body` with a folder of its own that goes afterwards.

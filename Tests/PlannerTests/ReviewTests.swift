@@ -21,7 +21,7 @@ struct ReviewTests {
       )
     }
     if let unit {
-      let id = ResourceID(kind: Unit.kind, name: "a.service")
+      let id = ResourceID(kind: Resources.Unit.kind, name: "a.service")
       changes.append(Change(id: id, action: unit, summary: "\(unit)", reason: ""))
     }
     let stage = PlannedStage(stage: .workers, batches: [[HostPlan(host: "h", changes: changes)]])

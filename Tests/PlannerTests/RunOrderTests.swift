@@ -16,7 +16,7 @@ import Values
     Change(id: ResourceID(kind: kind, name: name), action: action, summary: "", reason: "")
   }
 
-  private static let restart = change(Unit.kind, "kubelet.service", .restart)
+  private static let restart = change(Resources.Unit.kind, "kubelet.service", .restart)
   private static let binary = change(Binary.kind, "/usr/local/bin/kubelet", .update)
 
   private static func configuration(_ old: String, _ new: String) -> Change {
@@ -38,7 +38,7 @@ import Values
       )
     )
     let desired: [Resource] = [
-      .unit(Unit(name: "kubelet.service", reason: "")),
+      .unit(Resources.Unit(name: "kubelet.service", reason: "")),
       .file(File(path: "/var/lib/kubelet/config.yaml", text: "", reason: "")),
     ]
     let observed = [Self.restart.id: Observation(exists: true)]
@@ -73,7 +73,7 @@ import Values
     found.members = [EtcdMember(id: "1", name: "cp", peerURLs: ["https://0.0.0.1:2380"])]
     edit(&found)
     survey.etcd = try EtcdPlan(survey.cluster, found)
-    let restart = Self.change(Unit.kind, "etcd.service", .restart)
+    let restart = Self.change(Resources.Unit.kind, "etcd.service", .restart)
     let stage = PlannedStage(
       stage: .etcd,
       batches: [[HostPlan(host: "cp", changes: changes + [restart])]]
@@ -127,7 +127,7 @@ import Values
     var file = File(path: "/file", text: "", reason: "")
     file.isCredential = renews
     let desired: [Resource] = [
-      .file(file), .unit(Unit(name: "kube-apiserver.service", reason: "")),
+      .file(file), .unit(Resources.Unit(name: "kube-apiserver.service", reason: "")),
     ]
     survey.hosts[0] = HostState(
       host: "cp",
@@ -135,7 +135,7 @@ import Values
       observed: [:],
       changes: [
         Self.change(File.kind, "/file", .update),
-        Self.change(Unit.kind, "kube-apiserver.service", .restart),
+        Self.change(Resources.Unit.kind, "kube-apiserver.service", .restart),
       ]
     )
     let plan = try? Planner.plan(survey, for: .up)

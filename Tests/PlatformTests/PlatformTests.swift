@@ -67,6 +67,20 @@ import Values
     #expect(OpenFileLimit.hasRoom(above: descriptor, limit: limit) == hasRoom)
   }
 
+  @Test(
+    "the kind of a path is that of a link's target",
+    arguments: [
+      ("folder", .folder), ("folder/file", .file), ("link", .folder), ("broken", nil),
+      ("missing", nil), ("folder\0", nil),
+    ] as [(String, PathKind?)]
+  )
+  func kinds(name: String, kind: PathKind?) throws {
+    try scratch.write("", to: "folder/file")
+    symlink("folder", "\(scratch.path)/link")
+    symlink("missing", "\(scratch.path)/broken")
+    #expect(PathKind(at: "\(scratch.path)/\(name)") == kind)
+  }
+
   @Test func `a command gets its input, environment and folder`() async throws {
     let script = "cat; echo $A ${HOME-none}; pwd -P; echo why >&2; echo taken >&2; exit 3"
     let command = LocalCommand(

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Platform
 import TestSupport
 import Testing
 import Values
@@ -70,7 +69,7 @@ struct SpecSchemaTests {
   }
 
   private static let isPythonAble =
-    system("python3 -c 'import jsonschema, yaml' >/dev/null 2>&1") == 0
+    (try? Command.shell("python3 -c 'import jsonschema, yaml'"))?.code == 0
 
   private static let program = """
     import json, sys, yaml, jsonschema

@@ -2,7 +2,6 @@
 
 import Platform
 import Subprocess
-import SystemPackage
 
 /// Programs of this machine, run to their end.
 package enum Command {
@@ -31,7 +30,7 @@ package enum Command {
   @discardableResult
   package static func run(_ words: [String], input: String = "") async throws -> Result {
     let result = try await Subprocess.run(
-      .path(FilePath(try path(of: words.first ?? ""))),
+      .path(ForSubprocess.path(try path(of: words.first ?? ""))),
       arguments: Arguments(Array(words.dropFirst())),
       input: .string(input),
       output: .string(limit: 64 << 20),

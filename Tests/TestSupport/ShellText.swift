@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Foundation
-
 /// What is wrong with a program for hosts before any shell reads it.
 package enum ShellText {
   /// What shellcheck says of it, and what it would be to bash 4.2, which CentOS 7 and EOS have.
@@ -16,6 +14,7 @@ package enum ShellText {
   /// no `do`, `then`, `else` or `{` comes right before it; otherwise the first pattern's `)` ends the
   /// substitution, unless the pattern begins with `(`. Found with bash 4.2.45.
   package static func unreadableByOldBash(_ program: String) -> [String] {
+    let caseStart = #/\bcase .* in(?: |$)/#.wordBoundaryKind(.simple)
     var found: [String] = []
     var substitutions: [Int] = []
     var last = ""
@@ -23,7 +22,7 @@ package enum ShellText {
     for (index, line) in program.split(separator: "\n", omittingEmptySubsequences: false)
       .enumerated()
     {
-      let text = line.trimmingCharacters(in: .whitespaces)
+      let text = trimmed(line)
       guard !text.isEmpty, !text.hasPrefix("#") else { continue }
       let indent = line.prefix { $0 == " " }.count
       if let start = pending {
@@ -32,14 +31,14 @@ package enum ShellText {
       }
       while let open = substitutions.last, indent <= open { substitutions.removeLast() }
       let opens = openSubstitution(in: text)
-      if let range = text.range(of: #"\bcase .* in( |$)"#, options: .regularExpression),
+      if let range = text.firstRange(of: caseStart),
         !substitutions.isEmpty || opens.map({ $0 < range.lowerBound }) == true
       {
-        let before = text[..<range.lowerBound].trimmingCharacters(in: .whitespaces)
+        let before = trimmed(text[..<range.lowerBound])
         let word = (before.isEmpty ? last : before).split(separator: " ").last ?? ""
         if ["do", "then", "else", "{"].contains(word) {
           let name = "line \(index + 1): \(text)"
-          let pattern = text[range.upperBound...].trimmingCharacters(in: .whitespaces)
+          let pattern = trimmed(text[range.upperBound...])
           if pattern.isEmpty {
             pending = name
           } else if !pattern.hasPrefix("(") {
@@ -51,6 +50,12 @@ package enum ShellText {
       last = text
     }
     return found
+  }
+
+  private static func trimmed(_ text: Substring) -> String {
+    var rest = text.drop(while: \.isWhitespace)
+    while rest.last?.isWhitespace == true { rest.removeLast() }
+    return String(rest)
   }
 
   /// Where a `$(` begins that its line does not end.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import FoundationEssentials
+import Platform
 import Subprocess
-import SystemPackage
 
 /// A TLS server in a process of its own, with certificates made by openssl.
 package struct TLSServer: Sendable {
@@ -29,7 +29,7 @@ package struct TLSServer: Sendable {
     let made = try await run(
       .name("sh"),
       arguments: ["-eu", "-c", certificates + "\n" + more],
-      workingDirectory: FilePath(folder),
+      workingDirectory: ForSubprocess.path(folder),
       output: .string(limit: 4096),
       error: .string(limit: 65536)
     )
@@ -37,7 +37,7 @@ package struct TLSServer: Sendable {
     _ = try await run(
       .name("python3"),
       arguments: ["-c", server],
-      workingDirectory: FilePath(folder),
+      workingDirectory: ForSubprocess.path(folder),
       input: .none,
       output: .sequence,
       error: .discarded

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Platform
 import TestSupport
 import Testing
 import Values
@@ -63,10 +62,9 @@ struct ShellQuotingTests {
   private static func run(_ shell: String, _ script: String) throws -> [UInt8] {
     let folder = try Scratch()
     let path = try folder.write(script, to: "script")
-    let pipe = try #require(popen("\(shell) \(path)", "r"))
-    var output: [UInt8] = []
-    while case let byte = getc(pipe), byte != EOF { output.append(UInt8(truncatingIfNeeded: byte)) }
-    #expect(pclose(pipe) == 0)
+    defer { folder.remove() }
+    let (output, code) = try Command.shell("\(shell) \(path)")
+    #expect(code == 0)
     return output
   }
 }

@@ -49,11 +49,7 @@ struct BackupCommand: ConsoleCommand {
     }
   }
 
-  private var isFolder: Bool {
-    var isFolder = false
-    if let output { _ = FileManager.default.fileExists(atPath: output, isDirectory: &isFolder) }
-    return isFolder
-  }
+  private var isFolder: Bool { output.flatMap { PathKind(at: $0) } == .folder }
 
   /// Returns the backups of a cluster beyond the `newest` and those that stay with it.
   ///

@@ -77,26 +77,24 @@ package enum ManifestFiles {
 
   /// Returns the file itself, or the manifests in a folder.
   private static func files(at path: String) throws(Failure) -> [String] {
-    let manager = FileManager.default
-    var isFolder = false
-    guard manager.fileExists(atPath: path, isDirectory: &isFolder) else {
+    guard let kind = PathKind(at: path) else {
       throw Failure(
         .invalidInput,
         "spec.manifests names \(path), which does not exist",
         remedy: "correct the path; a relative path starts at the spec's folder"
       )
     }
-    guard isFolder else { return [path] }
+    guard kind == .folder else { return [path] }
     let names: [String]
     do {
-      names = try manager.contentsOfDirectory(atPath: path)
+      names = try FileManager.default.contentsOfDirectory(atPath: path)
     } catch {
       throw Failure(.invalidInput, "cannot read the folder \(path)", why: Failure.reason(of: error))
     }
     let folder = path.hasSuffix("/") ? String(path.dropLast()) : path
     return names.filter { name in suffixes.contains { name.hasSuffix($0) } && !name.hasPrefix(".") }
       .sorted().map { "\(folder)/\($0)" }
-      .filter { !(manager.fileExists(atPath: $0, isDirectory: &isFolder) && isFolder) }
+      .filter { PathKind(at: $0) != .folder }
   }
 
   private static func content(of file: String) throws(Failure) -> String {

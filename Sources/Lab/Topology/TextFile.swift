@@ -40,15 +40,10 @@ package struct TopologyFiles: Sendable {
   /// The files on this computer.
   package static let onDisk = TopologyFiles(
     read: { path in
-      var isDirectory = false
-      guard FileManager.default.fileExists(atPath: path, isDirectory: &isDirectory), !isDirectory
-      else { return nil }
+      guard PathKind(at: path) == .file else { return nil }
       let remedy = "correct its permissions"
       return try UserFile.text(path, limit: .smallFile, what: "configuration", remedy: remedy)
     },
-    isDirectory: { path in
-      var isDirectory = false
-      return FileManager.default.fileExists(atPath: path, isDirectory: &isDirectory) && isDirectory
-    }
+    isDirectory: { PathKind(at: $0) == .folder }
   )
 }

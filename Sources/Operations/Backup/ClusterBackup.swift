@@ -35,12 +35,11 @@ package struct ClusterBackup: Sendable {
   package func requireFile() throws {
     let path = file.path
     let remedy = "name the file that `kubewright backup` wrote"
-    var isFolder = false
     guard access(path, R_OK) == 0 else {
       let why = String(cString: strerror(errno))
       throw Failure(.invalidInput, "cannot read the backup \(path)", why: why, remedy: remedy)
     }
-    if FileManager.default.fileExists(atPath: path, isDirectory: &isFolder), isFolder {
+    if PathKind(at: path) == .folder {
       throw Failure(.invalidInput, "'\(path)' is a folder", remedy: remedy)
     }
     guard (try? EtcdSnapshotFile(path).isDatabase()) == true else { return }

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// What a path leads to, after links are followed.
+package enum PathKind: Sendable {
+  case folder
+  /// Anything else, also a pipe or a device.
+  case file
+
+  /// Returns nil if nothing can be reached at `path`.
+  package init?(at path: String) {
+    var status = stat()
+    // The C library would stop at a NUL byte, and look at another path.
+    guard !path.utf8.contains(0), stat(path, &status) == 0 else { return nil }
+    self = status.st_mode & S_IFMT == S_IFDIR ? .folder : .file
+  }
+}
