@@ -31,9 +31,16 @@ final class ControlSocket: Sendable {
   }
 
   /// Whether the master is still running.
+  ///
+  /// It reads up to the end of the stream, because `poll` on macOS reports no hang-up by itself.
+  /// The master's greeting and answers are discarded.
   var isAlive: Bool {
-    var state = pollfd(fd: descriptor, events: 0, revents: 0)
-    return poll(&state, 1, 0) == 0
+    var buffer = [UInt8](repeating: 0, count: 256)
+    while true {
+      let count = recv(descriptor, &buffer, buffer.count, Int32(MSG_DONTWAIT))
+      if count == 0 { return false }
+      if count < 0, errno != EINTR { return errno == EAGAIN }
+    }
   }
 
   /// Asks the master to end its sessions and exit.
