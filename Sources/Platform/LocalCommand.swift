@@ -48,7 +48,8 @@ package struct LocalCommand: Sendable, Equatable {
     input: String = "",
     takes: (String) async -> Bool = { _ in false }
   ) async throws -> Outcome {
-    var changes: [Environment.Key: String?] = ["LC_ALL": "C"]
+    // Without COPYFILE_DISABLE, Apple's tar adds a member `._NAME` for each file with attributes.
+    var changes: [Environment.Key: String?] = ["LC_ALL": "C", "COPYFILE_DISABLE": "1"]
     for (name, value) in environment { changes[Environment.Key(stringLiteral: name)] = value }
     var options = PlatformOptions()
     options.teardownSequence = [.gracefulShutDown(allowedDurationToNextStep: .seconds(5))]

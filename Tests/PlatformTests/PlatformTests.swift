@@ -81,6 +81,10 @@ import Values
     #expect(PathKind(at: "\(scratch.path)/\(name)") == kind)
   }
 
+  @Test func `commands are told to pack no attributes of macOS`() async throws {
+    #expect(try await LocalCommand("printenv", "COPYFILE_DISABLE").outcome().output == "1\n")
+  }
+
   @Test func `a command gets its input, environment and folder`() async throws {
     let script = "cat; echo $A ${HOME-none}; pwd -P; echo why >&2; echo taken >&2; exit 3"
     let command = LocalCommand(
