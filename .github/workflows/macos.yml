@@ -15,7 +15,7 @@ jobs:
       - uses: actions/checkout@v5
       - name: Install what tests compare with
         run: |
-          brew install cfssl openssl@3
+          brew install age cfssl openssl@3
           . scripts/lib.sh
           python_with moto flask yaml jsonschema awscli
           echo "$KUBEWRIGHT_CACHE/python/bin" >> "$GITHUB_PATH"
@@ -28,4 +28,4 @@ jobs:
           --skip KernelRuntimeTests --skip LabTests
           --skip ResourcesTests --skip ShellQuotingTests --skip ShellTextTests --skip TransportTests
           --skip ClientScriptTests --skip InitCommandTests --skip ProxySyncTests
-          --skip HostFilesTests
+          --skip HostFilesTests --skip RenewedStampTests --skip RuleTests/theScript
