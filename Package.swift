@@ -184,8 +184,8 @@ let package = Package(
     // Machines to try it all on, from a topology file, on one computer.
     .target(
       name: "Lab",
-      dependencies: ["Values", "Platform", "Catalog", "Artifacts", "YAML"],
-      resources: [.embedInCode("StandInDNS"), .embedInCode("Shell"), .embedInCode("Units")]
+      dependencies: ["Values", "Platform", "Artifacts", "YAML"],
+      resources: [.embedInCode("Shell"), .embedInCode("Units")]
     ),
     // The commit in `kubewright version`: Swift has no constants from outside.
     .target(
@@ -357,7 +357,7 @@ let package = Package(
     ),
     .testTarget(
       name: "LabTests",
-      dependencies: ["Values", "Platform", "Artifacts", "Lab", "TestSupport"]
+      dependencies: ["Values", "Platform", "Lab", "TestSupport"]
     ),
     .testTarget(
       name: "CommandsTests",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Platform
+import TestSupport
 import Testing
 import Values
 
@@ -146,6 +147,25 @@ import Values
     #expect(MachineProcess("\(pid) \(start) \(boot)")?.isAlive == true)
     #expect(MachineProcess("\(pid) \(start + 1) \(boot)")?.isAlive == false)
     #expect(MachineProcess("\(pid) \(start) 0-0")?.isAlive == false)
+  }
+
+  @Test func clusterSpecHasDNSOnlyWithItsImage() throws {
+    let scratch = try Scratch()
+    defer { scratch.remove() }
+    let runner = LabRunner(
+      topology: try topology(),
+      directory: scratch.path + "/lab",
+      cache: scratch.path + "/cache",
+      progress: { _ in }
+    )
+    for machine in runner.topology.machines {
+      try MachineSeed.File(path: "etc/ssh/ssh_host_ed25519_key.pub", text: "ssh-ed25519 AAAA\n")
+        .write(below: runner.folder.directory(of: machine.name).seed)
+    }
+    let before = try runner.clusterSpecText(version: "v1.20.2")
+    try MachineSeed.File(path: "amd64/images/coredns.tar", text: "").write(below: runner.images)
+    let after = try runner.clusterSpecText(version: "v1.20.2")
+    #expect(before.contains("addons: {dns: {type: none}}") && !after.contains("addons"))
   }
 
   @Test func clusterSpecNeedsTheHostKeys() throws {

@@ -120,7 +120,7 @@ import Values
     let missing = Prerequisites.missing(
       for: topology,
       building: [],
-      compiling: false,
+      fetching: false,
       searchPath: "/nowhere",
       userID: 0
     ).compactMap(\.package)

@@ -8,21 +8,13 @@ struct GoToolchain: Sendable {
   let buildCache: String
 
   /// Builds the source in `folder` without C, and returns the binary.
-  ///
-  /// `goPath` has the libraries that it imports, except Go's own.
   /// - Throws: `Failure(.artifact)` with the compiler's errors.
-  func build(
-    _ folder: String,
-    for architecture: Architecture,
-    goPath: String? = nil
-  ) async throws -> [UInt8] {
-    var environment = environment(for: architecture)
-    if let goPath { environment["GOPATH"] = goPath }
+  func build(_ folder: String, for architecture: Architecture) async throws -> [UInt8] {
     let program = "\(folder)/program"
     _ = try await Tool.output(
       "go",
       ["build", "-trimpath", "-ldflags", "-s -w -buildid=", "-o", program, "."],
-      environment: environment,
+      environment: environment(for: architecture),
       folder: folder,
       purpose: "building \(folder)"
     )

@@ -12,6 +12,8 @@ struct ImageArchive: Sendable {
   /// The image's names with tags.
   var references: [String]
   var architecture: Architecture
+  /// `UID:GID`; nil for root.
+  var user: String?
   var entrypoint: [String] = []
   var command: [String] = []
   var entries: [Tar.Entry]
@@ -25,6 +27,7 @@ struct ImageArchive: Sendable {
         architecture: architecture.rawValue,
         variant: architecture == .arm ? "v7" : nil,
         config: Config.Process(
+          user: user,
           env: ["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"],
           entrypoint: entrypoint.isEmpty ? nil : entrypoint,
           cmd: command.isEmpty ? nil : command
@@ -70,11 +73,13 @@ private struct Manifest: Encodable {
 
 private struct Config: Encodable {
   struct Process: Encodable {
+    var user: String?
     var env: [String]
     var entrypoint: [String]?
     var cmd: [String]?
 
     enum CodingKeys: String, CodingKey {
+      case user = "User"
       case env = "Env"
       case entrypoint = "Entrypoint"
       case cmd = "Cmd"

@@ -16,14 +16,28 @@ enum Tar {
     var path: String
     var mode: Int
     var content: Content
+    /// Whether a program has the file capability CAP_NET_BIND_SERVICE.
+    var bindsLowPorts = false
   }
 
   private static let blockSize = 512
+
+  /// A record of an extended header, which begins with its own length.
+  ///
+  /// Its value is `vfs_cap_data` of capabilities(7): revision 2, effective, and bit 10 permitted.
+  private static let lowPorts: [UInt8] = {
+    let value: [UInt8] = [1, 0, 0, 2, 0, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]
+    return Array("57 SCHILY.xattr.security.capability=".utf8) + value + Array("\n".utf8)
+  }()
 
   /// Returns an archive of `entries`, sorted by path.
   static func archive(_ entries: [Entry]) -> [UInt8] {
     var archive: [UInt8] = []
     for entry in entries.sorted(by: { $0.path.utf8.lexicographicallyPrecedes($1.path.utf8) }) {
+      if entry.bindsLowPorts {
+        let extended = Entry(path: entry.path, mode: entry.mode, content: .file(lowPorts))
+        archive += header(extended, fileType: "x") + lowPorts + padding(after: lowPorts.count)
+      }
       archive += header(entry)
       if case .file(let bytes) = entry.content {
         archive += bytes
@@ -34,7 +48,7 @@ enum Tar {
     return archive
   }
 
-  private static func header(_ entry: Entry) -> [UInt8] {
+  private static func header(_ entry: Entry, fileType: String = "0") -> [UInt8] {
     var block = [UInt8](repeating: 0, count: blockSize)
     func put(_ text: String, at offset: Int, length: Int) {
       let bytes = text.utf8.prefix(length)
@@ -50,7 +64,7 @@ enum Tar {
     }
     var path = entry.path
     var size = 0
-    var type = "0"
+    var type = fileType
     switch entry.content {
     case .file(let bytes): size = bytes.count
     case .folder:

@@ -85,6 +85,22 @@ struct ArtifactDownloader: Sendable {
     }
   }
 
+  /// Puts the only member of an archive at `target`, or returns why the site does not have it.
+  func fetchProgram(of release: DownloadSite.Release, to target: String) async throws -> String? {
+    switch try await verified(release) {
+    case .missing(_, let reason): return reason
+    case .file(let archive, _):
+      let folder = try await unpack(release, archive)
+      try LocalFile.makeFolder(target.parentFolder)
+      for member in release.members.values {
+        try LocalFile.settle("\(folder)/\(member)", at: target)
+      }
+      try LocalFile.remove(folder)
+      try LocalFile.remove(archive)
+      return nil
+    }
+  }
+
   enum Verified: Sendable {
     /// The path of the download, which the caller moves or removes.
     case file(String, Digest)

@@ -19,15 +19,6 @@ struct DebianArchive: Sendable {
   /// The age in seconds at which package lists are fetched again.
   private static let listsLife = 7.0 * 24 * 3600
 
-  /// This computer's architecture, with which apt finds packages for all architectures.
-  static var native: Architecture {
-    #if arch(arm64)
-    .arm64
-    #else
-    .amd64
-    #endif
-  }
-
   /// Returns the upstream release of a package version: `3.4.23` for `3.4.23-4+b4`, `1.20.2` for
   /// `1.20.5+really1.20.2-1.1`.
   static func upstream(_ version: some StringProtocol) -> String {

@@ -170,6 +170,22 @@ struct DownloadSite: Sendable {
     )
   }
 
+  /// Returns the archive of the lab's CoreDNS.
+  ///
+  /// Source: coredns/coredns, Makefile.release.
+  func coreDNS(for architecture: Architecture) -> Release {
+    let name = ArtifactName(rawValue: "coredns")
+    let url =
+      "\(base ?? Self.github)/coredns/coredns/releases/download/v\(CoreDNSImage.version)/"
+      + "coredns_\(CoreDNSImage.version)_linux_\(architecture.rawValue).tgz"
+    return Release(
+      url: url,
+      checksums: [(.sha256, "\(url).sha256")],
+      members: [name: name.rawValue],
+      names: [name]
+    )
+  }
+
   /// Returns the URL of the file that names the newest patch release of a minor.
   func newestPatch(of minor: Minor) -> String {
     "\(base ?? Self.kubernetes)/release/stable-\(minor).txt"

@@ -102,15 +102,7 @@ extension ArtifactDownloader {
     let stage = "fetch helm \(HelmProgram.version) for \(machine) (\(source.label))"
     let start = ContinuousClock.now
     await progress(.started(stage: stage))
-    switch try await verified(release) {
-    case .missing(_, let reason): return reason
-    case .file(let archive, _):
-      let folder = try await unpack(release, archive)
-      try LocalFile.makeFolder(target.parentFolder)
-      try LocalFile.settle("\(folder)/\(HelmProgram.member(for: machine))", at: target)
-      try LocalFile.remove(folder)
-      try LocalFile.remove(archive)
-    }
+    if let reason = try await fetchProgram(of: release, to: target) { return reason }
     await progress(.finished(stage: stage, seconds: (.now - start) / .seconds(1)))
     return nil
   }

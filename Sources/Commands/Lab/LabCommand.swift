@@ -108,7 +108,7 @@ struct LabUpCommand: ConsoleCommand {
       }
       try await runner.installPrerequisites()
     }
-    try await runner.makeImages()
+    for warning in try await runner.makeImages() { await console.say("warning: \(warning)") }
     let hosts = try await runner.up()
     await console.out(
       table(

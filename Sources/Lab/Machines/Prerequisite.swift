@@ -25,14 +25,14 @@ enum Prerequisites {
 
   /// Needed only to create a root file system.
   private static let buildCommands = [("debootstrap", "debootstrap")]
-  /// Needed only to build an image.
-  private static let compileCommands = [("go", "golang-go"), ("dpkg-deb", "dpkg")]
+  /// Needed only to make an image.
+  private static let fetchCommands = [("curl", "curl")]
 
   /// Returns what is missing; `building` are the root file systems that the cache lacks.
   static func missing(
     for topology: Topology,
     building: [RootFileSystem],
-    compiling: Bool,
+    fetching: Bool,
     searchPath: String,
     userID: UInt32
   ) -> [MissingPrerequisite] {
@@ -48,14 +48,13 @@ enum Prerequisites {
       )
     }
     let needed =
-      commands + (building.isEmpty ? [] : buildCommands) + (compiling ? compileCommands : [])
+      commands + (building.isEmpty ? [] : buildCommands) + (fetching ? fetchCommands : [])
     missing += Self.missing(needed, in: searchPath)
     missing += topology.machines.flatMap { $0.kind.missingPrerequisites(searchPath: searchPath) }
     for format in building.compactMap(\.foreignFormat) where !TextFile.exists(format) {
       missing.append(MissingPrerequisite(what: "the file \(format)", package: "qemu-user-static"))
     }
-    var archives = Set(building.map(\.userland.distribution))
-    if compiling { archives.insert(.debian) }
+    let archives = Set(building.map(\.userland.distribution))
     for archive in archives.sorted(by: { $0.rawValue < $1.rawValue })
     where !TextFile.exists(archive.keyring) {
       missing.append(

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Artifacts
 import FoundationEssentials
 import Platform
 package import Values
@@ -45,7 +46,7 @@ extension LabRunner {
     Prerequisites.missing(
       for: topology,
       building: topology.machines.map(\.kind.rootFileSystem).filter { !cache.contains($0) },
-      compiling: !missingImages.isEmpty,
+      fetching: dnsImages.contains { !$0.isCurrent },
       searchPath: ProcessInfo.processInfo.environment["PATH"] ?? "",
       userID: geteuid()
     )

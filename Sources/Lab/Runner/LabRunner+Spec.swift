@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Artifacts
 import Values
 
 extension LabRunner {
@@ -61,6 +62,10 @@ extension LabRunner {
       // No registry has the images that the lab builds.
       let folder = images.jsonQuoted
       lines.append("  artifacts: {sources: [published, build, {folder: \(folder)}]}")
+      if !dnsImages.allSatisfy(\.exists), !topology.cluster.contains(where: { $0.key == "addons" })
+      {
+        lines.append("  addons: {dns: {type: none}}  # lab up could not get CoreDNS")
+      }
     }
     lines += topology.cluster.flatMap { Self.indented($0.text, by: 2) }
     lines.append("  hosts:")

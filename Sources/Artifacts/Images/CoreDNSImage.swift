@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+package import Values
+
+/// An image of CoreDNS for lab hosts, which reach no registry.
+///
+/// It has the image's name of every minor, so that clusters are installed in the usual way.
+package struct CoreDNSImage: Sendable {
+  /// conda-forge has this release too, and it works with every minor: it watches Endpoints or either
+  /// version of EndpointSlices.
+  static let version = "1.8.4"
+
+  package let architecture: Architecture
+  let path: String
+
+  /// Describes the archive in `folder`, which is a source of artifacts.
+  package init(for architecture: Architecture, in folder: String) {
+    self.architecture = architecture
+    path = "\(folder)/\(architecture.rawValue)/images/coredns.tar"
+  }
+
+  package var exists: Bool { LocalFile.exists(path) }
+
+  /// Whether the archive has this release, and the names of all minors.
+  package var isCurrent: Bool { exists && (try? LocalFile.read(markPath)) == Self.mark }
+
+  private var markPath: String { "\(path).source" }
+  private static let mark = Array(([version] + references).joined(separator: "\n").utf8)
+  private static let references = Set(
+    Catalog.standard.minors.map { Catalog.standard.fact(.coreDNSImage, at: $0) }
+  ).sorted()
+
+  /// The architecture of the program, and its user as in CoreDNS's Dockerfile.
+  ///
+  /// No program is published for 32-bit x86, but such lab hosts have a 64-bit kernel. They are
+  /// switches with old minors, whose images of CoreDNS run as root.
+  fileprivate var process: (architecture: Architecture, user: String?) {
+    architecture == .x86 ? (.amd64, nil) : (architecture, "65532:65532")
+  }
+
+  fileprivate func write(program: [UInt8]) throws {
+    let archive = ImageArchive(
+      references: Self.references,
+      architecture: architecture,
+      user: process.user,
+      entrypoint: ["/coredns"],
+      entries: [
+        Tar.Entry(
+          path: "coredns",
+          mode: 0o755,
+          content: .file(program),
+          bindsLowPorts: process.user != nil
+        )
+      ]
+    )
+    try LocalFile.makeFolder(path.parentFolder)
+    try LocalFile.write(try archive.bytes(), to: path)
+    try LocalFile.write(Self.mark, to: markPath)
+  }
+}
+
+extension ArtifactStore {
+  /// Writes the archive, with the published program or else with conda-forge's.
+  /// - Returns: why neither can be had; nil if the archive is written.
+  /// - Throws: `Failure(.artifact)` if the download does not match its digest.
+  package func make(_ image: CoreDNSImage, progress: @escaping ArtifactEventSink) async throws
+    -> String?
+  {
+    let architecture = image.process.architecture
+    let program = "\(cache)/coredns/\(CoreDNSImage.version)/\(architecture.rawValue)/coredns"
+    let release = publishedSite.coreDNS(for: architecture)
+    let site = try downloader(for: .published, progress: progress)
+    return try await CacheLock.hold(cache, progress: progress) { () async throws -> String? in
+      if image.isCurrent { return nil }
+      if !LocalFile.exists(program),
+        let first = try await site?.fetchProgram(of: release, to: program),
+        let second = try await fetchFromCondaForge(for: architecture, to: program)
+      {
+        return "\(first)\n\(second)"
+      }
+      try image.write(program: try LocalFile.read(program))
+      return nil
+    }
+  }
+
+  /// Puts CoreDNS at `target`, or returns why it cannot.
+  private func fetchFromCondaForge(for architecture: Architecture, to target: String) async throws
+    -> String?
+  {
+    guard architecture == .amd64, Tool.path(of: "micromamba") != nil else {
+      return "conda-forge's program needs micromamba and x86 hosts"
+    }
+    let prefix = "\(cache)/work/conda-forge"
+    try LocalFile.remove(prefix)
+    defer { try? LocalFile.remove(prefix) }
+    do {
+      _ = try await Tool.output(
+        "micromamba",
+        [
+          "create", "--quiet", "--yes", "--no-deps", "--always-copy", "--channel", "conda-forge",
+          "--platform", "linux-64", "--prefix", prefix, "coredns=\(CoreDNSImage.version)",
+        ],
+        purpose: "fetching CoreDNS from conda-forge"
+      )
+    } catch let failure as Failure {
+      return failure.description
+    }
+    try LocalFile.makeFolder(target.parentFolder)
+    try LocalFile.settle("\(prefix)/bin/coredns", at: target)
+    return nil
+  }
+}
