@@ -127,6 +127,17 @@ import Values
     )
   }
 
+  @Test func debootstrapGetsNoExtraPackages() throws {
+    var machine = try #require(try topology().machine(named: "a"))
+    let usual = machine.kind.rootFileSystem
+    machine.userland.packages += ["skopeo", "curl"]
+    let extended = machine.kind.rootFileSystem
+    #expect(usual.additions.isEmpty && extended.additions == ["curl", "skopeo"])
+    #expect(usual.key != extended.key)
+    let commands = [usual, extended].map { $0.command(target: "/t", archive: nil).words }
+    #expect(commands[0] == commands[1])
+  }
+
   /// The name in /proc/PID/stat may contain any character.
   @Test func identifiesProcesses() throws {
     let fields = (3...24).map(String.init).joined(separator: " ")

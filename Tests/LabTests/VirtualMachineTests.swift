@@ -152,7 +152,7 @@ import Values
         throw CancellationError()
       }
     }
-    #expect(!TextFile.exists(path))
+    #expect(try await LocalCommand("ls", cache.folder).run("list") == "packages.lock\n")
     for name in ["whole", "again"] {
       try await cache.create(path, "building", silent) {
         try TextFile.write("", to: "\($0)/\(name)")

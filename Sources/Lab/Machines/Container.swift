@@ -7,7 +7,13 @@ import Values
 struct Container: MachineKind {
   let machine: Machine
 
-  var rootFileSystem: RootFileSystem { RootFileSystem(userland: machine.userland) }
+  var rootFileSystem: RootFileSystem {
+    let usual = Userland.defaultPackages + Userland.switchPackages
+    return RootFileSystem(
+      userland: machine.userland,
+      additions: Set(machine.userland.packages).subtracting(usual).sorted()
+    )
+  }
 
   /// On an idle computer, a boot takes two seconds.
   var pace: MachinePace {

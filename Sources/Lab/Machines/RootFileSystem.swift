@@ -6,6 +6,10 @@ import Values
 /// The recipe of a root file system, which machines with the same userland share and never change.
 struct RootFileSystem: Sendable, Equatable {
   let userland: Userland
+  /// Those of its packages that apt adds afterwards.
+  ///
+  /// debootstrap resolves neither virtual packages nor alternatives.
+  var additions: [String] = []
   /// Settings that packages read while they are installed.
   var presets: [MachineSeed.File] = []
   /// A POSIX sh script that prepares the new system in the working directory for the lab.
@@ -49,21 +53,31 @@ struct RootFileSystem: Sendable, Equatable {
   /// architecture.
   static let foreign = Shell.library(PackageResources.foreign_sh) + "\n"
 
-  /// Returns the command that creates the root file system in `target`.
+  /// The words before a command that runs the system's programs.
   ///
-  /// Without an `archive`, debootstrap uses the distribution's public one.
-  /// It runs in its own mount and process namespaces, so that debootstrap leaves no mounts or
-  /// processes if it is killed.
-  func command(target: String, archive: AptSources.Entry?) -> LocalCommand {
-    var words = [
+  /// With its own mount and process namespaces, it leaves no mounts or processes if it is killed.
+  var isolation: [String] {
+    let words = [
       "unshare", "--mount", "--propagation=private", "--pid", "--fork", "--kill-child",
       "--mount-proc", "--",
     ]
-    if let format = foreignFormat { words += ["sh", "-c", Self.foreign, "sh", format] }
+    guard let format = foreignFormat else { return words }
+    return words + ["sh", "-c", Self.foreign, "sh", format]
+  }
+
+  /// `sh -s ROOT PACKAGE…`: installs packages from `ROOT/lab-packages`.
+  static let addPackages = Shell.library(PackageResources.add_packages_sh) + "\n"
+
+  /// Returns the command that creates the root file system in `target`.
+  ///
+  /// Without an `archive`, debootstrap uses the distribution's public one.
+  func command(target: String, archive: AptSources.Entry?) -> LocalCommand {
+    let included = packages.filter { Self.basePackages.contains($0) || !additions.contains($0) }
+    var words = isolation
     words += [
       "debootstrap", "--variant=minbase",
       "--components=\(userland.distribution.components.joined(separator: ","))",
-      "--arch=\(userland.debianArchitecture)", "--include=\(packages.joined(separator: ","))",
+      "--arch=\(userland.debianArchitecture)", "--include=\(included.joined(separator: ","))",
     ]
     if let keyring = archive?.keyring { words.append("--keyring=\(keyring)") }
     words += [userland.release, target, archive?.uri ?? ""]

@@ -17,7 +17,7 @@ struct RootFileSystemCache: Sendable {
   func contains(_ recipe: RootFileSystem) -> Bool { TextFile.exists(path(of: recipe)) }
 
   /// Returns the path of the root file system, and creates it if it is missing.
-  /// - Throws: `Failure` (`step`) with debootstrap's last lines.
+  /// - Throws: `Failure` (`step`) with the last lines of debootstrap or apt.
   func make(_ recipe: RootFileSystem, progress: LabProgress) async throws -> String {
     let path = path(of: recipe)
     try await create(path, "making the root file system \(recipe.key)", progress) { target in
@@ -43,11 +43,17 @@ struct RootFileSystemCache: Sendable {
       if TextFile.exists(path) { return }
       try await step(what, progress) {
         // The programs of a killed build may still be writing, so each build has its own folder.
-        _ = try await LocalCommand("sh", "-c", #"rm -rf --one-file-system "$0".new*"#, path)
-          .outcome()
+        let removal = LocalCommand("sh", "-c", #"rm -rf --one-file-system "$0".new*"#, path)
+        _ = try await removal.outcome()
         let target = "\(path).new-\(UInt32.random(in: 0...UInt32.max))"
         try TextFile.makeDirectory(target)
-        try await fill(target)
+        do {
+          try await fill(target)
+        } catch {
+          // A new task runs even if this one is cancelled.
+          _ = await Task { try? await removal.outcome() }.value
+          throw error
+        }
         // The files must be on the disk before the rename is.
         try await LocalCommand("sync", "-f", target).run("write \(target) to the disk")
         try await LocalCommand("mv", "-T", target, path).run("move \(target) to \(path)")
@@ -78,6 +84,14 @@ struct RootFileSystemCache: Sendable {
       log: log,
       progress
     )
+    if !recipe.additions.isEmpty {
+      let names = recipe.additions.joined(separator: ", ")
+      await progress(.detail("adding \(names)"))
+      try await PackageRepository(system: recipe, packages: recipe.additions)
+        .download(to: target + "/lab-packages", root: target)
+      try await LocalCommand(recipe.isolation + ["sh", "-s", target] + recipe.additions)
+        .run("install \(names)", input: RootFileSystem.addPackages)
+    }
     try await LocalCommand("sh", "-c", "cd \"$1\" && exec sh -s", "sh", target)
       .run("finish the root file system", input: recipe.finish)
   }

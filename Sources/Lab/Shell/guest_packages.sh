@@ -22,6 +22,7 @@ apt_get update --error-on=any
 apt_get install --download-only --no-install-recommends "$@"
 
 for file in apt/archives/*.deb; do
+  [ -e "$file" ] || continue
   name=$(dpkg-deb --field "$file" Package).deb
   mv "$file" "$name"
   dpkg-deb --field "$name"

@@ -3,7 +3,7 @@
 import Platform
 import Values
 
-/// The recipe of an apt repository for virtual machines, which cannot reach Debian's archive.
+/// The recipe of an apt repository for machines, which cannot reach their distribution's archive.
 ///
 /// It has some packages, and those of their dependencies that the root file system lacks.
 struct PackageRepository: Sendable, Equatable {
@@ -28,10 +28,16 @@ struct PackageRepository: Sendable, Equatable {
   func make(in cache: RootFileSystemCache, progress: LabProgress) async throws {
     let what = "downloading packages for virtual machines"
     try await cache.create(path(in: cache), what, progress) { target in
-      let architecture = system.userland.debianArchitecture
-      try await LocalCommand(["sh", "-s", cache.path(of: system), architecture, target] + packages)
-        .run("download \(packages.joined(separator: ", "))", input: Self.script)
+      try await download(to: target, root: cache.path(of: system))
     }
+  }
+
+  /// Fills `target` for the root file system in `root`.
+  func download(to target: String, root: String) async throws {
+    try await LocalCommand(
+      ["sh", "-s", root, system.userland.debianArchitecture, target] + packages
+    )
+    .run("download \(packages.joined(separator: ", "))", input: Self.script)
   }
 
   /// `sh -s ROOT ARCHITECTURE TARGET PACKAGE…`: downloads the packages, and writes their index.
