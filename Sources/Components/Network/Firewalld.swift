@@ -50,6 +50,29 @@ package enum Firewalld: Component {
     resource(context).map { [$0] } ?? []
   }
 
+  /// A service that runs the network script after each reload, which may have emptied iptables.
+  ///
+  /// Until then, etcd and the kubelet are open to all, and the node has no rules for services.
+  static func follower(_ context: HostContext) -> [Resource] {
+    guard method(context.facts) == .policies else { return [] }
+    let reason = "Puts back the filter rules that a reload of firewalld deletes."
+    let path = "/usr/local/libexec/kubewright-firewalld"
+    let script = Shell.library(PackageResources.firewalld_reloads_sh)
+    let unit = UnitFile(
+      name: "kubewright-firewalld.service",
+      description: "Filter rules after reloads of firewalld",
+      after: ["dbus.service"],
+      command: [path, PodRoutes.unit],
+      service: UnitFile.alwaysRestarted
+    )
+    let text = "#!/bin/sh\n# Written by kubewright.\n\(script)\n"
+    let files: [Resource] = [
+      .file(File(path: path, text: text, mode: 0o755, reason: reason)),
+      .file(unit.file(reason: reason)),
+    ]
+    return files + [.unit(Unit(name: unit.name, dependsOn: files.dependencies, reason: reason))]
+  }
+
   /// The resource that activates our rules.
   static func resource(_ context: HostContext) -> Resource? {
     switch method(context.facts) {

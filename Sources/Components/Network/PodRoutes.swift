@@ -40,7 +40,7 @@ package enum PodRoutes: Component {
               "Pods reach pods of other nodes, no pod reaches etcd, and clients reach this host."
           )
         ),
-      ] + watch(context)).staged(stage(context))
+      ] + watch(context) + Firewalld.follower(context)).staged(stage(context))
   }
 
   /// Puts routes and rules back that somebody takes away.

@@ -3,7 +3,7 @@
 # Reloads firewalld, and records the policies that it loaded.
 
 # reload_firewalld: refuses if this would drop temporary settings, such as a port that somebody
-# opened. Before 1.0, firewalld also empties iptables. Other programs notice that and add their
+# opened. Releases such as 1.3.3 also empty iptables. Other programs notice that and add their
 # rules again, but those for ports of pods are made only when a pod starts.
 reload_firewalld() {
   firewalld_zones >"$state/tmp/now" && firewalld_zones --permanent >"$state/tmp/kept" || return 1

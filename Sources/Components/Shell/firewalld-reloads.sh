@@ -1,0 +1,10 @@
+# shellcheck shell=sh
+# SPDX-License-Identifier: Apache-2.0
+# sh SCRIPT UNIT: reloads UNIT after each reload of firewalld. systemd runs one reload at a time, and
+# none of a stopped unit.
+
+name=org.fedoraproject.FirewallD1
+busctl monitor --match "type='signal',sender='$name',interface='$name',member='Reloaded'" \
+  | while read -r line; do
+    case $line in *Member=*Reloaded*) systemctl reload "$1" </dev/null ;; esac
+  done
