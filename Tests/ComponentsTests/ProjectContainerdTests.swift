@@ -7,6 +7,16 @@ import Spec
 import Testing
 
 @Suite struct ProjectContainerdTests {
+  @Test(arguments: [("3.10.0-1160.el7.x86_64", true), ("4.18.0-553.el8_10", false)])
+  func oldKernelsLackUnprivilegedPorts(kernel: String, isOff: Bool) throws {
+    var fixture = Fixture()
+    fixture.supplied = ProjectContainerd.programs
+    fixture.cluster.hosts[2].runtime.containerd.source = .project
+    fixture.facts.kernel = kernel
+    let text = try fixture.resources("gamma").text("/etc/containerd/config.toml")
+    #expect(text.contains("enable_unprivileged_ports = false") == isOff)
+  }
+
   /// containerd forgets running containers whose shim is gone.
   @Test(arguments: [nil, "1.6.20"])
   func thePackageOnlyStays(own: String?) throws {

@@ -57,23 +57,32 @@ import Values
 
   @Test(arguments: [
     (Change.Action.create, "1.6.20", true, 0), (.create, "9.0.0", true, 1),
-    (.create, "9.0.0", false, 0),
+    (.create, "9.0.0", false, 1),
     (.update, "9.0.0", true, 0), (.remove, "1.6.20", true, 1), (.remove, "1.6.20", false, 0),
   ])
   func runningPodsGetNoOlderContainerd(action: Change.Action, own: String, runs: Bool, faults: Int)
   {
     var survey = Survey(Self.cluster(.project))
     survey.facts["a"] = HostFacts(hostname: "a", containerdVersion: own)
-    let unit = Observation(exists: true, attributes: runs ? ["stamp": "1"] : [:])
+    survey.facts["a"]?.paths = runs ? [Probe.projectContainerd] : []
     survey.hosts = [
       HostState(
         host: "a",
         desired: [],
-        observed: [ResourceID(kind: "unit", name: "containerd.service"): unit],
+        observed: [:],
         changes: [Self.change(ProjectContainerd.daemon, action)]
       )
     ]
     #expect(ContainerdChecks.sourceFaults(survey).count == faults)
+  }
+
+  @Test(arguments: ContainerdSpec.Source.allCases)
+  func aDropInWouldStartTheFormerProgram(source: ContainerdSpec.Source) {
+    var facts = HostFacts(hostname: "a")
+    facts.setup = HostSetup()
+    facts.setup?.dropIns = ["/etc/systemd/system/containerd.service.d/override.conf"]
+    let faults = Preflight.faults(cluster: Self.cluster(source), facts: ["a": facts])
+    #expect(faults.contains { $0.what.contains("drop-ins") } == (source == .project))
   }
 
   @Test func onlyARunningNodeIsDisrupted() {

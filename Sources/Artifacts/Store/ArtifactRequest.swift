@@ -21,6 +21,8 @@ package struct ArtifactRequest: Sendable, Equatable {
   /// The etcd to use if no source has `etcdVersion`; nil if only that one will do.
   package var formerEtcdVersion: String?
   package var needs = Need.files
+  /// Releases that take the place of the catalog's.
+  private var releases: [FactKey: String] = [:]
 
   /// What this computer needs of the binaries.
   package enum Need: Sendable {
@@ -81,8 +83,15 @@ package struct ArtifactRequest: Sendable, Equatable {
     former.cloudProviderVersion =
       Catalog.standard.former(.ecrCredentialProviderVersion, at: version.minor)
       ?? cloudProviderVersion
+    for key in FactKey.allCases {
+      former.releases[key] = Catalog.standard.former(key, at: version.minor)
+    }
     former.needed = names.filter { former.version(of: $0) != version(of: $0) }
     return former
+  }
+
+  private func release(_ key: FactKey) -> String {
+    releases[key] ?? Catalog.standard.fact(key, at: version.minor)
   }
 
   /// Returns the requested version of `name`, as its own project writes it.
@@ -91,15 +100,15 @@ package struct ArtifactRequest: Sendable, Equatable {
     case .kubernetes: version.description
     case .etcd: "v" + etcdVersion.trimmingRelease()
     case .networkPlugins: "v" + cniVersion.trimmingRelease()
-    case .containerd: "v" + Catalog.standard.fact(.containerdVersion, at: version.minor)
-    case .runc: "v" + Catalog.standard.fact(.runcVersion, at: version.minor)
-    case .flannel: "v" + Catalog.standard.fact(.flannelVersion, at: version.minor)
-    case .flannelPlugin: "v" + Catalog.standard.fact(.flannelPluginVersion, at: version.minor)
+    case .containerd: "v" + release(.containerdVersion)
+    case .runc: "v" + release(.runcVersion)
+    case .flannel: "v" + release(.flannelVersion)
+    case .flannelPlugin: "v" + release(.flannelPluginVersion)
     case .image: name == .pause ? pauseReference : BusyboxImage.reference
     case .authenticator: "v" + authenticatorVersion
     case .cloudProvider: "v" + cloudProviderVersion
-    case .kata: Catalog.standard.fact(.kataVersion, at: version.minor)
-    case .gvisor: Catalog.standard.fact(.gvisorVersion, at: version.minor)
+    case .kata: release(.kataVersion)
+    case .gvisor: release(.gvisorVersion)
     case .supplied: "supplied"
     }
   }

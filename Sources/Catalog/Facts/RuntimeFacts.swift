@@ -33,6 +33,11 @@ extension Catalog {
       .last { $0.since <= minor }?.oldest
   }
 
+  /// On an older Linux, containerd 2 rejects its own defaults.
+  ///
+  /// Source: containerd internal/cri/config/config_kernel_linux.go of 2.3.4.
+  package static let firstKernelWithUnprivilegedPorts = Minor(4, 11)
+
   /// The `ID` in os-release of distributions without a package `containerd`.
   package static let withoutContainerd: Set = ["almalinux", "centos", "ol", "rhel", "rocky"]
 

@@ -35,6 +35,7 @@ enum SpecKeys {
     ("\(Layout.binaries)/cri-dockerd", "spec.hosts[].runtime.engine"),
     ("\(Layout.binaries)/runsc", "spec.hosts[].runtime.handlers"),
     ("\(Layout.binaries)/ctr", "spec.hosts[].runtime.containerd.source"),
+    ("\(UnitFile.directory)/containerd.service", "spec.hosts[].runtime.containerd.source"),
     (ProjectContainerd.folder, "spec.hosts[].runtime.containerd.source"),
     (Layout.binaries, "spec.kubernetes.version"),
     ("\(Layout.cniConfigurations)", "spec.network.cni.type"),

@@ -54,12 +54,14 @@ package enum Containerd: Component {
   /// The units of containerd 2 leave it at 1024, and an update of the package may bring one at any
   /// time. The value is the hard limit of AWS's nodes, and what `infinity` means on Debian 12.
   private static func openFiles(_ context: HostContext) -> Resource {
-    // Drop-ins with later names win.
-    let name = context.eks == nil ? "00-kubewright-files" : "81-kubewright-eks"
+    // Drop-ins with later names win. EKS workers keep the file that they have.
+    let (name, mode): (String, FileMode) =
+      context.eks == nil ? ("00-kubewright-files", 0o600) : ("81-kubewright-eks", 0o644)
     return .file(
       File(
         path: "\(UnitFile.directory)/containerd.service.d/\(name).conf",
         text: "# Written by kubewright.\n[Service]\nLimitNOFILE=1048576\n",
+        mode: mode,
         reason: "Containers may open as many files with any release of containerd."
       )
     )
@@ -167,6 +169,13 @@ package enum Containerd: Component {
   private static func patched(_ text: String, _ context: HostContext) throws -> String {
     let (wanted, facts) = (context.host.runtime.containerd, context.facts)
     var file = TOMLPatch(text)
+    if wanted.source == .project, let kernel = facts.kernelVersion,
+      Minor(kernel.major, kernel.minor) < Catalog.firstKernelWithUnprivilegedPorts
+    {
+      for key in ["enable_unprivileged_ports", "enable_unprivileged_icmp"] {
+        file.set(["plugins", "io.containerd.grpc.v1.cri", key], to: false)
+      }
+    }
     for (keys, value) in wanted.settings { file.set(keys, to: value) }
     guard let root = wanted.root else { return file.text }
     let current = facts.setup?.containerdFolders["root"] ?? "/var/lib/containerd"

@@ -35,7 +35,7 @@ package enum ProjectContainerd {
           "PATH=\(folder):/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
         ),
         ("Type", "notify"), ("TasksMax", "infinity"), ("LimitNPROC", "infinity"),
-        ("LimitCORE", "infinity"),
+        ("LimitCORE", "infinity"), ("ExecStartPost", "-/bin/touch \(Probe.projectContainerd)"),
         // Containers and their shims keep running when containerd restarts.
         ("KillMode", "process"), ("Delegate", "yes"),
       ] + UnitFile.alwaysRestarted

@@ -48,7 +48,8 @@ other_networks() {
 # other_commands: prints drop-ins that replace the command of a service of Kubernetes.
 other_commands() {
   for folder in /etc/systemd/system /usr/lib/systemd/system; do
-    grep -ls '^ExecStart=' "$folder"/kube*.service.d/*.conf "$folder"/etcd.service.d/*.conf
+    grep -ls '^ExecStart=' "$folder"/kube*.service.d/*.conf "$folder"/etcd.service.d/*.conf \
+      "$folder"/containerd.service.d/*.conf
   done | sed 's/^/drop-in /'
 }
 

@@ -79,24 +79,25 @@ package enum ContainerdChecks {
             + "and get containerd 2 with Docker's own packages"
         )
       }
-      let unit = host.observed[ResourceID(kind: Unit.kind, name: RuntimeEngine.containerd.unit)]
-      // Without a stamp, the last change has failed, and the user may take it back.
-      guard unit?.attributes["stamp"] != nil else { return nil }
-      let ours = Catalog.standard.release(
-        .containerdVersion,
-        at: survey.cluster.kubernetes.version.minor
-      )
-      let isOlder = KubernetesVersion(facts.containerdVersion ?? "").map { ours.minor < $0.minor }
-      guard change.action == .remove || change.action == .create && isOlder == true else {
+      let minor = survey.cluster.kubernetes.version.minor
+      let ours = Catalog.standard.release(.containerdVersion, at: minor)
+      if change.action == .create, let own = KubernetesVersion(facts.containerdVersion ?? ""),
+        ours.minor < own.minor
+      {
+        return fault(
+          "its containerd \(own) is newer than the \(ours) that Kubewright installs",
+          why: "an older release may not read its data",
+          remedy: "keep runtime.containerd.source at distribution for this host"
+        )
+      }
+      // The user may take back a change that has failed.
+      guard change.action == .remove, facts.paths.contains(Probe.projectContainerd) else {
         return nil
       }
       return fault(
-        "cannot change to that source of containerd while it is a node",
-        why: change.action == .remove
-          ? "its pods need the programs of the project's containerd"
-          : "the project's containerd \(ours) is older than the one that runs its pods",
-        remedy:
-          "restore runtime.containerd.source, or run `kubewright reset --host \(host.host)` first"
+        "cannot go back to its distribution's containerd while it is a node",
+        why: "its pods need the programs of the project's containerd",
+        remedy: "\(remedy) again, or run `kubewright reset --host \(host.host)` first"
           + survey.cluster.caution(beforeResetOf: host.host)
       )
     }

@@ -60,7 +60,10 @@ struct Leftovers {
   }
 
   private var dropIns: Conflict? {
-    let folders = cluster.services(on: host.spec).map { "\($0.unit).d" }
+    // The host's own containerd may have any command.
+    let folders = cluster.services(on: host.spec)
+      .filter { $0.program != Containerd.name || ProjectContainerd.isUsed(on: host.spec) }
+      .map { "\($0.unit).d" }
     // Kubewright overrides the file of kubeadm's package.
     let paths = host.setup.dropIns.filter { path in
       !Probe.kubeadmSettings.contains(path)
