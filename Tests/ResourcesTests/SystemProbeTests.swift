@@ -106,5 +106,8 @@ struct SystemProbeTests {
     let ubuntu = "mount -t tmpfs files /usr/lib/sysctl.d && echo '\(key) = 1' >\(file)\n"
     let facts = try Probe.parse(await sandbox.run(ubuntu + Probe.program()).output).facts
     #expect(facts.setup?.settings == [HostSetup.Setting(key: key, value: "1", file: file)])
+    try sandbox.write("\(key) = 1\n", to: "/etc/sysctl.d/60-hardening.conf")
+    let hardened = try Probe.parse(await sandbox.run(ubuntu + Probe.program()).output).facts
+    #expect(hardened.setup?.settings == [])
   }
 }

@@ -119,8 +119,10 @@ settings_in() {
 overridden_settings() {
   settings_in 'vm\.(overcommit_memory|panic_on_oom|max_map_count)|kernel\.(panic|keys)[a-z_.]*|fs\.inotify[a-z_.]*|net\.[a-z0-9.]*(ip_forward|forwarding|bridge-nf-call-ip6?tables)' \
     /etc/sysctl.conf /etc/sysctl.d/*.conf
-  settings_in 'kernel\.apparmor_restrict_unprivileged_unconfined' \
-    /etc/sysctl.conf /etc/sysctl.d/*.conf /usr/lib/sysctl.d/*.conf
+  # Only the distribution's choice is overridden, not that of the host's owner.
+  pattern='kernel\.apparmor_restrict_unprivileged_unconfined'
+  settings_in "$pattern" /etc/sysctl.conf /etc/sysctl.d/*.conf | grep -q . \
+    || settings_in "$pattern" /usr/lib/sysctl.d/*.conf
   settings_in 'storage_driver|driver|listen|cgroup_manager|pids_limit|pause_image|signature_policy|network_dir' \
     /etc/crio/crio.conf /etc/crio/crio.conf.d/[0-4]* /etc/containers/storage.conf
   ! grep -Eqs '"(reject|signedBy|sigstoreSigned)"' /etc/containers/policy.json \
