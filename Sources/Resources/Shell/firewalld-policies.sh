@@ -17,7 +17,9 @@ reload_firewalld() {
   firewall-cmd --reload || return 1
   { echo none; pod_ports; } >"$state/tmp/now"
   lost=$(grep -v -x -F -f "$state/tmp/now" "$state/tmp/kept") || return 0
-  printf '*nat\n%s\nCOMMIT\n' "$lost" | iptables-restore --noflush
+  # Others restore their rules at the same time.
+  wait=$(iptables-restore --help </dev/null 2>&1 | grep -e --wait)
+  printf '*nat\n%s\nCOMMIT\n' "$lost" | iptables-restore ${wait:+-w} --noflush
 }
 
 # pod_ports: prints the chains and rules that CNI plugins and CRI-O add for ports of pods.
