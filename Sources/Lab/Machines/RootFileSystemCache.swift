@@ -87,6 +87,11 @@ struct RootFileSystemCache: Sendable {
     if !recipe.additions.isEmpty {
       let names = recipe.additions.joined(separator: ", ")
       await progress(.detail("adding \(names)"))
+      if let keyring = Self.archive(for: recipe.userland)?.keyring {
+        try await LocalCommand("cp", keyring, "\(target)/etc/apt/trusted.gpg.d/").run(
+          "copy the archive's keys"
+        )
+      }
       try await PackageRepository(system: recipe, packages: recipe.additions)
         .download(to: target + "/lab-packages", root: target)
       try await LocalCommand(recipe.isolation + ["sh", "-s", target] + recipe.additions)
