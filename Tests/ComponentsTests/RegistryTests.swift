@@ -169,7 +169,8 @@ import Values
     )
     #expect(mirrors.map { $0["insecure"]?.bool } == [nil, true])
     let unit = try Self.unit("crio.service", resources)
-    #expect(unit.rereads.map(\.path) == (isReloaded ? [own] : []))
+    let pins = minor >= Minor(1, 30) ? ["/etc/crio/crio.conf.d/51-kubewright-images.conf"] : []
+    #expect(unit.rereads.map(\.path) == (isReloaded ? [own] : []) + pins)
     let image = try TOMLTable(string: fixture.crioConfiguration())["crio"]?.table?["image"]?.table
     #expect(image?["global_auth_file"]?.string == "/var/lib/kubelet/config.json")
   }

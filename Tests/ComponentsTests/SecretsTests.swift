@@ -32,6 +32,7 @@ import Values
       keys.sorted() == [
         "/etc/kubernetes/kubelet.conf", "/etc/kubernetes/pki/proxy.key",
         "/etc/kubernetes/proxy.conf",
+        "/etc/systemd/system/containerd.service.d/00-kubewright-files.conf",
         "/var/lib/kubelet/pki/kubelet.key",
       ]
     )

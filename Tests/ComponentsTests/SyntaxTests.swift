@@ -17,7 +17,8 @@ import Values
         for (host, resources) in try Fixture(minor).everything() {
           for file in resources.files {
             guard let kind = file.path.split(separator: ".").last,
-              ["yaml", "conf", "toml", "conflist"].contains(kind), file.path != EtcdGuard.dropIn
+              ["yaml", "conf", "toml", "conflist"].contains(kind),
+              !file.path.contains(".service.d/")
             else { continue }
             count += 1
             try Tool.write(
