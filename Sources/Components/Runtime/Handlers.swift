@@ -15,7 +15,10 @@ package enum Handlers: Component {
     let hasKata = context.handlerPrograms.contains {
       $0.handler.type == .kata || $0.shim?.name == "kata"
     }
-    return hasKata ? ["/run/kata-containers"] : []
+    // Its shim uses containerd's folder with any runtime.
+    let hasGVisor =
+      context.host.runtime.engine == .crio && context.handlerPrograms.contains(where: \.isGVisor)
+    return (hasKata ? ["/run/kata-containers"] : []) + (hasGVisor ? ["/run/containerd/runsc"] : [])
   }
 
   package static func resources(_ context: HostContext) throws -> [StagedResource] {

@@ -110,6 +110,7 @@ extension Footprint: HostResource {
   /// use it; by the folder of a runtime's mounts.
   private static let runtimeStates = [
     "/run/containerd": ["/run/containerd", "containerd|dockerd"],
+    "/run/containerd/runsc": ["/run/containerd", "containerd|dockerd"],
     "/run/containers": ["/run/containers/storage", "conmon|crio|podman|buildah"],
   ]
 

@@ -85,7 +85,8 @@ remove_crio_state() {
     grep -qs io.kubernetes.pod.uid "$bundle/userdata/config.json" || continue
     rm -rf /run/*/"${bundle##*/}"* /run/*/*/"${bundle##*/}"* || return 1
   done
-  rmdir /run/runc /run/crun /run/runsc/* /run/runsc /run/vc/* /run/vc 2>/dev/null
+  rm -rf /run/runsc/crio /run/vc/crio || return 1
+  rmdir /run/runc /run/crun /run/runsc /run/vc/* /run/vc 2>/dev/null
   rm -rf /run/crio /var/log/crio && remove_chains CRIO- && remove_tables crio-hostports
 }
 
