@@ -183,7 +183,7 @@ enum KubeletConfiguration {
     return fields + DualStack.fields(context)
   }
 
-  static func document(_ taint: Taint) -> JSONValue {
+  private static func document(_ taint: Taint) -> JSONValue {
     [
       "key": .string(taint.key), "value": .string(taint.value),
       "effect": .string(taint.effect.rawValue),
