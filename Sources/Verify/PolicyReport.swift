@@ -27,8 +27,10 @@ struct PolicyReport: Sendable {
     self.nodes = nodes.sorted()
     self.admitted = Self.answering(admitted)
     self.other = Self.answering(other)
-    error = admitted.split(separator: "\n").map { $0.split(separator: " ", maxSplits: 2) }
-      .last { $0.count == 3 && $0[1] == "closed" }.map { Check.brief($0[2]) }
+    let lines: [Substring] = admitted.split(separator: "\n")
+    let changes: [[Substring]] = lines.map { $0.split(separator: " ", maxSplits: 2) }
+    let closed: [Substring]? = changes.last { $0.count == 3 && $0[1] == "closed" }
+    error = closed.map { Check.brief($0[2]) }
   }
 
   private static func answering(_ log: String) -> Set<String> {

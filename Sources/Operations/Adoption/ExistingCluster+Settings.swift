@@ -38,15 +38,17 @@ extension ExistingCluster {
   /// Settings whose loss would stop pods, or open the cluster to others.
   func settingFaults(_ spec: ClusterSpec) -> [Failure] {
     let proxies = configMap("kube-proxy", "config.conf").map { [(nil as Host?, $0)] } ?? []
-    return hosts.flatMap { host in
+    var faults: [Failure] = []
+    for host in hosts {
       let flags = AdoptedFlags(
         ProgramFlags(kubeletEnvironment: host.files["kubelet-flags"]?.revealText() ?? "")
       ).refused
-      return ["kubelet", "kube-proxy", "kube-scheduler"].compactMap { unreadableFault(host, $0) }
-        + settingFault(host, "kubelet", host.configuration(of: "kubelet"), spec, flags)
-        + settingFault(host, "kube-scheduler", host.configuration(of: "kube-scheduler"), spec)
-        + settingFault(host, "kube-proxy", host.configuration(of: "kube-proxy"), spec)
-    } + proxies.flatMap { settingFault($0, "kube-proxy", $1, spec) }
+      faults += ["kubelet", "kube-proxy", "kube-scheduler"].compactMap { unreadableFault(host, $0) }
+      faults += settingFault(host, "kubelet", host.configuration(of: "kubelet"), spec, flags)
+      faults += settingFault(host, "kube-scheduler", host.configuration(of: "kube-scheduler"), spec)
+      faults += settingFault(host, "kube-proxy", host.configuration(of: "kube-proxy"), spec)
+    }
+    return faults + proxies.flatMap { settingFault($0, "kube-proxy", $1, spec) }
   }
 
   private func settingFault(
