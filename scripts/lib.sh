@@ -88,9 +88,27 @@ python_with() {
   export PATH
 }
 
+# write_cxx_module FOLDER: with it, clang parses C++'s standard headers once, not for each of BoringSSL's 500 files.
+write_cxx_module() {
+  [ ! -s "$1/map" ] || return 0
+  mkdir -p "$1"
+  printf '#include <%s>\n' algorithm atomic iterator limits memory optional string_view utility >"$1/standard.h"
+  echo 'module Standard [system] { header "standard.h" export * }' >"$1/map"
+}
+
 # swift_build ARGUMENT... and swift_test ARGUMENT... name the build system: from Swift 6.4 on, the default one does not
 # write the list of objects that link_statically reads. swift_test runs the tests that scripts/test has built.
-swift_build() { alone swift build --build-system native "$@" >&2; }
+# For an editor's index and for a debugger, use `swift build`.
+swift_build() {
+  if [ "$(uname)" = Linux ]; then
+    write_cxx_module "$KUBEWRIGHT_CACHE/cxx"
+    for flag in -fmodules -fno-implicit-module-maps "-fmodules-cache-path=$KUBEWRIGHT_CACHE/cxx/compiled" \
+      "-fmodule-map-file=$KUBEWRIGHT_CACHE/cxx/map" "--include=$KUBEWRIGHT_CACHE/cxx/standard.h"; do
+      set -- -Xcxx "$flag" "$@"
+    done
+  fi
+  alone swift build --build-system native --disable-index-store -debug-info-format none "$@" >&2
+}
 swift_test() { swift test --build-system native --skip-build --scratch-path "$KUBEWRIGHT_BUILD" "$@"; }
 
 # forbid_warnings makes warnings in our targets errors (Package.swift). All checks call it, so they share one build.
