@@ -45,12 +45,13 @@ let package = Package(
     .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2"),
   ],
   targets: [
+    .plugin(name: "Embed", capability: .buildTool()),
     // Addresses, versions, digests, quoting, diagnostics: parsed once, then typed.
     .target(name: "Values", dependencies: [crypto]),
     // The C library under one name on every system; atomic files, locks, local commands.
     .target(name: "Platform", dependencies: ["Values", subprocess, system]),
     // What depends on a Kubernetes version, as data with its source.
-    .target(name: "Catalog", dependencies: ["Values"], resources: [.embedInCode("Tables")]),
+    .target(name: "Catalog", dependencies: ["Values"], plugins: ["Embed"]),
     // YAML documents with the position of each part, over libyaml.
     .target(name: "YAML", dependencies: ["Values", yams]),
     // Kubernetes objects as people write them: read, ordered, compared.
@@ -60,12 +61,12 @@ let package = Package(
     // The files of other installers, as a spec.
     .target(name: "Conversion", dependencies: ["Values", "Catalog", "YAML", "Spec"]),
     // What a probe found on a host.
-    .target(name: "Facts", dependencies: ["Values"], resources: [.embedInCode("Shell")]),
+    .target(name: "Facts", dependencies: ["Values"], plugins: ["Embed"]),
     // Why a host does not become a node of an EKS cluster: asked on the host, told with the remedy.
     .target(
       name: "EKSJoin",
       dependencies: ["Values"],
-      resources: [.embedInCode("Shell")]
+      plugins: ["Embed"]
     ),
     // Authorities, leaves, kubeconfigs, service account and encryption keys.
     .target(
@@ -76,16 +77,13 @@ let package = Package(
     .target(
       name: "Resources",
       dependencies: ["Values"],
-      resources: [.embedInCode("Shell")]
+      plugins: ["Embed"]
     ),
     // Each part of a cluster as a pure function from its context to resources.
     .target(
       name: "Components",
       dependencies: ["Values", "Spec", "Catalog", "Facts", "PKI", "Resources", crypto],
-      resources: [
-        .embedInCode("Shell"), .embedInCode("Explain/reasons.txt"),
-        .embedInCode("Runtime/clear-containers.toml"),
-      ]
+      plugins: ["Embed"]
     ),
     // What is installed into a cluster: its DNS, metrics, storage.
     .target(name: "Addons", dependencies: ["Values", "Catalog", "Manifests", "Spec", "PKI"]),
@@ -98,7 +96,7 @@ let package = Package(
     .target(
       name: "Health",
       dependencies: ["Values", "Spec", "Facts", "PKI", "Components"],
-      resources: [.embedInCode("Shell")]
+      plugins: ["Embed"]
     ),
     // Whom this machine trusts for HTTPS, and why a server's certificate was not taken.
     .target(
@@ -109,7 +107,7 @@ let package = Package(
     .target(
       name: "Artifacts",
       dependencies: ["Values", "Platform", "Catalog", "TLS", crypto, system],
-      resources: [.embedInCode("Images/pause.go")]
+      plugins: ["Embed"]
     ),
     // Delivers programs to hosts: OpenSSH, this machine.
     .target(name: "Transport", dependencies: ["Values", "Platform", subprocess, system]),
@@ -140,7 +138,7 @@ let package = Package(
         "Values", "Facts", "Platform", "TLS", asyncHTTPClient, crypto, nioCore, nioHTTP1, nioPosix,
         nioSSL,
       ],
-      resources: [.embedInCode("Tables")]
+      plugins: ["Embed"]
     ),
     // Runs a plan over many hosts: lock, journal, deadlines, progress.
     .target(
@@ -150,7 +148,7 @@ let package = Package(
         "Planner", "Artifacts", "Transport", "TLS", "ClusterAPI", "AWS", "Catalog", "EKSJoin",
         "Platform", "Charts", "Health",
       ],
-      resources: [.embedInCode("Shell")]
+      plugins: ["Embed"]
     ),
     // Assertions a person would make, against the running cluster.
     .target(
@@ -158,7 +156,7 @@ let package = Package(
       dependencies: [
         "Values", "Spec", "Facts", "Components", "PKI", "Transport", "ClusterAPI", "Engine",
       ],
-      resources: [.embedInCode("Shell")]
+      plugins: ["Embed"]
     ),
     // What a user can do with a cluster, without the command line: apply, verify, reset.
     .target(
@@ -176,19 +174,19 @@ let package = Package(
         "Values", "Platform", "YAML", "Spec", "Facts", "Planner", "Transport", "ClusterAPI",
         "Engine", "Verify", "Operations", "Health",
       ],
-      resources: [.embedInCode("Shell")]
+      plugins: ["Embed"]
     ),
     // The state of a cluster as a web page, and as metrics.
     .target(
       name: "Report",
       dependencies: ["Values", "Catalog", "ClusterAPI", "Operations", "Health"],
-      resources: [.embedInCode("report.css")]
+      plugins: ["Embed"]
     ),
     // Machines to try it all on, from a topology file, on one computer.
     .target(
       name: "Lab",
       dependencies: ["Values", "Platform", "Artifacts", "YAML"],
-      resources: [.embedInCode("Shell"), .embedInCode("Units")]
+      plugins: ["Embed"]
     ),
     // The commit in `kubewright version`: Swift has no constants from outside.
     .target(
@@ -372,7 +370,7 @@ let package = Package(
   ]
 )
 
-for target in package.targets where target.type != .system {
+for target in package.targets where target.type != .system && target.type != .plugin {
   target.swiftSettings = [
     .enableUpcomingFeature("ExistentialAny"),
     .enableUpcomingFeature("InternalImportsByDefault"),
