@@ -17,7 +17,7 @@ package struct EtcdObserver: Sendable {
     (self.cluster, self.state, self.fleet) = (cluster, state, fleet)
   }
 
-  /// Asks only members of the current cluster.
+  /// Only the answers of the current cluster's members count.
   package func observe(
     _ facts: [String: HostFacts],
     _ clients: ClusterClients,
@@ -41,19 +41,15 @@ package struct EtcdObserver: Sendable {
     }
     guard found.hasData.values.contains(true) else { return found }
     await events(.phase("etcd members"))
+    let withData = Set(found.hasData.filter(\.value).keys)
+    async let ofAll = ask(withData, clients)
     found.disks = try await disks(facts.filter { found.hasData[$0.key] != nil })
-    let wanted = cluster.hosts(with: .etcd).map(Etcd.peerURL)
-    let answers = try await fleet.each(of: found.holders.sorted()) { member in
-      try await clients.withEtcd(of: member.spec.name) { etcd in
-        async let isHealthy = etcd.health()
-        async let status = try? etcd.status()
-        let members = try await etcd.members()
-        let areWanted = members.allSatisfy { $0.peerURLs.contains(where: wanted.contains) }
-        return (
-          members, try await isHealthy, await status,
-          areWanted ? nil : try await etcd.connectedMembers()
-        )
-      }
+    // A member of another cluster may never answer, so the run does not wait for it.
+    let answers: Fleet.Outcomes<Answer>
+    if found.holders == withData {
+      answers = try await ofAll
+    } else {
+      answers = try await ask(found.holders, clients)
     }
     for host in cluster.hosts.map(\.name) {
       guard case .success(let (members, isHealthy, status, connected)) = answers[host] else {
@@ -67,11 +63,32 @@ package struct EtcdObserver: Sendable {
       // The list of an unhealthy member may be outdated.
       guard found.members.isEmpty || isHealthy else { continue }
       found.connected = isHealthy ? connected ?? found.connected : nil
-      found.members = members.map {
-        EtcdMember(id: $0.id, name: $0.name, peerURLs: $0.peerURLs, isLearner: $0.isLearner)
-      }
+      found.members = members
     }
     return found
+  }
+
+  /// The member list, the member's health and status, and the members that it is connected to.
+  private typealias Answer = ([EtcdMember], Bool, EtcdAPI.Status?, Set<String>?)
+
+  private func ask(_ hosts: Set<String>, _ clients: ClusterClients) async throws
+    -> Fleet.Outcomes<Answer>
+  {
+    let wanted = cluster.hosts(with: .etcd).map(Etcd.peerURL)
+    return try await fleet.each(of: hosts.sorted()) { member in
+      try await clients.withEtcd(of: member.spec.name) { etcd -> Answer in
+        async let isHealthy = etcd.health()
+        async let status = try? etcd.status()
+        let members = try await etcd.members().map {
+          EtcdMember(id: $0.id, name: $0.name, peerURLs: $0.peerURLs, isLearner: $0.isLearner)
+        }
+        let areWanted = members.allSatisfy { $0.peerURLs.contains(where: wanted.contains) }
+        return (
+          members, try await isHealthy, await status,
+          areWanted ? nil : try await etcd.connectedMembers()
+        )
+      }
+    }
   }
 
   /// Reads the identity on those of these hosts that have data or the role.
