@@ -36,6 +36,21 @@ import Values
     }
   }
 
+  @Test(arguments: [
+    (5000, 4990, "a", 5000), (5000, 4990, "b", 4990), (5000, 3000, "a", 3000), (900, 10, "a", 10),
+  ])
+  func aLittleFreeSpaceIsNotWorthAWrite(_ old: Int, _ new: Int, _ name: String, _ expected: Int)
+    async throws
+  {
+    try await with { state, _ in
+      try state.create()
+      try state.record(HostFacts(hostname: "a", freeMiB: old), of: "a")
+      try state.record(HostFacts(hostname: name, freeMiB: new), of: "a")
+      let recorded = try state.facts()["a"]
+      #expect(recorded?.freeMiB == expected)
+    }
+  }
+
   @Test("git ignores the folder, also one of an earlier version")
   func ignoredByGit() async throws {
     try await with { state, folder in

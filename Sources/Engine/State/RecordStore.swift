@@ -61,7 +61,14 @@ final class RecordFiles: RecordStore {
   }
 
   func record(_ facts: HostFacts, of host: String) throws {
-    try AtomicFile.update("\(path)/facts/\(host).json", to: JSONRecord.encode(facts))
+    let file = "\(path)/facts/\(host).json"
+    // Free space differs in nearly every run, and each write waits for the disk twice.
+    let recorded: HostFacts? = try? JSONRecord.read(file)
+    if var known = recorded, known.freeMiB >= 1024, known.freeMiB / 1024 == facts.freeMiB / 1024 {
+      known.freeMiB = facts.freeMiB
+      if known == facts { return }
+    }
+    try AtomicFile.update(file, to: JSONRecord.encode(facts))
   }
 }
 
