@@ -39,6 +39,8 @@ package struct APIResources: Sendable {
   private var entries: [Key: Entry] = [:]
   /// The versions that each group serves, the preferred one first.
   private var versions: [String: [String]] = [:]
+  /// The API versions that were looked up, also those that the API does not serve.
+  fileprivate var asked: Set<String> = []
 
   package init() {}
 
@@ -96,13 +98,14 @@ package struct APIResources: Sendable {
 extension KubernetesAPI {
   /// Discovers the kinds of `apiVersions`, and `kinds` in any version.
   ///
-  /// It ignores those that the API does not serve.
+  /// It ignores those that the API does not serve, and does not ask again for `known` ones.
   package func resources(
     of apiVersions: Set<String>,
-    kinds: [GroupKind] = []
+    kinds: [GroupKind] = [],
+    addedTo known: APIResources = APIResources()
   ) async throws -> APIResources {
-    var resources = APIResources()
-    try await discover(apiVersions.sorted(), &resources)
+    var resources = known
+    try await discover(apiVersions.subtracting(known.asked).sorted(), &resources)
     var others: [String] = []
     for group in Set(kinds.filter { resources[$0] == nil }.map(\.group)).sorted() {
       let found = group.isEmpty ? nil : try await get("/apis/\(group)")
@@ -110,7 +113,9 @@ extension KubernetesAPI {
         [found?["preferredVersion"]?["groupVersion"]?.string ?? (group.isEmpty ? "v1" : nil)]
         + (found?["versions"]?.array ?? []).map { $0["groupVersion"]?.string }
       for case let version? in versions
-      where !apiVersions.contains(version) && !others.contains(version) { others.append(version) }
+      where !resources.asked.contains(version) && !others.contains(version) {
+        others.append(version)
+      }
     }
     try await discover(others, &resources)
     return resources
@@ -120,6 +125,7 @@ extension KubernetesAPI {
     let lists = try await apiVersions.concurrentMap(limit: Self.requestLimit) { version in
       (version, try await get((version.contains("/") ? "/apis/" : "/api/") + version))
     }
+    resources.asked.formUnion(apiVersions)
     for (version, list) in lists {
       if let list { resources.add(list, apiVersion: version) }
     }

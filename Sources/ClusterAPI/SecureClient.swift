@@ -138,6 +138,14 @@ package struct SecureClient: Sendable {
     }
   }
 
+  /// Opens `count` connections for later requests, by asking for `path` on each.
+  package func connect(_ count: Int, asking path: String) async {
+    guard case .https = channel else { return }
+    await withTaskGroup(of: Void.self) { group in
+      for _ in 0..<count { group.addTask { _ = try? await send("GET", path) } }
+    }
+  }
+
   /// Sends a request.
   ///
   /// `path` starts with a slash and may have a query. `deadline` is for the whole exchange, and

@@ -161,6 +161,8 @@ actor SSHConnection {
         host: host
       )
       if answer.status?.isSuccess == true {
+        // Callers that have asked at the same time share connections only if they get one port.
+        if let first = forwards[target] { return first }
         forwards[target] = local
         return local
       }

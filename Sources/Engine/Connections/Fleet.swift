@@ -53,7 +53,8 @@ package struct Fleet: Sendable {
     of hosts: [String]? = nil,
     _ work: @escaping @Sendable (Member) async throws -> Value
   ) async throws -> Outcomes<Value> {
-    let chosen = members.filter { hosts?.contains($0.spec.name) ?? true }
+    let names = hosts.map { Set($0) }
+    let chosen = members.filter { names?.contains($0.spec.name) ?? true }
     return try await withThrowingTaskGroup(
       of: (String, Result<Value, Failure>).self
     ) { group in

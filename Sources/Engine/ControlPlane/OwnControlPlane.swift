@@ -51,6 +51,7 @@ struct OwnControlPlane: ControlPlane {
     async let members = EtcdObserver(cluster: cluster, state: state, fleet: fleet)
       .observe(facts, clients, events)
     let reader = ClusterReader(cluster: cluster, facts: facts, fleet: fleet, clients: clients)
+    async let connections: Void = reader.connect()
     survey.running = try await reader.read(
       recorded: survey.etcdRecord.release,
       isRestored: intent == .startRestored
@@ -81,6 +82,7 @@ struct OwnControlPlane: ControlPlane {
       survey.route = running.steps(to: cluster, through: releases)
       try Refusal.check(.route, of: survey, for: intent)
     }
+    try await connections
     var found = try await members
     found.outage = survey.outage
     let etcd = try EtcdPlan(survey.route[0], found, forRestore: intent == .prepareRestore)

@@ -77,24 +77,32 @@ struct ObjectComparison: Sendable {
   ) async throws {
     self.method = method
     async let supportsDryRuns = api.supportsDryRuns()
+    func isCompared(_ object: APIObject) -> Bool {
+      only?.contains(object.identity) != false && !held.contains(object.identity)
+    }
     var wanted = wanted
     var kinds: [GroupKind] = []
     var present: JSONValue?
+    var discovered = APIResources()
     if case .none = pruning {
     } else {
+      // The parent is a ConfigMap.
+      let versions = Set(wanted.values.joined().filter(isCompared).map(\.apiVersion)).union(["v1"])
+      async let served = api.resources(of: versions)
       present = try await api.get(ApplySet.path)
+      discovered = try await served
       if case .now = pruning { kinds = ApplyOrder.forRemoval(ApplySet.kinds(of: present)) }
       let parent = ApplySet.parent(of: wanted.values.flatMap(\.self) + hooks, present: present)
       wanted[.objects, default: []].insert(parent, at: 0)
     }
     let all = wanted.values.flatMap(\.self)
-    if let only { wanted = wanted.mapValues { $0.filter { only.contains($0.identity) } } }
-    wanted = wanted.mapValues { $0.filter { !held.contains($0.identity) } }
+    wanted = wanted.mapValues { $0.filter(isCompared) }
     let staged = wanted.sorted { $0.key < $1.key }
     let objects = staged.flatMap(\.value)
     var resources = try await api.resources(
       of: Set(objects.map(\.apiVersion)),
-      kinds: kinds
+      kinds: kinds,
+      addedTo: discovered
     )
     resources.expect(objects)
     let known = resources

@@ -4,7 +4,7 @@ import Addons
 import Catalog
 package import Charts
 import ClusterAPI
-package import Components
+import Components
 package import Facts
 package import Manifests
 package import Planner
@@ -106,15 +106,17 @@ package struct ObjectPlanner: Sendable {
   }
 
   /// Renders the charts, and returns the differences by stage, or all objects without an API.
+  ///
+  /// It does not ask the API if the differences are `known`.
   /// - Throws: `Failures` (`invalidInput`) for objects that the API server rejects.
-  package mutating func changes(apiMayRun: Bool, isNew: Bool) async throws -> [Stage:
-    [ObjectChange]]
+  mutating func changes(apiMayRun: Bool, isNew: Bool, known: Differences? = nil) async throws
+    -> [Stage: [ObjectChange]]
   {
     if apiMayRun {
       // Operators who join workers to EKS may lack permission for the API, so use it only if needed.
       guard try !nodes.isEmpty || !wanted(hasForeignDNS: true).isEmpty else { return [:] }
       do {
-        let (rendered, found, changes) = try await differences()
+        let (rendered, found, changes) = try await differences(unless: known)
         (releases, held) = (rendered, found)
         return changes
       } catch let failure as Failure where failure.kind == .unreachable {
@@ -128,18 +130,6 @@ package struct ObjectPlanner: Sendable {
     var changes = isNew && !apiMayRun ? desired.creations : desired.repairs
     changes[.nodes] = try nodes.all(retiring: retiring)
     return changes
-  }
-
-  private func differences() async throws -> ([Release], HeldObjects, [Stage: [ObjectChange]]) {
-    try await clients.withAnyAPI { api in
-      async let patches = nodes.changes(api)
-      let releases = try await render(api)
-      var desired = try await desired(releases, api)
-      desired.held = try await HeldObjects(desired.order, api)
-      var changes = try await desired.changes(api)
-      changes[.nodes] = try await patches
-      return (releases, desired.held, changes)
-    }
   }
 
   /// Returns how add-ons and manifests in an API of `release` differ from the spec; none if it does
@@ -235,13 +225,13 @@ package struct ObjectPlanner: Sendable {
     return desired
   }
 
-  private func render(_ api: KubernetesAPI?) async throws -> [Release] {
+  func render(_ api: KubernetesAPI?) async throws -> [Release] {
     try await ChartRenderer(charts, version: cluster.kubernetes.version, beside: manifests ?? [])
       .releases(on: api)
   }
 
   /// Puts `releases` among the other objects; `minor` is nil if the API has that of the spec.
-  private func desired(_ releases: [Release], _ api: KubernetesAPI?, at minor: Minor? = nil)
+  func desired(_ releases: [Release], _ api: KubernetesAPI?, at minor: Minor? = nil)
     async throws -> DesiredObjects
   {
     let hasForeignDNS = try await findsForeignDNS(api)

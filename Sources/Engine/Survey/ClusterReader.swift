@@ -65,6 +65,15 @@ struct ClusterReader {
     return running
   }
 
+  /// Opens the connections over which a plan compares Kubewright's own objects all at once.
+  func connect() async throws {
+    guard let host = clients.cluster.hosts(with: .controlPlane).first else { return }
+    _ = try await withServer(on: host.name) { api -> Bool? in
+      await api.client.connect(12, asking: "/version")
+      return true
+    }
+  }
+
   /// Returns what all API servers say alike, from the first one that answers.
   private func overview() async throws -> RunningCluster? {
     for host in cluster.hosts(with: .controlPlane) {

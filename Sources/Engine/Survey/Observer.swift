@@ -28,8 +28,8 @@ package struct Observer: Sendable {
   package func observe() async throws -> Observed {
     guard intent != .renew else { return try await observeCredentials() }
     let (manifests, charts, files) = try await namedFiles()
-    var survey = try await hosts()
-    let controlPlane = try await cluster.controlPlaneType.init(.live(intent), &survey, surveyor)
+    let (found, controlPlane) = try await hostsAndControlPlane()
+    var survey = found
     let clients = controlPlane.clients
     if intent == .up, let running = survey.release {
       try await ChartRenderer(charts, version: cluster.kubernetes.version, beside: manifests)
@@ -39,10 +39,16 @@ package struct Observer: Sendable {
     // A node may not have reported its new release yet, so that a finished upgrade is on the route.
     repeat {
       survey.cluster = survey.route.removeFirst()
-      survey.hosts = try await resources(try await desired(survey, controlPlane, files), survey)
+      let wanted = try await desired(survey, controlPlane, files)
+      // Objects depend only on what the hosts should have, so both are read at the same time.
+      survey.hosts = wanted.map { HostState(host: $0, desired: $1, observed: [:], changes: []) }
+      let early = try objectPlanner(survey, manifests, charts, clients)
+      let server = survey.answeringServer
+      async let known = early.differences(on: server)
+      survey.hosts = try await resources(wanted, survey)
       try Refusal.check(.resources, of: survey, for: intent)
       objects = try objectPlanner(survey, manifests, charts, clients)
-      survey.objects = try await changes(&objects, survey)
+      survey.objects = try await changes(&objects, survey, known: known)
     } while !survey.hasDifferences && !survey.route.isEmpty
     survey.skippedObjects = objects.held.reasons
     survey.warnings += try await objects.warnings()
@@ -71,8 +77,8 @@ package struct Observer: Sendable {
 
   /// Reads only the credentials on the hosts, and the services that use them.
   private func observeCredentials() async throws -> Observed {
-    var survey = try await hosts()
-    let controlPlane = try await cluster.controlPlaneType.init(.live(intent), &survey, surveyor)
+    let (found, controlPlane) = try await hostsAndControlPlane()
+    var survey = found
     survey.cluster = survey.route.removeFirst()
     let pairs = try await surveyor.renderer.credentialContexts(survey, controlPlane)
       .concurrentMap { ($0.host.name, try surveyor.inputs.resources($0)) }
@@ -145,6 +151,18 @@ package struct Observer: Sendable {
   private func charts() async throws -> [Chart] {
     if let charts = surveyor.inputs.charts { return charts(cluster) }
     return try await cluster.loadCharts(from: surveyor.artifacts, progress: surveyor.artifactEvents)
+  }
+
+  private func hostsAndControlPlane() async throws -> (Survey, any ControlPlane) {
+    // A new address may belong to anybody, until SSH has checked the host's key.
+    let recorded = Set(((try? state.knownHosts()) ?? []).map(\.nodeIP))
+    let hosts = cluster.hosts.filter { recorded.contains($0.nodeIP) }
+    return try await DirectPorts.trying(hosts, apiPort: cluster.controlPlane.port) {
+      () async throws -> (Survey, any ControlPlane) in
+      var survey = try await self.hosts()
+      let controlPlane = try await cluster.controlPlaneType.init(.live(intent), &survey, surveyor)
+      return (survey, controlPlane)
+    }
   }
 
   /// Reads and checks only the records and the facts of the hosts.
@@ -234,14 +252,17 @@ package struct Observer: Sendable {
 
   /// Operators who join workers to EKS may lack permission for its API, so its objects are
   /// optional.
-  private func changes(_ objects: inout ObjectPlanner, _ survey: Survey) async throws -> [Stage:
-    [ObjectChange]]
-  {
+  private func changes(
+    _ objects: inout ObjectPlanner,
+    _ survey: Survey,
+    known: ObjectPlanner.Differences?
+  ) async throws -> [Stage: [ObjectChange]] {
     let isForeign = !cluster.manages(.servers)
     do {
       var changes = try await objects.changes(
         apiMayRun: isForeign || survey.hosts.contains(where: \.mayRunAPIServer),
-        isNew: survey.running == nil
+        isNew: survey.running == nil,
+        known: known
       )
       changes[.etcd] = survey.etcd?.changes
       return changes

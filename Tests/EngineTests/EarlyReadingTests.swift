@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Components
+import Planner
+import TestSupport
+import Testing
+import Values
+
+@testable import Engine
+
+/// When the answers count that a survey has asked for ahead of their turn.
+@Suite struct EarlyReadingTests {
+  /// Its API server answers `/readyz` with `readiness`, and the list of nodes with `nodes`.
+  private func planner(readiness: Int, nodes: Int, _ record: Recording) -> ObjectPlanner {
+    let clients = ClusterClients.simulated { method, path, body in
+      await record.add(path)
+      guard method == "GET" else { return SecureClient.Reply(status: 200, body: body ?? []) }
+      let statuses: [String: Int] = [
+        "/readyz": readiness, "/api/v1/nodes": nodes, "/apis/rbac.authorization.k8s.io/v1": 200,
+      ]
+      let answer: JSONValue = [
+        "resources": [["kind": "ClusterRoleBinding", "name": "clusterrolebindings"]]
+      ]
+      let bare = String(path.prefix { $0 != "?" })
+      return SecureClient.Reply(status: statuses[bare] ?? 404, body: answer.encoded)
+    }
+    return ObjectPlanner(
+      cluster: clients.cluster,
+      manifests: nil,
+      podSubnets: [:],
+      clients: clients
+    )
+  }
+
+  @Test(arguments: [(500, 200), (200, 403)])
+  func anUnreadyOrFailingServerDoesNotCount(_ readiness: Int, _ nodes: Int) async {
+    let known = await planner(readiness: readiness, nodes: nodes, Recording()).differences(on: "a")
+    let changes = known?.2
+    #expect(changes == nil)
+  }
+
+  @Test func aReadyServerGetsEachQuestionOnce() async throws {
+    let record = Recording()
+    var objects = planner(readiness: 200, nodes: 200, record)
+    let known = await objects.differences(on: "a")
+    let changes = try await objects.changes(apiMayRun: true, isNew: false, known: known)
+    let paths = await record.entries
+    #expect(changes[.objects]?.count == 1)
+    #expect(paths.contains("/readyz"))
+    #expect(Set(paths).count == paths.count)
+  }
+
+  @Test func discoveryAsksForEachVersionOnce() async throws {
+    let record = Recording()
+    let client = SecureClient(base: "a") { _, path, _ in
+      await record.add(path)
+      return SecureClient.Reply(status: 404, body: [])
+    }
+    let api = KubernetesAPI(client: client)
+    let known = try await api.resources(of: ["v1"])
+    _ = try await api.resources(of: ["v1", "apps/v1"], addedTo: known)
+    let paths = await record.entries
+    #expect(paths == ["/api/v1", "/apis/apps/v1"])
+  }
+
+  /// A run may close the port with a firewall rule.
+  @Test func aPortCountsAsOpenOnlyDuringTheReading() async throws {
+    var port = 0
+    var answers: [DirectPorts.Answer] = []
+    try await DirectPorts.trying([], apiPort: 6443) {
+      try await TLSServer.with { server in
+        port = server.port
+        answers.append(await DirectPorts.answer(of: "127.0.0.1", port: port))
+      }
+      answers.append(await DirectPorts.answer(of: "127.0.0.1", port: port))
+    }
+    answers.append(await DirectPorts.answer(of: "127.0.0.1", port: port))
+    #expect(answers == [.accepted, .accepted, .refused])
+  }
+}
