@@ -47,6 +47,7 @@ extension RootShell {
           group.cancelAll()
           return outcome
         }
+        try Task.checkCancellation()
         // ssh reads from our open file, so the file's offset shows the progress.
         await onProgress(Int((try? input.seek(offset: 0, from: .current)) ?? 0))
         tick()

@@ -9,6 +9,8 @@ struct ScriptedTransport: Transport {
   let answer: @Sendable (String) async throws -> ScriptResult
   let record: Recording
   var uploadFailure: Failure?
+  /// Runs during each upload, and may report its progress.
+  var uploading: @Sendable (@Sendable (Int) async -> Void) async throws -> Void = { _ in }
 
   init(
     host: String,
@@ -40,6 +42,7 @@ struct ScriptedTransport: Transport {
   ) async throws {
     await record.add("\(host) upload \(digest.short)")
     if let uploadFailure { throw uploadFailure }
+    try await uploading(onProgress)
   }
 
   func forward(to address: String, port: Int) async throws -> Int { port }

@@ -58,6 +58,7 @@ struct BinaryDelivery: Sendable {
   /// Sends what is still missing.
   /// - Throws: `Failures` if an upload fails.
   func complete(_ downloads: Downloads) async throws {
+    let downloads = try await uploadIfFast(downloads)
     var missing = downloads.missing
     if cluster.artifacts.delivery != .upload {
       let sources = sources(of: missing, having: downloads.arrived)
@@ -69,6 +70,21 @@ struct BinaryDelivery: Sendable {
       }
     }
     try await upload(missing)
+  }
+
+  /// Uploads the binaries that no host has, as far as the link is fast.
+  ///
+  /// With `copy`, each goes once.
+  private func uploadIfFast(_ before: Downloads) async throws -> Downloads {
+    let copyable = Set(before.arrived.values.joined().map(\.digest))
+    var wanted = before.missing.without(before.missing.mapValues { _ in copyable })
+    if cluster.artifacts.delivery == .copy { wanted = sources(of: wanted, having: [:]) }
+    try await store.fetchRemote(wanted.values.joined().map(\.source), progress: storeEvents)
+    let sent = try await FastUpload(fleet: fleet, store: store, events: events).send(wanted)
+    return Downloads(
+      arrived: before.arrived.merging(sent) { $0 + $1 },
+      missing: before.missing.without(sent.digests)
+    )
   }
 
   /// Returns the host that passes each missing binary on: one that has it, or else one that needs it.

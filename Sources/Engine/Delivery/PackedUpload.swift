@@ -25,18 +25,23 @@ actor PackedUpload {
     self.events = events
   }
 
-  nonisolated func send(_ binaries: [Binary], to member: Fleet.Member) async throws {
-    let isLarge = { (binary: Binary) in member.spec.ssh != nil && binary.size > PackedFile.pieceSize
-    }
-    let present = CacheTransfer.Pieces(
-      output: binaries.contains(where: isLarge)
-        ? try await member.run(
-          CacheTransfer.listPieces,
-          or: "cannot read its cache of binaries",
-          remedy: Applier.continueRemedy
-        )
-        : ""
+  static func pieces(on member: Fleet.Member) async throws -> CacheTransfer.Pieces {
+    CacheTransfer.Pieces(
+      output: try await member.run(
+        CacheTransfer.listPieces,
+        or: "cannot read its cache of binaries",
+        remedy: Applier.continueRemedy
+      )
     )
+  }
+
+  nonisolated func send(
+    _ binaries: [Binary],
+    to member: Fleet.Member,
+    packingAbove limit: Int = PackedFile.pieceSize
+  ) async throws {
+    let isLarge = { (binary: Binary) in member.spec.ssh != nil && binary.size > limit }
+    let present = binaries.contains(where: isLarge) ? try await Self.pieces(on: member) : nil
     try await withThrowingTaskGroup(of: Void.self) { group in
       for (index, binary) in binaries.sorted(by: { $0.size > $1.size }).enumerated() {
         if index >= Self.width { try await group.next() }
@@ -89,8 +94,7 @@ actor PackedUpload {
       try await upload(binary.source, binary.digest, to: HostScript.cachePath(binary.digest))
       await meter.finish(binary.size, of: host)
     }
-    let name = binary.path.split(separator: "/").last.map(String.init) ?? binary.path
-    await events(.uploadDone(host: host, name: name))
+    await events(.uploadDone(host: host, name: binary.uploadName))
   }
 
   private func packed(_ binary: Binary, compressing: Bool) async throws -> PackedFile {
@@ -122,4 +126,9 @@ actor PackedUpload {
         : "see that the host has free space in /var/lib, then run the command again"
     )
   }
+}
+
+extension Binary {
+  /// The name in the message about its upload.
+  var uploadName: String { path.split(separator: "/").last.map(String.init) ?? path }
 }

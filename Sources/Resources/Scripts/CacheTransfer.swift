@@ -99,6 +99,13 @@ package enum CacheTransfer {
 
     package var hasGzip: Bool { names.contains("gzip") }
 
+    package func containsAny(of binary: Digest) -> Bool {
+      let start = "\(binary.hex)."
+      return names.contains {
+        $0.hasPrefix(start) && Digest(hex: String($0.dropFirst(start.count))) != nil
+      }
+    }
+
     package func contains(_ piece: Digest, of binary: Digest) -> Bool {
       names.contains("\(binary.hex).\(piece.hex)")
     }

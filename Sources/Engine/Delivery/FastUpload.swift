@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Artifacts
+import Resources
+import Spec
+import Transport
+import Values
+
+/// Uploads whole binaries to hosts whose link is faster than packing and copying.
+///
+/// The upload of a host's largest binary measures its link, and ends when it falls behind. So a fast
+/// link carries nothing twice, and a slow one loses half a second and ssh's buffer of 2 MiB.
+struct FastUpload: Sendable {
+  let fleet: Fleet
+  let store: ArtifactStore
+  let events: EventSink
+
+  /// Hosts are measured one at a time, because they share the link.
+  ///
+  /// More of them would take too long.
+  private static let hostLimit = 8
+  /// Bytes a second: about what gzip packs and unpacks, and what a relay sends over 1 Gbit/s.
+  private static let packingSpeed = 40e6
+  private static let relaySpeed = 125e6
+  /// The seconds that a session may need to start.
+  private static let headStart = 0.5
+
+  /// Returns what has arrived.
+  /// - Throws: `Failures` if an upload fails.
+  func send(_ wanted: BinaryDelivery.Binaries) async throws -> BinaryDelivery.Binaries {
+    guard wanted.count <= Self.hostLimit else { return [:] }
+    let speed = Self.neededSpeed(for: Array(wanted.values.joined()))
+    let meter = TransferMeter(.upload, wanted.mapValues(\.size), events: events)
+    var rest: BinaryDelivery.Binaries = [:]
+    for member in fleet.members where member.spec.ssh != nil {
+      let host = member.spec.name
+      let binaries = wanted[host, default: []].sorted { $0.size > $1.size }
+      guard let largest = binaries.first, largest.size > PackedFile.pieceSize else { continue }
+      let arrived = try await fleet.all(of: [host]) { member -> Bool in
+        let pieces = try await PackedUpload.pieces(on: member)
+        // An upload that has begun in pieces continues.
+        if binaries.contains(where: { pieces.containsAny(of: $0.digest) }) { return false }
+        return try await Self.send(largest, to: member, atLeast: speed)
+      }
+      guard arrived[host] == true else { break }
+      await meter.finish(largest.size, of: host)
+      await events(.uploadDone(host: host, name: largest.uploadName))
+      rest[host] = Array(binaries.dropFirst())
+    }
+    let upload = PackedUpload(store: store, meter: meter, events: events)
+    _ = try await fleet.all(of: Array(rest.keys)) { [rest] member in
+      try await upload.send(rest[member.spec.name] ?? [], to: member, packingAbove: .max)
+    }
+    return wanted.filter { rest[$0.key] != nil }
+  }
+
+  /// Returns the bytes a second at which all uploads take as long as packing and copying would.
+  private static func neededSpeed(for binaries: [Binary]) -> Double {
+    var seen: Set<Digest> = []
+    let distinct: [Binary] = binaries.filter { seen.insert($0.digest).inserted }
+    let share = Double(distinct.size) / Double(max(1, binaries.size))
+    let packing: Double = share / packingSpeed
+    let copying: Double = (1 - share) / relaySpeed
+    return 1 / (packing + copying)
+  }
+
+  /// Returns whether the binary has arrived.
+  private static func send(_ binary: Binary, to member: Fleet.Member, atLeast speed: Double)
+    async throws -> Bool
+  {
+    let (delays, delay) = AsyncStream<Void>.makeStream()
+    let begin = Time.now
+    return try await withThrowingTaskGroup(of: Bool.self) { group in
+      defer { group.cancelAll() }
+      group.addTask {
+        do {
+          try await member.transport.upload(
+            file: binary.source,
+            to: HostScript.cachePath(binary.digest),
+            digest: binary.digest,
+            mode: 0o600
+          ) { sent in
+            let due = Duration.seconds(Self.headStart + Double(sent) / speed)
+            // After the last byte, the host verifies the file.
+            if sent < binary.size, Time.now - begin > due { delay.finish() }
+          }
+          return true
+        } catch let failure as Failure where failure.kind != .unreachable {
+          // The upload in pieces follows, and reports a problem that lasts.
+          return false
+        }
+      }
+      group.addTask {
+        for await _ in delays {}
+        try Task.checkCancellation()
+        return false
+      }
+      return try await group.next() ?? false
+    }
+  }
+}
