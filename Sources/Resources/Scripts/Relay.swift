@@ -13,7 +13,8 @@ package struct Relay: Sendable {
 
   private static let cache = HostScript.stateFolder + "/cache"
   private static let functions = [
-    PackageResources.environment_sh, PackageResources.sha256_sh, PackageResources.relay_sh,
+    PackageResources.environment_sh, PackageResources.sha256_sh, PackageResources.transfers_sh,
+    PackageResources.relay_sh,
   ].map { Shell.library($0) + "\n" }.joined()
 
   /// The ports that are tried if the spec names none.

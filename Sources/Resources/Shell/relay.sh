@@ -108,10 +108,7 @@ END
   [ ! -e "$folder/slow" ] || echo "less than 100 kB/s arrived" >&2
   for digest; do
     part=$digest.$$.part
-    [ -f "$part" ] && sum=$(sha256 <"$part") || exit 1
-    [ "${sum%% *}" = "$digest" ] || { echo "a file has another digest" >&2; exit 1; }
-    chmod 0600 "$part" && { sync "$part" 2>/dev/null || sync; } && mv -f "$part" "$digest" || exit 1
-    rm -f "$digest".*
-    echo "$digest"
+    [ -f "$part" ] || exit 1
+    accept "$part" "$digest" || { [ $? != 3 ] || echo "a file has another digest" >&2; exit 1; }
   done
 }
