@@ -76,6 +76,11 @@ import Values
     try await TLSServer.with(program: Self.program, body)
   }
 
+  @Test func onlyOlderKubeletsGetTheirSubnetAfterAPause() {
+    #expect(Gate.settling(of: KubernetesVersion(1, 25, 0)) != nil)
+    #expect(Gate.settling(of: KubernetesVersion(1, 27, 0)) == nil)
+  }
+
   @Test("a lasting rejection is reported with the identity and the commands that help")
   func rejection() async throws {
     try await with { server in

@@ -44,6 +44,8 @@ package enum Feature: String, Sendable, CaseIterable {
   case criV1
   /// The kubelet works on cgroup v2.
   case cgroupV2
+  /// A kubelet that starts checks itself every 100 ms until its node is Ready, for two minutes.
+  case fastReadiness
   /// CRI-O reads files in /etc/crio/crio.conf.d; CRI-O's features go by its own minor.
   case crioDropIns
   /// CRI-O searches PATH for a runtime without a path.

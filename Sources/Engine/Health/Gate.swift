@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import ClusterAPI
 package import Components
 import Spec
@@ -77,7 +78,9 @@ package struct Gate: Sendable {
         waited = true
         return "not registered yet: " + missing.joined(separator: ", ")
       }
-      if waited { try await Time.sleep(for: Self.settling) }
+      if waited, let pause = Self.settling(of: clients.cluster.kubernetes.version) {
+        try await Time.sleep(for: pause)
+      }
     case .nodes:
       try await until("the nodes are Ready", nodesOf: hosts, watch) { nodes in
         hosts.compactMap { host -> String? in
@@ -104,9 +107,11 @@ package struct Gate: Sendable {
 
   /// How long a kubelet needs after its registration until it can report that it is healthy.
   ///
-  /// It checks itself once when it gets its pod subnet, and then needs a list of pods, which it
-  /// renews every second.
-  private static let settling = Duration.milliseconds(1500)
+  /// An older one checks itself only once when it gets its pod subnet, and then needs a list of pods,
+  /// which it renews every second.
+  static func settling(of version: KubernetesVersion) -> Duration? {
+    Catalog.standard.has(.fastReadiness, at: version.minor) ? nil : Duration.milliseconds(1500)
+  }
 
   /// A single rejection may come from a token that has just expired.
   private static let rejectionLimit = 3
