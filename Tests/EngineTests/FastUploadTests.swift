@@ -3,7 +3,6 @@
 import Artifacts
 import Resources
 import Spec
-import Synchronization
 import Testing
 import Transport
 import Values
@@ -12,14 +11,6 @@ import Values
 
 /// Three hosts need the same two binaries.
 struct FastUploadTests {
-  private final class JumpingTime: TimeSource {
-    private let passed = Mutex(Duration.zero)
-
-    var now: Duration { passed.withLock { $0 } }
-
-    func sleep(for duration: Duration) async throws { passed.withLock { $0 += duration } }
-  }
-
   private static let binaries: [Binary] = [100, 50].map { (size: Int) in
     let digest = Digest(of: "\(size)")
     return Binary(path: "/\(size)", digest: digest, size: size << 20, source: "x", reason: "")

@@ -4,7 +4,6 @@ import ClusterAPI
 import Manifests
 import Planner
 import Spec
-import Synchronization
 import Testing
 import Values
 
@@ -13,14 +12,6 @@ import Values
 
 /// The wait for a chart with one DaemonSet, on a clock that jumps.
 @Suite struct RolloutWaitTests {
-  private final class JumpingTime: TimeSource {
-    private let time = Mutex(Duration.zero)
-
-    var now: Duration { time.withLock { $0 } }
-
-    func sleep(for duration: Duration) async throws { time.withLock { $0 += duration } }
-  }
-
   private static let agent: JSONValue = [
     "apiVersion": "apps/v1", "kind": "DaemonSet",
     "metadata": ["name": "agent", "namespace": "net", "uid": "1"],

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Synchronization
+import Values
+
+/// A clock on which each sleep ends at once.
+final class JumpingTime: TimeSource {
+  private let time = Mutex(Duration.zero)
+
+  var now: Duration { time.withLock { $0 } }
+
+  func sleep(for duration: Duration) async throws { time.withLock { $0 += duration } }
+}
