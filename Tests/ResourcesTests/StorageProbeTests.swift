@@ -28,7 +28,7 @@ struct StorageProbeTests {
       "\\0" + String(Int(byte), radix: 8)
     }.joined()
     let program = """
-      mounted_at() { echo "$2 xfs"; }
+      mounted_at() { mount_type=xfs; }
       \(Probe.storageFunctions)
       printf '%b' '\(octal)' >/superblock
       if lacks_file_types /superblock /; then echo lacks; else echo has; fi

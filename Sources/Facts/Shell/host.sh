@@ -105,6 +105,7 @@ ipv6_route() {
 
 # hosts_template: prints the file from which cloud-init makes /etc/hosts at each boot. /etc/hosts names it.
 hosts_template() {
+  [ -d /etc/cloud/templates ] || return 0
   path=$(sed -n 's|^#.* \(/etc/cloud/templates/[^ ]*\)$|\1|p' /etc/hosts 2>/dev/null | head -n 1)
   [ ! -f "$path" ] || printf 'hosts-template %s\n' "$path"
 }
@@ -210,19 +211,21 @@ may_set_clock() {
   done </proc/self/status
 }
 
-# mounted_at POINT KEY: prints the type of the latest mount at a path. Each pod has mounts of its
-# own, and `read` would ask the kernel for every single byte of their lines.
+# mounted_at POINT: sets $mount_type and $mount_options to those of the latest mount at a path. Each pod
+# has mounts of its own, and `read` would ask the kernel for every single byte of their lines.
 mounted_at() {
-  grep -F " $1 " /proc/self/mounts | {
-    type=''
-    while read -r _ _ kind _; do type=$kind; done
-    [ -z "$type" ] || printf '%s %s\n' "$2" "$type"
-  }
+  # Most folders are on the same file system.
+  if [ "$1" != "${mount_point-none}" ]; then
+    mount_point=$1 mount_options=$(grep -F " $1 " /proc/self/mounts)
+    mount_options=${mount_options##*" $1 "}
+    mount_type=${mount_options%% *}
+  fi
+  [ -n "$mount_type" ]
 }
 
 flash() {
   [ -d /mnt/flash ] || return 0
-  mounted_at /mnt/flash flash-fs
+  ! mounted_at /mnt/flash || printf 'flash-fs %s\n' "$mount_type"
   df -Pk /mnt/flash 2>/dev/null | {
     read -r _
     read -r _ _ _ free _

@@ -3,7 +3,7 @@
 # Prints the virtual IP that Kubewright has set up, and what the host's own keepalived uses.
 
 keepalived_settings() {
-  sed -n 's/^# virtual IP /virtual-ip /p' "$keepalived_configuration"
+  [ ! -e "$keepalived_configuration" ] || sed -n 's/^# virtual IP /virtual-ip /p' "$keepalived_configuration"
   [ -d /etc/keepalived ] || return 0
   { systemctl is-active keepalived.service || systemctl is-enabled keepalived.service; } >/dev/null || return 0
   # Only numbers and addresses: the files may have passwords.

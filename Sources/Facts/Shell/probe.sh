@@ -5,6 +5,8 @@
 PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 LC_ALL=C
 export PATH LC_ALL
+newline='
+'
 
 # other_unit NAME: sets $unit to the file of a service that somebody else set up.
 other_unit() {
@@ -125,7 +127,8 @@ main() {
   listening
   guarded_ports
   if [ -d /run/systemd/system ]; then
-    systemctl --version 2>/dev/null | { read -r line; printf 'systemd %s\n' "$line"; }
+    line=$(systemctl --version 2>/dev/null)
+    printf 'systemd %s\n' "${line%%"$newline"*}"
     # shellcheck disable=SC2086 # one word for each unit
     set -- $services
     systemctl is-active "$@" 2>/dev/null | while read -r state; do
@@ -143,7 +146,7 @@ main() {
   fi
   filters
   printf 'machine %s\n' "$(uname -m)"
-  mounted_at / root-fs
+  ! mounted_at / || printf 'root-fs %s\n' "$mount_type"
   flash
   proxy_modes
   docker_driver
@@ -151,13 +154,14 @@ main() {
   managed_instance
   file_types
   if command -v containerd >/dev/null 2>&1; then
-    printf 'containerd %s\n' "$(containerd --version 2>/dev/null)"
+    # Its start is faster without garbage collection.
+    printf 'containerd %s\n' "$(GOGC=off containerd --version 2>/dev/null)"
   elif [ ! -e /var/lib/kubewright/manifest ] && command -v apt-cache >/dev/null 2>&1; then
     printf 'offered-containerd %s\n' "$(apt-cache policy containerd 2>/dev/null | grep Candidate:)"
   fi
   # Without coreutils' sha256sum the value is empty.
   if [ -s /var/lib/kubewright/owner ]; then
-    printf 'cluster-ca %s\n' "$(cat /var/lib/kubewright/owner)"
+    first_line cluster-ca /var/lib/kubewright/owner
   elif [ -f /etc/kubernetes/pki/ca.crt ]; then
     # People's own CAs may have text before the certificate.
     printf 'cluster-ca %s\n' "$(sed -n '/^-----BEGIN/,/^-----END/p' /etc/kubernetes/pki/ca.crt \
@@ -177,7 +181,7 @@ main() {
       /etc/kubernetes/pki/sa.pub | sha256sum 2>/dev/null)"
   fi
   if [ -s /var/lib/kubewright/shared/version ]; then
-    printf 'shared-state %s\n' "$(cat /var/lib/kubewright/shared/version)"
+    first_line shared-state /var/lib/kubewright/shared/version
   fi
   echo manifest
   for path in $manifests; do

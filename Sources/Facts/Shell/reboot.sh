@@ -5,15 +5,17 @@
 # since_boot KEY: prints the names in lines "TIME NAME" whose time is after the start of process 1.
 # What was installed earlier has had its reboot: a host that is pinned to an old kernel needs none.
 since_boot() {
-  btime=$(sed -n 's/^btime //p' /proc/stat)
-  ticks=$(sed 's/.*) //' /proc/1/stat | cut -d ' ' -f 20)
-  booted=$((${btime:-0} + ${ticks:-0} / 100)) now=$(date +%s)
   while read -r time name; do
-    [ "$time" -gt "$booted" ] && [ "$time" -le "$now" ] && printf '%s %s\n' "$1" "$name"
+    [ "$time" -gt "$booted" ] && [ "$time" -le "$(date +%s)" ] && printf '%s %s\n' "$1" "$name"
   done
 }
 
 reboot_reasons() {
+  btime=$(sed -n 's/^btime //p' /proc/stat)
+  read -r line </proc/1/stat || line=''
+  # shellcheck disable=SC2086 # the fields behind the command's name
+  set -- ${line##*') '}
+  booted=$((${btime:-0} + ${20:-0} / 100))
   # The first is Debian's and Ubuntu's, the second zypper's.
   for file in /run/reboot-required /run/reboot-needed; do
     [ ! -e "$file" ] || printf 'reboot-marker %s\n' "$file"

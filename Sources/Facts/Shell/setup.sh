@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2154 # other files set these variables
 # SPDX-License-Identifier: Apache-2.0
 # Prints what the host's owner and other software have set up, as far as it can conflict with a cluster.
 
@@ -14,7 +14,7 @@ holds_files() {
 # used_networks: nodes have a route for each other node, and routers up to a million.
 used_networks() {
   command -v ip >/dev/null 2>&1 || return 0
-  ip -o addr show | grep -v -e ' kube-ipvs0 ' -e ' scope link' -e ' scope host' | sed 's/^/uses address /'
+  ip -o addr show | sed -e '/ kube-ipvs0 /d; / scope link/d; / scope host/d' -e 's/^/uses address /'
   [ ! -e /var/lib/kubewright/manifest ] || return 0
   for family in 4 6; do
     ip "-$family" -o route show table all | grep -v -e ' table local' -e '^fe80:' \
@@ -48,9 +48,11 @@ other_networks() {
 # other_commands: prints drop-ins that replace the command of a service of Kubernetes.
 other_commands() {
   for folder in /etc/systemd/system /usr/lib/systemd/system; do
-    grep -ls '^ExecStart=' "$folder"/kube*.service.d/*.conf "$folder"/etcd.service.d/*.conf \
-      "$folder"/containerd.service.d/*.conf
-  done | sed 's/^/drop-in /'
+    for file in "$folder"/kube*.service.d/*.conf "$folder"/etcd.service.d/*.conf \
+      "$folder"/containerd.service.d/*.conf; do
+      if [ -e "$file" ] && grep -qs '^ExecStart=' "$file"; then printf 'drop-in %s\n' "$file"; fi
+    done
+  done
 }
 
 # compact: removes comments, blanks and quotes from TOML or sysctl.conf.
@@ -82,13 +84,14 @@ toml_settings() {
 containerd_settings() {
   file=/etc/containerd/config.toml
   [ -f "$file" ] || return 0
-  settings=$(toml_settings <"$file")
-  case $settings in
-    *imports=*) containerd config dump 2>/dev/null || cat "$file" ;;
-    *) cat "$file" ;;
-  esac | sed -n -e '/^[[:space:]]*\[/q' -e "s/^[[:space:]]*\([a-z]*\)[[:space:]]*=[[:space:]]*[\"']\([^\"'\\]*\)[\"'].*/containerd-\1 \2/p" \
+  settings='' text=$(cat "$file")
+  case $newline$text in *"$newline# Written by kubewright"*) ours=yes ;; *) ours=no ;; esac
+  case $ours:$text in no:* | *imports*) settings=$(toml_settings <"$file") ;; esac
+  case $settings in *imports=*) text=$(containerd config dump 2>/dev/null || cat "$file") ;; esac
+  printf '%s\n' "$text" 2>/dev/null | sed -n -e '/^[[:space:]]*\[/q' \
+    -e "s/^[[:space:]]*\([a-z]*\)[[:space:]]*=[[:space:]]*[\"']\([^\"'\\]*\)[\"'].*/containerd-\1 \2/p" \
     | grep -e '^containerd-root ' -e '^containerd-state '
-  ! grep -q '^# Written by kubewright' "$file" || return 0
+  [ "$ours" = no ] || return 0
   # Tables have other names in other versions of the format, so only keys and values count.
   defaults=" $(containerd config default 2>/dev/null | toml_settings | tr '\n' ' ')"
   printf '%s\n' "$settings" | while read -r line; do
@@ -108,7 +111,10 @@ containerd_settings() {
 settings_in() {
   pattern=$1
   shift
-  grep -Els "^[[:space:]]*($pattern)[[:space:]]*=" "$@" | grep -v kubewright | while read -r file; do
+  files=$(grep -Els "^[[:space:]]*($pattern)[[:space:]]*=" "$@")$newline
+  while [ -n "$files" ]; do
+    file=${files%%"$newline"*} files=${files#*"$newline"}
+    case $file in '' | *kubewright*) continue ;; esac
     compact <"$file" | grep -E "^($pattern)=" | while read -r line; do
       printf 'setting %s %s\n' "$line" "$file"
     done
@@ -121,12 +127,13 @@ overridden_settings() {
     /etc/sysctl.conf /etc/sysctl.d/*.conf
   # Only the distribution's choice is overridden, not that of the host's owner.
   pattern='kernel\.apparmor_restrict_unprivileged_unconfined'
-  settings_in "$pattern" /etc/sysctl.conf /etc/sysctl.d/*.conf | grep -q . \
+  [ -n "$(settings_in "$pattern" /etc/sysctl.conf /etc/sysctl.d/*.conf)" ] \
     || settings_in "$pattern" /usr/lib/sysctl.d/*.conf
   settings_in 'storage_driver|driver|listen|cgroup_manager|pids_limit|pause_image|signature_policy|network_dir' \
     /etc/crio/crio.conf /etc/crio/crio.conf.d/[0-4]* /etc/containers/storage.conf
-  ! grep -Eqs '"(reject|signedBy|sigstoreSigned)"' /etc/containers/policy.json \
-    || echo 'setting signature_policy=/etc/containers/policy.json /etc/containers/policy.json'
+  file=/etc/containers/policy.json
+  [ ! -e "$file" ] || ! grep -Eqs '"(reject|signedBy|sigstoreSigned)"' "$file" \
+    || echo "setting signature_policy=$file $file"
 }
 
 # closed_ports: prints the running pods whose hostPort has no rule. The plugin portmap writes the rules
@@ -184,6 +191,6 @@ setup() {
   other_commands
   containerd_settings
   overridden_settings
-  ! iptables -S FORWARD 2>/dev/null | grep -qx -- '-P FORWARD DROP' || echo drops-forwarded
+  case $newline$(iptables -S FORWARD 2>/dev/null) in *"$newline-P FORWARD DROP"*) echo drops-forwarded ;; esac
   closed_ports
 }

@@ -42,7 +42,7 @@ docker_overlays() {
 
 # lacks_file_types DEVICE MOUNT-POINT: succeeds if the file system has no file types.
 lacks_file_types() {
-  [ "$(mounted_at "$2" type)" = 'type xfs' ] || return 1
+  mounted_at "$2" && [ "$mount_type" = xfs ] || return 1
   # shellcheck disable=SC2046 # bytes
   set -- "$1" "$2" $(od -An -v -tu1 -N 220 "$1" 2>/dev/null)
   # The superblock starts with XFSB. The version is in the last four bits of two bytes.

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2154 # other files set these variables
 # SPDX-License-Identifier: Apache-2.0
 # Prints settings of the system that apply to all programs, and so to those of a cluster too.
 
@@ -22,9 +22,8 @@ noexec() {
     while [ ! -e "$place/" ]; do place=${place%/*}; done
     point=$(df -P "$place/")
     point=${point##*% }
-    mounts=$(grep -F " $point " /proc/self/mounts)
-    # The last one is on top.
-    case ${mounts##*" $point "} in
+    mounted_at "$point"
+    case $mount_options in
       *,noexec[,\ ]*) printf 'noexec %s %s\n' "$folder" "$point" ;;
     esac
   done
