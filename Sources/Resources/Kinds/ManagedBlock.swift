@@ -6,6 +6,8 @@ package import Values
 package struct ManagedBlock: Sendable, Equatable {
   package let path: String
   /// The name in the markers: `# BEGIN kubewright NAME`.
+  ///
+  /// It becomes part of a pattern of sed, so it has only letters, digits, dashes and spaces.
   package let label: String
   package let lines: [String]
   /// The lines as bytes, and the fingerprint, made once.
