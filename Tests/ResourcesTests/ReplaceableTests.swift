@@ -38,6 +38,16 @@ struct ReplaceableTests {
     #expect(change.action == .update && change.summary.contains("content"))
   }
 
+  @Test("a binary that has not changed is not read", arguments: Userland.wrappable)
+  func sealed(_ userland: Userland) async throws {
+    let sandbox = try await Sandbox(userland)
+    try await sandbox.converge([.binary(Self.plugin())])
+    for name in ["sha256sum", "openssl"] {
+      try sandbox.write("#!/bin/sh\nexit 1\n", to: "/stub/\(name)", mode: 0o755)
+    }
+    #expect(try await sandbox.changes(for: [.binary(Self.plugin())]).isEmpty)
+  }
+
   @Test(
     "what is missing, or ours and of another version, is put there",
     arguments: Userland.allCases
