@@ -11,7 +11,7 @@ look() {
   for file in "$own/$1" "/usr/lib/systemd/system/$1"; do
     [ -e "$file" ] || continue
     load=loaded enabled=static
-    if [ "$(readlink "$file")" = /dev/null ]; then load=masked enabled=masked; fi
+    if [ -L "$file" ] && [ "$(readlink "$file")" = /dev/null ]; then load=masked enabled=masked; fi
     break
   done
   [ "$load" = loaded ] || return 0

@@ -6,8 +6,12 @@
 units_held() {
   while [ $# -gt 0 ]; do
     if [ -x "$3" ] && [ "$(systemctl is-active "$2" 2>/dev/null)" = active ]; then
-      lost=$("$3" check 2>&1 </dev/null) && lost=held
-      printf 'value %s %s\n' "$1" "$(printf '%s' "${lost:-the check failed without a message}" | tr '\n' ' ')"
+      if lost=$("$3" check 2>&1 </dev/null); then
+        lost=held
+      else
+        lost=$(printf '%s' "${lost:-the check failed without a message}" | tr '\n' ' ')
+      fi
+      printf 'value %s %s\n' "$1" "$lost"
     fi
     shift 3
   done
