@@ -227,6 +227,33 @@ import Values
     #expect(steps.joined(separator: ",") == order)
   }
 
+  @Test(
+    arguments: [
+      (.download, "https://example.com/a", 2000, "sendBinaries downloadAhead change"),
+      (.download, "https://example.com/a", 1100, "sendBinaries change"),
+      (.download, nil, 2000, "sendBinaries change"),
+      (.upload, "https://example.com/a", 2000, "sendBinaries change"),
+    ] as [(ArtifactsSpec.Delivery, String?, Int, String)]
+  )
+  func hostsWithSpaceDownloadTheNextUpgrade(
+    way: ArtifactsSpec.Delivery,
+    url: String?,
+    freeMiB: Int,
+    order: String
+  ) throws {
+    var survey = survey([Self.binary, Self.restart])
+    survey.cluster.artifacts.delivery = way
+    survey.facts["a"] = HostFacts(hostname: "a", manifestCluster: "test")
+    survey.facts["a"]?.freeMiB = freeMiB
+    survey.nextBinaries["a"] = [
+      Binary(path: "/a", digest: Digest(of: ""), size: 100 << 20, source: "", url: url, reason: "")
+    ]
+    let stages = Planner.stages(hosts: survey.hosts, objects: [:])
+    let names = RunOrder(survey, stages, isRestored: false).changes.map { $0.description.name }
+      .filter { ["downloadAhead", "sendBinaries", "change"].contains($0) }
+    #expect(names.joined(separator: " ") == order)
+  }
+
   @Test func thePrintedStepsAreThoseOfTheJSON() throws {
     var survey = survey([Self.binary, Self.restart], minor: 29)
     survey.movingPods = ["a": 3]

@@ -54,13 +54,15 @@ package struct Applier: Sendable {
     }
   }
 
-  private var delivery: BinaryDelivery {
+  private var delivery: BinaryDelivery { makeDelivery(events: gate.events) }
+
+  private func makeDelivery(events: @escaping EventSink) -> BinaryDelivery {
     BinaryDelivery(
       cluster: survey.cluster.withAddresses(survey.facts),
       fleet: fleet,
       store: surveyor.artifacts,
       storeEvents: surveyor.artifactEvents,
-      events: gate.events,
+      events: events,
       desired: { survey.desired(on: $0).map(\.resource) }
     )
   }
@@ -103,6 +105,9 @@ package struct Applier: Sendable {
     case .download(let binaries):
       let missing = try await delivery.missing(binaries)
       downloads.addTask { try await delivery.download(missing) }
+    case .downloadAhead(let binaries):
+      // The next plan gets the binaries that have not arrived, and reports why.
+      downloads.addTask { try await makeDelivery(events: { _ in }).download(binaries) }
     case .sendBinaries(let binaries):
       if let done = try await downloads.next() { return try await delivery.complete(done) }
       try await delivery.complete(delivery.download(delivery.missing(binaries)))

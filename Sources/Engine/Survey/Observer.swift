@@ -67,6 +67,7 @@ package struct Observer: Sendable {
         upgrade.objects = try await objectPlanner(next, manifests, charts, clients)
           .laterChanges(from: survey.release ?? survey.cluster.kubernetes.version)
       }
+      if survey.later.isEmpty { survey.nextBinaries = next.newBinaries }
       survey.later.append(upgrade)
     }
     try await FormerHosts(state: state, fleet: surveyor.former, clients: clients, events: events)

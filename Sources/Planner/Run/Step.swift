@@ -19,6 +19,8 @@ package struct Step: Sendable, Equatable {
     case sendBinaries([String: [ResourceID]])
     /// Lets hosts download while the run goes on. The next `sendBinaries` waits for that.
     case download([String: [ResourceID]])
+    /// Lets hosts download for the next upgrade. The plan ends when they have finished or failed.
+    case downloadAhead([String: [Binary]])
     case saveEtcd(before: KubernetesVersion)
     case etcd(EtcdStep)
     case cordon
@@ -115,6 +117,7 @@ extension Step: Encodable {
     case .noteHealth: ("noteHealth", nil)
     case .sendBinaries: ("sendBinaries", "send the binaries")
     case .download: ("download", "begin to download the binaries")
+    case .downloadAhead: ("downloadAhead", "begin to download the binaries of the next upgrade")
     case .saveEtcd: ("saveEtcd", "save a snapshot of etcd")
     case .etcd(let step): ("etcd", step.action == .record ? nil : step.summary)
     case .leaveEtcd: ("leaveEtcd", "remove the member from etcd")

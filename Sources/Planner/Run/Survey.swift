@@ -91,6 +91,8 @@ package struct Survey: Sendable {
   /// Whether the spec's own objects contain the pod network.
   package var bringsNetwork = false
   package var later: [LaterUpgrade] = []
+  /// The binaries that the first of the later upgrades installs.
+  package var nextBinaries: [String: [Binary]] = [:]
   /// The hosts that leave the cluster.
   package var departures: [Departure] = []
   /// The nodes of former hosts whose machines are gone.
@@ -172,6 +174,18 @@ extension Survey {
       )
       return HostState(host: host.host, desired: wanted, observed: [:], changes: changes)
     }
+  }
+
+  /// The binaries that the changes of the hosts install.
+  package var newBinaries: [String: [Binary]] {
+    var binaries: [String: [Binary]] = [:]
+    for host in hosts {
+      for case .binary(let binary) in host.desired.map(\.resource)
+      where host.changes.contains(where: { $0.id == binary.id }) {
+        binaries[host.host, default: []].append(binary)
+      }
+    }
+    return binaries
   }
 
   /// Returns the resources that a host should have.

@@ -4,6 +4,7 @@ import Components
 import Facts
 import Resources
 import Spec
+import Values
 
 /// When hosts get their binaries.
 ///
@@ -19,7 +20,7 @@ struct Transfers {
 
   func steps(before stage: Stage) -> [Step] {
     let isFirst = stage == stages.first?.stage
-    guard overlaps else { return isFirst ? all : [] }
+    guard overlaps else { return (isFirst ? all : []) + (stage == .workers ? ahead : []) }
     let groups = [stages.filter { $0.stage < .workers }, stages.filter { $0.stage >= .workers }]
       .map { $0.filter { !binaries(in: [$0]).isEmpty } }.filter { !$0.isEmpty }
     func download(_ index: Int) -> [Step] {
@@ -29,6 +30,31 @@ struct Transfers {
       step(Step.Action.sendBinaries, binaries(in: groups[index])) + download(index + 1)
     }
     return (isFirst ? download(0) : []) + due
+  }
+
+  /// The downloads for the next upgrade.
+  ///
+  /// They follow `sendBinaries`, which removes other releases from the caches, and the restarts of
+  /// etcd, which need the disks.
+  private var ahead: [Step] {
+    guard survey.cluster.artifacts.delivery == .download, !survey.nextBinaries.isEmpty else {
+      return []
+    }
+    let current = survey.newBinaries
+    var wanted: [String: [Binary]] = [:]
+    for host in survey.cluster.hosts {
+      // The cache of a switch is on its small flash.
+      guard let facts = survey.facts[host.name], host.profile(by: facts) != .eos else { continue }
+      var digests: Set<Digest> = []
+      let next = survey.nextBinaries[host.name, default: []].filter {
+        CacheTransfer.canDownload($0) && digests.insert($0.digest).inserted
+      }
+      let bytes: Int = (current[host.name, default: []] + next).reduce(0) { $0 + $1.size }
+      // The next plan checks the space again. A binary may be there as archive, cached and installed.
+      let needed: Int = MachineChecks.minimumFreeMiB + 3 * (bytes >> 20)
+      if !next.isEmpty, facts.freeMiB >= needed { wanted[host.name] = next }
+    }
+    return on(survey.hosts.map(\.host).filter { wanted[$0] != nil }, .downloadAhead(wanted))
   }
 
   /// Uploads never overlap: on a slow link, the requests of the run would wait behind them.
