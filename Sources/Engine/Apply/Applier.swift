@@ -42,13 +42,18 @@ package struct Applier: Sendable {
   private var survey: Survey { found.survey }
   private var state: StateFolder { surveyor.state }
   private var health: StageHealth { StageHealth(survey: survey, fleet: fleet, gate: gate) }
+  private var followers: ClientHealth { ClientHealth(health: health, followed: surveyor.followed) }
 
   /// - Throws: `Failure` or `Failures`; the next run continues where this one stopped.
   package func run(_ steps: [Step]) async throws {
     var noted = NotedHealth()
+    let lastWait = steps.lastIndex { $0.action == .wait(.nodesFollow) } ?? 0
     try await withThrowingTaskGroup(of: BinaryDelivery.Downloads.self) { downloads in
-      for step in steps {
+      for (index, step) in steps.enumerated() {
         try Task.checkCancellation()
+        if index < lastWait {
+          noted.watches = try await followers.baseline(noted.watches, before: step)
+        }
         try await KubernetesAPI.outlastingRecovery { try await run(step, &noted, &downloads) }
       }
     }
@@ -119,7 +124,7 @@ package struct Applier: Sendable {
     case .podsStay: break
     case .noteHealth: try await noted.add(hosts, gate)
     case .change(let batch): try await changer.change(batch, in: stage)
-    case .wait(let condition): try await wait(until: condition, on: hosts, noted)
+    case .wait(let condition): try await wait(until: condition, on: hosts, &noted)
     case .uncordon: try await drainer.uncordon(hosts.map(gate.nodeName))
     case .patchNodes:
       _ = try await clients.withAnyAPI { try await found.objects.nodes.patch($0, events: events) }
@@ -146,7 +151,7 @@ package struct Applier: Sendable {
     }
   }
 
-  private func wait(until condition: Step.Condition, on hosts: [String], _ noted: NotedHealth)
+  private func wait(until condition: Step.Condition, on hosts: [String], _ noted: inout NotedHealth)
     async throws
   {
     let (servers, nodes) = (ServerHealth(health: health), NodeHealth(health: health))
@@ -158,7 +163,9 @@ package struct Applier: Sendable {
     case .newCertificate: try await servers.confirmCertificates(of: hosts)
     case .endpointWorks:
       try await EndpointCheck(cluster: survey.working, fleet: fleet).wait(gate, facts: survey.facts)
-    case .nodesFollow: try await servers.awaitClients(of: hosts)
+    case .nodesFollow:
+      try await followers.awaitClients(of: hosts, baseline: noted.watches)
+      noted.watches = .uncounted
     case .registered: try await health.pass(.workers, hosts: hosts)
     case .ready: try await health.pass(.nodes, hosts: hosts)
     case .readyAgain:

@@ -48,19 +48,4 @@ struct ServerHealth {
       return false
     }
   }
-
-  /// Waits until kubelets and kube-proxies follow the servers that have restarted.
-  ///
-  /// They try to connect again after up to 60 s. Until then a proxy sends requests to pods that
-  /// have moved, and a kubelet does not terminate them. Source: the backoff in reflector.go of
-  /// client-go.
-  func awaitClients(of hosts: [String]) async throws {
-    let starts = try await health.fleet.each(of: hosts) {
-      try await $0.access.start(of: APIServer.name)
-    }
-    let youngest = starts.values.compactMap { try? $0.get()?.age }.min()
-    let rest = min(.seconds(60), gate.timeout) - (youngest ?? .seconds(60))
-    let poll = Poll(until: "all nodes follow the new API servers", timeout: rest, gate.events)
-    _ = try await poll.again("up to 60 s", after: rest)
-  }
 }

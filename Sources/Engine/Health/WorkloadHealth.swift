@@ -10,6 +10,7 @@ import Values
 struct NotedHealth {
   var nodes: Set<String> = []
   var pods: [String: [NodePod]] = [:]
+  var watches = WatchBaseline.uncounted
 
   /// Without the API, or permission for it, a later stage finds what does not work.
   mutating func add(_ hosts: [String], _ gate: Gate) async throws {

@@ -31,6 +31,7 @@ package struct Surveyor: Sendable {
   let events: EventSink
   package let artifactEvents: @Sendable (ArtifactEvent) async -> Void
   let inputs: SurveyInputs
+  let followed = FollowedServers()
 
   /// `inputs` is nil outside simulations.
   package init(

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// How many watches API servers have open, of the resources that matter when pods move.
+///
+/// A reflector of client-go holds one watch while it works, and none during its backoff.
+package struct OpenWatches: Sendable, Equatable {
+  private var counts: [String: Int] = [:]
+
+  private static let resources = [
+    "endpoints", "endpointslices", "services", "pods", "nodes", "replicasets", "statefulsets",
+    "poddisruptionbudgets",
+  ]
+
+  /// Reads the metrics of each server; nil unless all of them report watches.
+  package init?(metrics servers: [[String]]) {
+    guard !servers.isEmpty else { return nil }
+    for lines in servers {
+      // The gauge was renamed, and some releases have both names.
+      let current = lines.filter { $0.hasPrefix("apiserver_longrunning_requests{") }
+      let former = lines.filter { $0.hasPrefix("apiserver_longrunning_gauge{") }
+      var hasWatches = false
+      for line in current.isEmpty ? former : current {
+        let words = line.split(whereSeparator: { "{,} ".contains($0) }).map { String($0) }
+        guard words.contains("verb=\"WATCH\""),
+          let resource = Self.resources.first(where: { words.contains("resource=\"\($0)\"") })
+        else { continue }
+        guard let last = words.last, let count = Int(last), (0..<1_000_000).contains(count) else {
+          return nil
+        }
+        // An API server watches one of the two itself, and an upgrade can change which.
+        counts[resource == "endpointslices" ? "endpoints" : resource, default: 0] += count
+        hasWatches = true
+      }
+      guard hasWatches else { return nil }
+    }
+  }
+
+  /// Describes the first count that differs; nil if none does.
+  ///
+  /// A higher count differs too, because new watches could hide missing ones.
+  package func difference(from former: OpenWatches) -> String? {
+    for resource in Self.resources {
+      let (now, before) = (counts[resource] ?? 0, former.counts[resource] ?? 0)
+      if now != before { return "\(now) watches of \(resource) instead of \(before)" }
+    }
+    return nil
+  }
+}
+
+extension KubernetesAPI {
+  /// Returns the metrics for `OpenWatches`.
+  ///
+  /// Metrics are sorted by name, so it leaves most of their megabytes unread.
+  package func watchMetrics() async throws -> [String] {
+    var found: [String] = []
+    var isPast = false
+    let status = try await client.lines(
+      "GET",
+      "/metrics",
+      body: nil,
+      deadline: .seconds(5),
+      until: { isPast },
+      { line in
+        if line.starts(with: "apiserver_request_".utf8) { isPast = true }
+        if line.starts(with: "apiserver_longrunning_".utf8), found.count < 10_000 {
+          found.append(String(decoding: line, as: UTF8.self))
+        }
+      }
+    )
+    return status == 200 ? found : []
+  }
+
+  /// Returns when the leader of a component last renewed its lease; nil if there is none.
+  package func leaderRenewal(of component: String) async throws -> String? {
+    let path = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/\(component)"
+    let reply = try await client.send("GET", path, deadline: .seconds(5))
+    let lease = JSONValue.parse(reply.body)?["spec"]
+    guard let holder = lease?["holderIdentity"]?.string, !holder.isEmpty else { return nil }
+    return lease?["renewTime"]?.string
+  }
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Components
+import Planner
+
+/// The open watches from before API servers restart.
+enum WatchBaseline: Sendable, Equatable {
+  case uncounted
+  case counted(OpenWatches)
+  case unknown
+
+  enum Turn: Sendable, Equatable {
+    /// The step may end watches.
+    case count
+    /// The step may add watches, which would hide missing ones.
+    case discard
+    case keep
+  }
+
+  static func turn(before step: Step, servers: [String]) -> Turn {
+    switch step.action {
+    case .change where step.stage == .etcd || step.stage == .controlPlane: .count
+    case .change where step.stage == .workers: .discard
+    case .drain, .reboot: step.hosts.contains { servers.contains($0) } ? .count : .keep
+    default: .keep
+    }
+  }
+}
+
+/// Decides from a series of samples whether all clients have connected again.
+///
+/// All watches must be open, and stay so until each leader has renewed its lease. A single sample
+/// could count a watch that the server is about to reject as too old.
+struct ClientEvidence {
+  static let leaders = ["kube-controller-manager", "kube-scheduler"]
+
+  private let baseline: OpenWatches
+  /// The renewals at the time when the watches became complete.
+  private var first: [String: String] = [:]
+
+  init(baseline: OpenWatches) { self.baseline = baseline }
+
+  /// Takes a sample, and returns the reason to wait; nil if there is none.
+  mutating func add(_ watches: OpenWatches?, renewals: [String: String]) -> String? {
+    var reason: String? = "an API server does not report its watches"
+    if let watches { reason = watches.difference(from: baseline) }
+    guard reason == nil else {
+      first = [:]
+      return reason
+    }
+    first.merge(renewals) { earlier, _ in earlier }
+    for name in Self.leaders where renewals[name] == nil || renewals[name] == first[name] {
+      return "\(name) has not renewed its lease"
+    }
+    return nil
+  }
+}

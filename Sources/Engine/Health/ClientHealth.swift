@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Components
+import Planner
+import Values
+
+/// The starts of API servers after which all clients have connected again, for all plans of a run.
+actor FollowedServers {
+  private var starts: [String: String] = [:]
+
+  func record(_ found: [String: ServiceStart]) { starts = found.mapValues { $0.earliest } }
+
+  /// Returns the age of the youngest server that has started since.
+  func youngest(of found: [String: ServiceStart]) -> Duration? {
+    let known = starts
+    return found.filter { known[$0.key] != $0.value.earliest }.map { $0.value.age }.min()
+  }
+}
+
+/// Waits until kubelets, proxies and controllers follow the API servers that have restarted.
+///
+/// Until then a proxy sends requests to pods that have moved, and a kubelet does not terminate them.
+struct ClientHealth {
+  let health: StageHealth
+  let followed: FollowedServers
+
+  /// The longest pause between two attempts of a client.
+  ///
+  /// Source: the backoff in reflector.go of client-go.
+  private static let backoff = Duration.seconds(60)
+
+  private var gate: Gate { health.gate }
+
+  /// Returns the baseline that holds once `step` has begun.
+  func baseline(_ former: WatchBaseline, before step: Step) async throws -> WatchBaseline {
+    let servers = health.survey.apiServers
+    let turn = WatchBaseline.turn(before: step, servers: servers)
+    if turn == .discard { return .unknown }
+    guard turn == .count, former == .uncounted else { return former }
+    // The count would lack the clients of a server that is left out, and those in their backoff.
+    guard health.survey.outage.isEmpty else { return .unknown }
+    let found = try await starts(of: servers)
+    let age = await followed.youngest(of: found) ?? Self.backoff
+    guard found.count == servers.count, age >= Self.backoff,
+      let counted = try await watches(of: servers)
+    else { return .unknown }
+    return .counted(counted)
+  }
+
+  /// Waits for `ClientEvidence`, or until the backoff of every client has ended.
+  func awaitClients(of hosts: [String], baseline: WatchBaseline) async throws {
+    let found = try await starts(of: hosts)
+    let age = await followed.youngest(of: found) ?? Self.backoff
+    let rest = min(Self.backoff, gate.timeout) - age
+    let poll = Poll(until: "all nodes follow the new API servers", timeout: rest, gate.events)
+    guard case .counted(let former) = baseline, rest > .zero else {
+      _ = try await poll.again("up to 60 s", after: rest)
+      return
+    }
+    var evidence = ClientEvidence(baseline: former)
+    while true {
+      let renewed = try await renewals()
+      let counted = try await watches(of: hosts)
+      guard let reason = evidence.add(counted, renewals: renewed) else { break }
+      guard try await poll.again(reason, after: .seconds(2)), poll.elapsed < rest else { return }
+    }
+    await followed.record(found)
+    await gate.events(.note("  all clients of the API have connected again"))
+  }
+
+  private func starts(of hosts: [String]) async throws -> [String: ServiceStart] {
+    let answers = try await health.fleet.each(of: hosts) {
+      try await $0.access.start(of: APIServer.name)
+    }
+    var found: [String: ServiceStart] = [:]
+    for host in hosts {
+      if case .success(let start?)? = answers[host] { found[host] = start }
+    }
+    return found
+  }
+
+  private func watches(of hosts: [String]) async throws -> OpenWatches? {
+    let clients = gate.clients
+    let metrics: [[String]]? = try await unlessDown {
+      try await hosts.concurrentMap(limit: KubernetesAPI.requestLimit) { host in
+        try await clients.withAPI(of: host) { try await $0.watchMetrics() }
+      }
+    }
+    return OpenWatches(metrics: metrics ?? [])
+  }
+
+  private func renewals() async throws -> [String: String] {
+    let found: [String: String]? = try await unlessDown {
+      try await gate.clients.withAnyAPI { api -> [String: String] in
+        var times: [String: String] = [:]
+        for name in ClientEvidence.leaders { times[name] = try await api.leaderRenewal(of: name) }
+        return times
+      }
+    }
+    return found ?? [:]
+  }
+}

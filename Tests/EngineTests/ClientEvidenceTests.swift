@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Components
+import Testing
+
+@testable import Engine
+@testable import Planner
+
+/// When drains may begin after API servers have restarted.
+struct ClientEvidenceTests {
+  private func line(_ resource: String, _ count: String, name: String = "requests") -> String {
+    "apiserver_longrunning_\(name){group=\"\",resource=\"\(resource)\",verb=\"WATCH\"} \(count)"
+  }
+
+  /// Each character is a sample: the number of watches, and the scheduler's last renewal.
+  @Test(
+    arguments: [
+      ("33", "ab", 1), ("2233", "abcd", 3), ("3233", "abcd", 3), ("3?33", "abcd", 3),
+      ("333", "aab", 2), ("333", "aaa", nil), ("333", "-a-", nil), ("444", "abc", nil),
+    ] as [(String, String, Int?)]
+  )
+  func watchesStayOpenWhileLeadersRenew(counts: String, times: String, end: Int?) throws {
+    let baseline = try #require(OpenWatches(metrics: [[line("pods", "3")]]))
+    var evidence = ClientEvidence(baseline: baseline)
+    var passed: [Bool] = []
+    for (count, time) in zip(counts, times) {
+      var renewals = ["kube-controller-manager": "\(passed.count)"]
+      if time != "-" { renewals["kube-scheduler"] = "\(time)" }
+      let watches = OpenWatches(metrics: [[line("pods", "\(count)")]])
+      passed.append(evidence.add(watches, renewals: renewals) == nil)
+    }
+    #expect(passed.firstIndex(of: true) == end)
+  }
+
+  @Test func watchesAddUpOverServersAndReleases() throws {
+    let former = line("endpoints", "2", name: "gauge")
+    let before = try #require(OpenWatches(metrics: [[former], [former, line("endpoints", "2")]]))
+    let after = [[line("endpointslices", "3"), line("secrets", "9")], [line("endpoints", "1")]]
+    #expect(OpenWatches(metrics: after) == before)
+    #expect(OpenWatches(metrics: [[former], []]) == nil)
+  }
+
+  @Test func watchesAreCountedBeforeServersChange() {
+    let steps = [
+      Step(action: .change([]), hosts: ["cp"], stage: .etcd),
+      Step(action: .change([]), hosts: ["a"], stage: .workers),
+      Step(action: .reboot(isIfNeeded: false), hosts: ["cp"]),
+      Step(action: .reboot(isIfNeeded: false), hosts: ["a"]),
+    ]
+    let turns = steps.map { WatchBaseline.turn(before: $0, servers: ["cp"]) }
+    #expect(turns == [.count, .discard, .count, .keep])
+  }
+
+  @Test func evidenceHoldsUntilTheNextStart() async {
+    let followed = FollowedServers()
+    let first = ["cp": ServiceStart(earliest: "1", latest: "1", age: .seconds(9))]
+    let second = ["cp": ServiceStart(earliest: "2", latest: "2", age: .seconds(3))]
+    await followed.record(first)
+    #expect(await followed.youngest(of: first) == nil)
+    #expect(await followed.youngest(of: second) == .seconds(3))
+  }
+}
