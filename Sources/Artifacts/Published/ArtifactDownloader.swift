@@ -72,8 +72,10 @@ struct ArtifactDownloader: Sendable {
     _ release: DownloadSite.Release,
     _ request: ArtifactRequest
   ) async throws -> (outcome: Download.Outcome, result: SourceResult) {
+    async let asked = remoteSize(of: release, request)
     let expectation = try await download.expectation(of: release)
-    if let remote = try await describe(release, request, expectation) {
+    let size = try await asked
+    if let remote = describe(release, request, expectation, size: size) {
       try remote.write()
       return (.done, SourceResult(stored: [remote.artifact.name: remote.artifact]))
     }
@@ -164,16 +166,26 @@ struct ArtifactDownloader: Sendable {
     return folder
   }
 
+  /// Asks for the size of a binary that only hosts need; nil for other files.
+  private func remoteSize(of release: DownloadSite.Release, _ request: ArtifactRequest)
+    async throws -> Int?
+  {
+    guard request.needs == .digests, release.members.isEmpty, let name = release.names.first,
+      name.family != .image
+    else { return nil }
+    return try await download.size(of: release.url)
+  }
+
   /// Returns what hosts need to download a binary; nil if this computer must fetch it.
   private func describe(
     _ release: DownloadSite.Release,
     _ request: ArtifactRequest,
-    _ expectation: Download.Expectation
-  ) async throws -> RemoteFile? {
-    guard request.needs == .digests, release.members.isEmpty, let name = release.names.first,
-      name.family != .image, let digest = expectation.sha256,
-      let size = try await download.size(of: release.url)
-    else { return nil }
+    _ expectation: Download.Expectation,
+    size: Int?
+  ) -> RemoteFile? {
+    guard let size, let name = release.names.first, let digest = expectation.sha256 else {
+      return nil
+    }
     return RemoteFile(
       StoredArtifact(
         name: name,
