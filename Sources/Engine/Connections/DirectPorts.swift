@@ -40,9 +40,9 @@ enum DirectPorts {
     let key = "\(address):\(port)"
     let known = accepting ?? Accepting()
     if known.ports.withLock({ $0.contains(key) }) { return .accepted }
-    // It blocks, and the other ports should not wait for this one.
+    // It blocks. On Linux, the global queue shares one thread per core with all tasks.
     let found: Answer = await withCheckedContinuation { caller in
-      DispatchQueue.global().async {
+      DispatchQueue(label: key).async {
         caller.resume(returning: Self.attempt(address, port: port))
       }
     }
