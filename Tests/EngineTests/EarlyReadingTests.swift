@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Components
+import Facts
 import Planner
 import TestSupport
 import Testing
@@ -49,6 +50,21 @@ import Values
     #expect(changes[.objects]?.count == 1)
     #expect(paths.contains("/readyz"))
     #expect(Set(paths).count == paths.count)
+  }
+
+  /// A server without its etcd still tells its release.
+  @Test(arguments: [200, 403])
+  func theServerThatListsNodesIsAskedEarly(_ status: Int) async throws {
+    let clients = planner(readiness: 200, nodes: status, Recording()).clients
+    let port = ListeningPort(port: 6443, program: "kube-apiserver")
+    let running = try await ClusterReader(
+      cluster: clients.cluster,
+      facts: ["a": HostFacts(hostname: "a", listening: [port], manifestCluster: "test")],
+      fleet: Fleet(members: []),
+      clients: clients
+    ).read()
+    let expected: String? = status == 200 ? "a" : nil
+    #expect(running?.answeringServer == expected)
   }
 
   @Test func discoveryAsksForEachVersionOnce() async throws {

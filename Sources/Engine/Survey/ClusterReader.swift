@@ -81,6 +81,7 @@ struct ClusterReader {
         async let service = api.get("/api/v1/namespaces/default/services/kubernetes")
         async let servers = api.serverAddresses()
         var running = RunningCluster()
+        running.answeringServer = host.name
         running.nodes = try await api.nodes().map(RunningCluster.Node.init)
         running.apiService = try await service?["spec"]?["clusterIP"]?.string.flatMap(
           IPAddress.init

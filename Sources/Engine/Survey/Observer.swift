@@ -43,7 +43,7 @@ package struct Observer: Sendable {
       // Objects depend only on what the hosts should have, so both are read at the same time.
       survey.hosts = wanted.map { HostState(host: $0, desired: $1, observed: [:], changes: []) }
       let early = try objectPlanner(survey, manifests, charts, clients)
-      let server = survey.answeringServer
+      let server = survey.running?.answeringServer
       async let known = early.differences(on: server)
       survey.hosts = try await resources(wanted, survey)
       try Refusal.check(.resources, of: survey, for: intent)

@@ -51,6 +51,8 @@ package struct RunningCluster: Sendable, Equatable {
   package var apiServers: [IPAddress]
   /// The nodes in the API; nil if no API server answered.
   package var nodes: [Node]?
+  /// The host whose API server has listed the nodes.
+  package var answeringServer: String?
   /// The DNS server of pods, if no API server answered and no host has the spec's service network.
   package var dnsServer: IPAddress?
   /// Whether all API servers are on hosts that lose the role.

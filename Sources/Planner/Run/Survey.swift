@@ -123,12 +123,6 @@ extension Survey {
   /// The control planes that this run changes and waits for.
   package var apiServers: [String] { names(with: .controlPlane).filter { skipped[$0] == nil } }
 
-  /// The first control plane whose API server has answered.
-  package var answeringServer: String? {
-    guard let running, running.nodes != nil else { return nil }
-    return apiServers.first { running.releases[$0] != nil }
-  }
-
   package var outage: Outage { Outage(cluster, skipped) }
 
   /// The spec without the hosts that this run leaves out.
