@@ -12,19 +12,21 @@ import Values
 
 /// When the answers count that a survey has asked for ahead of their turn.
 @Suite struct EarlyReadingTests {
-  /// Its API server answers `/readyz` with `readiness`, and the list of nodes with `nodes`.
-  private func planner(readiness: Int, nodes: Int, _ record: Recording) -> ObjectPlanner {
+  /// Its API server answers `/readyz` with `readiness`, and the list of nodes with `nodes`, if any.
+  private func planner(readiness: Int, nodes: Int?, _ record: Recording) -> ObjectPlanner {
     let clients = ClusterClients.simulated { method, path, body in
       await record.add(path)
       guard method == "GET" else { return SecureClient.Reply(status: 200, body: body ?? []) }
       let statuses: [String: Int] = [
-        "/readyz": readiness, "/api/v1/nodes": nodes, "/apis/rbac.authorization.k8s.io/v1": 200,
+        "/readyz": readiness, "/apis/rbac.authorization.k8s.io/v1": 200,
       ]
       let answer: JSONValue = [
         "resources": [["kind": "ClusterRoleBinding", "name": "clusterrolebindings"]]
       ]
       let bare = String(path.prefix { $0 != "?" })
-      return SecureClient.Reply(status: statuses[bare] ?? 404, body: answer.encoded)
+      let found: Int? = bare == "/api/v1/nodes" ? nodes : statuses[bare, default: 404]
+      guard let status = found else { throw Failure(.unreachable, "no answer") }
+      return SecureClient.Reply(status: status, body: answer.encoded)
     }
     return ObjectPlanner(
       cluster: clients.cluster,
@@ -34,11 +36,20 @@ import Values
     )
   }
 
-  @Test(arguments: [(500, 200), (200, 403)])
-  func anUnreadyOrFailingServerDoesNotCount(_ readiness: Int, _ nodes: Int) async {
+  @Test(arguments: [(500, 200), (500, 403), (200, nil)] as [(Int, Int?)])
+  func anUnreadyOrSilentServerDoesNotCount(_ readiness: Int, _ nodes: Int?) async {
     let known = await planner(readiness: readiness, nodes: nodes, Recording()).differences(on: "a")
-    let changes = known?.2
-    #expect(changes == nil)
+    let counts = known != nil
+    #expect(!counts)
+  }
+
+  @Test func aRejectionIsReportedWithoutAskingAgain() async {
+    let record = Recording()
+    let objects = planner(readiness: 200, nodes: 403, record)
+    let known = await objects.differences(on: "a")
+    await #expect(throws: Failure.self) { _ = try await objects.differences(unless: known) }
+    let paths = await record.entries
+    #expect(Set(paths).count == paths.count)
   }
 
   @Test func aReadyServerGetsEachQuestionOnce() async throws {

@@ -4,26 +4,34 @@ import Charts
 import ClusterAPI
 import Components
 import Planner
+import Values
 
 extension ObjectPlanner {
   /// The rendered charts, the objects that the run leaves out, and the changes by stage.
   typealias Differences = ([Release], HeldObjects, [Stage: [ObjectChange]])
+  typealias EarlyAnswer = Result<Differences, any Error>
 
   /// Asks the first API server that is ready.
-  func differences(unless known: Differences?) async throws -> Differences {
-    if let known { return known }
+  func differences(unless known: EarlyAnswer?) async throws -> Differences {
+    if let known { return try known.get() }
     return try await clients.withAnyAPI { try await differences(in: $0) }
   }
 
   /// Asks the API server of `host` for its objects and its readiness at the same time.
-  /// - Returns: nil without a ready server, and after any error. `changes` then asks again, so it
-  ///   alone reports errors and turns to other servers.
-  func differences(on host: String?) async -> Differences? {
+  /// - Returns: nil without a ready server, or if a request gets no answer. `changes` then asks
+  ///   again, when the hosts no longer load the link.
+  func differences(on host: String?) async -> EarlyAnswer? {
     guard let host else { return nil }
-    return try? await clients.withAPI(of: host) { api -> Differences? in
+    return try? await clients.withAPI(of: host) { api -> EarlyAnswer? in
       async let found = differences(in: api)
       guard try await api.readiness().ready else { return nil }
-      return try await found
+      do {
+        return EarlyAnswer.success(try await found)
+      } catch let failure as Failure where failure.kind == .unreachable {
+        return nil
+      } catch {
+        return EarlyAnswer.failure(error)
+      }
     }
   }
 

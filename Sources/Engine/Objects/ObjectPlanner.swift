@@ -109,7 +109,7 @@ package struct ObjectPlanner: Sendable {
   ///
   /// It does not ask the API if the differences are `known`.
   /// - Throws: `Failures` (`invalidInput`) for objects that the API server rejects.
-  mutating func changes(apiMayRun: Bool, isNew: Bool, known: Differences? = nil) async throws
+  mutating func changes(apiMayRun: Bool, isNew: Bool, known: EarlyAnswer? = nil) async throws
     -> [Stage: [ObjectChange]]
   {
     if apiMayRun {

@@ -256,7 +256,7 @@ package struct Observer: Sendable {
   private func changes(
     _ objects: inout ObjectPlanner,
     _ survey: Survey,
-    known: ObjectPlanner.Differences?
+    known: ObjectPlanner.EarlyAnswer?
   ) async throws -> [Stage: [ObjectChange]] {
     let isForeign = !cluster.manages(.servers)
     do {
