@@ -56,6 +56,9 @@ package struct Applier: Sendable {
         }
         try await KubernetesAPI.outlastingRecovery { try await run(step, &noted, &downloads) }
       }
+      // Only `downloadAhead` is left, which comes after the last `sendBinaries`.
+      if !downloads.isEmpty { await gate.events(.phase("download for the next upgrade")) }
+      try await downloads.waitForAll()
     }
   }
 
