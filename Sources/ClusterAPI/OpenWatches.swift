@@ -17,11 +17,8 @@ package struct OpenWatches: Sendable, Equatable {
   package init?(metrics servers: [[String]]) {
     guard !servers.isEmpty else { return nil }
     for lines in servers {
-      // The gauge was renamed, and some releases have both names.
-      let current = lines.filter { $0.hasPrefix("apiserver_longrunning_requests{") }
-      let former = lines.filter { $0.hasPrefix("apiserver_longrunning_gauge{") }
       var hasWatches = false
-      for line in current.isEmpty ? former : current {
+      for line in lines {
         let words = line.split(whereSeparator: { "{,} ".contains($0) }).map { String($0) }
         guard words.contains("verb=\"WATCH\""),
           let resource = Self.resources.first(where: { words.contains("resource=\"\($0)\"") })
@@ -29,6 +26,8 @@ package struct OpenWatches: Sendable, Equatable {
         guard let last = words.last, let count = Int(last), (0..<1_000_000).contains(count) else {
           return nil
         }
+        // A gauge keeps its line after the last watch.
+        guard count > 0 else { continue }
         // An API server watches one of the two itself, and an upgrade can change which.
         counts[resource == "endpointslices" ? "endpoints" : resource, default: 0] += count
         hasWatches = true
@@ -50,10 +49,11 @@ package struct OpenWatches: Sendable, Equatable {
 }
 
 extension KubernetesAPI {
-  /// Returns the metrics for `OpenWatches`.
+  /// Returns the lines of a gauge, for `OpenWatches`.
   ///
   /// Metrics are sorted by name, so it leaves most of their megabytes unread.
-  package func watchMetrics() async throws -> [String] {
+  package func watchMetrics(_ gauge: String) async throws -> [String] {
+    let start = Array("\(gauge){".utf8)
     var found: [String] = []
     var isPast = false
     let status = try await client.lines(
@@ -64,7 +64,7 @@ extension KubernetesAPI {
       until: { isPast },
       { line in
         if line.starts(with: "apiserver_request_".utf8) { isPast = true }
-        if line.starts(with: "apiserver_longrunning_".utf8), found.count < 10_000 {
+        if line.starts(with: start), found.count < 10_000 {
           found.append(String(decoding: line, as: UTF8.self))
         }
       }

@@ -21,6 +21,7 @@ struct FactTests {
   @Test(arguments: FactKey.allCases)
   func hasAValueOnceItExists(key: FactKey) {
     let late: [FactKey: Int] = [
+      .watchGauge: 19,
       .localPathProvisionerImage: 12, .runtimeClassAPIVersion: 14,
       .credentialProviderConfigAPIVersion: 20, .podSecurityAPIVersion: 23,
       .schedulerConfigAPIVersion: 25,

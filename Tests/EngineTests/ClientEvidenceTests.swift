@@ -9,8 +9,8 @@ import Testing
 
 /// When drains may begin after API servers have restarted.
 struct ClientEvidenceTests {
-  private func line(_ resource: String, _ count: String, name: String = "requests") -> String {
-    "apiserver_longrunning_\(name){group=\"\",resource=\"\(resource)\",verb=\"WATCH\"} \(count)"
+  private func line(_ resource: String, _ count: String) -> String {
+    "apiserver_longrunning_requests{group=\"\",resource=\"\(resource)\",verb=\"WATCH\"} \(count)"
   }
 
   /// Each character is a sample: the number of watches, and the scheduler's last renewal.
@@ -33,9 +33,18 @@ struct ClientEvidenceTests {
     #expect(passed.firstIndex(of: true) == end)
   }
 
+  @Test(arguments: [("33", "3"), ("233", "3"), ("?3?3", "3"), ("2323", "?"), ("????", "?")])
+  func aBaselineNeedsTwoEqualSamples(counts: String, result: String) async throws {
+    var samples: [OpenWatches?] = counts.map { OpenWatches(metrics: [[line("pods", "\($0)")]]) }
+    let found = try await WatchBaseline.settled { samples.isEmpty ? nil : samples.removeFirst() }
+    var expected = WatchBaseline.unknown
+    if let watches = OpenWatches(metrics: [[line("pods", result)]]) { expected = .counted(watches) }
+    #expect(found == expected)
+  }
+
   @Test func watchesAddUpOverServersAndReleases() throws {
-    let former = line("endpoints", "2", name: "gauge")
-    let before = try #require(OpenWatches(metrics: [[former], [former, line("endpoints", "2")]]))
+    let former = line("endpoints", "2")
+    let before = try #require(OpenWatches(metrics: [[former], [former, line("pods", "0")]]))
     let after = [[line("endpointslices", "3"), line("secrets", "9")], [line("endpoints", "1")]]
     #expect(OpenWatches(metrics: after) == before)
     #expect(OpenWatches(metrics: [[former], []]) == nil)

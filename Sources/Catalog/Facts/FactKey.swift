@@ -61,6 +61,8 @@ package enum FactKey: String, Sendable, CaseIterable {
   case runtimeClassAPIVersion
   /// The API version for credential plugins in kubeconfig files.
   case execCredentialAPIVersion
+  /// The API server's gauge of open watches; empty where its counts prove nothing.
+  case watchGauge
   /// The label of control-plane nodes.
   case controlPlaneLabel
   /// The CRI-O project's repository of packages for a CRI-O minor, without its last folder (`rpm`,

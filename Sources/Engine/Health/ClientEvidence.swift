@@ -18,6 +18,20 @@ enum WatchBaseline: Sendable, Equatable {
     case keep
   }
 
+  /// Counts until two samples in a row agree.
+  ///
+  /// Clients replace their watches every few minutes. A count at that moment is too low, and would
+  /// be reached while a client is still missing.
+  static func settled(_ sample: () async throws -> OpenWatches?) async throws -> WatchBaseline {
+    var last: OpenWatches?
+    for _ in 1...4 {
+      guard let next = try await sample() else { continue }
+      if next == last { return .counted(next) }
+      last = next
+    }
+    return .unknown
+  }
+
   static func turn(before step: Step, servers: [String]) -> Turn {
     switch step.action {
     case .change where step.stage == .etcd || step.stage == .controlPlane: .count

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import ClusterAPI
 import Components
 import Planner
+import Spec
 import Values
 
 /// The starts of API servers after which all clients have connected again, for all plans of a run.
@@ -32,6 +34,10 @@ struct ClientHealth {
 
   private var gate: Gate { health.gate }
 
+  private var gauge: String {
+    Catalog.standard.fact(.watchGauge, at: health.survey.cluster.kubernetes.version.minor)
+  }
+
   /// Returns the baseline that holds once `step` has begun.
   func baseline(_ former: WatchBaseline, before step: Step) async throws -> WatchBaseline {
     let servers = health.survey.apiServers
@@ -39,13 +45,11 @@ struct ClientHealth {
     if turn == .discard { return .unknown }
     guard turn == .count, former == .uncounted else { return former }
     // The count would lack the clients of a server that is left out, and those in their backoff.
-    guard health.survey.outage.isEmpty else { return .unknown }
+    guard health.survey.outage.isEmpty, !gauge.isEmpty else { return .unknown }
     let found = try await starts(of: servers)
     let age = await followed.youngest(of: found) ?? Self.backoff
-    guard found.count == servers.count, age >= Self.backoff,
-      let counted = try await watches(of: servers)
-    else { return .unknown }
-    return .counted(counted)
+    guard found.count == servers.count, age >= Self.backoff else { return .unknown }
+    return try await WatchBaseline.settled { try await watches(of: servers) }
   }
 
   /// Waits for `ClientEvidence`, or until the backoff of every client has ended.
@@ -53,17 +57,26 @@ struct ClientHealth {
     let found = try await starts(of: hosts)
     let age = await followed.youngest(of: found) ?? Self.backoff
     let rest = min(Self.backoff, gate.timeout) - age
-    let poll = Poll(until: "all nodes follow the new API servers", timeout: rest, gate.events)
-    guard case .counted(let former) = baseline, rest > .zero else {
+    let what = "all nodes follow the new API servers"
+    guard case .counted(let former) = baseline else {
+      let poll = Poll(until: what, timeout: rest, gate.events)
       _ = try await poll.again("up to 60 s", after: rest)
       return
     }
+    // Leaders renew every 2 s, so a confirmation that has begun gets the time to finish.
+    let limit: Duration = max(rest, .zero) + .seconds(10)
+    let poll = Poll(until: what, timeout: limit, gate.events)
     var evidence = ClientEvidence(baseline: former)
     while true {
       let renewed = try await renewals()
       let counted = try await watches(of: hosts)
       guard let reason = evidence.add(counted, renewals: renewed) else { break }
-      guard try await poll.again(reason, after: .seconds(2)), poll.elapsed < rest else { return }
+      guard poll.elapsed < rest || counted == former,
+        try await poll.again(reason, after: .seconds(2))
+      else {
+        await gate.events(.note("  clients of the API have had time to connect again (\(reason))"))
+        return
+      }
     }
     await followed.record(found)
     await gate.events(.note("  all clients of the API have connected again"))
@@ -81,10 +94,10 @@ struct ClientHealth {
   }
 
   private func watches(of hosts: [String]) async throws -> OpenWatches? {
-    let clients = gate.clients
+    let (clients, name) = (gate.clients, gauge)
     let metrics: [[String]]? = try await unlessDown {
       try await hosts.concurrentMap(limit: KubernetesAPI.requestLimit) { host in
-        try await clients.withAPI(of: host) { try await $0.watchMetrics() }
+        try await clients.withAPI(of: host) { try await $0.watchMetrics(name) }
       }
     }
     return OpenWatches(metrics: metrics ?? [])
