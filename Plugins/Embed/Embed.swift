@@ -19,7 +19,7 @@ struct Embed: BuildToolPlugin {
         displayName: "Embedding the files of \(target.name)",
         executable: script,
         arguments: [output.path] + files.map(\.path).sorted(),
-        inputFiles: files,
+        inputFiles: files + [script],
         outputFiles: [output]
       )
     ]
