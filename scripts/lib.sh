@@ -90,8 +90,14 @@ python_with() {
 
 # write_cxx_module FOLDER: with it, clang parses C++'s standard headers once, not for each of BoringSSL's 500 files.
 write_cxx_module() {
-  [ ! -s "$1/map" ] || return 0
   mkdir -p "$1"
+  # clang notices changed headers, but not that it now takes those of another GCC.
+  cxx_library=$(clang -print-file-name=libstdc++.a 2>/dev/null || :)
+  if [ "$cxx_library" != "$(cat "$1/library" 2>/dev/null)" ]; then
+    rm -rf "$1/compiled"
+    printf '%s\n' "$cxx_library" >"$1/library"
+  fi
+  [ ! -s "$1/map" ] || return 0
   printf '#include <%s>\n' algorithm atomic iterator limits memory optional string_view utility >"$1/standard.h"
   echo 'module Standard [system] { header "standard.h" export * }' >"$1/map"
 }
