@@ -225,6 +225,7 @@ extension HostContext {
         mode: mode,
         source: file.source,
         url: file.url,
+        member: file.member,
         mayBeReplaced: mayBeReplaced,
         reason: reason
       )

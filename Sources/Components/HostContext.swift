@@ -109,6 +109,7 @@ package struct BinaryFile: Sendable, Equatable, Codable {
   package var source: String
   /// The URL from which hosts can download it.
   package var url: String?
+  package var member: ArchiveMember?
   /// The images in it, if it is an image archive of the user.
   package var images: [ImageReference]
   /// Whether the archive is an OCI image layout, not the format of `docker save`.

@@ -50,6 +50,7 @@ package struct ApplyOperation: Sendable {
   {
     var observer = session.surveyor.observer(for: intent)
     observer.moved = moved
+    observer.naming = await approval.naming
     let found = try await observer.observe()
     let history = SpecHistory(session: session)
     let plan = try history.warning(in: Planner.plan(found.survey, for: intent, after: earlier))

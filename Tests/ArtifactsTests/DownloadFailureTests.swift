@@ -49,7 +49,7 @@ import Values
       #expect(!why.contains("\n"), "\(why)")
       #expect(failure.remedy?.contains("HTTPS_PROXY") == true)
       #expect(log.notes == ["127.0.0.1:1 cannot be reached"])
-      #expect(proxy.requests.count == attempts)
+      #expect(proxy.requests.count == 3 * attempts, "the three digests are asked together")
     }
   }
 

@@ -129,7 +129,8 @@ import Values
 
       release.pinned = Digest(of: binary("other"))
       let downloader = try #require(try store.downloader(for: .published) { _ in })
-      let fetched = try await downloader.fetch(release, request)
+      let offer = try await downloader.offer(of: release, request)
+      let fetched = try await downloader.fetch(offer, request)
       #expect(fetched.result.stored[.flanneld]?.digest == release.pinned)
     }
   }

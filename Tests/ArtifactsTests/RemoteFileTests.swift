@@ -61,6 +61,52 @@ import Values
     }
   }
 
+  private static let plugins =
+    "containernetworking/plugins/releases/download/v0.8.7/cni-plugins-linux-amd64-v0.8.7.tgz"
+
+  private static func members(_ upstream: FakeUpstream, _ needs: ArtifactRequest.Need = .digests)
+    async throws -> [StoredArtifact]
+  {
+    var wanted = request(.bridge, .portmap)
+    wanted.needs = needs
+    let stored = try await upstream.store().ensure(wanted, sources: [.published]) { _ in }
+    return stored.values.sorted { $0.path < $1.path }
+  }
+
+  @Test func anArchiveIsFetchedOnDemandAndOnce() async throws {
+    try await FakeUpstream.with { upstream in
+      try await upstream.put(archive: Self.plugins, members: ["./bridge", "./portmap"])
+      let noted = try await Self.members(upstream)
+      for file in noted {
+        #expect(file.isInArchive && !LocalFile.exists(file.path))
+        #expect(!LocalFile.exists(file.path + ".remote"), "earlier versions would misread it")
+      }
+      let asked = upstream.requests
+      for file in noted { try await upstream.store().fetchRemote([file.path]) { _ in } }
+      let digests: [Digest] = try await Self.members(upstream).map(\.digest)
+      #expect(digests == [Digest(of: binary("./bridge")), Digest(of: binary("./portmap"))])
+      #expect(upstream.requests == asked + ["/\(Self.plugins)"])
+    }
+  }
+
+  @Test(arguments: [true, false]) func anArchiveThatChangesIsRefused(onDemand: Bool) async throws {
+    try await FakeUpstream.with { upstream in
+      try await upstream.put(archive: Self.plugins, members: ["./bridge", "./portmap"])
+      let noted = try await Self.members(upstream)
+      let paths: [String] = noted.map(\.path)
+      try await upstream.put(archive: Self.plugins, members: ["./bridge", "./portmap", "./more"])
+      let failure = await #expect(throws: Failure.self) {
+        if onDemand {
+          try await upstream.store().fetchRemote(paths) { _ in }
+        } else {
+          _ = try await Self.members(upstream, .files)
+        }
+      }
+      #expect(failure?.why?.contains(noted[0].digest.hex) == true)
+      #expect(try await Self.members(upstream) == noted)
+    }
+  }
+
   @Test(arguments: [true, false]) func piecesGiveTheFileAgain(compressing: Bool) async throws {
     try await withScratchFolder { folder in
       _ = try await Tool.output("sh", ["-c", "seq 2500000 >file"], folder: folder, purpose: "seq")

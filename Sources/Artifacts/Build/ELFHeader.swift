@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import SystemPackage
-import Values
+package import Values
 
 /// The header of a Linux binary: its architecture, and whether it needs shared libraries.
 ///
@@ -79,5 +79,12 @@ struct ELFHeader: Sendable, Equatable {
         remedy: "run scripts/static, which builds one without libraries"
       )
     }
+  }
+}
+
+extension ArtifactStore {
+  /// Returns the architecture of a file by its first 20 bytes; nil if it is not a Linux binary.
+  package static func architecture(ofBinary start: [UInt8]) -> Architecture? {
+    ELFHeader(start)?.architecture
   }
 }

@@ -21,33 +21,28 @@ struct ArtifactDownloader: Sendable {
     var unreachable: Set<Substring> = []
     let releases = site.releases(of: names, request)
     let stage = "fetch \(request.version) for \(request.architecture.rawValue) (\(source.label))"
-    var done = 0
-    // One file of each host comes first, so that an unreachable host costs only one timeout.
-    var asked: Set<Substring> = []
-    var waiting = releases.filter { asked.insert($0.url.urlHost).inserted }[...]
-    var later = Dictionary(grouping: releases, by: \.url.urlHost).mapValues { $0.dropFirst() }
     let clock = ContinuousClock()
     let start = clock.now
+    var waiting = ArraySlice(try await offers(of: releases, request))
     try await withThrowingTaskGroup(of: (Substring, (Download.Outcome, SourceResult)).self) {
       group in
-      var running = 0
+      var (running, done) = (0, 0)
       while true {
-        while running < Self.width, let release = waiting.popFirst() {
+        while running < Self.width, let offer = waiting.popFirst() {
           running += 1
-          group.addTask { (release.url.urlHost, try await fetch(release, request)) }
+          group.addTask { (offer.release.url.urlHost, try await fetch(offer, request)) }
         }
         guard let (host, (outcome, part)) = try await group.next() else { return }
         running -= 1
-        result.merge(part)
-        let others = later.removeValue(forKey: host)
-        if others != nil, case .unreachable = outcome {
-          unreachable.insert(host)
+        if case .unreachable = outcome {
+          // One reason is enough for a site.
+          guard unreachable.insert(host).inserted else { continue }
           await progress(.note("\(host) cannot be reached"))
-          continue
+        } else {
+          done += 1
+          await progress(.progress(stage: stage, done: done, total: releases.count))
         }
-        waiting += others ?? []
-        done += 1
-        await progress(.progress(stage: stage, done: done, total: releases.count))
+        result.merge(part)
       }
     }
     // The order of the answers is a matter of chance.
@@ -69,16 +64,16 @@ struct ArtifactDownloader: Sendable {
 
   /// Fetches, verifies and caches one file.
   func fetch(
-    _ release: DownloadSite.Release,
+    _ offer: Offer,
     _ request: ArtifactRequest
   ) async throws -> (outcome: Download.Outcome, result: SourceResult) {
-    async let asked = remoteSize(of: release, request)
-    let expectation = try await download.expectation(of: release)
-    let size = try await asked
-    if let remote = describe(release, request, expectation, size: size) {
+    let (release, expectation) = (offer.release, offer.expectation)
+    var noted = SourceResult()
+    for remote in remoteFiles(of: offer, request) {
       try remote.write()
-      return (.done, SourceResult(stored: [remote.artifact.name: remote.artifact]))
+      noted.stored[remote.artifact.name] = remote.artifact
     }
+    guard noted.stored.isEmpty else { return (.done, noted) }
     switch try await verified(release, expectation) {
     case .missing(let outcome, let reason): return (outcome, SourceResult(reasons: [reason]))
     case .file(let path, let digest):
@@ -154,51 +149,22 @@ struct ArtifactDownloader: Sendable {
   /// Unpacks the members of the archive at `path`, and returns their folder, which the caller
   /// removes.
   func unpack(_ release: DownloadSite.Release, _ path: String) async throws -> String {
-    let folder = "\(work)/\(Digest(of: release.url).short)"
+    let members: [String] = release.names.compactMap { release.members[$0] }
+    return try await Self.unpack(members, of: path, from: release.url, below: work)
+  }
+
+  static func unpack(_ members: [String], of path: String, from url: String, below work: String)
+    async throws -> String
+  {
+    let folder = "\(work)/\(Digest(of: url).short)"
     try LocalFile.remove(folder)
     try LocalFile.makeFolder(folder)
     _ = try await Tool.output(
       "tar",
-      ["--extract", "--gzip", "--file", path, "--directory", folder, "--no-same-owner"]
-        + release.names.compactMap { release.members[$0] },
-      purpose: "unpacking \(release.url)"
+      ["--extract", "--gzip", "--file", path, "--directory", folder, "--no-same-owner"] + members,
+      purpose: "unpacking \(url)"
     )
     return folder
-  }
-
-  /// Asks for the size of a binary that only hosts need; nil for other files.
-  private func remoteSize(of release: DownloadSite.Release, _ request: ArtifactRequest)
-    async throws -> Int?
-  {
-    guard request.needs == .digests, release.members.isEmpty, let name = release.names.first,
-      name.family != .image
-    else { return nil }
-    return try await download.size(of: release.url)
-  }
-
-  /// Returns what hosts need to download a binary; nil if this computer must fetch it.
-  private func describe(
-    _ release: DownloadSite.Release,
-    _ request: ArtifactRequest,
-    _ expectation: Download.Expectation,
-    size: Int?
-  ) -> RemoteFile? {
-    guard let size, let name = release.names.first, let digest = expectation.sha256 else {
-      return nil
-    }
-    return RemoteFile(
-      StoredArtifact(
-        name: name,
-        version: request.version(of: name),
-        architecture: request.architecture,
-        digest: digest,
-        size: size,
-        path: artifactCache.cachedPath(name, request, source),
-        source: source.label,
-        url: release.url,
-        published: digest
-      )
-    )
   }
 
   private func store(

@@ -90,7 +90,8 @@ struct ArtifactCache: Sendable {
     let (name, path, remote) = (artifact.name, artifact.path, RemoteFile(at: artifact.path))
     artifact.digest = try LocalFile.digest(of: temporary)
     do {
-      try remote?.require(artifact.digest)
+      let archive: Digest? = artifact.member == nil ? nil : artifact.published
+      try remote?.require(archive ?? artifact.digest)
     } catch {
       try LocalFile.remove(temporary)
       throw error

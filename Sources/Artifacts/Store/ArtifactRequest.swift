@@ -27,8 +27,7 @@ package struct ArtifactRequest: Sendable, Equatable {
   /// What this computer needs of the binaries.
   package enum Need: Sendable {
     case files
-    /// Hosts download them. Archives are fetched all the same: no site has the digests of their
-    /// members.
+    /// Hosts download them, or the archives that have them.
     case digests
   }
 
@@ -143,4 +142,12 @@ package struct StoredArtifact: Sendable, Equatable, Codable {
   package var url: String?
   /// The SHA-256 digest of the file at `url`, which may be an archive.
   package var published: Digest?
+
+  /// The file's path in the archive at `url`; nil if that is the file itself.
+  package var member: String? {
+    url?.split(separator: "#", maxSplits: 1).dropFirst().first.map { String($0) }
+  }
+
+  /// Whether `digest` is still that of the archive, and `size` a share of the archive's.
+  package var isInArchive: Bool { member != nil && digest == published }
 }

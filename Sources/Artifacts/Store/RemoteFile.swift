@@ -6,16 +6,33 @@ import Values
 /// A binary of which the cache has only the digest, the size and the URL, in `NAME.remote`.
 ///
 /// That is enough for hosts that download it. The digest is as binding as a cached file.
+///
+/// The note on a member of an archive has the archive's digest. It is `NAME.member`, because earlier
+/// versions of Kubewright would take that digest for the binary's.
 struct RemoteFile: Sendable {
   var artifact: StoredArtifact
 
-  private static func note(beside path: String) -> String { path + ".remote" }
+  private var note: String { artifact.path + (artifact.member == nil ? ".remote" : ".member") }
+
+  /// The URL of the binary, or of its archive.
+  var url: String { String((artifact.url ?? "").prefix { $0 != "#" }) }
+
+  /// This file, and the others that its download brings.
+  var withSiblings: [RemoteFile] {
+    guard artifact.member != nil else { return [self] }
+    let folder = artifact.path.parentFolder
+    let names: [String] = LocalFile.names(in: folder).filter { $0.hasSuffix(".member") }
+    let all = names.compactMap { RemoteFile(at: "\(folder)/\($0.dropLast(".member".count))") }
+    return all.filter { $0.url == url }
+  }
 
   init(_ artifact: StoredArtifact) { self.artifact = artifact }
 
   /// Reads the note on the file that would be cached at `path`; nil if there is none.
   init?(at path: String) {
-    guard let bytes = try? LocalFile.read(Self.note(beside: path)),
+    guard
+      let bytes = (try? LocalFile.read(path + ".remote"))
+        ?? (try? LocalFile.read(path + ".member")),
       let found = try? JSONDecoder().decode(StoredArtifact.self, from: Data(bytes))
     else { return nil }
     artifact = found
@@ -24,7 +41,7 @@ struct RemoteFile: Sendable {
 
   func write() throws {
     try LocalFile.makeFolder(artifact.path.parentFolder)
-    try LocalFile.write(Array(JSONEncoder().encode(artifact)), to: Self.note(beside: artifact.path))
+    try LocalFile.write(Array(JSONEncoder().encode(artifact)), to: note)
   }
 
   /// - Throws: `Failure(.artifact)` if the site now has a file with another digest.
@@ -32,15 +49,15 @@ struct RemoteFile: Sendable {
     guard digest != artifact.digest else { return }
     throw Failure(
       .artifact,
-      "\(artifact.url ?? artifact.source) does not match the digest that was published for it",
+      "\(url) does not match the digest that was published for it",
       why: "expected: \(artifact.digest)\nfetched:  \(digest)",
       remedy: "run the command again; if the digest is still wrong, find out who changed the file: "
         + "a published version should never change. To use the new content: rm "
-        + Shell.quote(Self.note(beside: artifact.path))
+        + Shell.command(withSiblings.map(\.note))
     )
   }
 
-  func remove() throws { try LocalFile.remove(Self.note(beside: artifact.path)) }
+  func remove() throws { try LocalFile.remove(note) }
 }
 
 extension ArtifactStore {
@@ -48,12 +65,16 @@ extension ArtifactStore {
   /// - Throws: `Failure(.artifact)` if one cannot be fetched, or has another digest.
   package func fetchRemote(_ paths: [String], progress: @escaping ArtifactEventSink) async throws {
     func remote() -> [RemoteFile] {
-      Set(paths).sorted().filter { FileStatus(of: $0) == nil }.compactMap(RemoteFile.init(at:))
+      let noted: [RemoteFile] = Set(paths).sorted().compactMap(RemoteFile.init(at:))
+      var urls: Set<String> = []
+      return noted.filter {
+        cachedFile(at: $0.artifact.path) == nil && urls.insert($0.url).inserted
+      }
     }
     guard !remote().isEmpty else { return }
     try await CacheLock.hold(cache, progress: progress) {
       let (files, start) = (remote(), ContinuousClock.now)
-      let stage = "fetch the programs that hosts do not download"
+      let stage = "fetch the programs that this machine needs"
       await progress(.progress(stage: stage, done: 0, total: files.count))
       try await withThrowingTaskGroup(of: Void.self) { group in
         for file in files { group.addTask { try await fetch(file) } }
@@ -67,17 +88,40 @@ extension ArtifactStore {
     }
   }
 
+  /// Returns the description of the file at `path`; nil if the cache does not have the file.
+  package func cachedFile(at path: String) -> StoredArtifact? {
+    FileStatus(of: path) == nil ? nil : artifactCache.record(at: path)?.artifact
+  }
+
   private func fetch(_ file: RemoteFile) async throws {
-    let url = file.artifact.url ?? ""
+    let url = file.url
     let (outcome, path) = try await download.file(url)
     if let why = outcome.reason {
       throw Failure(
         .artifact,
-        "cannot fetch \(url), which hosts could not download either",
+        "cannot fetch \(url) to this machine",
         why: why,
         remedy: "if this machine needs a proxy, set HTTPS_PROXY; then run the command again"
       )
     }
-    _ = try artifactCache.put(path, as: file.artifact)
+    guard file.artifact.member != nil else {
+      _ = try artifactCache.put(path, as: file.artifact)
+      return
+    }
+    defer { try? LocalFile.remove(path) }
+    let files = file.withSiblings
+    let digest = try LocalFile.digest(of: path)
+    for file in files { try file.require(digest) }
+    let members: [String] = files.compactMap(\.artifact.member)
+    let folder = try await ArtifactDownloader.unpack(
+      members,
+      of: path,
+      from: url,
+      below: "\(cache)/work"
+    )
+    for (file, member) in zip(files, members) {
+      _ = try artifactCache.put("\(folder)/\(member)", as: file.artifact)
+    }
+    try LocalFile.remove(folder)
   }
 }

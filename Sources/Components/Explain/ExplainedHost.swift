@@ -75,7 +75,9 @@ struct ExplainedHost {
     case .file(let file): "file, \(file.mode) \(file.owner):\(file.group)"
     case .directory(let folder): "folder, \(folder.mode) \(folder.owner):\(folder.group)"
     case .link(let link): "link to \(link.target)"
-    case .binary(let binary): "binary, sha256 \(binary.digest.short)"
+    case .binary(let binary):
+      binary.member.map { "binary, from the archive with sha256 \($0.archive.short)" }
+        ?? "binary, sha256 \(binary.digest.short)"
     default: resource.id.kind
     }
   }

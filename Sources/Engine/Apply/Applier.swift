@@ -47,6 +47,8 @@ package struct Applier: Sendable {
   /// - Throws: `Failure` or `Failures`; the next run continues where this one stopped.
   package func run(_ steps: [Step]) async throws {
     var noted = NotedHealth()
+    // Members of archives get their digests when they arrive, and the stamps of units need them.
+    var resolved = survey
     let lastWait = steps.lastIndex { $0.action == .wait(.nodesFollow) } ?? 0
     try await withThrowingTaskGroup(of: BinaryDelivery.Downloads.self) { downloads in
       for (index, step) in steps.enumerated() {
@@ -54,7 +56,9 @@ package struct Applier: Sendable {
         if index < lastWait {
           noted.watches = try await followers.baseline(noted.watches, before: step)
         }
-        try await KubernetesAPI.outlastingRecovery { try await run(step, &noted, &downloads) }
+        try await KubernetesAPI.outlastingRecovery {
+          try await run(step, &noted, &resolved, &downloads)
+        }
       }
       // Only `downloadAhead` is left, which comes after the last `sendBinaries`.
       if !downloads.isEmpty { await gate.events(.phase("download for the next upgrade")) }
@@ -62,9 +66,7 @@ package struct Applier: Sendable {
     }
   }
 
-  private var delivery: BinaryDelivery { makeDelivery(events: gate.events) }
-
-  private func makeDelivery(events: @escaping EventSink) -> BinaryDelivery {
+  private func makeDelivery(_ survey: Survey, events: @escaping EventSink) -> BinaryDelivery {
     BinaryDelivery(
       cluster: survey.cluster.withAddresses(survey.facts),
       fleet: fleet,
@@ -78,12 +80,13 @@ package struct Applier: Sendable {
   private func run(
     _ step: Step,
     _ noted: inout NotedHealth,
+    _ resolved: inout Survey,
     _ downloads: inout ThrowingTaskGroup<BinaryDelivery.Downloads, any Error>
   ) async throws {
     let (hosts, stage, clients, events) = (
       step.hosts, step.stage ?? .prepare, gate.clients, gate.events
     )
-    let changer = HostChanger(survey: survey, fleet: fleet, journal: journal, events: events)
+    let changer = HostChanger(survey: resolved, fleet: fleet, journal: journal, events: events)
     let drainTimeout = Duration.seconds(survey.cluster.upgrade.drainTimeout)
     let drainer = NodeDrain(clients: clients, timeout: drainTimeout, events: events)
     let remover = Remover(clients: clients, events: events)
@@ -111,14 +114,24 @@ package struct Applier: Sendable {
       try await state.share()
       if milestone == .applied || milestone == .renewed { await journal.add("done") }
     case .download(let binaries):
+      let delivery = makeDelivery(resolved, events: events)
       let missing = try await delivery.missing(binaries)
       downloads.addTask { try await delivery.download(missing) }
     case .downloadAhead(let binaries):
       // The next plan gets the binaries that have not arrived, and reports why.
-      downloads.addTask { try await makeDelivery(events: { _ in }).download(binaries) }
+      downloads.addTask { try await makeDelivery(survey, events: { _ in }).download(binaries) }
     case .sendBinaries(let binaries):
-      if let done = try await downloads.next() { return try await delivery.complete(done) }
-      try await delivery.complete(delivery.download(delivery.missing(binaries)))
+      let delivery = makeDelivery(resolved, events: events)
+      let sent: BinaryDelivery.Binaries
+      if let done = try await downloads.next() {
+        sent = try await delivery.complete(done)
+      } else {
+        sent = try await delivery.complete(delivery.download(delivery.missing(binaries)))
+      }
+      for (index, host) in resolved.hosts.enumerated() {
+        guard let own = sent[host.host] else { continue }
+        resolved.hosts[index].desired = host.desired.mappingBinaries { $0.resolved(by: own) }
+      }
     case .saveEtcd(let release): try await changer.saveEtcd(on: hosts, before: release)
     case .etcd(let step):
       try await EtcdChange(cluster: survey.cluster, gate: gate, state: state).run(step)

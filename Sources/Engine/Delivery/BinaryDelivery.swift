@@ -10,6 +10,7 @@ import Values
 ///
 /// Hosts download what they can. Of the rest, each binary is uploaded once, and other hosts copy it.
 /// What has not arrived by then is uploaded to each host. Hosts verify every file by its digest.
+/// Copies and uploads are verified only by digests that this machine knows.
 struct BinaryDelivery: Sendable {
   let cluster: ClusterSpec
   let fleet: Fleet
@@ -51,14 +52,25 @@ struct BinaryDelivery: Sendable {
   /// - Throws: only cancellation.
   func download(_ wanted: Binaries) async throws -> Downloads {
     guard cluster.artifacts.delivery == .download else { return Downloads(missing: wanted) }
-    let missing = wanted.without(try await runDownloads(wanted))
-    return Downloads(arrived: wanted.without(missing.digests), missing: missing)
+    return try await runDownloads(wanted)
   }
 
-  /// Sends what is still missing.
-  /// - Throws: `Failures` if an upload fails.
-  func complete(_ downloads: Downloads) async throws {
-    let downloads = try await uploadIfFast(downloads)
+  /// Sends what is still missing, and returns all binaries with the digests that they have on each host.
+  /// - Throws: `Failure` if this machine cannot fetch a file, and `Failures` if an upload fails.
+  @discardableResult
+  func complete(_ downloads: Downloads) async throws -> Binaries {
+    let known = try await store.unpack(
+      Array(downloads.missing.values.joined()),
+      progress: storeEvents
+    )
+    let missing: Binaries = downloads.missing.mapValues { all in all.map { $0.resolved(by: known) }
+    }
+    try await send(Downloads(arrived: downloads.arrived, missing: missing))
+    return downloads.arrived.merging(missing) { $0 + $1 }
+  }
+
+  private func send(_ before: Downloads) async throws {
+    let downloads = try await uploadIfFast(before)
     var missing = downloads.missing
     if cluster.artifacts.delivery != .upload {
       let sources = sources(of: missing, having: downloads.arrived)
@@ -104,8 +116,7 @@ struct BinaryDelivery: Sendable {
     return sources.filter { !$0.value.isEmpty }
   }
 
-  /// Returns what has arrived.
-  private func runDownloads(_ missing: Binaries) async throws -> [String: Set<Digest>] {
+  private func runDownloads(_ missing: Binaries) async throws -> Downloads {
     let wanted = missing.mapValues { $0.filter(CacheTransfer.canDownload) }
       .filter { !$0.value.isEmpty }
     let meter = TransferMeter(.download, wanted.mapValues(\.size), events: events)
@@ -119,6 +130,8 @@ struct BinaryDelivery: Sendable {
         case .received(let bytes): await meter.set(unfinished: bytes, of: host)
         case .verified(let digest):
           await meter.finish(binaries.first { $0.digest == digest }?.size ?? 0, of: host)
+        case .unpacked(let key, _, _, _):
+          await meter.finish(binaries.first { $0.member?.key == key }?.size ?? 0, of: host)
         case .failed, nil: break
         }
       }
@@ -126,16 +139,20 @@ struct BinaryDelivery: Sendable {
         CacheTransfer.Report(line: String($0))
       }
     }
-    var arrived: [String: Set<Digest>] = [:]
+    var arrived: Binaries = [:]
+    var done: [String: Set<Digest>] = [:]
     var reasons: [String: String] = [:]
     for (host, outcome) in outcomes {
       if case .failure(let failure) = outcome { reasons[host] = failure.what }
-      for report in (try? outcome.get()) ?? [] {
-        if case .verified(let digest) = report { arrived[host, default: []].insert(digest) }
-        if case .failed(let reason) = report { reasons[host] = reason }
+      let reports: [CacheTransfer.Report] = (try? outcome.get()) ?? []
+      for case .failed(let reason) in reports { reasons[host] = reason }
+      for binary in wanted[host, default: []] {
+        guard let found = binary.downloaded(by: reports) else { continue }
+        arrived[host, default: []].append(found)
+        done[host, default: []].insert(binary.digest)
       }
     }
-    let failed = wanted.without(arrived).keys.sorted()
+    let failed = wanted.without(done).keys.sorted()
     if wanted.count > failed.count {
       let hosts = wanted.keys.sorted().filter { !failed.contains($0) }
       await events(.note("  \(ShortList.of(hosts)): downloaded the programs"))
@@ -144,7 +161,7 @@ struct BinaryDelivery: Sendable {
       let reason = reasons[first].map { " (\(first): \($0))" } ?? ""
       await events(.note("  \(ShortList.of(failed)): cannot download, and get a copy\(reason)"))
     }
-    return arrived
+    return Downloads(arrived: arrived, missing: missing.without(done))
   }
 
   private func upload(_ binaries: Binaries) async throws {
@@ -157,6 +174,24 @@ struct BinaryDelivery: Sendable {
     _ = try await fleet.all(of: Array(binaries.keys)) { member in
       try await upload.send(binaries[member.spec.name] ?? [], to: member)
     }
+  }
+}
+
+extension Binary {
+  /// Returns the binary as the host with these reports has it; nil if it has not arrived there.
+  fileprivate func downloaded(by reports: [CacheTransfer.Report]) -> Binary? {
+    guard let member else { return reports.contains(.verified(digest)) ? self : nil }
+    for case .unpacked(let key, let found, let bytes, let start) in reports where key == member.key
+    {
+      if member.isKnown { return found == digest ? self : nil }
+      // This machine then fetches the archive, and says what is wrong with the file.
+      guard ArtifactStore.architecture(ofBinary: start) == member.architecture else { return nil }
+      var binary = self
+      binary.digest = found
+      binary.size = bytes
+      return binary
+    }
+    return nil
   }
 }
 

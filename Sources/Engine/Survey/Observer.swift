@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Artifacts
 import Charts
 import Components
 package import Facts
@@ -19,6 +20,7 @@ package struct Observer: Sendable {
   let intent: Intent
   /// The former addresses of hosts that an earlier plan of the run has moved.
   package var moved: [String: IPAddress] = [:]
+  package var naming = MemberNaming.archive
 
   private var cluster: ClusterSpec { surveyor.cluster }
   private var state: StateFolder { surveyor.state }
@@ -39,7 +41,8 @@ package struct Observer: Sendable {
     // A node may not have reported its new release yet, so that a finished upgrade is on the route.
     repeat {
       survey.cluster = survey.route.removeFirst()
-      let wanted = try await desired(survey, controlPlane, files)
+      let members: MemberNaming = survey.route.isEmpty ? naming : .content
+      let wanted = try await desired(survey, controlPlane, files, members)
       // Objects depend only on what the hosts should have, so both are read at the same time.
       survey.hosts = wanted.map { HostState(host: $0, desired: $1, observed: [:], changes: []) }
       let early = try objectPlanner(survey, manifests, charts, clients)
@@ -60,7 +63,7 @@ package struct Observer: Sendable {
     var next = survey
     while !next.route.isEmpty {
       next.cluster = next.route.removeFirst()
-      next.hosts = next.upgraded(to: try await desired(next, controlPlane, files))
+      next.hosts = next.upgraded(to: try await desired(next, controlPlane, files, .content))
       try Refusal.check(.laterUpgrade, of: next, for: intent)
       var upgrade = LaterUpgrade(next)
       if next.route.isEmpty {
@@ -192,11 +195,16 @@ package struct Observer: Sendable {
   }
 
   /// Returns what each host should have.
-  private func desired(_ survey: Survey, _ controlPlane: any ControlPlane, _ files: RegistryFiles)
+  private func desired(
+    _ survey: Survey,
+    _ controlPlane: any ControlPlane,
+    _ files: RegistryFiles,
+    _ naming: MemberNaming
+  )
     async throws -> [String: [StagedResource]]
   {
     await events(.phase("binaries"))
-    let contexts = try await surveyor.renderer.contexts(survey, controlPlane, files)
+    let contexts = try await surveyor.renderer.contexts(survey, controlPlane, files, naming: naming)
     let pairs = try await contexts.concurrentMap {
       ($0.host.name, try surveyor.inputs.resources($0))
     }
@@ -222,8 +230,13 @@ package struct Observer: Sendable {
     let hosts = cluster.hosts.map(\.name).filter { desired[$0] != nil }
     let faults = hosts.flatMap { seen[$0]?.faults ?? [] }
     guard faults.isEmpty else { throw Failures(faults) }
+    let wanted = try await surveyor.artifacts.comparable(
+      desired,
+      with: seen.mapValues { $0.found },
+      progress: surveyor.artifactEvents
+    )
     return try await hosts.concurrentMap { host in
-      HostState(host, desired[host] ?? [], seen[host]?.found ?? [:], survey.manifests[host] ?? [])
+      HostState(host, wanted[host] ?? [], seen[host]?.found ?? [:], survey.manifests[host] ?? [])
     }
   }
 

@@ -17,13 +17,18 @@ package struct Renderer: Sendable {
   let inputs: SurveyInputs
 
   /// Returns the context of each host whose facts the survey has.
-  func contexts(_ survey: Survey, _ controlPlane: any ControlPlane, _ registryFiles: RegistryFiles)
+  func contexts(
+    _ survey: Survey,
+    _ controlPlane: any ControlPlane,
+    _ registryFiles: RegistryFiles,
+    naming: MemberNaming
+  )
     async throws -> [HostContext]
   {
     let (cluster, facts) = (survey.cluster, survey.facts)
     let userFiles = try UserFiles(reading: cluster.namedFiles)
 
-    let programs = try await programs(for: survey)
+    let programs = try await programs(for: survey, naming: naming)
     let formerHosts = try state.formerHosts(of: cluster).map(\.spec)
     // Firewalls also stay open for hosts that this run does not read.
     let isPartial = facts.count < cluster.hosts.count + formerHosts.count
@@ -82,7 +87,9 @@ package struct Renderer: Sendable {
   }
 
   /// Returns the binaries for each architecture of the hosts.
-  package func programs(for survey: Survey) async throws -> [Architecture: [String: BinaryFile]] {
+  package func programs(for survey: Survey, naming: MemberNaming = .archive) async throws
+    -> [Architecture: [String: BinaryFile]]
+  {
     let (cluster, facts) = (survey.cluster, survey.facts)
     if let binaries = inputs.binaries { return binaries(cluster) }
     var programs: [Architecture: [String: BinaryFile]] = [:]
@@ -101,31 +108,17 @@ package struct Renderer: Sendable {
         release: cluster.kubernetes.version,
         sources: sources
       )
-      programs[architecture] = Dictionary(
-        uniqueKeysWithValues: stored.map { name, artifact in
-          (
-            name.rawValue,
-            BinaryFile(
-              digest: artifact.digest,
-              size: artifact.size,
-              source: artifact.path,
-              url: artifact.url
-            )
-          )
-        }
-          + images.map { image in
-            (
-              image.references[0].fileName + ".tar",
-              BinaryFile(
-                digest: image.digest,
-                size: image.size,
-                source: image.path,
-                images: image.references,
-                isOCILayout: image.isOCILayout
-              )
-            )
-          }
-      )
+      var files = try await artifacts.binaryFiles(stored, naming: naming, progress: artifactEvents)
+      for image in images {
+        files[image.references[0].fileName + ".tar"] = BinaryFile(
+          digest: image.digest,
+          size: image.size,
+          source: image.path,
+          images: image.references,
+          isOCILayout: image.isOCILayout
+        )
+      }
+      programs[architecture] = files
     }
     return programs
   }

@@ -67,8 +67,12 @@ package struct Surveyor: Sendable {
   package func observer(for intent: Intent) -> Observer { Observer(surveyor: self, intent: intent) }
 
   /// Reads everything, and returns what a run would do.
-  package func plan(for intent: Intent = .up) async throws -> ClusterPlan {
-    try Planner.plan(try await observer(for: intent).observe().survey, for: intent)
+  package func plan(for intent: Intent = .up, naming: MemberNaming = .archive) async throws
+    -> ClusterPlan
+  {
+    var reader = observer(for: intent)
+    reader.naming = naming
+    return try Planner.plan(try await reader.observe().survey, for: intent)
   }
 
   /// Returns the control plane from the state folder, without asking the hosts.
@@ -82,7 +86,11 @@ package struct Surveyor: Sendable {
   ///
   /// It uses the facts that an earlier run recorded, or else `given`, and contacts only hosts
   /// without either. `save` keeps the keys that it has drafted.
-  package func draft(of names: [String]? = nil, given: HostFacts? = nil) async throws -> (
+  package func draft(
+    of names: [String]? = nil,
+    given: HostFacts? = nil,
+    naming: MemberNaming = .archive
+  ) async throws -> (
     contexts: [HostContext], save: () throws -> Void
   ) {
     let files = try RegistryFiles(readFor: cluster.registries)
@@ -100,7 +108,7 @@ package struct Surveyor: Sendable {
     try Refusal.check(.answers, of: survey, for: .up)
     let controlPlane = try await cluster.controlPlaneType.init(.draft, &survey, self)
     await events(.phase("binaries"))
-    let contexts = try await renderer.contexts(survey, controlPlane, files)
+    let contexts = try await renderer.contexts(survey, controlPlane, files, naming: naming)
     return (contexts, { [survey] in try controlPlane.save(survey, in: state) })
   }
 }

@@ -52,6 +52,9 @@ package actor Approval {
     }
   }
 
+  /// A saved plan has the digest of each binary, whichever source or cache it came from.
+  var naming: MemberNaming { if case .file = source { .content } else { .archive } }
+
   /// Notes the files before the first plan reads them; an edit after that is new.
   func begin(with present: NamedContents?) { files = files ?? present }
 

@@ -21,8 +21,9 @@ package struct PlanOperation: Sendable {
   package func save() async throws -> (plan: ClusterPlan, saved: SavedPlan) {
     // Before the plan, so that a file which changes meanwhile does not count as reviewed.
     let files = try await NamedContents(of: session.cluster).seal(key: session.sealKey)
-    let plan = try await run()
-    let again = plan.isEmpty ? plan : try await session.surveyor.plan()
+    let first = try await session.surveyor.plan(naming: .content)
+    let plan = try SpecHistory(session: session).warning(in: first)
+    let again = plan.isEmpty ? plan : try await session.surveyor.plan(naming: .content)
     let spec = Digest(of: session.specText ?? "")
     var saved = SavedPlan(plan, again: again, spec: spec, files: files)
     saved.formerFiles = try session.state.read().agreedFiles?.hidden(by: session.sealKey)

@@ -12,6 +12,8 @@ package struct Binary: Sendable, Equatable {
   package var source: String
   /// The URL from which the host may download it; the part after `#` names a file in an archive.
   package var url: String?
+  /// nil if the binary is identified by its own digest alone.
+  package var member: ArchiveMember?
   /// Whether other software may replace the file, such as a pod network that installs its plugins.
   ///
   /// A replaced file is not reported as drift. A missing file still is, and so is another version
@@ -26,6 +28,7 @@ package struct Binary: Sendable, Equatable {
     mode: FileMode = 0o755,
     source: String,
     url: String? = nil,
+    member: ArchiveMember? = nil,
     mayBeReplaced: Bool = false,
     reason: String
   ) {
@@ -35,6 +38,7 @@ package struct Binary: Sendable, Equatable {
     self.mode = mode
     self.source = source
     self.url = url
+    self.member = member
     self.mayBeReplaced = mayBeReplaced
     self.reason = reason
   }
@@ -57,6 +61,9 @@ extension Binary: HostResource {
   package func observe(as label: String, in script: inout ObservationScript) {
     script.stat(label, path)
     script.add([label, path, Self.seal(of: path)], to: "binaries", definedBy: Self.observing)
+    if let member, !member.isKnown {
+      script.add(["\(label).member", member.record], to: "text_seals", definedBy: Self.reading)
+    }
     if mayBeReplaced {
       script.add([label, path, Self.seal(of: path)], to: "replaced", definedBy: Self.comparing)
     }
@@ -64,7 +71,10 @@ extension Binary: HostResource {
 
   package func change(from observed: Observation, in context: PlanContext) -> Change? {
     guard observed.exists else {
-      return change(.create, "sha256:\(digest.short), \(size) bytes, mode \(mode)")
+      // The text does not depend on whether the operator's cache has the archive.
+      let origin: String? = member.map { "from the archive sha256:\($0.archive.short)" }
+      let content = origin ?? "sha256:\(digest.short), \(size) bytes"
+      return change(.create, "\(content), mode \(mode)")
     }
     guard !mayBeReplaced || observed["replaced"] != "yes" else { return nil }
     var differences = Differences()
@@ -95,6 +105,8 @@ extension Binary: HostResource {
   }
 
   private static let observing = Shell.library(PackageResources.observe_binaries_sh)
+
+  private static let reading = Shell.library(PackageResources.observe_seals_sh)
 
   private static let comparing = Shell.library(PackageResources.observe_replaced_binaries_sh)
 

@@ -15,14 +15,22 @@ package enum CacheTransfer {
   /// A line of the script that downloads.
   package enum Report: Sendable, Equatable {
     case verified(Digest)
+    /// The cache has a member of an archive that the host has verified; `start` is its first bytes.
+    case unpacked(key: Digest, digest: Digest, size: Int, start: [UInt8])
     /// The bytes of the downloads that are not finished.
     case received(Int)
     case failed(String)
 
     package init?(line: String) {
-      let words = line.split(separator: " ", maxSplits: 2).map(String.init)
+      let words = line.split(separator: " ", maxSplits: 4).map(String.init)
       switch (words.first, words.dropFirst().first, words.last.flatMap { Int($0) }) {
       case ("bytes", _, let count?) where count >= 0: self = .received(count)
+      case ("unpacked", _, let size?) where words.count == 5 && size > 0 && size <= Int32.max:
+        guard let key = Digest(hex: words[1]), let digest = Digest(hex: words[2]),
+          let start = Hex.decode(words[3].utf8)
+        else { return nil }
+        self = .unpacked(key: key, digest: digest, size: size, start: start)
+      case ("failed", "unpack", _): self = .failed("it cannot unpack an archive")
       case ("failed", "digest", _): self = .failed("a download has another digest")
       case ("failed", "tar", _), ("failed", "gzip", _):
         self = .failed("it has no \(words[1]) to unpack archives")
@@ -67,12 +75,14 @@ package enum CacheTransfer {
     for binary in binaries {
       guard let parts = binary.url?.split(separator: "#", maxSplits: 1), let url = parts.first
       else { continue }
-      files[String(url), default: []] += [binary.digest.hex, parts.count > 1 ? "\(parts[1])" : "-"]
+      let file = Shell.command([String(url), binary.member?.archive.hex ?? "-"])
+      let name: Digest = binary.member?.key ?? binary.digest
+      files[file, default: []] += [name.hex, parts.count > 1 ? "\(parts[1])" : "-"]
     }
     // No site may fill the disk. An archive may hold much more than its wanted members.
     let blocks = ((binaries.map(\.size).max() ?? 0) + 256 << 20) / 512
     let downloads = files.sorted { $0.key < $1.key }.map {
-      "download \(Shell.command([$0.key] + $0.value)) &\n"
+      "download \($0.key) \(Shell.command($0.value)) &\n"
     }
     return functions + proxy + """
       mkdir -p "$cache" || exit 1

@@ -36,9 +36,12 @@ extension HostScript {
     let settling = StateLocation.target(in: desired).map {
       "state=\(stateFolder)\n" + StateLocation.settling($0)
     }
-    let wanted = Set(
-      desired.compactMap { if case .binary(let binary) = $0 { binary.digest.hex } else { nil } }
-    )
+    var wanted: Set<String> = []
+    for case .binary(let binary) in desired {
+      wanted.insert(binary.digest.hex)
+      // An archive's download has this name until it is complete.
+      if let member = binary.member { wanted.insert(member.key.hex) }
+    }
     return (settling ?? "") + Shell.library(PackageResources.cache_sh) + "\n"
       + "keep_cached \(Shell.command(["\(stateFolder)/cache"] + wanted.sorted()))\n"
       + tests.joined() + "exit 0\n"

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # SPDX-License-Identifier: Apache-2.0
-# Prints the digests of the texts without secrets that Kubewright wrote last.
+# Prints recorded digests: of the texts without secrets that Kubewright wrote last, and of archives' members.
 
 # text_seals LABEL FILE...
 text_seals() {

@@ -2,15 +2,34 @@
 # SPDX-License-Identifier: Apache-2.0
 # Fills the cache of binaries, by downloads or from uploaded pieces. A file's parts have its digest and an ending.
 
-# accept FILE DIGEST: moves a file into the cache if it has this digest, and prints the digest. Returns 3 if it
-# has another one.
-accept() {
+# measure FILE: sets $sum to the file's digest.
+measure() {
   # OpenSSL uses the processor's SHA instructions, and is three times as fast as sha256sum.
-  sum=$(openssl dgst -sha256 -r <"$1" 2>/dev/null) || sum=$(sha256 <"$1") || sum=
-  [ "${sum%% *}" = "$2" ] || { rm -f "$1"; return 3; }
+  sum=$(openssl dgst -sha256 -r <"$1" 2>/dev/null) || sum=$(sha256 <"$1") || return 1
+  sum=${sum%% *}
+}
+
+# verify FILE DIGEST: removes the file, and returns 3, unless it has this digest.
+verify() {
+  if measure "$1" && [ "$sum" = "$2" ]; then return 0; fi
+  rm -f "$1"
+  return 3
+}
+
+# store FILE DIGEST: moves a file into the cache.
+store() {
   chmod 0600 "$1" && { sync "$1" 2>/dev/null || sync; } && mv -f "$1" "$cache/$2" || return 1
   rm -f "$cache/$2".*
-  echo "$2"
+}
+
+# accept FILE DIGEST: stores a file if it has this digest, and prints the digest.
+accept() { verify "$1" "$2" && store "$1" "$2" && echo "$2"; }
+
+# accept_member FILE KEY: stores a member of a verified archive, and records its digest for later plans.
+accept_member() {
+  seals=${cache%/*}/seals
+  measure "$1" && store "$1" "$sum" && mkdir -p "$seals" && echo "$sum" >"$seals/member-$2" || return 1
+  echo "unpacked $2 $sum $(head -c 20 "$cache/$sum" | hex) $(size_of "$cache/$sum")"
 }
 
 size_of() { stat -c %s "$1" 2>/dev/null || echo 0; }
@@ -39,10 +58,11 @@ transfer() {
   done
 }
 
-# download URL DIGEST MEMBER-OR-DASH [DIGEST MEMBER]...: gets a binary, or some of an archive.
+# download URL ARCHIVE-DIGEST-OR-DASH NAME MEMBER-OR-DASH [NAME MEMBER]...: gets a binary, or some of an archive. With
+# the archive's digest, a name is a member's key. Without it, a name is the digest that the binary must have.
 download() (
-  url=$1 part=$cache/$2.$$.download
-  shift
+  url=$1 published=$2 part=$cache/$3.$$.download
+  shift 2
   if [ "$2" != - ]; then
     for tool in tar gzip; do
       command -v "$tool" >/dev/null 2>&1 || { echo "failed $tool"; exit 1; }
@@ -57,12 +77,20 @@ download() (
     accept "$part" "$1" || echo "failed digest"
     exit
   fi
+  [ "$published" = - ] || verify "$part" "$published" || { echo "failed digest"; exit 1; }
   archive=$cache/archive.$1.$$
-  gzip -dc <"$part" >"$archive" 2>/dev/null
+  gzip -dc <"$part" >"$archive" 2>/dev/null || rm -f "$archive"
   rm -f "$part"
   while [ $# -gt 0 ]; do
-    tar -xOf "$archive" "$2" >"$cache/$1.$$.member" 2>/dev/null
-    accept "$cache/$1.$$.member" "$1" || echo "failed digest"
+    member=$cache/$1.$$.member
+    if ! tar -xOf "$archive" "$2" >"$member" 2>/dev/null; then
+      echo "failed unpack"
+    elif [ "$published" = - ]; then
+      accept "$member" "$1" || echo "failed digest"
+    else
+      accept_member "$member" "$1" || echo "failed unpack"
+    fi
+    rm -f "$member"
     shift 2
   done
   rm -f "$archive"

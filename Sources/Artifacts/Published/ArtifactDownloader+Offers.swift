@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+extension ArtifactDownloader {
+  /// What a site says about a file.
+  struct Offer: Sendable {
+    let release: DownloadSite.Release
+    let expectation: Download.Expectation
+    /// nil if this computer needs the file itself, or if the site does not say.
+    let size: Int?
+  }
+
+  /// Asks about all files at once: the answers are small, and a dead site costs only one timeout.
+  func offers(of releases: [DownloadSite.Release], _ request: ArtifactRequest) async throws
+    -> [Offer]
+  {
+    try await withThrowingTaskGroup(of: Offer.self, returning: [Offer].self) { group in
+      for release in releases { group.addTask { try await self.offer(of: release, request) } }
+      var answers: [Offer] = []
+      for try await answer in group { answers.append(answer) }
+      return answers.sorted { $0.release.url < $1.release.url }
+    }
+  }
+
+  func offer(of release: DownloadSite.Release, _ request: ArtifactRequest) async throws -> Offer {
+    async let asked = remoteSize(of: release, request)
+    let expectation = try await download.expectation(of: release)
+    let size = try await asked
+    return Offer(release: release, expectation: expectation, size: size)
+  }
+
+  private func remoteSize(of release: DownloadSite.Release, _ request: ArtifactRequest)
+    async throws -> Int?
+  {
+    guard request.needs == .digests, let name = release.names.first, name.family != .image else {
+      return nil
+    }
+    return try await download.size(of: release.url)
+  }
+
+  /// Returns what hosts need to download the binaries; nothing if this computer must fetch them.
+  func remoteFiles(of offer: Offer, _ request: ArtifactRequest) -> [RemoteFile] {
+    guard let size = offer.size, let digest = offer.expectation.sha256 else { return [] }
+    let release = offer.release
+    return release.names.map { name -> RemoteFile in
+      let url: String = release.members[name].map { "\(release.url)#\($0)" } ?? release.url
+      return RemoteFile(
+        StoredArtifact(
+          name: name,
+          version: request.version(of: name),
+          architecture: request.architecture,
+          digest: digest,
+          size: size / release.names.count,
+          path: artifactCache.cachedPath(name, request, source),
+          source: source.label,
+          url: url,
+          published: digest
+        )
+      )
+    }
+  }
+}

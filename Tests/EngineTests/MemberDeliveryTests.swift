@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Resources
+import Spec
+import TestSupport
+import Testing
+import Transport
+import Values
+
+@testable import Artifacts
+@testable import Engine
+
+/// The hosts `a` and `b` need a member of an archive, and each reports another digest for it.
+struct MemberDeliveryTests {
+  /// The first bytes of a binary for amd64.
+  static let header = "7f454c4602010100000000000000000000003e00"
+  private static let member = ArchiveMember(
+    archive: Digest(of: "archive"),
+    path: "etcd",
+    architecture: .amd64,
+    isKnown: false
+  )
+
+  private static func report(of host: String, start: String) -> String {
+    "unpacked \(member.key) \(Digest(of: host)) \(start) 99\n"
+  }
+
+  private static func binary(source: String) -> Binary {
+    let url = "https://site.example/all.tgz#etcd"
+    return Binary(
+      path: "/etcd",
+      digest: member.key,
+      size: 1,
+      source: source,
+      url: url,
+      member: member,
+      reason: ""
+    )
+  }
+
+  /// Returns a store that has unpacked the member.
+  private static func filled(_ folder: Scratch) throws -> (ArtifactStore, StoredArtifact) {
+    let store = ArtifactStore(cache: folder.path)
+    let bytes: [UInt8] = Hex.decode(header.utf8) ?? []
+    let file = try folder.write(bytes, to: "download")
+    let request = ArtifactRequest(
+      version: KubernetesVersion(1, 34, 1),
+      architecture: .amd64,
+      needed: [.etcd]
+    )
+    let stored = try store.artifactCache.put(
+      file,
+      as: .etcd,
+      request,
+      from: .published,
+      version: "v3",
+      published: member.archive
+    )
+    return (store, stored)
+  }
+
+  /// `start` is what `b` says about the first bytes; an empty one makes its report invalid.
+  @Test(arguments: [(MemberDeliveryTests.header, false), ("", true), ("23212f62696e2f7368", true)])
+  func aDownloadCountsOnlyForItsHost(start: String, isUploaded: Bool) async throws {
+    let folder = try Scratch()
+    defer { folder.remove() }
+    let (store, own) = try Self.filled(folder)
+    let record = Recording()
+    let members = ["a", "b"].map { name -> Fleet.Member in
+      let output = Self.report(of: name, start: name == "a" ? Self.header : start)
+      let transport = ScriptedTransport(host: name, record: record) { _ in
+        ScriptResult(exitCode: 0, standardOutput: output, standardError: "")
+      }
+      let host = HostSpec(name: name, ssh: nil, nodeIP: IPAddress(raw: 1), roles: [.worker])
+      return Fleet.Member(spec: host, transport: transport)
+    }
+    let cluster = ClusterSpec(
+      name: "demo",
+      kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 1)),
+      controlPlane: ControlPlaneSpec(),
+      hosts: members.map(\.spec)
+    )
+    let delivery = BinaryDelivery(
+      cluster: cluster,
+      fleet: Fleet(members: members),
+      store: store,
+      storeEvents: { _ in },
+      events: { _ in },
+      desired: { _ in [] }
+    )
+    let binary = Self.binary(source: own.path)
+    let sent = try await delivery.complete(delivery.download(["a": [binary], "b": [binary]]))
+    let expected: Digest = isUploaded ? own.digest : Digest(of: "b")
+    #expect(sent["a"]?.first?.digest == Digest(of: "a"))
+    #expect(sent["b"]?.first?.digest == expected)
+    let uploads = await record.entries.filter { $0.contains("upload") }
+    let wanted: [String] = isUploaded ? ["b upload \(own.digest.short)"] : []
+    #expect(uploads == wanted)
+  }
+
+  @Test(arguments: [false, true]) func aRecordCountsOnlyForItsHost(hasFile: Bool) async throws {
+    let folder = try Scratch()
+    defer { folder.remove() }
+    let (store, own) = try Self.filled(folder)
+    let binary = Self.binary(source: own.path)
+    let digest = Digest(of: "a")
+    let file: [String: String] = [
+      "type": "file", "mode": "0755", "owner": "root", "group": "root", "sha256": digest.hex,
+    ]
+    var recorded = file
+    recorded["member.seal"] = digest.hex
+    let observed: [String: [ResourceID: Observation]] = [
+      "a": [binary.id: Observation(exists: true, attributes: recorded)],
+      "b": [binary.id: Observation(exists: hasFile, attributes: file)],
+    ]
+    let resources = [StagedResource(.etcd, .binary(binary))]
+    let result = try await store.comparable(["a": resources, "b": resources], with: observed) { _ in
+    }
+    var digests: [Digest] = []
+    for host in ["a", "b"] {
+      if case .binary(let found)? = result[host]?.first?.resource { digests.append(found.digest) }
+    }
+    let expected: [Digest] = hasFile ? [own.digest, own.digest] : [digest, Self.member.key]
+    #expect(digests == expected)
+  }
+}
