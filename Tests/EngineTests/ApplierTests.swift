@@ -255,6 +255,56 @@ import Values
     }
   }
 
+  /// With any other stamp, the next run would restart the service.
+  @Test(arguments: [true, false])
+  func scriptsAndStampsHaveTheDigestThatTheirHostReported(overlaps: Bool) async throws {
+    let member = ArchiveMember(
+      archive: Digest(of: "archive"),
+      path: "x",
+      architecture: .amd64,
+      isKnown: false
+    )
+    let planned = Binary(
+      path: "/x",
+      digest: member.key,
+      size: 1,
+      source: "/nowhere",
+      url: "https://site.example/all.tgz#x",
+      member: member,
+      reason: "a test"
+    )
+    let unit = Unit(name: "x.service", dependsOn: [planned.id], reason: "a test")
+    let resources: [Resource] = [.binary(planned), .unit(unit)]
+    let scripts: [String: Recording] = ["a": Recording(), "b": Recording()]
+    let hosts = ["a", "b"].map { (name: String) -> ScriptedTransport in
+      let report = "unpacked \(member.key) \(Digest(of: name)) \(MemberDeliveryTests.header) 99\n"
+      return ScriptedTransport(host: name) { script in
+        guard script.contains("kubewright-step") else {
+          return ScriptResult(exitCode: 0, standardOutput: report, standardError: "")
+        }
+        await scripts[name]?.add(script)
+        return Self.success(resources)
+      }
+    }
+    let download = Step(
+      action: .download(["a": [planned.id], "b": [planned.id]]),
+      hosts: ["a", "b"]
+    )
+    let early: [Step] = overlaps ? [download] : []
+    try await with { state in
+      let run = applier(hosts, resources: resources, state: state)
+      try await run.applier.run(early + run.steps)
+    }
+    for (name, record) in scripts {
+      let script: String = await record.entries.joined()
+      let own = Binary(path: "/x", digest: Digest(of: name), size: 99, source: "", reason: "")
+      let taking = Shell.command(["take_cached", HostScript.cachePath(own.digest), "99"])
+      let stamp = unit.stamp([own.id: own.fingerprint])
+      #expect(script.contains(taking))
+      #expect(script.contains(stamp))
+    }
+  }
+
   @Test(arguments: [true, false]) func anUploadMayFailIfAKilledRunHasFinishedIt(has: Bool)
     async throws
   {
