@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
-import Resources
+import Facts
+import PKI
+import Planner
 import Spec
 import TestSupport
 import Testing
@@ -10,6 +12,7 @@ import Values
 
 @testable import Artifacts
 @testable import Engine
+@testable import Resources
 
 /// The hosts `a` and `b` need a member of an archive, and each reports another digest for it.
 struct MemberDeliveryTests {
@@ -97,6 +100,51 @@ struct MemberDeliveryTests {
     let uploads = await record.entries.filter { $0.contains("upload") }
     let wanted: [String] = isUploaded ? ["b upload \(own.digest.short)"] : []
     #expect(uploads == wanted)
+  }
+
+  /// The cache cannot get the archive, so the check fails if it needs it.
+  @Test(arguments: [true, false])
+  func aRestoreNeedsTheArchiveOnlyWithoutARecord(hasRecord: Bool) async throws {
+    let folder = try Scratch()
+    defer { folder.remove() }
+    let binary = Self.binary(source: "\(folder.path)/etcd")
+    let digest = Digest(of: "a")
+    let record: String = hasRecord ? "seal 0.member \(digest)\n" : ""
+    let output =
+      "id 0 \(binary.id.token)\nstat 0 81ed 1 0 0 root/root\nsha256 0 \(digest)\n\(record)end\n"
+    let transport = ScriptedTransport(host: "a") { _ in
+      ScriptResult(exitCode: 0, standardOutput: output, standardError: "")
+    }
+    let host = HostSpec(name: "a", ssh: nil, nodeIP: IPAddress(raw: 1), roles: [.etcd])
+    let cluster = ClusterSpec(
+      name: "demo",
+      kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 1)),
+      controlPlane: ControlPlaneSpec(),
+      hosts: [host]
+    )
+    let facts = HostFacts(hostname: "a", manifestCluster: "demo")
+    var file = BinaryFile(digest: binary.digest, size: 1, source: binary.source)
+    file.member = Self.member
+    let programs: [Architecture: [String: BinaryFile]] = [facts.architecture: ["etcd": file]]
+    let state = StateFolder(besideSpec: "\(folder.path)/cluster.yaml", cluster: "demo")
+    let surveyor = Surveyor(
+      cluster: cluster,
+      state: state,
+      fleet: Fleet(members: [Fleet.Member(spec: host, transport: transport)]),
+      artifacts: ArtifactStore(cache: folder.path),
+      events: { _ in },
+      artifactEvents: { _ in },
+      inputs: SurveyInputs(credentials: PKIStore(directory: state.pki), binaries: { _ in programs })
+    )
+    var survey = Survey(cluster)
+    survey.facts["a"] = facts
+    survey.manifests["a"] = [ManifestEntry(id: binary.id)]
+    do {
+      try await surveyor.observer(for: .prepareRestore).fetchArchives(for: survey)
+      #expect(hasRecord)
+    } catch let failure as Failure {
+      #expect(!hasRecord && failure.kind == .artifact)
+    }
   }
 
   @Test(arguments: [false, true]) func aRecordCountsOnlyForItsHost(hasFile: Bool) async throws {

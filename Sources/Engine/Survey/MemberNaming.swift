@@ -2,6 +2,8 @@
 
 import Artifacts
 import Components
+import Facts
+package import Planner
 import Resources
 import Values
 
@@ -97,6 +99,34 @@ extension ArtifactStore {
       )
     }
     return found
+  }
+}
+
+extension Observer {
+  /// Fetches the archives that a plan will need to compare the installed binaries.
+  ///
+  /// It needs no site if the hosts' records match their files.
+  package func fetchArchives(for survey: Survey) async throws {
+    let programs = try await surveyor.renderer.programs(for: survey)
+    var installed: [String: [StagedResource]] = [:]
+    for (host, facts) in survey.facts {
+      for entry in survey.manifests[host] ?? [] where entry.id.kind == Binary.kind {
+        let name = String(entry.id.name.split(separator: "/").last ?? "")
+        guard let file = programs[facts.architecture]?[name], file.member?.isKnown == false else {
+          continue
+        }
+        let binary = Binary(
+          path: entry.id.name,
+          digest: file.digest,
+          size: file.size,
+          source: file.source,
+          member: file.member,
+          reason: ""
+        )
+        installed[host, default: []].append(StagedResource(.prepare, .binary(binary)))
+      }
+    }
+    if !installed.isEmpty { _ = try await resources(installed, survey) }
   }
 }
 

@@ -214,7 +214,7 @@ package struct Observer: Sendable {
   }
 
   /// Reads the state of each host's resources, and checks the connection of EKS workers.
-  private func resources(_ desired: [String: [StagedResource]], _ survey: Survey) async throws
+  func resources(_ desired: [String: [StagedResource]], _ survey: Survey) async throws
     -> [HostState]
   {
     await events(.phase("observe"))

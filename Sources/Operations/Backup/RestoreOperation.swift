@@ -58,7 +58,9 @@ package struct RestoreOperation: Sendable {
     try await prepareState()
     let first = try firstMember()
     // Whatever could end the restore must do so before the cluster has stopped.
-    let survey = try await session.surveyor.observer(for: .prepareRestore).preflight()
+    let observer = session.surveyor.observer(for: .prepareRestore)
+    let survey = try await observer.preflight()
+    try await observer.fetchArchives(for: survey)
     try await requireTool(on: first, survey)
     try await requireSnapshot(on: first)
     // The data names hosts of the past, which may run the original cluster.
