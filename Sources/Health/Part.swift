@@ -11,7 +11,7 @@ enum Part: Sendable, Hashable {
   case machine(String, what: String)
   case service(program: String, String)
   case etcd
-  /// Whether every member answers: API servers spread their requests over all.
+  /// Whether every member answers: an API server may be connected to any of them.
   case members
   case api
   /// The way from a kubelet to the API.

@@ -74,17 +74,20 @@ package enum PKIProfile {
       .dns(host.name), .dns("localhost"), .address(host.nodeIP), .address(loopback),
     ]
     let others = cluster.controlPlane.extraSANs.compactMap(IPAddress.init).map(SubjectName.address)
-    return [
-      (LeafName.etcdServer(host: host.name), names), (.etcdPeer(host: host.name), names + others),
-    ].map { name, names in
+    let shared: [SubjectName] = cluster.etcdName.map { [.dns($0)] } ?? []
+    func request(_ name: LeafName, _ more: [SubjectName]) -> LeafRequest {
       LeafRequest(
         name: name,
         authority: .etcd,
         subject: LeafSubject(host.name),
-        names: unique(names),
+        names: unique(names + more),
         usages: [.server, .client]
       )
     }
+    var server = request(.etcdServer(host: host.name), shared)
+    // When all other members leave, their API servers still reach this one by the shared name.
+    server.keepsNames = true
+    return [server, request(.etcdPeer(host: host.name), others)]
   }
 
   private static func controlPlane(_ host: HostSpec, _ cluster: ClusterSpec) -> [LeafRequest] {

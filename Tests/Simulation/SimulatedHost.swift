@@ -93,6 +93,14 @@ struct SimulatedHost: Equatable {
   /// The value of a flag in a unit file.
   func flag(_ name: String, of service: String) -> String? { unit(service)?.flags[name] }
 
+  /// Returns the addresses of a name in the order of /etc/hosts; an address stands for itself.
+  func addresses(of name: String) -> [String] {
+    guard name.first?.isLetter == true else { return [name] }
+    guard case .file(let hosts)? = file("/etc/hosts")?.resource else { return [] }
+    return String(decoding: hosts.bytes, as: UTF8.self).split(separator: "\n")
+      .filter { $0.hasSuffix(" \(name)") }.map { String($0.dropLast(name.count + 1)) }
+  }
+
   /// The digest of an installed binary.
   func binary(_ name: String) -> Digest? {
     let id = ResourceID(kind: Binary.kind, name: "/usr/local/bin/\(name)")

@@ -24,7 +24,7 @@ enum SimulatedRendering {
     let unit = Unit(name: "containerd.service", reason: "")
     let runtime =
       context.host.roles.contains(.worker) ? [StagedResource(.workers, .unit(unit))] : []
-    return try runtime
+    return try runtime + names(context)
       + DesiredState.resources(
         for: context,
         components: [Etcd.self, APIServer.self, Kubelet.self]
@@ -38,6 +38,13 @@ enum SimulatedRendering {
         file.content = .open(file.bytes + Array("# \(version)\n".utf8))
         return StagedResource(item.stage, .file(file))
       }
+  }
+
+  /// A file stands in for the lines in /etc/hosts, in the releases whose API servers need them.
+  private static func names(_ context: HostContext) -> [StagedResource] {
+    guard context.scope == .everything, context.minor >= Minor(1, 32) else { return [] }
+    let text = EtcdServers.hostLines(context).map { "\($0)\n" }.joined()
+    return [StagedResource(.prepare, .file(File(path: "/etc/hosts", text: text, reason: "")))]
   }
 
   /// Everything in a context that these components use.

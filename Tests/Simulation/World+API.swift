@@ -65,9 +65,14 @@ extension World {
     let trusted = host.certificates("/etc/kubernetes/pki/etcd/ca.crt")
     let servers = (host.flag("etcd-servers", of: "kube-apiserver") ?? "").split(separator: ",")
     return servers.lazy.compactMap { url -> Int? in
-      let address = url.dropFirst(8).prefix { $0 != ":" }
-      guard let member = self.hosts.values.first(where: { $0.address == address }),
-        member.services["etcd"]?.address == member.address,
+      // A name leads to the first member that listens, even if that one is of no use.
+      let name = String(url.dropFirst(8).prefix { $0 != ":" })
+      let listening = host.addresses(of: name).compactMap { address -> SimulatedHost? in
+        self.hosts.values.first {
+          $0.isUp && $0.address == address && $0.services["etcd"]?.address == address
+        }
+      }
+      guard let member = listening.first,
         member.services["etcd"]?.trusted.accepts(certificate, at: self.clock.hour) == true,
         trusted.accepts(member.certificates(Self.etcdCertificate), at: self.clock.hour)
       else { return nil }

@@ -132,20 +132,12 @@ package enum APIServer: Component {
 
   private static func storage(_ context: HostContext) -> [Flag] {
     [
-      .set("etcd-servers", etcdServers(context).joined(separator: ",")),
+      .set("etcd-servers", EtcdServers.urls(context).joined(separator: ",")),
       .set("etcd-cafile", "\(Layout.pki)/etcd/ca.crt"),
       .set("etcd-certfile", "\(Layout.pki)/apiserver-etcd-client.crt"),
       .set("etcd-keyfile", "\(Layout.pki)/apiserver-etcd-client.key"),
       .set(Catalog.standard.fact(.encryptionFlag, at: context.minor), Layout.encryption),
     ]
-  }
-
-  /// Returns all members, this host's own first, because the client tries them in order.
-  private static func etcdServers(_ context: HostContext) -> [String] {
-    let members = context.cluster.hosts(with: .etcd)
-    let own = members.filter { $0.name == context.host.name }
-    return (own + members.filter { $0.name != context.host.name })
-      .map { "https://\($0.nodeIP.host):2379" }
   }
 
   private static func tokens(_ context: HostContext) -> [Flag] {

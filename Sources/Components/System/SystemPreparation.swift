@@ -29,9 +29,10 @@ package enum SystemPreparation: Component {
   /// cloud-init writes it again at each boot.
   private static func names(_ context: HostContext) -> [Resource] {
     var names = context.shared.names
-    let aliases = context.host.system.hostAliases.map {
+    var aliases = context.host.system.hostAliases.map {
       "\($0.ip) \($0.hostnames.joined(separator: " "))"
     }
+    aliases += EtcdServers.hostLines(context)
     // EKS nodes find each other by the DNS names of their VPC.
     let lines = (context.eks == nil ? names.lines : []) + aliases
     guard !lines.isEmpty else { return [] }

@@ -88,6 +88,13 @@ package struct ClusterSpec: Sendable, Equatable {
       && hosts.lazy.filter { $0.roles.contains(.controlPlane) }.dropFirst().first != nil
   }
 
+  /// The DNS name that all members of etcd share; nil with one member, or with CAs of the user.
+  ///
+  /// Those may forbid the name, or need a person to sign each certificate again.
+  package var etcdName: String? {
+    pki.userAuthorities == nil && hosts(with: .etcd).count > 1 ? "etcd.kubewright.internal" : nil
+  }
+
   /// Returns the hosts with `role`, in the order of the file.
   package func hosts(with role: Role) -> [HostSpec] {
     hosts.filter { $0.roles.contains(role) }
