@@ -152,7 +152,7 @@ extension HostContext {
     let credential = try credential(leaf)
     let name = path.split(separator: "/").last?.prefix { $0 != "." } ?? ""
     let base = "\(Layout.pki)/\(name)"
-    file.former = file.content
+    file.former = [file.content]
     file.content = .secret(
       Kubeconfig.render(
         cluster: cluster.name,

@@ -42,6 +42,8 @@ package struct HostContext: Sendable {
   package let hasHiddenMember: Bool
   package let registryFiles: RegistryFiles
   package var userFiles = UserFiles()
+  /// Whether the host of a control plane or of a member of etcd does not answer.
+  package var hasOutage = false
   /// Whether the boot script of user data started this run.
   package let isBoot: Bool
 

@@ -69,6 +69,6 @@ import Values
     let commands = lines.filter { $0.hasPrefix("ExecStart=") || $0.hasPrefix("ExecReload=") }
     #expect(commands.count > 1 && commands.allSatisfy { $0.contains("=/usr/bin/env ") })
     #expect(lines.contains("NoNewPrivileges=true") == (systemd > 219))
-    #expect(file.former == (systemd > 219 ? plain.content : nil))
+    #expect(file.former == (systemd > 219 ? [plain.content] : []))
   }
 }

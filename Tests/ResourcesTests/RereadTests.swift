@@ -164,7 +164,7 @@ struct RereadTests {
     }
     let named = File(path: "/etc/crt", text: certificate, reason: "")
     var file = File(path: "/etc/conf", text: "names /etc/crt", reason: "")
-    file.former = former.content
+    file.former = [former.content]
     return [
       .file(named), .file(file),
       .unit(Unit(name: "a.service", dependsOn: [file.id], follows: [named.id], reason: "")),

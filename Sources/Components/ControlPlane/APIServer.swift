@@ -22,10 +22,7 @@ package enum APIServer: Component {
       try CertificateFiles.trustedByAPIServer(context)
       + [AuditPolicy.file(context), SecretsEncryption.file(context)]
       + (try Authentication.files(context)) + PodSecurityDefaults.files(context)
-    let unit = try unit(context).serverFile(
-      on: context.facts,
-      reason: "Starts the API server; `kubewright explain` explains each flag."
-    )
+    let unit = try unitFile(context)
     let base: [Resource] =
       CertificateFiles.directories(context) + [
         .directory(
@@ -61,9 +58,25 @@ package enum APIServer: Component {
       + CertificateFiles.apiServer(context).renewable(for: name, in: .controlPlane)
   }
 
-  private static func unit(_ context: HostContext) throws -> UnitFile {
+  /// A unit that lists all members stays during an outage, when the cluster may need this server.
+  private static func unitFile(_ context: HostContext) throws -> File {
+    func render(_ urls: [String]) throws -> File {
+      try unit(context, etcd: urls).serverFile(
+        on: context.facts,
+        reason: "Starts the API server; `kubewright explain` explains each flag."
+      )
+    }
+    var file = try render(EtcdServers.urls(context))
+    if context.hasOutage {
+      let listingAll = try render(EtcdServers.all(context))
+      file.former += [listingAll.content] + listingAll.former
+    }
+    return file
+  }
+
+  private static func unit(_ context: HostContext, etcd: [String]) throws -> UnitFile {
     let flags =
-      addresses(context) + identity(context) + authority(context) + storage(context)
+      addresses(context) + identity(context) + authority(context) + storage(context, etcd)
       + tokens(context) + logging(context) + services(context) + DualStack.flags(context)
     let user = UserSettings(context).flags(of: .apiServer)
     let arguments = try Arguments(.apiServer, at: context.minor, flags, user: user)
@@ -130,9 +143,9 @@ package enum APIServer: Component {
         ? [] : [.set("disable-admission-plugins", disabled.joined(separator: ","))])
   }
 
-  private static func storage(_ context: HostContext) -> [Flag] {
+  private static func storage(_ context: HostContext, _ urls: [String]) -> [Flag] {
     [
-      .set("etcd-servers", EtcdServers.urls(context).joined(separator: ",")),
+      .set("etcd-servers", urls.joined(separator: ",")),
       .set("etcd-cafile", "\(Layout.pki)/etcd/ca.crt"),
       .set("etcd-certfile", "\(Layout.pki)/apiserver-etcd-client.crt"),
       .set("etcd-keyfile", "\(Layout.pki)/apiserver-etcd-client.key"),

@@ -16,12 +16,18 @@ package enum EtcdServers {
   ///
   /// The own member's address keeps the API server working if another tool rewrites /etc/hosts.
   static func urls(_ context: HostContext) -> [String] {
-    let own = context.isEtcd ? [context.host.nodeIP.host] : []
-    var others = context.cluster.hosts(with: .etcd).filter { $0.name != context.host.name }
-      .map(\.nodeIP.host)
-    if context.isEtcd, let name = name(context) { others = [name] }
-    return (own + others).map { "https://\($0):2379" }
+    guard context.isEtcd, let name = name(context) else { return all(context) }
+    return [url(context.host.nodeIP.host), url(name)]
   }
+
+  /// Returns the URLs of all members, the host's own first.
+  static func all(_ context: HostContext) -> [String] {
+    let own: [HostSpec] = context.isEtcd ? [context.host] : []
+    let others = context.cluster.hosts(with: .etcd).filter { $0.name != context.host.name }
+    return (own + others).map { url($0.nodeIP.host) }
+  }
+
+  private static func url(_ host: String) -> String { "https://\(host):2379" }
 
   /// Returns the lines for /etc/hosts.
   ///

@@ -51,7 +51,7 @@ struct UnitFile: Sendable {
     var unit = self
     unit.service.append(("OOMScoreAdjust", "-997"))
     var result = unit.file(reason: reason)
-    result.former = file(reason: reason).content
+    result.former = [file(reason: reason).content]
     return result
   }
 
@@ -76,7 +76,7 @@ struct UnitFile: Sendable {
       return unit.file(reason: reason)
     }
     var result = unit.file(reason: reason)
-    result.former = file(reason: reason).content
+    result.former = [file(reason: reason).content]
     return result
   }
 

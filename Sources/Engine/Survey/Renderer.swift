@@ -30,6 +30,7 @@ package struct Renderer: Sendable {
 
     let programs = try await programs(for: survey, naming: naming)
     let formerHosts = try state.formerHosts(of: cluster).map(\.spec)
+    let hasOutage = !survey.outage.isEmpty
     // Firewalls also stay open for hosts that this run does not read.
     let isPartial = facts.count < cluster.hosts.count + formerHosts.count
     let hasRules = cluster.showsMetrics || facts.values.contains(where: \.hasFirewall)
@@ -61,6 +62,7 @@ package struct Renderer: Sendable {
           isBoot: credentials.isBoot
         )
         context.userFiles = userFiles
+        context.hasOutage = hasOutage
         return context
       }
     }

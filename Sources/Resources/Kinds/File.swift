@@ -23,7 +23,7 @@ package struct File: Sendable, Equatable {
   /// Contents with the same effect, which a host may keep.
   ///
   /// So a new format restarts no program of a cluster that exists.
-  package var former: Content?
+  package var former: [Content] = []
   /// Whether it has a certificate that Kubewright renews, or the key of one.
   package var isCredential = false
   /// The digest of the encrypted file whose clear text it has.
@@ -129,9 +129,10 @@ extension File: HostResource {
 
   /// Returns the file with its former contents, if the host still has these.
   package func keeping(_ observed: Observation?) -> File {
-    guard let former, observed?["sha256"] == Self.digest(of: former).hex else { return self }
+    let kept = former.first { observed?["sha256"] == Self.digest(of: $0).hex }
+    guard let kept else { return self }
     var file = self
-    file.content = former
+    file.content = kept
     return file
   }
 

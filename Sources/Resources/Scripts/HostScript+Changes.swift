@@ -52,7 +52,7 @@ extension HostScript {
     let former = Dictionary(old.map { ($0.id, $0) }, uniquingKeysWith: { first, _ in first })
     let new = new.map { resource in
       guard case .file(let file) = resource, case .file(let old) = former[resource.id],
-        file.former == old.content
+        file.former.contains(old.content)
       else { return resource }
       return .file(old)
     }
