@@ -63,6 +63,13 @@ import Values
     #expect(isKept == hasOutage)
   }
 
+  @Test func theOnlyAPIServerListsAllMembers() throws {
+    var single = fixture()
+    single.cluster.hosts.remove(at: 3)
+    for index in 1...2 { single.cluster.hosts[index].roles = [.etcd] }
+    #expect(try servers(of: "m1", single) == "10.0.0.1,10.0.0.2,10.0.0.3")
+  }
+
   /// They have it before 1.32 too, so that an upgrade needs no new certificates.
   @Test(arguments: [31, 32])
   func certificatesOfMembersHaveTheName(_ minor: Int) {

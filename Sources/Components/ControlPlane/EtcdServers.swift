@@ -15,8 +15,10 @@ package enum EtcdServers {
   /// Returns the URLs of `--etcd-servers`.
   ///
   /// The own member's address keeps the API server working if another tool rewrites /etc/hosts.
+  /// The only API server lists all members, because no other one takes over if its own hangs.
   static func urls(_ context: HostContext) -> [String] {
-    guard context.isEtcd, let name = name(context) else { return all(context) }
+    let isAlone = context.cluster.hosts(with: .controlPlane).count == 1
+    guard context.isEtcd, !isAlone, let name = name(context) else { return all(context) }
     return [url(context.host.nodeIP.host), url(name)]
   }
 
