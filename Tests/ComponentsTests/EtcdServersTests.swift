@@ -70,6 +70,17 @@ import Values
     #expect(try servers(of: "m1", single) == "10.0.0.1,10.0.0.2,10.0.0.3")
   }
 
+  /// On other hosts, a new entry would restart the runtime for nothing.
+  @Test(arguments: [("m1", true), ("m2", false)])
+  func anAPIServerWithTheProxyReachesTheNameDirectly(_ host: String, _ isListed: Bool) throws {
+    var proxied = fixture()
+    proxied.cluster.network.httpProxy = HTTPProxySpec(url: "http://proxy:3128")
+    let path = "/etc/systemd/system/kube-apiserver.service.d/proxy.conf"
+    proxied.cluster.hosts[0].system.files = [HostFileSpec(path: path, content: "[Service]\n")]
+    let text = try proxied.resources(host).text(Package.proxySettings)
+    #expect(text.contains(Self.name) == isListed)
+  }
+
   /// They have it before 1.32 too, so that an upgrade needs no new certificates.
   @Test(arguments: [31, 32])
   func certificatesOfMembersHaveTheName(_ minor: Int) {

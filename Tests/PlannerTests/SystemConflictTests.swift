@@ -52,6 +52,14 @@ extension HostConflictTests {
     try Self.expect(verdict, "", other: lines)
   }
 
+  @Test(arguments: [(".internal", true), (".example.com", false)])
+  func proxyAndTheNameOfEtcd(exception: String, isDirect: Bool) throws {
+    let verdict: Verdict = isDirect ? .nothing : .warns("add etcd.kubewright.internal to")
+    try Self.expect(verdict, Self.proxy("192.0.2.0/24", "10.0.0.0/8", exception)) {
+      $0.hosts[0].roles = Set(Role.allCases)
+    }
+  }
+
   @Test(arguments: [
     ("api.example.com", true), ("example.com", true), (".example.com", true),
     ("*.Example.com", true),

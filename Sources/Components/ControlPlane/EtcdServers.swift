@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
-import Spec
+package import Spec
 import Values
 
 /// Chooses the members of etcd that an API server uses.
@@ -15,11 +15,19 @@ package enum EtcdServers {
   /// Returns the URLs of `--etcd-servers`.
   ///
   /// The own member's address keeps the API server working if another tool rewrites /etc/hosts.
-  /// The only API server lists all members, because no other one takes over if its own hangs.
   static func urls(_ context: HostContext) -> [String] {
-    let isAlone = context.cluster.hosts(with: .controlPlane).count == 1
-    guard context.isEtcd, !isAlone, let name = name(context) else { return all(context) }
+    guard let name = usedName(on: context.host, in: context.cluster) else { return all(context) }
     return [url(context.host.nodeIP.host), url(name)]
+  }
+
+  /// Returns the name by which the host's API server reaches etcd; nil if it uses none.
+  ///
+  /// The only API server lists all members, because no other one takes over if its own hangs.
+  package static func usedName(on host: HostSpec, in cluster: ClusterSpec) -> String? {
+    guard host.roles.contains(.controlPlane), host.roles.contains(.etcd),
+      cluster.hosts(with: .controlPlane).count > 1
+    else { return nil }
+    return name(in: cluster)
   }
 
   /// Returns the URLs of all members, the host's own first.
@@ -36,7 +44,7 @@ package enum EtcdServers {
   /// The order is a ring, so each API server falls back to a different member. A control plane
   /// without a member has the lines too: it may be losing the role, and use them until it restarts.
   package static func hostLines(_ context: HostContext) -> [String] {
-    guard context.isControlPlane, let name = name(context) else { return [] }
+    guard context.isControlPlane, let name = name(in: context.cluster) else { return [] }
     let members = context.cluster.hosts(with: .etcd)
     let own = members.firstIndex { $0.name == context.host.name } ?? 0
     return Array(members[own...] + members[..<own]).map { "\($0.nodeIP) \(name)" }
@@ -44,7 +52,8 @@ package enum EtcdServers {
 
   /// Returns nil if load balancers cannot see readiness: they would keep an API server whose member
   /// hangs.
-  private static func name(_ context: HostContext) -> String? {
-    Catalog.standard.has(.anonymousPaths, at: context.minor) ? context.cluster.etcdName : nil
+  private static func name(in cluster: ClusterSpec) -> String? {
+    let minor = cluster.kubernetes.version.minor
+    return Catalog.standard.has(.anonymousPaths, at: minor) ? cluster.etcdName : nil
   }
 }

@@ -34,7 +34,7 @@ enum HTTPProxy: Component {
       while password.last == 0x0A || password.last == 0x0D { password.removeLast() }
       url.insert(contentsOf: "\(encoded(login.username.utf8)):\(encoded(password))@", at: start)
     }
-    let direct = exceptions(context) + proxy.noProxy
+    let direct = exceptions(context) + serverExceptions(context) + proxy.noProxy
     let text = [
       ("http_proxy", url), ("https_proxy", url), ("no_proxy", direct.joined(separator: ",")),
     ]
@@ -66,6 +66,15 @@ enum HTTPProxy: Component {
     return ["localhost", "127.0.0.1", "::1", "169.254.169.254", ".svc", ".\(network.dnsDomain)"]
       + (subnets + inside).map(\.description) + servers.map(\.description)
       + [cluster.controlPlane.endpoint?.host].compactMap(\.self)
+  }
+
+  /// What the API server reaches directly too, if a drop-in of the user gives it the variables.
+  private static func serverExceptions(_ context: HostContext) -> [String] {
+    let dropIns = "\(UnitFile.directory)/\(APIServer.name).service.d/"
+    guard context.host.system.files.contains(where: { $0.path.hasPrefix(dropIns) }),
+      let name = EtcdServers.usedName(on: context.host, in: context.cluster)
+    else { return [] }
+    return [name]
   }
 
   /// Returns the bytes as a part of a URL (RFC 3986, 2.1), without anything that quotes could end.

@@ -66,9 +66,13 @@ struct SystemConflicts {
       ? (cluster.network.podCIDRs.all + cluster.network.serviceCIDRs.all).filter {
         !exceptions.covers($0)
       } : []
-    guard !machines.isEmpty || !networks.isEmpty else { return nil }
+    var others: [String] = networks.map(\.description)
+    if let name = EtcdServers.usedName(on: host.spec, in: cluster), !exceptions.covers(host: name) {
+      others.append(name)
+    }
+    guard !machines.isEmpty || !others.isEmpty else { return nil }
     var seen: Set<String> = []
-    let entries = (machines.map(subnet(of:)) + networks.map(\.description)).filter {
+    let entries = (machines.map(subnet(of:)) + others).filter {
       seen.insert($0).inserted
     }
     return Conflict(
