@@ -41,7 +41,7 @@ extract() {
   chmod +x "$4"
 }
 
-# etcd_release FOLDER prints the release of the etcd that collect_content has put there.
+# etcd_release FOLDER prints the release of the etcd that collect_programs has put there.
 etcd_release() {
   "$1/etcd/programs/etcd" --version | sed -n 's/^etcd Version: //p'
 }
@@ -56,8 +56,9 @@ containerd_programs() (
   dpkg-deb --fsys-tarfile "$packages"/runc_*.deb | tar -x -C "$1" --strip-components 3 ./usr/sbin/runc
 )
 
-# collect_content FOLDER VERSION... fills a new folder, with the programs of these Kubernetes releases.
-collect_content() (
+# collect_programs FOLDER VERSION... fills a new folder for clusters of these Kubernetes releases that have no add-ons,
+# on hosts that have their packages.
+collect_programs() (
   set -e
   content=$1
   shift
@@ -68,10 +69,6 @@ collect_content() (
   done
   programs=$(network_plugins)
   ln -s "$programs" "$content/cni-plugins"
-  conda_forge "$KUBEWRIGHT_CACHE/releases/coredns" coredns=1.8.4
-  ln -s "$KUBEWRIGHT_CACHE/releases/coredns/bin/coredns" "$content/images/coredns"
-  program=$(helm_program)
-  ln -s "$program" "$content/helm/$("$program" version --template '{{.Version}}' | cut -d + -f 1)"
   CGO_ENABLED=0 go build -o "$content/images/pause" Sources/Artifacts/Images/pause.go
 
   packages=$(download_packages debian trixie etcd-server etcd-client busybox-static)
@@ -86,6 +83,17 @@ collect_content() (
   fi
   ln -s programs "$content/etcd/v$(etcd_release "$content")"
   extract "$packages" busybox-static busybox "$content/images/busybox"
+)
+
+# collect_content FOLDER VERSION... also collects CoreDNS, Helm, an old BusyBox, containerd and Ubuntu's packages.
+collect_content() (
+  set -e
+  collect_programs "$@"
+  content=$1
+  conda_forge "$KUBEWRIGHT_CACHE/releases/coredns" coredns=1.8.4
+  ln -s "$KUBEWRIGHT_CACHE/releases/coredns/bin/coredns" "$content/images/coredns"
+  program=$(helm_program)
+  ln -s "$program" "$content/helm/$("$program" version --template '{{.Version}}' | cut -d + -f 1)"
   install_ubuntu_keyring >&2
   packages=$(download_packages ubuntu bionic busybox-static)
   extract "$packages" busybox-static busybox "$content/images/busybox-old"

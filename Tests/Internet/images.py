@@ -64,8 +64,7 @@ def layer(image: Image, content: Path) -> bytes:
             add(folder, mode, kind=tarfile.DIRTYPE)
         add("etc/passwd", 0o644, PASSWD)
         add("etc/group", 0o644, GROUP)
-        if image.program:
-            program = content / "images" / image.program
+        if image.program and (program := content / "images" / image.program).exists():
             add(image.path, 0o755, program.read_bytes())
             if image.is_shell:
                 applets = subprocess.check_output(["busybox", "--list"], executable=program, text=True).split()

@@ -30,17 +30,26 @@ make_site_certificates() {
     -CAkey "$internet/ca.key" -addext basicConstraints=CA:FALSE -addext "subjectAltName=${names%,}"
 }
 
+install_internet_tools() {
+  install_missing docker-registry:docker-registry dnsmasq:dnsmasq-base apt-ftparchive:apt-utils go:golang-go \
+    openssl:openssl python3:python3 curl:curl
+}
+
 # internet_up NETWORK VERSION... serves at NETWORK.2, in the running lab whose management network is NETWORK.0/24, with
 # the programs of these Kubernetes releases.
 internet_up() {
-  install_missing docker-registry:docker-registry dnsmasq:dnsmasq-base apt-ftparchive:apt-utils go:golang-go \
-    openssl:openssl python3:python3 curl:curl
+  install_internet_tools
+  mkdir -m 0700 "$internet"
+  (shift && collect_content "$internet/content" "$@")
+  serve_internet "$1"
+}
+
+# serve_internet NETWORK serves what is in $internet/content. It can run again for another lab.
+serve_internet() {
   internet_address=$1.2
   # The lab's interface on this computer has the name of its namespace.
   namespace=$(ip -o address show to "$1.1" | awk '{ print $2 }')
-  shift
-  mkdir -m 0700 "$internet" "$internet/faults"
-  collect_content "$internet/content" "$@"
+  mkdir -p "$internet/faults"
   make_site_certificates 2>"$internet/openssl.log"
   ip -n "$namespace" link set lo up
   ip -n "$namespace" address replace "$internet_address/24" dev management
