@@ -96,7 +96,7 @@ enum Scale {
   private static func cluster(of count: Int) -> ClusterSpec {
     ClusterSpec(
       name: "scale",
-      kubernetes: KubernetesSpec(version: KubernetesVersion(1, 20, 2)),
+      kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 3)),
       controlPlane: ControlPlaneSpec(endpoint: Endpoint(host: "api.scale.example")),
       network: NetworkSpec(podCIDR: CIDR(base: IPAddress(raw: 0x6440_0000), prefix: 10)),
       hosts: (0..<count).map { index in

@@ -7,6 +7,8 @@
 
 # A script may set another release, whose programs are in the folder $release_programs.
 tested_version=v1.20.2 pause_image=k8s.gcr.io/pause:3.2 kubeadm_api=kubeadm.k8s.io/v1beta2 release_programs=
+# kubeadm chooses etcd's flags by this tag.
+etcd_tag=3.4.13-0
 
 # program NAME [KEY] prints the path of a program or an image archive for that release, or another KEY of it.
 # Other tests leave some in folders and mirrors, and pause images of other releases.
@@ -30,8 +32,8 @@ copy() {
   done
 }
 
-# make_images: those that kubeadm asks for, from programs that are here.
-make_images() {
+# make_server_images: those that kubeadm asks for, from programs that are here.
+make_server_images() {
   for name in kube-apiserver kube-controller-manager kube-scheduler kube-proxy etcd; do
     install -D -m 0755 "$(program $name)" "$work/root/$name/usr/local/bin/$name"
     mkdir "$work/root/$name/tmp"
@@ -48,10 +50,14 @@ make_images() {
   for reference in $("$(program kubeadm)" config images list --kubernetes-version "$tested_version"); do
     name=${reference##*/}
     name=${name%:*}
-    # kubeadm chooses etcd's flags by this tag.
-    [ "$name" != etcd ] || reference=${reference%:*}:3.4.13-0
+    [ "$name" != etcd ] || reference=${reference%:*}:$etcd_tag
     [ ! -d "$work/root/$name" ] || image "$reference" "$work/root/$name" >"$work/images/$name.tar"
   done
+}
+
+# make_images: all that hosts without a registry need.
+make_images() {
+  make_server_images
   cp "$(program pause.tar)" "$(program busybox.tar)" "$work/images"
 }
 
@@ -59,6 +65,11 @@ make_images() {
 prepare() {
   on "$1" sh -c 'apt-get update -qq
     apt-get install -y -qq --no-install-recommends containerd iptables conntrack socat ethtool kmod'
+  install_programs "$1"
+}
+
+# install_programs HOST: the same on a host that has a container runtime.
+install_programs() {
   for name in kubelet kubeadm kubectl; do
     on "$1" sh -c "cat >/usr/bin/$name && chmod 0755 /usr/bin/$name" <"$(program $name)"
   done
@@ -107,20 +118,23 @@ systemctl restart containerd
 END
 }
 
-# subnet HOST prints the pod network of its node.
-subnet() {
-  on node-1 kubectl --kubeconfig /etc/kubernetes/admin.conf get node "$1" -o 'jsonpath={.spec.podCIDR}'
+# read_subnets COUNT writes each node's name and pod network to $work/subnets, and fails unless COUNT nodes have one.
+read_subnets() {
+  on node-1 kubectl --kubeconfig /etc/kubernetes/admin.conf get nodes \
+    -o 'jsonpath={range .items[*]}{.metadata.name}{" "}{.spec.podCIDR}{"\n"}{end}' >"$work/subnets" \
+    && [ "$(grep -c / "$work/subnets")" = "$1" ]
 }
 
-# connect HOST ALL-HOSTS...: a pod network by hand.
-connect() {
-  host=$1 own=$(subnet "$1") routes=
-  shift
-  [ -n "$own" ] || return 1
-  for other in "$@"; do
-    [ "$other" = "$host" ] || routes="$routes ip route replace $(subnet "$other") via $network.1${other#node-} &&"
-  done
-  on "$host" sh -s <<END
+# route_pods HOST: a pod network by hand.
+route_pods() {
+  routes=
+  while read -r other subnet; do
+    case $other in
+      "$1") own=$subnet ;;
+      *) routes="$routes ip route replace $subnet via $network.1${other#node-} &&" ;;
+    esac
+  done <"$work/subnets"
+  on "$1" sh -s <<END
 mkdir -p /etc/cni/net.d
 cat >/etc/cni/net.d/10-hand.conflist <<FILE
 {"cniVersion": "0.3.1", "name": "hand", "plugins": [{"type": "bridge", "bridge": "cni0", "isGateway": true,
@@ -142,15 +156,28 @@ join() {
     --discovery-token-unsafe-skip-ca-verification --ignore-preflight-errors=all "$@"
 }
 
+# together FUNCTION HOST... calls the function for all hosts at the same time.
+together() (
+  action=$1 processes=
+  shift
+  for host in "$@"; do
+    "$action" "$host" &
+    processes="$processes $!"
+  done
+  for process in $processes; do wait "$process" || exit 1; done
+)
+
+name_control_planes() {
+  for number in $(seq "$count"); do echo "$network.1$number api.test"; done | on "$1" sh -c 'cat >>/etc/hosts'
+}
+
 # create_cluster NETWORK COUNT HOST...: the first hosts are control planes with a member of etcd, as many as COUNT, and
 # the others are workers. They have the addresses NETWORK.11, .12 and so on. The name api.test stands for all control
 # planes, as in a DNS without a load balancer.
 create_cluster() {
   network=$1 count=$2
   shift 2
-  for host in "$@"; do
-    for number in $(seq "$count"); do echo "$network.1$number api.test"; done | on "$host" sh -c 'cat >>/etc/hosts'
-  done
+  together name_control_planes "$@" || return 1
   on "$1" sh -c 'cat >/root/kubeadm.yaml' <<END
 apiVersion: $kubeadm_api
 kind: InitConfiguration
@@ -162,7 +189,7 @@ certificateKey: "$certificate_key"
 apiVersion: $kubeadm_api
 kind: ClusterConfiguration
 kubernetesVersion: $tested_version
-etcd: {local: {imageTag: 3.4.13-0}}
+etcd: {local: {imageTag: $etcd_tag}}
 controlPlaneEndpoint: api.test:6443
 networking: {podSubnet: 10.200.0.0/16, serviceSubnet: 10.90.0.0/16}
 ---
@@ -193,11 +220,6 @@ END
   done
   for process in $joining; do wait "$process" || return 1; done
   # Kubernetes 1.20 can leave clients of this server without news after etcd had no leader, as during the first join.
-  [ "$count" = 1 ] || on "$1" pkill -9 kube-apiserver
-  for host in "$@"; do within 60 connect "$host" "$@" || return 1; done
-}
-
-# ask PATH: what the API says to kubeadm's administrator.
-ask() {
-  on node-1 kubectl --kubeconfig /etc/kubernetes/admin.conf get --raw "$1"
+  [ "$count" = 1 ] || [ -n "$release_programs" ] || on "$1" pkill -9 kube-apiserver
+  within 60 read_subnets $# && together route_pods "$@"
 }

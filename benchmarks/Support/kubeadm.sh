@@ -1,0 +1,26 @@
+# SPDX-License-Identifier: Apache-2.0
+# Sets up kubeadm for the releases of the benchmarks.
+# shellcheck shell=bash disable=SC2154,SC2034 # it shares variables with the script that sources it
+
+. Tests/EndToEnd/Support/kubeadm.sh
+
+pause_image=registry.k8s.io/pause:3.10.1 kubeadm_api=kubeadm.k8s.io/v1beta4
+
+# use_release VERSION [PROGRAM...] gives kubeadm that release, the CNI plugins that Kubewright gets, and more programs.
+use_release() {
+  tested_version=v$1 release_programs=$work/release-$1
+  rm -rf "$work/images" "$work/root" "$release_programs"
+  mkdir "$work/images" "$release_programs"
+  ln -s "$(release "$1")"/* "$(network_plugins)"/* "${@:2}" "$release_programs"
+}
+
+their_kubectl() { on node-1 kubectl --kubeconfig /etc/kubernetes/admin.conf "$@"; }
+
+# create_ready_cluster CONTROL-PLANES
+create_ready_cluster() {
+  # shellcheck disable=SC2086 # a list of names
+  create_cluster "$network" "$1" $nodes
+  mark "all nodes have joined"
+  their_kubectl wait --for=condition=Ready --timeout=300s node --all
+  mark "all nodes are Ready"
+}
