@@ -69,7 +69,8 @@ collect_programs() (
   done
   programs=$(network_plugins)
   ln -s "$programs" "$content/cni-plugins"
-  CGO_ENABLED=0 go build -o "$content/images/pause" Sources/Artifacts/Images/pause.go
+  cp Sources/Artifacts/Images/pause.go Tests/Internet/pause-version.go "$content/images"
+  CGO_ENABLED=0 go build -o "$content/images/pause" "$content"/images/*.go
 
   packages=$(download_packages debian trixie etcd-server etcd-client busybox-static)
   programs=$content/etcd/programs

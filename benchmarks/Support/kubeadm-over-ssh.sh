@@ -69,6 +69,9 @@ install_with_kubeadm() {
   create_ready_cluster "$control_planes"
 }
 
+# A busy API server may drop a request, and an operator would repeat the command.
+patient_kubectl() { within 2 their_kubectl "$@"; }
+
 # The steps of "Upgrading kubeadm clusters" in Kubernetes' documentation, one node at a time as with Kubewright. In
 # kubeadm's favor, all hosts download at once, `upgrade plan` is left out, and etcd and the certificates stay.
 upgrade_with_kubeadm() {
@@ -79,18 +82,20 @@ upgrade_with_kubeadm() {
     case $node in
       node-1) on "$node" kubeadm upgrade apply "$tested_version" --yes "${flags[@]}" ;;
       *) on "$node" kubeadm upgrade node "${flags[@]}" ;;
-    esac 2>&1 | while IFS= read -r line; do mark "$node: $line"; done
+    esac 2>&1 | while IFS= read -r line; do
+      case $line in *WARNING* | *'Waiting for'* | *'upgraded successfully'*) mark "$node: $line" ;; *) echo "$line" ;; esac
+    done
   done
   for node in $nodes; do
     is_control_plane "$node" || on "$node" kubeadm upgrade node "${flags[@]}"
-    their_kubectl drain "$node" --ignore-daemonsets --timeout=300s
+    patient_kubectl drain "$node" --ignore-daemonsets --timeout=300s
     mark "$node is drained"
     on "$node" sh -c 'mv /usr/bin/kubelet.new /usr/bin/kubelet && systemctl daemon-reload && systemctl restart kubelet'
-    their_kubectl wait "node/$node" --timeout=300s "--for=jsonpath={.status.nodeInfo.kubeletVersion}=$tested_version"
-    their_kubectl wait "node/$node" --timeout=300s --for=condition=Ready
-    their_kubectl uncordon "$node"
+    patient_kubectl wait "node/$node" --timeout=300s "--for=jsonpath={.status.nodeInfo.kubeletVersion}=$tested_version"
+    patient_kubectl wait "node/$node" --timeout=300s --for=condition=Ready
+    patient_kubectl uncordon "$node"
     mark "$node is Ready"
   done
-  their_kubectl --namespace kube-system rollout status daemonset/kube-proxy --timeout=300s
+  patient_kubectl --namespace kube-system rollout status daemonset/kube-proxy --timeout=300s
   mark "kube-proxy is rolled out"
 }
