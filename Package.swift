@@ -381,6 +381,12 @@ for target in package.targets where target.type != .system && target.type != .pl
   if Context.environment["KUBEWRIGHT_WARNINGS"] == "error" {
     target.swiftSettings?.append(.treatAllWarnings(as: .error))
   }
+  // scripts/test builds without an index, but on Linux SwiftPM needs that of the tests.
+  if target.isTest, let index = Context.environment["KUBEWRIGHT_TEST_INDEX"] {
+    target.swiftSettings?.append(
+      .unsafeFlags(["-index-store-path", index, "-index-ignore-system-modules"])
+    )
+  }
   #if os(macOS)
   // macOS has no part of Foundation with this name, only the whole.
   target.swiftSettings?.append(

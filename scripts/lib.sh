@@ -117,6 +117,9 @@ swift_build() {
 }
 swift_test() { swift test --build-system native --skip-build --scratch-path "$KUBEWRIGHT_BUILD" "$@"; }
 
+# build_folder prints where the link $KUBEWRIGHT_BUILD/debug leads, also before the first build.
+build_folder() { swift build --build-system native --show-bin-path --scratch-path "$KUBEWRIGHT_BUILD"; }
+
 # forbid_warnings makes warnings in our targets errors (Package.swift). All checks call it, so they share one build.
 forbid_warnings() { export KUBEWRIGHT_WARNINGS="${KUBEWRIGHT_WARNINGS:-error}"; }
 
