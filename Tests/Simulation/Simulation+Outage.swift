@@ -14,7 +14,10 @@ extension Simulation {
     let servers = hosts.prefix(size).shuffled(using: &generator)
     var dead = Array(servers.prefix(.random(in: 1...size / 2, using: &generator)))
     let roles: Set<Role> = [.etcd, .controlPlane, .worker]
-    var steps = servers.map { Step.roles($0, roles) } + [.up] + dead.map(Step.powerOff)
+    // From 1.32, API servers reach the other members of etcd by a name.
+    let minor = seed.isMultiple(of: 2) ? 30 : 32
+    var steps = servers.map { Step.roles($0, roles) }
+    steps += [.minor(minor), .up] + dead.map(Step.powerOff)
     for _ in 0..<5 {
       let number = Int.random(in: 1...3, using: &generator)
       let living = servers.last { !dead.contains($0) } ?? ""
@@ -25,7 +28,7 @@ extension Simulation {
       case 3: steps += [.edit(.files(revision: number)), .upKilled(after: number)]
       case 4 where size == 3: steps.append(.roles("d", number == 1 ? [] : [.worker]))
       case 4, 5: steps += [.edit(.metrics(true)), .up, .edit(.metrics(false))]
-      case 6: steps += [.minor(31), .up, .minor(30)]
+      case 6: steps += [.minor(minor + 1), .up, .minor(minor)]
       case 7:
         let commands: [Command] = [.replaceAuthority(.etcd), .replaceSecretsKey, .replaceTokenKey]
         steps.append(.run(commands[number - 1], killedAfter: nil))
