@@ -40,10 +40,10 @@ enum SimulatedRendering {
       }
   }
 
-  /// A file stands in for the lines in /etc/hosts, in the releases whose API servers need them.
+  /// A file stands in for the lines in /etc/hosts, on the hosts that get some.
   private static func names(_ context: HostContext) -> [StagedResource] {
-    guard context.scope == .everything, context.minor >= Minor(1, 32) else { return [] }
     let text = EtcdServers.hostLines(context).map { "\($0)\n" }.joined()
+    guard context.scope == .everything, !text.isEmpty else { return [] }
     return [StagedResource(.prepare, .file(File(path: "/etc/hosts", text: text, reason: "")))]
   }
 
