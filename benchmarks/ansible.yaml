@@ -12,7 +12,7 @@
         src: "{{ tree }}/{{ inventory_hostname }}/"
         dest: /
         mode: preserve
-      notify: restart
+      register: files
 
     - name: Folders of etcd
       ansible.builtin.file: {path: "{{ item }}", state: directory, owner: etcd, recurse: true}
@@ -28,17 +28,13 @@
         touch /var/lib/images-are-loaded
       args: {creates: /var/lib/images-are-loaded}
 
+    - name: Unit files
+      ansible.builtin.systemd: {daemon_reload: true}
+      when: files.changed
+
     - name: Units
       ansible.builtin.systemd:
         name: "{{ item }}"
         enabled: true
-        state: started
-        daemon_reload: true
-      loop: "{{ units.split() }}"
-
-  handlers:
-    - name: restart
-      ansible.builtin.systemd:
-        name: "{{ item }}"
-        state: restarted
+        state: "{{ 'restarted' if files.changed else 'started' }}"
       loop: "{{ units.split() }}"
