@@ -4,6 +4,7 @@ import AsyncHTTPClient
 import FoundationEssentials
 import NIOCore
 import NIOHTTP1
+import NIOHTTPCompression
 import NIOPosix
 import NIOSSL
 import TLS
@@ -90,6 +91,8 @@ package struct SecureClient: Sendable {
     configuration.dnsOverride = [Self.forwardedServer: "127.0.0.1"]
     configuration.timeout = .init(connect: .seconds(5), read: .seconds(60))
     configuration.httpVersion = .http1Only
+    // Lists and metrics have megabytes, and would fill a slow link.
+    configuration.decompression = .enabled(limit: .size(256 << 20))
     configuration.redirectConfiguration = .disallow
     configuration.connectionPool.retryConnectionEstablishment = false
     // A connection to a host that has lost its power would only time out, so none is kept for long.

@@ -78,11 +78,18 @@ import Values
     }
   }
 
-  @Test func limitsTheResponse() async throws {
+  @Test func acceptsACompressedResponse() async throws {
+    try await TLSServer.with { server in
+      let reply = try await server.client { try await $0.send("GET", "/packed") }
+      #expect(reply.status == 200 && reply.body.count == 100_000)
+    }
+  }
+
+  @Test(arguments: ["/large", "/packed"]) func limitsTheResponse(_ path: String) async throws {
     try await TLSServer.with { server in
       try await server.client { client in
         let failure = try await #require(throws: Failure.self) {
-          try await client.send("GET", "/large", limit: 1024)
+          try await client.send("GET", path, limit: 1024)
         }
         #expect(failure.kind == .unreachable)
       }

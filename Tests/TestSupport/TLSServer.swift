@@ -66,7 +66,7 @@ package struct TLSServer: Sendable {
 
   /// Says who its client is, by the client's certificate.
   package static let program = """
-    import http.server
+    import gzip, http.server
     class Handler(http.server.BaseHTTPRequestHandler):
       protocol_version = "HTTP/1.1"
       def answer(self):
@@ -79,10 +79,15 @@ package struct TLSServer: Sendable {
           "/changed": (409, '{"kind": "Status", "reason": "Conflict"}'),
           "/forbidden": (403, '{"kind": "Status", "message": "nodes is forbidden"}'),
         }.get(self.path, (404, "not found"))
-        self.send_response(status)
-        self.send_header("Content-Length", str(len(text)))
+        data = text.encode()
+        is_packed = self.path == "/packed" and "gzip" in self.headers.get("Accept-Encoding", "")
+        self.send_response(200 if is_packed else status)
+        if is_packed:
+          data = gzip.compress(b"x" * 100000)
+          self.send_header("Content-Encoding", "gzip")
+        self.send_header("Content-Length", str(len(data)))
         self.end_headers()
-        self.wfile.write(text.encode())
+        self.wfile.write(data)
       do_GET = do_PATCH = answer
       def log_message(self, *words): pass
     \(serving(asksClients: true))
