@@ -44,6 +44,7 @@ import Values
   private func applier(
     _ transports: [ScriptedTransport],
     resources: [Resource],
+    next: [String: [Binary]] = [:],
     stages: [Stage] = [.prepare],
     state: StateFolder,
     port: Int = 6443,
@@ -82,6 +83,7 @@ import Values
       simulated: servers
     )
     var survey = Survey(cluster)
+    survey.nextBinaries = next
     survey.hosts = hosts.map {
       HostState(
         host: $0,
@@ -253,6 +255,34 @@ import Values
       let uploads = await record.entries.filter { $0.contains("upload") }
       #expect(uploads == ["b upload \(Digest(of: "x").short)"])
     }
+  }
+
+  @Test func whatAnInterruptedRunHasDownloadedAheadStays() async throws {
+    let next = ["cached", "new"].map { (name: String) -> Binary in
+      let url = "https://site.example/\(name)"
+      return Binary(
+        path: "/usr/bin/x",
+        digest: Digest(of: name),
+        size: 1,
+        source: "",
+        url: url,
+        reason: ""
+      )
+    }
+    let scripts = Recording()
+    let cache = "\(Digest(of: "x").hex)\n\(next[0].digest.hex)\n"
+    let host = ScriptedTransport(host: "a") { script in
+      await scripts.add(script)
+      return ScriptResult(exitCode: 0, standardOutput: cache, standardError: "")
+    }
+    try await with { state in
+      let run = applier([host], resources: [Self.binary], next: ["a": next], state: state)
+      try await run.applier.run([run.steps[0], Step(action: .downloadAhead(["a": next]))])
+    }
+    let text: String = await scripts.entries.joined(separator: "\n")
+    let cleanings = text.split(separator: "\n").filter { $0.hasPrefix("keep_cached ") }
+    #expect(cleanings.map { $0.contains(next[0].digest.hex) } == [true, true])
+    #expect(text.contains("site.example/new") && !text.contains("site.example/cached"))
   }
 
   /// With any other stamp, the next run would restart the service.

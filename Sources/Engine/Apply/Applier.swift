@@ -61,7 +61,7 @@ package struct Applier: Sendable {
         }
       }
       // Only `downloadAhead` is left, which comes after the last `sendBinaries`.
-      if !downloads.isEmpty { await gate.events(.phase("download for the next upgrade")) }
+      if !downloads.isEmpty { await gate.events(.phase("finish the next upgrade's downloads")) }
       try await downloads.waitForAll()
     }
   }
@@ -73,7 +73,8 @@ package struct Applier: Sendable {
       store: surveyor.artifacts,
       storeEvents: surveyor.artifactEvents,
       events: events,
-      desired: { survey.desired(on: $0).map(\.resource) }
+      desired: { survey.desired(on: $0).map(\.resource) },
+      next: survey.nextBinaries
     )
   }
 
@@ -119,7 +120,9 @@ package struct Applier: Sendable {
       downloads.addTask { try await delivery.download(missing) }
     case .downloadAhead(let binaries):
       // The next plan gets the binaries that have not arrived, and reports why.
-      downloads.addTask { try await makeDelivery(survey, events: { _ in }).download(binaries) }
+      let delivery = makeDelivery(resolved, events: { _ in })
+      let missing = (try? await delivery.missing(among: binaries)) ?? binaries
+      downloads.addTask { try await delivery.download(missing) }
     case .sendBinaries(let binaries):
       let delivery = makeDelivery(resolved, events: events)
       let sent: BinaryDelivery.Binaries

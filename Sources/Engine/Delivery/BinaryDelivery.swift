@@ -19,6 +19,8 @@ struct BinaryDelivery: Sendable {
   let events: EventSink
   /// Returns all resources of a host.
   let desired: @Sendable (String) -> [Resource]
+  /// The binaries of the next upgrade, which the caches keep too.
+  var next: Binaries = [:]
 
   /// The binaries of each host.
   typealias Binaries = [String: [Binary]]
@@ -34,17 +36,22 @@ struct BinaryDelivery: Sendable {
 
   /// Returns those of the binaries that the hosts' caches lack.
   func missing(_ binaries: [String: [ResourceID]]) async throws -> Binaries {
-    try await fleet.all(of: Array(binaries.keys)) { member -> [Binary] in
-      let desired = desired(member.spec.name)
-      var wanted: [Digest: Binary] = [:]
-      for case .binary(let binary) in desired
-      where binaries[member.spec.name, default: []].contains(binary.id) {
-        wanted[binary.digest] = binary
+    var wanted: Binaries = [:]
+    for (host, ids) in binaries {
+      var distinct: [Digest: Binary] = [:]
+      for case .binary(let binary) in desired(host) where ids.contains(binary.id) {
+        distinct[binary.digest] = binary
       }
-      return try await member.access.missing(
-        wanted.values.sorted { $0.path < $1.path },
-        desired: desired
-      )
+      wanted[host] = distinct.values.sorted { $0.path < $1.path }
+    }
+    return try await missing(among: wanted)
+  }
+
+  func missing(among wanted: Binaries) async throws -> Binaries {
+    try await fleet.all(of: Array(wanted.keys)) { member -> [Binary] in
+      let host = member.spec.name
+      let kept: [Resource] = desired(host) + next[host, default: []].map(Resource.binary)
+      return try await member.access.missing(wanted[host] ?? [], desired: kept)
     }.filter { !$0.value.isEmpty }
   }
 
