@@ -36,6 +36,11 @@ package struct OpenWatches: Sendable, Equatable {
     }
   }
 
+  /// Whether some client that had a watch in `former` has none.
+  package func isBelow(_ former: OpenWatches) -> Bool {
+    former.counts.contains { counts[$0.key, default: 0] < $0.value }
+  }
+
   /// Describes the first count that differs; nil if none does.
   ///
   /// A higher count differs too, because new watches could hide missing ones.

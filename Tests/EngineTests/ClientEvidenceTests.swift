@@ -33,6 +33,17 @@ struct ClientEvidenceTests {
     #expect(passed.firstIndex(of: true) == end)
   }
 
+  @Test(arguments: [("2", 120), ("2?", 120), ("23", 120), ("3", 60), ("24", 60), ("?", 60)])
+  func aMissingWatchGetsTwoBackoffs(counts: String, seconds: Int) throws {
+    var evidence = ClientEvidence(
+      baseline: try #require(OpenWatches(metrics: [[line("pods", "3")]]))
+    )
+    for count in counts {
+      _ = evidence.add(OpenWatches(metrics: [[line("pods", "\(count)")]]), renewals: [:])
+    }
+    #expect(evidence.limit == .seconds(seconds))
+  }
+
   @Test(arguments: [("33", "3"), ("233", "3"), ("?3?3", "3"), ("2323", "?"), ("????", "?")])
   func aBaselineNeedsTwoEqualSamples(counts: String, result: String) async throws {
     var samples: [OpenWatches?] = counts.map { OpenWatches(metrics: [[line("pods", "\($0)")]]) }

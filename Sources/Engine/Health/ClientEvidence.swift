@@ -49,6 +49,17 @@ enum WatchBaseline: Sendable, Equatable {
 struct ClientEvidence {
   static let leaders = ["kube-controller-manager", "kube-scheduler"]
 
+  /// The longest pause between two attempts of a client.
+  ///
+  /// Source: the backoff in reflector.go of client-go.
+  static let backoff = Duration.seconds(60)
+
+  /// How long after the servers' start drains wait for the evidence.
+  ///
+  /// A client pauses a second time if the new server rejects its watch as too old. So a missing
+  /// watch doubles the time.
+  private(set) var limit = Self.backoff
+
   private let baseline: OpenWatches
   /// The renewals at the time when the watches became complete.
   private var first: [String: String] = [:]
@@ -59,6 +70,9 @@ struct ClientEvidence {
   mutating func add(_ watches: OpenWatches?, renewals: [String: String]) -> String? {
     var reason: String? = "an API server does not report its watches"
     if let watches { reason = watches.difference(from: baseline) }
+    if let watches, watches != baseline {
+      limit = Self.backoff * (watches.isBelow(baseline) ? 2 : 1)
+    }
     guard reason == nil else {
       first = [:]
       return reason

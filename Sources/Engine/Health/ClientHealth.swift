@@ -27,10 +27,7 @@ struct ClientHealth {
   let health: StageHealth
   let followed: FollowedServers
 
-  /// The longest pause between two attempts of a client.
-  ///
-  /// Source: the backoff in reflector.go of client-go.
-  private static let backoff = Duration.seconds(60)
+  private static let backoff = ClientEvidence.backoff
 
   private var gate: Gate { health.gate }
 
@@ -56,22 +53,22 @@ struct ClientHealth {
   func awaitClients(of hosts: [String], baseline: WatchBaseline) async throws {
     let found = try await starts(of: hosts)
     let age = await followed.youngest(of: found) ?? Self.backoff
-    let rest = min(Self.backoff, gate.timeout) - age
-    let what = "all nodes follow the new API servers"
+    func rest(of limit: Duration) -> Duration { min(limit, gate.timeout) - age }
+    let what = Step.Condition.nodesFollow.rawValue
     guard case .counted(let former) = baseline else {
-      let poll = Poll(until: what, timeout: rest, gate.events)
-      _ = try await poll.again("up to 60 s", after: rest)
+      let poll = Poll(until: what, timeout: rest(of: Self.backoff), gate.events)
+      _ = try await poll.again("up to 60 s", after: rest(of: Self.backoff))
       return
     }
-    // Leaders renew every 2 s, so a confirmation that has begun gets the time to finish.
-    let limit: Duration = max(rest, .zero) + .seconds(10)
-    let poll = Poll(until: what, timeout: limit, gate.events)
+    let poll = Poll(until: what, timeout: Self.backoff * 3, gate.events)
     var evidence = ClientEvidence(baseline: former)
     while true {
       let renewed = try await renewals()
       let counted = try await watches(of: hosts)
       guard let reason = evidence.add(counted, renewals: renewed) else { break }
-      guard poll.elapsed < rest || counted == former,
+      // Leaders renew every 2 s, so a confirmation that has begun gets the time to finish.
+      let grace: Duration = counted == former ? .seconds(10) : .zero
+      guard poll.elapsed < max(rest(of: evidence.limit), .zero) + grace,
         try await poll.again(reason, after: .seconds(2))
       else {
         await gate.events(.note("  clients of the API have had time to connect again (\(reason))"))
