@@ -93,6 +93,9 @@ extension Planner {
     plan.skippedObjects = survey.skippedObjects.map(\.description)
     plan.skippedHosts = survey.skipped.keys.sorted()
     plan.warnings = MachineChecks.warnings(survey) + survey.warnings
+    for host in etcd?.unhealthy ?? [] {
+      plan.warnings.append("etcd is not healthy on \(host): run `kubewright status`")
+    }
     plan.leaving = Removal(survey).leaving
     plan.later = survey.later
     for (index, upgrade) in survey.later.enumerated() {
