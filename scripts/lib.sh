@@ -130,7 +130,7 @@ build_program() {
     printf '%s\n' "$KUBEWRIGHT_PROGRAM"
     return
   fi
-  say "building kubewright (a few minutes the first time, with all dependencies)"
+  say "building kubewright (the first time, about 7 minutes on two cores)"
   swift_build --scratch-path "$KUBEWRIGHT_BUILD" --product kubewright
   printf '%s\n' "$KUBEWRIGHT_BUILD/debug/kubewright"
 }
