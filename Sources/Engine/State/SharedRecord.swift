@@ -27,14 +27,23 @@ package struct SharedRecord: Sendable, Codable {
 extension StateFolder {
   private static let sharedFile = "shared.json"
 
+  /// Optimized builds of Swift 6.3 crash if a task-local value is a bare closure.
+  ///
+  /// Source: swiftlang/swift, pull request 88321.
+  package struct Sharing: Sendable {
+    let push: @Sendable () async throws -> Void
+
+    package init(push: @escaping @Sendable () async throws -> Void) { self.push = push }
+  }
+
   /// Stores the state on the hosts; set while a run holds the locks of shared state.
-  @TaskLocal package static var sharing: (@Sendable () async throws -> Void)?
+  @TaskLocal package static var sharing: Sharing?
 
   /// Lets other machines continue from the present record, if the state is shared.
   ///
   /// A run calls it after it has written the record, and before it acts on it.
   /// - Throws: `Failure` (`state`) if somebody else has stored a version since.
-  package func share() async throws { try await Self.sharing?() }
+  package func share() async throws { try await Self.sharing?.push() }
 
   /// nil if the state is on this machine only.
   package func shared() throws -> SharedRecord? {

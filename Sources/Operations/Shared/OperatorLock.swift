@@ -47,7 +47,7 @@ struct OperatorLock {
       let shared = SharedState(session)
       try await shared.settle()
       let silent = SilentHosts()
-      let share: @Sendable () async throws -> Void = { try await shared.push(sparing: silent) }
+      let share = StateFolder.Sharing { try await shared.push(sparing: silent) }
       do {
         let result = try await StateFolder.$sharing.withValue(share) { try await body() }
         try await shared.push()
