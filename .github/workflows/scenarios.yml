@@ -19,8 +19,21 @@ jobs:
       - id: list
         run: echo "names=$(scripts/end-to-end --list | jq -cRn '[inputs]')" >>"$GITHUB_OUTPUT"
 
+  # The gate tests the debug build, which hides faults of the optimizer.
+  build:
+    runs-on: ubuntu-24.04
+    container: swift:6.3-bookworm
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - run: cp "$(scripts/static)" kubewright
+      - uses: actions/upload-artifact@v5
+        with:
+          name: kubewright
+          path: kubewright
+
   scenario:
-    needs: list
+    needs: [list, build]
     strategy:
       fail-fast: false
       matrix:
@@ -34,7 +47,12 @@ jobs:
       - uses: ./.github/actions/swift
       - uses: mamba-org/setup-micromamba@v2
       - run: sudo env "PATH=$PATH" scripts/test --prepare
-      - run: sudo env "PATH=$PATH" scripts/end-to-end "$NAME"
+      - uses: actions/download-artifact@v5
+        with: {name: kubewright}
+      - run: chmod +x kubewright
+      - run: >
+          sudo env "PATH=$PATH" "KUBEWRIGHT_PROGRAM=$PWD/kubewright" "KUBEWRIGHT_STATIC=$PWD/kubewright"
+          scripts/end-to-end "$NAME"
         env:
           NAME: ${{ matrix.name }}
 
