@@ -204,8 +204,12 @@ struct SimulatedOperator {
   /// For people who look into a sequence.
   @TaskLocal static var isShown = false
 
+  struct Review: Sendable {
+    let read: @Sendable (ClusterPlan) -> Void
+  }
+
   /// Gets each plan of `up` that the operator agrees to.
-  @TaskLocal static var review: (@Sendable (ClusterPlan) -> Void)?
+  @TaskLocal static var review: Review?
 
   private func perform(
     _ command: Command,
@@ -222,7 +226,7 @@ struct SimulatedOperator {
       return try await apply(.up, session, Approval(of: saved, show: { _ in }))
     case .up, .upWithoutDestroying, .renew:
       let approval = Approval(allowsLosses: command != .upWithoutDestroying) {
-        Self.review?($0)
+        Self.review?.read($0)
         onAgreement()
         return await world.agree(to: $0)
       }

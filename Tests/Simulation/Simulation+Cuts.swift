@@ -84,7 +84,7 @@ extension Simulation {
     @Sendable func save(_ plan: ClusterPlan) {
       plans.withLock { $0.append(plan) }
     }
-    await SimulatedOperator.$review.withValue(save) {
+    await SimulatedOperator.$review.withValue(.init(read: save)) {
       for step in steps { await next.take(step) }
     }
     return (plans.withLock { $0 }, next.extent)
