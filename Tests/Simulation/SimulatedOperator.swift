@@ -204,12 +204,12 @@ struct SimulatedOperator {
   /// For people who look into a sequence.
   @TaskLocal static var isShown = false
 
-  struct Review: Sendable {
+  struct PlanReader: Sendable {
     let read: @Sendable (ClusterPlan) -> Void
   }
 
   /// Gets each plan of `up` that the operator agrees to.
-  @TaskLocal static var review: Review?
+  @TaskLocal static var review: PlanReader?
 
   private func perform(
     _ command: Command,
