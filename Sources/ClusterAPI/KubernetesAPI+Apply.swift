@@ -47,7 +47,7 @@ extension KubernetesAPI {
     switch (method, present) {
     case (.serverSide, _):
       reply = try await settled {
-        try await client.send(
+        try await send(
           "PATCH",
           "\(path)\(query)&force=true",
           body: object.encoded,
@@ -55,7 +55,7 @@ extension KubernetesAPI {
         )
       }
     case (.merge, let present?):
-      reply = try await client.send(
+      reply = try await send(
         "PATCH",
         path + query,
         body: LastApplied.patch(object, onto: present).encoded,
@@ -63,7 +63,7 @@ extension KubernetesAPI {
       )
     case (.merge, nil):
       let collection = String(path[..<(path.lastIndex(of: "/") ?? path.endIndex)])
-      reply = try await client.send(
+      reply = try await send(
         "POST",
         collection + query,
         body: LastApplied.annotated(object).encoded

@@ -21,7 +21,8 @@ extension KubernetesAPI {
       "metadata": ["name": .string(pod.name), "namespace": .string(pod.namespace)]
     ]
     if isDryRun { eviction["deleteOptions"] = ["dryRun": ["All"]] }
-    let reply = try await send("POST", path, .object(eviction), contentType: "application/json")
+    // Here 429 is an answer, so the request is not repeated.
+    let reply = try await client.send("POST", path, body: JSONValue.object(eviction).encoded)
     guard !reply.succeeded, reply.status != 404 else { return nil }
     let answer = JSONValue.parse(reply.body)
     let message = answer?["message"]?.string ?? "HTTP \(reply.status)"

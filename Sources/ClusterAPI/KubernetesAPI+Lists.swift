@@ -42,7 +42,7 @@ extension KubernetesAPI {
       let page =
         "\(path)\(separator)limit=\(Self.pageSize)"
         + (rest.isEmpty ? "" : "&continue=\(rest.percentEncoded)")
-      let reply = try await settled { try await client.send("GET", page) }
+      let reply = try await settled { try await send("GET", page) }
       if reply.status == 404 { return ([], nil) }
       // The API server keeps the state of a list for some minutes only.
       if reply.status == 410, !rest.isEmpty, restarts < Self.restartLimit {

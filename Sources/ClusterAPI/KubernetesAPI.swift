@@ -43,7 +43,7 @@ package struct KubernetesAPI: Sendable {
   /// Reads the object at `path`; returns nil if it does not exist.
   /// - Throws: `Failure` for any other error than 404.
   package func get(_ path: String) async throws -> JSONValue? {
-    let reply = try await settled { try await client.send("GET", path) }
+    let reply = try await settled { try await send("GET", path) }
     if reply.status == 404 { return nil }
     guard reply.succeeded, let value = JSONValue.parse(reply.body) else {
       throw refused("GET", path, reply)
@@ -88,7 +88,8 @@ package struct KubernetesAPI: Sendable {
   /// Merges `patch` into the object at `path` (RFC 7396).
   /// - Returns: false, without a change, if the object no longer has the patch's resourceVersion.
   package func merge(_ patch: JSONValue, into path: String) async throws -> Bool {
-    let reply = try await send("PATCH", path, patch, contentType: "application/merge-patch+json")
+    let type: String = "application/merge-patch+json"
+    let reply = try await send("PATCH", path, body: patch.encoded, contentType: type)
     if reply.status == 409 { return false }
     guard reply.succeeded else { throw refused("PATCH", path, reply) }
     return true
@@ -103,13 +104,13 @@ package struct KubernetesAPI: Sendable {
   /// Deletes the object at `path` with what belongs to it, if it exists.
   package func delete(_ path: String) async throws {
     // Otherwise the pods of a Job stay.
-    let reply = try await client.send("DELETE", "\(path)?propagationPolicy=Background")
+    let reply = try await send("DELETE", "\(path)?propagationPolicy=Background")
     guard reply.succeeded || reply.status == 404 else { throw refused("DELETE", path, reply) }
   }
 
   /// Returns the text at `path`, such as a log.
   package func text(_ path: String) async throws -> String {
-    let reply = try await client.send("GET", path)
+    let reply = try await send("GET", path)
     guard reply.succeeded else { throw refused("GET", path, reply) }
     return reply.text
   }
@@ -141,20 +142,29 @@ package struct KubernetesAPI: Sendable {
     _ object: JSONValue,
     contentType: String
   ) async throws -> JSONValue {
-    let reply = try await send(method, path, object, contentType: contentType)
+    let reply = try await send(method, path, body: object.encoded, contentType: contentType)
     guard reply.succeeded, let value = JSONValue.parse(reply.body) else {
       throw refused(method, path, reply)
     }
     return value
   }
 
+  /// Sends a request, and repeats it for ten seconds while the server answers 429.
+  ///
+  /// The server has then done nothing. It is busy, or fills the cache of a kind, as at the first
+  /// request for a custom resource.
   func send(
     _ method: String,
     _ path: String,
-    _ object: JSONValue,
-    contentType: String
+    body: [UInt8]? = nil,
+    contentType: String = "application/json"
   ) async throws -> SecureClient.Reply {
-    try await client.send(method, path, body: object.encoded, contentType: contentType)
+    var reply = try await client.send(method, path, body: body, contentType: contentType)
+    for _ in 0..<10 where reply.status == 429 {
+      try await Time.sleep(for: .seconds(1))
+      reply = try await client.send(method, path, body: body, contentType: contentType)
+    }
+    return reply
   }
 
   func refused(_ method: String, _ path: String, _ reply: SecureClient.Reply) -> Failure {
@@ -178,7 +188,9 @@ package struct KubernetesAPI: Sendable {
 extension Failure {
   /// Whether the API server could not answer, for example because the conversion webhook of a kind
   /// is down.
-  package var isServerError: Bool { (status ?? 0) >= 500 }
+  ///
+  /// The cache of such a kind never fills, so its lists keep getting 429.
+  package var isServerError: Bool { status == 429 || (status ?? 0) >= 500 }
 }
 
 /// The state of a node in the API.
