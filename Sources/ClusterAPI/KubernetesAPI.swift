@@ -149,7 +149,7 @@ package struct KubernetesAPI: Sendable {
     return value
   }
 
-  /// Sends a request, and repeats it for ten seconds while the server answers 429.
+  /// Sends a request, and repeats it up to ten times while the server answers 429.
   ///
   /// The server has then done nothing. It is busy, or fills the cache of a kind, as at the first
   /// request for a custom resource.
@@ -188,9 +188,7 @@ package struct KubernetesAPI: Sendable {
 extension Failure {
   /// Whether the API server could not answer, for example because the conversion webhook of a kind
   /// is down.
-  ///
-  /// The cache of such a kind never fills, so its lists keep getting 429.
-  package var isServerError: Bool { status == 429 || (status ?? 0) >= 500 }
+  package var isServerError: Bool { (status ?? 0) >= 500 }
 }
 
 /// The state of a node in the API.

@@ -100,6 +100,9 @@ package struct GroupKind: Sendable, Hashable, Comparable, CustomStringConvertibl
 
   package var description: String { group.isEmpty ? kind : "\(kind).\(group)" }
 
+  /// Whether `identity` is that of an object of this kind.
+  package func has(identity: String) -> Bool { identity.hasPrefix("\(self) ") }
+
   package static func < (left: Self, right: Self) -> Bool {
     left.description < right.description
   }

@@ -39,6 +39,8 @@ struct BusyServerTests {
       try await Time.$source.withValue(JumpingTime()) { try await request.send(to: api) }
     } catch let thrown as Failure { failure = thrown }
     #expect(await server.requests == (refusals == 2 ? 3 : 11))
-    #expect(failure?.isServerError == (refusals == 2 ? nil : true))
+    #expect(failure?.status == (refusals == 2 ? nil : 429))
+    // Callers would take the object for one that cannot be read, and go on without it.
+    #expect(failure?.isServerError != true)
   }
 }

@@ -60,7 +60,7 @@ final class ChartCluster: Sendable {
     )
     var survey = Survey(cluster)
     survey.running = RunningCluster()
-    survey.objects = try await desired.changes(api)
+    survey.objects = try await desired.changes(api).lines
     return (survey, desired)
   }
 

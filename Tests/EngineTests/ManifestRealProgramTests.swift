@@ -28,6 +28,7 @@ struct ManifestRealProgramTests {
       try await cluster.keepsUnrecordedJobs()
       try await cluster.doesOnlyWhatIsListed()
       if minor >= KubernetesVersion(1, 27, 0).minor { try await cluster.namesLosses() }
+      if isServerSide { try await cluster.namesAKindWithoutItsWebhook() }
       try await cluster.leavesOutATerminatingNamespace()
     }
   }
@@ -49,7 +50,7 @@ private struct Cluster {
   }
 
   private func plan(_ text: String) async throws -> [ObjectChange] {
-    try await desired(text).changes(api).sorted { $0.key < $1.key }.flatMap(\.value)
+    try await desired(text).changes(api).lines.sorted { $0.key < $1.key }.flatMap(\.value)
   }
 
   private func apply(_ plan: [ObjectChange], of text: String) async throws {
@@ -69,6 +70,45 @@ private struct Cluster {
     return changes.filter { ($0.name + $0.summary).contains("/\(name)") }.map(\.summary)
   }
 
+  func namesAKindWithoutItsWebhook() async throws {
+    let schema = "served: true, schema: {openAPIV3Schema: {type: object}}"
+    let kind = """
+      apiVersion: apiextensions.k8s.io/v1
+      kind: CustomResourceDefinition
+      metadata: {name: gears.hooked.test}
+      spec:
+        group: hooked.test
+        scope: Cluster
+        names: {kind: Gear, plural: gears}
+        versions: [{name: v1, storage: true, \(schema)}, {name: v2, storage: false, \(schema)}]
+
+      """
+    func convert(by conversion: JSONValue, works: Bool) async throws {
+      let path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/gears.hooked.test"
+      _ = try await api.merge(["spec": ["conversion": conversion]], into: path)
+      let poll = Poll(until: "the conversion has changed", timeout: .seconds(120)) { _ in }
+      while try await api.client.send("GET", "/apis/hooked.test/v2/gears/a").succeeded != works {
+        guard try await poll.again("not yet") else { throw poll.failure("not yet") }
+      }
+    }
+    try await up(kind + "---\napiVersion: hooked.test/v1\nkind: Gear\nmetadata: {name: a}\n")
+    let removal = try await plan(kind)
+    let webhook: JSONValue = [
+      "conversionReviewVersions": ["v1"],
+      "clientConfig": ["service": ["namespace": "default", "name": "gone"]],
+    ]
+    try await convert(by: ["strategy": "Webhook", "webhook": webhook], works: false)
+    try await Time.$source.withValue(JumpingTime()) {
+      let warnings = try await desired(kind).changes(api).warnings
+      #expect(warnings.map { $0.contains("Gear.hooked.test") } == [true])
+      let failure = await #expect(throws: Failure.self) { try await apply(removal, of: kind) }
+      #expect(failure?.what.contains("gear/a") == true)
+    }
+    try await convert(by: ["strategy": "None", "webhook": .null], works: true)
+    #expect(try await up(kind, about: "a") == ["no longer in the spec"])
+    #expect(try await desired(kind).changes(api).warnings == [])
+  }
+
   /// Without controllers, a deleted namespace stays.
   func leavesOutATerminatingNamespace() async throws {
     let namespace = "apiVersion: v1\nkind: Namespace\nmetadata: {name: stuck}\n"
@@ -86,7 +126,8 @@ private struct Cluster {
     )
     var desired = try desired(namespace + map("moves", in: "stuck") + map("other", in: "default"))
     desired.held = try await HeldObjects(desired.order, api)
-    #expect(try await desired.changes(api)[.addons]?.map(\.name) == ["configmap/other -n default"])
+    let lines = try await desired.changes(api).lines
+    #expect(lines[.addons]?.map(\.name) == ["configmap/other -n default"])
     let reason = try #require(desired.held.reasons.first).description
     for part in ["metrics is down", "configmap/moves -n stuck", "kubectl get apiservices"] {
       #expect(reason.contains(part))

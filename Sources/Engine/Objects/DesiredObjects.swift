@@ -53,9 +53,11 @@ struct DesiredObjects: Sendable {
     return comparison
   }
 
-  /// Returns the lines of the plan by stage.
+  /// Returns the lines of the plan by stage, and warnings about what they may lack.
   /// - Throws: `Failures` (`invalidInput`) for objects that the API server rejects.
-  func changes(_ api: KubernetesAPI) async throws -> [Stage: [ObjectChange]] {
+  func changes(_ api: KubernetesAPI) async throws
+    -> (lines: [Stage: [ObjectChange]], warnings: [String])
+  {
     let comparison = try await comparison(api)
     // The pods of a chart may define kinds when they start.
     let mayGetKinds = comparison.lacksKinds && releases.contains(where: \.isDue)
@@ -67,7 +69,7 @@ struct DesiredObjects: Sendable {
     }
     var changes = comparison.changes
     changes[.addons] = try await lines(comparison, ready: ready, api)
-    return changes
+    return (changes, comparison.unreadable.map(\.warning))
   }
 
   /// Returns the lines for add-ons, manifests and charts, of which `ready` can be applied.

@@ -31,6 +31,8 @@ struct ObjectComparison: Sendable {
 
   private(set) var pending: [Stage: [Pending]] = [:]
   private(set) var removals: [ObjectRemoval] = []
+  /// The kinds whose removals are not known.
+  private(set) var unreadable: [UnreadableKind] = []
   private(set) var chartRemoval = ChartRemoval()
   private(set) var faults: [Failure] = []
   /// Whether all faults are kinds that the cluster does not have yet.
@@ -108,8 +110,8 @@ struct ObjectComparison: Sendable {
     let known = resources
     let runs = JobRuns(parent: present)
     let dryRunMethod = try await supportsDryRuns ? method : nil
-    async let unwanted = { [kinds] () async throws -> [ObjectRemoval] in
-      guard case .now(let others, let charts) = pruning else { return [] }
+    async let unwanted = { [kinds] () async throws -> ObjectRemoval.Found in
+      guard case .now(let others, let charts) = pruning else { return ObjectRemoval.Found() }
       return try await ObjectRemoval.all(of: kinds, known, besides: all + others, charts, api)
     }()
     // A large definition of a kind keeps an API server busy for a second.
@@ -130,8 +132,10 @@ struct ObjectComparison: Sendable {
     let stages = staged.flatMap { stage, objects in objects.map { _ in stage } }
     try await add(Array(zip(stages, found)), minor: minor, api)
     if case .now(_, let charts) = pruning {
+      let members: ObjectRemoval.Found = try await unwanted
+      unreadable = members.unreadable
       chartRemoval = try await ChartRemoval(
-        unwanted,
+        members.removals,
         besides: all,
         charts,
         record: ChartRecord(parent: present),

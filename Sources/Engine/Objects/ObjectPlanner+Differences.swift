@@ -7,8 +7,13 @@ import Planner
 import Values
 
 extension ObjectPlanner {
-  /// The rendered charts, the objects that the run leaves out, and the changes by stage.
-  typealias Differences = ([Release], HeldObjects, [Stage: [ObjectChange]])
+  struct Differences: Sendable {
+    let releases: [Release]
+    let held: HeldObjects
+    let changes: [Stage: [ObjectChange]]
+    let warnings: [String]
+  }
+
   typealias EarlyAnswer = Result<Differences, any Error>
 
   /// Asks the first API server that is ready.
@@ -40,8 +45,14 @@ extension ObjectPlanner {
     let releases = try await render(api)
     var objects = try await desired(releases, api)
     objects.held = try await HeldObjects(objects.order, api)
-    var changes = try await objects.changes(api)
+    let found = try await objects.changes(api)
+    var changes: [Stage: [ObjectChange]] = found.lines
     changes[.nodes] = try await patches
-    return (releases, objects.held, changes)
+    return Differences(
+      releases: releases,
+      held: objects.held,
+      changes: changes,
+      warnings: found.warnings
+    )
   }
 }

@@ -34,6 +34,7 @@ package struct ObjectPlanner: Sendable {
   /// The charts as they were rendered for the plan; no step renders them again.
   private var releases: [Release] = []
   private(set) var held = HeldObjects()
+  private var comparisonWarnings: [String] = []
   /// Whether the plan was made without the API.
   private(set) var isBlind = false
 
@@ -116,9 +117,9 @@ package struct ObjectPlanner: Sendable {
       // Operators who join workers to EKS may lack permission for the API, so use it only if needed.
       guard try !nodes.isEmpty || !wanted(hasForeignDNS: true).isEmpty else { return [:] }
       do {
-        let (rendered, found, changes) = try await differences(unless: known)
-        (releases, held) = (rendered, found)
-        return changes
+        let found: Differences = try await differences(unless: known)
+        (releases, held, comparisonWarnings) = (found.releases, found.held, found.warnings)
+        return found.changes
       } catch let failure as Failure where failure.kind == .unreachable {
         // Earlier stages repair the API server, except that of EKS.
         if addons == nil { return [:] }
@@ -174,7 +175,8 @@ package struct ObjectPlanner: Sendable {
         try await clients.withAnyAPI { try await DefaultStorage.classes($0) }
       }
     }
-    return releases.flatMap(\.warnings) + DefaultStorage.warnings(wanted: classes, live: live ?? [])
+    return comparisonWarnings + releases.flatMap(\.warnings)
+      + DefaultStorage.warnings(wanted: classes, live: live ?? [])
   }
 
   /// Writes the data of the add-ons' secrets, if they exist.

@@ -21,6 +21,12 @@ struct ObjectRemoval: Sendable {
 }
 
 extension ObjectRemoval {
+  struct Found: Sendable {
+    var removals: [ObjectRemoval] = []
+    /// These kinds may have further ones.
+    var unreadable: [UnreadableKind] = []
+  }
+
   /// Returns the members of the ApplySet that neither `wanted` has nor `charts` need.
   static func all(
     of kinds: [GroupKind],
@@ -28,22 +34,20 @@ extension ObjectRemoval {
     besides wanted: [APIObject],
     _ charts: [Release],
     _ api: KubernetesAPI
-  ) async throws -> [Self] {
+  ) async throws -> Found {
     // An object exists in every version of its kind, and in several groups if the kind has moved.
     let wanted = Dictionary(grouping: wanted) { "\($0.kind)/\($0.name)" }
     let selector =
       "?labelSelector=\(ApplySet.memberLabel.replacing("/", with: "%2F"))%3D\(ApplySet.id)"
-    let found = try await kinds.concurrentMap(limit: 16) { kind -> [Self] in
+    let found = try await kinds.concurrentMap(limit: 16) { kind -> Found in
       // A kind that the cluster no longer serves has no objects either.
-      guard let resource = resources[kind] else { return [] }
+      guard let resource = resources[kind] else { return Found() }
       let list: JSONValue?
-      do { list = try await api.get(resource.everywhere + selector) } catch let failure as Failure
-        where failure.isServerError
-      {
-        // A later run finds them: the kind stays on the list.
-        return []
+      do { list = try await api.get(resource.everywhere + selector) } catch let failure as Failure {
+        guard let unreadable = UnreadableKind(kind, listFailure: failure) else { throw failure }
+        return Found(unreadable: [unreadable])
       }
-      return (list?["items"]?.array ?? []).compactMap { item -> Self? in
+      let removals: [Self] = (list?["items"]?.array ?? []).compactMap { item -> Self? in
         let live = APIObject(item: item, apiVersion: resource.apiVersion, kind: kind.kind)
         let isWanted = wanted["\(kind.kind)/\(live.name)"]?.contains {
           live.namespace == nil || $0.namespace ?? "default" == live.namespace
@@ -57,8 +61,9 @@ extension ObjectRemoval {
         removal.change.chart = chart?.spec.release
         return removal
       }
+      return Found(removals: removals)
     }
-    return found.flatMap(\.self)
+    return Found(removals: found.flatMap(\.removals), unreadable: found.flatMap(\.unreadable))
   }
 
   /// Whether an object with our label comes from us.

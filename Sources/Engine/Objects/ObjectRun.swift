@@ -77,9 +77,10 @@ struct ObjectRun: Sendable {
   }
 
   private func prune(_ listed: [ObjectChange]) async throws {
-    let removals = try await desired.comparison(api, of: []).removals
+    let found: ObjectComparison = try await desired.comparison(api, of: [])
+    for kind in found.unreadable { try kind.refuse(listed) }
     for shown in listed {
-      let removal = removals.first {
+      let removal = found.removals.first {
         $0.change.identity == shown.identity && $0.change.action == shown.action
       }
       // A dependent of several objects goes with whichever is deleted last.
