@@ -102,14 +102,19 @@ struct MemberDeliveryTests {
     #expect(uploads == wanted)
   }
 
+  enum Host { case recorded, unrecorded, new }
+
   /// The cache cannot get the archive, so the check fails if it needs it.
-  @Test(arguments: [true, false])
-  func aRestoreNeedsTheArchiveOnlyWithoutARecord(hasRecord: Bool) async throws {
+  @Test(arguments: [
+    ([Host.recorded], false), ([.unrecorded], true), ([.new, .new], false),
+    ([.recorded, .new], true),
+  ])
+  func aRestoreFetchesArchivesBeforeItStopsACluster(hosts: [Host], fetches: Bool) async throws {
     let folder = try Scratch()
     defer { folder.remove() }
     let binary = Self.binary(source: "\(folder.path)/etcd")
     let digest = Digest(of: "a")
-    let record: String = hasRecord ? "seal 0.member \(digest)\n" : ""
+    let record: String = hosts.contains(.recorded) ? "seal 0.member \(digest)\n" : ""
     let output =
       "id 0 \(binary.id.token)\nstat 0 81ed 1 0 0 root/root\nsha256 0 \(digest)\n\(record)end\n"
     let transport = ScriptedTransport(host: "a") { _ in
@@ -137,13 +142,15 @@ struct MemberDeliveryTests {
       inputs: SurveyInputs(credentials: PKIStore(directory: state.pki), binaries: { _ in programs })
     )
     var survey = Survey(cluster)
-    survey.facts["a"] = facts
-    survey.manifests["a"] = [ManifestEntry(id: binary.id)]
+    for (name, kind) in zip(["a", "b"], hosts) {
+      survey.facts[name] = facts
+      survey.manifests[name] = kind == .new ? [] : [ManifestEntry(id: binary.id)]
+    }
     do {
       try await surveyor.observer(for: .prepareRestore).fetchArchives(for: survey)
-      #expect(hasRecord)
+      #expect(!fetches)
     } catch let failure as Failure {
-      #expect(!hasRecord && failure.kind == .artifact)
+      #expect(fetches && failure.kind == .artifact)
     }
   }
 
