@@ -127,6 +127,16 @@ struct PKIStoreTests {
     #expect(try await names(hours: 12_000, "new.example.org") == ["new.example.org"])
   }
 
+  /// The API servers of members that leave still use the name.
+  @Test func `the last member of etcd keeps the name that all shared`() async throws {
+    let hosts: [(String, Set<Role>)] = ["one", "two", "three"].map { ($0, [.etcd, .controlPlane]) }
+    _ = try await store.ensure(cluster: .sample(hosts))
+    let bundle = try await store.ensure(cluster: .sample([hosts[0]])).bundle
+    let leaf = try #require(bundle.leaves[.etcdServer(host: "one")])
+    let facts = try #require(CertificateFacts(pem: Array(leaf.certificate.utf8)))
+    #expect(facts.names.contains("etcd.kubewright.internal"))
+  }
+
   @Test func `a leaf is renewed when a third of its lifetime is left`() async throws {
     let before = try await store.ensure(cluster: .sample()).bundle
     func outcome(hours: Double) async throws -> PKIOutcome {
