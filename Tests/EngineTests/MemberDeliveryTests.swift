@@ -104,12 +104,14 @@ struct MemberDeliveryTests {
 
   enum Host { case recorded, unrecorded, new }
 
-  /// The cache cannot get the archive, so the check fails if it needs it.
+  /// The site is down, so the check fails if it needs a file.
   @Test(arguments: [
-    ([Host.recorded], false), ([.unrecorded], true), ([.new, .new], false),
-    ([.recorded, .new], true),
+    ([Host.recorded], true, false), ([.unrecorded], true, true), ([.new, .new], true, false),
+    ([.recorded, .new], true, true), ([.recorded], false, false), ([.recorded, .new], false, true),
   ])
-  func aRestoreFetchesArchivesBeforeItStopsACluster(hosts: [Host], fetches: Bool) async throws {
+  func aRestoreFetchesBeforeItStopsACluster(hosts: [Host], isMember: Bool, fetches: Bool)
+    async throws
+  {
     let folder = try Scratch()
     defer { folder.remove() }
     let binary = Self.binary(source: "\(folder.path)/etcd")
@@ -129,7 +131,19 @@ struct MemberDeliveryTests {
     )
     let facts = HostFacts(hostname: "a", manifestCluster: "demo")
     var file = BinaryFile(digest: binary.digest, size: 1, source: binary.source)
-    file.member = Self.member
+    file.member = isMember ? Self.member : nil
+    let note = StoredArtifact(
+      name: .etcd,
+      version: "v3",
+      architecture: .amd64,
+      digest: Self.member.archive,
+      size: 1,
+      path: binary.source,
+      source: "mirror",
+      url: isMember ? "http://127.0.0.1:1/all.tgz#etcd" : "http://127.0.0.1:1/etcd",
+      published: Self.member.archive
+    )
+    try RemoteFile(note).write()
     let programs: [Architecture: [String: BinaryFile]] = [facts.architecture: ["etcd": file]]
     let state = StateFolder(besideSpec: "\(folder.path)/cluster.yaml", cluster: "demo")
     let surveyor = Surveyor(
@@ -147,10 +161,10 @@ struct MemberDeliveryTests {
       survey.manifests[name] = kind == .new ? [] : [ManifestEntry(id: binary.id)]
     }
     do {
-      try await surveyor.observer(for: .prepareRestore).fetchArchives(for: survey)
+      try await surveyor.observer(for: .prepareRestore).fetchBeforeRestore(for: survey)
       #expect(!fetches)
     } catch let failure as Failure {
-      #expect(fetches && failure.kind == .artifact)
+      #expect(fetches && failure.what.hasPrefix("cannot fetch http://127.0.0.1:1/"))
     }
   }
 

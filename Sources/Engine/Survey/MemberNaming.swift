@@ -103,37 +103,37 @@ extension ArtifactStore {
 }
 
 extension Observer {
-  /// Fetches the archives that a restore may need once it has stopped the cluster.
+  /// Fetches what a restore may need from a site once it has stopped the cluster.
   ///
-  /// Its plan compares the installed binaries, and a new host may be unable to download them. It
+  /// Its plan compares the installed binaries, and a new host may be unable to download its own. It
   /// needs no site if all hosts are new, or if all have records that match their files.
-  package func fetchArchives(for survey: Survey) async throws {
+  package func fetchBeforeRestore(for survey: Survey) async throws {
     let programs = try await surveyor.renderer.programs(for: survey)
     var installed: [String: [StagedResource]] = [:]
-    var forNewHosts: [Binary] = []
+    var newHosts: [HostFacts] = []
     for (host, facts) in survey.facts {
-      let paths: [String] = (survey.manifests[host] ?? []).filter { $0.id.kind == Binary.kind }
-        .map(\.id.name)
-      for (name, file) in programs[facts.architecture] ?? [:] where file.member?.isKnown == false {
-        func binary(at path: String) -> Binary {
-          Binary(
-            path: path,
-            digest: file.digest,
-            size: file.size,
-            source: file.source,
-            member: file.member,
-            reason: ""
-          )
+      let entries = (survey.manifests[host] ?? []).filter { $0.id.kind == Binary.kind }
+      if entries.isEmpty { newHosts.append(facts) }
+      for entry in entries {
+        let name = String(entry.id.name.split(separator: "/").last ?? "")
+        guard let file = programs[facts.architecture]?[name], file.member?.isKnown == false else {
+          continue
         }
-        if paths.isEmpty { forNewHosts.append(binary(at: name)) }
-        for path in paths where path.hasSuffix("/\(name)") {
-          installed[host, default: []].append(StagedResource(.prepare, .binary(binary(at: path))))
-        }
+        let binary = Binary(
+          path: entry.id.name,
+          digest: file.digest,
+          size: file.size,
+          source: file.source,
+          member: file.member,
+          reason: ""
+        )
+        installed[host, default: []].append(StagedResource(.prepare, .binary(binary)))
       }
     }
-    guard !installed.isEmpty else { return }
-    _ = try await resources(installed, survey)
-    _ = try await surveyor.artifacts.unpack(forNewHosts, progress: surveyor.artifactEvents)
+    if !installed.isEmpty { _ = try await resources(installed, survey) }
+    guard newHosts.count < survey.facts.count else { return }
+    let files: [BinaryFile] = newHosts.flatMap { (programs[$0.architecture] ?? [:]).values }
+    try await surveyor.artifacts.fetchRemote(files.map(\.source), progress: surveyor.artifactEvents)
   }
 }
 

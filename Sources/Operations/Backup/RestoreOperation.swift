@@ -60,7 +60,7 @@ package struct RestoreOperation: Sendable {
     // Whatever could end the restore must do so before the cluster has stopped.
     let observer = session.surveyor.observer(for: .prepareRestore)
     let survey = try await observer.preflight()
-    try await observer.fetchArchives(for: survey)
+    try await observer.fetchBeforeRestore(for: survey)
     try await requireTool(on: first, survey)
     try await requireSnapshot(on: first)
     // The data names hosts of the past, which may run the original cluster.
