@@ -102,49 +102,53 @@ struct MemberDeliveryTests {
     #expect(uploads == wanted)
   }
 
-  enum Host { case recorded, unrecorded, new }
+  enum Installed { case recorded, unrecorded, ofAnotherRelease, absent }
 
   /// The site is down, so the check fails if it needs a file.
   @Test(arguments: [
-    ([Host.recorded], true, false), ([.unrecorded], true, true), ([.new, .new], true, false),
-    ([.recorded, .new], true, true), ([.recorded], false, false), ([.recorded, .new], false, true),
+    (Installed.recorded, true, false), (.unrecorded, true, true), (.absent, true, true),
+    (.unrecorded, false, false), (.ofAnotherRelease, false, true), (.absent, false, true),
   ])
-  func aRestoreFetchesBeforeItStopsACluster(hosts: [Host], isMember: Bool, fetches: Bool)
+  func aRestoreFetchesWhatAHostLacks(installed: Installed, isMember: Bool, fetches: Bool)
     async throws
   {
     let folder = try Scratch()
     defer { folder.remove() }
-    let binary = Self.binary(source: "\(folder.path)/etcd")
     let digest = Digest(of: "a")
-    let record: String = hosts.contains(.recorded) ? "seal 0.member \(digest)\n" : ""
-    let output =
-      "id 0 \(binary.id.token)\nstat 0 81ed 1 0 0 root/root\nsha256 0 \(digest)\n\(record)end\n"
+    var binary = Self.binary(source: "\(folder.path)/etcd")
+    if !isMember { (binary.member, binary.digest) = (nil, digest) }
+    let note = StoredArtifact(
+      name: .etcd,
+      version: "v3",
+      architecture: .amd64,
+      digest: isMember ? Self.member.archive : digest,
+      size: 1,
+      path: binary.source,
+      source: "mirror",
+      url: isMember ? "http://127.0.0.1:1/all.tgz#etcd" : "http://127.0.0.1:1/etcd",
+      published: nil
+    )
+    try RemoteFile(note).write()
+    let file = "stat 0 81ed 1 0 0 root/root\nsha256 0 "
+    let lines: String =
+      switch installed {
+      case .recorded: "\(file)\(digest)\nseal 0.member \(digest)\n"
+      case .unrecorded: "\(file)\(digest)\n"
+      case .ofAnotherRelease: "\(file)\(Digest(of: "b"))\n"
+      case .absent: ""
+      }
+    let output = "id 0 \(binary.id.token)\n\(lines)end\n"
     let transport = ScriptedTransport(host: "a") { _ in
       ScriptResult(exitCode: 0, standardOutput: output, standardError: "")
     }
-    let host = HostSpec(name: "a", ssh: nil, nodeIP: IPAddress(raw: 1), roles: [.etcd])
+    let host = HostSpec(name: "a", ssh: nil, nodeIP: IPAddress(raw: 1), roles: Set(Role.allCases))
     let cluster = ClusterSpec(
       name: "demo",
       kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 1)),
       controlPlane: ControlPlaneSpec(),
       hosts: [host]
     )
-    let facts = HostFacts(hostname: "a", manifestCluster: "demo")
-    var file = BinaryFile(digest: binary.digest, size: 1, source: binary.source)
-    file.member = isMember ? Self.member : nil
-    let note = StoredArtifact(
-      name: .etcd,
-      version: "v3",
-      architecture: .amd64,
-      digest: Self.member.archive,
-      size: 1,
-      path: binary.source,
-      source: "mirror",
-      url: isMember ? "http://127.0.0.1:1/all.tgz#etcd" : "http://127.0.0.1:1/etcd",
-      published: Self.member.archive
-    )
-    try RemoteFile(note).write()
-    let programs: [Architecture: [String: BinaryFile]] = [facts.architecture: ["etcd": file]]
+    let wanted = [StagedResource(.etcd, .binary(binary))]
     let state = StateFolder(besideSpec: "\(folder.path)/cluster.yaml", cluster: "demo")
     let surveyor = Surveyor(
       cluster: cluster,
@@ -153,18 +157,19 @@ struct MemberDeliveryTests {
       artifacts: ArtifactStore(cache: folder.path),
       events: { _ in },
       artifactEvents: { _ in },
-      inputs: SurveyInputs(credentials: PKIStore(directory: state.pki), binaries: { _ in programs })
+      inputs: SurveyInputs(
+        credentials: PKIStore(directory: state.pki),
+        binaries: { _ in [:] },
+        resources: { _ in wanted }
+      )
     )
     var survey = Survey(cluster)
-    for (name, kind) in zip(["a", "b"], hosts) {
-      survey.facts[name] = facts
-      survey.manifests[name] = kind == .new ? [] : [ManifestEntry(id: binary.id)]
-    }
+    survey.facts["a"] = HostFacts(hostname: "a", manifestCluster: "demo")
     do {
-      try await surveyor.observer(for: .prepareRestore).fetchBeforeRestore(for: survey)
+      try await surveyor.observer(for: .prepareRestore).fetchMissingBinaries(survey)
       #expect(!fetches)
     } catch let failure as Failure {
-      #expect(fetches && failure.what.hasPrefix("cannot fetch http://127.0.0.1:1/"))
+      #expect(fetches && failure.what.hasPrefix("cannot fetch http://127.0.0.1:1/"), "\(failure)")
     }
   }
 

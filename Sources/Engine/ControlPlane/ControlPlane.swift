@@ -38,7 +38,7 @@ package enum ControlPlaneSource: Sendable, Equatable {
   /// Only the state folder.
   case recorded
   /// The state folder and the facts of hosts; missing credentials are drafted.
-  case draft
+  case draft(Intent)
   /// The running cluster too.
   case live(Intent)
 }

@@ -38,8 +38,8 @@ struct OwnControlPlane: ControlPlane {
       try Refusal.check(.keys, of: survey, for: intent)
       survey.hasExpiredCA = try !store.expiredAuthorities(isReplaced: true).isEmpty
       try await addRunningCluster(to: &survey, for: intent)
-    } else {
-      try Refusal.check(.keys, of: survey, for: .up)
+    } else if case .draft(let intent) = source {
+      try Refusal.check(.keys, of: survey, for: intent)
     }
     try survey.addPodSubnets(state)
   }

@@ -2,8 +2,6 @@
 
 import Artifacts
 import Components
-import Facts
-package import Planner
 import Resources
 import Values
 
@@ -99,41 +97,6 @@ extension ArtifactStore {
       )
     }
     return found
-  }
-}
-
-extension Observer {
-  /// Fetches what a restore may need from a site once it has stopped the cluster.
-  ///
-  /// Its plan compares the installed binaries, and a new host may be unable to download its own. It
-  /// needs no site if all hosts are new, or if all have records that match their files.
-  package func fetchBeforeRestore(for survey: Survey) async throws {
-    let programs = try await surveyor.renderer.programs(for: survey)
-    var installed: [String: [StagedResource]] = [:]
-    var newHosts: [HostFacts] = []
-    for (host, facts) in survey.facts {
-      let entries = (survey.manifests[host] ?? []).filter { $0.id.kind == Binary.kind }
-      if entries.isEmpty { newHosts.append(facts) }
-      for entry in entries {
-        let name = String(entry.id.name.split(separator: "/").last ?? "")
-        guard let file = programs[facts.architecture]?[name], file.member?.isKnown == false else {
-          continue
-        }
-        let binary = Binary(
-          path: entry.id.name,
-          digest: file.digest,
-          size: file.size,
-          source: file.source,
-          member: file.member,
-          reason: ""
-        )
-        installed[host, default: []].append(StagedResource(.prepare, .binary(binary)))
-      }
-    }
-    if !installed.isEmpty { _ = try await resources(installed, survey) }
-    guard newHosts.count < survey.facts.count else { return }
-    let files: [BinaryFile] = newHosts.flatMap { (programs[$0.architecture] ?? [:]).values }
-    try await surveyor.artifacts.fetchRemote(files.map(\.source), progress: surveyor.artifactEvents)
   }
 }
 

@@ -144,6 +144,19 @@ package struct Observer: Sendable {
     return survey
   }
 
+  /// Fetches the binaries that the hosts of a preflight lack, so that later plans need no site.
+  package func fetchMissingBinaries(_ preflight: Survey) async throws {
+    var survey = preflight
+    let controlPlane = try await cluster.controlPlaneType.init(.draft(intent), &survey, surveyor)
+    let files = try RegistryFiles(readFor: cluster.registries)
+    let binaries = try await desired(survey, controlPlane, files, naming).mapValues { all in
+      all.filter { $0.resource.id.kind == Binary.kind }
+    }
+    survey.hosts = try await resources(binaries, survey)
+    let paths: [String] = survey.newBinaries.values.joined().map(\.source)
+    try await surveyor.artifacts.fetchRemote(paths, progress: surveyor.artifactEvents)
+  }
+
   private func namedFiles() async throws -> ([APIObject], [Chart], RegistryFiles) {
     (
       try await ManifestFiles.read(cluster.manifests, artifacts: surveyor.artifacts),
@@ -214,7 +227,7 @@ package struct Observer: Sendable {
   }
 
   /// Reads the state of each host's resources, and checks the connection of EKS workers.
-  func resources(_ desired: [String: [StagedResource]], _ survey: Survey) async throws
+  private func resources(_ desired: [String: [StagedResource]], _ survey: Survey) async throws
     -> [HostState]
   {
     await events(.phase("observe"))

@@ -106,7 +106,7 @@ package struct Surveyor: Sendable {
       survey.facts.merge(try await probe.all(unknown).mapValues(\.facts)) { $1 }
     }
     try Refusal.check(.answers, of: survey, for: .up)
-    let controlPlane = try await cluster.controlPlaneType.init(.draft, &survey, self)
+    let controlPlane = try await cluster.controlPlaneType.init(.draft(.up), &survey, self)
     await events(.phase("binaries"))
     let contexts = try await renderer.contexts(survey, controlPlane, files, naming: naming)
     return (contexts, { [survey] in try controlPlane.save(survey, in: state) })

@@ -60,9 +60,9 @@ package struct RestoreOperation: Sendable {
     // Whatever could end the restore must do so before the cluster has stopped.
     let observer = session.surveyor.observer(for: .prepareRestore)
     let survey = try await observer.preflight()
-    try await observer.fetchBeforeRestore(for: survey)
     try await requireTool(on: first, survey)
     try await requireSnapshot(on: first)
+    try await requireBinaries(observer, survey)
     // The data names hosts of the past, which may run the original cluster.
     try session.state.record(knownHosts: cluster.hosts.compactMap(KnownHost.init))
     let former = try await clusters(survey.facts)
@@ -137,6 +137,17 @@ package struct RestoreOperation: Sendable {
   }
 
   // MARK: The hosts
+
+  /// A site may be down. If all hosts are new, nothing stops, so they download for themselves.
+  private func requireBinaries(_ observer: Observer, _ survey: Survey) async throws {
+    guard survey.facts.values.contains(where: { $0.manifestCluster != nil }) else { return }
+    do {
+      try await observer.fetchMissingBinaries(survey)
+    } catch var failure as Failure where failure.kind == .artifact {
+      failure.what += ", so nothing was changed"
+      throw failure
+    }
+  }
 
   /// Checks that a source or the host has the program that restores a snapshot.
   private func requireTool(on host: HostSpec, _ survey: Survey) async throws {
