@@ -102,12 +102,13 @@ struct MemberDeliveryTests {
     #expect(uploads == wanted)
   }
 
-  enum Installed { case recorded, unrecorded, ofAnotherRelease, absent }
+  enum Installed { case recorded, unrecorded, ofAnotherRelease, absent, cached }
 
   /// The site is down, so the check fails if it needs a file.
   @Test(arguments: [
     (Installed.recorded, true, false), (.unrecorded, true, true), (.absent, true, true),
     (.unrecorded, false, false), (.ofAnotherRelease, false, true), (.absent, false, true),
+    (.cached, false, false),
   ])
   func aRestoreFetchesWhatAHostLacks(installed: Installed, isMember: Bool, fetches: Bool)
     async throws
@@ -135,11 +136,13 @@ struct MemberDeliveryTests {
       case .recorded: "\(file)\(digest)\nseal 0.member \(digest)\n"
       case .unrecorded: "\(file)\(digest)\n"
       case .ofAnotherRelease: "\(file)\(Digest(of: "b"))\n"
-      case .absent: ""
+      case .absent, .cached: ""
       }
     let output = "id 0 \(binary.id.token)\n\(lines)end\n"
-    let transport = ScriptedTransport(host: "a") { _ in
-      ScriptResult(exitCode: 0, standardOutput: output, standardError: "")
+    let (token, cache) = (binary.id.token, installed == .cached ? "\(digest.hex)\n" : "")
+    let transport = ScriptedTransport(host: "a") { script in
+      let answer: String = script.contains(token) ? output : cache
+      return ScriptResult(exitCode: 0, standardOutput: answer, standardError: "")
     }
     let host = HostSpec(name: "a", ssh: nil, nodeIP: IPAddress(raw: 1), roles: Set(Role.allCases))
     let cluster = ClusterSpec(
@@ -166,7 +169,8 @@ struct MemberDeliveryTests {
     var survey = Survey(cluster)
     survey.facts["a"] = HostFacts(hostname: "a", manifestCluster: "demo")
     do {
-      try await surveyor.observer(for: .prepareRestore).fetchMissingBinaries(survey)
+      let found = try await surveyor.observer(for: .prepareRestore).observeHosts(of: survey)
+      try await Applier(found, surveyor, timeout: .seconds(1)).run(found.survey.delivery)
       #expect(!fetches)
     } catch let failure as Failure {
       #expect(fetches && failure.what.hasPrefix("cannot fetch http://127.0.0.1:1/"), "\(failure)")

@@ -144,17 +144,14 @@ package struct Observer: Sendable {
     return survey
   }
 
-  /// Fetches the binaries that the hosts of a preflight lack, so that later plans need no site.
-  package func fetchMissingBinaries(_ preflight: Survey) async throws {
+  /// Reads the resources of the hosts of a preflight, and asks neither etcd nor the API.
+  package func observeHosts(of preflight: Survey) async throws -> Observed {
     var survey = preflight
     let controlPlane = try await cluster.controlPlaneType.init(.draft(intent), &survey, surveyor)
     let files = try RegistryFiles(readFor: cluster.registries)
-    let binaries = try await desired(survey, controlPlane, files, naming).mapValues { all in
-      all.filter { $0.resource.id.kind == Binary.kind }
-    }
-    survey.hosts = try await resources(binaries, survey)
-    let paths: [String] = survey.newBinaries.values.joined().map(\.source)
-    try await surveyor.artifacts.fetchRemote(paths, progress: surveyor.artifactEvents)
+    survey.hosts = try await resources(desired(survey, controlPlane, files, naming), survey)
+    let objects = try objectPlanner(survey, [], [], controlPlane.clients)
+    return Observed(survey: survey, objects: objects, controlPlane: controlPlane)
   }
 
   private func namedFiles() async throws -> ([APIObject], [Chart], RegistryFiles) {

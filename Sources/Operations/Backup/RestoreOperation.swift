@@ -62,7 +62,7 @@ package struct RestoreOperation: Sendable {
     let survey = try await observer.preflight()
     try await requireTool(on: first, survey)
     try await requireSnapshot(on: first)
-    try await requireBinaries(observer, survey)
+    try await sendBinaries(observer, survey)
     // The data names hosts of the past, which may run the original cluster.
     try session.state.record(knownHosts: cluster.hosts.compactMap(KnownHost.init))
     let former = try await clusters(survey.facts)
@@ -138,13 +138,16 @@ package struct RestoreOperation: Sendable {
 
   // MARK: The hosts
 
-  /// A site may be down. If all hosts are new, nothing stops, so they download for themselves.
-  private func requireBinaries(_ observer: Observer, _ survey: Survey) async throws {
+  /// Fills the hosts' caches, because a site may be down.
+  ///
+  /// If all hosts are new, nothing will stop, so they download while their packages are installed.
+  private func sendBinaries(_ observer: Observer, _ survey: Survey) async throws {
     guard survey.facts.values.contains(where: { $0.manifestCluster != nil }) else { return }
     do {
-      try await observer.fetchMissingBinaries(survey)
+      let found = try await observer.observeHosts(of: survey)
+      try await Applier(found, session.surveyor, timeout: timeout).run(found.survey.delivery)
     } catch var failure as Failure where failure.kind == .artifact {
-      failure.what += ", so nothing was changed"
+      failure.what += ", so this run has stopped nothing"
       throw failure
     }
   }

@@ -84,3 +84,11 @@ struct Transfers {
     on(survey.hosts.map(\.host).filter { binaries[$0] != nil }, action(binaries))
   }
 }
+
+extension Survey {
+  /// The steps that put all new binaries into the hosts' caches, and install none.
+  package var delivery: [Step] {
+    let binaries: [String: [ResourceID]] = newBinaries.mapValues { $0.map(\.id) }
+    return on(hosts.map(\.host).filter { binaries[$0] != nil }, .sendBinaries(binaries))
+  }
+}
