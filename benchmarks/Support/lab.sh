@@ -7,7 +7,7 @@
 version=1.34.3
 topology=$work/topology.yaml
 install_missing jq:jq curl:curl python3:python3 iptables:iptables go:golang-go
-kubewright=${KUBEWRIGHT_PROGRAM:-$(scripts/static)}
+kubewright=${KUBEWRIGHT_PROGRAM:-${KUBEWRIGHT_STATIC:-$(scripts/static)}}
 
 remove_hosts() {
   [ ! -e "$topology" ] || "$kubewright" lab down -f "$topology" >"$work/down.log" 2>&1 \
