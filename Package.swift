@@ -359,7 +359,7 @@ let package = Package(
       name: "OperationsTests",
       dependencies: [
         "Values", "Spec", "Facts", "PKI", "Artifacts", "Backup", "Transport", "Engine",
-        "Operations", "Components", "Planner", "TestSupport", "Conversion", "Platform",
+        "Operations", "Components", "Planner", "TestSupport", "Conversion", "Platform", "Health",
       ]
     ),
     .testTarget(

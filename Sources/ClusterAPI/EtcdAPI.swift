@@ -24,7 +24,7 @@ package struct EtcdAPI: Sendable {
   /// - Throws: `Failure` if it cannot be reached.
   package func problem() async throws -> String? {
     if try await health() { return nil }
-    return (try? await status())?.isFull == true ? Self.outOfSpace : "not healthy"
+    return (try? await status())?.alarm ?? "not healthy"
   }
 
   /// The state of a member whose database has reached its size limit.
@@ -45,8 +45,16 @@ package struct EtcdAPI: Sendable {
     ///
     /// etcd 3.4 and later report it.
     package var isFull: Bool
-    /// Whether the data of this member differs from that of the others.
-    package var isCorrupt: Bool
+    /// The IDs that the alarms CORRUPT name, which may be those of former members, or 0 for none.
+    package var suspects: [String]
+
+    /// Whether etcd accepts no writes, because it has found that its members' data differs.
+    package var isCorrupt: Bool { !suspects.isEmpty }
+
+    /// Why etcd accepts no writes; nil if it has no alarm.
+    package var alarm: String? {
+      isCorrupt ? "read-only (alarm CORRUPT)" : isFull ? EtcdAPI.outOfSpace : nil
+    }
   }
 
   package func status() async throws -> Status {
@@ -64,11 +72,21 @@ package struct EtcdAPI: Sendable {
       hasLeader: leader != "0",
       isLeader: leader != "0" && leader == member,
       isFull: alarms.contains { $0.contains("NOSPACE") },
-      // An alarm that names no member is for all.
-      isCorrupt: alarms.contains {
-        $0.contains("CORRUPT") && ($0.contains(member) || !$0.contains("memberID"))
+      // `memberID:7 alarm:CORRUPT`, without the first field if it is 0.
+      suspects: alarms.filter { $0.contains("CORRUPT") }.map {
+        String(UInt64(String($0.filter(\.isNumber))) ?? 0)
       }
     )
+  }
+
+  /// Ends all alarms CORRUPT; etcd keeps them even after their members have left.
+  package func disarmCorruption() async throws {
+    for id in try await status().suspects {
+      _ = try await call(
+        "maintenance/alarm",
+        ["action": "DEACTIVATE", "memberID": .string(id), "alarm": "CORRUPT"]
+      )
+    }
   }
 
   /// Returns the member's metrics in the text format of Prometheus.

@@ -87,14 +87,4 @@ extension [Finding] {
       return isNew || !finding.evidence.isEmpty ? finding : nil
     }
   }
-
-  /// The services that fail, without remedies: a restore stops others on purpose, and only the same
-  /// restore can go on.
-  package var duringRestore: Self {
-    filter { $0.log != nil }.map { finding in
-      var finding = finding
-      finding.remedies = []
-      return finding
-    }
-  }
 }

@@ -19,7 +19,8 @@ enum Remedies {
     let members = evidence.hosts(with: .etcd)
     // A member that starts without a quorum does not answer, and has its data all the same.
     let intact = members.filter {
-      $0.sample?.hasEtcdData == true && $0.strayData == nil && !EtcdDamaged.isDamaged($0)
+      $0.sample?.hasEtcdData == true && $0.strayData == nil
+        && !EtcdDamaged.isDamaged($0, in: evidence)
     }
     func age(_ host: HostEvidence) -> Int { host.sample?.etcdAge ?? .max }
     // Hosts are not asked in the same second.

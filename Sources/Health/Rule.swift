@@ -27,7 +27,8 @@ extension Evidence {
       StateMissing.self, CertificatesDue.self, HostUnreachable.self, AddressLost.self,
       ClockWrong.self, DiskReadOnly.self, DiskFull.self, MemoryLow.self, ServiceMissing.self,
       CertificateExpired.self, EtcdStray.self, EtcdDataMissing.self, EtcdDamaged.self,
-      EtcdDown.self, EtcdQuorum.self, EtcdIsolated.self, EtcdFull.self, EtcdMembers.self,
+      EtcdDown.self, EtcdQuorum.self, EtcdIsolated.self, EtcdAlarm.self, EtcdFull.self,
+      EtcdMembers.self,
       EtcdSlow.self, SnapshotFailed.self, ServerDown.self, APIUnreachable.self, ServiceDown.self,
       NodeCutOff.self, TokenKeyChanged.self, LeaderMissing.self, KernelSetting.self,
       ConntrackFull.self,
@@ -39,7 +40,7 @@ extension Evidence {
   }
 
   /// What is broken and then the advice, without the consequences of earlier findings.
-  package var findings: [Finding] {
+  var faults: [Finding] {
     var (shown, broken) = ([Finding](), Set<Part>())
     func mark(_ part: Part) {
       guard broken.insert(part).inserted else { return }

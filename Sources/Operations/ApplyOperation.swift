@@ -69,6 +69,7 @@ package struct ApplyOperation: Sendable {
     if !plan.isEmpty {
       try session.createState()
       if verifies { try session.state.record(hasPendingChecks: true) }
+      if intent == .up { try recordStart(of: plan) }
       try history.record()
       if let files { try history.record(files) }
     }
@@ -79,10 +80,22 @@ package struct ApplyOperation: Sendable {
       await session.events(.note(note))
       return try await run(after: earlier + [plan], moved: found.survey.formerAddresses)
     }
+    if intent != .renew, try session.state.read().unfinishedRun != nil {
+      try session.state.update { $0.unfinishedRun = nil }
+    }
     let checks = try await verify(found, applier.gate)
     return plan.isEmpty && earlier.isEmpty
       ? .unchanged(plan, checks: checks, leftOut)
       : .applied(earlier.first ?? plan, checks: checks, leftOut)
+  }
+
+  private func recordStart(of plan: ClusterPlan) throws {
+    let release: KubernetesVersion = session.cluster.kubernetes.version
+    try session.state.update { record in
+      let isUpgrade: Bool =
+        plan.former != nil || !plan.later.isEmpty || record.unfinishedRun?.upgrade == release
+      record.unfinishedRun = UnfinishedRun(upgrade: isUpgrade ? release : nil)
+    }
   }
 
   /// Runs the checks, unless they have passed since the last change.

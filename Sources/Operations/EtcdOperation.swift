@@ -46,7 +46,7 @@ package struct EtcdOperation: Sendable {
         EtcdMemberStatus(
           host: host,
           state: (status.isLeader ? "leader" : status.hasLeader ? "follower" : "has no leader")
-            + (status.isFull ? ", \(EtcdAPI.outOfSpace)" : ""),
+            + (status.alarm.map { ", \($0)" } ?? ""),
           version: status.version,
           databaseSize: status.databaseSize
         )
@@ -92,7 +92,10 @@ package struct EtcdOperation: Sendable {
       try await agrees(steps)
       let gate = Gate(clients: clients, timeout: timeout, events: session.events)
       let change = EtcdChange(cluster: session.cluster, gate: gate, state: session.state)
-      for step in steps { try await change.run(step) }
+      for step in steps {
+        try await session.state.confirmLock()
+        try await change.run(step)
+      }
       try requireAll(answers)
     }
   }

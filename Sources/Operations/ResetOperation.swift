@@ -60,5 +60,6 @@ package struct ResetOperation: Sendable {
     // Hosts that left the spec with their data stay on record.
     let all = Set(session.cluster.hosts.map(\.name)).isSubset(of: hosts)
     try session.state.record(etcd: try session.state.etcd().after(.reset(hosts, all: all)))
+    if all { try session.state.update { ($0.unfinishedRun, $0.reboot) = (nil, nil) } }
   }
 }

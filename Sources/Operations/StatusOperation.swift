@@ -21,7 +21,12 @@ package struct StatusOperation: Sendable {
 
   /// Returns the hosts in the order of the spec, and what is wrong.
   package func run() async throws -> (hosts: [HostStatus], findings: [Finding]) {
-    let (evidence, nodes) = try await read()
+    async let activity: Activity = session.activity()
+    let found = try await read()
+    let nodes: [String: NodeStatus] = found.nodes
+    var evidence: Evidence = found.evidence
+    evidence.activity = try await activity
+    if evidence.activity != .outdated { evidence.unfinished = try session.unfinishedOperations() }
     let findings = evidence.findings
     let hosts = evidence.hosts.map { HostStatus($0, node: nodes[$0.name], findings) }
     return (hosts, findings)
@@ -29,8 +34,10 @@ package struct StatusOperation: Sendable {
 
   /// Returns the findings that explain a failed run or check; none if they cannot be read.
   package func findings(explaining error: String) async -> [Finding] {
-    let found = (try? await read())?.evidence.findings.explaining(error) ?? []
-    return (try? session.state.etcd().phase) == .restoring ? found.duringRestore : found
+    guard var evidence = try? await read().evidence else { return [] }
+    // Other operations are unfinished because of the error, and do not change the remedies.
+    evidence.unfinished = ((try? session.unfinishedOperations()) ?? []).filter(\.isRestore)
+    return evidence.findings.explaining(error)
   }
 
   private func read() async throws -> (evidence: Evidence, nodes: [String: NodeStatus]) {

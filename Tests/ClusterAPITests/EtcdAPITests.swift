@@ -109,6 +109,8 @@ import Values
   /// A full database is no lost majority.
   @Test(arguments: [
     (#"["memberID:10501334649042878790 alarm:NOSPACE "]"#, "out of space (alarm NOSPACE)", true),
+    (#"["memberID:99 alarm:CORRUPT "]"#, "read-only (alarm CORRUPT)", false),
+    (#"["alarm:CORRUPT "]"#, "read-only (alarm CORRUPT)", false),
     (#"["etcdserver: no leader"]"#, "not healthy", false), ("[]", "not healthy", false),
   ])
   func aMemberSaysWhatItLacks(_ errors: String, _ problem: String, _ isFull: Bool) async throws {

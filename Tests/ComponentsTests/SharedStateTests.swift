@@ -18,6 +18,7 @@ import Values
   /// The script with the test's own folder.
   private func here(_ script: String) -> String {
     script.replacing("/var/lib/kubewright/shared", with: scratch.path)
+      .replacing("/run/kubewright-operator", with: scratch.path + "/run")
   }
 
   /// Uploads `text`, and makes it the version after `former`.
@@ -48,13 +49,38 @@ import Values
       mkfifo connection
       sh alice.sh >connection &
       exec 3<connection
-      read -r first <&3; echo "$first"
+      read -r first _ <&3; echo "$first"
       sh bob.sh; echo "exit $?"
       exec 3<&-
       wait $!
-      sh bob.sh | { read -r second; echo "bob: $second"; }
+      sh bob.sh | { read -r second _; echo "bob: $second"; }
       """
     )
     #expect(result.output == "held\nalice\nexit 75\nbob: held\n")
+  }
+
+  @Test("a run takes over its own lock, whose script ends and leaves the new one alone")
+  func takeover() async throws {
+    let script = here(SharedStateScripts.hold(for: "alice", after: "@@")).replacing(
+      "@@",
+      with: "\"$1\""
+    )
+    try scratch.write(script, to: "hold.sh")
+    let result = try await run(
+      """
+      cd /var/lib/kubewright/shared
+      mkfifo old new
+      sh hold.sh >old &
+      first=$!
+      exec 3<old; read -r _ ticket _ <&3
+      sh hold.sh "$ticket" >new &
+      exec 4<new; read -r word _ <&4; echo "$word"
+      [ "$word" = held ] || exit
+      wait $first
+      sh hold.sh "$ticket" | head -n 1
+      [ ! -L lock ] || echo "locked for earlier programs"
+      """
+    )
+    #expect(result.output == "held\nalice\nlocked for earlier programs\n")
   }
 }

@@ -143,6 +143,44 @@ import Values
     )
   }
 
+  @Test(arguments: [true, false]) func onlyEqualMembersEndTheAlarm(areEqual: Bool) async throws {
+    let hosts = ["a", "b"].map { name in
+      ScriptedTransport(host: name) { _ in
+        ScriptResult(exitCode: 0, standardOutput: areEqual ? "1" : name, standardError: "")
+      }
+    }
+    let disarmed = Recording()
+    let status = #"{"errors": ["memberID:99 alarm:CORRUPT ", "alarm:CORRUPT ", "alarm:NOSPACE"]}"#
+    let etcd: SecureClient.Exchange = { _, _, body in
+      if let id = JSONValue.parse(body ?? [])?["memberID"]?.string { await disarmed.add(id) }
+      return SecureClient.Reply(status: 200, body: Array(status.utf8))
+    }
+    try await with { state in
+      let run = applier(hosts, state: state, api: { _, _, _ in etcd })
+      let step = Step(action: .etcd(EtcdStep(.disarmCorruption, ["a", "b"])))
+      let result: Void? = try? await run.applier.run([step])
+      #expect((result != nil) == areEqual)
+    }
+    #expect(await disarmed.entries == (areEqual ? ["99", "0"] : []))
+  }
+
+  @Test func noStepRunsWithoutTheOperatorsLock() async throws {
+    try await with { state in
+      let lost = Failure(.locked, "lost")
+      let sharing = StateFolder.Sharing(
+        push: {},
+        confirmLock: { if try !state.read().changedWorkers.isEmpty { throw lost } }
+      )
+      let steps = ["a", "b"].map { Step(action: .record(.changing), hosts: [$0]) }
+      let run = applier([], resources: [], state: state)
+      await #expect(throws: lost) {
+        try await StateFolder.$sharing.withValue(sharing) { try await run.applier.run(steps) }
+      }
+      let changed = try state.read().changedWorkers
+      #expect(changed == ["a"])
+    }
+  }
+
   private func with(_ body: (StateFolder) async throws -> Void) async throws {
     let scratch = try Scratch()
     let state = StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "test")

@@ -74,6 +74,14 @@ struct Patient {
     self[host].logs["etcd.service"] = ["panic: freepages: failed to get all reachable pages"]
   }
 
+  /// Raises the alarm CORRUPT; each letter stands for the data of a member.
+  mutating func corrupt(_ data: String) {
+    for (host, letter) in zip(["a", "b", "c"], data) {
+      member(host) { ($0.isCorrupt, $0.hash) = (true, Digest(of: String(letter))) }
+    }
+    loseAPI()
+  }
+
   mutating func loseAPI() {
     api = nil
     self["a"].server = .failed(Failure(.step, "[-]etcd failed"))

@@ -127,6 +127,8 @@ struct RuleTests {
       for host in ["a", "b", "c"] { $0[host].member = .failed(Failure(.unreachable, "unknown CA")) }
       $0.api = nil
     },
+    Case("etcd-damaged b") { $0.corrupt("xyx") },
+    Case("etcd-alarm") { $0.corrupt("xxx") },
     Case("etcd-isolated b") { $0.member("b") { $0.hasLeader = false } },
     Case("etcd-full") {
       $0.member("b") { $0.isFull = true }
@@ -195,7 +197,46 @@ struct RuleTests {
     Case("namespace-stuck?") { $0.api?.stuckNamespaces = stuck },
   ]
 
-  @Test(arguments: cases) func theCauseIsNamedAndHidesItsConsequences(_ sickness: Case) {
+  private static let reboot = UnfinishedOperation.reboot(
+    command: "go",
+    pending: ["b"],
+    booting: ["b"]
+  )
+
+  static let operations: [Case] = [
+    Case("operation-unfinished?, service-down c") {
+      $0.evidence.unfinished = [.up(upgradingTo: "v1.34.3")]
+      $0["b"].node?.cordon = .byRun
+      $0.say("c", "unit kubelet.service failed unknown")
+    },
+    Case("operation-unfinished") {
+      $0.evidence.unfinished = [.up(upgradingTo: nil)]
+      $0.say("b", "unit kubelet.service inactive missing")
+      $0["b"].node = nil
+    },
+    Case("operation-unfinished?, host-unreachable b") {
+      $0.evidence.unfinished = [reboot]
+      $0.kill("b")
+    },
+    Case("operation-running?, operation-unfinished") {
+      ($0.evidence.unfinished, $0.evidence.activity) = ([reboot], .running(by: nil))
+      $0.kill("b")
+    },
+    Case("operation-unfinished, service-down c") {
+      $0.evidence.unfinished = [.restore(command: "go", .dataIsBack)]
+      $0.say("b", "unit kubelet.service inactive unknown")
+      $0.say("c", "unit kubelet.service failed unknown")
+    },
+    Case("operation-unfinished, etcd-down b") {
+      $0.evidence.unfinished = [.restore(command: "go", .stopped), reboot]
+      $0.say("a", "unit kube-apiserver.service inactive unknown")
+      $0.say("b", "unit etcd.service failed unknown")
+    },
+    Case("state-outdated?") { $0.evidence.activity = .outdated },
+  ]
+
+  @Test(arguments: cases + operations) func theCauseIsNamedAndHidesItsConsequences(_ sickness: Case)
+  {
     var patient = Patient()
     sickness.harm(&patient)
     let found = patient.findings.map {
@@ -288,11 +329,20 @@ struct RuleTests {
     #expect(patient.findings.explaining("got 403").map(\.evidence) == [[]])
   }
 
-  @Test func aRestoreStopsServicesOnPurpose() {
+  @Test(arguments: cases) func onlyTheRestoreMayStartAClusterThatItHasStopped(_ sickness: Case) {
     var patient = Patient()
-    patient.say("a", "unit kube-apiserver.service inactive unknown")
-    patient.say("b", "unit etcd.service failed unknown")
-    #expect(patient.findings.duringRestore.text == "\nbroken: b: etcd does not start\n")
+    sickness.harm(&patient)
+    patient.evidence.unfinished = [.restore(command: "go on", .stopped)]
+    #expect(patient.findings.first?.remedies.first?.hasSuffix("run `go on`") == true)
+    #expect(!patient.findings.text.contains("`kubewright"))
+  }
+
+  @Test(arguments: [("yxx", "from the other members"), ("xxx", "disarms"), ("xyz", "--from HOST")])
+  func corruptionNeedsARestoreOnlyWithoutAGoodMajority(data: String, remedy: String) {
+    var patient = Patient()
+    patient.corrupt(data)
+    #expect(patient.findings.text.contains(remedy))
+    #expect(patient.findings.text.contains("restore") == (data == "xyz"))
   }
 
   @Test(arguments: [

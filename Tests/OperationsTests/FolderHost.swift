@@ -6,6 +6,8 @@ import Transport
 import Values
 
 /// A host that runs scripts on this machine, with `folder` in place of the folders `moved`.
+///
+/// It takes no new script while that folder has the file `down`.
 struct FolderHost: Transport {
   let host = "one"
   let moved: [String]
@@ -13,6 +15,7 @@ struct FolderHost: Transport {
 
   private func here(_ text: String) -> String {
     moved.reduce(text) { $0.replacing($1, with: folder) }
+      .replacing("/run/kubewright-operator", with: "\(folder)/run")
   }
 
   func run(
@@ -20,10 +23,33 @@ struct FolderHost: Transport {
     deadline: Duration,
     onLine: @Sendable (String) async -> Void
   ) async throws -> ScriptResult {
-    let result = try await Command.run("sh", "-c", here(script))
+    if FileManager.default.fileExists(atPath: "\(folder)/down") {
+      throw Failure(.unreachable, "no route")
+    }
+    let scratch = try Scratch()
+    defer { scratch.remove() }
+    let file = try scratch.write("", to: "output")
+    let result = try await withThrowingTaskGroup(of: Command.Result?.self) {
+      group -> Command.Result in
+      group.addTask {
+        try await Command.run("sh", "-c", "exec >\(Shell.quote(file))\n" + here(script))
+      }
+      defer { group.cancelAll() }
+      var seen = 0
+      while true {
+        group.addTask {
+          try await Task.sleep(for: .milliseconds(50))
+          return nil
+        }
+        if case let result?? = try await group.next() { return result }
+        let lines = try scratch.text(of: "output").split(separator: "\n")
+        for line in lines.dropFirst(seen) { await onLine(String(line)) }
+        seen = lines.count
+      }
+    }
     return ScriptResult(
       exitCode: result.exitCode,
-      standardOutput: result.output,
+      standardOutput: try scratch.text(of: "output"),
       standardError: result.error
     )
   }

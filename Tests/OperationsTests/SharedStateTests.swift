@@ -137,8 +137,6 @@ import Values
 
   @Test func `an interrupted run has shared its records, each once`() async throws {
     let alice = try await share()
-    // This host reports nothing before a script ends, so it must have no lock to hold.
-    try scratch.remove("host/shared")
     await #expect(throws: CancellationError.self) {
       try await with("alice") { session -> Void in
         try await session.exclusively {

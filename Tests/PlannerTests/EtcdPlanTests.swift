@@ -355,6 +355,15 @@ import Values
     #expect(failure.description.contains("reset") != has)
   }
 
+  @Test(arguments: ["ab", "abc"]) func allMembersWithDataAreComparedFirst(holders: String) throws {
+    var found = Self.observation(holders, "abc")
+    (found.isCorrupt, found.healthy) = (true, ["a", "b"])
+    let plan = try EtcdPlan(Self.cluster(["a", "b", "c"]), found)
+    #expect(plan.changes.first?.name == "etcd-alarm")
+    let wanted = EtcdStep(.disarmCorruption, holders.map(String.init))
+    #expect(plan.firstSteps(changing: ["c"]).first == wanted)
+  }
+
   @Test func aFullDatabaseIsHealedBeforeMembersChange() throws {
     var found = Self.observation("ab", "abc")
     (found.isFull, found.leader) = (true, "a")

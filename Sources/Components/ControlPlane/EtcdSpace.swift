@@ -17,3 +17,9 @@ package enum EtcdSpace: String, Sendable, Encodable {
     Shell.library(PackageResources.etcd_space_sh) + "\netcd_\(rawValue)\n"
   }
 }
+
+extension Etcd {
+  /// Prints a hash of the member's data; the JSON gateway of etcd 3.4 has no path for that.
+  package static let hashScript: String =
+    Shell.library(PackageResources.etcd_space_sh) + "\netcd_hash\n"
+}

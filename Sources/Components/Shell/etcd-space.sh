@@ -1,11 +1,16 @@
 # shellcheck shell=sh
 # SPDX-License-Identifier: Apache-2.0
-# Frees space in the database of the member on this host.
+# Frees space in the database of the member on this host, and hashes its data.
 
 member() {
   pki=/etc/etcd/pki
   ETCDCTL_API=3 /usr/local/bin/etcdctl --endpoints https://127.0.0.1:2379 --cacert $pki/ca.crt \
     --cert $pki/server.crt --key $pki/server.key --command-timeout 10m "$@"
+}
+
+# Prints the same line on all members that have the same data.
+etcd_hash() {
+  member endpoint hashkv
 }
 
 # Drops the history of all members.

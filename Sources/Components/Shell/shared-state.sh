@@ -3,6 +3,8 @@
 # Keeps the state that operators share, encrypted, on control-plane hosts.
 
 shared=/var/lib/kubewright/shared
+# In memory, so that new hosts and hosts with a full disk can be locked too.
+locks=/run/kubewright-operator
 
 # shared_version: prints the version that the host has, or 0.
 shared_version() {
@@ -31,21 +33,44 @@ commit_shared() {
   done
 }
 
-# hold_cluster OPERATOR: keeps the cluster for this operator while the connection exists, and prints
-# "held" first. If another one has it, prints that one's name and exits with 75.
+# hold_cluster OPERATOR FORMER: keeps the cluster for this operator while the connection exists, and prints
+# "held TICKET VERSION" every second. If another one has it, prints that one's name and exits with 75.
+# FORMER is this run's last ticket: a host may notice a broken connection much later than the operator.
 hold_cluster() {
-  [ -d $shared ] || return 0
-  # shellcheck disable=SC2034 # read by lock
-  state=$shared
-  # $$ is this shell's process in the subshell too.
-  (lock) 2>/dev/null || {
-    code=$?
-    [ $code != 75 ] || cat $shared/operator
-    exit $code
-  }
-  trap 'rm -f $shared/lock' EXIT
+  release "$2"
+  (umask 077 && mkdir -p $locks) || exit 1
+  lock_in $locks || exit
+  ticket=$(readlink $locks/lock)
+  trap 'release "$ticket"' EXIT
   trap 'exit 0' HUP INT TERM PIPE
-  echo "$1" >$shared/operator
-  echo held
-  while sleep 1 && echo; do :; done
+  echo "$1" >$locks/operator
+  # Earlier programs know only this lock.
+  if [ -d $shared ] && lock_in $shared; then echo "$1" >$shared/operator; fi
+  while [ "$(readlink $locks/lock)" = "$ticket" ] && echo "held $ticket $(shared_version)"; do sleep 1; done
+}
+
+# lock_in FOLDER: fails if it cannot lock the folder, and exits if somebody else has.
+lock_in() {
+  state=$1
+  # $$ is this shell's process in the subshell too.
+  (lock) && return
+  [ $? = 75 ] || return 1
+  cat "$state/operator"
+  exit 75
+}
+
+# release TICKET: removes the locks that still have this ticket.
+release() {
+  [ -n "$1" ] || return 0
+  [ "$(readlink $shared/lock)" != "$1" ] || rm -f $shared/lock
+  [ "$(readlink $locks/lock)" != "$1" ] || rm -f $locks/operator $locks/lock
+}
+
+# lock_holder: prints the operator who has the cluster. A lock outlives its run by a second.
+lock_holder() {
+  is_held && sleep 2 && is_held && cat $locks/operator
+}
+
+is_held() {
+  ticket=$(readlink $locks/lock) && started "${ticket%%.*}"
 }

@@ -33,10 +33,14 @@ package enum SharedStateScripts {
 
   /// Keeps the cluster for one operator as long as the script runs.
   ///
-  /// It prints `held` first. If another operator has the cluster, it prints that one's name and ends
-  /// with `HostScript.busyExitCode`.
-  package static func hold(for person: String) -> String {
-    library + HostScript.lockFunctions + "\nstop() { exit 1; }\n"
-      + "hold_cluster \(Shell.quote(person))\n"
+  /// It prints `held TICKET VERSION` every second, and takes over a lock that has the `former` ticket.
+  /// If another operator has the cluster, it prints that one's name and ends with
+  /// `HostScript.busyExitCode`.
+  package static func hold(for person: String, after former: String = "") -> String {
+    library + HostScript.lockFunctions + "\nstop() { echo \"$1\" >&2; exit 1; }\n"
+      + Shell.command(["hold_cluster", person, former]) + "\n"
   }
+
+  /// Prints the version, and in a second line the operator who has the cluster now.
+  package static let activity: String = version + HostScript.lockFunctions + "\nlock_holder\n"
 }

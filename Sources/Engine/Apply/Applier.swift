@@ -56,6 +56,7 @@ package struct Applier: Sendable {
         if index < lastWait {
           noted.watches = try await followers.baseline(noted.watches, before: step)
         }
+        try await state.confirmLock()
         try await KubernetesAPI.outlastingRecovery {
           try await run(step, &noted, &resolved, &downloads)
         }

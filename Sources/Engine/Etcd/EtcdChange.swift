@@ -74,10 +74,30 @@ package struct EtcdChange: Sendable {
         step,
         "the host needs etcdctl, and free space for a copy of the database"
       )
+    case .disarmCorruption: try await disarmCorruption(step)
     case .record:
       try state.record(etcd: try state.etcd().after(.serve))
       try await state.share()
     }
+  }
+
+  private func disarmCorruption(_ step: EtcdStep) async throws {
+    guard let first = step.hosts.first,
+      try await gate.clients.withEtcd(of: first, { try await $0.status().isCorrupt })
+    else { return }
+    let hashes: [String: Digest] = try await gate.clients.forwards.fleet.all(of: step.hosts) {
+      try await $0.etcdHash()
+    }
+    guard hashes.values.allSatisfy({ $0 == hashes[first] }) else {
+      throw Failure(
+        .step,
+        "etcd's members have different data, so the alarm CORRUPT stays",
+        why: hashes.map { "\($0.key) has \($0.value.short)" }.sorted().joined(separator: ", "),
+        remedy: "`kubewright status` says which member to replace"
+      )
+    }
+    try await gate.clients.withEtcd(of: first) { try await $0.disarmCorruption() }
+    await done("disarmed the alarm CORRUPT")
   }
 
   private func free(_ task: EtcdSpace, _ step: EtcdStep, _ remedy: Remedy) async throws {

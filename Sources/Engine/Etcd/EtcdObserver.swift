@@ -57,12 +57,12 @@ package struct EtcdObserver: Sendable {
       }
       if status?.isLeader == true { found.leader = host }
       if status?.isFull == true { found.isFull = true }
-      if isHealthy || status?.isFull == true && status?.hasLeader == true {
-        found.healthy.insert(host)
-      }
+      if status?.isCorrupt == true { found.isCorrupt = true }
+      let works: Bool = isHealthy || status?.alarm != nil && status?.hasLeader == true
+      if works { found.healthy.insert(host) }
       // The list of an unhealthy member may be outdated.
-      guard found.members.isEmpty || isHealthy else { continue }
-      found.connected = isHealthy ? connected ?? found.connected : nil
+      guard found.members.isEmpty || works else { continue }
+      found.connected = works ? connected ?? found.connected : nil
       found.members = members
     }
     return found

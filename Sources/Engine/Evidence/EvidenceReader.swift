@@ -87,6 +87,10 @@ package struct EvidenceReader: Sendable {
         try await clients.withEtcd(of: spec.name) { try await $0.evidence(quota: quota) }
       }
     }
+    if var alarmed = host.member.value, alarmed.isCorrupt, alarmed.hasLeader {
+      alarmed.hash = try await Answer(within: limit * 12) { try await member.etcdHash() }.value
+      host.member = .given(alarmed)
+    }
     if host.runs("kube-apiserver") == true {
       host.server = try await Answer(within: limit) {
         let answer = try await clients.withAPI(of: spec.name) { try await $0.readiness() }

@@ -32,8 +32,14 @@ extension StateFolder {
   /// Source: swiftlang/swift, pull request 88321.
   package struct Sharing: Sendable {
     let push: @Sendable () async throws -> Void
+    let confirmLock: @Sendable () async throws -> Void
 
-    package init(push: @escaping @Sendable () async throws -> Void) { self.push = push }
+    package init(
+      push: @escaping @Sendable () async throws -> Void,
+      confirmLock: @escaping @Sendable () async throws -> Void
+    ) {
+      (self.push, self.confirmLock) = (push, confirmLock)
+    }
   }
 
   /// Stores the state on the hosts; set while a run holds the locks of shared state.
@@ -44,6 +50,10 @@ extension StateFolder {
   /// A run calls it after it has written the record, and before it acts on it.
   /// - Throws: `Failure` (`state`) if somebody else has stored a version since.
   package func share() async throws { try await Self.sharing?.push() }
+
+  /// Takes the operators' lock again where the run has lost it, if the state is shared.
+  /// - Throws: `Failure` or `Failures` if the run must stop.
+  package func confirmLock() async throws { try await Self.sharing?.confirmLock() }
 
   /// nil if the state is on this machine only.
   package func shared() throws -> SharedRecord? {

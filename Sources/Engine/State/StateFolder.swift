@@ -135,11 +135,22 @@ package struct StateFolder: Sendable {
 
   // MARK: Lock
 
+  /// Whether a run holds the lock now.
+  package var isLocked: Bool {
+    do { return try FileLock(path + "/lock", isReadOnly: true) == nil } catch { return false }
+  }
+
   /// Locks the cluster against other runs until the lock is released.
-  /// - Throws: `Failure` (`locked`) immediately if another run holds the lock.
+  /// - Throws: `Failure` (`locked`) if another run holds the lock.
   package func lock(isReadOnly: Bool = false) throws -> FileLock {
     if !isReadOnly { try create() }
-    guard let lock = try FileLock(path + "/lock", isReadOnly: isReadOnly) else {
+    var attempt: FileLock? = try FileLock(path + "/lock", isReadOnly: isReadOnly)
+    if attempt == nil {
+      // `isLocked` holds the lock for an instant.
+      usleep(50_000)
+      attempt = try FileLock(path + "/lock", isReadOnly: isReadOnly)
+    }
+    guard let lock = attempt else {
       throw Failure(
         .locked,
         "another run is changing this cluster",

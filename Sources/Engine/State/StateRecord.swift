@@ -35,6 +35,8 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package var agreedFiles: SavedPlan.Seal?
   /// Whether a run has changed the cluster, and its checks have not passed since.
   package var hasPendingChecks = false
+  /// nil unless an `up` has begun to change the cluster, and has not applied its last plan.
+  package var unfinishedRun: UnfinishedRun?
   /// The workers that runs have changed since the last one that came to its end, sorted.
   ///
   /// If a change has broken one of them, the next run must not break another.
@@ -51,6 +53,14 @@ package struct StateRecord: Sendable, Equatable, Codable {
   }
 
   package mutating func forgetChangedWorkers() { changedWorkers = [] }
+}
+
+/// What `status` says about an `up` that has not come to its end; no plan depends on it.
+package struct UnfinishedRun: Sendable, Equatable, Codable {
+  /// The release of the spec, if the run is an upgrade.
+  package let upgrade: KubernetesVersion?
+
+  package init(upgrade: KubernetesVersion?) { self.upgrade = upgrade }
 }
 
 extension StateRecord {

@@ -26,7 +26,7 @@ package struct Surveyor: Sendable {
   let state: StateFolder
   let fleet: Fleet
   /// The hosts that have left the spec, as far as they are known.
-  let former: Fleet
+  package let former: Fleet
   package let artifacts: ArtifactStore
   let events: EventSink
   package let artifactEvents: @Sendable (ArtifactEvent) async -> Void

@@ -14,12 +14,22 @@ package struct Evidence: Sendable {
   package var tokenKeys: [Digest] = []
   /// Why this machine has no state folder.
   package var missingState: Failure?
+  /// In the order in which they should be finished.
+  package var unfinished: [UnfinishedOperation] = []
+  package var activity: Activity = .idle
 
   package init(_ cluster: ClusterSpec, hosts: [HostEvidence]) {
     (self.cluster, self.hosts) = (cluster, hosts)
   }
 
   func hosts(with role: Role) -> [HostEvidence] { hosts.filter { $0.spec.roles.contains(role) } }
+
+  /// The hash of the data that most members of etcd have.
+  var majorityHash: Digest? {
+    let members: [HostEvidence] = hosts(with: .etcd)
+    let hashes: [Digest] = members.compactMap { $0.member.value?.hash }
+    return hashes.first { hash in hashes.count { $0 == hash } * 2 > members.count }
+  }
 
   /// Whether a member of etcd has a leader, on another host than this one.
   func hasQuorum(without host: String? = nil) -> Bool {

@@ -41,8 +41,10 @@ package struct MemberEvidence: Sendable {
   package var hasLeader = true
   /// Whether any member has raised the alarm NOSPACE.
   package var isFull = false
-  /// Whether this member has the alarm CORRUPT.
+  /// Whether etcd has the alarm CORRUPT, about any member.
   package var isCorrupt = false
+  /// The hash of its data, which is read only during that alarm.
+  package var hash: Digest?
   /// In bytes, like the quota.
   package var usedSize = 0
   var quota: Int

@@ -1,89 +1,168 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Components
 import Engine
-import FoundationEssentials
-import Resources
+import Planner
 import Spec
 import Transport
 import Values
 
 /// Keeps operators who share the state from changing the cluster at the same time.
 ///
-/// A script on each control-plane host holds a lock as long as its connection exists, so nothing
-/// stays locked after a run that was killed. Only `ClusterSession.exclusively` takes it.
-struct OperatorLock {
-  private enum Answer: Sendable {
-    /// The host is held, or has nothing to hold.
-    case free
-    case busy(String)
+/// A run needs most control planes of its spec, and none may be held by somebody else. Nothing stays
+/// locked after a run that was killed. Only `ClusterSession.exclusively` takes it.
+actor OperatorLock {
+  private let session: ClusterSession
+  /// The control planes of the spec, sorted.
+  private let voters: [String]
+  /// Also on former control planes, where an operator with the former spec looks for the lock.
+  private let holds: [String: HostHold]
+  /// Why the run has lost the lock for good.
+  private var loss: (any Error)?
+
+  private init(_ session: ClusterSession) throws {
+    let voters: [String] = session.cluster.hosts(with: .controlPlane).map(\.name).sorted()
+    let known = try session.state.knownHosts().filter { $0.roles.contains(.controlPlane) }
+    var holds: [String: HostHold] = [:]
+    for name in voters + known.map(\.name) {
+      holds[name] = (session.fleet[name] ?? session.surveyor.former[name]).map { HostHold($0) }
+    }
+    self.session = session
+    self.voters = voters
+    self.holds = holds
   }
 
-  /// How often to ask for a lock that another run has, once a second.
-  private static let attempts = 5
-
   /// Runs `body` while no other operator can change the cluster, and stores the changed state on the hosts.
-  /// - Throws: `Failure` (`locked`) if another one does so already; the errors of `body`.
+  /// - Throws: `Failure` (`locked`) if another one does so already; `Failures` if too few control
+  ///   planes can be locked; the errors of `body`.
   static func with<Result: Sendable>(
     _ session: ClusterSession,
     _ body: () async throws -> Result
   ) async throws -> Result {
     guard try session.state.shared() != nil else { return try await body() }
-    let members = session.fleet.members.filter { $0.spec.roles.contains(.controlPlane) }
-    let (answers, continuation) = AsyncStream.makeStream(of: (host: String, answer: Answer).self)
-    return try await withThrowingTaskGroup(of: Void.self) { group in
-      defer { group.cancelAll() }
-      for member in members {
-        group.addTask {
-          await hold(member) { continuation.yield((member.spec.name, $0)) }
-        }
-      }
-      var waiting = Set(members.map(\.spec.name))
-      for await (host, answer) in answers {
-        if case .busy(let person) = answer { throw failure(person) }
-        waiting.remove(host)
-        if waiting.isEmpty { break }
-      }
-      let shared = SharedState(session)
+    let lock = try OperatorLock(session)
+    let (shared, silent) = (SharedState(session), SilentHosts())
+    let patience: Duration = session.minimumTimeout.limit(.seconds(120))
+    let sharing = StateFolder.Sharing(
+      push: { try await shared.push(sparing: silent) },
+      confirmLock: { try await lock.confirm(within: patience) }
+    )
+    do {
+      let isBooting: Bool = try session.state.read().reboot?.boots.isEmpty == false
+      _ = try await lock.take(within: isBooting ? patience : .zero, attempts: 5)
       try await shared.settle()
-      let silent = SilentHosts()
-      let share = StateFolder.Sharing { try await shared.push(sparing: silent) }
+      let result: Result
       do {
-        let result = try await StateFolder.$sharing.withValue(share) { try await body() }
-        try await shared.push()
-        return result
+        result = try await StateFolder.$sharing.withValue(sharing) { try await body() }
       } catch {
         // Others need the new certificates of a run that failed, too.
-        if !(error is CancellationError) { try? await shared.push() }
+        if !(error is CancellationError) { try? await lock.pushIfHeld() }
         throw error
       }
+      try await lock.pushIfHeld()
+      await lock.release()
+      return result
+    } catch {
+      await lock.release()
+      throw error
     }
   }
 
-  /// Holds the lock of a host until the task is cancelled.
-  private static func hold(
-    _ member: Fleet.Member,
-    _ answer: @escaping @Sendable (Answer) -> Void
-  ) async {
-    var person = ""
-    for _ in 0..<attempts {
-      let result = try? await member.transport.run(
-        script: SharedStateScripts.hold(for: operatorName),
-        deadline: .seconds(7 * 86_400)
-      ) { line in
-        if line == "held" { answer(.free) }
+  /// Whether no other set of `voters` can be enough at the same time; the first one breaks a tie.
+  static func isEnough(_ held: Set<String>, of voters: [String]) -> Bool {
+    let twice: Int = 2 * voters.count { held.contains($0) }
+    return twice > voters.count || twice == voters.count && held.isSuperset(of: voters.prefix(1))
+  }
+
+  /// Takes lost locks again, and checks that nobody has changed the cluster in between.
+  private func confirm(within patience: Duration) async throws {
+    if let loss { throw loss }
+    do {
+      // It outlasts a new run that has got some of the hosts.
+      guard let version = try await take(within: patience, attempts: 10) else { return }
+      try await SharedState(session).settle()
+      try session.state.requireNewest(version)
+    } catch {
+      loss = error
+      throw error
+    }
+  }
+
+  /// Without the lock, a new version would end the run of the operator who has it.
+  private func pushIfHeld() async throws {
+    let state: StateFolder = session.state
+    guard state.hasAuthorities, try state.digest() != state.shared()?.digest else { return }
+    do { try await confirm(within: .zero) } catch {
+      return await session.events(SharedState.unshared)
+    }
+    try await SharedState(session).push()
+  }
+
+  private func release() async {
+    for hold in holds.values { await hold.release() }
+  }
+
+  /// Returns the newest version on the control planes; nil if no host had to be asked.
+  ///
+  /// Hosts that have failed are asked again only if the run needs them, for as long as `patience`.
+  /// Hosts that somebody else holds get `attempts`, one a second.
+  private func take(within patience: Duration, attempts: Int) async throws -> Int? {
+    var found: Tally = await tally()
+    guard !found.open.isEmpty else { return nil }
+    let poll = Poll(until: "most control planes are locked", timeout: patience, session.events)
+    var (asked, left): ([String], Int) = (found.open, attempts)
+    while true {
+      await withTaskGroup(of: Void.self) { [holds, asked] group in
+        for name in asked { group.addTask { await holds[name]?.take() } }
       }
-      // Hosts that do not answer hold no run up.
-      guard let result, result.exitCode == HostScript.busyExitCode else { return answer(.free) }
-      person = result.standardOutput.split(separator: "\n").first.map(String.init) ?? ""
-      guard (try? await Task.sleep(for: .seconds(1))) != nil else { return }
+      try Task.checkCancellation()
+      found = await tally()
+      if let person = found.busy.values.max() {
+        left -= 1
+        guard left > 0 else { throw Self.failure(person) }
+        asked = found.open + found.busy.keys
+        try await Time.sleep(for: .seconds(1))
+      } else if Self.isEnough(Set(found.versions.keys), of: voters) {
+        return voters.compactMap { found.versions[$0] }.max()
+      } else {
+        asked = voters.filter { found.versions[$0] == nil }
+        let names: String = asked.joined(separator: ", ")
+        guard patience > .zero, try await poll.again("\(names): no lock", after: .seconds(5)) else {
+          throw Failures(asked.compactMap { found.failures[$0] } + [Self.minority(without: names)])
+        }
+      }
     }
-    answer(.busy(person))
   }
 
-  private static var operatorName: String {
-    let user = ProcessInfo.processInfo.environment["USER"] ?? "root"
-    return "\(user)@\(ProcessInfo.processInfo.hostName)"
+  /// The hosts by their state.
+  private struct Tally {
+    var open: [String] = []
+    var versions: [String: Int] = [:]
+    var busy: [String: String] = [:]
+    var failures: [String: Failure] = [:]
+  }
+
+  private func tally() async -> Tally {
+    var found = Tally()
+    for (name, hold) in holds {
+      switch await hold.state {
+      case .open: found.open.append(name)
+      case .held(let version, _): found.versions[name] = version
+      case .busy(let person): found.busy[name] = person
+      case .failed(let failure): found.failures[name] = failure
+      }
+    }
+    return found
+  }
+
+  private static func minority(without hosts: String) -> Failure {
+    Failure(
+      .locked,
+      "cannot lock the cluster without \(hosts)",
+      why: "another operator may hold the lock there",
+      remedy: Remedy(
+        "bring \(hosts) back, or remove or replace lost hosts in the spec; then \(.runAgain)"
+      )
+    )
   }
 
   private static func failure(_ person: String) -> Failure {

@@ -62,6 +62,7 @@ package struct SharedState: Sendable {
 
   /// The same, and asks `silent` hosts only if no other one answers.
   func push(sparing silent: SilentHosts) async throws {
+    try await state.confirmLock()
     try await settle()
     guard var record = try state.shared(), state.hasAuthorities else { return }
     let digest = try state.digest()
@@ -133,7 +134,7 @@ package struct SharedState: Sendable {
     }
   }
 
-  private static let unshared = EngineEvent.note(
+  static let unshared = EngineEvent.note(
     "warning: no control-plane host has the newest shared state, so keep this state folder: its "
       + "next run stores it"
   )

@@ -20,13 +20,15 @@ package struct EtcdObservation: Sendable {
   package var moved: Set<String> = []
   /// The member list of the current cluster; empty if no member answers.
   package var members: [EtcdMember] = []
-  /// Hosts whose members work, or would if the database were not full.
+  /// Hosts whose members work, or would without an alarm.
   package var healthy: Set<String> = []
   /// The IDs of the members that take part; nil if that is not known.
   package var connected: Set<String>?
   package var leader: String?
   /// Whether etcd accepts no writes, because its database is full.
   package var isFull = false
+  /// Whether it accepts none, because it has the alarm CORRUPT.
+  package var isCorrupt: Bool = false
 
   package init() {}
 

@@ -34,6 +34,11 @@ extension EtcdPlan {
     recordJoining(members, found)
     present = hosts.map(\.name).filter { !(joining + absent).contains($0) } + retiring.map(\.name)
     unhealthy = present.filter { !found.healthy.contains($0) && !learners.contains($0) }
+    if found.isCorrupt {
+      // An absent member may be the damaged one, and learners do not tell their hash.
+      let voters: [String] = present.filter { !learners.contains($0) } + absent
+      healing.insert(EtcdStep(.disarmCorruption, voters), at: 0)
+    }
     try requireQuorum(found)
   }
 

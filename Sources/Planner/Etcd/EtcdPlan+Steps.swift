@@ -6,14 +6,14 @@ import Spec
 package import Values
 
 extension EtcdPlan {
-  /// Frees space, promotes learners and removes dead members, before any of `hosts` changes.
+  /// Ends alarms, promotes learners and removes dead members, before any of `hosts` changes.
   package func firstSteps(changing hosts: [String]) -> [EtcdStep] {
     let steps =
       promotions(learners.filter { !hosts.contains($0) }) + removals(leaving.filter(leavesFirst))
     return healing + (steps.isEmpty ? [] : moves + steps)
   }
 
-  /// Whether a batch changes before a full database is healed, because it may bring a larger quota.
+  /// Whether a batch changes before an alarm ends: it may bring a larger quota, or start a member.
   ///
   /// Upgrades and changes of members need writes, so they follow.
   func precedesHealing(_ batch: [HostPlan]) -> Bool {
@@ -132,6 +132,19 @@ extension EtcdPlan {
       summary: "is full: compact it, defragment each member, disarm the alarm",
       reason: "With the alarm NOSPACE, nothing in the cluster can change."
     )
-    return (healing.isEmpty ? [] : [full]) + (gone + others).flatMap(\.self)
+    let corrupt = ObjectChange(
+      action: .update,
+      name: "etcd-alarm",
+      summary: "CORRUPT: disarm it if the members that stay have the same data",
+      reason: "With this alarm, nothing in the cluster can change."
+    )
+    let alarms: [ObjectChange] = healing.compactMap { step -> ObjectChange? in
+      switch step.action {
+      case .disarmCorruption: corrupt
+      case .free(.disarm): full
+      default: nil
+      }
+    }
+    return alarms + (gone + others).flatMap(\.self)
   }
 }

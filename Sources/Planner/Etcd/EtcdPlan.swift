@@ -42,7 +42,7 @@ package struct EtcdPlan: Sendable {
   package internal(set) var present: [String] = []
   /// Those of `present` whose members are not healthy.
   package internal(set) var unhealthy: [String] = []
-  /// The steps that free the database, if it is full.
+  /// The steps that end etcd's alarms.
   var healing: [EtcdStep] = []
   package let leader: String?
   /// Whether no member answers, so that only a later survey can compare them with the spec.

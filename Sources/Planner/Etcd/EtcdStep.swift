@@ -19,6 +19,8 @@ package struct EtcdStep: Sendable, Equatable, Encodable {
     /// Prepares a member's log for the next release of etcd.
     case checkpoint
     case free(EtcdSpace)
+    /// Ends the alarm CORRUPT, or fails if the members on these hosts have different data.
+    case disarmCorruption
     /// Records that etcd has data, which an interrupted run must not lose.
     case record
   }
@@ -65,6 +67,7 @@ package struct EtcdStep: Sendable, Equatable, Encodable {
     case .free(.compact): "compact etcd's history"
     case .free(.defragment): "defragment the member"
     case .free(.disarm): "disarm the alarm NOSPACE"
+    case .disarmCorruption: "compare the members, and disarm the alarm CORRUPT"
     case .record: "record that etcd has data"
     }
   }

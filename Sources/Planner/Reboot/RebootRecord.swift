@@ -11,7 +11,7 @@ package struct RebootRequest: Sendable, Equatable, Codable {
     (self.hosts, self.isIfNeeded, self.updates) = (Set(hosts).sorted(), isIfNeeded, updates)
   }
 
-  var command: String {
+  package var command: String {
     let flags = (isIfNeeded ? ["--if-needed"] : []) + (updates ? ["--update"] : [])
     return (["kubewright reboot"] + hosts + flags).joined(separator: " ")
   }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Values
+
 /// A member's files are damaged.
 enum EtcdDamaged: HostRule {
   static let name = "etcd-damaged"
@@ -11,8 +13,12 @@ enum EtcdDamaged: HostRule {
       "database file does not match", "max entry size limit exceeded", "raft log corrupted",
     ]
 
-  static func isDamaged(_ host: HostEvidence) -> Bool {
-    if let member = host.member.value { return member.isCorrupt }
+  static func isDamaged(_ host: HostEvidence, in evidence: Evidence) -> Bool {
+    if let member = host.member.value {
+      // The alarm does not tell: that of etcd 3.4.23 names no member.
+      guard let hash = member.hash, let majority = evidence.majorityHash else { return false }
+      return hash != majority
+    }
     return ["activating", "failed"].contains(host.sample?.units["etcd.service"]?.state)
       && UnitLog.essence(of: host.logs["etcd.service", default: []]).contains { line in
         errors.contains { line.contains($0) }
@@ -22,7 +28,7 @@ enum EtcdDamaged: HostRule {
   static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
     -> [Finding]
   {
-    guard isDamaged(host) else { return [] }
+    guard isDamaged(host, in: evidence) else { return [] }
     let crashes = host.member.value == nil
     let aside =
       "on the host, run `systemctl stop etcd && mv /var/lib/etcd/member /var/lib/etcd/damaged-$(date +%s)`"
@@ -31,11 +37,11 @@ enum EtcdDamaged: HostRule {
         .broken,
         host.etcd,
         "etcd's database is damaged",
-        evidence: crashes ? [] : ["alarm CORRUPT"],
+        evidence: crashes ? [] : ["alarm CORRUPT: its data differs from that of most members"],
         log: "etcd.service",
         // The alarm also stops the other members.
         explains: crashes ? [] : [.etcd],
-        remedies: crashes && evidence.hasQuorum(without: host.name)
+        remedies: evidence.hasQuorum(without: host.name)
           ? ["\(aside); then \(Remedies.rejoin)"] : Remedies.restore(evidence)
       )
     ]

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Puts operations before the faults, and hides the faults that are only their unfinished work.
+extension Evidence {
+  package var findings: [Finding] {
+    let all: [Finding] = faults
+    let stop: UnfinishedOperation? = unfinished.first(where: \.stopsCluster)
+    let operations: [UnfinishedOperation] = stop.map { [$0] } ?? unfinished
+    let left: [Finding] = all.filter { fault in !operations.contains { explains($0, fault) } }
+    let first: [Finding] = operations.map { operation -> Finding in
+      let hidden: [Finding] = all.filter { explains(operation, $0) }
+      let condition: String =
+        activity.isRunning
+        ? "if it still is after that run, "
+        : left.isBroken ? "repair what else is broken; then " : ""
+      return Self.finding(
+        "operation-unfinished",
+        operation.stopsCluster || hidden.isBroken ? .broken : .advice,
+        operation.summary,
+        remedy: "\(condition)run `\(operation.command)`"
+      )
+    }
+    return otherRuns + first + (stop == nil ? left : left.map(Self.whileStopped))
+  }
+
+  private var otherRuns: [Finding] {
+    switch activity {
+    case .idle: return []
+    case .running(let person):
+      let what: String = "a run \(person.map { "of \($0)" } ?? "on this machine") is in progress"
+      let remedy: String = "wait until it ends before you repair anything"
+      return [Self.finding("operation-running", .advice, what, remedy: remedy)]
+    case .outdated:
+      let what: String = "another operator has changed the cluster, and may not have finished"
+      let remedy: String = "run `kubewright state pull`, and then `kubewright status` again"
+      return [Self.finding("state-outdated", .advice, what, remedy: remedy)]
+    }
+  }
+
+  private static func finding(
+    _ rule: String,
+    _ severity: Finding.Severity,
+    _ what: String,
+    remedy: String
+  ) -> Finding {
+    var finding = Finding(severity, .object(title: rule), what, remedies: [remedy])
+    finding.rule = rule
+    return finding
+  }
+
+  /// The rules for work that `up` has not reached yet.
+  private static let undone: Set<String> = [
+    ServiceMissing.name, AddonMissing.name, EtcdMembers.name,
+  ]
+  /// The rules for services and members that a restore has not started yet.
+  private static let unstarted: Set<String> = [
+    ServiceDown.name, ServerDown.name, EtcdDown.name, EtcdDataMissing.name,
+  ]
+  /// The rules whose remedies need no run.
+  private static let manual: Set<String> = [ClockWrong.name, DiskFull.name, DiskReadOnly.name]
+  /// The rules for faults of machines, on which a restore can fail.
+  private static let obstacles: Set<String> = manual.union([
+    HostUnreachable.name, AddressLost.name, MemoryLow.name,
+  ])
+
+  private func explains(_ operation: UnfinishedOperation, _ fault: Finding) -> Bool {
+    let host: String = fault.host ?? ""
+    let isDrained: Bool =
+      fault.rule == NodeCordoned.name && hosts.first { $0.name == host }?.node?.cordon == .byRun
+    switch operation {
+    case .up, .rotation: return isDrained || Self.undone.contains(fault.rule)
+    case .reboot(_, let pending, let booting):
+      // Without a run that waits for it, a host that does not come back needs attention.
+      return isDrained && pending.contains(host) || activity.isRunning && booting.contains(host)
+    case .restore(_, .dataIsBack):
+      // A finding with a log is about a service that has tried to start.
+      return Self.undone.contains(fault.rule)
+        || Self.unstarted.contains(fault.rule) && fault.log == nil
+    case .restore(_, .stopped):
+      return !Self.obstacles.contains(fault.rule)
+        && !["etcd.service", "kube-apiserver.service"].contains(fault.log ?? "")
+    }
+  }
+
+  /// The usual remedies would start the cluster with `up`, or begin another restore.
+  private static func whileStopped(_ fault: Finding) -> Finding {
+    guard !manual.contains(fault.rule) else { return fault }
+    var fault: Finding = fault
+    fault.remedies =
+      fault.log == nil
+      ? ["repair the host, or put another in its place in the spec"]
+      : KnownError.remedies(for: fault)
+    return fault
+  }
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// An operation that has begun and has not come to its end, according to the state folder.
+package enum UnfinishedOperation: Sendable, Equatable {
+  package enum RestoreProgress: Sendable {
+    /// The cluster is stopped, and only a restore may start it.
+    case stopped
+    case dataIsBack
+  }
+
+  case restore(command: String, RestoreProgress)
+  /// `of` names the CA or the key.
+  case rotation(of: String, command: String)
+  /// `booting` are those of the `pending` hosts that were told to reboot.
+  case reboot(command: String, pending: [String], booting: [String])
+  case up(upgradingTo: String?)
+
+  package var isRestore: Bool { if case .restore = self { true } else { false } }
+  var stopsCluster: Bool { if case .restore(_, .stopped) = self { true } else { false } }
+
+  /// The command that continues it.
+  var command: String {
+    switch self {
+    case .restore(let command, _), .rotation(_, let command), .reboot(let command, _, _): command
+    case .up: "kubewright up"
+    }
+  }
+
+  var summary: String {
+    switch self {
+    case .restore(_, .stopped): "a restore is unfinished, and the cluster is stopped"
+    case .restore(_, .dataIsBack): "a restore is unfinished; the data is back"
+    case .rotation(let subject, _): "the rotation of \(subject) is unfinished"
+    case .reboot(_, let pending, _):
+      "a reboot is unfinished on \(pending.prefix(5).joined(separator: ", "))"
+        + (pending.count > 5 ? " and \(pending.count - 5) more" : "")
+    case .up(let release?): "the upgrade to \(release) is unfinished"
+    case .up(nil): "a change of the cluster is unfinished"
+    }
+  }
+}
+
+/// What the locks and the shared state say about other runs.
+package enum Activity: Sendable, Equatable {
+  case idle
+  /// `by` is nil for a run with this state folder.
+  case running(by: String?)
+  /// Another operator has stored a newer record, so that this machine's says nothing.
+  case outdated
+
+  var isRunning: Bool { if case .running = self { true } else { false } }
+}

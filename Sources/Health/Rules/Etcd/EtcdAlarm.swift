@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// etcd has the alarm CORRUPT, and no member that answers differs from a majority.
+enum EtcdAlarm: Rule {
+  static let name: String = "etcd-alarm"
+
+  static func findings(in evidence: Evidence) -> [Finding] {
+    let alarmed: [HostEvidence] = evidence.hosts.filter { $0.member.value?.isCorrupt == true }
+    guard !alarmed.isEmpty else { return [] }
+    let hashes: [String] = alarmed.compactMap { $0.member.value?.hash?.short }
+    let disarm: String = "\(Remedies.up), which compares the members and disarms the alarm"
+    let choose: [String?] = [
+      "no majority has the same data; if a member does not answer, start it",
+      "continue with the data of a member that you trust: `kubewright restore --from HOST`",
+      "restore a snapshot or a backup from before the alarm",
+    ]
+    return [
+      Finding(
+        .broken,
+        .etcd,
+        "etcd has the alarm CORRUPT, so nothing can change",
+        evidence: alarmed.map {
+          "the hash of \($0.name) is \($0.member.value?.hash?.short ?? "unknown")"
+        },
+        explains: evidence.hosts.map { .node($0.name) },
+        remedies: Set(hashes).count > 1 ? choose : [disarm]
+      )
+    ]
+  }
+}

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Engine
+import Health
+import PKI
+import Planner
+import Spec
+import Values
+
+/// Reads which operations have not come to their end, and whether one is running.
+extension ClusterSession {
+  func unfinishedOperations() throws -> [UnfinishedOperation] {
+    let record: StateRecord = try state.read()
+    var found: [UnfinishedOperation] = []
+    if record.etcd.phase == .restoring {
+      found.append(.restore(command: "kubewright restore SAME-ARGUMENTS", .stopped))
+    }
+    if state.hasAuthorities { found += try rotations() }
+    // Restores and rotations apply the spec too.
+    if found.isEmpty, let run = record.unfinishedRun {
+      found.append(.up(upgradingTo: run.upgrade?.description))
+    }
+    guard let reboot = record.reboot else { return found }
+    let pending: [String] = cluster.hosts.map(\.name).filter { reboot.pending.contains($0) }
+    guard !pending.isEmpty else { return found }
+    let booting: [String] = reboot.boots.keys.sorted()
+    return found + [.reboot(command: reboot.request.command, pending: pending, booting: booting)]
+  }
+
+  private func rotations() throws -> [UnfinishedOperation] {
+    let store: any CredentialStore = surveyor.store
+    var found: [UnfinishedOperation] = []
+    // One command finishes all CAs that had expired, and a second would begin a new rotation.
+    if let name = try AuthorityName.allCases.first(where: { try store.rotation(of: $0) != .none }) {
+      let command: String = "kubewright certs rotate-ca \(name.rawValue)"
+      found.append(.rotation(of: "the \(name.rawValue) CA", command: command))
+    }
+    if store.encryptionKeyRotation() != .none {
+      found.append(.rotation(of: "the key for Secrets", command: "kubewright secrets rotate-key"))
+    }
+    if try store.tokenKeyRotation() != .none {
+      found.append(.rotation(of: "the key for tokens", command: "kubewright tokens rotate-key"))
+    }
+    return found
+  }
+
+  func activity() async throws -> Activity {
+    if state.isLocked { return .running(by: nil) }
+    guard let known = try state.shared() else { return .idle }
+    let outcomes = try await fleet.each(of: cluster.hosts(with: .controlPlane).map(\.name)) {
+      try await $0.output(of: SharedStateScripts.activity)
+    }
+    let answers: [[Substring]] = outcomes.values.compactMap { try? $0.get().split(separator: "\n") }
+    if let answer = answers.first(where: { $0.count > 1 }) {
+      return .running(by: String(answer[1].prefix(100)))
+    }
+    // The hosts may have stored the last copy of an interrupted run.
+    let own: Int = known.version + (known.sent == nil ? 0 : 1)
+    let versions: [Int] = answers.compactMap(\.first).compactMap { Int($0) }
+    return versions.contains { $0 > own } ? .outdated : .idle
+  }
+}
