@@ -227,6 +227,7 @@ extension HostContext {
         url: file.url,
         member: file.member,
         mayBeReplaced: mayBeReplaced,
+        isKept: file.isKept,
         reason: reason
       )
     )

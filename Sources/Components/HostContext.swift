@@ -29,7 +29,9 @@ package struct HostContext: Sendable {
   /// Rendered once for all hosts if there are many.
   package let shared: SharedFiles
   /// The binaries for this host's architecture, by name (`kube-apiserver`, `etcd`, `pause.tar`, …).
-  package let binaries: [String: BinaryFile]
+  package internal(set) var binaries: [String: BinaryFile]
+  /// The resources that earlier runs have put on the host, at their usual paths.
+  package internal(set) var installed: Set<ResourceID> = []
   /// The EKS cluster that the host joins; nil with our own control plane.
   package let eks: EKSMembership?
   /// The user's own certificate for the host, if it is a hybrid node.
@@ -116,6 +118,9 @@ package struct BinaryFile: Sendable, Equatable, Codable {
   package var images: [ImageReference]
   /// Whether the archive is an OCI image layout, not the format of `docker save`.
   package var isOCILayout: Bool
+  /// Whether only the host has the file, so that its digest and size are not known.
+  var isKept = false
+
   package init(
     digest: Digest,
     size: Int,

@@ -109,7 +109,7 @@ package struct ManifestEntry: Sendable, Equatable {
 
   subscript(_ key: String) -> String? { values(key).first }
 
-  func values(_ key: String) -> [String] {
+  package func values(_ key: String) -> [String] {
     fields.filter { $0.hasPrefix(key + "=") }.map { String($0.dropFirst(key.count + 1)) }
   }
 }

@@ -81,6 +81,20 @@ import Values
     #expect(StampedRelease.all(in: Array(text.utf8)).map(\.description) == releases)
   }
 
+  @Test func aFolderThatCannotBeReadDiffersFromOneWithoutImages() async throws {
+    try await withScratchFolder { scratch in
+      let folder = "\(scratch)/source"
+      let source = ArtifactSource.folder(folder)
+      #expect(source.unreadFolder == folder)
+      try LocalFile.makeFolder(folder)
+      #expect(source.unreadFolder == folder)
+      try LocalFile.makeFolder("\(folder)/amd64/images")
+      #expect(source.unreadFolder == nil)
+      #expect(symlink("\(scratch)/unmounted", "\(folder)/images") == 0)
+      #expect(source.unreadFolder == "\(folder)/images")
+    }
+  }
+
   @Test(arguments: [(false, "no snapshots"), (true, "`restore` needs etcdutl")])
   func saysWhatMissingToolsOfEtcdCost(hasEtcdctl: Bool, note: String) async throws {
     try await withScratchFolder { folder in

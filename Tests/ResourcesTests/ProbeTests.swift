@@ -34,6 +34,17 @@ struct ProbeTests {
     #expect(probe.manifest == sandbox.text(of: Probe.manifestPath))
   }
 
+  @Test("a failed read is no absence", arguments: Userland.allCases)
+  func failedReads(_ userland: Userland) async throws {
+    let sandbox = try await Sandbox(userland)
+    try await sandbox.converge([Samples.files[2]])
+    let locked = "iptables() { [ \"$1\" = -w ] || return 4; echo '-P INPUT DROP'; }\n"
+    let waited = try await sandbox.run(locked + Probe.program()).output
+    #expect(try Probe.parse(waited).facts.filtersInput)
+    let unread = try await sandbox.run("cat() { return 1; }\n" + Probe.program()).output
+    #expect(throws: Failure.self) { try Probe.parse(unread) }
+  }
+
   @Test("services of a cluster made by hand are found", arguments: Userland.allCases)
   func servicesByHand(_ userland: Userland) async throws {
     let sandbox = try await Sandbox(userland)

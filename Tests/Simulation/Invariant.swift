@@ -28,6 +28,8 @@ package enum Invariant: String, Sendable, CaseIterable {
   case writesAgreed = "each write to a host or to the API was agreed"
 
   // Each run.
+  case lastCopyStays =
+    "no command deletes the last readable copy of data unless its plan listed that"
   case locksReleased = "a run that has ended holds no lock"
   case errorsAreForUsers = "no run ends with an internal error"
   case noUnaskedKeys = "only the first `up` makes keys"

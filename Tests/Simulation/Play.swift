@@ -70,6 +70,7 @@ struct Play {
       await play.world.mount(host, true)
       await play.world.setPower(of: host, on: true)
     }
+    if await world.sources != .complete { await play.take(.sources(.complete)) }
     await play.world.deleteBudgets()
     await play.world.schedule()
     await play.finish()
@@ -93,6 +94,9 @@ struct Play {
     case .firewalls(let hosts): await world.setFirewalls(on: hosts)
     case .pods(let count, let budget): await world.deploy(count, budget: budget)
     case .localVolume(let host): await world.addVolume(on: host)
+    case .sources(let sources):
+      await world.setSources(sources)
+      last = nil
     case .savePlan: await savePlan()
     case .powerOff(let host): await world.setPower(of: host, on: false)
     case .powerOn(let host): await world.setPower(of: host, on: true)

@@ -142,11 +142,13 @@ struct SimulatedOperator {
   {
     let hasAgreed = Atomic(false)
     let fuse = await Fuse(killsBefore: world.faults.killsBeforeEffect)
+    let copies = await world.copies
     let outcome = await Fuse.$current.withValue(fuse) {
       await attempt(command, cluster, text) { session in
         try await perform(command, session, review) { hasAgreed.store(true, ordering: .relaxed) }
       }
     }
+    await world.checkCopies(since: copies)
     return (fuse.isBlown ? .killed : outcome, !hasAgreed.load(ordering: .relaxed), fuse.extent)
   }
 
@@ -157,10 +159,15 @@ struct SimulatedOperator {
     _ work: (ClusterSession) async throws -> Outcome
   ) async -> Outcome {
     let world = world
+    let sources = await world.sources
     var inputs = SurveyInputs(
       credentials: credentials,
       binaries: { cluster in
-        SimulatedPrograms.binaries(cluster.kubernetes.version, etcd: Etcd.version(for: cluster))
+        try SimulatedPrograms.binaries(
+          cluster.kubernetes.version,
+          etcd: Etcd.version(for: cluster),
+          from: sources
+        )
       },
       newestPatch: { KubernetesVersion($0.major, $0.minor, 1) },
       resources: SimulatedRendering.resources,

@@ -27,13 +27,13 @@ enum SimulatedRendering {
     return try runtime + names(context)
       + DesiredState.resources(
         for: context,
-        components: [Etcd.self, APIServer.self, Kubelet.self]
+        components: [Etcd.self, EtcdSnapshots.self, APIServer.self, Kubelet.self]
       ).map { item in
         // The last line tells for which version the unit was written.
         guard case .file(let unit) = item.resource else { return item }
         var file = unit
         guard file.path.hasSuffix(".service"),
-          !file.path.hasSuffix("etcd.service")
+          !file.path.contains("etcd")
         else { return item }
         file.content = .open(file.bytes + Array("# \(version)\n".utf8))
         return StagedResource(item.stage, .file(file))
@@ -60,6 +60,7 @@ enum SimulatedRendering {
     let pki: PKIBundle
     let podSubnet: PerFamily<CIDR>?
     let binaries: [String: BinaryFile]
+    let hasSnapshots: Bool
     let initialCluster: EtcdInitialCluster?
     let identity: EtcdIdentity?
 
@@ -87,6 +88,9 @@ enum SimulatedRendering {
       self.pki = pki
       podSubnet = context.podSubnets[context.host.name]
       binaries = context.binaries
+      hasSnapshots = context.installed.contains(
+        ResourceID(kind: Directory.kind, name: EtcdSnapshots.folder)
+      )
       initialCluster = context.etcdInitialCluster
       identity = context.etcdIdentity
     }
@@ -96,6 +100,7 @@ enum SimulatedRendering {
         && left.identity == right.identity && left.files == right.files
         && left.podSubnet == right.podSubnet && left.host == right.host && left.pki == right.pki
         && left.binaries == right.binaries && left.cluster == right.cluster
+        && left.hasSnapshots == right.hasSnapshots
     }
 
     func hash(into hasher: inout Hasher) {

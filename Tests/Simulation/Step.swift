@@ -32,6 +32,7 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
   /// Somebody starts so many pods, of which `budget` may be unavailable.
   case pods(Int, budget: Int?)
   case localVolume(String)
+  case sources(SimulatedSources)
 
   /// `plan --save`, for the command `upWithPlan`.
   case savePlan
@@ -93,6 +94,7 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
     case .pods(let count, let budget):
       "\(count) pods start" + (budget.map { ", of which \($0) may be unavailable" } ?? "")
     case .localVolume(let host): "\(host) gets a local volume"
+    case .sources(let sources): "the sources \(sources.rawValue)"
     case .savePlan: "plan --save"
     case .up: "up"
     case .upKilled(let count): "up, killed after \(count) changes of hosts"
@@ -146,7 +148,9 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
     before += isInUse ? edits(2...6, hosts, using: &generator) : changes(1...3)
     // Only a cluster that matches its spec gets new keys.
     if others.prefix(4).contains(operation) { before.append(.up) }
-    return (before, operation, changes(0...3))
+    let after = changes(0...3)
+    if Int.random(in: 0..<4, using: &generator) == 0 { before.append(.sources(.partial)) }
+    return (before, operation, after)
   }
 
   /// Returns the steps that make a first cluster.
@@ -197,7 +201,15 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
     }
   }
 
+  /// Returns some commands, during which the sources may fail.
   static func runs(using generator: inout some RandomNumberGenerator) -> [Step] {
+    let steps = commands(using: &generator)
+    let draw = Int.random(in: 0..<12, using: &generator)
+    guard draw < 3 else { return steps }
+    return [.sources(draw == 0 ? .down : .partial)] + steps + [.sources(.complete)]
+  }
+
+  private static func commands(using generator: inout some RandomNumberGenerator) -> [Step] {
     switch Int.random(in: 0..<21, using: &generator) {
     case 0..<2: return [.upKilled(after: .random(in: 0...8, using: &generator))]
     case 2..<4: return [.upWithPowerCut(at: .random(in: 1...8, using: &generator))]

@@ -33,6 +33,8 @@ extension World {
     for name in hosts.keys { hosts[name]?.hasFirewall = names.contains(name) }
   }
 
+  func setSources(_ new: SimulatedSources) { sources = new }
+
   func fill(_ name: String, _ isFull: Bool) { hosts[name]?.isFull = isFull }
 
   /// Replaces a machine by a new one with the same name and address.

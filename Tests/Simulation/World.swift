@@ -33,6 +33,7 @@ actor World {
   /// What etcd has sent or saved in files.
   var snapshots: [SimulatedEtcd] = []
   var lastMark = 0
+  var sources = SimulatedSources.complete
   var expectation = Expectation()
   /// The etcd cluster behind the last answer of the API.
   var lastStore: Int?
@@ -68,6 +69,7 @@ actor World {
   func copy(with clock: SimulatedClock) async -> World {
     let world = World(hosts: hosts, etcds: etcds, violations, interrupted, clock)
     await world.take(snapshots, lastMark, leftBehind)
+    await world.setSources(sources)
     return world
   }
 
@@ -196,6 +198,7 @@ actor World {
 
   private func remove(_ id: ResourceID, from name: String) -> Bool {
     if id.name == "kubelet.service" { retire(name, by: "the removal of its kubelet") }
+    deleteData(in: id.name, on: name)
     if id.kind == "unit" { hosts[name]?.services[id.name.droppingService] = nil }
     if id.name == "/var/lib/etcd", let data = hosts[name]?.disk.member {
       let etcd = etcds[data.cluster]

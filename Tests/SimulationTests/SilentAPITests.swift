@@ -49,7 +49,7 @@ import Testing
   @Test func anUpgradeContinuesAfterItsControlPlaneIsLost() async {
     let result = await Simulation.run([
       .roles("a", [.controlPlane]), .roles("b", [.etcd, .worker]), .minor(31), .up,
-      .replace("a"), .minor(32), .upKilled(after: 2), .minor(31), .up,
+      .replace("a"), .minor(32), .upKilled(after: 3), .minor(31), .up,
     ])
     // The lost API server may have had 1.32, so the new one begins with that.
     #expect(
@@ -61,7 +61,7 @@ import Testing
   @Test func aNewerAPIServerCountsWhileItLosesItsRole() async {
     let all: Set<Role> = [.etcd, .controlPlane, .worker]
     let result = await Simulation.run([
-      .roles("b", all), .roles("c", all), .minor(32), .up, .minor(33), .upWithPowerCut(at: 1),
+      .roles("b", all), .roles("c", all), .minor(32), .up, .minor(33), .upWithPowerCut(at: 2),
       .roles("a", [.controlPlane, .worker]), .roles("b", [.worker]), .minor(32), .up,
     ])
     #expect(result.violations.isEmpty && result.log[2].contains("cannot go back"), "\(result)")
@@ -70,7 +70,7 @@ import Testing
   @Test func aNewerAPIServerThatNeverStartedDoesNotCount() async {
     let all: Set<Role> = [.etcd, .controlPlane, .worker]
     let result = await Simulation.run([
-      .roles("b", all), .minor(31), .up, .roles("e", all), .minor(32), .upWithPowerCut(at: 3),
+      .roles("b", all), .minor(31), .up, .roles("e", all), .minor(32), .upWithPowerCut(at: 4),
       .minor(31), .up,
     ])
     #expect(result.violations.isEmpty && result.log[2].contains("applied"), "\(result)")

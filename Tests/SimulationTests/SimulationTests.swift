@@ -200,7 +200,7 @@ import Values
       "no route to host",
       three + [.roles("d", all), .upWithCutConnection(at: 2)]
     ),
-    Story("an upgrade is interrupted", "killed", three + [.minor(31), .upKilled(after: 2)]),
+    Story("an upgrade is interrupted", "killed", three + [.minor(31), .upKilled(after: 3)]),
     Story(
       "the cluster's CA is replaced",
       "applied",

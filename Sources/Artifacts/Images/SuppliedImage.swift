@@ -18,6 +18,20 @@ package struct SuppliedImage: Sendable, Equatable, Codable {
   package var size: Int
 }
 
+extension ArtifactSource {
+  /// The folder of this source whose files are not known; nil if there is none.
+  ///
+  /// An empty source counts, because its disk may not be mounted.
+  package var unreadFolder: String? {
+    guard case .folder(let folder) = resolved else { return nil }
+    guard !LocalFile.names(in: folder).isEmpty else { return folder }
+    let parents: [String] = [folder] + Architecture.allCases.map { "\(folder)/\($0.rawValue)" }
+    return (parents + parents.map { "\($0)/images" }).first { (place: String) -> Bool in
+      (LocalFile.isLink(place) || LocalFile.exists(place)) && access(place, R_OK | X_OK) != 0
+    }
+  }
+}
+
 extension ArtifactStore {
   /// Returns the archives for `architecture` in the folders and bundles of `sources`:
   /// `ARCH/images/*.tar` and `images/*.tar`.

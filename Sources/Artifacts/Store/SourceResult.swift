@@ -62,12 +62,16 @@ struct SourceResult: Sendable {
     let images = missing.filter { $0.family == .image }.map(\.rawValue)
     var notes: [String] = []
     if !images.isEmpty, !reasons.isEmpty {
-      notes.append("nodes will pull images: no source has \(images.joined(separator: ", "))")
+      notes.append(
+        "nodes will pull images that they lack: no source has \(images.joined(separator: ", "))"
+      )
     }
     if missing.contains(.etcdctl) {
-      notes.append("etcd will make no snapshots: no source has etcdctl")
+      notes.append(
+        "no source has etcdctl: hosts keep theirs, and those without it make no snapshots"
+      )
     } else if missing.contains(.etcdutl) {
-      notes.append("etcd will make snapshots, but `restore` needs etcdutl, which no source has")
+      notes.append("`restore` needs etcdutl, which no source has: hosts that have it keep it")
     }
     return notes
   }

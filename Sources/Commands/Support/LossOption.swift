@@ -4,6 +4,6 @@ import ArgumentParser
 
 /// The option of the commands that timers and pipelines run.
 struct LossOption: ParsableArguments {
-  @Flag(help: "Refuse a plan that wipes a host, strands or deletes a volume, or deletes a Secret.")
+  @Flag(help: "Refuse a plan that wipes a host, deletes data, strands a volume, or shrinks etcd.")
   var noDestroy = false
 }

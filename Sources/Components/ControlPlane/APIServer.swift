@@ -25,14 +25,7 @@ package enum APIServer: Component {
     let unit = try unitFile(context)
     let base: [Resource] =
       CertificateFiles.directories(context) + [
-        .directory(
-          Directory(
-            path: Layout.auditLogs,
-            mode: 0o700,
-            ownsContents: true,
-            reason: "The audit log, for root only."
-          )
-        ),
+        DataFolder.auditLogs.resource,
         CertificateFiles.clusterCA(context),
       ]
     return base.staged(.prepare)

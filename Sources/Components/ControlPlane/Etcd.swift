@@ -27,16 +27,7 @@ package enum Etcd: Component {
     )
     let base: [Resource] = [
       .user(SystemUser(name: "etcd", home: Layout.etcdData, reason: "Runs etcd (CIS 1.1.12).")),
-      .directory(
-        Directory(
-          path: Layout.etcdData,
-          mode: 0o700,
-          owner: "etcd",
-          group: "etcd",
-          ownsContents: true,
-          reason: "The data of the etcd member (CIS 1.1.11, 1.1.12)."
-        )
-      ),
+      DataFolder.etcd.resource,
       .directory(
         Directory(path: "/etc/etcd", ownsContents: true, reason: "Contains the member's keys.")
       ),

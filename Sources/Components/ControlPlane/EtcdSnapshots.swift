@@ -17,8 +17,9 @@ package enum EtcdSnapshots: Component {
   package static let copyScript = "/etc/etcd/copy-snapshot"
 
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
-    // Folders of binaries from before this feature do not have etcdctl.
-    guard context.isEtcd, context.binaries["etcdctl"] != nil else { return [] }
+    // Snapshots begin when a source has etcdctl, and only the loss of the role ends them.
+    let hasBegun: Bool = context.installed.contains(DataFolder.snapshots.resource.id)
+    guard context.isEtcd, hasBegun || context.binaries["etcdctl"] != nil else { return [] }
     let programs = try tools(of: context.cluster).filter { context.binaries[$0] != nil }.map {
       try context.binary($0, reason: "Saves and restores snapshots of etcd.")
     }
@@ -37,14 +38,7 @@ package enum EtcdSnapshots: Component {
     }
     return
       (programs + [copy].compactMap(\.self) + [
-        .directory(
-          Directory(
-            path: folder,
-            mode: 0o700,
-            ownsContents: true,
-            reason: "Snapshots of etcd, which hold everything in the API."
-          )
-        ),
+        DataFolder.snapshots.resource,
         .file(
           File(
             path: script,

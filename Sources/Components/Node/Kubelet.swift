@@ -24,13 +24,7 @@ package enum Kubelet: Component {
     let directories: [Resource] =
       CertificateFiles.directories(context) + [
         CertificateFiles.clusterCA(context),
-        .directory(
-          Directory(
-            path: Layout.kubelet,
-            ownsContents: true,
-            reason: "The kubelet's pods and volumes."
-          )
-        ),
+        DataFolder.pods.resource,
         .directory(
           Directory(path: Layout.kubeletPKI, mode: 0o700, reason: "The kubelet's server key.")
         ),

@@ -110,7 +110,11 @@ package enum Containerd: Component {
   /// It also stays beside the project's containerd, because running pods need its shim and runc.
   /// - Throws: `Failure` (`preflight`) if there is neither containerd nor a package manager.
   private static func package(_ context: HostContext) throws -> [Resource] {
-    if ProjectContainerd.isUsed(on: context.host), context.facts.containerdVersion == nil {
+    // A damaged containerd reports no version.
+    let isInstalled: Bool = context.installed.contains(ResourceID(kind: Package.kind, name: name))
+    if ProjectContainerd.isUsed(on: context.host), context.facts.containerdVersion == nil,
+      !isInstalled
+    {
       return []
     }
     if let manager = context.packageManager {

@@ -71,8 +71,8 @@ extension StateFolder {
   /// The name and the digest of each file in `pki`.
   private func keyLines() throws -> [String] {
     try FileManager.default.subpathsOfDirectory(atPath: pki).sorted().compactMap { name in
-      // Folders cannot be read.
-      let bytes = try? Data(contentsOf: URL(filePath: "\(pki)/\(name)"))
+      let file: String = "\(pki)/\(name)"
+      let bytes: Data? = PathKind(at: file) == .folder ? nil : try JSONRecord.bytes(of: file)
       return bytes.map { "\(name) \(Digest(of: $0))\n" }
     }
   }

@@ -193,7 +193,7 @@ package struct Observer: Sendable {
     try Refusal.check(.answers, of: survey, for: intent)
     survey.skipped = try surveyor.probe.skipped(by: answers, for: intent)
     for host in survey.skipped.keys { survey.facts[host] = nil }
-    if !survey.outage.isEmpty { survey.recordedFacts = try state.facts() }
+    if !survey.skipped.isEmpty { survey.recordedFacts = try state.facts() }
     survey.instanceProblems = probes.compactMapValues(\.instanceProblem)
     try Refusal.check(.hosts, of: survey, for: intent)
     if intent != .renew {
@@ -266,7 +266,7 @@ package struct Observer: Sendable {
       podSubnets: survey.podSubnets,
       managed: try state.managedNodeLabels(),
       clients: clients,
-      facts: survey.facts,
+      facts: survey.lastKnownFacts,
       hosts: survey.hosts,
       skipped: Set(survey.skipped.keys),
       absent: survey.absent,

@@ -29,6 +29,7 @@ package struct Renderer: Sendable {
     let userFiles = try UserFiles(reading: cluster.namedFiles)
 
     let programs = try await programs(for: survey, naming: naming)
+    let hasUnreadFolder: Bool = await reportUnreadFolders(survey)
     let formerHosts = try state.formerHosts(of: cluster).map(\.spec)
     let hasOutage = !survey.outage.isEmpty
     // Firewalls also stay open for hosts that this run does not read.
@@ -63,9 +64,27 @@ package struct Renderer: Sendable {
         )
         context.userFiles = userFiles
         context.hasOutage = hasOutage
+        context.keep(survey.installed(on: host.name), hasUnreadFolder: hasUnreadFolder)
         return context
       }
     }
+  }
+
+  /// Returns whether hosts may have files from a folder that cannot be read now.
+  private func reportUnreadFolders(_ survey: Survey) async -> Bool {
+    guard survey.manifests.values.contains(where: { !$0.isEmpty }) else { return false }
+    let folders: [String] = survey.cluster.artifacts.sources.compactMap {
+      ArtifactSource($0).unreadFolder
+    }
+    for folder in folders {
+      await artifactEvents(
+        .note(
+          "the folder \(folder) is empty or cannot be read: nodes keep their images, and binaries "
+            + "come from the other sources"
+        )
+      )
+    }
+    return !folders.isEmpty
   }
 
   /// Returns the contexts for a renewal, which reads no file and asks no source of binaries.
@@ -93,7 +112,7 @@ package struct Renderer: Sendable {
     -> [Architecture: [String: BinaryFile]]
   {
     let (cluster, facts) = (survey.cluster, survey.facts)
-    if let binaries = inputs.binaries { return binaries(cluster) }
+    if let binaries = inputs.binaries { return try binaries(cluster) }
     var programs: [Architecture: [String: BinaryFile]] = [:]
     for architecture in Set(facts.values.map(\.architecture)) {
       var request = cluster.artifactRequest(for: architecture, facts: facts)

@@ -13,7 +13,7 @@ package struct SurveyInputs: Sendable {
   package var credentials: any CredentialStore
   /// Returns the binaries for a cluster, by architecture and name; nil to take them from the artifact
   /// store.
-  package var binaries: (@Sendable (ClusterSpec) -> [Architecture: [String: BinaryFile]])?
+  package var binaries: (@Sendable (ClusterSpec) throws -> [Architecture: [String: BinaryFile]])?
   /// Returns the newest release of a minor; nil to ask the sources of binaries.
   package var newestPatch: (@Sendable (Minor) -> KubernetesVersion)?
   /// Returns the charts of a spec; nil to load them, and to render them with Helm.
@@ -27,7 +27,7 @@ package struct SurveyInputs: Sendable {
 
   package init(
     credentials: any CredentialStore,
-    binaries: (@Sendable (ClusterSpec) -> [Architecture: [String: BinaryFile]])? = nil,
+    binaries: (@Sendable (ClusterSpec) throws -> [Architecture: [String: BinaryFile]])? = nil,
     newestPatch: (@Sendable (Minor) -> KubernetesVersion)? = nil,
     resources: @escaping @Sendable (HostContext) throws -> [StagedResource] = DesiredState
       .resources,

@@ -6,10 +6,10 @@
 
 filters() {
   if command -v iptables >/dev/null 2>&1; then
-    iptables -S INPUT 2>/dev/null | while read -r line; do printf 'rule %s\n' "$line"; done
+    input_rules iptables | while read -r line; do printf 'rule %s\n' "$line"; done
   fi
   if command -v ip6tables >/dev/null 2>&1; then
-    ip6tables -S INPUT 2>/dev/null | while read -r line; do printf 'rule6 %s\n' "$line"; done
+    input_rules ip6tables | while read -r line; do printf 'rule6 %s\n' "$line"; done
   fi
   if command -v firewall-cmd >/dev/null 2>&1 &&
     [ "$(systemctl is-active firewalld.service 2>/dev/null)" = active ]; then
@@ -25,6 +25,12 @@ filters() {
   done | chains
   return 0
 }
+
+# input_rules PROGRAM: it fails while another one holds its lock, and the host would seem to have no
+# firewall. Old releases lack -w.
+input_rules() {
+  "$1" -S INPUT || "$1" -w -S INPUT
+} 2>/dev/null
 
 # D-Bus is faster: firewall-cmd takes a third of a second to start.
 firewalld_version() {

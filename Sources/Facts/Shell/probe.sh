@@ -186,7 +186,8 @@ main() {
   echo manifest
   for path in $manifests; do
     if [ -f "$path" ]; then
-      cat "$path"
+      # Without the last line, a manifest that cannot be read does not count as an empty one.
+      cat "$path" || return 1
       break
     fi
   done

@@ -45,6 +45,8 @@ package struct EtcdPlan: Sendable {
   /// The steps that end etcd's alarms.
   var healing: [EtcdStep] = []
   package let leader: String?
+  /// How many members vote now; 0 if none answers.
+  private(set) var voterCount: Int = 0
   /// Whether no member answers, so that only a later survey can compare them with the spec.
   package private(set) var isUnknown = false
   /// Hosts that cannot join before this run has repaired a member, because none answers.
@@ -84,6 +86,7 @@ package struct EtcdPlan: Sendable {
       missing = record.isFormed ? gone : []
     } else {
       record = record.after(.serve)
+      voterCount = found.members.count { !$0.isLearner }
       try compare(holders, found)
     }
     try requireSameMembers(found)

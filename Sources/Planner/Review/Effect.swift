@@ -60,7 +60,10 @@ extension ClusterPlan {
     // It names a time, so a saved plan does not count again after a newer spec.
     if let rollback { effects.append(Effect(.workload, "go back", rollback)) }
     effects += leaving.map { Effect(.disruption, "remove", "host \($0.host)") }
-    effects += losses.map { Effect(.consequence, $0.verb, "data of \($0.name)") }
+    // Each member's removal is an effect already, and their number rises while one is replaced.
+    effects += losses.filter { $0.kind != .fewerMembers }.map {
+      Effect(.consequence, $0.verb, "data of \($0.name)")
+    }
     // The rest of the line may count days.
     return effects
       + credentials.map { Effect(.upkeep, "issue", "credential \($0.prefix { $0 != ":" })") }

@@ -1,11 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Components
+import Resources
+import Spec
 import Values
 
 /// Something that a plan destroys, and that no later run can bring back.
 package struct Loss: Sendable, Hashable, Encodable {
   package enum Kind: String, Sendable, CaseIterable, Encodable {
     case wipedHost
+    /// A `DataFolder` of a host that stays in the cluster.
+    case deletedData
+    /// etcd keeps fewer copies of its data.
+    case fewerMembers
     /// The data stays on a disk that no node of the cluster has.
     case strandedVolume
     case deletedVolume
@@ -32,7 +39,8 @@ extension Loss: CustomStringConvertible {
     switch kind {
     case .wipedHost: "wipe"
     case .strandedVolume: "strand"
-    case .deletedVolume, .deletedSecret: "delete"
+    case .fewerMembers: "shrink"
+    case .deletedData, .deletedVolume, .deletedSecret: "delete"
     case .deleteHook: "run"
     }
   }
@@ -40,7 +48,52 @@ extension Loss: CustomStringConvertible {
   package var description: String { TerminalText.escape("\(verb) \(name): \(detail)") }
 }
 
+extension Loss {
+  init(_ folder: DataFolder, at path: String, on host: String) {
+    let name: String = "\(host):\(path)"
+    switch folder {
+    case .etcd: self.init(.deletedData, name, detail: "etcd's data, also from before restores")
+    case .snapshots: self.init(.deletedData, name, detail: "the snapshots of etcd")
+    case .auditLogs: self.init(.deletedData, name, detail: "the audit logs")
+    case .pods: self.init(nodeOf: host)
+    }
+  }
+
+  init(nodeOf host: String) {
+    self.init(.wipedHost, host, detail: "its node, with the data of its pods")
+  }
+}
+
+extension EtcdPlan {
+  var losses: [Loss] {
+    guard hosts.count < voterCount else { return [] }
+    return [
+      Loss(.fewerMembers, "etcd", detail: "from \(voterCount) voting members to \(hosts.count)")
+    ]
+  }
+}
+
+extension HostPlan {
+  /// Returns the data that the removals delete from a host with this manifest.
+  func losses(by manifest: [ManifestEntry]) -> [Loss] {
+    let removed: Set<ResourceID> = Set(changes.filter { $0.action == .remove }.map(\.id))
+    return manifest.filter { removed.contains($0.id) }.compactMap { entry -> Loss? in
+      DataFolder(deletedWith: entry).map { Loss($0, at: entry.id.name, on: host) }
+    }
+  }
+}
+
 extension ClusterPlan {
+  /// Returns what the removals of this plan and of its later upgrades destroy.
+  func derivedLosses(_ survey: Survey) -> [Loss] {
+    let hosts: [HostPlan] = stages.flatMap(\.hosts) + later.flatMap(\.hosts)
+    let objects: [ObjectChange] = stages.flatMap(\.objects) + later.flatMap(\.objects)
+    var all: [Loss] = Removal(survey).losses
+    all += survey.etcd?.losses ?? []
+    for part in hosts { all += part.losses(by: survey.manifests[part.host] ?? []) }
+    return (all + objects.flatMap(\.losses)).distinct
+  }
+
   /// - Throws: `Failure` (`state`) if a part of the plan cannot be undone.
   package func requireNoLosses() throws {
     guard !losses.isEmpty else { return }

@@ -102,8 +102,7 @@ extension Planner {
       let steps = drains.forecast(upgrade.hosts, at: upgrade.kubernetes)
       (plan.later[index].drained, plan.later[index].staying) = (steps.drained, steps.staying)
     }
-    let objects = plan.stages.flatMap(\.objects) + plan.later.flatMap(\.objects)
-    plan.losses = (Removal(survey).losses + objects.flatMap(\.losses)).distinct
+    plan.losses = plan.derivedLosses(survey)
     return plan
   }
 

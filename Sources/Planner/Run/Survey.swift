@@ -52,7 +52,7 @@ package struct Survey: Sendable {
   package var instanceProblems: [String: String] = [:]
   /// The hosts that this run leaves out, because they do not work.
   package var skipped: [String: Failure] = [:]
-  /// What earlier runs have recorded of the hosts, if this one leaves out a server.
+  /// What earlier runs have recorded of the hosts, if this one leaves out any.
   package var recordedFacts: [String: HostFacts] = [:]
 
   /// The digest of the CA that all hosts must trust; nil if Amazon EKS has it.
@@ -180,6 +180,19 @@ extension Survey {
       }
     }
     return binaries
+  }
+
+  /// The facts of the hosts, with the recorded ones of those that this run leaves out.
+  package var lastKnownFacts: [String: HostFacts] {
+    recordedFacts.filter { skipped[$0.key] != nil }.merging(facts) { $1 }
+  }
+
+  /// Returns what a host has, or will have after the upgrades that are planned so far.
+  package func installed(on host: String) -> [ManifestEntry] {
+    let planned: [ManifestEntry] = desired(on: host).map {
+      ManifestEntry(id: $0.resource.id, fields: $0.resource.body.manifestFields)
+    }
+    return planned.isEmpty ? manifests[host] ?? [] : planned
   }
 
   /// Returns the resources that a host should have.

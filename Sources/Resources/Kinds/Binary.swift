@@ -19,6 +19,8 @@ package struct Binary: Sendable, Equatable {
   /// A replaced file is not reported as drift. A missing file still is, and so is another version
   /// that Kubewright installed.
   package var mayBeReplaced: Bool
+  /// Whether no source has it now, so that the host's file stays as it is.
+  package let isKept: Bool
   package var reason: String
 
   package init(
@@ -30,6 +32,7 @@ package struct Binary: Sendable, Equatable {
     url: String? = nil,
     member: ArchiveMember? = nil,
     mayBeReplaced: Bool = false,
+    isKept: Bool = false,
     reason: String
   ) {
     self.path = path
@@ -40,6 +43,7 @@ package struct Binary: Sendable, Equatable {
     self.url = url
     self.member = member
     self.mayBeReplaced = mayBeReplaced
+    self.isKept = isKept
     self.reason = reason
   }
 }
@@ -70,6 +74,7 @@ extension Binary: HostResource {
   }
 
   package func change(from observed: Observation, in context: PlanContext) -> Change? {
+    guard !isKept else { return nil }
     guard observed.exists else {
       // The text does not depend on whether the operator's cache has the archive.
       let origin: String? = member.map { "from the archive sha256:\($0.archive.short)" }

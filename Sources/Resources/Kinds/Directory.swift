@@ -68,6 +68,11 @@ extension Directory: HostResource {
     return "leave_directory \(Shell.command(words)) || return 1\n"
   }
 
+  /// Whether `removal` deletes what the directory holds.
+  package static func removesContents(of entry: ManifestEntry) -> Bool {
+    entry["contents"] == "ours" && entry["@prior"] != "D"
+  }
+
   static let unmounting = Shell.library(PackageResources.mounts_sh)
 
   package static let functions = [

@@ -64,6 +64,7 @@ extension HostScript {
     return removals
       + new.compactMap { resource in
         switch (former[resource.id], resource) {
+        case (_, .binary(let binary)) where binary.isKept: return nil
         case (nil, _): return resource.body.change(.create, "new")
         case (.unit(let old), .unit(let new)):
           guard old.stamp(before) != new.stamp(after) else { return nil }

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+package import Resources
+import Values
+
+extension HostContext {
+  /// Lets the host's own files stand in for the optional ones that no source has now.
+  ///
+  /// Components then render the same resources as with a working source, so a failed download
+  /// removes nothing. The user's image archives are a part of the spec: they stay only if a folder
+  /// that may have them cannot be read.
+  package mutating func keep(_ manifest: [ManifestEntry], hasUnreadFolder: Bool) {
+    installed = Set(manifest.map(\.id.atUsualPath))
+    for tool in EtcdSnapshots.tools(of: cluster) { keep(tool, in: Layout.binaries) }
+    let ours: [String: String] = [
+      Catalog.standard.fact(.pauseImage, at: minor): "pause.tar",
+      ShellImage.delivered: "busybox.tar",
+    ]
+    let supplied: [ImageReference] = binaries.values.flatMap(\.images)
+    for entry in manifest where entry.id.kind == ContainerImage.kind {
+      if let file = ours[entry.id.name] { keep(file, in: Layout.images) }
+      let names: [String] = [entry.id.name] + entry.values("alias")
+      let images: [ImageReference] = names.compactMap { ImageReference($0) }
+      guard hasUnreadFolder, let first = images.first, !images.contains(where: supplied.contains)
+      else { continue }
+      keep(first.fileName + ".tar", in: Layout.images, images: images)
+    }
+  }
+
+  private mutating func keep(_ name: String, in folder: String, images: [ImageReference] = []) {
+    let id = ResourceID(kind: Binary.kind, name: "\(folder)/\(name)")
+    guard binaries[name] == nil, installed.contains(id) else { return }
+    var file = BinaryFile(digest: Digest(of: id.name), size: 0, source: "", images: images)
+    file.isKept = true
+    binaries[name] = file
+  }
+}
+
+extension ResourceID {
+  /// The ID without the folder on flash, where switches keep their files.
+  var atUsualPath: ResourceID {
+    ResourceID(kind: kind, name: String(name.trimmingPrefix(Layout.flash)))
+  }
+}
