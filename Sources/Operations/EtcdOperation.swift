@@ -34,6 +34,7 @@ package struct EtcdOperation: Sendable {
   }
 
   private var hosts: [String] { session.cluster.hosts(with: .etcd).map(\.name) }
+  private var fleet: Fleet { session.surveyor.guardedFleet() }
 
   package func members() async throws -> [EtcdMemberStatus] {
     let clients = try await session.surveyor.recordedControlPlane().clients
@@ -91,7 +92,12 @@ package struct EtcdOperation: Sendable {
       )
       try await agrees(steps)
       let gate = Gate(clients: clients, timeout: timeout, events: session.events)
-      let change = EtcdChange(cluster: session.cluster, gate: gate, state: session.state)
+      let change = EtcdChange(
+        cluster: session.cluster,
+        fleet: fleet,
+        gate: gate,
+        state: session.state
+      )
       for step in steps {
         try await session.state.confirmLock()
         try await change.run(step)
@@ -103,7 +109,7 @@ package struct EtcdOperation: Sendable {
   /// Passes the snapshots on all hosts that answer to `show`, newest first.
   /// - Throws: `Failures` afterwards, if a host was left out.
   package func snapshots(_ show: ([StoredSnapshot]) async throws -> Void) async throws {
-    let lists = try await session.fleet.each(of: hosts) { member in
+    let lists = try await fleet.each(of: hosts) { member in
       let script =
         "for file in \(EtcdSnapshots.folder)/*.db; do\n"
         + "[ ! -e \"$file\" ] || echo \"$(wc -c <\"$file\") $file\"\ndone\n"
@@ -127,7 +133,7 @@ package struct EtcdOperation: Sendable {
   package func save() async throws {
     let spec = session.cluster.etcd.snapshots
     let command = Shell.command([EtcdSnapshots.script, "\(max(1, spec.keep))"])
-    let outcomes: Fleet.Outcomes<Void> = try await session.fleet.each(of: hosts) { member in
+    let outcomes: Fleet.Outcomes<Void> = try await fleet.each(of: hosts) { member in
       let output = try await run("\(command)\n", on: member)
       guard spec.copy != nil else { return }
       let path = String(output.prefix { !$0.isNewline })

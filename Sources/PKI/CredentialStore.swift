@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Spec
+package import Values
 
 /// Where a cluster's keys and certificates are kept.
 package protocol CredentialStore: Sendable {
@@ -12,6 +13,9 @@ package protocol CredentialStore: Sendable {
 
   /// Reads the keys and certificates that `cluster` needs.
   func load(cluster: ClusterSpec) async throws -> PKIOutcome
+
+  /// The digest by which hosts know whose cluster they belong to; nil without a CA.
+  func owner() throws -> Digest?
 
   // How a CA is replaced. Each step is safe to repeat.
 

@@ -198,6 +198,34 @@ import Values
     )
   }
 
+  @Test(arguments: [
+    Step.Action.change([HostPlan(host: "a", changes: [])]), .reset,
+    .saveEtcd(before: KubernetesVersion(1, 21, 0)), .sendBinaries(["a": [binary.id]]),
+  ])
+  func noStepRunsOnAnotherMachine(_ action: Step.Action) async throws {
+    let scratch = try Scratch()
+    try scratch.write("", to: "manifest")
+    try scratch.write("ab12 b\n", to: "identity")
+    let host = ScriptedTransport(host: "a") { script in
+      // Only the check runs, because the rest would change this machine.
+      let check = script[..<(try #require(script.firstRange(of: HostGuard.opening))).lowerBound]
+      let text = String(check).replacing(HostScript.stateFolder, with: scratch.path)
+      let result = try await Command.run("sh", "-c", text)
+      return ScriptResult(
+        exitCode: result.exitCode,
+        standardOutput: result.output,
+        standardError: result.error
+      )
+    }
+    try await with { state in
+      let run = applier([host], resources: [Self.binary], state: state)
+      let error = await #expect(throws: (any Error).self) {
+        try await run.applier.run([Step(action: action, hosts: ["a"])])
+      }
+      #expect("\(error as Any)".contains("has joined as b"))
+    }
+  }
+
   @Test func everyHostRunsItsScript() async throws {
     try await with { state in
       let record = Recording()
@@ -267,7 +295,7 @@ import Values
           #expect(!isServed)
         }
         let restarts = await scripts.entries.filter {
-          $0 == "systemctl restart kube-apiserver.service"
+          $0.hasSuffix(HostGuard.opening + "systemctl restart kube-apiserver.service")
         }
         #expect(restarts.count == (isServed ? 0 : 1))
       }
@@ -378,7 +406,9 @@ import Values
   {
     try await with { state in
       var host = ScriptedTransport(host: "a") { program in
-        guard program == CacheTransfer.listPieces else { return Self.success([Self.binary]) }
+        guard program.hasSuffix(CacheTransfer.listPieces) else {
+          return Self.success([Self.binary])
+        }
         let name = Digest(of: "x").hex + (has ? "" : ".part")
         return ScriptResult(exitCode: 0, standardOutput: name + "\n", standardError: "")
       }

@@ -173,6 +173,18 @@ import Values
     #expect(try await Command.run("stat", "-c", "%u", soft, hard).output == "0\n0\n")
   }
 
+  @Test func `a host of another owner gets no state`() async throws {
+    let alice = try await share()
+    try scratch.write(Digest(of: "other").hex + "\n", to: "host/owner")
+    try alice.record(hasPendingChecks: true)
+    try await with("alice") { try await SharedState($0).push() }
+    let error = await #expect(throws: (any Error).self) {
+      try await with("alice") { try await SharedState($0).begin(passphrase: Self.passphrase) }
+    }
+    #expect("\(error as Any)".contains("with another CA"))
+    #expect(try await pull("bob") == 1)
+  }
+
   @Test func `an old copy is no newer version`() async throws {
     let alice = try await share()
     let old = try Data(contentsOf: URL(filePath: "\(scratch.path)/host/shared/1.age"))

@@ -35,6 +35,7 @@ package enum Invariant: String, Sendable, CaseIterable {
   case noUnaskedKeys = "only the first `up` makes keys"
   case renewsOnly = "`certs renew --due` writes nothing but certificates to hosts"
   case worksAroundOutage = "safe work succeeds while a minority of the servers is down"
+  case machinesRecognized = "a command that meets a wrong machine changes none"
   case mistakesRefused = "`up` refuses renamed nodes and other networks, and writes nothing"
 
   // After a run that succeeds.

@@ -105,6 +105,7 @@ struct Play {
       guard let number = numbers[host] else { break }
       numbers[host] = number > 10 ? number - 10 : number + 10
       await world.move(host, to: numbers[host] ?? number)
+    case .machine(let event): await take(event)
     case .fill(let host): await world.fill(host, true)
     case .empty(let host): await world.fill(host, false)
     case .unmount(let host): await world.mount(host, false)

@@ -87,6 +87,11 @@ struct SimulatedAccess: HostAccess, Transport {
     deadline: Duration,
     onLine: @Sendable (String) async -> Void
   ) async throws -> ScriptResult {
+    let script: String = script.unguarded
+    if script.hasPrefix("identify ") {
+      _ = try await answering()
+      try await world.identify(host, by: script)
+    }
     if script.contains("etcd") { _ = try await answering() }
     return try await world.run(script, on: host)
   }

@@ -76,6 +76,10 @@ final class SimulatedCredentials: CredentialStore {
     state.withLock { body(&$0) }
   }
 
+  func owner() -> Digest? {
+    state.withLock { $0.authorities.isEmpty ? nil : Digest(of: "cluster \($0.identity)") }
+  }
+
   func draft(cluster: ClusterSpec) async throws -> PKIOutcome {
     let now = clock.hour
     return try state.withLock { state in

@@ -12,6 +12,7 @@ struct SimulatedHost: Equatable {
   struct Disk: Equatable {
     var cluster: String?
     var authority: Digest?
+    var identity: MachineIdentity?
     /// In the order of installation.
     var manifest: [InstalledResource] = []
     var resources: [ResourceID: InstalledResource] = [:]
@@ -126,6 +127,8 @@ struct SimulatedHost: Equatable {
     facts.machineID = "id-\(name)"
     facts.bootID = "boot-\(reboots)"
     facts.clusterCA = disk.authority
+    facts.owner = disk.authority
+    facts.identity = disk.cluster == nil ? nil : disk.identity
     facts.secretsKey = file(InstalledResource.encryption)?.firstKey
     facts.tokenKey = file("/etc/kubernetes/pki/sa.pub")?.firstKey
     return facts

@@ -22,6 +22,7 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
   case replace(String)
   /// A host gets another address, in the spec as well.
   case move(String)
+  case machine(MachineEvent)
   case fill(String)
   case empty(String)
   case unmount(String)
@@ -83,6 +84,7 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
     case .powerOn(let host): "\(host) boots"
     case .replace(let host): "\(host) is replaced by a new machine"
     case .move(let host): "\(host) gets another address"
+    case .machine(let event): "\(event)"
     case .fill(let host): "the disk of \(host) is full"
     case .empty(let host): "the disk of \(host) has space again"
     case .unmount(let host): "\(host) boots without the disk of etcd"

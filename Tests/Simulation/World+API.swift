@@ -20,7 +20,7 @@ extension World {
       .quotientAndRemainder(dividingBy: 100_000)
     let isEtcd = port == 2379
     let target = SimulatedHost.address(number)
-    guard let host = hosts.values.first(where: { $0.address == target }),
+    guard let host = hosts.values.first(where: { $0.address == target && !$0.services.isEmpty }),
       host.isUp,
       let service = host.services[isEtcd ? "etcd" : "kube-apiserver"],
       !isEtcd || host.servesEtcd && service.address == host.address

@@ -25,7 +25,7 @@ package struct Applier: Sendable {
     fleet = Fleet(
       members: surveyor.fleet.members + surveyor.former.members,
       width: surveyor.fleet.width
-    )
+    ).guarded(by: found.survey)
     journal = Journal(folder: surveyor.state, run: String(Int(Date().timeIntervalSince1970)))
     gate = Gate(
       clients: found.objects.clients,
@@ -115,6 +115,7 @@ package struct Applier: Sendable {
       try found.record(milestone, hosts, in: state)
       try await state.share()
       if milestone == .applied || milestone == .renewed { await journal.add("done") }
+    case .identify: try await changer.identify(hosts)
     case .download(let binaries):
       let delivery = makeDelivery(resolved, events: events)
       let missing = try await delivery.missing(binaries)
@@ -138,7 +139,9 @@ package struct Applier: Sendable {
       }
     case .saveEtcd(let release): try await changer.saveEtcd(on: hosts, before: release)
     case .etcd(let step):
-      try await EtcdChange(cluster: survey.cluster, gate: gate, state: state).run(step)
+      try await EtcdChange(cluster: survey.cluster, fleet: fleet, gate: gate, state: state).run(
+        step
+      )
     case .cordon: try await drainer.cordon(hosts.map(gate.nodeName))
     case .drain(let drain): noted.nodes.formUnion(try await drainer.run(drain))
     case .podsStay: break

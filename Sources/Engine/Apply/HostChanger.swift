@@ -15,6 +15,19 @@ struct HostChanger: Sendable {
   let journal: Journal
   let events: EventSink
 
+  func identify(_ hosts: [String]) async throws {
+    _ = try await fleet.all(of: hosts) { member in
+      guard let identity = survey.identity(of: member.spec.name) else { return }
+      _ = try await member.run(
+        HostGuard.identifying(identity.host, as: identity.id),
+        under: survey.hostGuard(for: identity.host),
+        or: "cannot write the machine's ID",
+        remedy: Applier.continueRemedy,
+        events: events
+      )
+    }
+  }
+
   /// The snapshot from before the whole upgrade stays longer than others, even after an
   /// interruption.
   func saveEtcd(on hosts: [String], before release: KubernetesVersion) async throws {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Facts
 import Planner
 import Spec
 
@@ -9,7 +10,11 @@ extension Observed {
     switch milestone {
     case .agreed, .unchanged:
       try state.create()
-      for (host, facts) in survey.facts { try state.record(facts, of: host) }
+      for (host, var facts) in survey.facts {
+        // This run may change it, and only a probe can tell which machine a host is.
+        facts.identity = nil
+        try state.record(facts, of: host)
+      }
       try controlPlane?.save(survey, in: state)
       try recordNodes(isDone: milestone == .unchanged, in: state)
     case .changing: try state.update { $0.add(changedWorkers: hosts) }
@@ -39,7 +44,7 @@ extension Observed {
     let wanted = ManagedNodeLabels.wanted(by: survey.cluster)
     try state.record(managedNodeLabels: wanted.merging(old) { $0.union($1) })
     if survey.cluster.manages(.allNodes) {
-      try state.recordHosts(of: survey.cluster, isDone: isDone)
+      try state.recordHosts(of: survey, isDone: isDone)
     }
   }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Resources
 import Spec
 import Transport
 package import Values
@@ -25,6 +26,27 @@ extension Fleet.Member {
       deadline: Self.deadline,
       onLine: { _ in }
     )
+    return try output(of: result, or: what, remedy: remedy)
+  }
+
+  /// The same under the host's lock, and only on the machine that is `expected`.
+  package func run(
+    _ script: String,
+    under expected: HostGuard,
+    or what: String,
+    remedy: Remedy,
+    events: @escaping EventSink
+  ) async throws -> String {
+    let result: ScriptResult = try await transport.runLocked(
+      expected.locked(script),
+      deadline: Self.deadline,
+      events: events
+    ) { _ in }
+    try result.requireExpectedMachine(spec.name)
+    return try output(of: result, or: what, remedy: remedy)
+  }
+
+  private func output(of result: ScriptResult, or what: String, remedy: Remedy) throws -> String {
     guard result.exitCode == 0 else {
       throw Failure(
         .step,

@@ -57,6 +57,11 @@ struct OwnControlPlane: ControlPlane {
       isRestored: intent == .startRestored
     )
     try Refusal.check(.runningCluster, of: survey, for: intent)
+    // A restore has a step of its own for lost nodes.
+    if intent == .up || intent == .rotate { survey.lostNodes = survey.displacedNodes }
+    if !survey.formerAddresses.isEmpty {
+      survey.warnings += IdentityChecks.copyWarnings(survey, recorded: (try? state.facts()) ?? [:])
+    }
     let endpoint = try await EndpointCheck(cluster: survey.working, fleet: fleet)
       .warning(survey.running?.nodes == nil ? nil : clients, facts: facts)
     // Control planes use their own API servers.

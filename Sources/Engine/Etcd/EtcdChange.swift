@@ -9,12 +9,13 @@ import Values
 /// Runs the steps of etcd; each reads the member list first, so an interrupted run can continue.
 package struct EtcdChange: Sendable {
   private let cluster: ClusterSpec
+  private let fleet: Fleet
   private let gate: Gate
   private let state: StateFolder
 
   /// `cluster` has the release that the plan leads to.
-  package init(cluster: ClusterSpec, gate: Gate, state: StateFolder) {
-    (self.cluster, self.gate, self.state) = (cluster, gate, state)
+  package init(cluster: ClusterSpec, fleet: Fleet, gate: Gate, state: StateFolder) {
+    (self.cluster, self.fleet, self.gate, self.state) = (cluster, fleet, gate, state)
   }
 
   package func run(_ step: EtcdStep) async throws {
@@ -85,7 +86,7 @@ package struct EtcdChange: Sendable {
     guard let first = step.hosts.first,
       try await gate.clients.withEtcd(of: first, { try await $0.status().isCorrupt })
     else { return }
-    let hashes: [String: Digest] = try await gate.clients.forwards.fleet.all(of: step.hosts) {
+    let hashes: [String: Digest] = try await fleet.all(of: step.hosts) {
       try await $0.etcdHash()
     }
     guard hashes.values.allSatisfy({ $0 == hashes[first] }) else {
@@ -102,8 +103,7 @@ package struct EtcdChange: Sendable {
 
   private func free(_ task: EtcdSpace, _ step: EtcdStep, _ remedy: Remedy) async throws {
     let host = step.hosts.joined()
-    _ = try await gate.clients.forwards.fleet[host]?
-      .run(task.script, or: "cannot \(step.summary)", remedy: remedy)
+    _ = try await fleet[host]?.run(task.script, or: "cannot \(step.summary)", remedy: remedy)
     await done("\(host): \(step.summary)")
   }
 

@@ -34,6 +34,7 @@ package struct RebootObserver: Sendable {
       events: surveyor.events
     ).awaitAnswers(of: Array(booting.keys))
     try await addHosts(to: &survey)
+    try Refusal.check(.answers, of: survey, for: .reboot)
     try Refusal.check(.keys, of: survey, for: .reboot)
     let etcd = try await EtcdObserver(cluster: cluster, state: state, fleet: fleet)
       .observe(survey.facts, clients, surveyor.events)

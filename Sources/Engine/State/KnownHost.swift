@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Facts
+import Planner
 import Platform
 package import Spec
 package import Values
@@ -13,6 +15,8 @@ package struct KnownHost: Sendable, Equatable, Codable {
   package var roles: [Role]
   /// Whether the user has agreed to remove it, and that is not done.
   package var isLeaving = false
+  /// The ID of its machine; nil until a run has found or given one.
+  package var machine: String?
 
   /// nil for the machine that runs Kubewright, which resets itself only if asked.
   package init?(_ host: HostSpec) {
@@ -27,10 +31,34 @@ package struct KnownHost: Sendable, Equatable, Codable {
     HostSpec(name: name, ssh: ssh, nodeIP: nodeIP, roles: Set(roles))
   }
 
-  /// Whether `host` is the same machine, perhaps with another name.
-  func isSameMachine(as host: HostSpec) -> Bool {
-    host.name == name || host.nodeIP == nodeIP
-      || host.ssh.map { $0.address == ssh.address && $0.port == ssh.port } == true
+  /// Whether `facts` are those of this host's machine, and not of another one at its address.
+  func isMachine(with facts: HostFacts, in survey: Survey) -> Bool {
+    guard facts.manifestCluster == survey.cluster.name, facts.clusterCA == survey.authority else {
+      return false
+    }
+    guard let identity = facts.identity else {
+      return !survey.facts.values.contains(where: facts.isSameSystem)
+        && !survey.cluster.hosts.contains(where: hasLogin)
+    }
+    // `up` may be about to rename it.
+    return identity == MachineIdentity(id: machine ?? identity.id, host: name)
+      && !survey.facts.values.contains { $0.identity == identity }
+  }
+
+  package func hasLogin(of host: HostSpec) -> Bool {
+    host.ssh?.port == ssh.port && host.ssh?.address == ssh.address
+  }
+}
+
+extension StateRecord {
+  /// Returns the IDs of the machines that were at the addresses of each of `specs`.
+  func machines(at specs: [HostSpec]) -> [String: Set<String>] {
+    var found: [String: Set<String>] = [:]
+    for spec in specs {
+      let known: [KnownHost] = hosts.filter { $0.nodeIP == spec.nodeIP || $0.hasLogin(of: spec) }
+      found[spec.name] = Set(known.compactMap(\.machine))
+    }
+    return found
   }
 }
 
@@ -51,22 +79,31 @@ extension StateFolder {
   }
 
   /// Those of the known hosts that have left the spec.
+  ///
+  /// One whose `nodeIP` another host has was renamed or is gone: `Survey.displacedNodes` tells.
   package func formerHosts(of cluster: ClusterSpec) throws -> [KnownHost] {
-    try knownHosts().filter { known in !cluster.hosts.contains(where: known.isSameMachine) }
+    try knownHosts().filter { known in
+      !cluster.hosts.contains { $0.name == known.name || $0.nodeIP == known.nodeIP }
+    }
   }
 
   /// Adds the hosts of the spec.
   ///
   /// Until `up` is done, hosts that move keep their former addresses here: the members of etcd know
   /// only those.
-  package func recordHosts(of cluster: ClusterSpec, isDone: Bool) throws {
-    let known = isDone ? [] : try knownHosts()
-    let hosts = cluster.hosts.compactMap(KnownHost.init).map { host in
+  func recordHosts(of survey: Survey, isDone: Bool) throws {
+    let known: [KnownHost] = try knownHosts()
+    let hosts: [KnownHost] = survey.cluster.hosts.compactMap(KnownHost.init).map { host in
       var host = host
-      host.nodeIP = known.first { $0.name == host.name }?.nodeIP ?? host.nodeIP
+      let before: KnownHost? = known.first { $0.name == host.name }
+      if !isDone { host.nodeIP = before?.nodeIP ?? host.nodeIP }
+      host.machine = survey.identity(of: host.name)?.id ?? before?.machine
       return host
     }
-    try record(knownHosts: formerHosts(of: cluster) + hosts)
+    // A renamed machine has not left.
+    let staying = Set<String>(hosts.compactMap(\.machine))
+    let former: [KnownHost] = try formerHosts(of: survey.cluster)
+    try record(knownHosts: former.filter { $0.machine.map(staying.contains) != true } + hosts)
   }
 
   /// Records that the user has agreed to remove these hosts.

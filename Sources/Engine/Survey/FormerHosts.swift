@@ -37,11 +37,9 @@ struct FormerHosts {
     }
     let found = known.filter { serves($0) || node(of: $0) != nil }
     let answers = try await fleet.each(of: found.map(\.name)) { try await $0.access.probe() }
-    for host in found {
+    for host in found where !survey.lostNodes.contains(host.name) {
       switch answers[host.name] {
-      case .success(let probe)
-      where probe.facts.manifestCluster == survey.cluster.name
-        && probe.facts.clusterCA == survey.authority:
+      case .success(let probe) where host.isMachine(with: probe.facts, in: survey):
         let kubelet = ResourceID(kind: Unit.kind, name: "kubelet.service")
         if serves(host) {
           var spec = host.spec

@@ -26,6 +26,13 @@ package struct HostProbe: Sendable {
     return try await fleet.each(of: hosts, read)
   }
 
+  /// Returns the facts of the other hosts whose names these machines have, as far as they answer.
+  func originals(of facts: [String: HostFacts]) async throws -> [String: HostFacts] {
+    let names: [String] = facts.values.compactMap(\.identity?.host).filter { facts[$0] == nil }
+    return try await fleet.each(of: names) { try await $0.access.probe().facts }
+      .compactMapValues { try? $0.get() }
+  }
+
   /// Returns the hosts that a run leaves out, with the reason.
   ///
   /// A broken host must not keep others from their new certificates. New clusters need all their

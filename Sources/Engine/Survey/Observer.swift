@@ -5,7 +5,6 @@ import Charts
 import Components
 package import Facts
 import Manifests
-import PKI
 package import Planner
 import Resources
 import Spec
@@ -97,8 +96,8 @@ package struct Observer: Sendable {
     var survey = try records()
     let probes = try await surveyor.probe.all(hosts)
     survey.facts = probes.mapValues(\.facts)
+    survey.originals = try await surveyor.probe.originals(of: survey.facts)
     try Refusal.check(.answers, of: survey, for: intent)
-    survey.authority = try? PKIStore(directory: state.pki).owner()
     survey.departures = try state.departures(of: cluster.hosts, probes)
     let clients: ClusterClients
     do {
@@ -130,6 +129,8 @@ package struct Observer: Sendable {
     survey.sharedVersion = try state.shared()?.version ?? 0
     survey.etcdRecord = try state.etcd()
     let record = try state.read()
+    survey.authority = surveyor.owner
+    survey.recordedMachines = record.machines(at: cluster.hosts)
     survey.changedWorkers = record.changedWorkers
     survey.uncheckedServices = record.uncheckedServices ?? []
     return survey

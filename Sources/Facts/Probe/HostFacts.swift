@@ -68,6 +68,10 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var manifestCluster: String?
   /// The digest of the cluster CA's certificate that the host trusts.
   package var clusterCA: Digest?
+  /// The digest of the first CA of the cluster that has claimed the host; nil if none has.
+  package var owner: Digest?
+  /// nil until `up` has run for the machine, and in recorded facts.
+  package var identity: MachineIdentity?
   /// The digest of the key with which the host's API server encrypts secrets.
   package var secretsKey: Digest?
   /// Whether the host's API server has a configuration for encryption without any key; nil if not.

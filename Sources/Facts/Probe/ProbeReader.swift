@@ -83,6 +83,8 @@ struct ProbeReader {
     case "virtualization": found.virtualization = ["vmx", "svm"].first { $0 == value }
     case "free-kib": found.freeMiB = (Int(value) ?? 0) / 1024
     case "cluster-ca": found.clusterCA = Digest(hex: String(value.prefix(64)))
+    case "owner": found.owner = Digest(hex: value)
+    case "identity": found.identity = MachineIdentity(value)
     case "secrets-key":
       found.secretsKey = Self.digest(value)
       if value.hasPrefix(Digest(of: "").hex) { found.lacksSecretsKey = true }

@@ -81,6 +81,20 @@ newest_snapshot() {
   printf 'etcd-snapshot %s %s\n' $(($(date +%s) - saved)) "$1"
 }
 
+# identity MANIFEST...: prints whose machine this is. An identity counts only beside a manifest, so a
+# run that has installed nothing leaves a new machine.
+identity() {
+  for path; do
+    [ -f "$path" ] || continue
+    first_line owner "${path%/*}/owner"
+    id='' name=''
+    { read -r id name _ <"${path%/*}/identity"; } 2>/dev/null
+    printf 'identity %s %s\n' "$id" "$name"
+    return 0
+  done
+  first_line owner "${1%/*}/owner"
+}
+
 main() {
   echo 'kubewright-probe 1'
   printf 'time %s\n' "$(date +%s)"
@@ -169,6 +183,8 @@ main() {
   else
     other_cluster
   fi
+  # shellcheck disable=SC2086 # one word for each path
+  identity $manifests
   other_etcd
   newest_snapshot
   if [ -f /etc/kubernetes/encryption-config.yaml ]; then

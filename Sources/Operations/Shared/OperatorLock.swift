@@ -21,10 +21,16 @@ actor OperatorLock {
 
   private init(_ session: ClusterSession) throws {
     let voters: [String] = session.cluster.hosts(with: .controlPlane).map(\.name).sorted()
-    let known = try session.state.knownHosts().filter { $0.roles.contains(.controlPlane) }
+    // A login that another host has now would lock that machine twice.
+    let known: [KnownHost] = try session.state.knownHosts().filter { known in
+      known.roles.contains(.controlPlane)
+        && !session.cluster.hosts.contains { $0.name != known.name && known.hasLogin(of: $0) }
+    }
     var holds: [String: HostHold] = [:]
     for name in voters + known.map(\.name) {
-      holds[name] = (session.fleet[name] ?? session.surveyor.former[name]).map { HostHold($0) }
+      holds[name] = (session.fleet[name] ?? session.surveyor.former[name]).map {
+        HostHold(session.surveyor.owned($0))
+      }
     }
     self.session = session
     self.voters = voters

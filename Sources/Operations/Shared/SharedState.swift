@@ -15,6 +15,8 @@ package import Values
 /// them.
 package struct SharedState: Sendable {
   private let session: ClusterSession
+  /// A pull changes no host, and compares the owners itself.
+  private var checksOwner: Bool = true
 
   package init(_ session: ClusterSession) {
     self.session = session
@@ -39,6 +41,13 @@ package struct SharedState: Sendable {
         remedy: "run `kubewright up` first"
       )
     }
+    let answers = try await session.surveyor.guardedFleet().each(of: hosts) {
+      try await $0.output(of: SharedStateScripts.version)
+    }
+    let strangers: [Failure] = hosts.compactMap { answers[$0]?.failure }.filter {
+      $0.kind == .preflight
+    }
+    guard strangers.isEmpty else { throw Failures(strangers) }
     // After a reset, the hosts have none, but other operators still remember the last one.
     let former = try await max(versions().values.max() ?? 0, state.shared()?.version ?? 0)
     guard try former == 0 || state.shared() != nil else {
@@ -163,7 +172,9 @@ package struct SharedState: Sendable {
   /// - Throws: `Failure`: `state` if the hosts have none, or if this machine has the keys of another
   ///   cluster; `invalidInput` for a wrong passphrase.
   package func pull(passphrase: Sensitive) async throws -> Int {
-    try await state.locked { try await fetch(passphrase: passphrase) }
+    var reader: Self = self
+    reader.checksOwner = false
+    return try await state.locked { try await reader.fetch(passphrase: passphrase) }
   }
 
   private func fetch(passphrase: Sensitive) async throws -> Int {
@@ -268,7 +279,8 @@ package struct SharedState: Sendable {
   }
 
   private func run(_ script: String, on member: Fleet.Member) async throws -> ScriptResult {
-    try await member.transport.run(script: script, deadline: .seconds(60), onLine: { _ in })
+    try await (checksOwner ? session.surveyor.owned(member) : member).transport
+      .run(script: script, deadline: .seconds(60), onLine: { _ in })
   }
 }
 

@@ -71,13 +71,16 @@ package enum EstablishedChecks {
 
   /// A renamed node would keep the pod bridge of the old one, and no pod would start.
   static func renamed(_ node: String, to host: String, in cluster: ClusterSpec) -> Failure {
-    Failure(
+    // A reset under a name that the spec still has would drain and delete that host's node.
+    let remedy: String =
+      cluster.hosts.contains { $0.name == node }
+      ? "correct the addresses in the spec; if it is a clone, run `kubewright reset --host \(host)`"
+      : "restore its former name; or run `kubewright reset --host` with that name, and rename it then"
+    return Failure(
       .preflight,
       host: host,
       "is the node \(TerminalText.escape(node)) of this cluster, and a node cannot be renamed",
-      remedy:
-        "restore its former name; or run `kubewright reset --host` with that name, and rename it then"
-        + cluster.caution(beforeResetOf: host)
+      remedy: remedy + cluster.caution(beforeResetOf: host)
     )
   }
 
@@ -190,7 +193,10 @@ package enum EstablishedChecks {
       found.manifestCluster == nil
         && !found.listening.contains { OpenPort.kubelet.ports.contains($0.port) }
     }
-    let holders = survey.facts.filter { $1.manifestCluster == survey.cluster.name }
+    // A machine that has joined under its present name was not renamed.
+    let holders = survey.facts.filter {
+      $1.manifestCluster == survey.cluster.name && $1.identity?.host != $0
+    }
     return survey.running?.faults(
       of: survey.cluster,
       holders: Set(holders.keys),

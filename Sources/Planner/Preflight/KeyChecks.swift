@@ -45,8 +45,8 @@ package enum KeyChecks {
 
   /// Returns why this state folder must not change the cluster: its hosts trust another cluster CA.
   ///
-  /// New certificates would lock out every host. A single host with another file is drift, which
-  /// `up` repairs.
+  /// New certificates would lock out every host. A single host with another file and no other
+  /// owner is drift, which `up` repairs.
   ///
   /// - Parameters:
   ///   - cluster: the cluster.
@@ -177,8 +177,9 @@ package enum KeyChecks {
       "belongs to a cluster '\(cluster)' with another CA than the one in this state folder",
       why: why,
       remedy:
-        "copy the state folder from the machine that created the cluster; only if nobody needs "
-        + "its data and snapshots, delete that cluster with `kubewright reset`"
+        "correct its address in the spec, or copy the state folder from the machine that created "
+        + "that cluster; only if nobody needs its data and snapshots, delete it: run `kubewright "
+        + "reset` in another folder, with a spec that has only its hosts"
     )
   }
 }

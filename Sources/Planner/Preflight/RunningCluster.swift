@@ -84,7 +84,7 @@ package struct RunningCluster: Sendable, Equatable {
 
   /// Returns an error for each change in the spec that would break the cluster.
   ///
-  /// `holders` are the hosts that belong to the cluster already, and `new` those that never did.
+  /// `holders` are the cluster's hosts that may have had other names; `new` hosts never were in it.
   package func faults(
     of cluster: ClusterSpec,
     holders: Set<String>,
@@ -205,6 +205,10 @@ package struct RunningCluster: Sendable, Equatable {
   private func nodeWarnings(_ cluster: ClusterSpec) -> [String] {
     unknownNodes(cluster).map { node in
       let name = TerminalText.escape(node.name)
+      if let host = node.successor(in: cluster) {
+        return "the node \(name) is not a host of the spec, and \(host.name) has its address: `up` "
+          + "deletes that node once it is not Ready, and \(host.name) answers"
+      }
       return
         "the node \(name) is not a host of the spec: it stays in the cluster and keeps its credentials; "
         + "to remove it, run `kubewright reset --host \(name)` with a spec that has it, or "
@@ -212,7 +216,7 @@ package struct RunningCluster: Sendable, Equatable {
     }
   }
 
-  private func unknownNodes(_ cluster: ClusterSpec) -> [Node] {
+  func unknownNodes(_ cluster: ClusterSpec) -> [Node] {
     let names = Set(cluster.hosts.map(\.name))
     return (nodes ?? []).filter { !names.contains($0.name) }.sorted { $0.name < $1.name }
   }

@@ -31,6 +31,9 @@ package struct Refusal: Sendable {
       $0.facts.count < $0.cluster.hosts.count ? KeyChecks.missingKeys($0) : []
     },
     Self(.answers, [.reset], MachineChecks.foreignHosts),
+    Self(.answers, [.reset], IdentityChecks.faultsExceptClones),
+    Self(.answers, [.up], IdentityChecks.faultsExceptRenamed),
+    Self(.answers, changing.union([.reboot, .renew]).subtracting([.up]), IdentityChecks.faults),
     Self(.hosts, [.prepareRestore, .startRestored]) { list(OutageChecks($0)?.restore) },
     Self(eachHost: MachineChecks.faults),
     Self(eachHost: ProfileChecks.profileFaults),

@@ -42,6 +42,7 @@ struct RunOrder {
 
   @StepList var changes: [Step] {
     Step.Action.record(.agreed)
+    survey.identification
     Removal(survey).mark
     for stage in stages {
       (transfers.steps(before: stage.stage) + steps(of: stage)).within(stage.stage)
@@ -61,6 +62,7 @@ struct RunOrder {
   /// Hosts can match the spec and still not work.
   @StepList var noChanges: [Step] {
     Step.Action.record(.unchanged)
+    survey.identification
     awaitEndpoint
     inherited
     on(parts.mayBeRejected, .wait(.ready))
@@ -85,6 +87,7 @@ struct RunOrder {
   /// Only the first stage, which starts no component of Kubernetes.
   @StepList var preparation: [Step] {
     Step.Action.record(.agreed)
+    survey.identification
     transfers.all
     for stage in stages where stage.stage == .prepare { steps(of: stage).within(.prepare) }
   }

@@ -14,6 +14,8 @@ package struct Step: Sendable, Equatable {
     case begin(changes: Int)
     /// Writes to the state folder.
     case record(Milestone)
+    /// Writes an ID and the host's name onto each machine.
+    case identify
     /// Fills the hosts' caches. A host installs a binary only together with the unit that starts
     /// it.
     case sendBinaries([String: [ResourceID]])
@@ -114,6 +116,7 @@ extension Step: Encodable {
     switch action {
     case .begin: ("begin", nil)
     case .record, .recordReboots: ("record", nil)
+    case .identify: ("identify", nil)
     case .noteHealth: ("noteHealth", nil)
     case .sendBinaries: ("sendBinaries", "send the binaries")
     case .download: ("download", "begin to download the binaries")

@@ -44,9 +44,13 @@ package struct Survey: Sendable {
   package var uncheckedServices: [String] = []
   /// The addresses that hosts had before this run, if the spec has others.
   package var formerAddresses: [String: IPAddress] = [:]
+  /// The IDs of the machines that earlier runs have found at the addresses of each host.
+  package var recordedMachines: [String: Set<String>] = [:]
   package var rebootRecord: RebootRecord?
 
   package var facts: [String: HostFacts] = [:]
+  /// The facts of hosts that a reset leaves alone, and whose names it has found on other machines.
+  package var originals: [String: HostFacts] = [:]
   package var manifests: [String: [ManifestEntry]] = [:]
   /// Why the EC2 instance of a host is unknown.
   package var instanceProblems: [String: String] = [:]

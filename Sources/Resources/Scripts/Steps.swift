@@ -74,13 +74,17 @@ struct ChangeScript {
     PackageResources.manifest_sh,
   ].map(Shell.library)
 
+  static let cutOffTrap: String = """
+    trap 'echo "kubewright: the program did not arrive whole; nothing was done" >&2; exit 98' EXIT
+    """
+
   /// It is one compound command, so that no part of it runs if it is cut off.
   var text: String {
     """
     #!/bin/sh
     # kubewright: \(TerminalText.escape(title))
     # shellcheck disable=\(Shell.allowances)
-    trap 'echo "kubewright: the program did not arrive whole; nothing was done" >&2; exit 98' EXIT
+    \(Self.cutOffTrap)
     {
     \(Shell.setting)
     state=\(HostScript.stateFolder)

@@ -600,6 +600,7 @@ finish() {
   for folder in boot cache ending former prior seals shared stamps tmp; do
     rm -rf "${state:?}/$folder" || exit 1
   done
+  rm -f "$state/identity.new" "$state/identity" || exit 1
   rm -f "$state/owner.new" "$state/owner" "$state/manifest.new" "$state/manifest" "$state/lock" || exit 1
   if [ ! -L "$state" ]; then
     rmdir "$state" || stop "cannot remove $state: it has files of other software"

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import PKI
+package import Planner
+package import Resources
+import Spec
+import Transport
+import Values
+
+extension Fleet {
+  /// Returns the same connections, whose scripts run only on the machines that `survey` expects.
+  package func guarded(by survey: Survey) -> Fleet {
+    Fleet(
+      members: members.map { $0.guarded(by: survey.hostGuard(for: $0.spec.name)) },
+      width: width
+    )
+  }
+}
+
+extension Fleet.Member {
+  /// Returns the same connection with a check before each script, in the same round trip.
+  package func guarded(by expected: HostGuard) -> Self {
+    Self(
+      spec: spec,
+      transport: GuardedTransport(inner: transport, expected: expected),
+      // A scripted host is made anew, with this transport.
+      access: access is ScriptedHost ? nil : access
+    )
+  }
+}
+
+extension Surveyor {
+  /// Returns the connections for a command that probes no host: they check the owner and the name.
+  package func guardedFleet() -> Fleet {
+    var survey = Survey(cluster)
+    survey.authority = owner
+    return fleet.guarded(by: survey)
+  }
+
+  /// Returns a connection that checks only the owner.
+  package func owned(_ member: Fleet.Member) -> Fleet.Member {
+    member.guarded(by: HostGuard(cluster: cluster.name, owner: owner, machine: .any))
+  }
+
+  /// nil without a CA, or with a damaged one: the reading of the keys reports that.
+  var owner: Digest? { cluster.manages(.keys) ? try? store.owner() : nil }
+}
+
+extension ScriptResult {
+  /// - Throws: `Failure` (`preflight`) if a `HostGuard` has kept the script from running.
+  func requireExpectedMachine(_ host: String) throws {
+    guard exitCode == HostScript.foreignExitCode,
+      standardOutput.split(separator: "\n").contains(HostGuard.refusal[...])
+    else { return }
+    throw Failure(
+      .preflight,
+      host: host,
+      "is not the machine that this spec and this state folder expect",
+      why: standardError,
+      remedy: "check its address in the spec; `kubewright plan` says more"
+    )
+  }
+}
+
+/// Uploads need no check of their own: a script comes before each, and another one uses the file.
+private struct GuardedTransport: Transport {
+  let inner: any Transport
+  let expected: HostGuard
+
+  var host: String { inner.host }
+  var minimumTimeout: MinimumTimeout { inner.minimumTimeout }
+
+  func run(script: String, deadline: Duration, onLine: @Sendable (String) async -> Void)
+    async throws -> ScriptResult
+  {
+    let text: String = expected.checked(script)
+    let result: ScriptResult = try await inner.run(script: text, deadline: deadline, onLine: onLine)
+    try result.requireExpectedMachine(host)
+    return result
+  }
+
+  func upload(
+    file: String,
+    to path: String,
+    digest: Digest,
+    mode: FileMode,
+    onProgress: @Sendable (Int) async -> Void
+  ) async throws {
+    try await inner.upload(file: file, to: path, digest: digest, mode: mode, onProgress: onProgress)
+  }
+
+  func forward(to address: String, port: Int) async throws -> Int {
+    try await inner.forward(to: address, port: port)
+  }
+
+  func privateForward(to address: String, port: Int) async throws -> String? {
+    try await inner.privateForward(to: address, port: port)
+  }
+
+  func close() async { await inner.close() }
+}

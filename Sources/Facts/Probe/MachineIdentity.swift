@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// The ID and the host name that a machine gets when it joins a cluster.
+///
+/// It stays through reboots and new addresses, and goes with a reset or a new disk. A copy of the
+/// disk has it too.
+package struct MachineIdentity: Sendable, Equatable, Codable {
+  /// Hexadecimal digits.
+  package let id: String
+  package let host: String
+
+  package init(id: String, host: String) {
+    self.id = id
+    self.host = host
+  }
+
+  /// Reads `ID HOST`; nil for a damaged file, which `up` writes again.
+  init?(_ line: String) {
+    let words: [Substring] = line.split(separator: " ")
+    guard words.count == 2, words[0].allSatisfy({ "0123456789abcdef".contains($0) }) else {
+      return nil
+    }
+    self.init(id: String(words[0]), host: String(words[1]))
+  }
+}
+
+extension HostFacts {
+  /// Returns the identity that the machine has once `up` has run for it as `host`.
+  ///
+  /// The kernel's boot ID makes a new ID random, and the same in all plans of a run.
+  package func identity(as host: String) -> MachineIdentity {
+    let id: String = identity?.id ?? Digest(of: "\(bootID ?? "") \(machineID) \(host)").short
+    return MachineIdentity(id: id, host: host)
+  }
+
+  /// Whether two probes of one run have reached the same running system.
+  package func isSameSystem(as other: HostFacts) -> Bool {
+    bootID == other.bootID && machineID == other.machineID
+  }
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+/// What a script expects of the machine that it runs on.
+///
+/// An address may lead to another machine at any time, also between two scripts of a run.
+package struct HostGuard: Sendable, Equatable {
+  package enum Machine: Sendable, Equatable {
+    /// Any machine of the cluster will do.
+    case any
+    /// The run has not probed it. If it has an identity, that must have this host name.
+    case named(String)
+    /// The probe has found no identity, and the run may give it this ID.
+    case new(id: String)
+    /// The probe has found this ID.
+    case known(id: String)
+  }
+
+  /// The output of a script that did nothing, with `HostScript.foreignExitCode`.
+  package static let refusal: String = "kubewright-mistaken"
+  /// The lines around the script inside a guard.
+  package static let opening: String = "\n# The guarded script begins.\n"
+  package static let closing: String = "\n# The guarded script ends.\n"
+
+  private static let flash: String = "/mnt/flash/kubernetes" + HostScript.stateFolder
+  private static let library: String =
+    "state=\(HostScript.stateFolder) flash=\(flash)\n" + Shell.library(PackageResources.identity_sh)
+
+  private let cluster: String
+  private let owner: Digest?
+  package let machine: Machine
+  private let isOnFlash: Bool
+
+  /// `owner` is the digest of the cluster's first CA.
+  ///
+  /// The state folder `isOnFlash` if the host loses its root file system at every boot.
+  package init(cluster: String, owner: Digest?, machine: Machine, isOnFlash: Bool = false) {
+    self.cluster = cluster
+    self.owner = owner
+    self.machine = machine
+    self.isOnFlash = isOnFlash
+  }
+
+  private var check: String {
+    let expected: [String] =
+      switch machine {
+      case .any: ["", "", ""]
+      case .named(let host): ["", host, ""]
+      case .new(let id): [id, "", ""]
+      case .known(let id): [id, "", "required"]
+      }
+    return Shell.command(["recognize", owner?.hex ?? ""] + expected)
+  }
+
+  /// Returns `script` behind a check of owner and identity, which takes no lock and writes nothing.
+  package func checked(_ script: String) -> String {
+    "(\nLC_ALL=C\n\(Self.library)\n\(check)\n) </dev/null || exit\(Self.opening)\(script)"
+  }
+
+  /// Returns a script that runs `script` under the host's lock, after a check of cluster, owner and
+  /// identity.
+  ///
+  /// Output and exit code are those of `script`, which must not take the lock itself. No part of it
+  /// runs if it is cut off. The first check keeps the lock and its folder off other machines.
+  package func locked(_ script: String) -> String {
+    """
+    \(ChangeScript.cutOffTrap)
+    {
+    \(Shell.setting)
+    \(Self.library)
+    \(HostScript.lockFunctions)
+    \(Shell.library(PackageResources.guarded_sh))
+    guarded() (
+    :\(Self.opening)\(script)\(Self.closing))
+    trap - EXIT
+    \(check)
+    \(isOnFlash ? StateLocation.settling(Self.flash) : "")
+    hold_host \(Shell.quote(Manifest.header(cluster: cluster)))
+    \(check)
+    guarded; exit; } </dev/null
+
+    """
+  }
+
+  /// Returns the statement for `locked` that gives a machine its ID and its host's name.
+  package static func identifying(_ host: String, as id: String) -> String {
+    Shell.command(["identify", id, host])
+  }
+}
