@@ -178,7 +178,7 @@ reference_programs() (
   programs=$(release "$1")
   conda_forge "$KUBEWRIGHT_CACHE/releases/etcd" etcd
   mkdir -p "$links"
-  ln -sf "$programs/kubectl" "$programs/kube-apiserver" "$KUBEWRIGHT_CACHE/releases/etcd/bin/etcd" \
+  ln -sf "$programs/kubectl" "$programs/kube-apiserver" "$KUBEWRIGHT_CACHE"/releases/etcd/bin/etcd* \
     "$programs/kube-controller-manager" "$programs/kube-scheduler" "$programs/kubelet" "$programs/kube-proxy" \
     "$(helm_program)" "$(sops_programs)/sops" "$(sops_programs)/age-keygen" "$links"
   printf '%s\n' "$links"

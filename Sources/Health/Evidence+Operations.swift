@@ -13,12 +13,16 @@ extension Evidence {
         activity.isRunning
         ? "if it still is after that run, "
         : left.isBroken ? "repair what else is broken; then " : ""
-      return Self.finding(
+      var finding: Finding = Self.finding(
         "operation-unfinished",
         operation.stopsCluster || hidden.isBroken ? .broken : .advice,
         operation.summary,
         remedy: "\(condition)run `\(operation.command)`"
       )
+      if operation.stopsCluster {
+        finding.remedies.append("run `kubewright restore --undo` to bring the former data back")
+      }
+      return finding
     }
     return otherRuns + first + (stop == nil ? left : left.map(Self.whileStopped))
   }

@@ -13,7 +13,11 @@ extension ClusterSession {
   func unfinishedOperations() throws -> [UnfinishedOperation] {
     let record: StateRecord = try state.read()
     var found: [UnfinishedOperation] = []
-    if record.etcd.phase == .restoring {
+    if let restore = record.unfinishedRestore {
+      let isStopped: Bool = restore.phase == .stopped
+      found.append(.restore(command: restore.source.command, isStopped ? .stopped : .dataIsBack))
+    } else if record.etcd.phase == .restoring {
+      // Earlier programs did not record the source.
       found.append(.restore(command: "kubewright restore SAME-ARGUMENTS", .stopped))
     }
     if state.hasAuthorities { found += try rotations() }

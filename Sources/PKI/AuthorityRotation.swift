@@ -163,6 +163,9 @@ extension PKIStore {
 
   /// Ends the trust in the old CA, and deletes its key.
   package func distrustOld(_ name: AuthorityName) throws {
+    if let old = try PKIReading(files: files).certificate(PKIPath.old(name, "crt")) {
+      try files.commit([.open(PKIPath.retired(name, Digest(of: old.pem)), old.pem)])
+    }
     try files.remove([PKIPath.old(name, "crt"), PKIPath.old(name, "key")])
   }
 }

@@ -40,11 +40,13 @@ package protocol CredentialStore: Sendable {
   func signWithNewTokenKey() throws
   func removeOldTokenKey() throws
 
-  /// Adds the keys that an unpacked backup in `folder` has and this store lacks.
-  ///
-  /// Its secrets cannot be read without them.
-  /// - Returns: false if the backup is from another cluster.
-  func addEncryptionKeys(ofBackup folder: String) throws -> Bool
+  // What a restore needs; `folder` has its unpacked backup.
+
+  /// Returns nil if the backup is from another cluster.
+  func heldKeys(withBackup folder: String?) throws -> HeldKeys?
+
+  /// Gives these retired keys to the API servers again, until the next rotation.
+  func recallEncryptionKeys(named names: Set<String>, withBackup folder: String?) throws
 }
 
 extension PKIStore: CredentialStore {}

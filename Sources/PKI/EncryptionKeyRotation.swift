@@ -26,11 +26,13 @@ extension PKIStore {
   }
 
   /// Makes a key that servers only read with.
+  ///
+  /// Its name is unique, because a folder from an old backup counts the same numbers again.
   package func addEncryptionKey() throws {
     let number = (files.numbers(with: ".key") + files.numbers(with: ".new")).max() ?? 0
-    try files.commit([
-      .secret(PKIPath.newEncryptionKey(number + 1), EncryptionKey.randomText())
-    ])
+    let name: String = "key\(number + 1)-\(String(UInt32.random(in: 1 << 28 ... .max), radix: 16))"
+    let text = Sensitive("\(name):\(EncryptionKey.randomText().revealText())")
+    try files.commit([.secret(PKIPath.newEncryptionKey(number + 1), text)])
   }
 
   /// Makes the new key the one that servers write with.
@@ -45,20 +47,13 @@ extension PKIStore {
     }
   }
 
-  package func addEncryptionKeys(ofBackup folder: String) throws -> Bool {
-    let other = PKIStore(directory: "\(folder)/pki")
-    guard try other.owner() == owner() else { return false }
-    let missing = Set(other.files.numbers(with: ".key")).subtracting(files.numbers(with: ".key"))
-    for number in missing {
-      guard let bytes = try other.files.read(PKIPath.encryptionKey(number)) else { continue }
-      try files.commit([.secret(PKIPath.encryptionKey(number), Sensitive(bytes))])
-    }
-    return true
-  }
-
-  /// Removes all keys but the newest.
+  /// Takes all keys but the newest from the API servers, and keeps them for restores.
   package func removeOldEncryptionKeys() throws {
-    try files.remove(files.numbers(with: ".key").sorted().dropLast().map(PKIPath.encryptionKey))
+    for number in files.numbers(with: ".key").sorted().dropLast() {
+      guard let bytes = try files.read(PKIPath.encryptionKey(number)) else { continue }
+      try files.commit([.secret(PKIPath.retiredEncryptionKey(number), Sensitive(bytes))])
+      try files.remove([PKIPath.encryptionKey(number)])
+    }
     try files.remove([PKIPath.changesSecrets])
   }
 }

@@ -111,7 +111,7 @@ struct PKIFiles: Sendable {
       for name in names(in: folder) {
         if name.hasSuffix(".tmp") {
           guard unlink("\(path)/\(name)") == 0 else { throw failure("remove", "\(path)/\(name)") }
-        } else if name.hasSuffix(".key") {
+        } else if name.hasSuffix(".key") || name.hasSuffix(".retired") {
           guard chmod("\(path)/\(name)", 0o600) == 0 else {
             throw failure("set the mode of", "\(path)/\(name)")
           }

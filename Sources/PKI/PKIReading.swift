@@ -71,23 +71,25 @@ struct PKIReading: Sendable {
     let paths =
       files.numbers(with: ".key").sorted(by: >).map { ($0, PKIPath.encryptionKey($0)) }
       + files.numbers(with: ".new").map { ($0, PKIPath.newEncryptionKey($0)) }
-    return try paths.map { number, path in
-      let text = String(decoding: try files.read(path) ?? [], as: UTF8.self)
-      let line = text.hasSuffix("\n") ? text.dropLast() : text[...]
-      let parts = line.split(separator: ":", maxSplits: 1).map(String.init)
-      let base64 = parts.last ?? ""
-      guard Data(base64Encoded: base64)?.count == 32 else {
-        throw Failure(
-          .state,
-          "\(files.absolute(path)) is damaged",
-          why: "it is not 32 bytes in base64",
-          remedy: Self.damagedRemedy
-        )
-      }
-      return EncryptionKey(
-        name: parts.count > 1 ? parts[0] : "key\(number)",
-        secret: Sensitive(base64)
+    return try paths.map { try encryptionKey($0, at: $1) }
+  }
+
+  func encryptionKey(_ number: Int, at path: String) throws -> EncryptionKey {
+    let text = String(decoding: try files.read(path) ?? [], as: UTF8.self)
+    let line = text.hasSuffix("\n") ? text.dropLast() : text[...]
+    let parts = line.split(separator: ":", maxSplits: 1).map(String.init)
+    let base64 = parts.last ?? ""
+    guard Data(base64Encoded: base64)?.count == 32 else {
+      throw Failure(
+        .state,
+        "\(files.absolute(path)) is damaged",
+        why: "it is not 32 bytes in base64",
+        remedy: Self.damagedRemedy
       )
     }
+    return EncryptionKey(
+      name: parts.count > 1 ? parts[0] : "key\(number)",
+      secret: Sensitive(base64)
+    )
   }
 }

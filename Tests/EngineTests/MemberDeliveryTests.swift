@@ -169,7 +169,7 @@ struct MemberDeliveryTests {
     var survey = Survey(cluster)
     survey.facts["a"] = HostFacts(hostname: "a", manifestCluster: "demo")
     do {
-      let found = try await surveyor.observer(for: .prepareRestore).observeHosts(of: survey)
+      let found = try await surveyor.observer(for: .restore).observeHosts(of: survey)
       try await Applier(found, surveyor, timeout: .seconds(1)).run(found.survey.delivery)
       #expect(!fetches)
     } catch let failure as Failure {

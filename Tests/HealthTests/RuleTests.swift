@@ -334,7 +334,8 @@ struct RuleTests {
     sickness.harm(&patient)
     patient.evidence.unfinished = [.restore(command: "go on", .stopped)]
     #expect(patient.findings.first?.remedies.first?.hasSuffix("run `go on`") == true)
-    #expect(!patient.findings.text.contains("`kubewright"))
+    #expect(patient.findings.first?.remedies.last?.contains("restore --undo") == true)
+    #expect(patient.findings.text.split(separator: "`kubewright").count == 2)
   }
 
   @Test(arguments: [("yxx", "from the other members"), ("xxx", "disarms"), ("xyz", "--from HOST")])

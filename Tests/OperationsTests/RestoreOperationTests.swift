@@ -40,10 +40,8 @@ import Values
         events: { _ in },
         artifactEvents: { _ in },
         {
-          _ = try await RestoreOperation($0, from: .host("one", snapshot: nil), timeout: .zero) {
-            _ in true
-          }
-          .run()
+          let input = RestoreInput(host: "one", snapshot: nil)
+          _ = try await RestoreOperation($0, from: input, timeout: .zero).run { _ in true }
         }
       )
     }

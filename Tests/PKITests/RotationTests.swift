@@ -88,7 +88,9 @@ import Values
 
   @Test func `servers read with a new key before one writes with it`() async throws {
     func names() async throws -> [String] {
-      try await store.ensure(cluster: .sample()).bundle.encryptionKeys.map(\.name)
+      try await store.ensure(cluster: .sample()).bundle.encryptionKeys.map {
+        String($0.name.prefix(4))
+      }
     }
     #expect(try await names() == ["key1"])
     try store.addEncryptionKey()
@@ -102,7 +104,20 @@ import Values
     try FileManager.default.copyItem(atPath: folder.path + "/pki", toPath: backup + "/pki")
     try store.removeOldEncryptionKeys()
     #expect(try await names() == ["key2"])
-    #expect(try store.addEncryptionKeys(ofBackup: backup))
+    #expect(try folder.mode("pki/encryption/key1.retired") == 0o600)
+    let held = try #require(try store.heldKeys(withBackup: nil))
+    #expect(
+      held.active.map(\.count) == [13] && held.retired == ["key1"] && held.authorities.count == 3
+    )
+    try store.recallEncryptionKeys(named: held.active.union(["key1"]), withBackup: nil)
+    #expect(try await names() == ["key2", "key1"], "a snapshot needs no backup")
+
+    // Earlier programs deleted the key.
+    try store.removeOldEncryptionKeys()
+    try FileManager.default.removeItem(atPath: folder.path + "/pki/encryption/key1.retired")
+    #expect(try store.heldKeys(withBackup: nil)?.retired == [])
+    #expect(try store.heldKeys(withBackup: backup)?.retired == ["key1"])
+    try store.recallEncryptionKeys(named: ["key1"], withBackup: backup)
     #expect(try await names() == ["key2", "key1"], "an old copy of etcd needs its key")
     #expect(store.encryptionKeyRotation() == .none, "the next replacement makes a new key")
 
@@ -112,7 +127,7 @@ import Values
     )
     let other = PKIStore(directory: folder.path + "/other/pki", issuance: .at(newYear))
     _ = try await other.ensure(cluster: .sample())
-    #expect(try !store.addEncryptionKeys(ofBackup: folder.path + "/other"), "another cluster")
+    #expect(try store.heldKeys(withBackup: folder.path + "/other") == nil, "another cluster")
   }
 
   @Test func `servers accept tokens of a new key before one signs with it`() async throws {

@@ -72,7 +72,7 @@ import Values
     case .unwanted: survey.cluster.upgrade.pods = .stay
     case .noTaker: survey.nodes?.removeLast(2)
     case .notReady: survey.nodes?[0].isReady = false
-    case .forbidden, .noAPI: survey.drainObstacle = obstacle
+    case .forbidden, .noAPI, .restore: survey.drainObstacle = obstacle
     }
     let plan = try Planner.plan(RebootRequest(hosts: ["x"]), survey)
     #expect(plan.steps.drained == [] && plan.steps.staying == ["x": obstacle])

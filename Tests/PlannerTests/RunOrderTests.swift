@@ -393,7 +393,6 @@ import Values
 
   @Test func theIntentChoosesStepsAndRefusals() throws {
     let changing = survey([Self.restart])
-    #expect(try steps(changing, .prepareRestore) == [])
     #expect(try steps(changing, .startRestored).contains("delete the nodes that are lost"))
     #expect(throws: Failure.self) { try steps(changing, .rotate) }
     #expect(try Planner.plan(survey([]), for: .rotate).isEmpty)

@@ -23,10 +23,19 @@ package enum Command: Sendable, Equatable {
   case restoreBackup
   /// Restores with the data of the member on this host, or with its newest snapshot.
   case restoreFrom(String, snapshot: Bool)
+  /// A restore with `--again`.
+  indirect case again(Command)
+  /// A restore with `--dry-run`.
+  indirect case dryRun(Command)
+  case undoRestore
+
+  var withoutAgain: Command { if case .again(let restore) = self { restore } else { self } }
 
   var isUp: Bool { [.up, .upWithPlan, .upWithoutDestroying].contains(self) }
 
-  var isRestore: Bool { if case .restoreFrom = self { true } else { self == .restoreBackup } }
+  var isRestore: Bool {
+    if case .restoreFrom = withoutAgain { true } else { withoutAgain == .restoreBackup }
+  }
 
   /// Whether it is a rotation or a restore, which writes what the spec says without a list.
   var isProcedure: Bool {

@@ -74,6 +74,8 @@ struct Expectation {
     }
     var drained = plan.later.flatMap(\.drained)
     var kept = plan.later.flatMap { Array($0.staying.keys) }
+    // The plan of a restore says that it drains no node.
+    if plan.restored != nil { kept = Simulation.hosts }
     for step in plan.announcedSteps {
       switch step.action {
       case .drain: drained += step.hosts

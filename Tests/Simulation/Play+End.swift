@@ -12,8 +12,8 @@ extension Play {
     var last = ""
     for _ in 0..<12 {
       let outcome: SimulatedOperator.Outcome?
-      if let (command, marks) = interrupted {
-        outcome = await restore(command, with: marks, as: .run(command, killedAfter: nil))
+      if let interrupted {
+        outcome = await restore(interrupted)
       } else {
         outcome = await up(.up, World.Faults())
       }
@@ -22,9 +22,8 @@ extension Play {
         result.refusals.append(error)
         // Only a backup brings back data that the majority has lost.
         if await world.etcds.contains(where: { $0.isDestroyed && !$0.isReplaced }) {
-          guard let backup = owner.backup, interrupted == nil else { return }
-          let command = Command.restoreBackup
-          await restore(command, with: backup.marks, as: .run(command, killedAfter: nil))
+          guard owner.backup != nil, interrupted == nil else { return }
+          await restore(.restoreBackup)
           continue
         }
         // Another run may know more, but not forever.
@@ -106,19 +105,15 @@ extension Play {
       // An interrupted run may have moved the data.
       for name in names { roles[name, default: []].insert(.etcd) }
       wanted.0 = roles
-    case .restoreFrom(let host):
-      let command = Command.restoreFrom(host, snapshot: false)
-      let marks = await world.marks(on: host) ?? []
-      await restore(command, with: marks, as: .run(command, killedAfter: nil))
+    case .restoreFrom(let host): await restore(.again(.restoreFrom(host, snapshot: false)))
     case .restoreBackup:
-      guard let backup = owner.backup else { return false }
-      await restore(.restoreBackup, with: backup.marks, as: .run(.restoreBackup, killedAfter: nil))
+      guard owner.backup != nil else { return false }
+      await restore(.again(.restoreBackup))
     case .nameSurvivor:
       // The restore says what to do with a host that has lost the role.
       let members = Simulation.hosts.filter { roles[$0]?.contains(.etcd) == true }
-      for host in members + Simulation.hosts {
-        guard let marks = await world.marks(on: host) else { continue }
-        interrupted = (.restoreFrom(host, snapshot: false), marks)
+      for host in members + Simulation.hosts where await world.marks(on: host) != nil {
+        interrupted = .restoreFrom(host, snapshot: false)
         return true
       }
       return false

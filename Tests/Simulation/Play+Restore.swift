@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Components
+import Engine
+import Planner
 import Spec
 
 extension Play {
@@ -19,39 +22,61 @@ extension Play {
     if command == .backUp { owner = owner.keepingBackup(with: marks, clock) }
   }
 
+  /// The restore that `status` would name.
+  var unfinished: RestoreRecord? { try? owner.state.read().unfinishedRestore }
+
   @discardableResult
   mutating func restore(
     _ command: Command,
-    with marks: Set<Int>,
     _ faults: World.Faults = World.Faults(),
-    as step: Step
+    as step: Step? = nil
   ) async -> SimulatedOperator.Outcome? {
-    let former = kept
-    kept = marks
-    let clusters = await world.etcds.count
-    let before = await world.state
-    let outcome = await up(step, faults, command)
-    // It has refused at once. Data that is set aside is from another restore.
-    if case .failed = outcome, await world.state == before {
-      kept = former
+    var marks = owner.backup?.marks
+    if case .restoreFrom(let host, let isSnapshot) = command.withoutAgain {
+      let stamp = unfinished?.phase == .stopped ? unfinished?.stamp : nil
+      marks =
+        isSnapshot
+        ? await world.snapshotMarks(on: host) : await world.marks(on: host, stoppedAt: stamp)
+    }
+    let (former, before, id) = (kept, unfinished, try? owner.state.etcd().identity.id)
+    let isRepeat = interrupted == command && (command != .restoreBackup || marks == restoring)
+    kept = []
+    let outcome = await up(step ?? .run(command, killedAfter: nil), faults, command)
+    kept = former
+    guard outcome == .applied || unfinished != nil || outcome == .killed else { return outcome }
+    let isNew = await world.etcds.contains { $0.stamp != nil } || unfinished != nil
+    if isNew, id != (try? owner.state.etcd().identity.id) {
+      if isRepeat, let before, before.phase != .stopped {
+        violate(.repeatsKeepWrites, "\(command)")
+      }
+      (interrupted, restoring) = (command.withoutAgain, marks ?? [])
+    } else if before == nil {
       return outcome
     }
-    let isSetAside = await world.isSetAside
-    let isNew = await world.etcds.count > clusters
-    if outcome == .applied || outcome == .killed || isSetAside || isNew {
-      forgotten.formUnion(Simulation.hosts.filter { roles[$0] == nil })
-    }
-    // Once etcd works with the restored data, `up` does the rest.
-    let isRestored = isNew && !isSetAside
-    if outcome == .applied || isRestored {
-      interrupted = nil
-    } else {
-      kept = former
-      // It may have refused at once, while another restore still has to come to its end.
-      if outcome == .killed || interrupted == nil {
-        interrupted = isSetAside ? (command, marks) : nil
-      }
+    forgotten.formUnion(Simulation.hosts.filter { roles[$0] == nil })
+    if unfinished?.phase != .stopped { kept = restoring }
+    if unfinished == nil { interrupted = nil }
+    if outcome == .applied, let cluster {
+      await world.checkData(on: cluster.hosts(with: .etcd).map(\.name), has: kept)
+      await world.checkSecrets(of: cluster)
     }
     return outcome
+  }
+
+  /// Runs `--dry-run` or `--undo`, after which the cluster need not match the spec.
+  mutating func withoutRestoring(_ command: Command, _ faults: World.Faults, as step: Step) async {
+    guard let cluster, command != .dryRun(.restoreBackup) || owner.backup != nil else { return }
+    let (before, record) = (await world.state, try? owner.state.read())
+    let hadProof = await world.hosts.values.contains { !$0.disk.proofs.isEmpty }
+    let wasStopped = unfinished?.phase == .stopped
+    await world.begin(with: faults, spec: cluster.hosts)
+    let outcome = await run(command, cluster)
+    await world.begin(with: World.Faults())
+    result.log.append("\(step): \(outcome)")
+    if wasStopped, unfinished == nil, !hasOldKeys { interrupted = nil }
+    guard command != .undoRestore, outcome != .killed, !hadProof else { return }
+    if await world.state != before || record != (try? owner.state.read()) {
+      violate(.dryRunsLeaveNothing, "\(outcome)")
+    }
   }
 }

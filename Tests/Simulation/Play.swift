@@ -32,8 +32,12 @@ struct Play {
   var kept: Set<Int> = []
   /// Hosts outside the spec when a restore ran, which may run the original cluster for `up`.
   var forgotten: Set<String> = []
-  /// A restore that has not come to its end, and the writes that it brings back.
-  var interrupted: (command: Command, marks: Set<Int>)?
+  /// A restore that has not come to its end.
+  var interrupted: Command?
+  /// The writes that the last restore brings back.
+  var restoring: Set<Int> = []
+  /// Whether the state folder is from a backup, and may be older than the running cluster.
+  var hasOldKeys = false
   /// The owner's last run if it wrote nothing: in the same state, `up` ends in the same way.
   var last: (state: World.State, cluster: ClusterSpec, outcome: SimulatedOperator.Outcome)?
   /// How much the first run did since this was last set to nil.
@@ -140,9 +144,8 @@ struct Play {
         backup: backup
       )
       last = nil
-      let outcome = await restore(.restoreBackup, with: backup.marks, faults, as: step)
-      // The keys of this state folder may be older than those of the running cluster.
-      if outcome != .applied { interrupted = (.restoreBackup, backup.marks) }
+      hasOldKeys = await restore(.restoreBackup, faults, as: step) != .applied
+      if hasOldKeys { interrupted = .restoreBackup }
     }
     await world.schedule()
   }
@@ -155,12 +158,9 @@ struct Play {
     case .reboot: await reboot(faults, as: step)
     case .renew: await renew(faults, as: step)
     case .backUp, .saveSnapshots: await save(command, faults, as: step)
-    case .restoreBackup:
-      guard let backup = owner.backup else { return }
-      await restore(command, with: backup.marks, faults, as: step)
-    case .restoreFrom(let host, let isSnapshot):
-      let marks = isSnapshot ? await world.snapshotMarks(on: host) : await world.marks(on: host)
-      await restore(command, with: marks ?? [], faults, as: step)
+    case .restoreBackup where owner.backup == nil: break
+    case .restoreBackup, .restoreFrom, .again: await restore(command, faults, as: step)
+    case .dryRun, .undoRestore: await withoutRestoring(command, faults, as: step)
     }
   }
 
@@ -190,13 +190,9 @@ struct Play {
       forgotten.subtract(roles.keys)
       await world.endWell(for: cluster.hosts)
       let members = cluster.hosts(with: .etcd).map(\.name)
-      if command.isUp, let restore = interrupted {
-        // `up` may have ended the restore, or continued without it.
+      // `up` has ended the restore, or continued without it.
+      if !command.isRestore, unfinished == nil {
         interrupted = nil
-        for member in members {
-          let marks = await world.marks(on: member) ?? []
-          if marks.isSuperset(of: restore.marks) { kept = restore.marks }
-        }
       }
       // A new machine that replaces the only member begins without data.
       if await world.etcds.contains(where: { $0.isDestroyed && !$0.isReplaced }) { kept = [] }

@@ -27,6 +27,7 @@ final class SimulatedCredentials: CredentialStore {
     var renewals: [LeafName: Int] = [:]
     /// The keys that encrypt secrets, oldest first.
     var keys = [1]
+    var retiredKeys: [Int] = []
     var keyRotation = RotationPhase.none
     /// The numbers of the keys that sign tokens; `identity` is a part of their names.
     var tokens = Authority(present: 1)
@@ -234,15 +235,25 @@ final class SimulatedCredentials: CredentialStore {
 
   func useNewEncryptionKey() throws { try change { $0.keyRotation = .signing } }
 
-  func addEncryptionKeys(ofBackup folder: String) -> Bool {
-    state.withLock { state in
-      state.keys = Set(state.keys + (backup?.keys ?? [])).sorted()
-      return backup?.identity == state.identity
-    }
+  private func allKeys(withBackup: Bool) -> [Int] {
+    [present, withBackup ? backup : nil].compactMap(\.self).flatMap { $0.keys + $0.retiredKeys }
+  }
+
+  func heldKeys(withBackup folder: String?) -> HeldKeys? {
+    guard folder == nil || backup?.identity == present.identity else { return nil }
+    let active = Set(present.keys.map { "key\($0)" })
+    let all = Set(allKeys(withBackup: folder != nil).map { "key\($0)" })
+    return HeldKeys(active: active, retired: all.subtracting(active))
+  }
+
+  func recallEncryptionKeys(named names: Set<String>, withBackup folder: String?) throws {
+    let keys = allKeys(withBackup: folder != nil).filter { names.contains("key\($0)") }
+    try change { $0.keys = Set($0.keys + keys).sorted() }
   }
 
   func removeOldEncryptionKeys() throws {
     try change { state in
+      state.retiredKeys += state.keys.dropLast()
       state.keys = state.keys.suffix(1)
       state.keyRotation = .none
     }

@@ -55,6 +55,10 @@ struct SimulatedEtcd: Equatable {
   var isDestroyed = false
   /// Whether a restore has replaced the cluster by a new one.
   var isReplaced = false
+  /// The stamp of the restore that has made it.
+  var stamp: String?
+  /// The clusters that it has replaced.
+  var predecessors: [Int] = []
   /// Writes that can be found again.
   var marks: Set<Int> = []
 

@@ -21,6 +21,11 @@ struct SimulatedHost: Equatable {
     var member: SimulatedEtcd.Data?
     /// The data that a restore has moved out of the way.
     var aside: SimulatedEtcd.Data?
+    /// All data that restores have ever moved there.
+    var replaced: [SimulatedEtcd.Data] = []
+    /// By cluster ID.
+    var proofs: [String: World.Proof] = [:]
+    var undo: World.Undo?
     /// Whether etcd starts at boot.
     var startsEtcd = true
     /// The numbers of snapshots, by path.

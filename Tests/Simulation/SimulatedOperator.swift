@@ -118,14 +118,21 @@ struct SimulatedOperator {
     try await BackupOperation(session, spec: "").saveDatabase(to: "\(newBackup)/etcd.db")
   }
 
-  /// A restore moves files out of the folder with the unpacked backup.
-  private func restore(_ session: ClusterSession, _ source: RestoreOperation.Source) async throws {
-    _ = try await RestoreOperation(session, from: source, timeout: Self.timeout, verifies: false) {
-      await world.agree(to: $0)
-    }
-    .run()
+  private func restore(_ command: Command, _ session: ClusterSession) throws -> RestoreOperation {
+    let input =
+      if case .restoreFrom(let host, let isSnapshot) = command.withoutAgain {
+        RestoreInput(host: host, snapshot: isSnapshot ? World.snapshotPath : nil)
+      } else {
+        try RestoreInput(backup: "backup", unpackedIn: unpacked())
+      }
+    let mayContinue = command == command.withoutAgain
+    return RestoreOperation(session, from: input, timeout: Self.timeout, mayContinue: mayContinue)
   }
 
+  /// Real restores are more than a second apart.
+  private static let seconds = Atomic<Int64>(0)
+
+  /// A restore moves files out of the folder with the unpacked backup.
   private func unpacked() throws -> String {
     let copy = "\(folder)-unpacked"
     try? FileManager.default.removeItem(atPath: copy)
@@ -178,8 +185,10 @@ struct SimulatedOperator {
       }
     )
     inputs.shell = { await world.witness(.ran($0)) }
+    inputs.now = { Timestamp(seconds: Self.seconds.add(1, ordering: .relaxed).newValue) }
     inputs.charts = { SimulatedChart.load($0, in: world) }
     await world.beginRun(Expectation(of: command, pods: cluster.upgrade.pods))
+    let before = await world.wantedServices(of: cluster)
     do {
       return try await ClusterSession.with(
         cluster,
@@ -199,12 +208,15 @@ struct SimulatedOperator {
       )
     } catch is CancellationError {
       return .killed
-    } catch let failure as Failure {
-      return Self.outcome(of: [failure])
-    } catch let failures as Failures {
-      return Self.outcome(of: failures.failures)
     } catch {
-      return .broken(.errorsAreForUsers, "\(error)")
+      let failures = Failures(in: error).failures
+      guard !failures.isEmpty else { return .broken(.errorsAreForUsers, "\(error)") }
+      if failures.contains(where: {
+        [.invalidInput, .preflight, .state, .artifact].contains($0.kind)
+      }) {
+        await world.checkNothingStopped(.refusalsStopNothing, of: cluster, since: before)
+      }
+      return Self.outcome(of: failures)
     }
   }
 
@@ -250,12 +262,14 @@ struct SimulatedOperator {
       }
     case .backUp: try await backUp(session)
     case .saveSnapshots: try await EtcdOperation(session).save()
-    case .restoreBackup: try await restore(session, .backup(try unpacked()))
-    case .restoreFrom(let host, let isSnapshot):
-      try await restore(
-        session,
-        .host(host, snapshot: isSnapshot ? World.snapshotPath : nil)
-      )
+    case .restoreBackup, .restoreFrom, .again:
+      let before = await world.wantedServices(of: session.cluster)
+      _ = try await restore(command, session).run(verifies: false) {
+        await world.checkNothingStopped(.asksWhileRunning, of: session.cluster, since: before)
+        return await world.agree(to: $0)
+      }
+    case .dryRun(let tried): try await restore(tried, session).dryRun { _ in }
+    case .undoRestore: try await UndoOperation(session, timeout: Self.timeout).run { _ in }
     }
     return .applied
   }

@@ -232,7 +232,9 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
       ]
     case 8..<10: return [.up, .run(.backUp, killedAfter: nil)]
     case 10: return [.up, .run(.saveSnapshots, killedAfter: nil)]
-    case 11..<15: return [restore(using: &generator)]
+    case 11..<13: return [restore(using: &generator)]
+    case 13: return [restore(using: &generator), .run(.undoRestore, killedAfter: nil)]
+    case 14: return [.run(.dryRun(.restoreBackup), killedAfter: nil), restore(using: &generator)]
     case 15..<17:
       let host = Simulation.hosts.randomElement(using: &generator) ?? ""
       return [.upWith(Mistake.allCases.randomElement(using: &generator) ?? .name, host), .up]

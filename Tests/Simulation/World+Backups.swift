@@ -23,30 +23,15 @@ extension World {
     if script == Self.identityScript {
       return ScriptResult(exitCode: 0, standardOutput: identity(on: host), standardError: "")
     }
-    if script == EtcdRestore.hasData {
-      return Self.result(host.disk.member != nil || host.disk.aside != nil)
-    }
-    if script == EtcdRestore.end {
-      try count(name)
-      hosts[name]?.disk.aside = nil
-    }
+    if let result = try restore(script, on: name) { return result }
     for line in script.utf8.split(separator: 10).map(Substring.init) {
       let words = line.split(separator: " ").map(String.init)
       switch words[0] {
-      case "set_aside":
-        try count(name)
-        setAside(on: name)
-      case "restore_etcd":
-        try count(name)
-        return Self.result(
-          restore(words[2], name: words[3], url: words[4], token: words[5], on: name)
-        )
       case EtcdSnapshots.script:
         try count(name)
         guard host.runs("etcd"), let data = host.disk.member else { return Self.result(false) }
         hosts[name]?.disk.snapshots[Self.snapshotPath] = snapshots.count
         snapshots.append(etcds[data.cluster])
-      case "[" where words[1] == "-s": return Self.result(host.disk.snapshots[words[2]] != nil)
       default: continue
       }
     }
@@ -55,46 +40,6 @@ extension World {
 
   private static func result(_ succeeded: Bool) -> ScriptResult {
     ScriptResult(exitCode: succeeded ? 0 : 1, standardOutput: "", standardError: "")
-  }
-
-  private func setAside(on name: String) {
-    stopsServices()
-    hosts[name]?.services = [:]
-    hosts[name]?.disk.startsEtcd = false
-    if let data = hosts[name]?.disk.member {
-      hosts[name]?.disk.aside = data
-      hosts[name]?.disk.member = nil
-    }
-  }
-
-  /// Makes the first member of a new etcd cluster.
-  private func restore(
-    _ snapshot: String,
-    name: String,
-    url: String,
-    token: String,
-    on host: String
-  ) -> Bool {
-    var etcd: SimulatedEtcd
-    if snapshot.hasSuffix("/snap/db") {
-      guard let data = hosts[host]?.disk.aside else { return false }
-      etcd = etcds[data.cluster]
-      etcd.acknowledged = data.index
-    } else {
-      guard let number = hosts[host]?.disk.snapshots[snapshot] else { return false }
-      etcd = snapshots[number]
-    }
-    for index in etcds.indices { etcds[index].isReplaced = true }
-    etcds.append(etcd.restored(name: name, url: url, token: token, number: etcds.count))
-    for other in hosts.values where other.isUp && wantedMembers.contains(other.address) {
-      etcds[etcds.count - 1].tookOver[other.name] = other.disk.aside?.cluster ?? -1
-    }
-    hosts[host]?.disk.member = SimulatedEtcd.Data(
-      cluster: etcds.count - 1,
-      member: etcds[etcds.count - 1].members[0].id,
-      index: etcd.acknowledged
-    )
-    return true
   }
 
   /// Returns the member's database as etcd sends it.
@@ -106,7 +51,7 @@ extension World {
   }
 
   func upload(_ file: String, to path: String, on name: String) throws {
-    try count(name)
+    try Fuse.pass()
     let bytes = (try? Data(contentsOf: URL(filePath: file))) ?? Data()
     let words = String(decoding: bytes.dropLast(32), as: UTF8.self).split(separator: " ")
     hosts[name]?.disk.snapshots[path] = words.last.flatMap { Int($0) }
@@ -121,17 +66,13 @@ extension World {
   }
 
   /// The marks in the data that a host has; nil without data.
-  func marks(on name: String) -> Set<Int>? {
-    let disk = hosts[name]?.disk
-    return (disk?.member ?? disk?.aside).map { etcds[$0.cluster].marks }
+  func marks(on name: String, stoppedAt stamp: String? = nil) -> Set<Int>? {
+    ownData(on: name, stoppedAt: stamp).map { etcds[$0.cluster].marks }
   }
 
   func snapshotMarks(on name: String) -> Set<Int>? {
     hosts[name]?.disk.snapshots[Self.snapshotPath].map { snapshots[$0].marks }
   }
-
-  /// Whether a restore has moved data out of the way and did not end.
-  var isSetAside: Bool { hosts.values.contains { $0.disk.aside != nil } }
 
   /// Checks that the members on these hosts are one cluster, which has all `marks`.
   func checkData(on members: [String], has marks: Set<Int>) {

@@ -32,7 +32,7 @@ extension World {
   var copies: [Copy] {
     var all: [Copy] = []
     for (name, host) in hosts.sorted(by: { $0.key < $1.key }) {
-      for case let data? in [host.disk.member, host.disk.aside] {
+      for data in [host.disk.member].compactMap(\.self) + host.disk.replaced {
         all.append(
           Copy(content: .member(cluster: data.cluster), host: name, folder: Self.memberFolder)
         )
@@ -50,8 +50,6 @@ extension World {
   func checkCopies(since former: [Copy]) {
     let left = copies
     for copy in former where !left.contains(where: { $0.covers(copy) }) {
-      // To replace this data is the purpose of a restore.
-      if case .member(let cluster) = copy.content, etcds[cluster].isReplaced { continue }
       if !expectation.allows(loss(of: copy.folder, on: copy.host)) {
         violate(.lastCopyStays, "\(copy.content) on \(copy.host)")
       }
@@ -64,6 +62,10 @@ extension World {
       return
     }
     witness(loss(of: path, on: name))
+    if path == Self.memberFolder {
+      hosts[name]?.disk.replaced = []
+      hosts[name]?.disk.aside = nil
+    }
     hosts[name]?.disk.snapshots = snapshots.filter { !$0.key.hasPrefix(path + "/") }
   }
 

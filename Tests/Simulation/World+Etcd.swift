@@ -116,6 +116,7 @@ extension World {
     guard let host = hosts[name] else { return false }
     if let data = host.disk.member {
       guard passesGuard(data, on: host) else { return false }
+      takeOver(with: data.cluster)
       checkNoSecondCluster(startingWith: data, on: host)
       // A removed member exits.
       return etcds[data.cluster].members.contains { $0.id == data.member }

@@ -9,7 +9,7 @@ extension World {
   ///
   /// A restore may bring back any release. An API server that never started has written nothing.
   func checkRelease(of binary: Binary, on name: String) {
-    guard binary.path.hasSuffix("/kube-apiserver"), etcds.count == 1, !isSetAside,
+    guard binary.path.hasSuffix("/kube-apiserver"), etcds.count == 1,
       let new = SimulatedPrograms.version(of: binary.digest)?.minor.minor
     else { return }
     let seen = hosts.values.filter { specHosts.contains($0.name) && $0.isUp && !$0.isFull }

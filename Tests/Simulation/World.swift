@@ -121,10 +121,7 @@ actor World {
   /// Removes everything from a host that has left the spec.
   func removeCluster(from name: String) throws {
     try count(name)
-    if faults.cutsPowerAt == changes {
-      setPower(of: name, on: true)
-      throw Self.unreachable(name)
-    }
+    try cutPowerIfDue(of: name)
     witness(.wiped(name))
     retire(name, by: "a reset")
     _ = remove(ResourceID(kind: Directory.kind, name: "/var/lib/etcd"), from: name)
@@ -133,6 +130,12 @@ actor World {
     interrupted.remove(name)
     write()
     if faults.cutsConnectionAt == changes { throw Self.unreachable(name) }
+  }
+
+  func cutPowerIfDue(of name: String) throws {
+    guard faults.cutsPowerAt == changes else { return }
+    setPower(of: name, on: true)
+    throw Self.unreachable(name)
   }
 
   /// Notes that a restore stops the cluster, so that nodes may be lost and secrets unreadable.

@@ -52,6 +52,17 @@ import Testing
       one + [run(.backUp), .replace("a")],
       .restoreElsewhere(killedAfter: nil)
     ),
+    Case(
+      "a restore to the former release is undone",
+      three + [run(.backUp), .minor(31), .up, .minor(30)],
+      run(.restoreBackup),
+      after: [run(.undoRestore)]
+    ),
+    Case(
+      "an undo",
+      three + [run(.backUp), .run(.restoreBackup, killedAfter: 7)],
+      run(.undoRestore)
+    ),
     // The certificates expire, so that the restored member does not answer.
     Case(
       "former disks return after a restore",

@@ -22,7 +22,7 @@ import Testing
     let result = await Simulation.run([
       .roles("a", Self.all), .roles("b", Self.all), .roles("c", Self.all), .up,
       .run(.backUp, killedAfter: nil), .replace("a"), .unmount("c"), .roles("b", []),
-      .run(.restoreBackup, killedAfter: 5), .mount("c"), .up,
+      .run(.restoreBackup, killedAfter: 9), .mount("c"), .up,
       .run(.restoreBackup, killedAfter: nil),
     ])
     #expect(result.violations.isEmpty, "\(result)")

@@ -370,6 +370,29 @@ import Values
 
   static let restores = [
     Story(
+      "a backup from before two new keys",
+      "applied",
+      three + [backUp] + Array(repeating: .run(.replaceSecretsKey, killedAfter: nil), count: 2)
+        + [.run(.dryRun(.restoreBackup), killedAfter: nil), .run(.restoreBackup, killedAfter: nil)]
+    ),
+    Story(
+      "a backup is newer than the spec's release",
+      "has written the backup",
+      three + [.minor(31), .up, backUp, .minor(30), .run(.restoreBackup, killedAfter: nil)]
+    ),
+    Story(
+      "up meets a cluster that a restore has stopped",
+      "kubewright restore --undo",
+      three + [backUp, .run(.restoreBackup, killedAfter: 2), .up]
+    ),
+    Story(
+      "an undo leaves nothing to repair",
+      "unchanged",
+      three + workers + [
+        backUp, .run(.restoreBackup, killedAfter: 7), .run(.undoRestore, killedAfter: nil), .up,
+      ]
+    ),
+    Story(
       "a CA is replaced while nodes work that a restore has forgotten",
       "these nodes would lose the API with the old CA: d, e",
       three + workers + [

@@ -4,8 +4,10 @@ import ArgumentParser
 import Engine
 import FoundationEssentials
 import Operations
+import Planner
 import Platform
 import Spec
+import Values
 
 struct RestoreCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
@@ -13,7 +15,8 @@ struct RestoreCommand: ConsoleCommand {
     abstract: "Bring a cluster back from a backup, a snapshot, or one surviving member of etcd.",
     discussion: """
       Works on the same hosts, and on new ones with other names and addresses: edit the spec first. \
-      Everything in the API that is newer than the backup is lost. Pods on living hosts run on.
+      It proves the data while the cluster runs, shows a plan, and asks. Everything in the API \
+      that is newer than the data is lost. Pods on living hosts run on.
 
         kubewright restore my-cluster.backup   # also brings back the spec and the keys
         kubewright restore --from node-2       # the others are lost for good
@@ -47,6 +50,15 @@ struct RestoreCommand: ConsoleCommand {
   @Flag(help: "Bring back only the state folder, and leave the hosts and their data alone.")
   var keysOnly = false
 
+  @Flag(help: "Prove the data and show the plan, but change nothing.")
+  var dryRun: Bool = false
+
+  @Flag(help: "Begin anew, although the same restore is unfinished; this discards later writes.")
+  var again: Bool = false
+
+  @Flag(help: "Bring the former data back, while a restore has stopped the cluster.")
+  var undo: Bool = false
+
   @OptionGroup var spec: SpecOptions
   @OptionGroup var passphrase: PassphraseOptions
 
@@ -54,7 +66,13 @@ struct RestoreCommand: ConsoleCommand {
   var yes = false
 
   func validate() throws {
-    guard (backup == nil) != (from == nil) else {
+    guard [keysOnly, dryRun, again, undo].count(where: \.self) < 2 else {
+      throw ValidationError("choose one of --keys-only, --dry-run, --again and --undo")
+    }
+    guard !undo || backup == nil && from == nil else {
+      throw ValidationError("--undo takes neither a backup nor --from")
+    }
+    guard undo || (backup == nil) != (from == nil) else {
       throw ValidationError("name a backup, or a surviving member with --from")
     }
     guard !keysOnly || backup != nil else {
@@ -66,13 +84,25 @@ struct RestoreCommand: ConsoleCommand {
   }
 
   func run(_ console: Console) async throws {
+    guard !undo else { return try await bringFormerData(console) }
     guard let backup else {
-      return try await restore(.host(from ?? "", snapshot: snapshot), console)
+      return try await restore(RestoreInput(host: from ?? "", snapshot: snapshot), console)
     }
     try ClusterBackup(backup).requireFile()
     let secret = try passphrase.existing()
     try await SecretFolder.with(besideSpec: spec.path) { folder in
       try await ClusterBackup(backup).unpack(into: folder, passphrase: secret)
+      func restoreBackup() async throws {
+        try await restore(RestoreInput(backup: backup, unpackedIn: folder), in: folder, console)
+      }
+      if dryRun, access(spec.path, F_OK) != 0 {
+        throw Failure(
+          .invalidInput,
+          "a dry run needs \(spec.path), and writes no file",
+          remedy: "run it once without --dry-run: that only writes the spec and its files"
+        )
+      }
+      guard !dryRun else { return try await restoreBackup() }
       for line in try SavedFiles(in: folder, besideSpec: spec.path).bringBack() {
         await console.say(line)
       }
@@ -84,7 +114,7 @@ struct RestoreCommand: ConsoleCommand {
         )
         return
       }
-      guard keysOnly else { return try await restore(.backup(folder), console) }
+      guard keysOnly else { return try await restoreBackup() }
       try await spec.session(console, needsRelease: false, addresses: .unneeded) { session in
         try await session.state.locked {
           try ClusterBackup.bringKeys(from: folder, to: session.state)
@@ -94,23 +124,31 @@ struct RestoreCommand: ConsoleCommand {
     }
   }
 
-  private func restore(_ source: RestoreOperation.Source, _ console: Console) async throws {
-    let folder: String? = if case .backup(let path) = source { path } else { nil }
+  private func restore(_ input: RestoreInput, in folder: String? = nil, _ console: Console)
+    async throws
+  {
     try await spec.session(console, addresses: .restoring(backup: folder)) { session in
-      if let folder {
-        for warning in ClusterBackup.warnings(in: folder, for: session.cluster) {
-          await console.say("warning: \(warning)")
-        }
-      }
-      let hosts = session.cluster.hosts.map(\.name).joined(separator: ", ")
-      try await console.require(
-        "Replace all data in the API of \(session.cluster.name) on \(hosts)?",
-        yes
+      let operation = RestoreOperation(
+        session,
+        from: input,
+        timeout: spec.healthLimit,
+        mayContinue: !again
       )
-      let checks = try await RestoreOperation(session, from: source, timeout: spec.healthLimit) {
-        try await console.agrees(to: $0, yes)
-      }.run()
-      try await CheckReport(checks).print(console, .text)
+      guard dryRun else {
+        return try await operation.run { try await console.agrees(to: $0, yes) }
+          .report(.text, console)
+      }
+      try await operation.dryRun { await console.out(RestoreText.render($0)) }
+      await console.say("this was a dry run: nothing was changed")
+    }
+  }
+
+  private func bringFormerData(_ console: Console) async throws {
+    try await spec.session(console, addresses: .restoring(backup: nil)) { session in
+      try await UndoOperation(session, timeout: spec.healthLimit).run { steps in
+        for line in StepText.lines(steps) { await console.say(line) }
+        try await console.require("Bring the former data of \(session.cluster.name) back?", yes)
+      }
     }
   }
 }

@@ -16,10 +16,10 @@ struct SecretsCommand: AsyncParsableCommand {
 private struct RotateKeyCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
     commandName: "rotate-key",
-    abstract: "Encrypt all secrets with a new key, and remove the old one.",
+    abstract: "Encrypt all secrets with a new key, and retire the old one.",
     discussion: """
       API servers restart three times, one at a time. If the command is interrupted, run it again. \
-      Snapshots of etcd from before need the old key, which only a backup has afterwards.
+      The old key stays in the state folder, for restores. It ends with a snapshot of etcd.
       """
   )
 

@@ -84,6 +84,7 @@ actor Console {
 
   /// Shows a plan that the user is about to confirm: an overview of a new cluster unless `isVerbose`.
   func propose(_ plan: ClusterPlan, isVerbose: Bool = false) {
+    guard plan.restored == nil else { return show(plan: RestoreText.render(plan)) }
     let isShort = plan.isFirst && !isVerbose
     show(
       plan: isShort

@@ -23,7 +23,7 @@ extension ClusterSession {
     -> Result
   {
     do { return try await body(self) } catch {
-      let failures = (error as? Failures)?.failures ?? [error as? Failure].compactMap(\.self)
+      let failures = Failures(in: error).failures
       let isSymptom =
         error is ChecksFailed || failures.contains { $0.kind == .deadline || $0.kind == .step }
       guard isSymptom, !Task.isCancelled else { throw error }

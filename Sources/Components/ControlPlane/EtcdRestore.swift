@@ -1,53 +1,83 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Resources
 package import Spec
-import Values
+package import Values
 
-/// Scripts that replace etcd's data by a snapshot.
-package enum EtcdRestore {
-  /// Where a snapshot is uploaded to.
-  package static let upload = "\(Layout.etcdData)/upload.db"
+/// The scripts of one restore.
+///
+/// They run under a host's guard, which sets `$state`.
+package struct EtcdRestore: Sendable, Equatable {
+  /// What a script does; the shell function `restore_NAME` explains each.
+  package enum Work: String, Sendable {
+    case report, begin, prove, room, discard, keep, stop, close, refresh, `switch`, undo, resume
+  }
 
   /// It names the folder with the former data, until the restore has ended.
-  package static let aside = "\(Layout.etcdData)/aside"
+  package static let aside: String = "\(Layout.etcdData)/aside"
 
-  /// Returns a script that stops everything that uses etcd, and moves its data out of the way.
-  ///
-  /// `stamp` tells several restores apart.
-  package static func setAside(stamp: String) -> String {
-    Shell.library(PackageResources.etcd_set_aside_sh) + "\nset_aside \(Shell.quote(stamp))\n"
+  /// The folder in which a member's host makes the new data.
+  package static let beside: String = "\(Layout.etcdData)/restore-by-kubewright"
+
+  /// The places that `begin` offers for an upload.
+  package static func uploads(for id: String) -> [String] {
+    workFolders.map { "\($0)/\(id)/source.db" }
   }
 
-  /// A script that fails on a host without data to continue with.
-  package static let hasData =
-    "[ -d \(Layout.etcdData)/member ] || [ -s \(aside) ]\n"
+  /// The exit code of `prove` if the data is not there: EX_NOINPUT in sysexits(3).
+  package static let missingExitCode: Int32 = 66
 
-  /// A script for each member after a restore: the next one begins anew.
-  package static let end = "rm -f \(aside)\n"
+  /// A script for each host after a restore: the next one begins anew.
+  package static let end: String =
+    "rm -rf \(Shell.command([aside] + workFolders)) \(HostScript.stateFolder)/tmp/undo-*\n"
 
-  /// The path of the program that makes a member's data from a snapshot.
-  package static func tool(of cluster: ClusterSpec) -> String {
-    "\(Layout.binaries)/\(EtcdSnapshots.restoringTool(of: cluster))"
+  private static let workFolders: [String] = [
+    beside, "\(HostScript.stateFolder)/tmp/restore",
+  ]
+
+  private var settings: [String: String]
+
+  /// The former data moves to `replaced-STAMP`, and the new etcd cluster has `id`.
+  package init(stamp: String, id: String) {
+    let balancer = String(LocalLoadBalancer.unit.dropLast(".service".count))
+    settings = ["stamp": stamp, "id": id, "balancer": balancer]
   }
 
-  /// The database of a host's own member, after `setAside`.
-  package static func database(stamp: String) -> String {
-    "\(Layout.etcdData)/replaced-\(stamp)/snap/db"
-  }
-
-  /// Returns a script that makes the data of the member on `host`, the first of a new etcd cluster.
-  package static func restore(
-    _ snapshot: String,
-    on host: HostSpec,
+  /// Returns the scripts for the first member, whose cache has the programs `cached`, by name.
+  package func seeding(
+    _ host: HostSpec,
     of cluster: ClusterSpec,
-    token: String
-  ) -> String {
-    let words = [
-      "restore_etcd", tool(of: cluster), snapshot, host.name,
-      Etcd.peerURL(of: host), token,
+    token: String,
+    architecture: Architecture,
+    cached: [String: Digest]
+  ) -> Self {
+    func file(_ name: String) -> String { cached[name].map(HostScript.cachePath) ?? "" }
+    let tool: String = EtcdSnapshots.restoringTool(of: cluster)
+    let unsupported: String? = Catalog.standard.etcdUnsupportedArchitecture(
+      architecture,
+      at: Etcd.version(for: cluster)
+    )
+    let quota: Int = Etcd.sizeLimit(of: cluster, on: architecture)
+    let own: [String: String] = [
+      "name": host.name, "url": Etcd.peerURL(of: host), "token": token, "etcd": file("etcd"),
+      "etcdctl": file("etcdctl"), "tool": tool, "tool_file": file(tool),
+      "architecture": unsupported ?? "", "quota": String(quota == .max ? -1 : quota),
     ]
-    return Shell.library(PackageResources.etcd_restore_sh) + "\n" + Shell.command(words) + "\n"
-      + "status=$?\nrm -f \(upload)\nexit $status\n"
+    var scripts = self
+    scripts.settings.merge(own) { $1 }
+    return scripts
   }
+
+  /// The first line has the settings, and the last one the call.
+  package func script(_ work: Work, _ arguments: [String] = []) -> String {
+    let variables: [String] = settings.map { "\($0.key)=\(Shell.quote($0.value))" }.sorted()
+    let call: String = Shell.command(["restore_\(work.rawValue)"] + arguments)
+    return "\(variables.joined(separator: " "))\n\(Self.functions)\n\(call)\n"
+  }
+
+  private static let functions: String = [
+    PackageResources.etcd_identity_sh, PackageResources.etcd_restore_sh,
+    PackageResources.restore_proof_sh, PackageResources.restore_switch_sh,
+  ].map(Shell.library).joined(separator: "\n")
 }

@@ -42,6 +42,7 @@ package struct Applier: Sendable {
   private var survey: Survey { found.survey }
   private var state: StateFolder { surveyor.state }
   private var health: StageHealth { StageHealth(survey: survey, fleet: fleet, gate: gate) }
+  private var restorer: Restorer { Restorer(survey: survey, surveyor: surveyor) }
   private var followers: ClientHealth { ClientHealth(health: health, followed: surveyor.followed) }
 
   /// - Throws: `Failure` or `Failures`; the next run continues where this one stopped.
@@ -157,8 +158,9 @@ package struct Applier: Sendable {
     case .postpone: break
     case .renewSecrets: try await found.objects.renewSecrets()
     case .deleteLostNodes:
-      try await remover.deleteNodes(except: survey.names(with: .worker), timeout: gate.timeout)
-    case .endRestore: try await changer.endRestore(on: hosts)
+      try await remover.deleteNodes(except: survey.cluster.hosts.map(\.name), timeout: gate.timeout)
+    case .restore(let step): try await restorer.run(step, on: hosts)
+    case .endRestore: try await restorer.end(on: hosts)
     case .leaveEtcd(let url, let others):
       try await remover.removeMember(of: hosts.joined(), at: url, asking: others)
     case .reset: try await changer.reset(hosts)

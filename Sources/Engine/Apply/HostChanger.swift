@@ -43,16 +43,6 @@ struct HostChanger: Sendable {
     }
   }
 
-  func endRestore(on hosts: [String]) async throws {
-    _ = try await fleet.all(of: hosts) {
-      try await $0.run(
-        EtcdRestore.end,
-        or: "cannot end the restore",
-        remedy: Applier.continueRemedy
-      )
-    }
-  }
-
   func change(_ batch: [HostPlan], in stage: Stage) async throws {
     _ = try await fleet.all(of: batch.map(\.host)) { member in
       guard let plan = batch.first(where: { $0.host == member.spec.name }) else { return }

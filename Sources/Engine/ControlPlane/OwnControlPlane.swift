@@ -62,8 +62,10 @@ struct OwnControlPlane: ControlPlane {
     if !survey.formerAddresses.isEmpty {
       survey.warnings += IdentityChecks.copyWarnings(survey, recorded: (try? state.facts()) ?? [:])
     }
+    // Right after a restore, one API server runs, and it lists the nodes and servers of the past.
+    let isServed: Bool = survey.running?.nodes != nil && intent != .startRestored
     let endpoint = try await EndpointCheck(cluster: survey.working, fleet: fleet)
-      .warning(survey.running?.nodes == nil ? nil : clients, facts: facts)
+      .warning(isServed ? clients : nil, facts: facts)
     // Control planes use their own API servers.
     survey.isEndpointBroken = endpoint?.host.map { !survey.apiServers.contains($0) } ?? false
     // The API lists a server's former address until its lease ends.
@@ -73,7 +75,7 @@ struct OwnControlPlane: ControlPlane {
     var known = cluster
     known.hosts += surveyor.former.members.map(\.spec)
     for warning in [endpoint?.description].compactMap(\.self)
-      + (survey.running?.warnings(of: known) ?? [])
+      + (isServed ? survey.running?.warnings(of: known) ?? [] : [])
     {
       await events(.note("warning: \(warning)"))
     }
@@ -90,7 +92,7 @@ struct OwnControlPlane: ControlPlane {
     try await connections
     var found = try await members
     found.outage = survey.outage
-    let etcd = try EtcdPlan(survey.route[0], found, forRestore: intent == .prepareRestore)
+    let etcd = try EtcdPlan(survey.route[0], found)
     (survey.etcd, survey.etcdRecord, survey.isPartial) = (etcd, etcd.record, etcd.isUnknown)
   }
 

@@ -158,7 +158,7 @@ package struct Gate: Sendable {
   ///
   /// With `backsOff`, slow checks are repeated less often. The time limit begins again whenever
   /// `progress` is higher than before.
-  func until(
+  package func until(
     _ what: String,
     host: String?,
     backsOff: Bool = true,

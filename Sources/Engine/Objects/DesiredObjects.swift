@@ -121,7 +121,7 @@ struct DesiredObjects: Sendable {
   }
 
   /// The lines of the plan while the API is down, and cannot tell which Jobs and hooks have run.
-  var repairs: [Stage: [ObjectChange]] {
+  func repairs(before charts: [ChartSpec]) -> [Stage: [ObjectChange]] {
     let known = creations.mapValues { $0.filter { $0.turn != .nextPlan } }
     var changes = known.mapValues { changes in
       changes.filter { !$0.runsOrReplaces }.map { change in
@@ -133,8 +133,10 @@ struct DesiredObjects: Sendable {
     var later = (known[.addons] ?? []).filter(\.runsOrReplaces).map {
       ObjectChange.unknown($0.name)
     }
-    for release in releases {
-      later += [ObjectChange.unknown(release.spec.title)].made(in: .nextPlan, by: release)
+    for chart in charts {
+      var change = ObjectChange.unknown(chart.title)
+      (change.chart, change.isAwaited) = (chart.release, chart.waits)
+      later.append(change)
     }
     changes[.addons, default: []] += later
     return changes

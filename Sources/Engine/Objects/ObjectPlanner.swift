@@ -15,8 +15,8 @@ package import Values
 /// Compares the objects in the API with the spec, and applies the differences.
 package struct ObjectPlanner: Sendable {
   package let cluster: ClusterSpec
-  /// The objects of `spec.manifests`; nil if another upgrade follows, after which add-ons change.
-  let manifests: [APIObject]?
+  /// The objects of `spec.manifests`; nil if they and the add-ons wait for another plan.
+  private(set) var manifests: [APIObject]?
   /// Empty if another upgrade follows.
   private let charts: [Chart]
   /// The workers that the run leaves out.
@@ -125,10 +125,16 @@ package struct ObjectPlanner: Sendable {
         if addons == nil { return [:] }
       }
     }
-    releases = try await render(nil)
     isBlind = true
-    let desired = try await desired(releases, nil)
-    var changes = isNew && !apiMayRun ? desired.creations : desired.repairs
+    var changes: [Stage: [ObjectChange]]
+    if isNew, !apiMayRun {
+      releases = try await render(nil)
+      changes = try await desired(releases, nil).creations
+    } else {
+      // Templates may need the cluster, and manifests the charts' kinds. A repair needs neither.
+      if !charts.isEmpty { manifests = nil }
+      changes = try await desired([], nil).repairs(before: charts.map(\.spec))
+    }
     changes[.nodes] = try nodes.all(retiring: retiring)
     return changes
   }

@@ -23,7 +23,9 @@ package struct ClusterSecrets {
     for folder in folders {
       for name in (try? FileManager.default.subpathsOfDirectory(atPath: folder)) ?? []
       where name.hasSuffix(".key") || name.hasPrefix("encryption/") {
-        if let bytes = read("\(folder)/\(name)") { add(line: bytes) }
+        // The name of a key may stand before a colon.
+        guard let bytes = read("\(folder)/\(name)") else { continue }
+        add(line: Array(bytes.split(separator: UInt8(ascii: ":")).last ?? []))
       }
     }
     let logins = cluster.registries.map(\.login) + [cluster.network.httpProxy?.login]

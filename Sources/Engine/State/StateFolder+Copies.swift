@@ -34,7 +34,7 @@ extension StateFolder {
   package func install(_ copy: StateFolder, withHosts: Bool) throws {
     var record = try copy.read()
     try create()
-    if !withHosts { record.hosts = try read().hosts }
+    if !withHosts { (record.hosts, record.restore) = (try read().hosts, nil) }
     try update { $0 = record }
     // Last, because a folder with keys counts as complete.
     try replaceKeys { try FileManager.default.moveItem(atPath: copy.pki, toPath: $0) }

@@ -41,7 +41,10 @@ struct ClusterReader {
       running.releases = try await servers
     }
     running.etcd = try await members
-    guard !isRestored else { return running }
+    guard !isRestored else {
+      running.recorded = recorded
+      return running
+    }
     if running.etcd.isEmpty {
       // All members may move to other hosts.
       running.etcd = try await etcdReleases(on: cluster.hosts.filter { !$0.roles.contains(.etcd) })

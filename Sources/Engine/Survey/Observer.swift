@@ -28,12 +28,27 @@ package struct Observer: Sendable {
   /// - Throws: `Failure` or `Failures`.
   package func observe() async throws -> Observed {
     guard intent != .renew else { return try await observeCredentials() }
-    let (manifests, charts, files) = try await namedFiles()
+    var (manifests, charts): ([APIObject]?, [Chart]) = (nil, [])
+    var unfetched: (any Error)?
+    do {
+      if intent != .startRestored { (manifests, charts) = try await namedObjects() }
+    } catch  where Failures(in: error).areDownloads {
+      guard intent == .up, try state.etcd().isFormed else { throw error }
+      unfetched = error
+    }
+    let files = try RegistryFiles(readFor: cluster.registries)
     let (found, controlPlane) = try await hostsAndControlPlane()
     var survey = found
+    if let unfetched {
+      // A repair of the API needs no chart; the plan after it fetches them again.
+      guard survey.running?.nodes == nil, survey.release == cluster.kubernetes.version else {
+        throw unfetched
+      }
+      survey.isPartial = true
+    }
     let clients = controlPlane.clients
     if intent == .up, let running = survey.release {
-      try await ChartRenderer(charts, version: cluster.kubernetes.version, beside: manifests)
+      try await ChartRenderer(charts, version: cluster.kubernetes.version, beside: manifests ?? [])
         .checkUpgrade(from: running, through: survey.route.map(\.kubernetes.version))
     }
     var objects: ObjectPlanner
@@ -55,7 +70,7 @@ package struct Observer: Sendable {
     survey.skippedObjects = objects.held.reasons
     survey.warnings += try await objects.warnings()
     survey.bringsNetwork = objects.bringsNetwork
-    survey.warnings += cluster.poolWarnings(among: manifests)
+    survey.warnings += cluster.poolWarnings(among: manifests ?? [])
     survey.warnings += PresetOutages.warnings(of: survey.objects[.addons] ?? [])
     // A restore has a later plan of its own.
     if objects.isBlind, survey.running != nil, intent == .up { survey.isPartial = true }
@@ -131,21 +146,13 @@ package struct Observer: Sendable {
     let record = try state.read()
     survey.authority = surveyor.owner
     survey.recordedMachines = record.machines(at: cluster.hosts)
+    survey.restore = record.unfinishedRestore
     survey.changedWorkers = record.changedWorkers
     survey.uncheckedServices = record.uncheckedServices ?? []
     return survey
   }
 
-  /// Reads and checks what does not depend on a running cluster: files, hosts and keys.
-  package func preflight() async throws -> Survey {
-    _ = try await namedFiles()
-    _ = try UserFiles(reading: cluster.namedFiles).checkAuditPolicy(of: cluster)
-    let survey = try await hosts()
-    try await checkKeys(with: survey.facts)
-    return survey
-  }
-
-  /// Reads the resources of the hosts of a preflight, and asks neither etcd nor the API.
+  /// Adds the hosts' resources to their facts, and asks neither etcd nor the API.
   package func observeHosts(of preflight: Survey) async throws -> Observed {
     var survey = preflight
     let controlPlane = try await cluster.controlPlaneType.init(.draft(intent), &survey, surveyor)
@@ -155,11 +162,10 @@ package struct Observer: Sendable {
     return Observed(survey: survey, objects: objects, controlPlane: controlPlane)
   }
 
-  private func namedFiles() async throws -> ([APIObject], [Chart], RegistryFiles) {
+  func namedObjects() async throws -> ([APIObject]?, [Chart]) {
     (
       try await ManifestFiles.read(cluster.manifests, artifacts: surveyor.artifacts),
-      try await charts(),
-      try RegistryFiles(readFor: cluster.registries)
+      try await charts()
     )
   }
 
@@ -181,7 +187,7 @@ package struct Observer: Sendable {
   }
 
   /// Reads and checks only the records and the facts of the hosts.
-  private func hosts() async throws -> Survey {
+  func hosts() async throws -> Survey {
     var survey = try records()
     survey.formerAddresses = moved
     for known in try state.knownHosts()
@@ -254,7 +260,7 @@ package struct Observer: Sendable {
   /// Add-ons and manifests are for the last upgrade only: they may need APIs of the spec's release.
   private func objectPlanner(
     _ survey: Survey,
-    _ manifests: [APIObject],
+    _ manifests: [APIObject]?,
     _ charts: [Chart],
     _ clients: ClusterClients
   )
@@ -263,7 +269,7 @@ package struct Observer: Sendable {
     ObjectPlanner(
       cluster: survey.cluster,
       manifests: survey.route.isEmpty ? manifests : nil,
-      charts: intent == .backUp || intent == .prepareRestore ? charts.map(\.unapplied) : charts,
+      charts: intent == .backUp ? charts.map(\.unapplied) : charts,
       podSubnets: survey.podSubnets,
       managed: try state.managedNodeLabels(),
       clients: clients,
@@ -271,7 +277,7 @@ package struct Observer: Sendable {
       hosts: survey.hosts,
       skipped: Set(survey.skipped.keys),
       absent: survey.absent,
-      keepsOthers: intent == .startRestored || intent == .finishRestore
+      keepsOthers: intent.followsRestore
     )
   }
 

@@ -25,6 +25,9 @@ package struct SurveyInputs: Sendable {
   /// Runs the command of `upgrade.between`; nil for the shell.
   package var shell: (@Sendable (String) async -> Void)?
 
+  /// The time that names a restore.
+  package var now: @Sendable () -> Timestamp = { .now() }
+
   package init(
     credentials: any CredentialStore,
     binaries: (@Sendable (ClusterSpec) throws -> [Architecture: [String: BinaryFile]])? = nil,

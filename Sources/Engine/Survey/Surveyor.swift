@@ -10,7 +10,7 @@ import Values
 
 /// What a reading has found: the survey, and the keys and clients that steps need.
 package struct Observed: Sendable {
-  package let survey: Survey
+  package internal(set) var survey: Survey
   let objects: ObjectPlanner
   /// nil for a reset, which also works without one.
   var controlPlane: (any ControlPlane)?
@@ -23,14 +23,14 @@ package struct Observed: Sendable {
 /// None of them changes anything.
 package struct Surveyor: Sendable {
   let cluster: ClusterSpec
-  let state: StateFolder
+  package var state: StateFolder
   let fleet: Fleet
   /// The hosts that have left the spec, as far as they are known.
   package let former: Fleet
   package let artifacts: ArtifactStore
   let events: EventSink
   package let artifactEvents: @Sendable (ArtifactEvent) async -> Void
-  let inputs: SurveyInputs
+  private let simulated: SurveyInputs?
   let followed = FollowedServers()
 
   /// `inputs` is nil outside simulations.
@@ -46,7 +46,11 @@ package struct Surveyor: Sendable {
   ) {
     (self.cluster, self.state, self.fleet, self.former) = (cluster, state, fleet, former)
     (self.artifacts, self.events, self.artifactEvents) = (artifacts, events, artifactEvents)
-    self.inputs = inputs ?? SurveyInputs(credentials: PKIStore(directory: state.pki))
+    simulated = inputs
+  }
+
+  var inputs: SurveyInputs {
+    simulated ?? SurveyInputs(credentials: PKIStore(directory: state.pki))
   }
 
   /// Where the cluster's keys and certificates are.

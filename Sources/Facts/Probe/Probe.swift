@@ -35,6 +35,7 @@ package enum Probe {
       "/sys/kernel/security/apparmor", "/etc/apparmor.d/usr.sbin.haproxy", "/etc/apparmor.d/curl",
       "/sys/module/nf_conntrack", "/sys/module/overlay",
       "/var/lib/cloud/scripts/per-boot/kubewright", "/var/lib/etcd/member", "/var/lib/etcd/aside",
+      "/var/lib/etcd/restore-by-kubewright",
       "/etc/etcd/founded", "/var/lib/kubelet/pods",
       "/var/lib/kubewright", "/usr/local/libexec/kubewright-nodes",
       "/var/run/docker.sock", "/etc/Eos-release", "/etc/arista-release", mountedPrograms,

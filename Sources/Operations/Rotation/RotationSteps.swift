@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Components
 import Engine
+import Facts
 import PKI
 import Planner
 import Spec
@@ -51,7 +53,22 @@ package struct RotationSteps: Sendable {
       let servers = session.cluster.hosts.filter { $0.roles != [.worker] }.map(\.name)
       let answers = try await session.surveyor.probe.each(servers)
       try requireNo(Outage(session.cluster, answers.failures().filter(\.value.isSilence)))
-      return try await body()
+      let result = try await body()
+      try await saveEtcd(answers.compactMapValues { try? $0.get().facts })
+      return result
+    }
+  }
+
+  /// With this snapshot, a restore brings back no retired key and no former token.
+  ///
+  /// Older ones still work, so a failure must not make anybody repeat the rotation.
+  private func saveEtcd(_ facts: [String: HostFacts]) async throws {
+    let members: [HostSpec] = session.cluster.hosts(with: .etcd)
+    // Switches keep no snapshots.
+    guard members.contains(where: { facts[$0.name].map($0.profile(by:)) != .eos }) else { return }
+    await session.events(.phase("save etcd"))
+    do { try await EtcdOperation(session).save() } catch let failures as Failures {
+      await session.events(.note("warning: the keys are replaced, but: \(failures)"))
     }
   }
 

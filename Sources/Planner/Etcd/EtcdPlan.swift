@@ -60,13 +60,11 @@ package struct EtcdPlan: Sendable {
 
   var hosts: [HostSpec] { cluster.hosts(with: .etcd) }
 
-  /// With `forRestore`, the data is set aside and the record names its successor.
   /// - Throws: `Failure` (`state`) if there is no safe way.
-  package init(_ cluster: ClusterSpec, _ found: EtcdObservation, forRestore: Bool = false) throws {
+  package init(_ cluster: ClusterSpec, _ found: EtcdObservation) throws {
     (self.cluster, record, leader) = (cluster, found.record, found.leader)
     absent = found.outage.hosts(with: .etcd)
     rescue = EtcdRescue(found)
-    guard !forRestore else { return }
     try requireOneCluster(found)
     let holders = cluster.hosts.filter { [all = found.holders] in all.contains($0.name) }
     try requireQuorum(among: holders.map(\.name), found)

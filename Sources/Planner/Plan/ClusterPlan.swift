@@ -58,6 +58,8 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
   package var leaving: [LeavingHost] = []
   /// What cannot be undone, also in the later upgrades.
   package var losses: [Loss] = []
+  /// What the proof has found in the data, if this is the plan of a restore.
+  package var restored: [String]?
 
   package init(
     cluster: String,

@@ -11,23 +11,29 @@ import Values
 package enum PlanOverview {
   package static func render(_ plan: ClusterPlan) -> String {
     let hosts = plan.stages.flatMap(\.hosts)
-    let objects = plan.stages.flatMap { stage in
-      stage.objects.map { (object: $0, isNew: $0.action == .create || stage.stage == .nodes) }
-    }
-    let new =
-      named(hosts)
-      + counted(hosts, credentials: plan.credentials.count, objects: objects.count(where: \.isNew))
-    let touched = hosts.map {
-      HostPlan(host: $0.host, changes: $0.changes.filter { !isOnlyNew($0) })
-    }
-    let existing =
-      HostLines(touched, .brief).text
-      + PlanText.objectLines(objects.filter { !$0.isNew }.map(\.object), .brief, reasons: false)
+    let count = objects(plan).count(where: \.isNew)
+    let new = named(hosts) + counted(hosts, credentials: plan.credentials.count, objects: count)
     let lines =
-      PlanText.heading(plan) + ["New"] + new + [""]
-      + (existing.isEmpty ? [] : ["Changes to existing files and services"] + existing + [""])
+      PlanText.heading(plan) + ["New"] + new + [""] + existing(plan)
       + [PlanText.summary(plan), "`kubewright plan --verbose` shows each change."]
     return (lines + PlanText.ending(plan)).joined(separator: "\n") + "\n"
+  }
+
+  /// The section about what the hosts have already; empty if none of it changes.
+  static func existing(_ plan: ClusterPlan) -> [String] {
+    let touched = plan.stages.flatMap(\.hosts).map {
+      HostPlan(host: $0.host, changes: $0.changes.filter { !isOnlyNew($0) })
+    }
+    let changed = objects(plan).filter { !$0.isNew }.map(\.object)
+    let lines =
+      HostLines(touched, .brief).text + PlanText.objectLines(changed, .brief, reasons: false)
+    return lines.isEmpty ? [] : ["Changes to existing files and services"] + lines + [""]
+  }
+
+  private static func objects(_ plan: ClusterPlan) -> [(object: ObjectChange, isNew: Bool)] {
+    plan.stages.flatMap { stage in
+      stage.objects.map { (object: $0, isNew: $0.action == .create || stage.stage == .nodes) }
+    }
   }
 
   /// Whether a change leaves the host's own files and services as they are.

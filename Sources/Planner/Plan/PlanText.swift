@@ -79,11 +79,11 @@ package enum PlanText {
       .filter { !$0.isEmpty }.flatMap { $0 + [""] }
   }
 
-  private static func warnings(_ plan: ClusterPlan) -> [String] {
+  static func warnings(_ plan: ClusterPlan) -> [String] {
     plan.warnings.map { "warning: \($0)" }
   }
 
-  private static func skipped(_ plan: ClusterPlan) -> [String] {
+  static func skipped(_ plan: ClusterPlan) -> [String] {
     guard !plan.leftOut.isEmpty else { return [] }
     return ["Skipped, because they do not work; run `kubewright up` again when they do"]
       + plan.leftOut.map { $0.indented(by: 2) }

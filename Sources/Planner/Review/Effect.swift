@@ -109,7 +109,7 @@ private struct ReleaseEffects {
 
   func ofPods(drained: [String], staying: [String: Drain.Obstacle]) -> [Effect] {
     drained.map { Effect(.disruption, "drain", "\(release) \($0)") }
-      + staying.filter { $0.value != .unwanted }.keys.map {
+      + staying.filter { ![.unwanted, .restore].contains($0.value) }.keys.map {
         Effect(.disruption, "stay without a drain", "\(release) pods of \($0)")
       }
   }

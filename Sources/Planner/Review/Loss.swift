@@ -19,6 +19,8 @@ package struct Loss: Sendable, Hashable, Encodable {
     case deletedSecret
     /// A chart uninstalls itself with a program whose deletions no plan can know.
     case deleteHook
+    /// It is newer than the data or the keys of a restore.
+    case discarded
   }
 
   package let kind: Kind
@@ -42,6 +44,7 @@ extension Loss: CustomStringConvertible {
     case .fewerMembers: "shrink"
     case .deletedData, .deletedVolume, .deletedSecret: "delete"
     case .deleteHook: "run"
+    case .discarded: "discard"
     }
   }
 

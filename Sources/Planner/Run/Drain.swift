@@ -26,6 +26,7 @@ package struct Drain: Sendable, Equatable {
     case notReady = "the node is not Ready"
     case noAPI = "the API does not answer"
     case forbidden = "you may not evict them"
+    case restore = "a restore drains no node"
   }
 
   /// By node name.

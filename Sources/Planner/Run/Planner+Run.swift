@@ -14,16 +14,19 @@ extension Planner {
     after earlier: [ClusterPlan] = []
   ) throws -> ClusterPlan {
     var survey = survey
-    let isRestored = intent == .startRestored && earlier.isEmpty
-    // A restore has stopped the API, and the pods in its data are those of the past.
-    if isRestored { survey.drainObstacle = .noAPI }
+    let isRestored = intent.followsRestore && earlier.isEmpty
+    // Kubelets are stopped, and the pods in the data are those of the past.
+    if isRestored { survey.drainObstacle = .restore }
+    if intent == .startRestored { survey.postponeRemovals() }
     var plan = differences(survey)
     let order = RunOrder(survey, plan.stages, isRestored: isRestored, after: earlier.last)
     switch intent {
     case .reset:
       plan.steps = Removal(survey).steps
       plan.warnings = Removal(survey).warnings + survey.warnings
-    case .prepareRestore: plan.steps = order.preparation
+    case .startRestored:
+      plan.steps = order.start
+      if survey.isPartial, earlier.isEmpty { plan.next = .afterRepair }
     case .renew:
       plan.steps = (plan.isEmpty ? order.addonCredentials : order.renewal) + order.awaitEndpoint
     case _ where plan.isEmpty: plan.steps = order.noChanges
@@ -40,10 +43,6 @@ extension Planner {
     }
     countMovingPods(of: &plan, survey)
     try Refusal.check(.plan, of: survey, plan, for: intent)
-    if intent == .prepareRestore {
-      plan.stages.removeAll { $0.stage != .prepare }
-      (plan.later, plan.leaving, plan.losses) = ([], [], [])
-    }
     try plan.requireProgress(since: earlier.last)
     if let last = earlier.last, last.next == .upgrade, plan.later.count >= last.later.count {
       throw Failure(
@@ -57,7 +56,7 @@ extension Planner {
   }
 
   /// Returns the plan without its steps.
-  private static func differences(_ survey: Survey) -> ClusterPlan {
+  static func differences(_ survey: Survey) -> ClusterPlan {
     let (cluster, etcd) = (survey.cluster, survey.etcd)
     let postponed = etcd?.postponed ?? []
     var plan = ClusterPlan(

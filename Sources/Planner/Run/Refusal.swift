@@ -21,8 +21,8 @@ package struct Refusal: Sendable {
   }
 
   private static let changing = Set(Intent.allCases).subtracting([.reset, .reboot, .backUp, .renew])
-  /// A restore brings the keys of its data, and has stopped the cluster already.
-  private static let unrestored = changing.subtracting([.prepareRestore, .startRestored])
+  /// A restore brings the keys of its data; its plan lists those that the hosts lose.
+  private static let unrestored = changing.subtracting([.restore, .startRestored])
 
   static let all: [Self] = [
     Self(.answers, changing.union([.renew]), KeyChecks.missingKeys),
@@ -34,7 +34,7 @@ package struct Refusal: Sendable {
     Self(.answers, [.reset], IdentityChecks.faultsExceptClones),
     Self(.answers, [.up], IdentityChecks.faultsExceptRenamed),
     Self(.answers, changing.union([.reboot, .renew]).subtracting([.up]), IdentityChecks.faults),
-    Self(.hosts, [.prepareRestore, .startRestored]) { list(OutageChecks($0)?.restore) },
+    Self(.hosts, [.restore, .startRestored]) { list(OutageChecks($0)?.restore) },
     Self(eachHost: MachineChecks.faults),
     Self(eachHost: ProfileChecks.profileFaults),
     Self(eachHost: ProfileChecks.proxyFaults),
@@ -42,7 +42,15 @@ package struct Refusal: Sendable {
     Self(eachHost: PolicyEnforcement.faults),
     Self(eachHost: FilterChecks.filterFaults),
     Self(eachHost: { list(LocalLoadBalancer.fault(of: $0, in: $1, facts: $2)) }),
-    Self(eachHost: { list(MachineChecks.spaceFault(of: $0, facts: $2)) }),
+    Self(unrestored, eachHost: { list(MachineChecks.spaceFault(of: $0, facts: $2)) }),
+    // The proof has its own check, and takes room. Stopped services need next to none to start.
+    Self(
+      [.restore],
+      eachHost: { host, _, facts in
+        let isEnough: Bool = facts.manifestCluster != nil && facts.freeMiB >= 128
+        return isEnough ? [] : list(MachineChecks.spaceFault(of: host, facts: facts))
+      }
+    ),
     Self(eachHost: RuntimeChecks.runtimeFaults),
     Self(eachHost: RegistryChecks.registryFaults),
     Self(eachHost: MachineChecks.portFaults),
@@ -54,6 +62,9 @@ package struct Refusal: Sendable {
     Self(.hosts, [.renew], Renewal.clockFaults),
     Self(.hosts, changing.union([.renew]), KeyChecks.outdatedState),
     Self(.keys, [.reboot], KeyChecks.outdatedState),
+    Self(.keys, unrestored.union([.reboot, .renew])) {
+      list($0.restore?.phase == .stopped ? $0.restore?.failure(.state) : nil)
+    },
     Self(.keys, changing.union([.reboot, .renew])) { survey in
       list(
         survey.authority.flatMap {
@@ -71,9 +82,13 @@ package struct Refusal: Sendable {
       list(KeyChecks.missingSecretsKey($0.cluster, facts: $0.facts, isKeyNew: $0.isSecretsKeyNew))
     },
     Self(.eks, changing, EKSChecks.clusterFaults),
-    Self(.runningCluster, changing, EstablishedChecks.clusterFaults),
+    Self(.runningCluster, unrestored, EstablishedChecks.clusterFaults),
+    // A lost node of the data may have had the address of a new host.
+    Self(.runningCluster, [.startRestored]) {
+      $0.running?.faults(of: $0.cluster, holders: []) ?? []
+    },
     Self(.runningCluster, changing) { list(OutageChecks($0)?.releaseFault) },
-    Self(.route, changing, UpgradeChecks.routeFaults),
+    Self(.route, unrestored, UpgradeChecks.routeFaults),
     Self(.resources, unrestored.union([.renew])) { survey in
       list(
         survey.authority == nil ? nil : TrustedAuthority.fault(of: survey.hosts, survey.manifests)
@@ -82,10 +97,11 @@ package struct Refusal: Sendable {
     Self(.resources, changing) { PackageChecks.readOnlyFaults(of: $0.hosts, facts: $0.facts) },
     Self(.resources, changing) { PackageChecks.expiredKeyFaults(of: $0.hosts) },
     Self(.resources, changing, PackageChecks.deadRepositoryFaults),
-    Self(.resources, unrestored, EstablishedChecks.hostFaults),
-    Self(.resources, unrestored, ContainerdChecks.sourceFaults),
-    Self(.resources, unrestored) { $0.hosts.flatMap(EstablishedChecks.folderFaults) },
-    Self(.resources, unrestored) { HandlerFiles($0.hosts).faults },
+    Self(.resources, changing, EstablishedChecks.hostFaults),
+    Self(.resources, changing, ContainerdChecks.sourceFaults),
+    Self(.resources, changing) { $0.hosts.flatMap(EstablishedChecks.folderFaults) },
+    Self(.resources, changing) { HandlerFiles($0.hosts).faults },
+    Self(.resources, [.restore]) { $0.staticPodFaults },
     Self(.laterUpgrade, changing) { PackageChecks.expiredKeyFaults(of: $0.hosts) },
     Self(.laterUpgrade, changing, PackageChecks.deadRepositoryFaults),
     Self(.plan, [.renew], Renewal.unfinishedRun),
@@ -117,8 +133,11 @@ package struct Refusal: Sendable {
     self.find = { survey, _ in try find(survey) }
   }
 
-  private init(eachHost find: @escaping @Sendable (HostSpec, ClusterSpec, HostFacts) -> [Failure]) {
-    self.init(.hosts, Self.changing) { survey in
+  private init(
+    _ intents: Set<Intent> = Self.changing,
+    eachHost find: @escaping @Sendable (HostSpec, ClusterSpec, HostFacts) -> [Failure]
+  ) {
+    self.init(.hosts, intents) { survey in
       survey.cluster.hosts.flatMap { host in
         survey.facts[host.name].map { find(host, survey.cluster, $0) } ?? []
       }

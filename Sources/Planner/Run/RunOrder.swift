@@ -13,7 +13,7 @@ struct RunOrder {
   private let parts: RunParts
   private let transfers: Transfers
   private let drains: Drains
-  /// Whether this is the first plan after a restore.
+  /// Whether the plan follows a restore.
   private let isRestored: Bool
   /// The waits that the previous plan has left to this one.
   private var inherited: [Step] = []
@@ -33,6 +33,7 @@ struct RunOrder {
   @StepList private var lastNodeWaits: [Step] {
     inherited
     if survey.bringsNetwork || stages.last?.stage != .addons { parts.awaitNodes }
+    if isRestored { on(survey.workers, .wait(.ready)) }
   }
 
   /// It comes late, because any stage may repair the endpoint.
@@ -47,7 +48,6 @@ struct RunOrder {
     for stage in stages {
       (transfers.steps(before: stage.stage) + steps(of: stage)).within(stage.stage)
     }
-    if isRestored, stages.last?.stage != .addons { Step.Action.deleteLostNodes }
     if !postpones {
       awaitEndpoint
       lastNodeWaits
@@ -65,8 +65,7 @@ struct RunOrder {
     survey.identification
     awaitEndpoint
     inherited
-    on(parts.mayBeRejected, .wait(.ready))
-    if isRestored { Step.Action.deleteLostNodes }
+    on(isRestored ? survey.workers : parts.mayBeRejected, .wait(.ready))
     Step.Action.wait(.rolledOut)
     parts.awaitUncheckedServices
     parts.endRestore
@@ -84,20 +83,24 @@ struct RunOrder {
     if survey.cluster.addons.metrics != .none { Step.Action.renewSecrets }
   }
 
-  /// Only the first stage, which starts no component of Kubernetes.
-  @StepList var preparation: [Step] {
+  /// Starts what a restore has stopped; nodes may need the next plan's charts to become Ready.
+  @StepList var start: [Step] {
     Step.Action.record(.agreed)
     survey.identification
     transfers.all
-    for stage in stages where stage.stage == .prepare { steps(of: stage).within(.prepare) }
+    for stage in stages where stage.stage != .addons {
+      steps(of: stage).within(stage.stage)
+    }
+    // Add-ons would wait for their pods there.
+    Step.Action.deleteLostNodes
+    Step.Action.record(.applied)
   }
 
   @StepList private func steps(of planned: PlannedStage) -> [Step] {
     let stage = planned.stage
     let batches = stage == .addons && postpones ? [] : planned.batches
     if stage == stages.first(where: { $0.stage >= .etcd })?.stage { parts.saveEtcd }
-    // Add-ons wait for their pods on lost nodes, and need Ready ones unless they are the network.
-    if stage == .addons, isRestored { Step.Action.deleteLostNodes }
+    // Add-ons need Ready nodes, unless they are the network.
     if stage == .addons, !survey.bringsNetwork { parts.awaitNodes }
     parts.begin(planned)
     let early = batches.filter { stage == .etcd && survey.etcd?.precedesHealing($0) == true }
@@ -155,7 +158,7 @@ struct RunOrder {
 }
 
 extension [Step] {
-  fileprivate func within(_ stage: Stage?) -> [Step] {
+  func within(_ stage: Stage?) -> [Step] {
     map { Step(action: $0.action, hosts: $0.hosts, stage: stage) }
   }
 }

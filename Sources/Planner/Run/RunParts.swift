@@ -99,6 +99,10 @@ struct RunParts {
 
   /// etcd works without the data that was moved aside, so no later restore may continue with it.
   var endRestore: [Step] {
-    on(survey.facts.filter { $1.paths.contains(EtcdRestore.aside) }.keys.sorted(), .endRestore)
+    let hosts = survey.facts.filter {
+      survey.restore != nil
+        || [EtcdRestore.aside, EtcdRestore.beside].contains(where: $1.paths.contains)
+    }
+    return on(hosts.keys.sorted(), .endRestore)
   }
 }

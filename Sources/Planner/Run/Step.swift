@@ -45,7 +45,8 @@ package struct Step: Sendable, Equatable {
     case renewSecrets
     /// Deletes the nodes that a restore has brought back, and that no kubelet serves.
     case deleteLostNodes
-    /// Lets members forget the data that an interrupted restore has moved out of the way.
+    case restore(RestoreStep)
+    /// Removes the working files of a restore; the former data stays.
     case endRestore
     /// Removes the member of a host that is about to be reset, through one on the other hosts.
     case leaveEtcd(peerURL: String, asking: [String])
@@ -135,7 +136,8 @@ extension Step: Encodable {
     case .postpone: ("postpone", "leave the rest to the next plan")
     case .renewSecrets: ("renewSecrets", "give add-ons their certificates")
     case .deleteLostNodes: ("deleteLostNodes", "delete the nodes that are lost")
-    case .endRestore: ("endRestore", "end the interrupted restore")
+    case .restore(let step): ("restore", step.words)
+    case .endRestore: ("endRestore", "end the restore")
     case .reset: ("reset", "reset")
     case .deleteNode: ("deleteNode", "delete the node")
     case .awaitWorkloads(let names):

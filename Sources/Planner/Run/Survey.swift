@@ -16,12 +16,14 @@ package enum Intent: Sendable, CaseIterable {
   case backUp
   case reset
   case reboot
-  /// A restore follows, so etcd may have no data.
-  case prepareRestore
-  /// No API server has used etcd's data since a restore, so any release will do.
+  /// Up to a serving API; the run asks neither etcd nor the API what they have.
+  case restore
+  /// The data is back, and the other services start. It needs no chart and no manifest.
   case startRestored
   /// The restored cluster runs. It keeps the objects that the spec no longer has.
   case finishRestore
+
+  package var followsRestore: Bool { self == .startRestored || self == .finishRestore }
 }
 
 /// Everything that was read from the state folder, the hosts and the cluster.
@@ -47,6 +49,8 @@ package struct Survey: Sendable {
   /// The IDs of the machines that earlier runs have found at the addresses of each host.
   package var recordedMachines: [String: Set<String>] = [:]
   package var rebootRecord: RebootRecord?
+  /// The restore that is unfinished.
+  package var restore: RestoreRecord?
 
   package var facts: [String: HostFacts] = [:]
   /// The facts of hosts that a reset leaves alone, and whose names it has found on other machines.

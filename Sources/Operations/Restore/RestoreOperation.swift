@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Engine
+import PKI
+package import Planner
+import Spec
+import Values
+import Verify
+
+/// Replaces a cluster's data, on the same hosts or on new ones: prove, ask, prepare, switch, finish.
+///
+/// Pods on living hosts run on.
+package struct RestoreOperation: Sendable {
+  private struct Proposal {
+    let plan: ClusterPlan
+    let record: RestoreRecord
+    let data: DataReport
+    let prover: Prover
+  }
+
+  private let session: ClusterSession
+  private let input: RestoreInput
+  private let timeout: Duration
+  private let mayContinue: Bool
+
+  /// Without `mayContinue`, it begins anew although the same restore is unfinished.
+  package init(
+    _ session: ClusterSession,
+    from input: RestoreInput,
+    timeout: Duration,
+    mayContinue: Bool = true
+  ) {
+    (self.session, self.input) = (session, input)
+    (self.timeout, self.mayContinue) = (timeout, mayContinue)
+  }
+
+  /// Proves the data, passes the plan to `show`, and leaves nothing behind.
+  package func dryRun(show: @escaping @Sendable (ClusterPlan) async -> Void) async throws {
+    try await session.exclusively(createsState: false) {
+      _ = try await propose(isDryRun: true) {
+        await show($0)
+        return false
+      }
+    }
+  }
+
+  /// - Throws: `Failure` or `Failures`, which say how far the restore has come.
+  package func run(verifies: Bool = true, agrees: @escaping ApplyOperation.Consent) async throws
+    -> ApplyOperation.Outcome
+  {
+    try await session.exclusively(createsState: false) {
+      do {
+        let outcome: ApplyOperation.Outcome = try await restore(verifies: verifies, agrees: agrees)
+        if let left = unfinished { await session.events(.note("\(left.failure(.state))")) }
+        return outcome
+      } catch {
+        throw await explained(error)
+      }
+    }
+  }
+
+  /// The restore that has stopped the cluster, or else this one if it has yet to finish.
+  private var unfinished: RestoreRecord? {
+    guard let record = try? session.state.read().unfinishedRestore else { return nil }
+    return record.phase == .stopped || record.source.isSame(as: input.source) ? record : nil
+  }
+
+  private func explained(_ error: any Error) async -> any Error {
+    let failures: [Failure] = Failures(in: error).failures
+    if let unfinished, let kind = failures.first?.kind, !Task.isCancelled {
+      return Failures(failures + [unfinished.failure(kind)])
+    }
+    await session.events(
+      .note(unfinished.map { "\($0.failure(.state))" } ?? "this run has stopped nothing")
+    )
+    return error
+  }
+
+  private func restore(verifies: Bool, agrees: @escaping ApplyOperation.Consent) async throws
+    -> ApplyOperation.Outcome
+  {
+    if mayContinue, let record = unfinished, record.phase != .stopped {
+      await session.events(
+        .note(
+          "the data is back since the restore of \(record.stamp), and this run only finishes that "
+            + "one; to replace the data once more, add --again"
+        )
+      )
+      // Somebody may have edited the spec since.
+      return try await finish(record, Approval(agrees: agrees), verifies: verifies)
+    }
+    guard let proposal = try await propose(isDryRun: false, agrees) else { return .declined }
+    let record: RestoreRecord = proposal.record
+    do {
+      try input.installKeys(for: proposal.data, in: session)
+      try await take(\.preparation, of: record)
+      try await take(\.switching, of: record)
+    } catch {
+      if unfinished?.id != record.id { await proposal.prover.discard(withBinaries: false) }
+      throw error
+    }
+    await session.events(.note("the data is back"))
+    var agreement: Agreement = .procedure
+    agreement.add(proposal.plan)
+    return try await finish(record, Approval(of: agreement, agrees: agrees), verifies: verifies)
+  }
+
+  /// Returns nil if the user declines.
+  private func propose(isDryRun: Bool, _ agrees: ApplyOperation.Consent) async throws -> Proposal? {
+    _ = try input.source.seed(in: session.cluster)
+    let surveyor: Surveyor = try input.surveyor(in: session)
+    let keys: HeldKeys = try input.heldKeys(surveyor)
+    let observer = RestoreObserver(surveyor)
+    if unfinished?.phase != .stopped { try await observer.checkFiles() }
+    let (found, begun, earlier) = try await observer.observe(input.source, mayContinue: mayContinue)
+    let survey: Survey = found.survey
+    let present: Set<String>? = try await observer.presentNames(found)
+    var record: RestoreRecord = begun
+    if unfinished?.phase != .stopped { record.hadAPI = present != nil }
+
+    let prover = Prover(survey, record, surveyor)
+    do {
+      try await Applier(found, surveyor, timeout: timeout).run(survey.delivery)
+      await session.events(.phase("prove the data on \(record.seed)"))
+      let data: DataReport =
+        if let earlier { earlier } else { try await prover.prove(upload: input.upload()) }
+      let proof = RestoreProof(
+        of: input.source,
+        data: data,
+        keys: keys,
+        recorded: try input.release(record),
+        installed: try await observer.installedRelease(found),
+        present: present
+      )
+      var plan: ClusterPlan = try Planner.plan(survey, restoring: record, proof, at: .now())
+      plan.warnings += session.addresses.warnings
+      if try await agrees(plan) {
+        return Proposal(plan: plan, record: record, data: data, prover: prover)
+      }
+    } catch {
+      if earlier == nil { await prover.discard(withBinaries: isDryRun) }
+      throw error
+    }
+    if earlier == nil { await prover.discard(withBinaries: true) }
+    return nil
+  }
+
+  private func take(_ steps: (RestoreOrder) -> [Step], of record: RestoreRecord) async throws {
+    let found: Observed = try await RestoreObserver(session.surveyor).observe(record)
+    try await Applier(found, session.surveyor, timeout: timeout)
+      .run(steps(RestoreOrder(found.survey, record)))
+  }
+
+  private func finish(_ record: RestoreRecord, _ approval: Approval, verifies: Bool) async throws
+    -> ApplyOperation.Outcome
+  {
+    func apply(_ intent: Intent, verifies: Bool) async throws -> ApplyOperation.Outcome {
+      try await ApplyOperation(
+        session,
+        for: intent,
+        timeout: timeout,
+        verifies: verifies,
+        approval: approval
+      ).run()
+    }
+    await session.events(.phase("finish the restore"))
+    if verifies { try session.state.record(hasPendingChecks: true) }
+    if record.phase != .started {
+      if case .declined = try await apply(.startRestored, verifies: false) { return .declined }
+      let clients: ClusterClients = try await session.surveyor.recordedControlPlane().clients
+      _ = try await clients.restartDNS(session.cluster.addons.dns)
+      try session.state.update { $0.restore?.phase = .started }
+    }
+    switch try await apply(.finishRestore, verifies: verifies) {
+    case .declined: return .declined
+    case .applied(let plan, let checks, let left), .unchanged(let plan, let checks, let left):
+      // People repeat a command that has failed, and that must discard no write.
+      if left.summary == nil, checks.allSatisfy(\.passed) {
+        try session.state.update { $0.restore = nil }
+        await session.events(
+          .note("the data is back, and the restore of \(record.stamp) is complete")
+        )
+      }
+      await session.events(.note("members that had data keep it in \(record.formerData)"))
+      return .applied(plan, checks: checks, left)
+    }
+  }
+}

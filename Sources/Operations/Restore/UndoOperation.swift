@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Engine
+package import Planner
+import Spec
+import Values
+
+/// Brings the former data back, while a restore has stopped the cluster.
+package struct UndoOperation: Sendable {
+  private let session: ClusterSession
+  private let timeout: Duration
+
+  package init(_ session: ClusterSession, timeout: Duration) {
+    (self.session, self.timeout) = (session, timeout)
+  }
+
+  /// Takes the steps, unless `agrees` throws.
+  /// - Throws: `Failure` or `Failures`; running it again continues.
+  package func run(agrees: ([Step]) async throws -> Void) async throws {
+    try await session.exclusively(createsState: false) {
+      try await SharedState(session).requireNewest()
+      let record: RestoreRecord = try stoppedRestore()
+      let found: Observed = try await RestoreObserver(session.surveyor).observeForUndo()
+      let steps: [Step] = RestoreOrder(found.survey, record).undoing
+      try await agrees(steps)
+      let applier = Applier(found, session.surveyor, timeout: timeout)
+      try await applier.run(steps)
+      await session.events(.note("the former data is back, and the services start"))
+      await session.events(.note("the hosts stay prepared for this spec: see `kubewright plan`"))
+      for host in found.survey.skipped.keys.sorted() {
+        await session.events(.note("warning: \(host) does not answer: run `kubewright up` later"))
+      }
+      guard record.hadAPI else { return }
+      try await applier.gate.until("the API serves the former data", host: nil) {
+        try await found.clients.withAnyAPI { _ in nil }
+      }
+    }
+  }
+
+  private func stoppedRestore() throws -> RestoreRecord {
+    let record: RestoreRecord? = try session.state.read().unfinishedRestore
+    guard let record, record.phase == .stopped else {
+      let folder: String = record?.formerData ?? "/var/lib/etcd/replaced-DATE"
+      throw Failure(
+        .state,
+        "no restore has stopped this cluster, so there is nothing to undo",
+        remedy: "to go back after the restored data has served, run `kubewright restore --from "
+          + "HOST --snapshot \(folder)/snap/db`"
+      )
+    }
+    guard session.fleet[record.seed] == nil else { return record }
+    throw Failure(
+      .state,
+      "cannot undo the restore without \(record.seed)",
+      why: "it may come back with the restored data, beside the former cluster",
+      remedy:
+        "put it back into the spec; if it is lost, `kubewright restore --from HOST` continues "
+        + "with the former data of another member"
+    )
+  }
+}

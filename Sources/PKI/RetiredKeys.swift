@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+/// What a state folder has to recognize and to read etcd's data of any age.
+package struct HeldKeys: Sendable, Equatable {
+  /// The names of the keys of Secrets that API servers have.
+  package var active: Set<String>
+  /// The names of those that a rotation has retired, or that only the backup has.
+  package var retired: Set<String>
+  /// The digests of the certificates of present and former CAs.
+  package var authorities: Set<Digest>
+
+  package init(active: Set<String>, retired: Set<String> = [], authorities: Set<Digest> = []) {
+    (self.active, self.retired, self.authorities) = (active, retired, authorities)
+  }
+}
+
+extension PKIPath {
+  static func retiredEncryptionKey(_ number: Int) -> String { "\(encryption)/key\(number).retired" }
+
+  /// The certificate of a CA that nothing trusts any more.
+  static func retired(_ name: AuthorityName, _ certificate: Digest) -> String {
+    "authorities/\(name.rawValue).retired-\(certificate.short).crt"
+  }
+}
+
+/// Rotations keep what older snapshots need.
+extension PKIStore {
+  private struct StoredKey {
+    let number: Int
+    let key: EncryptionKey
+  }
+
+  package func heldKeys(withBackup folder: String?) throws -> HeldKeys? {
+    let backup: PKIStore? = folder.map { PKIStore(directory: "\($0)/pki") }
+    if let backup, try backup.owner() != owner() { return nil }
+    let reading = PKIReading(files: files)
+    let active: [EncryptionKey] = try reading.encryptionKeys()
+    let others: [EncryptionKey] = try (storedKeys() + (backup?.storedKeys() ?? [])).map(\.key)
+    // Earlier programs used a name for the second time after a restore from an old backup.
+    let ambiguous: [String] = others.filter { key in
+      (active + others).contains { $0.name == key.name && $0 != key }
+    }.map(\.name)
+    let certificates: [Digest] = try files.names(in: "authorities").filter { $0.hasSuffix(".crt") }
+      .compactMap { try reading.certificate("authorities/\($0)") }.map { Digest(of: $0.pem) }
+    return HeldKeys(
+      active: Set(active.map(\.name)).subtracting(ambiguous),
+      retired: Set(others.map(\.name)).subtracting(active.map(\.name) + ambiguous),
+      authorities: Set(certificates + [try owner()].compactMap(\.self))
+    )
+  }
+
+  package func recallEncryptionKeys(named names: Set<String>, withBackup folder: String?) throws {
+    let backup: PKIStore? = folder.map { PKIStore(directory: "\($0)/pki") }
+    let active: [String] = try PKIReading(files: files).encryptionKeys().map(\.name)
+    for name in names.subtracting(active).sorted() {
+      let own: [StoredKey] = try storedKeys()
+      let retired: StoredKey? = own.first { $0.key.name == name }
+      guard let key = try (retired ?? backup?.storedKeys().first { $0.key.name == name })?.key
+      else { continue }
+      // Servers write with the highest number.
+      let number: Int = retired?.number ?? (own.map(\.number).min() ?? 2) - 1
+      let text = Sensitive("\(name):\(key.secret.revealText())\n")
+      try files.commit([.secret(PKIPath.encryptionKey(number), text)])
+    }
+  }
+
+  /// The keys that API servers have ever written with.
+  private func storedKeys() throws -> [StoredKey] {
+    let paths: [(Int, String)] =
+      files.numbers(with: ".key").map { ($0, PKIPath.encryptionKey($0)) }
+      + files.numbers(with: ".retired").map { ($0, PKIPath.retiredEncryptionKey($0)) }
+    return try paths.map { number, path in
+      let key: EncryptionKey = try PKIReading(files: files).encryptionKey(number, at: path)
+      return StoredKey(number: number, key: key)
+    }
+  }
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Facts
+import Resources
+import Spec
+package import Values
+
+extension Planner {
+  /// Returns the one plan that the user agrees to; it has all changes on hosts.
+  /// - Throws: `Failure` or `Failures` if the cluster would not work with the data.
+  package static func plan(
+    _ survey: Survey,
+    restoring record: RestoreRecord,
+    _ proof: RestoreProof,
+    at now: Timestamp
+  ) throws -> ClusterPlan {
+    try proof.check(for: survey.cluster)
+    var stopped: Survey = survey
+    stopped.drainObstacle = .restore
+    var plan: ClusterPlan = differences(stopped)
+    let order = RestoreOrder(survey, record)
+    plan.steps = order.preparation + order.switching
+    plan.restored = proof.lines(at: now)
+    plan.warnings += proof.warnings(for: survey.cluster)
+    plan.losses = proof.losses + newerKeys(survey) + plan.losses
+    return plan
+  }
+
+  /// `up` refuses an outdated state folder, but an old backup may be all that is left.
+  private static func newerKeys(_ survey: Survey) -> [Loss] {
+    let (cluster, facts) = (survey.cluster, survey.facts)
+    let found: [(name: String, fault: Failure?)] = [
+      ("key of Secrets", KeyChecks.lostSecretsKey(cluster, facts: facts, keys: survey.secretsKeys)),
+      ("key of tokens", KeyChecks.lostTokenKey(cluster, facts: facts, keys: survey.tokenKeys)),
+      ("CA", TrustedAuthority.fault(of: survey.hosts, survey.manifests)),
+    ]
+    return found.filter { $0.fault != nil }.map {
+      Loss(.discarded, "the hosts' \($0.name)", detail: "use a newer state folder to keep it")
+    }
+  }
+}
+
+extension Survey {
+  /// Whether a host has or gets a member of etcd or an API server.
+  package func hasServer(_ host: String) -> Bool {
+    if cluster.hosts.contains(where: { $0.name == host && $0.roles != [.worker] }) { return true }
+    guard let found = facts[host], found.manifestCluster == cluster.name else { return false }
+    return found.holdsEtcdData
+      || manifests[host]?.contains { $0.id == HostState.apiServerUnit } == true
+  }
+
+  /// Leaves out what the restored cluster can start without, and what may need another consent.
+  mutating func postponeRemovals() {
+    hosts = hosts.map { $0.losesRole ? $0.withoutRemovals : $0 }
+    objects[.nodes]?.removeAll { $0.action == .remove }
+    strandedVolumes = []
+  }
+
+  /// Static pods would run on after the kubelet has stopped.
+  var staticPodFaults: [Failure] {
+    hosts.filter { $0.changes.contains { $0.id.kind == StaticPod.kind } }.map {
+      Failure(
+        .preflight,
+        host: $0.host,
+        "still has the static pods of kubeadm, which a restore cannot stop",
+        remedy: "run `kubewright up` first; if that fails, move their files out of "
+          + "/etc/kubernetes/manifests, and wait until the kubelet has ended them"
+      )
+    }
+  }
+}
+
+extension HostState {
+  static let apiServerUnit = ResourceID(kind: Unit.kind, name: "\(APIServer.name).service")
+  private static let serverUnits: [ResourceID] = [
+    apiServerUnit, ResourceID(kind: Unit.kind, name: "etcd.service"),
+  ]
+
+  fileprivate var losesRole: Bool {
+    changes.contains {
+      $0.action == .remove && (Self.serverUnits + [Planner.kubeletUnit]).contains($0.id)
+    }
+  }
+
+  /// Only the load balancer of a former worker ends, because it holds the API server's port.
+  var withoutRemovals: HostState {
+    let balancer = ResourceID(kind: Unit.kind, name: LocalLoadBalancer.unit)
+    var state: HostState = self
+    state.changes.removeAll { $0.action == .remove && $0.id != balancer }
+    return state
+  }
+
+  func withServersStopped(_ manifest: [ManifestEntry]) -> HostState {
+    var stopped: [ResourceID: Observation] = observed
+    for unit in Self.serverUnits { stopped[unit]?.attributes["active"] = "inactive" }
+    return HostState(host, desired, stopped, manifest)
+  }
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Resources
+import Spec
+import Values
+
+/// The steps of a restore up to a serving API, and those that lead back.
+///
+/// One member and one API server start with the new data. Plans with the intents `startRestored`
+/// and `finishRestore` do the rest.
+package struct RestoreOrder {
+  private let survey: Survey
+  private let record: RestoreRecord
+  private let scripts: EtcdRestore
+  private let stages: [PlannedStage]
+
+  package init(_ survey: Survey, _ record: RestoreRecord) {
+    (self.survey, self.record, scripts) = (survey, record, record.scripts(survey))
+    let hosts: [HostState] = survey.hosts.map {
+      $0.withServersStopped(survey.manifests[$0.host] ?? []).withoutRemovals
+    }
+    stages = Planner.stages(hosts: hosts, objects: [:])
+  }
+
+  private var hosts: [String] { survey.working.hosts.map(\.name) }
+
+  /// Also the hosts that lose the role of a server.
+  private var servers: [String] { hosts.filter(survey.hasServer) }
+
+  private var apiServer: [String] {
+    survey.apiServers.contains(record.seed) ? [record.seed] : Array(survey.apiServers.prefix(1))
+  }
+
+  private func plans(_ stage: Stage, on names: [String], _ choose: ([Change]) -> [Change])
+    -> [HostPlan]
+  {
+    stages.filter { $0.stage == stage }.flatMap(\.hosts).filter { names.contains($0.host) }
+      .map { HostPlan(host: $0.host, changes: choose($0.changes)) }.filter { !$0.changes.isEmpty }
+  }
+
+  private func change(_ plans: [HostPlan], in stage: Stage) -> [Step] {
+    on(plans.map(\.host), .change(plans)).within(stage)
+  }
+
+  /// Whether a change of the first stage would cut running servers off from each other.
+  private static func needsStop(_ change: Change) -> Bool {
+    guard change.id.kind == File.kind else { return false }
+    let path: String = change.id.name
+    return path.hasSuffix(EtcdGuard.settings)
+      || change.action == .update
+        && ["/etc/etcd/", "/etc/kubernetes/"].contains { path.contains($0) }
+  }
+
+  /// Everything that needs a download or a package, while the cluster runs.
+  @StepList package var preparation: [Step] {
+    Step.Action.restore(.announce("prepare the hosts"))
+    Step.Action.record(.agreed)
+    survey.identification
+    survey.delivery
+    change(plans(.prepare, on: hosts) { $0.filter { !Self.needsStop($0) } }, in: .prepare)
+  }
+
+  /// From the stop to a serving API: no download, chart, manifest, question or deletion.
+  @StepList package var switching: [Step] {
+    let files: [HostPlan] = plans(.prepare, on: servers) { $0.filter(Self.needsStop) }
+    let member: [HostPlan] = plans(.etcd, on: [record.seed]) { $0 }
+    // Controllers would take all nodes for lost while their kubelets are stopped.
+    let server: [HostPlan] = plans(.controlPlane, on: apiServer) { changes in
+      Array(changes.reversed().drop { $0.id != HostState.apiServerUnit }.reversed())
+    }
+    survey.delivery
+    on(hosts, .restore(.run(.keep, scripts, arguments: Self.paths(files + member + server))))
+    Step.Action.restore(.record(record, record.etcd))
+    Step.Action.restore(.announce("stop the cluster"))
+    on(hosts, .restore(.run(.stop, scripts)))
+    if record.source.isMember {
+      on(servers, .restore(.run(.close, scripts)))
+      on([record.seed], .restore(.run(.refresh, scripts)))
+    }
+    on(servers, .restore(.run(.switch, scripts, arguments: [record.seed: ["seed"]])))
+    Step.Action.restore(.announce("start the restored cluster"))
+    change(files, in: .prepare)
+    change(member, in: .etcd)
+    on([record.seed], .wait(.etcdHealthy))
+    change(server, in: .controlPlane)
+    on(apiServer, .wait(.apiReady))
+    Step.Action.restore(served)
+  }
+
+  private var served: RestoreStep {
+    var (next, etcd) = (record, record.etcd.after(.serve))
+    (next.phase, etcd.release) = (.serving, survey.cluster.kubernetes.version)
+    return .record(next, etcd)
+  }
+
+  private static func paths(_ plans: [HostPlan]) -> [String: [String]] {
+    Dictionary(grouping: plans, by: \.host).mapValues { own in
+      own.flatMap(\.changes).map(\.id)
+        .filter { [File.kind, Binary.kind, Link.kind].contains($0.kind) }.map(\.name)
+    }
+  }
+
+  /// Takes back `switching`, with nothing but what the hosts have kept.
+  @StepList package var undoing: [Step] {
+    on(hosts, .restore(.run(.undo, scripts)))
+    on(hosts, .restore(.run(.resume, scripts)))
+    Step.Action.restore(.record(nil, record.former))
+    on(hosts, .endRestore)
+  }
+}

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Components
+import Facts
+import Resources
+import Spec
+package import Values
+
+/// A restore; the state folder has it from the stop of the cluster until nothing is left to do.
+package struct RestoreRecord: Sendable, Equatable, Codable {
+  package enum Phase: String, Sendable, Codable {
+    /// No API server has served the new data, as far as a run has seen.
+    case stopped
+    /// The data is back, and other services may still be stopped.
+    case serving
+    /// The hosts run their services; objects, removals and checks may be left.
+    case started
+  }
+
+  package var phase: Phase = .stopped
+  package let source: RestoreSource
+  /// The host of the first member.
+  package let seed: String
+  /// Names the folders with the former data; all attempts during one stop share it.
+  package let stamp: String
+  let token: String
+  /// The record of the new etcd cluster.
+  package let etcd: EtcdRecord
+  /// The record from before the stop.
+  package let former: EtcdRecord
+  /// Whether the API answered then.
+  package var hadAPI: Bool
+
+  /// Begins a restore that replaces `clusters`.
+  ///
+  /// If it `mayContinue` the one that has stopped the cluster, it makes the same etcd cluster, and
+  /// so keeps what that has stored.
+  /// - Throws: the errors of `RestoreSource.seed`.
+  package init(
+    _ source: RestoreSource,
+    of survey: Survey,
+    replacing clusters: EtcdClusters,
+    mayContinue: Bool,
+    at now: Timestamp
+  ) throws {
+    let host: HostSpec = try source.seed(in: survey.cluster)
+    func id(_ token: String) -> String {
+      EtcdIdentity.id(of: [Etcd.peerURL(of: host)], token: token)
+    }
+    let stopped: Self? = survey.restore.flatMap {
+      $0.phase == .stopped && !clusters.identity.replaced.contains($0.id) ? $0 : nil
+    }
+    // Each restore makes a cluster with another ID, also within one second.
+    var token: String = "\(survey.cluster.name)-\(now.basic)-\(clusters.all.count)"
+    if mayContinue, let stopped, stopped.source.isSame(as: source), stopped.id == id(stopped.token)
+    {
+      token = stopped.token
+    }
+    let replaced: [String] = Set(clusters.all + [stopped?.id].compactMap(\.self))
+      .subtracting([id(token)]).sorted()
+    (self.source, seed, self.token) = (source, host.name, token)
+    stamp = stopped?.stamp ?? now.basic
+    former = stopped?.former ?? survey.etcdRecord
+    hadAPI = stopped?.hadAPI ?? false
+    etcd = survey.etcdRecord.after(.restore(seed: host, token: token, replacing: replaced))
+  }
+
+  /// The ID of the new etcd cluster.
+  package var id: String { etcd.identity.id ?? "" }
+
+  /// Where members keep the former data.
+  package var formerData: String { "/var/lib/etcd/replaced-\(stamp)" }
+
+  package func scripts(_ survey: Survey) -> EtcdRestore {
+    let scripts = EtcdRestore(stamp: stamp, id: id)
+    guard let host = survey.cluster.hosts.first(where: { $0.name == seed }),
+      let facts = survey.facts[seed]
+    else { return scripts }
+    let cached: [(String, Digest)] = survey.newBinaries[seed, default: []].map {
+      (String($0.path.split(separator: "/").last ?? ""), $0.digest)
+    }
+    return scripts.seeding(
+      host,
+      of: survey.cluster,
+      token: token,
+      architecture: facts.architecture,
+      cached: Dictionary(cached) { $1 }
+    )
+  }
+
+  /// Says how far the restore has come, and how to go on.
+  package func failure(_ kind: Failure.Kind) -> Failure {
+    guard phase != .stopped else {
+      return Failure(
+        kind,
+        "the cluster is stopped, because a restore has not finished; its pods run on",
+        remedy: Remedy(
+          """
+          to continue, run \(.repeatRestore): \(source.command)
+            to bring the former data back, run `kubewright restore --undo`
+          """
+        )
+      )
+    }
+    return Failure(
+      kind,
+      "the data is back, but the restore has not finished",
+      why: phase == .serving
+        ? "some kubelets, controllers and members of etcd have yet to start"
+        : "hosts and objects have yet to match the spec, and to pass the checks",
+      remedy: Remedy(
+        """
+        fix the cause and run \(.repeatRestore): it continues, and keeps all writes
+          only to replace the data once more, add --again
+        """
+      )
+    )
+  }
+}

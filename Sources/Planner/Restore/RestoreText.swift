@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// The plan of a restore: what matters most stands last, right above the question.
+package enum RestoreText {
+  package static func render(_ plan: ClusterPlan) -> String {
+    let changes: [String] = PlanOverview.existing(plan)
+    let course: [String] = [
+      "1. Prepare the hosts, while the cluster runs.",
+      "2. Stop it, and set etcd's data aside. Pods run on, and no node is drained.",
+      "3. Start one member and one API server with the data below.",
+      "4. Start the other services and members, and delete the nodes that are lost.",
+      "5. Apply the spec's add-ons, manifests and charts.",
+    ]
+    let sections: [[String]] = [
+      ["Restore of \(plan.cluster) (\(plan.version))"],
+      changes + [PlanText.summary(plan)],
+      ["In this order"] + course.map { "  \($0)" },
+      PlanText.skipped(plan),
+      ["The data is whole, and etcd has read it"] + (plan.restored ?? []).map { "  \($0)" },
+      PlanText.warnings(plan),
+    ]
+    let lines = Array(sections.filter { !$0.isEmpty }.joined(separator: [""]))
+    return (lines + PlanText.ending(plan)).joined(separator: "\n") + "\n"
+  }
+}
