@@ -355,6 +355,14 @@ import Values
     #expect(failure.description.contains("reset") != has)
   }
 
+  @Test func aMemberThatMayBeCorruptLeavesBeforeAnotherJoins() throws {
+    var found = Self.observation("ab", "abc")
+    (found.isCorrupt, found.healthy) = (true, ["a", "b"])
+    let plan = try EtcdPlan(Self.cluster(["a", "b", "d"]), found)
+    #expect(plan.leaving.map(\.reason) == [.unwanted])
+    #expect(plan.firstSteps(changing: ["d"]).map(\.hosts) == [["a", "b"], ["c"]])
+  }
+
   @Test(arguments: ["ab", "abc"]) func allMembersWithDataAreComparedFirst(holders: String) throws {
     var found = Self.observation(holders, "abc")
     (found.isCorrupt, found.healthy) = (true, ["a", "b"])

@@ -80,8 +80,10 @@ extension EtcdPlan {
 
   /// Whether a member leaves before others join: etcd accepts none while one does not answer, and
   /// without learners, a new member counts for quorum before it runs.
+  ///
+  /// A corrupt one must not give its data to a new member.
   func leavesFirst(_ member: Removal) -> Bool {
-    member.reason != .unwanted || !Etcd.hasLearners(cluster)
+    member.reason != .unwanted || !Etcd.hasLearners(cluster) || isCorrupt
   }
 
   private mutating func recordJoining(_ members: [EtcdMember], _ found: EtcdObservation) {

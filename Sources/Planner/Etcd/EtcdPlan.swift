@@ -57,6 +57,7 @@ package struct EtcdPlan: Sendable {
   /// Hosts with the role that the run leaves out; their members stay as they are.
   let absent: [String]
   let rescue: EtcdRescue
+  let isCorrupt: Bool
 
   var hosts: [HostSpec] { cluster.hosts(with: .etcd) }
 
@@ -64,7 +65,7 @@ package struct EtcdPlan: Sendable {
   package init(_ cluster: ClusterSpec, _ found: EtcdObservation) throws {
     (self.cluster, record, leader) = (cluster, found.record, found.leader)
     absent = found.outage.hosts(with: .etcd)
-    rescue = EtcdRescue(found)
+    (rescue, isCorrupt) = (EtcdRescue(found), found.isCorrupt)
     try requireOneCluster(found)
     let holders = cluster.hosts.filter { [all = found.holders] in all.contains($0.name) }
     try requireQuorum(among: holders.map(\.name), found)
