@@ -8,11 +8,11 @@ import Values
 
 /// Keeps operators who share the state from changing the cluster at the same time.
 ///
-/// A run needs most control planes of its spec, and none may be held by somebody else. Nothing stays
+/// A run needs most servers of its spec, and none may be held by somebody else. Nothing stays
 /// locked after a run that was killed. Only `ClusterSession.exclusively` takes it.
 actor OperatorLock {
   private let session: ClusterSession
-  /// The control planes of the spec, sorted.
+  /// The members of etcd and then the other control planes of the spec, each sorted.
   private let voters: [String]
   /// Also on former control planes, where an operator with the former spec looks for the lock.
   private let holds: [String: HostHold]
@@ -20,7 +20,9 @@ actor OperatorLock {
   private var loss: (any Error)?
 
   private init(_ session: ClusterSession) throws {
-    let voters: [String] = session.cluster.hosts(with: .controlPlane).map(\.name).sorted()
+    let voters: [String] = [Role.etcd, .controlPlane].flatMap {
+      session.cluster.hosts(with: $0).map(\.name).sorted()
+    }.distinct
     // A login that another host has now would lock that machine twice.
     let known: [KnownHost] = try session.state.knownHosts().filter { known in
       known.roles.contains(.controlPlane)
@@ -114,7 +116,7 @@ actor OperatorLock {
   private func take(within patience: Duration, attempts: Int) async throws -> Int? {
     var found: Tally = await tally()
     guard !found.open.isEmpty else { return nil }
-    let poll = Poll(until: "most control planes are locked", timeout: patience, session.events)
+    let poll = Poll(until: "most servers are locked", timeout: patience, session.events)
     var (asked, left): ([String], Int) = (found.open, attempts)
     while true {
       await withTaskGroup(of: Void.self) { [holds, asked] group in
