@@ -16,7 +16,7 @@ struct HostChanger: Sendable {
   let events: EventSink
 
   func identify(_ hosts: [String]) async throws {
-    _ = try await fleet.all(of: hosts) { member in
+    let outcomes: Fleet.Outcomes<Void> = try await fleet.each(of: hosts) { member in
       guard let identity = survey.identity(of: member.spec.name) else { return }
       _ = try await member.run(
         HostGuard.identifying(identity.host, as: identity.id),
@@ -26,6 +26,10 @@ struct HostChanger: Sendable {
         events: events
       )
     }
+    // A broken disk must not hold up other hosts; a change of its own host reports it again.
+    let failures: [Failure] = outcomes.failures().sorted { $0.key < $1.key }.map(\.value)
+    guard failures.allSatisfy({ $0.kind == .step }) else { throw Failures(failures) }
+    for failure in failures { await events(.note("warning: \(failure)")) }
   }
 
   /// The snapshot from before the whole upgrade stays longer than others, even after an
