@@ -67,7 +67,8 @@ package struct Observer: Sendable {
       objects = try objectPlanner(survey, manifests, charts, clients)
       survey.objects = try await changes(&objects, survey, known: known)
     } while !survey.hasDifferences && !survey.route.isEmpty
-    survey.skippedObjects = objects.held.reasons
+    survey.skippedObjects =
+      objects.held.reasons + (unfetched.map { Failures(in: $0).failures } ?? [])
     survey.warnings += try await objects.warnings()
     survey.bringsNetwork = objects.bringsNetwork
     survey.warnings += cluster.poolWarnings(among: manifests ?? [])
