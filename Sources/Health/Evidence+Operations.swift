@@ -20,7 +20,7 @@ extension Evidence {
         remedy: "\(condition)run `\(operation.command)`"
       )
       if operation.stopsCluster {
-        finding.remedies.append("run `kubewright restore --undo` to bring the former data back")
+        finding.remedies.append("to bring the former data back, run `kubewright restore --undo`")
       }
       return finding
     }
@@ -72,7 +72,7 @@ extension Evidence {
     let isDrained: Bool =
       fault.rule == NodeCordoned.name && hosts.first { $0.name == host }?.node?.cordon == .byRun
     switch operation {
-    case .up, .rotation: return isDrained || Self.undone.contains(fault.rule)
+    case .up, .rotation, .restore(_, .started): return isDrained || Self.undone.contains(fault.rule)
     case .reboot(_, let pending, let booting):
       // Without a run that waits for it, a host that does not come back needs attention.
       return isDrained && pending.contains(host) || activity.isRunning && booting.contains(host)

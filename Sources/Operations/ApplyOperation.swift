@@ -83,8 +83,8 @@ package struct ApplyOperation: Sendable {
     if intent != .renew, try session.state.read().unfinishedRun != nil {
       try session.state.update { $0.unfinishedRun = nil }
     }
-    if intent == .up, found.survey.restore != nil, leftOut.summary == nil {
-      try session.state.update { $0.restore = nil }
+    if intent == .up, found.survey.restore?.phase == .started, leftOut.summary == nil {
+      try session.state.update { $0.restore?.phase = .endedByUp }
     }
     let checks = try await verify(found, applier.gate)
     return plan.isEmpty && earlier.isEmpty

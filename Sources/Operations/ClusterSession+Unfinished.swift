@@ -14,8 +14,13 @@ extension ClusterSession {
     let record: StateRecord = try state.read()
     var found: [UnfinishedOperation] = []
     if let restore = record.unfinishedRestore {
-      let isStopped: Bool = restore.phase == .stopped
-      found.append(.restore(command: restore.source.command, isStopped ? .stopped : .dataIsBack))
+      let progress: UnfinishedOperation.RestoreProgress =
+        switch restore.phase {
+        case .stopped: .stopped
+        case .serving: .dataIsBack
+        case .started, .endedByUp: .started
+        }
+      found.append(.restore(command: restore.source.command, progress))
     } else if record.etcd.phase == .restoring {
       // Earlier programs did not record the source.
       found.append(.restore(command: "kubewright restore SAME-ARGUMENTS", .stopped))

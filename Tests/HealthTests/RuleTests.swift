@@ -227,6 +227,10 @@ struct RuleTests {
       $0.say("b", "unit kubelet.service inactive unknown")
       $0.say("c", "unit kubelet.service failed unknown")
     },
+    Case("operation-unfinished?, service-down b") {
+      $0.evidence.unfinished = [.restore(command: "go", .started)]
+      $0.say("b", "unit kubelet.service inactive unknown")
+    },
     Case("operation-unfinished, etcd-down b") {
       $0.evidence.unfinished = [.restore(command: "go", .stopped), reboot]
       $0.say("a", "unit kube-apiserver.service inactive unknown")

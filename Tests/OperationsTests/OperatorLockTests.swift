@@ -213,7 +213,7 @@ import Values
       let wanted: [[String]] = [
         [], ["up", "reboot --update"],
         ["certs rotate-ca etcd", "secrets rotate-key", "tokens rotate-key", "reboot --update"],
-        ["restore SAME-ARGUMENTS"],
+        ["restore SAME-ARGUMENTS", "restore --undo"],
       ]
       #expect(seen == wanted)
     }

@@ -23,7 +23,7 @@ extension Play {
         // Only a backup brings back data that the majority has lost.
         if await world.etcds.contains(where: { $0.isDestroyed && !$0.isReplaced }) {
           guard owner.backup != nil, interrupted == nil else { return }
-          await restore(.restoreBackup)
+          await restore(.again(.restoreBackup))
           continue
         }
         // Another run may know more, but not forever.

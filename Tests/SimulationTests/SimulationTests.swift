@@ -370,6 +370,14 @@ import Values
 
   static let restores = [
     Story(
+      "a restore is repeated after up has finished it",
+      "add --again",
+      three + workers + [
+        backUp, .powerOff("e"), .run(.restoreBackup, killedAfter: nil), .powerOn("e"), .up,
+        .run(.restoreBackup, killedAfter: nil),
+      ]
+    ),
+    Story(
       "a backup from before two new keys",
       "applied",
       three + [backUp] + Array(repeating: .run(.replaceSecretsKey, killedAfter: nil), count: 2)

@@ -45,15 +45,17 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package var uncheckedServices: [String]?
   /// nil unless a `kubewright reboot` is unfinished.
   package var reboot: RebootRecord?
-  /// Read `unfinishedRestore` instead.
+  /// nil once a `restore` has come to its end; read it through `lastRestore`.
   package var restore: RestoreRecord?
 
   package init() {}
 
   /// nil also if a reset or another operator has replaced the cluster that it has made.
-  package var unfinishedRestore: RestoreRecord? {
+  package var lastRestore: RestoreRecord? {
     etcd.isFormed && restore?.id == etcd.identity.id ? restore : nil
   }
+
+  package var unfinishedRestore: RestoreRecord? { restore?.phase == .endedByUp ? nil : lastRestore }
 
   package mutating func add(changedWorkers names: some Sequence<String>) {
     changedWorkers = Set(changedWorkers).union(names).sorted()

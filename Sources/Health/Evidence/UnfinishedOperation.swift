@@ -5,7 +5,10 @@ package enum UnfinishedOperation: Sendable, Equatable {
   package enum RestoreProgress: Sendable {
     /// The cluster is stopped, and only a restore may start it.
     case stopped
+    /// The API serves, and other services have yet to start.
     case dataIsBack
+    /// All services were started, so one that is down has a fault of its own.
+    case started
   }
 
   case restore(command: String, RestoreProgress)
@@ -29,7 +32,7 @@ package enum UnfinishedOperation: Sendable, Equatable {
   var summary: String {
     switch self {
     case .restore(_, .stopped): "a restore is unfinished, and the cluster is stopped"
-    case .restore(_, .dataIsBack): "a restore is unfinished; the data is back"
+    case .restore: "a restore is unfinished; the data is back"
     case .rotation(let subject, _): "the rotation of \(subject) is unfinished"
     case .reboot(_, let pending, _):
       "a reboot is unfinished on \(pending.prefix(5).joined(separator: ", "))"

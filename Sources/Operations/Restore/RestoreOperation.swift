@@ -89,6 +89,7 @@ package struct RestoreOperation: Sendable {
       // Somebody may have edited the spec since.
       return try await finish(record, Approval(agrees: agrees), verifies: verifies)
     }
+    if mayContinue { try session.state.read().lastRestore?.requireNoRepeat(from: input.source) }
     guard let proposal = try await propose(isDryRun: false, agrees) else { return .declined }
     let record: RestoreRecord = proposal.record
     do {

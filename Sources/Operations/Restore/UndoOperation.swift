@@ -43,8 +43,8 @@ package struct UndoOperation: Sendable {
       let folder: String = record?.formerData ?? "/var/lib/etcd/replaced-DATE"
       throw Failure(
         .state,
-        "no restore has stopped this cluster, so there is nothing to undo",
-        remedy: "to go back after the restored data has served, run `kubewright restore --from "
+        "this state folder has no restore that can be undone",
+        remedy: "to go back to the data from before a restore, run `kubewright restore --from "
           + "HOST --snapshot \(folder)/snap/db`"
       )
     }

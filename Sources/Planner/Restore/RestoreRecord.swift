@@ -15,6 +15,8 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
     case serving
     /// The hosts run their services; objects, removals and checks may be left.
     case started
+    /// `up` has done the rest, and the user may not know that a repeat would begin anew.
+    case endedByUp
   }
 
   package var phase: Phase = .stopped
@@ -85,6 +87,17 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
       token: token,
       architecture: facts.architecture,
       cached: Dictionary(cached) { $1 }
+    )
+  }
+
+  /// - Throws: `Failure` (`state`) if a restore from `other` would repeat this one by mistake.
+  package func requireNoRepeat(from other: RestoreSource) throws {
+    guard phase == .endedByUp, !source.isMember, source.isSame(as: other) else { return }
+    throw Failure(
+      .state,
+      "the data is back since the restore of \(stamp), which `kubewright up` has finished",
+      why: "another one would discard all writes since",
+      remedy: "only to replace the data once more, add --again"
     )
   }
 

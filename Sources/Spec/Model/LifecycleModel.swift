@@ -63,7 +63,7 @@ enum LifecycleModel {
         "Hours from one snapshot to the next."
       },
       .defaulted("keep", \.etcd.snapshots.keep, .integer(0...1000)) {
-        "Number of snapshots to keep; with 0, only upgrades make one."
+        "Number of snapshots to keep; with 0, only upgrades and rotations make one."
       },
       .optional(
         "copy",
