@@ -195,7 +195,9 @@ import Values
       func commands() throws -> [String] {
         var evidence = Evidence(cluster, hosts: [])
         evidence.unfinished = try session.unfinishedOperations()
-        return evidence.findings.flatMap(\.remedies).map { String($0.dropFirst(16).dropLast()) }
+        return evidence.findings.flatMap(\.remedies).map {
+          String($0.drop { $0 != "`" }.dropFirst(12).dropLast())
+        }
       }
       _ = try await store.ensure(cluster: cluster)
       var seen = [try commands()]

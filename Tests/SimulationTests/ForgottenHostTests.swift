@@ -23,7 +23,7 @@ import Testing
       .roles("a", Self.all), .roles("b", Self.all), .roles("c", Self.all), .up,
       .run(.backUp, killedAfter: nil), .replace("a"), .unmount("c"), .roles("b", []),
       .run(.restoreBackup, killedAfter: 9), .mount("c"), .up,
-      .run(.restoreBackup, killedAfter: nil),
+      .run(.restoreFrom("a", snapshot: false), killedAfter: nil),
     ])
     #expect(result.violations.isEmpty, "\(result)")
     #expect(result.log[3].contains("c is in another etcd cluster"), "\(result)")

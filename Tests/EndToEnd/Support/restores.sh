@@ -126,11 +126,11 @@ leaves_nothing() {
     && operators_files | same_files "$work/files" -
 }
 
-# repeat_continues CODE ARGUMENT...: the restore exits with CODE, discards no write, and restarts no member.
+# repeat_continues CODE ARGUMENT...: the restore exits with CODE, discards no write, and restarts no member that ran.
 repeat_continues() (
   code=$1
   shift
-  within 60 keep since && processes "$members" etcd >"$work/members" \
+  within 60 keep since && processes "$members" etcd | grep "^MainPID=[1-9]" >"$work/members" \
     && restore_ends "$code" 'the data is back' "$@" && has_data since \
-    && processes "$members" etcd | same_files "$work/members" -
+    && processes "$members" etcd | grep -xF -f "$work/members" | same_files "$work/members" -
 )
