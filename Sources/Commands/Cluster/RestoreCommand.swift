@@ -73,7 +73,7 @@ struct RestoreCommand: ConsoleCommand {
       throw ValidationError("--undo takes neither a backup nor --from")
     }
     guard undo || (backup == nil) != (from == nil) else {
-      throw ValidationError("name a backup, or a surviving member with --from")
+      throw ValidationError("name a backup, or a surviving member with --from, but not both")
     }
     guard !keysOnly || backup != nil else {
       throw ValidationError("--keys-only needs a backup")

@@ -46,6 +46,8 @@ end_service() {
     left=$((left - 1))
   done
   systemctl stop "$1.service" || exit 1
+  # `status` would take a killed service for one that does not start.
+  systemctl reset-failed "$1.service" 2>/dev/null || :
 }
 
 # restore_stop: stops the clients of the API. Pods run on. It fails without a way back.

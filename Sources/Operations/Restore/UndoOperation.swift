@@ -26,7 +26,9 @@ package struct UndoOperation: Sendable {
       let applier = Applier(found, session.surveyor, timeout: timeout)
       try await applier.run(steps)
       await session.events(.note("the former data is back, and the services start"))
-      await session.events(.note("the hosts stay prepared for this spec: see `kubewright plan`"))
+      await session.events(
+        .note("servers have their former settings; correct the spec before `kubewright up`")
+      )
       for host in found.survey.skipped.keys.sorted() {
         await session.events(.note("warning: \(host) does not answer: run `kubewright up` later"))
       }
