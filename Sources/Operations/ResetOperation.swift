@@ -49,17 +49,18 @@ package struct ResetOperation: Sendable {
         remedy: "if those are gone, delete the folder yourself"
       )
     }
-    try forget(leaving)
+    try forget(leaving, elsewhere: !session.state.reachesMember(in: found.survey))
     return plan.leaving.map(\.host)
   }
 
   /// Records that hosts hold no data of etcd any more, so that `up` may create the cluster again.
-  private func forget(_ hosts: [String]) throws {
+  private func forget(_ hosts: [String], elsewhere: Bool) throws {
     guard session.state.exists else { return }
-    try session.state.forgetHosts(hosts)
     // Hosts that left the spec with their data stay on record.
     let all = Set(session.cluster.hosts.map(\.name)).isSubset(of: hosts)
-    try session.state.record(etcd: try session.state.etcd().after(.reset(hosts, all: all)))
+    let event: EtcdRecord.Event = .reset(hosts, all: all, elsewhere: elsewhere)
+    try session.state.record(etcd: try session.state.etcd().after(event))
+    try session.state.forgetHosts(hosts)
     if all { try session.state.update { ($0.unfinishedRun, $0.reboot) = (nil, nil) } }
   }
 }

@@ -355,6 +355,25 @@ import Values
     #expect(failure.description.contains("reset") != has)
   }
 
+  private static let founding: EtcdRecord.Event = .found([host("a")], name: "test")
+  private static let missed: EtcdRecord.Event = .reset(["a"], all: true, elsewhere: true)
+  private static let wiped: EtcdRecord.Event = .reset(["a"], all: true)
+  private static let pasts: [([EtcdRecord.Event], Bool)] = [
+    ([], false), ([missed], false), ([.serve], true), ([.serve, wiped], false),
+    ([.serve, wiped, missed], false), ([.serve, missed], true), ([.serve, missed, missed], true),
+    ([.serve, .reset(["a"], all: false, elsewhere: true)], true),
+    ([.serve, missed, wiped], false), ([.serve, missed, founding], false),
+  ]
+
+  @Test(arguments: pasts)
+  func keysOfAClusterThatWasNeverResetAreALoss(past: [EtcdRecord.Event], isLoss: Bool) throws {
+    var found = EtcdObservation()
+    found.record = past.reduce(EtcdRecord().after(Self.founding)) { $0.after($1) }
+    found.hasData = ["a": false]
+    let losses: [Loss] = try EtcdPlan(Self.cluster(["a"]), found).losses
+    #expect(losses.map(\.kind) == (isLoss ? [.reusedKeys] : []))
+  }
+
   @Test func aMemberThatMayBeCorruptLeavesBeforeAnotherJoins() throws {
     var found = Self.observation("ab", "abc")
     (found.isCorrupt, found.healthy) = (true, ["a", "b"])

@@ -18,6 +18,9 @@ import Values
   static let faults: [Fault] = [
     Fault(name: "no systemd", says: "needs systemd 219") { $0.initSystem = "busybox" },
     Fault(name: "old systemd", says: "needs systemd 219") { $0.systemdVersion = 208 },
+    Fault(name: "a renamed cluster", says: "set metadata.name back to 'prod'") {
+      $0.manifestCluster = "prod"
+    },
     Fault(name: "another cluster of ours", says: "belongs to the cluster 'other'") {
       $0.manifestCluster = "other"
     },

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Facts
-import Planner
+package import Planner
 import Platform
 package import Spec
 package import Values
@@ -45,6 +45,9 @@ package struct KnownHost: Sendable, Equatable, Codable {
       && !survey.facts.values.contains { $0.identity == identity }
   }
 
+  /// Whether `host` has both of its addresses; private networks often repeat a `nodeIP`.
+  func isAt(_ host: HostSpec) -> Bool { hasLogin(of: host) && host.nodeIP == nodeIP }
+
   package func hasLogin(of host: HostSpec) -> Bool {
     host.ssh?.port == ssh.port && host.ssh?.address == ssh.address
   }
@@ -87,6 +90,26 @@ extension StateFolder {
     }
   }
 
+  /// The same, but none if the run founds a cluster in another place: they serve the original.
+  func formerHosts(in survey: Survey) throws -> [KnownHost] {
+    let isCopy: Bool =
+      try survey.etcd?.reusesKeys == true && !knows(.controlPlane, among: survey.cluster.hosts)
+    return isCopy ? [] : try formerHosts(of: survey.cluster)
+  }
+
+  /// Whether a reset reaches a host of etcd; an interrupted one may have wiped it already.
+  package func reachesMember(in survey: Survey) throws -> Bool {
+    try survey.facts.values.contains { $0.holdsEtcdData && $0.manifestCluster != nil }
+      || knows(.etcd, among: survey.departures.map(\.host))
+  }
+
+  /// Whether one of `specs` is where a host with this role was; the record omits this machine.
+  private func knows(_ role: Role, among specs: [HostSpec]) throws -> Bool {
+    let known: [KnownHost] = try knownHosts().filter { $0.roles.contains(role) }
+    guard !known.isEmpty else { return specs.contains { $0.ssh == nil && $0.roles.contains(role) } }
+    return known.contains { specs.contains(where: $0.isAt) }
+  }
+
   /// Adds the hosts of the spec.
   ///
   /// Until `up` is done, hosts that move keep their former addresses here: the members of etcd know
@@ -102,7 +125,7 @@ extension StateFolder {
     }
     // A renamed machine has not left.
     let staying = Set<String>(hosts.compactMap(\.machine))
-    let former: [KnownHost] = try formerHosts(of: survey.cluster)
+    let former: [KnownHost] = try formerHosts(in: survey)
     try record(knownHosts: former.filter { $0.machine.map(staying.contains) != true } + hosts)
   }
 

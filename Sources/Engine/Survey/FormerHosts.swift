@@ -20,7 +20,7 @@ struct FormerHosts {
   let events: EventSink
 
   func add(to survey: inout Survey) async throws {
-    let known = try state.formerHosts(of: survey.cluster).filter { fleet[$0.name] != nil }
+    let known = try state.formerHosts(in: survey).filter { fleet[$0.name] != nil }
     guard survey.cluster.manages(.allNodes), !known.isEmpty else { return }
     let api = try await unlessDown {
       try await clients.withAnyAPI { (try await $0.nodes(), try await $0.serverAddresses()) }

@@ -30,7 +30,7 @@ package struct Renderer: Sendable {
 
     let programs = try await programs(for: survey, naming: naming)
     let hasUnreadFolder: Bool = await reportUnreadFolders(survey)
-    let formerHosts = try state.formerHosts(of: cluster).map(\.spec)
+    let formerHosts = try state.formerHosts(in: survey).map(\.spec)
     let hasOutage = !survey.outage.isEmpty
     // Firewalls also stay open for hosts that this run does not read.
     let isPartial = facts.count < cluster.hosts.count + formerHosts.count

@@ -53,6 +53,8 @@ package struct EtcdPlan: Sendable {
   package private(set) var postponed: [String] = []
   /// Hosts without the role that may have members, if no member answers.
   private(set) var missing: [String] = []
+  /// Whether the run founds an empty cluster with the keys of one that was never reset.
+  package private(set) var reusesKeys: Bool = false
 
   /// Hosts with the role that the run leaves out; their members stay as they are.
   let absent: [String]
@@ -75,6 +77,7 @@ package struct EtcdPlan: Sendable {
     }
     guard !holders.isEmpty else {
       try found.requireNoData(gone: gone)
+      reusesKeys = record.mayStillRun
       record = record.after(.found(hosts, name: cluster.name))
       return
     }
@@ -159,7 +162,7 @@ extension EtcdObservation {
     case .none, .founding: return
     // All hosts are new machines. But a reload deletes all signs of an adopted cluster, too.
     case .running where !isInstalled && gone.isEmpty && record.adoptedData == nil: return
-    case .running, .adopted: throw EtcdRefusal.noData(gone: gone, record, EtcdRescue(self))
+    case .running, .adopted: throw EtcdRefusal.noData(gone: gone, self)
     case .restoring: throw EtcdRefusal.unfinishedRestore
     }
   }

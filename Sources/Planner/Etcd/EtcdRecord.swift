@@ -28,6 +28,8 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
   package var learners: [String]?
   /// The release of Kubernetes that used the data at the end of the last run, if it is known.
   package var release: KubernetesVersion?
+  /// Set if a reset has ended the cluster on record without reaching a host of its members.
+  private var isAbandoned: Bool?
 
   package init(
     _ phase: EtcdPhase = .none,
@@ -42,6 +44,9 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
   /// Whether there is data that an empty cluster must not replace.
   package var isFormed: Bool { phase != .none && phase != .founding }
 
+  /// Whether a cluster with these keys was made, and never reset.
+  var mayStillRun: Bool { isFormed || isAbandoned == true }
+
   package enum Event: Sendable {
     /// These hosts begin an empty cluster for the Kubernetes cluster of this name.
     case found([HostSpec], name: String)
@@ -53,7 +58,9 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
     /// All data is set aside, and `seed` is to begin a new cluster with a snapshot.
     case restore(seed: HostSpec, token: String, replacing: [String])
     /// These hosts have no data any more; with `all`, hosts that left the spec do not count either.
-    case reset([String], all: Bool)
+    ///
+    /// They are `elsewhere` if none of them is known to be the machine of a member.
+    case reset([String], all: Bool, elsewhere: Bool = false)
   }
 
   package func after(_ event: Event) -> Self {
@@ -74,7 +81,7 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
     case .adopt(let folders):
       next = Self(.adopted, adoptedData: folders)
     case .identify(let found):
-      next.identity = found
+      (next.identity, next.isAbandoned) = (found, nil)
       next.phase = [.none: .founding, .adopted: .running][phase] ?? phase
     case .serve:
       next.phase = .running
@@ -82,10 +89,12 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
       let id = EtcdIdentity.id(of: [Etcd.peerURL(of: seed)], token: token)
       next = Self(.restoring, initialClusters: [seed.name: .restored(on: seed)])
       next.identity = EtcdIdentity(id: id, replaced: former)
-    case .reset(let hosts, let all) where isFormed:
+    case .reset(let hosts, let all, let elsewhere) where isFormed:
       next.initialClusters = initialClusters.filter { !all && !hosts.contains($0.key) }
       if all || phase != .adopted && next.initialClusters.isEmpty { next.phase = .none }
-    case .reset: break
+      if elsewhere, !next.isFormed { next.isAbandoned = true }
+    case .reset(_, let all, let elsewhere):
+      if all, !elsewhere { next.isAbandoned = nil }
     }
     return next
   }

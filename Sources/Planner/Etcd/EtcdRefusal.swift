@@ -31,7 +31,12 @@ package enum EtcdRefusal {
     remedy: Remedy("run \(.repeatRestore)")
   )
 
-  static func noData(gone: [String], _ record: EtcdRecord, _ rescue: EtcdRescue) -> Failure {
+  static let secondCluster: String =
+    "for a second cluster, change metadata.name: it then gets keys of its own"
+
+  static func noData(gone: [String], _ found: EtcdObservation) -> Failure {
+    let (record, rescue): (EtcdRecord, EtcdRescue) = (found.record, EtcdRescue(found))
+    let second: String = found.isInstalled ? "" : "\n  \(secondCluster)"
     let folders = Set((record.adoptedData ?? [:]).values).union(["/var/lib/etcd"]).sorted()
     let empty =
       rescue.isEmpty ? ", or `kubewright reset` and `kubewright up` for an empty cluster" : ""
@@ -43,7 +48,7 @@ package enum EtcdRefusal {
       remedy: Remedy(
         """
         \(.returnHosts(gone)), and check that \(folders.joined(separator: " or ")) is mounted \
-        there; if the data is lost, \(rescue.remedy())\(empty)
+        there; if the data is lost, \(rescue.remedy())\(empty)\(second)
         """
       )
     )

@@ -28,9 +28,15 @@ package enum MachineChecks {
   static func foreignHosts(_ survey: Survey) -> [Failure] {
     survey.facts.compactMap { host, facts in
       guard let owner = facts.manifestCluster, owner != survey.cluster.name else { return nil }
-      let remedy = "reset it with that cluster's spec"
+      let remedy: String = wayBack(to: owner)
       return Failure(.preflight, host: host, "belongs to the cluster '\(owner)'", remedy: remedy)
     }
+  }
+
+  private static func wayBack(to owner: String) -> String {
+    "a cluster cannot be renamed: set metadata.name back to '\(owner)', with its state folder in "
+      + ".kubewright/\(owner)\n  if this spec is for another cluster, correct the host's address, "
+      + "or take the host out of '\(owner)' first"
   }
 
   static func faults(
@@ -53,7 +59,7 @@ package enum MachineChecks {
       fault(
         "belongs to the cluster '\(owner)' already",
         why: "its manifest says so",
-        remedy: "reset the host with that cluster's spec first"
+        remedy: wayBack(to: owner)
       )
     }
     if facts.manifestCluster == nil, !facts.foreign.isEmpty {

@@ -21,6 +21,8 @@ package struct Loss: Sendable, Hashable, Encodable {
     case deleteHook
     /// It is newer than the data or the keys of a restore.
     case discarded
+    /// An empty cluster gets the keys of one that may still run.
+    case reusedKeys
   }
 
   package let kind: Kind
@@ -45,6 +47,7 @@ extension Loss: CustomStringConvertible {
     case .deletedData, .deletedVolume, .deletedSecret: "delete"
     case .deleteHook: "run"
     case .discarded: "discard"
+    case .reusedKeys: "reuse"
     }
   }
 
@@ -69,6 +72,12 @@ extension Loss {
 
 extension EtcdPlan {
   var losses: [Loss] {
+    if reusesKeys {
+      let detail: String =
+        "this is a new, empty cluster, but the former one was never reset; if that still runs, "
+        + "the admins of each control both; \(EtcdRefusal.secondCluster)"
+      return [Loss(.reusedKeys, "the keys of \(cluster.name)", detail: detail)]
+    }
     guard hosts.count < voterCount else { return [] }
     return [
       Loss(.fewerMembers, "etcd", detail: "from \(voterCount) voting members to \(hosts.count)")

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Facts
+import Planner
+import Spec
+import TestSupport
+import Testing
+import Values
+
+@testable import Engine
+
+/// A state folder that knows the server a and the worker b, beside a spec with one empty host.
+@Suite struct CopiedFolderTests {
+  private static func host(_ name: String, login: String, number: UInt32) -> HostSpec {
+    HostSpec(
+      name: name,
+      ssh: SSHSpec(address: login),
+      nodeIP: IPAddress(raw: number),
+      roles: name == "b" ? [.worker] : [.controlPlane, .etcd]
+    )
+  }
+
+  @Test(arguments: [("a", 1, false), ("new", 9, true), ("new", 1, true), ("a", 9, true)])
+  func aCopyNeitherResetsNorKeepsTheOriginal(login: String, number: Int, isCopy: Bool) throws {
+    let scratch = try Scratch()
+    defer { scratch.remove() }
+    let state = StateFolder(besideSpec: try scratch.write("", to: "spec"), cluster: "c")
+    try state.create()
+    let original = [Self.host("a", login: "a", number: 1), Self.host("b", login: "b", number: 2)]
+    try state.record(knownHosts: original.compactMap(KnownHost.init))
+    try state.recordLeaving(["b"])
+    let server: HostSpec = Self.host("a", login: login, number: UInt32(number))
+    let release = KubernetesSpec(version: KubernetesVersion(1, 34, 3))
+    var survey = Survey(
+      ClusterSpec(name: "c", kubernetes: release, controlPlane: ControlPlaneSpec(), hosts: [server])
+    )
+    survey.departures = [
+      Departure(server, facts: HostFacts(hostname: "a"), recorded: nil, manifest: [])
+    ]
+    #expect(try state.reachesMember(in: survey) != isCopy)
+
+    var found = EtcdObservation()
+    found.record = EtcdRecord(.running)
+    survey.etcd = try EtcdPlan(survey.cluster, found)
+    try state.recordHosts(of: survey, isDone: false)
+    #expect(try state.knownHosts().map(\.name) == (isCopy ? ["a"] : ["a", "b"]))
+  }
+}
