@@ -96,6 +96,11 @@ struct RuleTests {
       $0.member("a") { $0.hasLeader = false }
       $0.loseAPI()
     },
+    Case("host-unreachable b, host-unreachable c, etcd-down a, etcd-quorum") {
+      for host in ["b", "c"] { $0.kill(host) }
+      $0["a"].member = .failed(Failure(.deadline, "no answer"))
+      $0.loseAPI()
+    },
     Case("host-unreachable a, host-unreachable b, host-unreachable c") {
       for host in ["a", "b", "c"] { $0.kill(host) }
       $0.api = nil
@@ -307,6 +312,22 @@ struct RuleTests {
     for host in hosts { patient.kill(host) }
     patient.api = nil
     #expect(patient.findings.text.contains("use `kubewright restore`"))
+  }
+
+  @Test func aSurvivorThatStillNamesALeaderDoesNotHideTheRestore() {
+    var patient = Patient()
+    for host in ["b", "c"] { patient.kill(host) }
+    patient.loseAPI()
+    #expect(patient.findings.text.contains("so is etcd's quorum"))
+    #expect(!patient.findings.text.contains("take it out of the spec"))
+  }
+
+  @Test func anAlarmWithoutHashesAsksForEtcdctlFirst() {
+    var patient = Patient()
+    patient.corrupt("xxx")
+    #expect(!patient.findings.text.contains("etcdctl"))
+    for host in ["a", "c"] { patient.member(host) { $0.isCorrupt = true } }
+    #expect(patient.findings.text.contains("fix: if etcdctl is missing on a, c, add a source"))
   }
 
   @Test func failedLoginsAreNoReasonForARestore() {

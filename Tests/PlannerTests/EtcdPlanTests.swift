@@ -195,6 +195,13 @@ import Values
       refusal: "no host can join or leave: 3 of 3 members are not healthy"
     ),
     Case(
+      name: "two of three are dead, and have left the spec",
+      hosts: ["a"],
+      withData: "a",
+      healthy: "",
+      refusal: "3 of 3 members are not healthy"
+    ),
+    Case(
       name: "one lost its data, one is stopped",
       withData: "ab",
       healthy: "",

@@ -11,7 +11,10 @@ extension Fleet.Member {
     let line: String = try await run(
       Etcd.hashScript,
       or: "cannot compare its etcd member with the others",
-      remedy: "the member must run, and the host needs etcdctl"
+      remedy: """
+        if the host lacks etcdctl, add a source that has it to spec.artifacts.sources; else start \
+        its member; then run `kubewright up`
+        """
     )
     return Digest(of: line)
   }

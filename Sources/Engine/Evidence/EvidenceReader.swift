@@ -33,6 +33,13 @@ package struct EvidenceReader: Sendable {
       }
     }
     var evidence = Evidence(cluster, hosts: try await hosts(login.value))
+    // A member may have answered before it noticed the loss of the hosts that have timed out since.
+    for (index, first) in evidence.hosts.enumerated()
+    where first.member.value?.hasLeader == true && evidence.reachesOnlyMinority {
+      guard let member = surveyor.fleet[first.name] else { continue }
+      evidence.hosts[index] = (try? await host(first.spec, member, login.value)) ?? first
+      evidence.hosts[index].strayData = first.strayData
+    }
     evidence.tokenKeys = ((try? PKIStore(directory: surveyor.state.pki).tokenKeys()) ?? []).map {
       Digest(of: $0)
     }

@@ -24,6 +24,11 @@ package struct Evidence: Sendable {
 
   func hosts(with role: Role) -> [HostEvidence] { hosts.filter { $0.spec.roles.contains(role) } }
 
+  /// Whether the hosts of etcd that answer are too few for its quorum.
+  package var reachesOnlyMinority: Bool {
+    hosts(with: .etcd).count { $0.fault == nil } * 2 <= hosts(with: .etcd).count
+  }
+
   /// The hash of the data that most members of etcd have.
   var majorityHash: Digest? {
     let members: [HostEvidence] = hosts(with: .etcd)

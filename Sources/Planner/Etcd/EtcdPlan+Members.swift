@@ -118,7 +118,12 @@ extension EtcdPlan {
     guard healthy.isEmpty || !Quorum(of: voters.count).isReached(by: voters.count - dead) else {
       return
     }
-    throw EtcdRefusal.noQuorum(dead: dead, of: voters.count, healthy: healthy, rescue)
+    let names: [String] = found.members.filter { !$0.isLearner }.map(\.name)
+    throw EtcdRefusal.noQuorum(
+      of: names,
+      healthy: healthy.filter { !learners.contains($0) },
+      rescue
+    )
   }
 }
 

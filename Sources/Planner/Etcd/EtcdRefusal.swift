@@ -90,16 +90,13 @@ package enum EtcdRefusal {
     )
   }
 
-  static func noQuorum(dead: Int, of voters: Int, healthy: [String], _ rescue: EtcdRescue)
-    -> Failure
-  {
-    let count =
-      dead > 0
-      ? "\(dead) of \(voters) members are not healthy" : "no host of the spec has a voting member"
-    return Failure(
+  static func noQuorum(of voters: [String], healthy: [String], _ rescue: EtcdRescue) -> Failure {
+    Failure(
       .state,
-      "etcd has lost its quorum, so no host can join or leave: \(count)",
-      why: "healthy: \(healthy.isEmpty ? "none" : healthy.joined(separator: ", "))",
+      "etcd has lost its quorum, so no host can join or leave: "
+        + "\(voters.count - healthy.count) of \(voters.count) members are not healthy, or not in the spec",
+      why: "members: \(TerminalText.escape(voters.joined(separator: ", "))); "
+        + "healthy: \(healthy.isEmpty ? "none" : healthy.joined(separator: ", "))",
       remedy: regainQuorum(rescue)
     )
   }

@@ -10,7 +10,13 @@ enum EtcdAlarm: Rule {
     let alarmed: [HostEvidence] = evidence.hosts.filter { $0.member.value?.isCorrupt == true }
     guard !alarmed.isEmpty else { return [] }
     let hashes: [String] = alarmed.compactMap { $0.member.value?.hash?.short }
-    let disarm: String = "\(Remedies.up), which compares the members and disarms the alarm"
+    let unknown: [String] = alarmed.filter { $0.member.value?.hash == nil }.map(\.name)
+    let supply: String =
+      "if etcdctl is missing on \(unknown.joined(separator: ", ")), add a source that has it to "
+      + "spec.artifacts.sources; then "
+    let disarm: String =
+      (unknown.isEmpty ? "" : supply)
+      + "\(Remedies.up), which compares the members and disarms the alarm"
     let choose: [String?] = [
       "no majority has the same data; if a member does not answer, start it",
       "continue with the data of a member that you trust: `kubewright restore --from HOST`",

@@ -15,8 +15,7 @@ enum HostUnreachable: Rule {
       let isVital = evidence.api.error != nil && host.spec.roles.contains(.controlPlane)
       let members = evidence.hosts(with: .etcd)
       let isMinorityLeft =
-        members.count { $0.fault == nil } * 2 <= members.count
-        && (members.count == 1 || evidence.api.value == nil && !evidence.hasQuorum())
+        evidence.reachesOnlyMinority && (members.count == 1 || evidence.api.value == nil)
       let needsRestore =
         host.spec.roles.contains(.etcd)
         && (isMinorityLeft || !EtcdQuorum.findings(in: evidence).isEmpty)
@@ -31,7 +30,7 @@ enum HostUnreachable: Rule {
         remedies: [
           "start the machine, or repair its network; then run `kubewright up`", failure.remedy,
           needsRestore
-            ? "if it is lost, put another in its place in the spec, and use `kubewright restore`"
+            ? "if it is lost, so is etcd's quorum: put another in its place in the spec, and use `kubewright restore`"
             : "if it is lost, put another in its place or take it out of the spec, and run `kubewright up`",
         ]
       )
