@@ -45,7 +45,7 @@ extension ClusterSession {
       let command: String = "kubewright certs rotate-ca \(name.rawValue)"
       found.append(.rotation(of: "the \(name.rawValue) CA", command: command))
     }
-    if store.encryptionKeyRotation() != .none {
+    if try store.encryptionKeyRotation() != .none {
       found.append(.rotation(of: "the key for Secrets", command: "kubewright secrets rotate-key"))
     }
     if try store.tokenKeyRotation() != .none {

@@ -28,7 +28,7 @@ package protocol CredentialStore: Sendable {
 
   // How the key that encrypts secrets is replaced.
 
-  func encryptionKeyRotation() -> RotationPhase
+  func encryptionKeyRotation() throws -> RotationPhase
   func addEncryptionKey() throws
   func useNewEncryptionKey() throws
   func removeOldEncryptionKeys() throws

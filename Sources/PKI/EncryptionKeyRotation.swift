@@ -20,8 +20,8 @@ extension PKIStore {
   /// How far a replacement has come: servers read with a new key, then they write with it.
   ///
   /// Old keys alone tell nothing, because a restore brings some back.
-  package func encryptionKeyRotation() -> RotationPhase {
-    if !files.numbers(with: ".new").isEmpty { return .trusted }
+  package func encryptionKeyRotation() throws -> RotationPhase {
+    if try !files.numbers(with: ".new").isEmpty { return .trusted }
     return access(files.absolute(PKIPath.changesSecrets), F_OK) == 0 ? .signing : .none
   }
 
@@ -29,7 +29,7 @@ extension PKIStore {
   ///
   /// Its name is unique, because a folder from an old backup counts the same numbers again.
   package func addEncryptionKey() throws {
-    let number = (files.numbers(with: ".key") + files.numbers(with: ".new")).max() ?? 0
+    let number = try (files.numbers(with: ".key") + files.numbers(with: ".new")).max() ?? 0
     let name: String = "key\(number + 1)-\(String(UInt32.random(in: 1 << 28 ... .max), radix: 16))"
     let text = Sensitive("\(name):\(EncryptionKey.randomText().revealText())")
     try files.commit([.secret(PKIPath.newEncryptionKey(number + 1), text)])
@@ -37,7 +37,7 @@ extension PKIStore {
 
   /// Makes the new key the one that servers write with.
   package func useNewEncryptionKey() throws {
-    for number in files.numbers(with: ".new") {
+    for number in try files.numbers(with: ".new") {
       guard let bytes = try files.read(PKIPath.newEncryptionKey(number)) else { continue }
       try files.commit([
         .secret(PKIPath.encryptionKey(number), Sensitive(bytes)),
@@ -49,7 +49,7 @@ extension PKIStore {
 
   /// Takes all keys but the newest from the API servers, and keeps them for restores.
   package func removeOldEncryptionKeys() throws {
-    for number in files.numbers(with: ".key").sorted().dropLast() {
+    for number in try files.numbers(with: ".key").sorted().dropLast() {
       guard let bytes = try files.read(PKIPath.encryptionKey(number)) else { continue }
       try files.commit([.secret(PKIPath.retiredEncryptionKey(number), Sensitive(bytes))])
       try files.remove([PKIPath.encryptionKey(number)])
@@ -84,8 +84,8 @@ extension EncryptionKey {
 
 extension PKIFiles {
   /// The numbers of the encryption keys whose files end so.
-  func numbers(with suffix: String) -> [Int] {
-    names(in: PKIPath.encryption).compactMap { name in
+  func numbers(with suffix: String) throws -> [Int] {
+    try names(in: PKIPath.encryption).compactMap { name in
       guard name.hasPrefix("key"), name.hasSuffix(suffix) else { return nil }
       return Int(name.dropFirst(3).dropLast(suffix.count))
     }

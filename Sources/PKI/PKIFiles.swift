@@ -95,8 +95,8 @@ struct PKIFiles: Sendable {
   }
 
   /// Returns the sorted names in a folder; none if it does not exist.
-  func names(in folder: String) -> [String] {
-    ((try? FileManager.default.contentsOfDirectory(atPath: absolute(folder))) ?? []).sorted()
+  func names(in folder: String) throws -> [String] {
+    try FolderListing.names(in: absolute(folder))
   }
 
   /// Creates the folders, restores the modes of folders and keys, and removes temporary files.
@@ -108,7 +108,7 @@ struct PKIFiles: Sendable {
       }
       StateOwner.keep(path)
       guard chmod(path, 0o700) == 0 else { throw failure("set the mode of", path) }
-      for name in names(in: folder) {
+      for name in try names(in: folder) {
         if name.hasSuffix(".tmp") {
           guard unlink("\(path)/\(name)") == 0 else { throw failure("remove", "\(path)/\(name)") }
         } else if name.hasSuffix(".key") || name.hasSuffix(".retired") {

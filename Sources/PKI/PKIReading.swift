@@ -69,7 +69,7 @@ struct PKIReading: Sendable {
   /// A key that not all servers know yet comes last, because they write with the first.
   func encryptionKeys() throws -> [EncryptionKey] {
     let paths =
-      files.numbers(with: ".key").sorted(by: >).map { ($0, PKIPath.encryptionKey($0)) }
+      try files.numbers(with: ".key").sorted(by: >).map { ($0, PKIPath.encryptionKey($0)) }
       + files.numbers(with: ".new").map { ($0, PKIPath.newEncryptionKey($0)) }
     return try paths.map { try encryptionKey($0, at: $1) }
   }

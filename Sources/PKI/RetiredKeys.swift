@@ -69,7 +69,7 @@ extension PKIStore {
   /// The keys that API servers have ever written with.
   private func storedKeys() throws -> [StoredKey] {
     let paths: [(Int, String)] =
-      files.numbers(with: ".key").map { ($0, PKIPath.encryptionKey($0)) }
+      try files.numbers(with: ".key").map { ($0, PKIPath.encryptionKey($0)) }
       + files.numbers(with: ".retired").map { ($0, PKIPath.retiredEncryptionKey($0)) }
     return try paths.map { number, path in
       let key: EncryptionKey = try PKIReading(files: files).encryptionKey(number, at: path)

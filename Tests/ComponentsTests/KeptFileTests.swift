@@ -49,6 +49,9 @@ import Values
     let after = try resources(context)
     #expect(after.map(\.id) == before.map(\.id))
     #expect(HostScript.changes(from: before, to: after) == [])
+    for case .image(let image) in after {
+      #expect((image.isOCILayout == nil) == image.archive.hasSuffix(Self.archive))
+    }
     let sent = HostScript.changes(desired: after, observed: [:], manifest: []).map(\.id)
     #expect(
       !sent.contains { $0.kind == Binary.kind && optional.contains(where: $0.name.hasSuffix) }

@@ -94,9 +94,11 @@ import Values
     }
     #expect(try await names() == ["key1"])
     try store.addEncryptionKey()
-    #expect(try await names() == ["key1", "key2"] && store.encryptionKeyRotation() == .trusted)
+    #expect(try await names() == ["key1", "key2"])
+    #expect(try store.encryptionKeyRotation() == .trusted)
     try store.useNewEncryptionKey()
-    #expect(try await names() == ["key2", "key1"] && store.encryptionKeyRotation() == .signing)
+    #expect(try await names() == ["key2", "key1"])
+    #expect(try store.encryptionKeyRotation() == .signing)
     #expect(try folder.mode("pki/encryption/key2.key") == 0o600)
 
     let backup = folder.path + "/backup"
@@ -119,7 +121,7 @@ import Values
     #expect(try store.heldKeys(withBackup: backup)?.retired == ["key1"])
     try store.recallEncryptionKeys(named: ["key1"], withBackup: backup)
     #expect(try await names() == ["key2", "key1"], "an old copy of etcd needs its key")
-    #expect(store.encryptionKeyRotation() == .none, "the next replacement makes a new key")
+    #expect(try store.encryptionKeyRotation() == .none, "the next replacement makes a new key")
 
     try FileManager.default.createDirectory(
       atPath: folder.path + "/other",

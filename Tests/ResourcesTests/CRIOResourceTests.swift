@@ -208,6 +208,17 @@ struct CRIOResourceTests {
     )
   }
 
+  @Test("an archive that only the host has loads in either format", arguments: ["oci", "docker"])
+  func keptArchive(_ wrong: String) async throws {
+    let sandbox = try await Sandbox()
+    let strict = "#!/bin/sh\ncase $* in *\(wrong)-archive:*) exit 1 ;; esac\n" + Self.skopeo
+    try sandbox.write(strict, to: "/stub/skopeo", mode: 0o755)
+    var image = Self.image
+    image.isOCILayout = nil
+    try await sandbox.converge([.image(image)])
+    #expect(try await sandbox.changes(for: [.image(image)]).isEmpty)
+  }
+
   @Test("monitors and pinned namespaces go, and nobody else's", arguments: Userland.allCases)
   func footprint(_ userland: Userland) async throws {
     let sandbox = try await Sandbox(userland)

@@ -61,6 +61,16 @@ struct FilterProbeTests {
     #expect(none.firewalld == nil && !none.filtersInput && none.filterChains == nil)
   }
 
+  @Test(arguments: Userland.allCases, ["/stub/firewall-cmd", "/run/dbus/system_bus_socket"])
+  func aFailingSystemctlHidesNoService(_ userland: Userland, _ sign: String) async throws {
+    let sandbox = try await Sandbox(userland)
+    for path in ["/stub/systemctl", sign] {
+      try sandbox.write("#!/bin/sh\necho timed out >&2\nexit 1\n", to: path, mode: 0o755)
+    }
+    let result = try await sandbox.run(Probe.program())
+    #expect(Int(result.exitCode) == Probe.silentSystemd && result.error.contains("timed out"))
+  }
+
   @Test("filters for IPv6 alone", arguments: Userland.allCases)
   func ipv6(_ userland: Userland) async throws {
     let dropping =

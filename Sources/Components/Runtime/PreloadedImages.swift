@@ -23,7 +23,7 @@ struct PreloadedImages: Component {
     var file: String
     /// At least one.
     var references: [String]
-    var isOCILayout = false
+    var isOCILayout: Bool? = false
     var reason: String
   }
 
@@ -104,7 +104,7 @@ struct PreloadedImages: Component {
           references: archive.images.map {
             engine == Docker.name ? $0.familiar : $0.description
           },
-          isOCILayout: archive.isOCILayout,
+          isOCILayout: archive.isKept ? nil : archive.isOCILayout,
           reason: "Provided by you, so that hosts need no registry."
         )
       }

@@ -70,6 +70,16 @@ struct ScriptedHost: HostAccess {
   func probe() async throws -> ProbeResult {
     let asked = Probe.clock()
     let result = try await read(Probe.program())
+    // A run can leave this host out, like one that does not answer at all.
+    guard result.exitCode != Probe.silentSystemd else {
+      throw Failure(
+        .deadline,
+        host: transport.host,
+        "systemd does not answer",
+        why: result.standardError,
+        remedy: "if `systemctl status` still fails on the host, reboot it"
+      )
+    }
     guard result.exitCode == 0 else {
       throw Failure(
         .preflight,

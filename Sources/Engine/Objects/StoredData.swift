@@ -12,8 +12,14 @@ import Values
 struct StoredData {
   private let api: KubernetesAPI
   private var lists: [String: [APIObject]] = [:]
-  /// By identity; nil for an owner that no longer exists.
-  private var owners: [String: APIObject?] = [:]
+  /// By identity.
+  private var owners: [String: Owner] = [:]
+
+  private enum Owner {
+    case live(APIObject)
+    case gone
+    case unreadable
+  }
 
   private static let claim = "PersistentVolumeClaim"
   private static let volume = "PersistentVolume"
@@ -24,7 +30,9 @@ struct StoredData {
   mutating func addingLosses(to removals: [ObjectRemoval]) async throws -> [ObjectRemoval] {
     var removals = removals
     func deleted() -> [APIObject] { removals.filter { $0.patch == nil }.compactMap(\.live) }
-    let leaving = Set(try await dependents(of: deleted()).map(\.object.identity))
+    let leaving = Set(
+      try await dependents(of: deleted()).filter { $0.unread == nil }.map(\.object.identity)
+    )
     for (index, removal) in removals.enumerated() where removal.patch == nil {
       guard let secret = removal.live, secret.isSecret, !secret.isTemporaryHook,
         !Addons.isCopyOfCredential(secret)
@@ -79,11 +87,16 @@ struct StoredData {
   }
 
   private struct Dependent {
-    let object: APIObject
+    var object: APIObject
     /// The deleted object that takes it along.
     let root: APIObject
+    /// An owner that cannot be read, so that any deleted object may be the root.
+    var unread: APIObject?
 
-    var loss: Loss { Loss(of: object, "it goes with \(root.title)") }
+    var loss: Loss {
+      let doubt: String? = unread.map { "it may go too: the API cannot read its owner \($0.title)" }
+      return Loss(of: object, doubt ?? "it goes with \(root.title)")
+    }
   }
 
   private mutating func dependents(of deleted: [APIObject]) async throws -> [Dependent] {
@@ -94,47 +107,61 @@ struct StoredData {
     for namespace in namespaces {
       for kind in [Self.claim, "Secret"] + (isEverywhere ? [Self.volume] : []) {
         for object in try await list(kind, in: namespace) {
-          guard let root = try await root(of: object, among: deleted) else { continue }
-          found.append(Dependent(object: object, root: root))
+          if let dependent = try await trace(object, to: deleted) { found.append(dependent) }
         }
       }
     }
     return found
   }
 
-  /// Returns one of `deleted` that takes `object` along: it goes when it has no owner left.
-  private mutating func root(of object: APIObject, among deleted: [APIObject], seen: [String] = [])
-    async throws -> APIObject?
+  /// Finds one of `deleted` that takes `object` along: it goes when it has no owner left.
+  private mutating func trace(_ object: APIObject, to deleted: [APIObject], seen: [String] = [])
+    async throws -> Dependent?
   {
     guard !seen.contains(object.identity) else { return nil }
-    var result = object.kind == Self.claim ? deleted.first { $0.takesAlong(claim: object) } : nil
+    let near: [APIObject] = deleted.filter {
+      $0.namespace == nil || $0.namespace == object.namespace
+    }
+    var found: [Dependent] = near.filter {
+      object.kind == Self.claim && $0.takesAlong(claim: object)
+    }
+    .map { Dependent(object: object, root: $0) }
     for owner in object.owners {
-      let root = deleted.first {
-        $0.groupKind == owner.groupKind && $0.name == owner.name
-          && ($0.namespace == nil || $0.namespace == owner.namespace)
+      if let root = near.first(where: { $0.groupKind == owner.groupKind && $0.name == owner.name })
+      {
+        found.append(Dependent(object: object, root: root))
+        continue
       }
-      if let root {
-        result = root
-      } else if let live = try await read(owner) {
-        result = try await self.root(of: live, among: deleted, seen: seen + [object.identity])
-        if result == nil { return nil }
+      switch try await read(owner) {
+      case .gone: continue
+      case .unreadable:
+        guard let root = near.first else { return nil }
+        found.append(Dependent(object: object, root: root, unread: owner))
+      case .live(let live):
+        guard var next = try await trace(live, to: deleted, seen: seen + [object.identity]) else {
+          return nil
+        }
+        next.object = object
+        found.append(next)
       }
     }
-    return result
+    return found.first { $0.unread != nil } ?? found.last
   }
 
-  private mutating func read(_ owner: APIObject) async throws -> APIObject? {
+  private mutating func read(_ owner: APIObject) async throws -> Owner {
     if let known = owners[owner.identity] { return known }
-    var live: JSONValue?
+    var found: Owner = .gone
     do {
-      if let resource = try await api.resources(of: [], kinds: [owner.groupKind])[owner.groupKind] {
-        live = try await api.get(resource.path(name: owner.name, namespace: owner.namespace))
+      if let resource = try await api.resources(of: [], kinds: [owner.groupKind])[owner.groupKind],
+        let live = try await api.get(resource.path(name: owner.name, namespace: owner.namespace))
+      {
+        found = .live(APIObject(live, reason: ""))
       }
     } catch let failure as Failure where failure.isServerError {
-      // The run may be what removes or repairs the webhook of this kind.
+      // The run goes on: it may be what removes or repairs the webhook of this kind.
+      found = .unreadable
     }
-    let found = live.map { APIObject($0, reason: "") }
-    owners.updateValue(found, forKey: owner.identity)
+    owners[owner.identity] = found
     return found
   }
 

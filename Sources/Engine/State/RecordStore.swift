@@ -52,7 +52,7 @@ final class RecordFiles: RecordStore {
   }
 
   func facts() throws -> [String: HostFacts] {
-    let names = (try? FileManager.default.contentsOfDirectory(atPath: path + "/facts")) ?? []
+    let names: [String] = try FolderListing.names(in: path + "/facts")
     var facts: [String: HostFacts] = [:]
     for name in names where name.hasSuffix(".json") {
       facts[String(name.dropLast(5))] = try JSONRecord.read("\(path)/facts/\(name)")
@@ -80,7 +80,7 @@ enum JSONRecord {
 
   /// nil if there is no such file.
   static func bytes(of file: String) throws -> Data? {
-    guard access(file, F_OK) == 0 else { return nil }
+    guard access(file, F_OK) == 0 || errno == EACCES else { return nil }
     do {
       return try Data(contentsOf: URL(filePath: file))
     } catch {

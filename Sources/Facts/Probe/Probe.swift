@@ -14,6 +14,9 @@ package enum Probe {
   package static let keepalivedConfiguration = "/etc/kubernetes/keepalived.conf"
   package static let networkScript = "/usr/local/libexec/kubewright-network"
 
+  /// The script's exit code if systemd does not answer.
+  package static let silentSystemd: Int = 69
+
   /// Release files of Arista EOS.
   static let releaseFiles = ["/etc/Eos-release", "/etc/arista-release"]
 
@@ -103,7 +106,7 @@ package enum Probe {
       "storage_folders": storageFolders, "manifests": [manifestPath, flashManifestPath],
       "static_pods": staticPods, "program_folders": programFolders,
       "keepalived_configuration": [keepalivedConfiguration], "network_script": [networkScript],
-      "snapshot_folder": [HostSnapshot.folder],
+      "snapshot_folder": [HostSnapshot.folder], "silent_systemd": [String(silentSystemd)],
     ]
     let settings = lists.sorted { $0.key < $1.key }.map { name, words in
       "\(name)=\(Shell.quote(words.joined(separator: " ")))"

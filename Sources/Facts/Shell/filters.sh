@@ -11,9 +11,9 @@ filters() {
   if command -v ip6tables >/dev/null 2>&1; then
     input_rules ip6tables | while read -r line; do printf 'rule6 %s\n' "$line"; done
   fi
-  if command -v firewall-cmd >/dev/null 2>&1 &&
-    [ "$(systemctl is-active firewalld.service 2>/dev/null)" = active ]; then
-    printf 'firewalld %s\n' "$(firewalld_version)"
+  if command -v firewall-cmd >/dev/null 2>&1; then
+    ask_systemd is-active firewalld.service
+    case $answer in active | reloading) printf 'firewalld %s\n' "$(firewalld_version)" ;; esac
   fi
   command -v nft >/dev/null 2>&1 || return 0
   nft list tables 2>/dev/null | while read -r _ family table; do

@@ -198,10 +198,20 @@ firmware() {
   first_line product-uuid /sys/class/dmi/id/product_uuid
 }
 
+# ask_systemd ARGUMENT...: sets $answer. Without one the probe ends, because a run would remove the
+# settings for a service that seems to be absent.
+ask_systemd() {
+  answer=$(systemctl "$@" 2>/dev/null)
+  [ -z "$answer" ] && [ -d /run/systemd/system ] || return 0
+  answer=$(systemctl "$@")
+  [ -n "$answer" ] || exit "$silent_systemd"
+}
+
 # logind: prints whether logind is installed, if there is a bus by which to reach it.
 logind() {
   [ -e /run/dbus/system_bus_socket ] || return 0
-  printf 'logind %s\n' "$(systemctl show -p LoadState systemd-logind.service 2>/dev/null)"
+  ask_systemd show -p LoadState systemd-logind.service
+  printf 'logind %s\n' "$answer"
 }
 
 # CAP_SYS_TIME is capability 25.
@@ -268,7 +278,8 @@ managed_instance() {
 docker_driver() {
   file=/etc/docker/daemon.json driver=''
   [ -e "$file" ] || return 0
-  if [ "$(systemctl is-active docker.service 2>/dev/null)" = active ]; then
+  ask_systemd is-active docker.service
+  if [ "$answer" = active ]; then
     driver=$(docker info -f '{{.CgroupDriver}}' 2>/dev/null)
   fi
   [ -n "$driver" ] || grep -q : "$file" || return 0

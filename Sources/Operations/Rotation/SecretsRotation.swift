@@ -34,12 +34,12 @@ package struct SecretsRotation: Sendable {
 
   private func rotate() async throws -> Int {
     try await steps.begin(at: store.encryptionKeyRotation())
-    if store.encryptionKeyRotation() == .none {
+    if try store.encryptionKeyRotation() == .none {
       try await steps.change("a new key, which all API servers can read with") {
         try store.addEncryptionKey()
       }
     }
-    if store.encryptionKeyRotation() == .trusted {
+    if try store.encryptionKeyRotation() == .trusted {
       try await steps.apply()
       try await steps.change("all API servers write with the new key") {
         try store.useNewEncryptionKey()

@@ -9,11 +9,14 @@ extension ContainerImage {
 
   /// The statements that copy the archive's images under all their names.
   var importingIntoCRIO: String {
-    ([reference] + aliases).map { name in
-      // Early releases of skopeo accept no name here, and need none for a single image.
-      let source =
-        "\(isOCILayout ? "oci" : "docker")-archive:\(archive)" + (aliases.isEmpty ? "" : ":\(name)")
-      return "import_crio_image \(Shell.command([name, source, storageDriver])) || return 1\n"
+    let formats: [String] = isOCILayout.map { [$0 ? "oci" : "docker"] } ?? ["docker", "oci"]
+    return ([reference] + aliases).map { name -> String in
+      let attempts: [String] = formats.map { format -> String in
+        // Early releases of skopeo accept no name here, and need none for a single image.
+        let source: String = "\(format)-archive:\(archive)" + (aliases.isEmpty ? "" : ":\(name)")
+        return "import_crio_image \(Shell.command([name, source, storageDriver]))"
+      }
+      return attempts.joined(separator: " || ") + " || return 1\n"
     }.joined()
   }
 

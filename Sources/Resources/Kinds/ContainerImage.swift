@@ -11,7 +11,9 @@ package struct ContainerImage: Sendable, Equatable {
   /// The archive's path on the host; a `Binary` installs it.
   package var archive: String
   /// Whether the archive is an OCI image layout instead of the output of `docker save`.
-  package var isOCILayout: Bool
+  ///
+  /// nil if only the host has the archive.
+  package var isOCILayout: Bool?
   /// `containerd`, `docker` or `crio`.
   package var engine: String
   /// The storage driver of CRI-O's store, which skopeo needs to know.
@@ -22,7 +24,7 @@ package struct ContainerImage: Sendable, Equatable {
     reference: String,
     aliases: [String] = [],
     archive: String,
-    isOCILayout: Bool = false,
+    isOCILayout: Bool? = false,
     engine: String,
     storageDriver: String = "",
     reason: String
