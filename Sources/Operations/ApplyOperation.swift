@@ -41,7 +41,9 @@ package struct ApplyOperation: Sendable {
 
   package func run() async throws -> Outcome {
     if intent == .up { await approval.begin(with: try? await NamedContents(of: session.cluster)) }
-    return try await session.exclusively(createsState: false) { try await run(after: []) }
+    return try await session.exclusively(createsState: false, readsFirst: true) {
+      try await run(after: [])
+    }
   }
 
   /// Observes, decides and acts, and then does what the plan says follows it.
@@ -67,6 +69,7 @@ package struct ApplyOperation: Sendable {
       return .declined
     }
     if !plan.isEmpty {
+      try await session.state.confirmLock()
       try session.createState()
       if verifies { try session.state.record(hasPendingChecks: true) }
       if intent == .up { try recordStart(of: plan) }
@@ -106,6 +109,7 @@ package struct ApplyOperation: Sendable {
     guard verifies, try session.state.hasPendingChecks(),
       try await !gate.lacksNetwork(found.survey.workers)
     else { return [] }
+    try await session.state.confirmLock()
     await session.events(.phase("verify"))
     let checks = try await VerifyOperation(session).run(
       found.clients,

@@ -19,17 +19,21 @@ extension ClusterSession {
   /// It locks the state folder, and then the hosts that have shared state. At the end it stores the
   /// changed state there. An operation inside another one has its locks already.
   ///
-  /// Without `createsState`, a missing state folder stays missing until `createState`.
+  /// Without `createsState`, a missing state folder stays missing until `createState`. A body that
+  /// `readsFirst` begins before former control planes answer, and confirms the lock before it writes.
   /// - Throws: `Failure` (`locked`) if another run has a lock; the errors of `body`.
   package func exclusively<Result: Sendable>(
     createsState: Bool = true,
+    readsFirst: Bool = false,
     _ body: () async throws -> Result
   ) async throws -> Result {
     guard Self.claim == nil else { return try await body() }
     let claim = Claim()
     defer { claim.lock.withLock { $0 = nil } }
     if createsState || state.exists { try claim.lock.withLock { $0 = try state.lock() } }
-    return try await Self.$claim.withValue(claim) { try await OperatorLock.with(self, body) }
+    return try await Self.$claim.withValue(claim) {
+      try await OperatorLock.with(self, readsFirst: readsFirst, body)
+    }
   }
 
   /// Creates and locks the state folder inside `exclusively`, unless that has happened.

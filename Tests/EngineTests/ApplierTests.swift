@@ -169,7 +169,7 @@ import Values
       let lost = Failure(.locked, "lost")
       let sharing = StateFolder.Sharing(
         push: {},
-        confirmLock: { if try !state.read().changedWorkers.isEmpty { throw lost } }
+        confirmLock: { _ in if try !state.read().changedWorkers.isEmpty { throw lost } }
       )
       let steps = ["a", "b"].map { Step(action: .record(.changing), hosts: [$0]) }
       let run = applier([], resources: [], state: state)

@@ -23,6 +23,9 @@ struct FolderHost: Transport {
     deadline: Duration,
     onLine: @Sendable (String) async -> Void
   ) async throws -> ScriptResult {
+    while FileManager.default.fileExists(atPath: "\(folder)/silent") {
+      try await Task.sleep(for: .milliseconds(50))
+    }
     if FileManager.default.fileExists(atPath: "\(folder)/down") {
       throw Failure(.unreachable, "no route")
     }

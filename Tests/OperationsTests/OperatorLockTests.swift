@@ -136,6 +136,23 @@ import Values
     try await locked(spec, former: "abc")
   }
 
+  @Test(.timeLimit(.minutes(5)), arguments: [false, true])
+  func `only a write waits for a former control plane`(writes: Bool) async throws {
+    try await locked("a") { _ in
+      try scratch.write("", to: "a/silent")
+      let text = await error {
+        try await with("b", former: "a") { session in
+          try await OperatorLock.with(session, readsFirst: true) {
+            try await session.state.share()
+            if writes { try scratch.remove("a/silent") }
+            try await session.state.confirmLock(writes: writes)
+          }
+        }
+      }
+      #expect(writes ? text.hasPrefix("another operator") : text.isEmpty, "\(text)")
+    }
+  }
+
   @Test func `the only host is locked again after its reboot`() async throws {
     try await locked("a") { state in
       try scratch.remove("a/run")

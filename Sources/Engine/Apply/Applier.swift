@@ -39,6 +39,11 @@ package struct Applier: Sendable {
   static let continueRemedy: Remedy =
     "fix the cause, then \(.runAgain): it continues where it stopped"
 
+  /// The steps of an empty plan that change neither hosts nor the API.
+  private static let reading: [Step.Action] = [
+    .record(.unchanged), .wait(.ready), .wait(.rolledOut),
+  ]
+
   private var survey: Survey { found.survey }
   private var state: StateFolder { surveyor.state }
   private var health: StageHealth { StageHealth(survey: survey, fleet: fleet, gate: gate) }
@@ -57,7 +62,7 @@ package struct Applier: Sendable {
         if index < lastWait {
           noted.watches = try await followers.baseline(noted.watches, before: step)
         }
-        try await state.confirmLock()
+        try await state.confirmLock(writes: !Self.reading.contains(step.action))
         try await KubernetesAPI.outlastingRecovery {
           try await run(step, &noted, &resolved, &downloads)
         }

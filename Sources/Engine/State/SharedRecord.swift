@@ -32,11 +32,11 @@ extension StateFolder {
   /// Source: swiftlang/swift, pull request 88321.
   package struct Sharing: Sendable {
     let push: @Sendable () async throws -> Void
-    let confirmLock: @Sendable () async throws -> Void
+    let confirmLock: @Sendable (_ writes: Bool) async throws -> Void
 
     package init(
       push: @escaping @Sendable () async throws -> Void,
-      confirmLock: @escaping @Sendable () async throws -> Void
+      confirmLock: @escaping @Sendable (_ writes: Bool) async throws -> Void
     ) {
       (self.push, self.confirmLock) = (push, confirmLock)
     }
@@ -52,8 +52,12 @@ extension StateFolder {
   package func share() async throws { try await Self.sharing?.push() }
 
   /// Takes the operators' lock again where the run has lost it, if the state is shared.
+  ///
+  /// If the run `writes` next, this also waits for the answers of former control planes.
   /// - Throws: `Failure` or `Failures` if the run must stop.
-  package func confirmLock() async throws { try await Self.sharing?.confirmLock() }
+  package func confirmLock(writes: Bool = true) async throws {
+    try await Self.sharing?.confirmLock(writes)
+  }
 
   /// nil if the state is on this machine only.
   package func shared() throws -> SharedRecord? {

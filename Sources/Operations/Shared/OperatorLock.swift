@@ -16,6 +16,8 @@ actor OperatorLock {
   private let voters: [String]
   /// Also on former control planes, where an operator with the former spec looks for the lock.
   private let holds: [String: HostHold]
+  /// Asks the former control planes, of which a dead one takes an SSH timeout; nil once they count.
+  private var asking: Task<Void, Never>?
   /// Why the run has lost the lock for good.
   private var loss: (any Error)?
 
@@ -44,6 +46,7 @@ actor OperatorLock {
   ///   planes can be locked; the errors of `body`.
   static func with<Result: Sendable>(
     _ session: ClusterSession,
+    readsFirst: Bool = false,
     _ body: () async throws -> Result
   ) async throws -> Result {
     guard try session.state.shared() != nil else { return try await body() }
@@ -51,12 +54,17 @@ actor OperatorLock {
     let (shared, silent) = (SharedState(session), SilentHosts())
     let patience: Duration = session.minimumTimeout.limit(.seconds(120))
     let sharing = StateFolder.Sharing(
-      push: { try await shared.push(sparing: silent) },
-      confirmLock: { try await lock.confirm(within: patience) }
+      push: {
+        try await lock.confirm(within: patience, writes: false)
+        if try await lock.hasNewState() { try await shared.push(sparing: silent) }
+      },
+      confirmLock: { try await lock.confirm(within: patience, writes: $0) }
     )
     do {
       let isBooting: Bool = try session.state.read().reboot?.boots.isEmpty == false
+      await lock.askFormerHosts()
       _ = try await lock.take(within: isBooting ? patience : .zero, attempts: 5)
+      if !readsFirst { try await lock.awaitFormerHosts() }
       try await shared.settle()
       let result: Result
       do {
@@ -81,10 +89,36 @@ actor OperatorLock {
     return twice > voters.count || twice == voters.count && held.isSuperset(of: voters.prefix(1))
   }
 
+  private func askFormerHosts() {
+    let former: [HostHold] = holds.filter { !voters.contains($0.key) }.map(\.value)
+    asking = Task {
+      await withTaskGroup(of: Void.self) { group in
+        for hold in former { group.addTask { await hold.take(attempts: 5) } }
+      }
+    }
+  }
+
+  private func awaitFormerHosts() async throws {
+    guard let task = asking else { return }
+    await withTaskCancellationHandler {
+      await task.value
+    } onCancel: {
+      task.cancel()
+    }
+    try Task.checkCancellation()
+    asking = nil
+    let found: Tally = await tally()
+    if let person = found.busy.values.max() { throw Self.failure(person) }
+    for name in found.versions.keys.sorted() where !voters.contains(name) {
+      await session.events(.note("this run also locks the former control plane \(name)"))
+    }
+  }
+
   /// Takes lost locks again, and checks that nobody has changed the cluster in between.
-  private func confirm(within patience: Duration) async throws {
+  private func confirm(within patience: Duration, writes: Bool = true) async throws {
     if let loss { throw loss }
     do {
+      if writes { try await awaitFormerHosts() }
       // It outlasts a new run that has got some of the hosts.
       guard let version = try await take(within: patience, attempts: 10) else { return }
       try await SharedState(session).settle()
@@ -97,15 +131,21 @@ actor OperatorLock {
 
   /// Without the lock, a new version would end the run of the operator who has it.
   private func pushIfHeld() async throws {
-    let state: StateFolder = session.state
-    guard state.hasAuthorities, try state.digest() != state.shared()?.digest else { return }
+    guard try hasNewState() else { return }
     do { try await confirm(within: .zero) } catch {
       return await session.events(SharedState.unshared)
     }
     try await SharedState(session).push()
   }
 
+  private func hasNewState() throws -> Bool {
+    let state: StateFolder = session.state
+    return try state.hasAuthorities && state.digest() != state.shared()?.digest
+  }
+
   private func release() async {
+    asking?.cancel()
+    await asking?.value
     for hold in holds.values { await hold.release() }
   }
 
@@ -151,7 +191,7 @@ actor OperatorLock {
 
   private func tally() async -> Tally {
     var found = Tally()
-    for (name, hold) in holds {
+    for (name, hold) in holds where asking == nil || voters.contains(name) {
       switch await hold.state {
       case .open: found.open.append(name)
       case .held(let version, _): found.versions[name] = version
