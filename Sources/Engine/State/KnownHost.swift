@@ -103,11 +103,9 @@ extension StateFolder {
       || knows(.etcd, among: survey.departures.map(\.host))
   }
 
-  /// Whether one of `specs` is where a host with this role was; the record omits this machine.
+  /// Whether one of `specs` is where the record has a host with this role.
   private func knows(_ role: Role, among specs: [HostSpec]) throws -> Bool {
-    let known: [KnownHost] = try knownHosts().filter { $0.roles.contains(role) }
-    guard !known.isEmpty else { return specs.contains { $0.ssh == nil && $0.roles.contains(role) } }
-    return known.contains { specs.contains(where: $0.isAt) }
+    try knownHosts().contains { $0.roles.contains(role) && specs.contains(where: $0.isAt) }
   }
 
   /// Adds the hosts of the spec.

@@ -94,7 +94,8 @@ package enum EtcdRefusal {
     Failure(
       .state,
       "etcd has lost its quorum, so no host can join or leave: "
-        + "\(voters.count - healthy.count) of \(voters.count) members are not healthy, or not in the spec",
+        + "\(voters.count - healthy.count) of \(voters.count) members are not healthy, "
+        + "or not in the spec",
       why: "members: \(TerminalText.escape(voters.joined(separator: ", "))); "
         + "healthy: \(healthy.isEmpty ? "none" : healthy.joined(separator: ", "))",
       remedy: regainQuorum(rescue)
