@@ -78,6 +78,22 @@ import Values
     #expect(String(describing: error).contains(item.testDescription))
   }
 
+  @Test func aSnapshotBesideTheStateOfAnotherClusterIsRefused() throws {
+    let data = try #require(DataReport(Self.report))
+    let proof = RestoreProof(
+      of: .backup(file: "a.db", data: Digest(of: "")),
+      data: data,
+      keys: HeldKeys(active: data.keys, authorities: [Digest(of: "other")]),
+      cameWithKeys: false,
+      recorded: nil,
+      installed: nil,
+      present: nil
+    )
+    let (_, cluster) = try Self.proof { _, _ in }
+    let failure = #expect(throws: Failure.self) { try proof.check(for: cluster) }
+    #expect(failure?.what.contains("from another cluster") == true)
+  }
+
   @Test func aReportThatIsCutOffIsNone() {
     #expect(DataReport(String(Self.report.prefix(Self.report.count / 2))) == nil)
   }

@@ -19,6 +19,7 @@ struct RestoreCommand: ConsoleCommand {
       that is newer than the data is lost. Pods on living hosts run on.
 
         kubewright restore my-cluster.backup   # also brings back the spec and the keys
+        kubewright restore etcd-DATE.db        # likewise, beside its etcd-DATE.state
         kubewright restore --from node-2       # the others are lost for good
         kubewright restore --from node-2 \\
           --snapshot /var/lib/etcd-snapshots/etcd-20261218T155103Z.db
@@ -31,7 +32,12 @@ struct RestoreCommand: ConsoleCommand {
 
   static let runName: String? = "restore"
 
-  @Argument(help: ArgumentHelp("The file that `kubewright backup` wrote.", valueName: "backup"))
+  @Argument(
+    help: ArgumentHelp(
+      "The file that `kubewright backup` wrote, or a snapshot beside its .state file.",
+      valueName: "backup"
+    )
+  )
   var backup: String?
 
   @Option(
@@ -88,12 +94,13 @@ struct RestoreCommand: ConsoleCommand {
     guard let backup else {
       return try await restore(RestoreInput(host: from ?? "", snapshot: snapshot), console)
     }
-    try ClusterBackup(backup).requireFile()
+    let files = try RestoreFiles(backup)
     let secret = try passphrase.existing()
     try await SecretFolder.with(besideSpec: spec.path) { folder in
-      try await ClusterBackup(backup).unpack(into: folder, passphrase: secret)
+      let kind = try await files.unpack(into: folder, passphrase: secret, needsData: !keysOnly)
       func restoreBackup() async throws {
-        try await restore(RestoreInput(backup: backup, unpackedIn: folder), in: folder, console)
+        let input = try RestoreInput(backup: backup, unpackedIn: folder, kind: kind)
+        try await restore(input, in: folder, sharingWith: kind == .pair ? secret : nil, console)
       }
       if dryRun, access(spec.path, F_OK) != 0 {
         throw Failure(
@@ -124,9 +131,13 @@ struct RestoreCommand: ConsoleCommand {
     }
   }
 
-  private func restore(_ input: RestoreInput, in folder: String? = nil, _ console: Console)
-    async throws
-  {
+  /// With `secret`, it shares the state again, so that the copies of new hosts have the keys too.
+  private func restore(
+    _ input: RestoreInput,
+    in folder: String? = nil,
+    sharingWith secret: Sensitive? = nil,
+    _ console: Console
+  ) async throws {
     try await spec.session(console, addresses: .restoring(backup: folder)) { session in
       let operation = RestoreOperation(
         session,
@@ -135,8 +146,14 @@ struct RestoreCommand: ConsoleCommand {
         mayContinue: !again
       )
       guard dryRun else {
-        return try await operation.run { try await console.agrees(to: $0, yes) }
-          .report(.text, console)
+        let outcome = try await operation.run { try await console.agrees(to: $0, yes) }
+        if case .applied = outcome, let secret, try session.state.shared() == nil {
+          // An error would make people repeat a restore that has succeeded.
+          do { try await SharedState(session).begin(passphrase: secret) } catch {
+            await console.say("warning: `kubewright state share` is still to do: \(error)")
+          }
+        }
+        return try await outcome.report(.text, console)
       }
       try await operation.dryRun { await console.out(RestoreText.render($0)) }
       await console.say("this was a dry run: nothing was changed")

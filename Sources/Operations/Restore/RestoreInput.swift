@@ -12,6 +12,8 @@ package struct RestoreInput: Sendable {
   let source: RestoreSource
   /// The folder of an unpacked backup.
   private let folder: String?
+  /// Whether the data and the keys come from one file, and so from one cluster.
+  private(set) var cameWithKeys: Bool = false
 
   /// The data of the member on `host`, or a snapshot in a file there.
   package init(host: String, snapshot: String?) {
@@ -20,11 +22,14 @@ package struct RestoreInput: Sendable {
   }
 
   /// - Throws: `Failure` (`invalidInput`) if its snapshot is not whole.
-  package init(backup file: String, unpackedIn folder: String) throws {
+  package init(backup file: String, unpackedIn folder: String, kind: RestoreFiles.Kind = .backup)
+    throws
+  {
     guard let digest = try EtcdSnapshotFile("\(folder)/\(ClusterBackup.database)").digest() else {
       throw Failure(.invalidInput, "the snapshot in the backup is damaged", remedy: "use another")
     }
     (source, self.folder) = (.backup(file: file, data: digest), folder)
+    cameWithKeys = kind == .backup
   }
 
   private var copy: StateFolder? { folder.map { StateFolder(unpackedIn: $0) } }

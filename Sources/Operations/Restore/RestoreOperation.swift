@@ -129,6 +129,7 @@ package struct RestoreOperation: Sendable {
         of: input.source,
         data: data,
         keys: keys,
+        cameWithKeys: input.cameWithKeys,
         recorded: try input.release(record),
         installed: try await observer.installedRelease(found),
         present: present

@@ -10,6 +10,7 @@ package struct RestoreProof: Sendable {
   private let source: RestoreSource
   private let data: DataReport
   private let keys: HeldKeys
+  private let cameWithKeys: Bool
   private let release: KubernetesVersion?
   private let installed: KubernetesVersion?
   private let present: Set<String>?
@@ -22,12 +23,13 @@ package struct RestoreProof: Sendable {
     of source: RestoreSource,
     data: DataReport,
     keys: HeldKeys,
+    cameWithKeys: Bool = false,
     recorded: KubernetesVersion?,
     installed: KubernetesVersion?,
     present: Set<String>?
   ) {
     (self.source, self.data, self.keys, self.present) = (source, data, keys, present)
-    self.installed = installed
+    (self.installed, self.cameWithKeys) = (installed, cameWithKeys)
     release = [recorded, data.release, source.isMember ? installed : nil].compactMap(\.self).max()
   }
 
@@ -43,7 +45,7 @@ package struct RestoreProof: Sendable {
 
   private func foreignData(for cluster: ClusterSpec) -> Failure? {
     // The keys in a backup have shown whose it is.
-    if case .backup = source { return nil }
+    if cameWithKeys { return nil }
     // A member is empty if the first `up` was interrupted.
     let isEmpty: Bool = data.objects == 0 && !source.isMember
     guard
@@ -54,7 +56,7 @@ package struct RestoreProof: Sendable {
       "\(source.title) is from another cluster than \(cluster.name)",
       why: isEmpty
         ? "it has no objects of Kubernetes" : "it names no CA that this state folder has ever had",
-      remedy: "name a file from `kubewright etcd snapshots`, or use that cluster's state folder"
+      remedy: "name a snapshot of this cluster, or use that cluster's state folder or .state file"
     )
   }
 

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Backup
+import FoundationEssentials
+import Platform
+package import Values
+
+/// The files on this machine that `restore` was given: a backup, or the pair `NAME.db` and
+/// `NAME.state` that a host has sent. Either file of a pair stands for both.
+package struct RestoreFiles: Sendable {
+  package enum Kind: Sendable {
+    case backup
+    /// Only their names say that the two files belong together.
+    case pair
+  }
+
+  private let encrypted: String
+  /// Counts only if `encrypted` has no data.
+  private let snapshot: String
+
+  /// Checks for what people name by mistake, before they are asked for a passphrase.
+  /// - Throws: `Failure` (`invalidInput`) if the encrypted file is missing.
+  package init(_ path: String) throws {
+    try Self.require(path, remedy: "name a backup, or a snapshot that etcd.snapshots.copy has sent")
+    let suffix: String = [".db", ".state"].first { path.hasSuffix($0) } ?? ""
+    let stem = String(path.dropLast(suffix.count))
+    let state: String = "\(stem).state"
+    guard Self.isDatabase(path) || suffix == ".db" && access(state, F_OK) == 0 else {
+      (encrypted, snapshot) = (path, "\(stem).db")
+      return
+    }
+    try Self.require(
+      state,
+      remedy: "a snapshot needs its keys: download that file too. If you have the state folder, "
+        + "you can also put the snapshot on a host of etcd, and run "
+        + "`kubewright restore --from HOST --snapshot PATH`"
+    )
+    guard !Self.isDatabase(state) else {
+      throw Failure(
+        .invalidInput,
+        "\(state) is a snapshot of etcd, not the encrypted state",
+        remedy: "name the snapshot \(stem).db, and the state \(state)"
+      )
+    }
+    (encrypted, snapshot) = (state, path)
+  }
+
+  /// Fills the new folder `folder` with the contents of a backup.
+  /// - Throws: `Failure` (`invalidInput`) if the passphrase is wrong, or a file is not whole.
+  package func unpack(into folder: String, passphrase: Sensitive, needsData: Bool) async throws
+    -> Kind
+  {
+    try await ClusterBackup(encrypted).unpack(into: folder, passphrase: passphrase)
+    let database: String = "\(folder)/\(ClusterBackup.database)"
+    guard access(database, F_OK) != 0 else { return .backup }
+    guard needsData else { return .pair }
+    try Self.require(snapshot, remedy: "\(encrypted) has no data: download its snapshot too")
+    guard try EtcdSnapshotFile(snapshot).digest() != nil else {
+      throw Failure(
+        .invalidInput,
+        "\(snapshot) is not a whole snapshot of etcd",
+        why: Self.isDatabase(snapshot) ? "it is cut off or damaged" : "it does not begin like one",
+        remedy: "download it again, and undo any compression or encryption; or use an older one"
+      )
+    }
+    let source: String = URL(filePath: snapshot).resolvingSymlinksInPath().path
+    do { try FileManager.default.copyItem(atPath: source, toPath: database) } catch {
+      throw Failure(
+        .state,
+        "cannot copy \(snapshot) to \(folder)",
+        why: Failure.reason(of: error),
+        remedy: "free some disk space"
+      )
+    }
+    return .pair
+  }
+
+  private static func isDatabase(_ path: String) -> Bool {
+    (try? EtcdSnapshotFile(path).isDatabase()) == true
+  }
+
+  private static func require(_ path: String, remedy: String) throws {
+    guard access(path, R_OK) == 0 else {
+      let why = String(cString: strerror(errno))
+      throw Failure(.invalidInput, "cannot read \(path)", why: why, remedy: remedy)
+    }
+    if PathKind(at: path) == .folder {
+      throw Failure(.invalidInput, "'\(path)' is a folder", remedy: remedy)
+    }
+  }
+}
