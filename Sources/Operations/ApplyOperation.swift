@@ -89,7 +89,11 @@ package struct ApplyOperation: Sendable {
     if intent == .up, found.survey.restore?.phase == .started, leftOut.summary == nil {
       try session.state.update { $0.restore?.phase = .endedByUp }
     }
-    let checks = try await verify(found, applier.gate)
+    var checks: [Check] = try await verify(found, applier.gate)
+    if intent == .up, verifies {
+      checks += try await CopyTrial(session: session, timeout: timeout)
+        .run(without: Set(found.survey.skipped.keys))
+    }
     return plan.isEmpty && earlier.isEmpty
       ? .unchanged(plan, checks: checks, leftOut)
       : .applied(earlier.first ?? plan, checks: checks, leftOut)

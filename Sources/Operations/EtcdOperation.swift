@@ -132,6 +132,8 @@ package struct EtcdOperation: Sendable {
   /// Makes a snapshot on every member's host, and copies it as the spec says.
   package func save() async throws {
     let spec = session.cluster.etcd.snapshots
+    // At the end of a rotation, the copy must have the last record.
+    try await session.state.share()
     let command = Shell.command([EtcdSnapshots.script, "\(max(1, spec.keep))"])
     let outcomes: Fleet.Outcomes<Void> = try await fleet.each(of: hosts) { member in
       let output = try await run("\(command)\n", on: member)

@@ -5,7 +5,7 @@ import Values
 /// The result of a check of the running cluster.
 package struct Check: Sendable, Equatable, Codable {
   /// The area: `api`, `etcd`, `node`, `certificate`, `secrets`, `pod`, `service`, `isolation`,
-  /// `policy`, `handler`, `metrics`, `storage`, `dns`, `scheduler`, `ingress`.
+  /// `policy`, `handler`, `metrics`, `storage`, `dns`, `scheduler`, `ingress`, `copy`.
   package var area: String
   /// The subject of the check: a host, a certificate, a pair of hosts.
   package var subject: String

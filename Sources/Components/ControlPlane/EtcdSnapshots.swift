@@ -26,18 +26,8 @@ package enum EtcdSnapshots: Component {
     let spec = context.cluster.etcd.snapshots
     // The flash of a switch has no room for copies.
     guard !context.isEOS else { return programs.staged(.prepare) }
-    let copy = spec.copy.map {
-      Resource.file(
-        File(
-          path: copyScript,
-          text: "#!/bin/sh\n\($0)\n",
-          mode: 0o700,
-          reason: "Copies a snapshot to another place (etcd.snapshots.copy)."
-        )
-      )
-    }
     return
-      (programs + [copy].compactMap(\.self) + [
+      (programs + SnapshotCopy.resources(spec) + [
         DataFolder.snapshots.resource,
         .file(
           File(

@@ -88,7 +88,7 @@ package struct ClusterSecrets {
 
 extension ClusterSpec {
   /// Returns what a program on a host has printed, without the secrets that it may quote.
-  func redacting(_ log: String) -> String {
+  package func redacting(_ log: String) -> String {
     Redactor(ClusterSecrets(of: self, state: nil).values).redact(log)
   }
 }

@@ -18,6 +18,11 @@ extension StateFolder {
     self.init(path: access(inner, F_OK) == 0 ? inner : folder)
   }
 
+  /// The folder of the spec that this one is beside.
+  package var specFolder: String {
+    path.split(separator: "/", omittingEmptySubsequences: false).dropLast(2).joined(separator: "/")
+  }
+
   /// Copies the keys and the record into `folder`, for an archive.
   package func export(into folder: String) throws {
     let copy = StateFolder(path: "\(folder)/\(Self.archiveName)")

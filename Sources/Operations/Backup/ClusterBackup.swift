@@ -23,31 +23,8 @@ package struct ClusterBackup: Sendable {
 
   /// Packs `folder`, which has the spec and the database, with a copy of `state`.
   func pack(_ folder: String, _ state: StateFolder, passphrase: Sensitive) async throws {
-    let own = [Self.spec, Self.database, SavedFiles.name].filter {
-      access("\(folder)/\($0)", F_OK) == 0
-    }
-    let archive = try await Self.pack(state, and: own, in: folder)
+    let archive = try await Self.pack(state, and: Self.database, in: folder)
     try file.write(archive, passphrase: passphrase)
-  }
-
-  /// Checks for what people name by mistake, before they are asked for a passphrase.
-  /// - Throws: `Failure` (`invalidInput`) if it cannot be read, is a folder or is a snapshot.
-  package func requireFile() throws {
-    let path = file.path
-    let remedy = "name the file that `kubewright backup` wrote"
-    guard access(path, R_OK) == 0 else {
-      let why = String(cString: strerror(errno))
-      throw Failure(.invalidInput, "cannot read the backup \(path)", why: why, remedy: remedy)
-    }
-    if PathKind(at: path) == .folder {
-      throw Failure(.invalidInput, "'\(path)' is a folder", remedy: remedy)
-    }
-    guard (try? EtcdSnapshotFile(path).isDatabase()) == true else { return }
-    throw Failure(
-      .invalidInput,
-      "\(path) is a snapshot of etcd, not a backup",
-      remedy: "put it on a host of etcd, and run `kubewright restore --from HOST --snapshot PATH`"
-    )
   }
 
   /// Unpacks it into the new folder `folder`.
@@ -56,15 +33,19 @@ package struct ClusterBackup: Sendable {
     let archive = "\(folder)/backup.tar.gz"
     try file.read(to: archive, passphrase: passphrase)
     try await Self.unpack(archive, into: folder)
-    for name in [Self.spec, Self.database] where access("\(folder)/\(name)", F_OK) != 0 {
-      throw Failure(.invalidInput, "\(file.path) has no \(name), so it is no backup of a cluster")
+    guard access("\(folder)/\(Self.spec)", F_OK) == 0 else {
+      throw Failure(.invalidInput, "\(file.path) has no \(Self.spec), so it is no backup")
     }
   }
 
-  /// Packs a copy of `state` and these files of `folder`; returns the archive, which is there too.
-  static func pack(_ state: StateFolder, and names: [String], in folder: String) async throws
+  /// Packs a copy of `state`, the file `name` of `folder`, and the spec and its files if they are
+  /// there; returns the archive, which is there too.
+  static func pack(_ state: StateFolder, and name: String, in folder: String) async throws
     -> String
   {
+    let names: [String] = [spec, name, SavedFiles.name].filter {
+      access("\(folder)/\($0)", F_OK) == 0
+    }
     let archive = "\(folder)/archive.tar.gz"
     try state.export(into: folder)
     try await tar(["-czf", archive, "-C", folder, StateFolder.archiveName] + names)

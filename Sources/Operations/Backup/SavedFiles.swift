@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Engine
 import FoundationEssentials
 import Platform
 import Spec
@@ -71,5 +72,19 @@ package struct SavedFiles {
       try AtomicFile.write(Array(bytes), to: target.path)
       return "\(path) is back, from the backup"
     }
+  }
+}
+
+extension SavedFiles {
+  /// Puts the spec that was applied last and its files into `folder`, if hosts send the shared state
+  /// elsewhere; returns the warnings of `save`.
+  ///
+  /// The record has that spec and a seal of the files, so each applied change makes a new version.
+  static func saveAgreed(of state: StateFolder, in folder: String) throws -> [String] {
+    guard let text = try state.read().agreedSpec,
+      SpecReader.read(text: text, file: "").unchecked?.etcd.snapshots.copiesState == true
+    else { return [] }
+    try AtomicFile.write(Array(text.utf8), to: "\(folder)/\(ClusterBackup.spec)", isSynced: false)
+    return try Self(in: folder, besideSpec: "\(state.specFolder)/\(ClusterBackup.spec)").save()
   }
 }

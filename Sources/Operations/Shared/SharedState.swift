@@ -23,7 +23,12 @@ package struct SharedState: Sendable {
   }
 
   private var state: StateFolder { session.state }
-  private var hosts: [String] { session.cluster.hosts(with: .controlPlane).map(\.name) }
+  /// The control planes, and the members of etcd if they send the state with their snapshots.
+  private var hosts: [String] {
+    let roles: [Role] =
+      [.controlPlane] + (session.cluster.etcd.snapshots.copiesState ? [.etcd] : [])
+    return roles.flatMap { session.cluster.hosts(with: $0).map(\.name) }.distinct
+  }
 
   // MARK: Store
 
@@ -92,7 +97,10 @@ package struct SharedState: Sendable {
     let outcomes = try await SecretFolder.with(beside: state) { folder in
       let file = "\(folder)/state.age"
       try Data("\(version)".utf8).write(to: URL(filePath: "\(folder)/\(Self.versionFile)"))
-      let archive = try await ClusterBackup.pack(state, and: [Self.versionFile], in: folder)
+      for warning in try SavedFiles.saveAgreed(of: state, in: folder) {
+        await session.events(.note("warning: \(warning)"))
+      }
+      let archive = try await ClusterBackup.pack(state, and: Self.versionFile, in: folder)
       try EncryptedFile(file).write(archive, key: key)
       let uploaded = Digest(of: try Data(contentsOf: URL(filePath: file)))
       record.sent = (record.sent ?? [:]).merging([uploaded.hex: digest]) { $1 }

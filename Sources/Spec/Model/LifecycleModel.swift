@@ -73,6 +73,10 @@ enum LifecycleModel {
       ) {
         "Copies each new snapshot, `$1`, to another place. Every member's host runs it as root, and "
           + "must have its programs and passwords."
+      },
+      .defaulted("copyState", \.etcd.snapshots.copiesState, .bool) {
+        "Whether `copy` runs a second time, with the encrypted shared state and the spec as `$1`. "
+          + "The command must keep the files' names."
       }
     )
   )

@@ -3,7 +3,7 @@
 import Values
 
 enum RoleRules {
-  static let all = [present, workers, missingNodes, quorum]
+  static let all = [present, workers, missingNodes, quorum, copies]
 
   private static let hosts = SpecPath("spec", "hosts")
 
@@ -63,5 +63,13 @@ enum RoleRules {
         "\(members) etcd members tolerate \(failures), just like \(members - 1): use an odd number"
       )
     }
+  }
+
+  private static let copies = Rule("`etcd.snapshots.copyState` needs `copy`.") { spec, reading in
+    let path = SpecPath("spec", "etcd", "snapshots")
+    guard spec.etcd.snapshots.copiesState, spec.etcd.snapshots.copy == nil,
+      reading.isSound(path["copy"])
+    else { return }
+    reading.error(path["copyState"], "has no effect without a command: set etcd.snapshots.copy")
   }
 }

@@ -271,6 +271,8 @@ package struct SnapshotSpec: Sendable, Equatable {
   package var keep: Int
   /// A shell command that copies the snapshot `$1`.
   package var copy: String?
+  /// Whether `copy` also runs for the shared state.
+  package var copiesState: Bool = false
 
   package init(hours: Int = 12, keep: Int = 14, copy: String? = nil) {
     self.hours = hours

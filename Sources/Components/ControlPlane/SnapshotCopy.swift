@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Resources
+import Spec
+import Values
+
+/// The files with which a member's host sends its snapshots, and the shared state, elsewhere.
+package enum SnapshotCopy {
+  /// What has left a host.
+  package enum Content: String, Sendable {
+    case data
+    case dataAndKeys = "data+keys"
+  }
+
+  /// Holds `etcd.snapshots.copy` of the spec.
+  static let command: String = "/etc/etcd/copy-command"
+
+  /// Returns a script that copies a new snapshot and prints its `Content`.
+  ///
+  /// It does nothing if the host's command has worked before.
+  package static func trial(seconds: Int64) -> String {
+    "[ ! -x \(command) ] || \(EtcdSnapshots.copyScript) --try \(seconds)\n"
+  }
+
+  static func script(copiesState: Bool) -> String {
+    "#!/bin/sh\ncopies_state=\(copiesState)\n" + Shell.library(PackageResources.etcd_copy_sh) + "\n"
+  }
+
+  static func resources(_ spec: SnapshotSpec) -> [Resource] {
+    guard let copy = spec.copy else { return [] }
+    return [
+      .file(
+        File(
+          path: command,
+          text: "#!/bin/sh\n\(copy)\n",
+          mode: 0o700,
+          reason: "Copies a file to another place (etcd.snapshots.copy); `up` tries it once."
+        )
+      ),
+      .file(
+        File(
+          path: EtcdSnapshots.copyScript,
+          text: script(copiesState: spec.copiesState),
+          mode: 0o700,
+          reason: "Runs etcd.snapshots.copy, and records what has left the host."
+        )
+      ),
+    ]
+  }
+}

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import TestSupport
+import Testing
+
+@testable import Components
+
+@Suite struct SnapshotCopyTests {
+  private static let folder = "/var/lib/etcd-snapshots"
+  private static let trial = SnapshotCopy.trial(seconds: 600)
+
+  private static func host(copiesState: Bool, _ userland: Userland = .dash) async throws -> Sandbox
+  {
+    let host = try await Sandbox(userland)
+    let script = SnapshotCopy.script(copiesState: copiesState)
+    try host.write(script, to: EtcdSnapshots.copyScript, mode: 0o700)
+    try host.write(
+      "#!/bin/sh\necho log >&2\nprintf data >\(folder)/etcd-2.db\necho \(folder)/etcd-2.db\n",
+      to: "/local/libexec/kubewright-etcd-snapshot",
+      mode: 0o755
+    )
+    try host.write("older", to: "\(folder)/etcd-1.db")
+    try host.write("keys", to: "/var/lib/kubewright/shared/7.age")
+    try host.write("7\n", to: "/var/lib/kubewright/shared/version")
+    return host
+  }
+
+  private static func set(_ command: String, on host: Sandbox) throws {
+    try host.write("#!/bin/sh\n\(command)\n", to: SnapshotCopy.command, mode: 0o700)
+  }
+
+  @Test func aCommandWithAFixedNameKeepsItsSnapshot() async throws {
+    let host = try await Self.host(copiesState: false)
+    try Self.set("cat \"$@\" >>/opt/latest", on: host)
+    _ = try await host.run("\(EtcdSnapshots.copyScript) \(Self.folder)/etcd-1.db\n")
+    #expect(host.text(of: "/opt/latest") == "older")
+    #expect(host.text(of: "\(Self.folder)/.copied") == "data\n")
+  }
+
+  @Test(arguments: Userland.allCases)
+  func eachSetupIsTriedOnce(userland: Userland) async throws {
+    let host = try await Self.host(copiesState: true, userland)
+    for command in ["cp \"$1\" /opt", "cp -f \"$1\" /opt"] {
+      try Self.set(command, on: host)
+      #expect(try await host.run(Self.trial + Self.trial).output == "data+keys\n")
+    }
+    #expect(host.text(of: "/opt/etcd-2.db") == "data")
+    #expect(host.text(of: "/opt/etcd-2.state") == "keys")
+    #expect(host.text(of: "\(Self.folder)/.copied") == "data+keys\n")
+    let unshared = try await host.run("rm -r /var/lib/kubewright/shared\n" + Self.trial)
+    #expect(unshared.output == "data\n")
+  }
+
+  @Test(
+    arguments: [
+      ("exit 3", 600, "exit status 3", nil),
+      ("case $1 in *.state) exit 4; esac", 600, "exit status 4", "data\n"),
+      ("sleep 600", 1, "--timeout", nil),
+    ] as [(String, Int64, String, String?)]
+  )
+  func aFailedTrialIsRepeated(command: String, limit: Int64, error: String, mark: String?)
+    async throws
+  {
+    let host = try await Self.host(copiesState: true)
+    try Self.set(command, on: host)
+    for _ in 1...2 {
+      let result = try await host.run(SnapshotCopy.trial(seconds: limit))
+      #expect(result.exitCode == 1 && result.error.contains(error), "\(result.error)")
+    }
+    #expect(host.text(of: "\(Self.folder)/.copied") == mark)
+    #expect(try await host.run("ls \(Self.folder)\n").output == "etcd-1.db\n")
+  }
+}

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Artifacts
+import Backup
+import Engine
+import FoundationEssentials
+import Operations
+import PKI
+import Spec
+import TestSupport
+import Testing
+import Values
+
+/// The state that a member of etcd gets, and its way back beside a snapshot.
+@Suite struct RestoreFilesTests {
+  private static let passphrase = Sensitive("correct horse")
+  private static let spec = """
+    apiVersion: kubewright/v1alpha1
+    kind: Cluster
+    metadata: {name: demo}
+    spec:
+      kubernetes: {version: v1.34.3}
+      etcd: {snapshots: {copy: cp "$1" /mnt, copyState: true}}
+      hostDefaults: {system: {files: [{path: /etc/login, from: login}]}}
+      hosts:
+        - {name: api, ssh: 192.0.2.1, nodeIP: 192.0.2.1, roles: [control-plane, worker]}
+        - {name: member, ssh: 192.0.2.2, nodeIP: 192.0.2.2, roles: [etcd]}
+    """
+
+  private let scratch: Scratch
+
+  /// Writes a.db and a.state.
+  init() async throws {
+    let scratch = try Scratch()
+    self.scratch = scratch
+    let cluster = try #require(SpecReader.read(text: Self.spec, file: "c.yaml").unchecked)
+    for name in ["old/login", "api/manifest", "member/manifest", "unpacked/.made"] {
+      try scratch.write("demo\n", to: name)
+    }
+    let state = StateFolder(besideSpec: "\(scratch.path)/old/c.yaml", cluster: "demo")
+    try state.create()
+    _ = try await PKIStore(directory: state.pki).ensure(cluster: cluster)
+    try state.update { $0.agreedSpec = Self.spec }
+    let key = try JSONEncoder().encode(EncryptedFile.Key(passphrase: Self.passphrase, work: 8))
+    try state.record(shared: SharedRecord(version: 0, digest: Digest(of: ""), key: key))
+    func member(_ host: HostSpec) -> Fleet.Member {
+      let shell = FolderHost(moved: ["/var/lib/kubewright"], folder: "\(scratch.path)/\(host.name)")
+      return Fleet.Member(spec: host, transport: shell)
+    }
+    try await ClusterSession.with(
+      cluster,
+      text: "an edit that nobody has applied",
+      state: state,
+      artifacts: ArtifactStore(cache: "\(scratch.path)/artifacts"),
+      needsRelease: false,
+      fleet: { Fleet(members: $0.map(member)) },
+      events: { _ in },
+      artifactEvents: { _ in },
+      { try await SharedState($0).push() }
+    )
+    let sent = try Data(contentsOf: URL(filePath: "\(scratch.path)/member/shared/1.age"))
+    try scratch.write(Array(sent), to: "a.state")
+    let page: [UInt8] = Array(repeating: 0, count: 16) + [0xED, 0xDA, 0x0C, 0xED, 2]
+    let end: [UInt8] = try #require(Hex.decode(Digest(of: page).hex.utf8))
+    try scratch.write(page + end, to: "a.db")
+  }
+
+  private var folder: String { "\(scratch.path)/unpacked" }
+
+  private func unpack(_ name: String, after change: String, needsData: Bool = true) async throws
+    -> RestoreFiles.Kind
+  {
+    try await Command.run("sh", "-c", "cd \(Shell.quote(scratch.path)) && \(change)")
+    return try await RestoreFiles("\(scratch.path)/\(name)")
+      .unpack(into: folder, passphrase: Self.passphrase, needsData: needsData)
+  }
+
+  @Test(arguments: [("a.db", ":"), ("a.state", ":"), ("a.db", "mv a.db b && ln -s b a.db")])
+  func eitherFileBringsEverythingBack(name: String, change: String) async throws {
+    #expect(try await unpack(name, after: change) == .pair)
+    _ = try RestoreInput(backup: name, unpackedIn: folder, kind: .pair)
+    #expect(try scratch.text(of: "unpacked/cluster.yaml") == Self.spec)
+    _ = try SavedFiles(in: folder, besideSpec: "\(scratch.path)/new/c.yaml").bringBack()
+    #expect(try scratch.text(of: "new/login") == "demo\n")
+  }
+
+  @Test func theStateNeedsACommand() {
+    let text = Self.spec.replacing("copy: cp \"$1\" /mnt, ", with: "")
+    let errors = SpecReader.read(text: text, file: "c").diagnostics.filter { $0.severity == .error }
+    #expect(errors.map(\.keyPath) == ["spec.etcd.snapshots.copyState"])
+  }
+
+  @Test func theKeysNeedNoSnapshot() async throws {
+    _ = try await unpack("a.state", after: "rm a.db", needsData: false)
+    #expect(StateFolder(unpackedIn: folder).hasAuthorities)
+  }
+
+  @Test(arguments: [
+    ("", ":", "is a folder"),
+    ("no", ":", "cannot read"),
+    ("a.db", "rm a.state", "--from HOST --snapshot"),
+    ("a.state", "rm a.db", "download its snapshot"),
+    ("a.db", "mv a.db b; mv a.state a.db; mv b a.state", "a.state is a snapshot"),
+    ("a.db", "cp a.state a.db", "does not begin like one"),
+    ("a.db", "head -c 40 a.db >b; mv b a.db", "cut off"),
+    ("a.db", "head -c 900 a.state >b; mv b a.state", "a.state is damaged"),
+  ])
+  func aWrongFileIsNamed(name: String, change: String, error: String) async throws {
+    let failure = await #expect(throws: Failure.self) { try await unpack(name, after: change) }
+    #expect(failure?.description.contains(error) == true, "\(failure as Any)")
+  }
+}
