@@ -66,6 +66,9 @@ package struct Conversion: Sendable {
     Self.setRelease(tool.version, chosen: choices.release, root: root, &draft)
     try tool.convert(into: &draft, choices: choices)
     draft.withdrawFormerDNS()
+    let pki = SpecPath("pki")
+    let hasLifetimes: Bool = draft.has(pki["leafHours"]) || draft.has(pki["authorityHours"])
+    if !hasLifetimes { draft.set(pki["hostHours"], .integer(SpecExample.hostHours)) }
     draft.remark(
       root,
       "the new cluster is stricter: by default it encrypts secrets, keeps an audit log, refuses "
@@ -89,8 +92,9 @@ package struct Conversion: Sendable {
     }
     notes = (draft.ledger.notes + others).sorted { $0.position < $1.position }
     files = draft.files
-    let comments =
-      ["Converted from \(kind.title) by `kubewright init`."]
+    let lifetime: [String] = hasLifetimes ? [] : ["pki.hostHours: \(SpecExample.hostHoursNote)"]
+    let comments: [String] =
+      ["Converted from \(kind.title) by `kubewright init`."] + lifetime
       + Self.summary(notes).map(\.description)
     text =
       comments.map { "# \(TerminalText.escape($0))\n" }.joined()

@@ -16,6 +16,12 @@ package struct CertificateStatus: Codable, Sendable {
   package var daysLeft: Int
   /// The number of days after which `up` renews it, less than zero if that is overdue; nil for CAs.
   package var daysToRenewal: Int?
+  /// Whether commands use a new one in its place, so that only earlier kubeconfigs depend on it.
+  var isSuperseded: Bool = false
+
+  private enum CodingKeys: String, CodingKey {
+    case name, signedBy, daysLeft, daysToRenewal
+  }
 
   /// Certificates other than CAs are renewed when a third of their lifetime is left.
   ///
@@ -32,7 +38,8 @@ package struct CertificateStatus: Codable, Sendable {
 
   /// Whether half of the time to renew it has passed.
   package var isLate: Bool {
-    isDue && (daysToRenewal.map { -$0 > daysLeft } ?? (daysLeft < AuthorityName.leastDays / 2))
+    guard isDue, !isSuperseded else { return false }
+    return daysToRenewal.map { -$0 > daysLeft } ?? (daysLeft < AuthorityName.leastDays / 2)
   }
 }
 
@@ -40,11 +47,14 @@ extension [CertificateStatus] {
   /// Returns those that are due; `renewal` is the remedy for all but the CAs.
   func expiries(renewal: String) -> [Expiry] {
     let due = filter(\.isDue).sorted { $0.daysLeft < $1.daysLeft }
-    let groups =
+    var groups: [([CertificateStatus], String)] =
       due.filter { $0.daysToRenewal == nil }.map {
         ([$0], "run `kubewright certs rotate-ca \($0.signedBy)`")
       }
-      + [(due.filter { $0.daysToRenewal != nil }, renewal)]
+    groups.append((due.filter { $0.daysToRenewal != nil && !$0.isSuperseded }, renewal))
+    groups.append(
+      (due.filter(\.isSuperseded), "\(renewal); for kubectl, run `kubewright kubeconfig --merge`")
+    )
     return groups.compactMap { all, remedy in
       all.first.map {
         var expiry = Expiry(
@@ -56,7 +66,7 @@ extension [CertificateStatus] {
         )
         let own = [LeafName.admin, .etcdHealthcheckClient].map(\.description)
         expiry.locksOut = all.contains {
-          $0.daysLeft < 0 && ($0.daysToRenewal == nil || own.contains($0.name))
+          $0.daysLeft < 0 && !$0.isSuperseded && ($0.daysToRenewal == nil || own.contains($0.name))
         }
         return expiry
       }
@@ -115,22 +125,25 @@ package struct CertificatesOperation: Sendable {
 
   /// Returns when the certificates expire, for users who run `up` only to change something.
   package func reminder() async throws -> String? {
+    let admin: String = LeafName.admin.description
     guard session.cluster.manages(.keys),
-      let first = try await run().filter({ $0.daysToRenewal != nil })
+      let first = try await run().filter({ $0.daysToRenewal != nil && $0.name != admin })
         .min(by: { $0.daysLeft < $1.daysLeft }),
       let renewal = first.daysToRenewal
     else { return nil }
     func date(_ days: Int) -> Substring {
       Date(timeIntervalSinceNow: Double(days) * 86_400).ISO8601Format().prefix(10)
     }
-    return "certificates expire on \(date(first.daysLeft)); `kubewright up` renews them from "
-      + "\(date(renewal)) on"
+    return "the hosts' certificates expire on \(date(first.daysLeft)); `kubewright up` renews "
+      + "them from \(date(min(renewal, first.daysLeft))) on"
   }
 
   /// - Throws: `Failure` (`state`) if there are none, or one cannot be read.
   package func run() async throws -> [CertificateStatus] {
     let cluster = session.cluster
-    let bundle = try await PKIStore(directory: session.state.pki).load(cluster: cluster).bundle
+    let store = PKIStore(directory: session.state.pki)
+    let bundle: PKIBundle = try await store.load(cluster: cluster).bundle
+    let login: Credential? = await store.renewedAdmin(of: bundle, in: cluster)
     let report = try CertificateReport(
       bundle,
       requests: PKIProfile.leaves(for: cluster),
@@ -147,7 +160,8 @@ package struct CertificatesOperation: Sendable {
             from: row.facts.notBefore,
             to: row.facts.notAfter,
             at: Date()
-          )
+          ),
+        isSuperseded: login != nil && row.name == LeafName.admin.description
       )
     }
   }

@@ -16,9 +16,13 @@ package struct KubeconfigOperation: Sendable {
   }
 
   /// Returns the operator's kubeconfig.
-  /// - Throws: `Failure` (`state`) if `up` has never run with this state folder.
+  /// - Throws: `Failure` (`state`) if `up` has never run with this state folder, or if the
+  ///   certificate has expired and the CA cannot sign another.
   package func run() async throws -> Sensitive {
-    if session.cluster.manages(.keys) { _ = try await session.recordedKeys() }
+    if session.cluster.manages(.keys) {
+      let keys: PKIBundle = try await session.recordedKeys()
+      try await requireValid(keys.leaves[.admin], among: keys)
+    }
     return try await session.surveyor.recordedControlPlane().kubeconfig()
   }
 
@@ -27,14 +31,39 @@ package struct KubeconfigOperation: Sendable {
     kubeconfig: Sensitive, certificate: CertificateFacts?
   ) {
     let credential = try await session.clusterSigner().credential(of: user, hours: hours)
+    let keys: PKIBundle = try await session.recordedKeys()
+    try await requireValid(credential, among: keys)
     let kubeconfig = Kubeconfig.render(
       cluster: session.cluster.name,
       server: session.cluster.clientAddress.url,
-      authority: try await session.recordedKeys().authority(.cluster),
+      authority: keys.authority(.cluster),
       user: user.commonName,
       credential: credential
     )
-    return (kubeconfig, CertificateFacts(pem: Array(credential.certificate.utf8)))
+    return (kubeconfig, credential.facts)
+  }
+
+  /// Refuses a certificate that has expired, and warns if those of the hosts have.
+  private func requireValid(_ credential: Credential?, among keys: PKIBundle) async throws {
+    if keys.authorities[.cluster]?.hasExpired == true {
+      throw Failure(
+        .state,
+        "no kubeconfig can work: the cluster CA in \(session.state.pki) has expired",
+        remedy: "run `kubewright certs rotate-ca cluster`"
+      )
+    }
+    if credential?.hasExpired == true {
+      throw Failure(
+        .state,
+        "the admin certificate in \(session.state.pki) has expired",
+        why: "Kubewright cannot sign a new one with the CAs that it has",
+        remedy: "run `kubewright up`, which says what the CAs need"
+      )
+    }
+    guard keys.leaves.values.contains(where: \.hasExpired) else { return }
+    await session.events(
+      .note("warning: certificates of the hosts have expired; run `kubewright certs renew --due`")
+    )
   }
 
   /// Returns a kubeconfig without credentials, with which kubectl logs in at the OIDC provider.
@@ -86,7 +115,7 @@ extension ClusterSession {
     if cluster.hosts(with: .controlPlane).allSatisfy({ $0.nodeIP == .unspecified }) {
       try cluster.requireAddresses()
     }
-    return try await surveyor.store.load(cluster: cluster).bundle
+    return try await surveyor.store.loadForLogin(cluster: cluster).bundle
   }
 
   func clusterSigner() async throws -> ClusterSigner {

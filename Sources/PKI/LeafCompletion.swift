@@ -151,13 +151,13 @@ extension PKIRun {
   }
 
   private mutating func sign(_ leaves: [KeyedLeaf]) async throws -> [Credential] {
-    let (minutes, issuance) = (cluster.pki.leafMinutes ?? cluster.pki.leafHours * 60, issuance)
+    let (settings, issuance) = (cluster.pki, issuance)
     let certificates = try await leaves.concurrentMap { leaf in
       try Self.making(leaf.request.name) {
         try leaf.pending.authority.sign(
           leaf.request,
           publicKey: leaf.key.publicKey,
-          minutes: minutes,
+          minutes: PKIProfile.minutes(of: leaf.request.name, settings),
           issuance: issuance
         )
       }

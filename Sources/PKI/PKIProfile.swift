@@ -57,6 +57,12 @@ package enum PKIProfile {
     return leaves
   }
 
+  /// Returns the lifetime of a new leaf; the administrator's is the only one that people get.
+  static func minutes(of leaf: LeafName, _ settings: PKISpec) -> Int {
+    let hours: Int = (leaf == .admin ? nil : settings.hostHours) ?? settings.leafHours
+    return settings.leafMinutes ?? hours * 60
+  }
+
   private static func client(
     _ name: LeafName,
     _ authority: AuthorityName,

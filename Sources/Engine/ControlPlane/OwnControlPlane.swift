@@ -23,7 +23,8 @@ struct OwnControlPlane: ControlPlane {
     if case .live = source { await events(.phase("credentials")) }
     self.surveyor = surveyor
     credentials =
-      try await source == .recorded ? store.load(cluster: cluster) : store.draft(cluster: cluster)
+      try await source == .recorded
+      ? store.loadForLogin(cluster: cluster) : store.draft(cluster: cluster)
     // Each request would wait for a server that does not answer.
     clients = ClusterClients(
       cluster: survey.working,

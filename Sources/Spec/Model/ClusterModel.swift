@@ -157,9 +157,12 @@ enum ClusterModel {
       "How long other certificates are valid, in hours. `up` renews them when a third of that "
         + "is left."
     },
+    .optional("hostHours", \.pki.hostHours, .integer(1...876_000), absent: "leafHours counts") {
+      SpecExample.hostHoursNote
+    },
     // Clients of Kubernetes read a new certificate within five minutes, which must fit into a third.
     .optional("leafMinutes", \.pki.leafMinutes, .integer(20...60), absent: "leafHours counts") {
-      "How long they are valid in minutes instead, to try unattended renewal."
+      "How long both kinds are valid in minutes instead, to try unattended renewal."
     },
     .optional(
       "userAuthorities",

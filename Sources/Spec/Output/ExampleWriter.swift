@@ -8,6 +8,8 @@ import YAML
 struct ExampleWriter {
   /// Keys that are written even with their default value, because users should check them.
   private static let shown: Set<String> = ["extraSANs", "podCIDR", "serviceCIDR"]
+  /// Keys that have their comment in a short file too, because their value has a price.
+  private static let alwaysExplained: Set<String> = ["hostHours"]
   private static let width = 96
 
   private var lines: [String] = []
@@ -63,7 +65,9 @@ struct ExampleWriter {
     for field in fields where !hidden.contains(path[field.key]) {
       let own = value[field.key]
       if let own, isWorthWriting(field, own) {
-        comment(field.doc, indent: indent)
+        if isExplained || Self.alwaysExplained.contains(field.key) {
+          comment(field.doc, indent: indent)
+        }
         write(field, own, path[field.key], indent: indent)
       } else if isExplained {
         comment(field.doc, indent: indent)
@@ -112,7 +116,6 @@ struct ExampleWriter {
   }
 
   private mutating func comment(_ text: String, indent: String) {
-    guard isExplained else { return }
     var line = indent + "#"
     for word in text.split(separator: " ") {
       if line.count + word.count + 1 > Self.width {

@@ -7,6 +7,13 @@ package enum SpecExample {
   /// The names of the examples; the first is the default.
   package static let names = all.map(\.name)
 
+  /// Five years: a cluster that nobody looks after keeps running.
+  package static let hostHours: Int = 43_800
+  package static let hostHoursNote: String =
+    "How long the hosts' certificates are valid, in hours; 43800 are five years. A stolen one "
+    + "works as long, unless you replace its CA. For shorter ones, let a timer run "
+    + "`kubewright certs renew --due`."
+
   /// Returns a commented, valid cluster.yaml that installs `release`; nil if there is no
   /// example of that name.
   package static func text(named name: String, release: KubernetesVersion) -> String? {
@@ -82,6 +89,7 @@ package enum SpecExample {
     )
     spec.controlPlane = ControlPlaneSpec(eks: EKSSpec(cluster: "production", region: "eu-west-1"))
     spec.network.cni = .none
+    spec.pki = PKISpec()
     return spec
   }()
 
@@ -111,11 +119,13 @@ package enum SpecExample {
 
   /// Returns a spec with the settings that every new cluster should have, and without a release.
   package static func spec(hosts: [HostSpec]) -> ClusterSpec {
-    ClusterSpec(
+    var spec = ClusterSpec(
       name: "example",
       kubernetes: KubernetesSpec(version: KubernetesVersion(0, 0, 0)),
       controlPlane: ControlPlaneSpec(podSecurity: .baseline),
       hosts: hosts
     )
+    spec.pki.hostHours = hostHours
+    return spec
   }
 }

@@ -73,15 +73,15 @@ enum VersionRules {
   private static let lifetimes = Rule("No certificate is valid longer than its CA.") {
     spec,
     reading in
-    let leaf = SpecPath("spec", "pki", "leafHours")
-    let authority = SpecPath("spec", "pki", "authorityHours")
-    guard reading.isSound(leaf), reading.isSound(authority),
-      spec.pki.leafHours > spec.pki.authorityHours
-    else { return }
-    reading.error(
-      leaf,
-      "\(spec.pki.leafHours) hours are longer than the \(spec.pki.authorityHours) hours of the "
-        + "CA (authorityHours)"
-    )
+    let pki = SpecPath("spec", "pki")
+    guard reading.isSound(pki["authorityHours"]) else { return }
+    for (key, hours) in [("leafHours", spec.pki.leafHours), ("hostHours", spec.pki.hostHours ?? 0)]
+    where reading.isSound(pki[key]) && hours > spec.pki.authorityHours {
+      reading.error(
+        pki[key],
+        "\(hours) hours are longer than the \(spec.pki.authorityHours) hours of the CA "
+          + "(authorityHours)"
+      )
+    }
   }
 }

@@ -191,6 +191,8 @@ package struct PKISpec: Sendable, Equatable {
   package var authorityHours: Int
   /// The validity of all other certificates in hours.
   package var leafHours: Int
+  /// The validity of the hosts' certificates, if it differs from that of people's.
+  package var hostHours: Int?
   /// A shorter lifetime, to try renewals.
   package var leafMinutes: Int?
   /// A folder with the user's own CAs (ca.crt, ca.key, …), absolute or relative to the spec.

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import FoundationEssentials
+package import Spec
+
+extension CredentialStore {
+  /// Reads the keys and certificates, with a new one for the administrator if that is due.
+  ///
+  /// The hosts' certificates may outlive the administrator's by years. No host has to learn the new
+  /// one, so it is not written. If the CA cannot sign, the stored one stays.
+  package func loadForLogin(cluster: ClusterSpec) async throws -> PKIOutcome {
+    var stored: PKIOutcome = try await load(cluster: cluster)
+    if let admin = await renewedAdmin(of: stored.bundle, in: cluster) {
+      stored.bundle.leaves[.admin] = admin
+    }
+    return stored
+  }
+
+  /// Returns nil if the stored certificate is not due, or if the CA cannot sign.
+  package func renewedAdmin(of stored: PKIBundle, in cluster: ClusterSpec) async -> Credential? {
+    guard let facts = stored.leaves[.admin]?.facts, LeafCheck.renewal(of: facts) <= Date(),
+      let drafted = try? await draft(cluster: cluster).bundle,
+      let signer = drafted.authorities[.cluster], signer.key != nil,
+      signer.certificate == stored.authorities[.cluster]?.certificate
+    else { return nil }
+    return drafted.leaves[.admin]
+  }
+}
+
+extension Credential {
+  /// nil if the certificate cannot be read.
+  package var facts: CertificateFacts? { CertificateFacts(pem: Array(certificate.utf8)) }
+
+  package var hasExpired: Bool { facts.map { $0.notAfter <= Date() } ?? false }
+}
