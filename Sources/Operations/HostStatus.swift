@@ -28,6 +28,8 @@ package struct HostStatus: Encodable, Sendable {
   package var snapshotTime: Int64?
   /// Its own, and those of the cluster as a whole.
   package var findings: [Finding] = []
+  /// That of the cluster, and so the same for all hosts; nil on EKS, and without a cluster.
+  package var safety: Safety?
 
   /// Says that the host needs a reboot, and why.
   package var rebootNote: String? {
@@ -53,7 +55,7 @@ package struct HostStatus: Encodable, Sendable {
 }
 
 extension HostStatus {
-  init(_ host: HostEvidence, node: NodeStatus?, _ all: [Finding]) {
+  init(_ host: HostEvidence, node: NodeStatus?, _ all: [Finding], _ safety: Safety?) {
     self.init(
       name: host.name,
       address: host.spec.nodeIP.description,
@@ -64,7 +66,8 @@ extension HostStatus {
       worker: host.spec.roles.contains(.worker),
       rebootReasons: host.sample?.rebootReasons?.map(\.description),
       snapshotTime: host.sample?.snapshotTime.map(Int64.init),
-      findings: all.filter { $0.host ?? host.name == host.name }
+      findings: all.filter { $0.host ?? host.name == host.name },
+      safety: safety
     )
     // A timer starts the snapshot service, so inactive is normal.
     if units[EtcdSnapshots.service] != "failed" { units[EtcdSnapshots.service] = nil }

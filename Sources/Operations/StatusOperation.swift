@@ -28,9 +28,21 @@ package struct StatusOperation: Sendable {
     evidence.activity = try await activity
     if evidence.activity != .outdated { evidence.unfinished = try session.unfinishedOperations() }
     let findings = evidence.findings
-    let hosts = evidence.hosts.map { HostStatus($0, node: nodes[$0.name], findings) }
+    let safety: Safety? = session.state.safety(of: session.cluster, evidence.hosts)
+    let hosts = evidence.hosts.map { HostStatus($0, node: nodes[$0.name], findings, safety) }
     return (hosts, findings)
   }
+
+  /// Returns the advice for the end of `up`: of the first, and of all until the keys have a copy.
+  package func safety(isFirst: Bool) async -> Safety? {
+    guard isFirst || session.state.keyCopies == .onlyHere,
+      let members = try? await EvidenceReader(session.surveyor, limit: limit).members()
+    else { return nil }
+    return session.state.safety(of: session.cluster, members)
+  }
+
+  /// --timeout is for whole stages, and far too long for one answer.
+  private var limit: Duration { session.minimumTimeout.limit(.seconds(180)) / 36 }
 
   /// Returns the findings that explain a failed run or check; none if they cannot be read.
   package func findings(explaining error: String) async -> [Finding] {
@@ -41,8 +53,6 @@ package struct StatusOperation: Sendable {
   }
 
   private func read() async throws -> (evidence: Evidence, nodes: [String: NodeStatus]) {
-    // --timeout is for whole stages, and far too long for one answer.
-    let limit = session.minimumTimeout.limit(.seconds(180)) / 36
     var found = try await EvidenceReader(session.surveyor, limit: limit).read()
     found.evidence.missingState = missingState(found.evidence.hosts)
     found.evidence.expiries =

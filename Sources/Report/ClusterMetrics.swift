@@ -45,6 +45,31 @@ package struct ClusterMetrics {
     )
   }
 
+  package mutating func add(safety: Safety) {
+    func known(_ value: Int64?) -> [Sample] { value.map { [([:], $0)] } ?? [] }
+    add(
+      "etcd_copy_timestamp_seconds",
+      "When a snapshot of etcd last left the hosts; 0 if none has.",
+      known(safety.offHosts.seconds)
+    )
+    add(
+      "etcd_copy_has_keys",
+      "Whether the encrypted keys left with it.",
+      known(safety.copyHasKeys.map { $0 ? 1 : 0 })
+    )
+    add(
+      "backup_timestamp_seconds",
+      "When the last backup was made from this state folder.",
+      known(safety.backup.seconds)
+    )
+    guard safety.keys != .notHere else { return }
+    add(
+      "keys_only_here",
+      "Whether the state folder knows of no other copy of the present keys.",
+      known(safety.keys == .onlyHere ? 1 : 0)
+    )
+  }
+
   package mutating func add(findings: [Finding]) {
     let labels = findings.map {
       ["rule": $0.rule, "severity": $0.severity.rawValue, "host": $0.host ?? ""]

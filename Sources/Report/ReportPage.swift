@@ -25,7 +25,7 @@ package struct ReportPage {
     \(String(decoding: PackageResources.report_css, as: UTF8.self))</style>
     </head>
     <body>
-    \([head, findings, map, hosts, difference, runs, certificates, settings].joined().joined(separator: "\n"))
+    \([head, findings, safety, map, hosts, difference, runs, certificates, settings].joined().joined(separator: "\n"))
     </body>
     </html>
 
@@ -46,6 +46,11 @@ package struct ReportPage {
         ? [#"<p class="state good">Everything works and matches the spec.</p>"#]
         : [#"<ul class="state bad">"#] + problems.map { "<li>\(text($0))</li>" } + ["</ul>"])
       + ["</header>"]
+  }
+
+  private var safety: [String] {
+    guard let safety = report.hosts.first?.safety else { return [] }
+    return ["<section>", "<h2>Backups</h2>", "<p>\(text(safety.text))</p>", "</section>"]
   }
 
   // MARK: What talks to what

@@ -391,11 +391,13 @@ struct RuleTests {
         cd \(Shell.quote(scratch.path))
         openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=a -days 1 -keyout k -out c 2>/dev/null
         machine; disks . ./ absent; certificates c
+        echo data+keys >.copied; touch -d @700 .copied; etcd_files .
         echo time 9999999999; certificates ./c
         """
     let output = try await Command.run(shell + ["-c", script]).output
     let sample = HostSample(output, during: 0...0)
     #expect(sample.disks.map(\.path) == ["."] && sample.freeMemoryMiB != nil)
     #expect(sample.expiredCertificates == ["./c"])
+    #expect(sample.lastCopy?.time == 700 && sample.lastCopy?.hasKeys == true)
   }
 }

@@ -21,6 +21,18 @@ struct ClusterMetricsTests {
       ReleaseStatus(KubernetesVersion(1, 99, 0), newestPatch: KubernetesVersion(1, 99, 1))
     )
     metrics.add(changes: nil)
+    for (time, keys) in [(nil, .onlyHere), (70, .notHere)] as [(Int64?, Safety.Keys)] {
+      metrics.add(
+        safety: Safety(
+          [],
+          hasCopyCommand: false,
+          backupTime: time,
+          keys: keys,
+          folder: "",
+          now: 100
+        )
+      )
+    }
     var finding = Finding(.advice, .host("a"), "", remedies: [])
     finding.rule = "disk-full"
     metrics.add(findings: [finding, finding])
@@ -40,6 +52,10 @@ struct ClusterMetricsTests {
         kubewright_certificate_overdue{cluster="c",certificate="\"d\\\n",kind="leaf"} 0
         kubewright_release_newer_patch_info{cluster="c",newer="v1.99.1",version="v1.99.0"} 1
         kubewright_plan_success{cluster="c"} 0
+        kubewright_etcd_copy_timestamp_seconds{cluster="c"} 0
+        kubewright_keys_only_here{cluster="c"} 1
+        kubewright_etcd_copy_timestamp_seconds{cluster="c"} 0
+        kubewright_backup_timestamp_seconds{cluster="c"} 70
         kubewright_broken{cluster="c"} 0
         kubewright_findings{cluster="c",host="a",rule="disk-full",severity="advice"} 2
         """#

@@ -39,6 +39,20 @@ import Testing
     )
   }
 
+  @Test func aMissingBackupIsNoProblem() {
+    var report = report()
+    report.hosts[0].safety = Safety(
+      [],
+      hasCopyCommand: false,
+      backupTime: nil,
+      keys: .onlyHere,
+      folder: "<a>",
+      now: 1
+    )
+    #expect(report.problems == [])
+    #expect(ReportPage(report).html.contains("Backup: none known. Keys: known only in &lt;a&gt;"))
+  }
+
   @Test("it begins with what somebody should look at")
   func problems() {
     #expect(report().problems == [])

@@ -18,7 +18,8 @@ struct StatusCommand: ConsoleCommand {
     abstract: "Show each host, what is wrong and what to do; exit 1 if anything is broken.",
     discussion: """
       It reads the hosts, etcd, the API and the certificates, and works while the API is down. Advice, \
-      pending reboots, the release's end of life and a newer patch release do not change the exit code.
+      missing backups, pending reboots, the release's end of life and a newer patch release \
+      do not change the exit code.
 
       With -o prometheus it also makes a plan, to find drift, and exits 0 whatever the metrics say.
       """
@@ -77,7 +78,8 @@ struct StatusCommand: ConsoleCommand {
         try await console.requireOutput()
         // A download site must not get a request every five seconds.
         if release == nil, !onlyFindings { release = await operation.release(hosts) }
-        let notes = hosts.compactMap(\.rebootNote) + (release?.notes(at: .now()) ?? [])
+        var notes: [String] = hosts.compactMap(\.rebootNote) + (release?.notes(at: .now()) ?? [])
+        if let safety = hosts.first?.safety { notes.append(safety.text) }
         for note in notes where !onlyFindings { await console.say(note) }
         guard watch else {
           guard hosts.allSatisfy(\.isHealthy), !findings.isBroken else { throw ExitCode(1) }
@@ -103,6 +105,7 @@ struct StatusCommand: ConsoleCommand {
     let snapshots = cluster.etcd.snapshots
     var metrics = ClusterMetrics(cluster: cluster.name, time: .now())
     metrics.add(hosts, snapshotHours: snapshots.keep > 0 ? snapshots.hours : nil)
+    if let safety = hosts.first?.safety { metrics.add(safety: safety) }
     metrics.add(findings: findings)
     metrics.add(try await operation.certificates() + [CertificateStatus](ofHybridNodes: cluster))
     if let release = await operation.release(hosts) { metrics.add(release) }

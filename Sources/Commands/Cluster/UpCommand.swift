@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Health
 import Operations
 import Planner
 import Values
@@ -64,10 +65,15 @@ struct UpCommand: ConsoleCommand {
       )
       let outcome = try await operation.run()
       try await outcome.report(output, console)
-      guard case .applied(let plan, _, _) = outcome, !plan.credentials.isEmpty,
+      guard case .applied(let plan, _, _) = outcome else { return }
+      if !plan.credentials.isEmpty,
         let reminder = try await CertificatesOperation(session).reminder()
-      else { return }
-      await console.say(reminder)
+      {
+        await console.say(reminder)
+      }
+      if let safety = await StatusOperation(session).safety(isFirst: plan.isFirst) {
+        await console.say(safety.text)
+      }
     }
   }
 }

@@ -53,6 +53,15 @@ package struct EvidenceReader: Sendable {
     return (evidence, nodes)
   }
 
+  /// Asks only the hosts with etcd, and none of their servers.
+  package func members() async throws -> [HostEvidence] {
+    let specs: [HostSpec] = cluster.hosts(with: .etcd)
+    let found = try await surveyor.fleet.each(of: specs.map(\.name)) {
+      try await host($0.spec, $0, nil)
+    }
+    return specs.map { (try? found[$0.name]?.get()) ?? HostEvidence($0) }
+  }
+
   private func nodeName(_ host: String) -> String { facts[host]?.nodeName ?? host }
 
   private func hosts(_ clients: ClusterClients?) async throws -> [HostEvidence] {

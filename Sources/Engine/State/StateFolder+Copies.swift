@@ -74,7 +74,7 @@ extension StateFolder {
   }
 
   /// The name and the digest of each file in `pki`.
-  private func keyLines() throws -> [String] {
+  func keyLines() throws -> [String] {
     try FileManager.default.subpathsOfDirectory(atPath: pki).sorted().compactMap { name in
       let file: String = "\(pki)/\(name)"
       let bytes: Data? = PathKind(at: file) == .folder ? nil : try JSONRecord.bytes(of: file)

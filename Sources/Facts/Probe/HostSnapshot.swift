@@ -33,12 +33,13 @@ package struct HostSnapshot: Sendable, Equatable, Codable {
       ($0.value.ageSeconds, $0.key) < ($1.value.ageSeconds, $1.key)
     }
     return newest.map { host, snapshot in
-      "restore the newest snapshot, which is \(snapshot.age) old: "
+      "restore the newest snapshot, which is \(age(snapshot.ageSeconds)) old: "
         + "`kubewright restore --from \(host) --snapshot \(Shell.quote(snapshot.path))`"
     }
   }
 
-  private var age: String {
+  /// Returns an age for people: `3 hours`.
+  package static func age(_ ageSeconds: Int) -> String {
     switch ageSeconds {
     case ..<120: "\(ageSeconds) s"
     case ..<7200: "\(ageSeconds / 60) minutes"

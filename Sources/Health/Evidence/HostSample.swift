@@ -38,6 +38,8 @@ package struct HostSample: Sendable {
   /// How many seconds the host's clock is ahead at least.
   private(set) var clockSkew = 0
   private(set) var snapshot: HostSnapshot?
+  /// When a snapshot last left the host, and whether the encrypted keys left with it.
+  private(set) var lastCopy: (time: Int, hasKeys: Bool)?
   /// One for each file system.
   private(set) var disks: [Disk] = []
   private(set) var freeMemoryMiB: Int?
@@ -88,6 +90,8 @@ package struct HostSample: Sendable {
       if let saved = numbers.first, saved > 0 {
         snapshot = HostSnapshot(path: words[1], ageSeconds: max(0, time - saved))
       }
+    case ("copied", 2):
+      lastCopy = numbers.first.map { (time: $0, hasKeys: words[1] == "data+keys") }
     case ("certificate", 2...):
       let pem = words.dropFirst().joined(separator: " ").replacing(",", with: "\n")
       let end = CertificateFacts(pem: Array(pem.utf8))?.notAfter.timeIntervalSince1970
