@@ -33,7 +33,7 @@ package struct KubeconfigFile: Sendable {
     let file = Self.resolved(path)
     let remedy =
       "correct the file, or write the kubeconfig to a file of its own: kubewright kubeconfig > "
-      + "\(name).conf"
+      + "\(name).kubeconfig"
     let all = try Self.read(try present(file), path: file, remedy: remedy)
     let own = try Self.read(kubeconfig.revealText(), path: file, remedy: remedy)
     let entries = entries(all, own)

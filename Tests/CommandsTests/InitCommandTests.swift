@@ -114,7 +114,7 @@ import Values
     let host = try await Host(1, in: kubewright.folder)
     let jump = try await Host(2, in: kubewright.folder)
     try configure([jump], known: try jump.known() + host.known())
-    let key = try kubewright.folder.write(try host.files.text(of: "login"), to: "key")
+    try kubewright.folder.write(try host.files.text(of: "login"), to: "key")
     let outcome = try await kubewright(
       "init",
       "--ssh-config",
@@ -140,13 +140,19 @@ import Values
           address: "127.0.0.1",
           port: host.server.port,
           user: "root",
-          identityFile: key,
+          identityFile: "key",
           hostKey: try host.key(),
           jump: jump.alias
         )
       ]
     )
     #expect(jump.server.connections == 1)
+    #expect(
+      spec.hosts[0].source(of: ["ssh", "identityFile"]) == "spec.hostDefaults.ssh.identityFile"
+    )
+    #expect(spec.pki.hostHours == 43_800)
+    #expect(try kubewright.folder.text(of: "other.yaml").contains("are five years"))
+    #expect(try kubewright.folder.text(of: ".gitignore").hasSuffix("\n/key\n"))
   }
 
   @Test func aHostWithACertificateStaysWithKnownHosts() async throws {

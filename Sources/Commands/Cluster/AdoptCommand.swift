@@ -56,6 +56,7 @@ struct AdoptCommand: ConsoleCommand {
       throw error
     }
     await fleet.close()
+    try Checkout(ofSpec: spec.path).ignoreSecrets()
     try AtomicFile.write(Array(found.text.utf8), to: spec.path)
     _ = try await spec.read(console)
     let file = spec.path == "cluster.yaml" ? "" : " -f \(spec.path)"

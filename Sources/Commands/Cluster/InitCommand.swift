@@ -82,6 +82,9 @@ struct InitCommand: ConsoleCommand {
   @Argument(help: HostArguments.help)
   var hosts: [String] = []
 
+  private static let ignoreNote: String =
+    "note: .gitignore keeps these out of git: keys, backups, passwords, *.kubeconfig"
+
   func validate() throws {
     _ = try (version(), HostArguments.parse(hosts))
     if let example, !SpecExample.names.contains(example) {
@@ -150,6 +153,7 @@ struct InitCommand: ConsoleCommand {
     }
     await console.say(table([["HOST", "NAME", "NODE IP", "ROLES"]] + rows))
     for note in cluster.notes { await console.say("note: \(note)") }
+    await console.say(Self.ignoreNote)
     let next = (["kubewright", "up"] + options).joined(separator: " ")
     await console.say(
       "wrote \(spec.path); `\(next)` shows the plan and asks before it changes anything"
@@ -174,6 +178,7 @@ struct InitCommand: ConsoleCommand {
     let path = file ?? "cluster.yaml"
     let (conversion, errors) = try await ConvertOperation(from: from, to: path).run(choices)
     for line in conversion.summary + errors { await console.say(line.description) }
+    await console.say(([Self.ignoreNote] + conversion.files.keys.sorted()).joined(separator: ", "))
     let written = ([path] + conversion.files.keys.sorted()).joined(separator: ", ")
     let next = errors.isEmpty ? "read it" : "correct its \(counted(errors.count, "error"))"
     await console.say(

@@ -16,10 +16,10 @@ struct KubeconfigCommand: ConsoleCommand {
       No host is contacted: the credentials are in the state folder. For an EKS cluster the file \
       names this program, which gets tokens for your AWS credentials.
 
-        kubewright kubeconfig --merge             # adds a context to ~/.kube/config
-        kubewright kubeconfig > my-cluster.conf   # a file of its own, for KUBECONFIG
-        kubewright kubeconfig --user ada --group developers --hours 8 > ada.conf
-        kubewright kubeconfig --oidc > team.conf  # has no credentials
+        kubewright kubeconfig --merge                  # adds a context to ~/.kube/config
+        kubewright kubeconfig > my-cluster.kubeconfig  # a file for KUBECONFIG
+        kubewright kubeconfig --user ada --group developers --hours 8 > ada.kubeconfig
+        kubewright kubeconfig --oidc > team.conf       # has no credentials
       """
   )
 

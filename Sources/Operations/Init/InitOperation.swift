@@ -34,7 +34,7 @@ package struct InitOperation: Sendable {
   /// - Throws: `Failure` or `Failures` with everything that prevents it; nothing is written then.
   package func run(on fleet: Fleet) async throws -> NewCluster {
     try Self.requireFree(file)
-    let hosts: [NewCluster.Host]
+    var hosts: [NewCluster.Host]
     do {
       hosts = try await read(fleet)
     } catch {
@@ -42,6 +42,10 @@ package struct InitOperation: Sendable {
       throw error
     }
     await fleet.close()
+    let checkout = Checkout(ofSpec: file)
+    for (index, host) in hosts.enumerated() {
+      hosts[index].ssh.identityFile = host.ssh.identityFile.map { checkout.portable($0) }
+    }
     let cluster = try NewCluster(name: name, release: release, hosts: hosts)
     let errors = SpecReader.read(text: cluster.text, file: file).diagnostics
       .filter { $0.severity == .error }
@@ -55,6 +59,7 @@ package struct InitOperation: Sendable {
     }
     // The logins may have taken minutes.
     try Self.requireFree(file)
+    try checkout.ignoreSecrets(and: hosts.compactMap(\.ssh.identityFile))
     try AtomicFile.write(Array(cluster.text.utf8), to: file, mode: 0o644)
     return cluster
   }

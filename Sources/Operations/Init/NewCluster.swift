@@ -97,7 +97,7 @@ package struct NewCluster: Sendable {
     let comments =
       ["Written by `kubewright init`. Without hosts, that command explains all other keys."]
       + notes.map { "Note: \($0)." }
-    return comments.map { "# \($0)\n" }.joined() + spec.text
+    return comments.map { "# \($0)\n" }.joined() + spec.textWithCommonLogin
   }
 
   private static func reason(of obstacle: PodNetworkObstacle) -> String {

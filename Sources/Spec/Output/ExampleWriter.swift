@@ -35,7 +35,7 @@ struct ExampleWriter {
       indent: ""
     )
     writer.lines.append("")
-    return writer.finish(spec)
+    return writer.finish(ClusterModel.form.write(spec))
   }
 
   private static func withoutEffect(on spec: ClusterSpec) -> [SpecPath] {
@@ -46,13 +46,13 @@ struct ExampleWriter {
       + (spec.isHybrid ? ControlPlaneRules.instanceKeys : [ControlPlaneRules.eks["hybrid"]])
   }
 
-  static func plainText(of spec: ClusterSpec) -> String {
+  static func plainText(of spec: JSONValue) -> String {
     var writer = Self(isExplained: false)
     return writer.finish(spec)
   }
 
-  private mutating func finish(_ spec: ClusterSpec) -> String {
-    write(ClusterModel.shapes, ClusterModel.form.write(spec), SpecPath(), indent: "")
+  private mutating func finish(_ spec: JSONValue) -> String {
+    write(ClusterModel.shapes, spec, SpecPath(), indent: "")
     return lines.joined(separator: "\n") + "\n"
   }
 
@@ -83,7 +83,8 @@ struct ExampleWriter {
     indent: String
   ) {
     switch (field.shape, value) {
-    case (.record(let fields), _), (.oneOrList(.record(let fields)), .object):
+    case (.record(let fields), _), (.hostKeys(let fields), _),
+      (.oneOrList(.record(let fields)), .object):
       lines.append("\(indent)\(field.key):")
       write(fields, value, path, indent: indent + "  ")
     case (.list(.record(let fields), _), .array(let items)),
@@ -163,5 +164,24 @@ struct ExampleWriter {
 
 extension ClusterSpec {
   /// The shortest cluster.yaml for this spec.
-  package var text: String { ExampleWriter.plainText(of: self) }
+  package var text: String { ExampleWriter.plainText(of: ClusterModel.form.write(self)) }
+
+  /// The same with the key and the jump host of all hosts in `hostDefaults`, where new hosts get them.
+  package var textWithCommonLogin: String {
+    let keys: [(String, WritableKeyPath<SSHSpec, String?>)] = [
+      ("identityFile", \.identityFile), ("jump", \.jump),
+    ]
+    var spec: ClusterSpec = self
+    var common: [String: JSONValue] = [:]
+    for (name, key) in keys {
+      guard let value = hosts.first?.ssh?[keyPath: key],
+        hosts.allSatisfy({ $0.ssh?[keyPath: key] == value })
+      else { continue }
+      common[name] = .string(value)
+      for index in hosts.indices { spec.hosts[index].ssh?[keyPath: key] = nil }
+    }
+    guard !common.isEmpty else { return text }
+    let defaults: JSONValue = ["spec": ["hostDefaults": ["ssh": .object(common)]]]
+    return ExampleWriter.plainText(of: ClusterModel.form.write(spec).merging(defaults))
+  }
 }

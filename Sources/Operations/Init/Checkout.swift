@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import FoundationEssentials
+import SystemPackage
+import Values
+
+/// The folder of a new spec, which people commit and colleagues clone.
+package struct Checkout: Sendable {
+  /// The names that commands and the manual give to secrets.
+  ///
+  /// `*.conf` would also match the files that a spec copies to hosts.
+  static let secrets: [String] = [
+    ".kubewright/", "*.backup", "etcd-*.db", "etcd-*.state", "before-*.db", "/passphrase",
+    "/kubeconfig", "*.kubeconfig", "admin.conf", "kube-vip.conf", "rclone.conf", "*.password",
+    "*.key", "/token",
+  ]
+
+  /// Absolute, with a final slash.
+  private let folder: String
+
+  package init(ofSpec file: String) {
+    folder = Self.prefix(URL(filePath: file).absoluteURL.deletingLastPathComponent().path)
+  }
+
+  private static func prefix(_ folder: String) -> String {
+    let path: String = URL(filePath: folder).standardized.path
+    return path.hasSuffix("/") ? path : path + "/"
+  }
+
+  /// Returns an absolute path as the spec should have it: from its folder, or else from `~/`.
+  func portable(
+    _ path: String,
+    home: String = ProcessInfo.processInfo.environment["HOME"] ?? "/root"
+  ) -> String {
+    guard path.hasPrefix("/") else { return path }
+    let (plain, home): (String, String) = (URL(filePath: path).standardized.path, Self.prefix(home))
+    if plain.hasPrefix(folder), !home.hasPrefix(folder) {
+      return String(plain.dropFirst(folder.count))
+    }
+    return plain.hasPrefix(home) ? "~/\(plain.dropFirst(home.count))" : path
+  }
+
+  /// Appends the missing names of secrets to `.gitignore`, and those `files` that are in the folder.
+  /// - Throws: `Failure` (`state`) if it cannot be written.
+  package func ignoreSecrets(and files: [String] = []) throws {
+    let path: String = folder + ".gitignore"
+    let present = String(
+      decoding: FileManager.default.contents(atPath: path) ?? Data(),
+      as: UTF8.self
+    )
+    // A later line would overrule the user's exception.
+    let known: [String] = present.split(whereSeparator: \.isNewline).map {
+      String($0.trimmingPrefix("!"))
+    }
+    let own: [String] = files.filter { !$0.hasPrefix("/") && !$0.hasPrefix("~/") }.map(Self.pattern)
+    let missing: [String] = (Self.secrets + own).distinct.filter { !known.contains($0) }
+    guard !missing.isEmpty else { return }
+    let title: String = "# Secrets of the cluster. Add an encrypted one with `git add --force`."
+    let lines: [String] = (present.isEmpty ? [title] : ["", title]) + missing
+    do {
+      let file: FileDescriptor = try FileDescriptor.open(
+        path,
+        .writeOnly,
+        options: [.create, .append, .closeOnExec],
+        permissions: [.ownerReadWrite, .groupRead, .otherRead]
+      )
+      try file.closeAfter { _ = try file.writeAll("\(lines.joined(separator: "\n"))\n".utf8) }
+    } catch {
+      throw Failure(
+        .state,
+        "cannot write \(path)",
+        why: "\(error)",
+        remedy: "check that its folder exists, and that you may write to both"
+      )
+    }
+  }
+
+  private static func pattern(of file: String) -> String {
+    let special: Set<Character> = ["*", "?", "[", "\\", " "]
+    let escaped: [String] = file.map { special.contains($0) ? "\\\($0)" : "\($0)" }
+    return "/" + escaped.joined()
+  }
+}
