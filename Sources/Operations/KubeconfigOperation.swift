@@ -19,10 +19,7 @@ package struct KubeconfigOperation: Sendable {
   /// - Throws: `Failure` (`state`) if `up` has never run with this state folder, or if the
   ///   certificate has expired and the CA cannot sign another.
   package func run() async throws -> Sensitive {
-    if session.cluster.manages(.keys) {
-      let keys: PKIBundle = try await session.recordedKeys()
-      try await requireValid(keys.leaves[.admin], among: keys)
-    }
+    if session.cluster.manages(.keys) { _ = try await validKeys() }
     return try await session.surveyor.recordedControlPlane().kubeconfig()
   }
 
@@ -30,9 +27,8 @@ package struct KubeconfigOperation: Sendable {
   package func run(for user: LeafSubject, hours: Int) async throws -> (
     kubeconfig: Sensitive, certificate: CertificateFacts?
   ) {
+    let keys: PKIBundle = try await validKeys()
     let credential = try await session.clusterSigner().credential(of: user, hours: hours)
-    let keys: PKIBundle = try await session.recordedKeys()
-    try await requireValid(credential, among: keys)
     let kubeconfig = Kubeconfig.render(
       cluster: session.cluster.name,
       server: session.cluster.clientAddress.url,
@@ -43,8 +39,9 @@ package struct KubeconfigOperation: Sendable {
     return (kubeconfig, credential.facts)
   }
 
-  /// Refuses a certificate that has expired, and warns if those of the hosts have.
-  private func requireValid(_ credential: Credential?, among keys: PKIBundle) async throws {
+  /// Refuses keys that give only expired certificates, and warns if those of the hosts have expired.
+  private func validKeys() async throws -> PKIBundle {
+    let keys: PKIBundle = try await session.recordedKeys()
     if keys.authorities[.cluster]?.hasExpired == true {
       throw Failure(
         .state,
@@ -52,7 +49,7 @@ package struct KubeconfigOperation: Sendable {
         remedy: "run `kubewright certs rotate-ca cluster`"
       )
     }
-    if credential?.hasExpired == true {
+    if keys.leaves[.admin]?.hasExpired == true {
       throw Failure(
         .state,
         "the admin certificate in \(session.state.pki) has expired",
@@ -60,10 +57,11 @@ package struct KubeconfigOperation: Sendable {
         remedy: "run `kubewright up`, which says what the CAs need"
       )
     }
-    guard keys.leaves.values.contains(where: \.hasExpired) else { return }
+    guard keys.leaves.values.contains(where: \.hasExpired) else { return keys }
     await session.events(
       .note("warning: certificates of the hosts have expired; run `kubewright certs renew --due`")
     )
+    return keys
   }
 
   /// Returns a kubeconfig without credentials, with which kubectl logs in at the OIDC provider.

@@ -218,10 +218,11 @@ extension BadFile {
     Self(
       "certificates that outlive their CA",
       edits: [
-        ("  hosts:", "  pki: {authorityHours: 100, leafHours: 200}\n  hosts:")
+        ("  hosts:", "  pki: {authorityHours: 100, leafHours: 200, hostHours: 101}\n  hosts:")
       ],
       expected: [
-        "c.yaml:17:41: error: spec.pki.leafHours: 200 hours are longer than the 100 hours of the CA (authorityHours)"
+        "c.yaml:17:41: error: spec.pki.leafHours: 200 hours are longer than the 100 hours of the CA (authorityHours)",
+        "c.yaml:17:57: error: spec.pki.hostHours: 101 hours are longer than the 100 hours of the CA (authorityHours)",
       ]
     ),
     Self(
