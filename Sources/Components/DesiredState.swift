@@ -35,8 +35,10 @@ package enum DesiredState {
     for context: HostContext,
     components: [any Component.Type]
   ) throws -> [StagedResource] {
-    if context.scope == .credentials {
-      let wanted = try components.flatMap { try $0.renewable(context) }
+    if context.scope != .everything {
+      let wanted: [StagedResource] =
+        try context.scope == .servers
+        ? ServerTrust.resources(context) : components.flatMap { try $0.renewable(context) }
       return context.isEOS ? FlashPlacement(context).moving(wanted) : wanted
     }
     var wanted: [StagedResource] = []

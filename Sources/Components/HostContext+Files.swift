@@ -35,7 +35,7 @@ struct Credentials: Sendable {
 }
 
 extension Resource {
-  fileprivate var asCredential: Resource {
+  var asCredential: Resource {
     guard case .file(var file) = self else { return self }
     file.isCredential = true
     return .file(file)

@@ -15,6 +15,8 @@ package struct HostContext: Sendable {
     case everything
     /// Those of `Component.renewable`, which need only the spec, the facts and the keys.
     case credentials
+    /// The CAs and certificates of etcd and the API server, for the same reason.
+    case servers
   }
 
   package var scope = Scope.everything

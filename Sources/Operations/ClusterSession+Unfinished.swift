@@ -25,6 +25,9 @@ extension ClusterSession {
       // Earlier programs did not record the source.
       found.append(.restore(command: "kubewright restore SAME-ARGUMENTS", .stopped))
     }
+    if record.recovery != nil {
+      found.append(.rotation(of: "the lost CAs", command: "kubewright state recover"))
+    }
     if state.hasAuthorities { found += try rotations() }
     // Restores and rotations apply the spec too.
     if found.isEmpty, let run = record.unfinishedRun {

@@ -106,8 +106,7 @@ extension ClusterSession {
         .state,
         "no credentials for the cluster \(cluster.name)",
         why: "\(state.path) has no record of it",
-        remedy: "run `kubewright up` first, or copy this folder from the machine that created the "
-          + "cluster"
+        remedy: PKIStore.waysToGetKeys
       )
     }
     if cluster.hosts(with: .controlPlane).allSatisfy({ $0.nodeIP == .unspecified }) {

@@ -5,6 +5,7 @@ package import Catalog
 import ClusterAPI
 import Engine
 package import Health
+import PKI
 import Planner
 import Spec
 import Transport
@@ -88,7 +89,10 @@ package struct StatusOperation: Sendable {
 
   /// Says why nothing is known about the nodes, if this machine has no state of the cluster.
   private func missingState(_ hosts: [HostEvidence]) -> Failure? {
-    guard !session.state.exists else { return nil }
+    let state: StateFolder = session.state
+    guard !(session.cluster.manages(.keys) ? state.hasAuthorities : state.exists) else {
+      return nil
+    }
     let (path, up) = (session.state.path, "run `kubewright up`")
     guard hosts.contains(where: \.runsKubernetes) else {
       return hosts.allSatisfy { $0.fault == nil }
@@ -100,7 +104,7 @@ package struct StatusOperation: Sendable {
     return Failure(
       .state,
       "the keys are not in \(path), so the nodes are unknown",
-      remedy: KeyChecks.waysToGetKeys
+      remedy: PKIStore.waysToGetKeys
     )
   }
 

@@ -2,6 +2,7 @@
 
 import Engine
 import Facts
+import PKI
 import Spec
 import Transport
 import Values
@@ -26,7 +27,7 @@ package struct VerifyOperation: Sendable {
       throw Failure(
         .state,
         "\(session.state.path) does not exist, so there is no cluster to verify",
-        remedy: "run `kubewright up` first"
+        remedy: session.cluster.manages(.keys) ? PKIStore.waysToGetKeys : "run `kubewright up`"
       )
     }
     return try await run(session.surveyor.recordedControlPlane().clients)

@@ -37,7 +37,8 @@ extension PKIReading {
   func otherAuthorities(at now: Date) throws -> [AuthorityName: [String]] {
     var others: [AuthorityName: [String]] = [:]
     for name in AuthorityName.allCases {
-      for path in [PKIPath.next(name, "crt"), PKIPath.old(name, "crt")] {
+      let replaced: [String] = try [PKIPath.old(name, "crt")] + lostAuthorities(name)
+      for path in [PKIPath.next(name, "crt")] + replaced {
         guard let found = try certificate(path), found.certificate.notValidAfter > now else {
           continue
         }
@@ -85,7 +86,7 @@ extension PKIStore {
       throw Failure(
         .state,
         "the \(name.rawValue) CA is not in \(files.root)",
-        remedy: "run `kubewright up` first"
+        remedy: PKIStore.waysToGetKeys
       )
     }
     var new: [NewFile] = []

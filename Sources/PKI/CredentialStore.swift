@@ -26,6 +26,14 @@ package protocol CredentialStore: Sendable {
   /// The CAs that have expired, or with `isReplaced` those that expired before a new one took over.
   func expiredAuthorities(isReplaced: Bool) throws -> [AuthorityName]
 
+  // How CAs are replaced whose keys are lost.
+
+  /// Stores what the hosts had. `draft` then makes new CAs, which are trusted beside the lost ones.
+  func takeOver(_ found: SurvivingKeys) throws
+  /// Makes all hosts use certificates of the new CAs.
+  func removeBorrowedLeaves() throws
+  func distrustLostAuthorities() throws
+
   // How the key that encrypts secrets is replaced.
 
   func encryptionKeyRotation() throws -> RotationPhase

@@ -84,6 +84,8 @@ package struct PKIBundle: Sendable, Equatable {
   package var otherAuthorities: [AuthorityName: [String]]
   /// The leaves that had expired before this run renewed them.
   package var expiredLeaves: Set<LeafName> = []
+  /// The leaves that are still those of a lost CA.
+  package internal(set) var borrowedLeaves: Set<LeafName> = []
   /// The digest of the cluster's first CA; nil if that is the present one.
   private let identity: Digest?
 

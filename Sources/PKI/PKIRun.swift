@@ -44,6 +44,7 @@ struct PKIRun {
       ),
       changes: changes
     )
+    outcome.bundle.borrow(try reading.borrowedLeaves(of: cluster, at: issuance.now()))
     outcome.bundle.expiredLeaves = expired
     outcome.warnings = warnings(about: authorities) + warnings
     outcome.newFiles = newFiles

@@ -12,6 +12,14 @@ package struct PKIStore: Sendable {
   let files: PKIFiles
   let issuance: Issuance
 
+  /// The remedy for each error about missing keys.
+  package static let waysToGetKeys: String = """
+    if the cluster exists, use the spec beside its .kubewright folder, or get its keys:
+      `kubewright state pull`, if the state is shared
+      `kubewright restore BACKUP --keys-only`, if you have a backup
+      `kubewright state recover`, which needs only SSH, and replaces the CAs
+    """
+
   /// - Parameters:
   ///   - directory: the folder, `SPEC-FOLDER/.kubewright/NAME/pki`, whose parent must exist.
   ///   - issuance: the clock and the random numbers.
@@ -80,7 +88,7 @@ package struct PKIStore: Sendable {
       throw Failure(
         .state,
         "no credentials in \(files.root)",
-        remedy: "run `kubewright up` first, or use the spec beside the cluster's .kubewright folder"
+        remedy: Self.waysToGetKeys
       )
     }
     let leaves = try await PKIProfile.leaves(for: cluster).map(\.name).concurrentMap {

@@ -146,7 +146,7 @@ import Testing
     try await kubewright.folder.write(kubewright("init").output, to: "cluster.yaml")
     let outcome = try await kubewright("verify")
     #expect(outcome.code == 1)
-    #expect(outcome.errors.contains("run `kubewright up` first"))
+    #expect(outcome.errors.contains("`kubewright state recover`"))
   }
 
   @Test func theSchemaIsJSON() async throws {

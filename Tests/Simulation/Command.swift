@@ -28,6 +28,8 @@ package enum Command: Sendable, Equatable {
   /// A restore with `--dry-run`.
   indirect case dryRun(Command)
   case undoRestore
+  /// `state recover`.
+  case recover
 
   var withoutAgain: Command { if case .again(let restore) = self { restore } else { self } }
 
@@ -40,6 +42,6 @@ package enum Command: Sendable, Equatable {
   /// Whether it is a rotation or a restore, which writes what the spec says without a list.
   var isProcedure: Bool {
     if case .replaceAuthority = self { return true }
-    return isRestore || [.replaceSecretsKey, .replaceTokenKey].contains(self)
+    return isRestore || [.replaceSecretsKey, .replaceTokenKey, .recover].contains(self)
   }
 }

@@ -39,7 +39,7 @@ enum Happening: Hashable {
 ///
 /// It must not use the program's own agreement, which it checks.
 struct Expectation {
-  private let command: Command
+  let command: Command
   private let pods: PodsDuringUpgrade
   private var announced: Set<Happening> = []
   /// The hosts whose pods stay without a drain.

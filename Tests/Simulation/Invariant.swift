@@ -47,6 +47,7 @@ package enum Invariant: String, Sendable, CaseIterable {
   case savedWritesReturn = "etcd has the writes that were saved or restored"
   case rebootsOnce = "`reboot` reboots each host once, however it is interrupted"
   case kubeconfigWritten = "`reboot` has a kubeconfig for the command of `upgrade.between`"
+  case lostAuthoritiesEnd = "after `state recover`, no service trusts a CA of the lost folder"
   case idempotent = "a second `up` changes nothing"
 
   // In the end, when all machines work again.

@@ -14,6 +14,8 @@ extension Play {
       let outcome: SimulatedOperator.Outcome?
       if let interrupted {
         outcome = await restore(interrupted)
+      } else if recovery != nil {
+        outcome = await recover(World.Faults(), as: .succeeds(.recover))
       } else {
         outcome = await up(.up, World.Faults())
       }

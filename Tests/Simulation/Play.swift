@@ -26,6 +26,8 @@ struct Play {
     uniqueKeysWithValues: Simulation.hosts.enumerated().map { ($0.element, $0.offset + 1) }
   )
   var strangers = 0
+  /// The CAs whose keys were in a state folder that is lost.
+  var lostAuthorities: Set<Int> = []
   /// The specs of all runs so far.
   var specs: [ClusterSpec] = []
   /// The writes that a backup or a restore has made sure of.
@@ -101,6 +103,7 @@ struct Play {
     case .sources(let sources):
       await world.setSources(sources)
       last = nil
+    case .loseFolder: await loseFolder()
     case .savePlan: await savePlan()
     case .powerOff(let host): await world.setPower(of: host, on: false)
     case .powerOn(let host): await world.setPower(of: host, on: true)
@@ -155,6 +158,7 @@ struct Play {
     case .upWithPlan: await applySavedPlan(faults, as: step)
     case .up, .upWithoutDestroying, .replaceAuthority, .replaceSecretsKey, .replaceTokenKey:
       await up(step, faults, command)
+    case .recover: await recover(faults, as: step)
     case .reboot: await reboot(faults, as: step)
     case .renew: await renew(faults, as: step)
     case .backUp, .saveSnapshots: await save(command, faults, as: step)

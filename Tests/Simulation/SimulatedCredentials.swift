@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import FoundationEssentials
 import PKI
 import Platform
 import Spec
@@ -23,6 +24,8 @@ final class SimulatedCredentials: CredentialStore {
     /// The cluster's first CA, by which hosts know it.
     var identity = 0
     var leaves: [LeafName: SimulatedCertificates] = [:]
+    /// Those of the last draft, whose bundle may have borrowed ones in their place.
+    var drafted: [LeafName: SimulatedCertificates] = [:]
     /// The hours at which a third of each one's lifetime is left.
     var renewals: [LeafName: Int] = [:]
     /// The keys that encrypt secrets, oldest first.
@@ -33,6 +36,9 @@ final class SimulatedCredentials: CredentialStore {
     var tokens = Authority(present: 1)
     /// The hours at which CAs expire.
     var ends: [Int: Int] = [:]
+    /// The CAs that are trusted although their keys are lost, and the certificates that hosts keep.
+    var lost: [AuthorityName: [Int]] = [:]
+    var borrowed: [LeafName: Credential] = [:]
 
     /// The numbers of all CAs and keys; empty before the first run.
     var secrets: [[Int]] {
@@ -55,7 +61,7 @@ final class SimulatedCredentials: CredentialStore {
     }
   }
 
-  private let folder: String
+  let folder: String
   private let clock: SimulatedClock
   private let state: Mutex<State>
   /// The keys in the operator's backup.
@@ -72,13 +78,13 @@ final class SimulatedCredentials: CredentialStore {
 
   var present: State { state.withLock { $0 } }
 
-  private func change(_ body: (inout State) -> Void) throws {
+  func change(_ body: (inout State) -> Void) throws {
     try Fuse.pass()
     state.withLock { body(&$0) }
   }
 
   func owner() -> Digest? {
-    state.withLock { $0.authorities.isEmpty ? nil : Digest(of: "cluster \($0.identity)") }
+    state.withLock { $0.identity == 0 ? nil : Digest(of: "cluster \($0.identity)") }
   }
 
   func draft(cluster: ClusterSpec) async throws -> PKIOutcome {
@@ -100,7 +106,7 @@ final class SimulatedCredentials: CredentialStore {
           next.authorities[name] = Authority(present: next.newAuthority(clock))
           changes.append(.newAuthority(name, .ecdsaP256))
         }
-        next.identity = next.authorities[.cluster]?.present ?? 0
+        if next.identity == 0 { next.identity = next.authorities[.cluster]?.present ?? 0 }
       }
       for leaf in PKIProfile.leaves(for: cluster) {
         let signer = next.authorities[leaf.authority]?.present ?? 0
@@ -119,7 +125,10 @@ final class SimulatedCredentials: CredentialStore {
             ? .newLeaf(leaf.name, leaf.authority) : .reissuedLeaf(leaf.name, faults: ["it expires"])
         )
       }
-      return PKIOutcome(bundle: Self.bundle(next, at: now), changes: changes)
+      var bundle = Self.bundle(next, at: now)
+      bundle.borrow(next.usableLeaves(at: now))
+      state.drafted = next.leaves
+      return PKIOutcome(bundle: bundle, changes: changes)
     }
   }
 
@@ -136,10 +145,11 @@ final class SimulatedCredentials: CredentialStore {
           state.authorities[name] = Authority(present: signer)
           state.ends[signer] = authority.expiry
         }
-        state.identity = state.authorities[.cluster]?.present ?? 0
+        if state.identity == 0 { state.identity = state.authorities[.cluster]?.present ?? 0 }
       }
       for (name, credential) in outcome.bundle.leaves {
-        let leaf = SimulatedCertificates(credential.certificate)
+        let own = outcome.bundle.borrowedLeaves.isEmpty ? nil : state.drafted[name]
+        let leaf = own ?? SimulatedCertificates(credential.certificate)
         guard state.leaves.updateValue(leaf, forKey: name) != leaf else { continue }
         state.renewals[name] = leaf.expiry - (leaf.expiry - now) / 3
       }
@@ -155,6 +165,7 @@ final class SimulatedCredentials: CredentialStore {
     func certificate(_ number: Int) -> String {
       let end = state.ends[number, default: .max]
       return SimulatedCertificates.text(signer: number, expiry: end, name: "CA")
+        + "-----END CERTIFICATE-----\n"
     }
     // Servers write with the first key, and read with all.
     let keys = state.keyRotation == .trusted ? state.keys : state.keys.reversed()
@@ -178,12 +189,18 @@ final class SimulatedCredentials: CredentialStore {
       serviceAccountKey: Sensitive("private \(state.identity)-\(state.tokens.present)\n"),
       otherTokenKeys: state.tokens.all.dropFirst().map { "public \(state.identity)-\($0)\n" },
       encryptionKeys: keys.map {
-        EncryptionKey(name: "key\($0)", secret: Sensitive("secret \($0)"))
+        EncryptionKey(
+          name: "key\($0)",
+          secret: Sensitive(
+            Data(repeating: UInt8(truncatingIfNeeded: $0), count: 32).base64EncodedString()
+          )
+        )
       },
-      otherAuthorities: state.authorities.compactMapValues { authority in
-        let others = authority.all.dropFirst().filter { state.ends[$0, default: .max] > now }
-          .map(certificate)
-        return others.isEmpty ? nil : others
+      otherAuthorities: state.authorities.reduce(into: [:]) { all, entry in
+        let lost = state.lost[entry.key, default: []].filter { $0 != entry.value.present }
+        let others = (entry.value.all.dropFirst() + lost)
+          .filter { state.ends[$0, default: .max] > now }.map(certificate)
+        all[entry.key] = others.isEmpty ? nil : others
       },
       identity: Digest(of: "cluster \(state.identity)")
     )

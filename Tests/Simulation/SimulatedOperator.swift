@@ -269,6 +269,7 @@ struct SimulatedOperator {
         return await world.agree(to: $0)
       }
     case .dryRun(let tried): try await restore(tried, session).dryRun { _ in }
+    case .recover: _ = try await RecoverOperation(session, timeout: Self.timeout).run { _ in }
     case .undoRestore: try await UndoOperation(session, timeout: Self.timeout).run { _ in }
     }
     return .applied

@@ -52,6 +52,7 @@ enum SimulatedRendering {
     /// Without workers, which these components do not know of.
     let cluster: ClusterSpec
     let host: HostSpec
+    let scope: HostContext.Scope
     /// The contents of the user's files, whose paths differ between sequences.
     let files: [[UInt8]?]
     /// Of the facts, only these vary and matter.
@@ -77,7 +78,7 @@ enum SimulatedRendering {
       var host = context.host
       files = host.system.files.compactMap(\.from).map { try? context.userFiles.bytes(of: $0) }
       host.system = SystemSpec()
-      self.host = host
+      (self.host, scope) = (host, context.scope)
       paths = context.facts.paths
       var pki = context.pki
       let suffix = "@\(context.host.name)"
@@ -100,7 +101,7 @@ enum SimulatedRendering {
         && left.identity == right.identity && left.files == right.files
         && left.podSubnet == right.podSubnet && left.host == right.host && left.pki == right.pki
         && left.binaries == right.binaries && left.cluster == right.cluster
-        && left.hasSnapshots == right.hasSnapshots
+        && left.hasSnapshots == right.hasSnapshots && left.scope == right.scope
     }
 
     func hash(into hasher: inout Hasher) {

@@ -46,11 +46,14 @@ extension Simulation {
 }
 
 extension Play {
-  /// Runs `up` or a renewal, which no fault excuses.
+  /// Runs a command that no fault excuses.
   mutating func require(_ command: Command, as step: Step) async {
     let outcome =
-      command == .renew
-      ? await renew(World.Faults(), as: step) : await up(step, World.Faults(), command)
+      switch command {
+      case .renew: await renew(World.Faults(), as: step)
+      case .recover: await recover(World.Faults(), as: step)
+      default: await up(step, World.Faults(), command)
+      }
     if case .failed(let error, _) = outcome { violate(.worksAroundOutage, error) }
   }
 }

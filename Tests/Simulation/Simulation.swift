@@ -68,7 +68,7 @@ package enum Simulation {
   ///
   /// 30 of them share their beginnings: two follow each round of changes, four rounds long. Even
   /// seeds have clusters in use. Odd ones also cut a random operation off at each of its steps.
-  /// One more sequence has an outage.
+  /// Two more sequences have an outage, and a lost state folder.
   package static func explore(seed: UInt64) async -> Outcome {
     // Some seeds show that the files keep all that matters.
     await $keepsRecordsInMemory.withValue(!seed.isMultiple(of: 10)) {
@@ -83,8 +83,9 @@ package enum Simulation {
         await tree.grow(from: play, after: steps, rounds: 4, using: &generator)
         return tree.outcome
       }
-      let steps = outage(seed: seed)
-      await outcome.add(run(steps), of: steps, seed: seed)
+      for steps in [outage(seed: seed), lostFolder(seed: seed)] {
+        await outcome.add(run(steps), of: steps, seed: seed)
+      }
       guard !seed.isMultiple(of: 2) else { return outcome }
       var generator = SeededGenerator(seed: ~seed)
       let (before, operation, after) = Step.aroundOperation(

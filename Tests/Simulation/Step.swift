@@ -34,6 +34,8 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
   case pods(Int, budget: Int?)
   case localVolume(String)
   case sources(SimulatedSources)
+  /// Only the spec is left of the operator's computer.
+  case loseFolder
 
   /// `plan --save`, for the command `upWithPlan`.
   case savePlan
@@ -97,6 +99,7 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
       "\(count) pods start" + (budget.map { ", of which \($0) may be unavailable" } ?? "")
     case .localVolume(let host): "\(host) gets a local volume"
     case .sources(let sources): "the sources \(sources.rawValue)"
+    case .loseFolder: "the state folder is lost"
     case .savePlan: "plan --save"
     case .up: "up"
     case .upKilled(let count): "up, killed after \(count) changes of hosts"

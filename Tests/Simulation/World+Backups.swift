@@ -32,6 +32,7 @@ extension World {
         guard host.runs("etcd"), let data = host.disk.member else { return Self.result(false) }
         hosts[name]?.disk.snapshots[Self.snapshotPath] = snapshots.count
         snapshots.append(etcds[data.cluster])
+      case "print_files": return host.printFiles(words.dropFirst())
       default: continue
       }
     }

@@ -81,6 +81,14 @@ extension World {
   func checkMajority(without name: String) {
     guard let data = hosts[name]?.disk.member, workingEtcds.contains(data.cluster) else { return }
     let voters = etcds[data.cluster].voters
+    // The plan of a recovery warns of this pause.
+    if expectation.command == .recover,
+      voters.contains(where: { voter in
+        hosts.values.contains { !$0.isUp && $0.address == voter.address }
+      })
+    {
+      return
+    }
     let areComplete = voters.allSatisfy {
       wantedMembers.contains($0.address) && hasData($0, of: data.cluster)
     }

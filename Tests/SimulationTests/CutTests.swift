@@ -42,6 +42,13 @@ import Testing
     Case("a new CA for etcd", three, run(.replaceAuthority(.etcd))),
     Case("a new key for secrets", one + [.roles("d", all), .up], run(.replaceSecretsKey)),
     Case("a new key for tokens", one + [.roles("d", all), .up], run(.replaceTokenKey)),
+    Case("a recovery", one + [.loseFolder], run(.recover)),
+    Case(
+      "a recovery with expired certificates and a dead member",
+      three + [.pass(days: 400), .powerOff("a"), .loseFolder],
+      run(.recover),
+      after: [.succeeds(.recover)]
+    ),
     Case(
       "a restore from the only survivor",
       three + [.replace("b"), .replace("c")],

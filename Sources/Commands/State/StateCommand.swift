@@ -8,8 +8,8 @@ import Spec
 struct StateCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "state",
-    abstract: "Share the cluster's keys with other operators.",
-    subcommands: [ShareCommand.self, PullCommand.self]
+    abstract: "Share the cluster's keys with other operators, or recover from their loss.",
+    subcommands: [ShareCommand.self, PullCommand.self, RecoverCommand.self]
   )
 }
 
@@ -49,6 +49,43 @@ private struct PullCommand: ConsoleCommand {
       let secret = try passphrase.existing()
       let version = try await SharedState(session).pull(passphrase: secret)
       await console.say("\(session.state.path) has version \(version) of the shared state")
+    }
+  }
+}
+
+private struct RecoverCommand: ConsoleCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "recover",
+    abstract: "Take a running cluster back after its state folder is lost.",
+    discussion: """
+      It needs only the spec and SSH. It reads the keys of tokens and Secrets from the control \
+      planes, and replaces the CAs. Services restart host by host, and all workloads once. Data and \
+      volumes stay. If the command is interrupted, run it again.
+      """
+  )
+
+  static let runName: String? = "state recover"
+
+  @OptionGroup var arguments: SpecArguments
+
+  @Flag(help: "End the shared state on the hosts, because nobody can pull it.")
+  var lostPassphrase: Bool = false
+
+  @Flag(name: .shortAndLong, help: "Replace the CAs without asking.")
+  var yes: Bool = false
+
+  func run(_ console: Console) async throws {
+    try await arguments.spec.session(console) { session in
+      let operation = RecoverOperation(
+        session,
+        timeout: arguments.spec.healthLimit,
+        mayEndSharing: lostPassphrase
+      )
+      let advice: String = try await operation.run { plan in
+        await console.out(plan.text)
+        try await console.require("Recover \(session.cluster.name)?", yes)
+      }
+      await console.out(advice)
     }
   }
 }

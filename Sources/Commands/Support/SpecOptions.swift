@@ -6,6 +6,7 @@ import Engine
 import Facts
 import FoundationEssentials
 import Operations
+import PKI
 import Platform
 import Spec
 import Transport
@@ -159,7 +160,7 @@ struct SpecOptions: ParsableArguments {
       throw Failure(
         .state,
         "\(state.path) does not say which spec was applied last",
-        remedy: "run `kubewright up` once, or `kubewright state pull`"
+        remedy: state.hasAuthorities ? "run `kubewright up` once" : PKIStore.waysToGetKeys
       )
     }
     var spec = try await read(agreed: text, console)

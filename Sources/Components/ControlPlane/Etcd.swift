@@ -13,12 +13,7 @@ package import Values
 package enum Etcd: Component {
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
     guard context.isEtcd else { return [] }
-    let authority = context.caCertificate(
-      .etcd,
-      at: "\(Layout.etcdPKI)/ca.crt",
-      owner: "etcd",
-      reason: "The CA of the clients and peers that the member accepts."
-    )
+    let authority = authority(context)
     let keys = try keys(context)
     let program = try context.binary("etcd", reason: "Stores the state of the cluster.")
     let unit = try unit(context).serverFile(
@@ -103,7 +98,16 @@ package enum Etcd: Component {
     reason: "Keeps etcd from starting with an empty database if its disk is not mounted."
   )
 
-  private static func keys(_ context: HostContext) throws -> [Resource] {
+  static func authority(_ context: HostContext) -> Resource {
+    context.caCertificate(
+      .etcd,
+      at: "\(Layout.etcdPKI)/ca.crt",
+      owner: "etcd",
+      reason: "The CA of the clients and peers that the member accepts."
+    )
+  }
+
+  static func keys(_ context: HostContext) throws -> [Resource] {
     let host = context.host.name
     return try context.files(
       of: .etcdServer(host: host),

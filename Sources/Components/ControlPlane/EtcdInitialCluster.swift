@@ -24,16 +24,15 @@ package struct EtcdInitialCluster: Sendable, Equatable, Codable {
   /// Whether the founder has refused to start without its data ever since it was set up.
   package var isGuarded: Bool?
 
-  package init(members: [String], state: State) {
+  package init(members: [String], state: State, token: String? = nil) {
+    self.token = token
     self.members = members
     self.state = state
   }
 
   /// The initial cluster if `members` start together.
   package static func founding(_ members: [HostSpec], token: String? = nil) -> Self {
-    var cluster = Self(members: members.map { "\($0.name)=\(Etcd.peerURL(of: $0))" }, state: .new)
-    cluster.token = token
-    return cluster
+    Self(members: members.map { "\($0.name)=\(Etcd.peerURL(of: $0))" }, state: .new, token: token)
   }
 
   /// The initial cluster of the member on `host` after a restore.

@@ -83,6 +83,10 @@ enum CertificateFiles {
 
   /// The CAs that the API server trusts besides the cluster's, and the keys of its tokens.
   static func trustedByAPIServer(_ context: HostContext) -> [Resource] {
+    otherAuthorities(context) + [tokenKeys(context), serviceAccountKey(context)]
+  }
+
+  static func otherAuthorities(_ context: HostContext) -> [Resource] {
     [
       context.caCertificate(
         .frontProxy,
@@ -94,7 +98,6 @@ enum CertificateFiles {
         at: "\(Layout.pki)/etcd/ca.crt",
         reason: "The CA of the etcd members."
       ),
-      tokenKeys(context), serviceAccountKey(context),
     ]
   }
 

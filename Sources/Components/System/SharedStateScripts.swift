@@ -18,6 +18,9 @@ package enum SharedStateScripts {
 
   private static let folder = "/var/lib/kubewright/shared"
 
+  /// Ends the sharing; the last file stays, because it may have retired keys.
+  package static let abandon: String = "rm -f \(folder)/version\n"
+
   /// Where a file is uploaded to; operators who store a version at the same time use different files.
   package static func upload(of file: Digest) -> String { "\(folder)/\(file.short).upload" }
 

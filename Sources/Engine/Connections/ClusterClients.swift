@@ -22,7 +22,7 @@ package struct ClusterClients: Sendable {
     @Sendable (_ address: String, _ authority: String, _ certificate: String) ->
     SecureClient.Exchange
 
-  package let cluster: ClusterSpec
+  package private(set) var cluster: ClusterSpec
   package let forwards: PortForwards
   private let login: Login
   private let simulated: SimulatedServers?
@@ -53,6 +53,13 @@ package struct ClusterClients: Sendable {
   init(cluster: ClusterSpec, unavailable failure: Failure) {
     (self.cluster, forwards, simulated) = (cluster, PortForwards(fleet: Fleet(members: [])), nil)
     login = .unavailable(Failure(.unreachable, failure.what, why: failure.why))
+  }
+
+  /// Returns clients that do not wait for these hosts.
+  package func without(_ hosts: Set<String>) -> Self {
+    var clients: Self = self
+    clients.cluster.hosts.removeAll { hosts.contains($0.name) }
+    return clients
   }
 
   /// The cluster's keys; nil if Amazon EKS keeps them.
@@ -193,8 +200,7 @@ package struct ClusterClients: Sendable {
       throw Failure(
         .state,
         "the \(leaf) certificate is not in the state folder",
-        remedy:
-          "run `kubewright up` first, in the folder that has the cluster's spec and .kubewright"
+        remedy: "`kubewright certs renew --due` issues it again"
       )
     }
     if let simulated {

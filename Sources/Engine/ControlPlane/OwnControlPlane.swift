@@ -37,7 +37,12 @@ struct OwnControlPlane: ControlPlane {
     for warning in credentials.warnings { await events(.note("warning: \(warning)")) }
     if case .live(let intent) = source {
       try Refusal.check(.keys, of: survey, for: intent)
-      survey.hasExpiredCA = try !store.expiredAuthorities(isReplaced: true).isEmpty
+      // A lost CA cannot renew an expired certificate either.
+      let servers: [LeafName] = survey.apiServers.map { .apiServer(host: $0) }
+      survey.hasExpiredCA =
+        try !store.expiredAuthorities(isReplaced: true).isEmpty
+        || survey.recovery == .trusting
+          && credentials.bundle.borrowedLeaves.isDisjoint(with: servers)
       try await addRunningCluster(to: &survey, for: intent)
     } else if case .draft(let intent) = source {
       try Refusal.check(.keys, of: survey, for: intent)
@@ -137,7 +142,7 @@ struct OwnControlPlane: ControlPlane {
       throw Failure(
         .state,
         "the admin certificate is not in the state folder",
-        remedy: "run `kubewright up` first"
+        remedy: "`kubewright certs renew --due` issues it again"
       )
     }
     return Kubeconfig.render(

@@ -21,6 +21,8 @@ package struct WorkloadRestart: Sendable {
   private let purpose: Purpose
   private let timeout: Duration
   private let events: EventSink
+  /// The nodes that are down; their pods start anew when they return.
+  package var absentNodes: Set<String> = []
 
   /// The annotation of restarted pods: when the restart began, and the CA or key that they get.
   fileprivate static let mark = "kubewright/restarted"
@@ -128,7 +130,9 @@ package struct WorkloadRestart: Sendable {
 
   private func requireNewPods(_ mark: String) async throws {
     let old = try await clients.withAnyAPI { api in
-      try await api.list("/api/v1/pods") { OldPod($0, mark) }.compactMap(\.self)
+      try await api.list("/api/v1/pods") { pod in
+        absentNodes.contains(pod["spec"]?["nodeName"]?.string ?? "") ? nil : OldPod(pod, mark)
+      }.compactMap(\.self)
     }
     let others = old.filter { !$0.isReplaced }.map(\.title)
     if !others.isEmpty {

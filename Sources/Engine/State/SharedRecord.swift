@@ -74,10 +74,15 @@ extension StateFolder {
     return record
   }
 
+  /// The newest version of the shared state that has nothing new for this folder.
+  package func sharedVersion() throws -> Int {
+    try shared()?.version ?? read().abandonedVersion ?? 0
+  }
+
   /// Checks that this machine has the newest version, which is that of a host.
   /// - Throws: `Failure` (`state`).
   package func requireNewest(_ version: Int) throws {
-    if try version > shared()?.version ?? 0 { throw KeyChecks.outdated(path) }
+    if try version > sharedVersion() { throw KeyChecks.outdated(path) }
   }
 
   package func record(shared: SharedRecord) throws {

@@ -47,6 +47,10 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package var reboot: RebootRecord?
   /// nil once a `restore` has come to its end; read it through `lastRestore`.
   package var restore: RestoreRecord?
+  /// nil unless a `state recover` is unfinished.
+  package var recovery: RecoveryPhase?
+  /// The last version of the shared state that a recovery has ended; a host may return with it.
+  package var abandonedVersion: Int?
 
   package init() {}
 

@@ -99,12 +99,18 @@ package struct Observer: Sendable {
     let (found, controlPlane) = try await hostsAndControlPlane()
     var survey = found
     survey.cluster = survey.route.removeFirst()
-    let pairs = try await surveyor.renderer.credentialContexts(survey, controlPlane)
-      .concurrentMap { ($0.host.name, try surveyor.inputs.resources($0)) }
-    survey.hosts = try await resources(Dictionary(uniqueKeysWithValues: pairs), survey)
+    survey.hosts = try await resources(in: .credentials, survey, controlPlane)
     try Refusal.check(.resources, of: survey, for: intent)
     let objects = try objectPlanner(survey, [], [], controlPlane.clients)
     return Observed(survey: Renewal.narrowed(survey), objects: objects, controlPlane: controlPlane)
+  }
+
+  func resources(in scope: HostContext.Scope, _ survey: Survey, _ controlPlane: any ControlPlane)
+    async throws -> [HostState]
+  {
+    let pairs = try await surveyor.renderer.contexts(in: scope, survey, controlPlane)
+      .concurrentMap { ($0.host.name, try surveyor.inputs.resources($0)) }
+    return try await resources(Dictionary(uniqueKeysWithValues: pairs), survey)
   }
 
   /// Reads the hosts that are to be reset, which works without keys and without the cluster.
@@ -142,12 +148,12 @@ package struct Observer: Sendable {
     var survey = Survey(cluster)
     survey.stateFolder = state.path
     survey.lacksKeys = cluster.manages(.keys) && !state.hasAuthorities
-    survey.sharedVersion = try state.shared()?.version ?? 0
+    survey.sharedVersion = try state.sharedVersion()
     survey.etcdRecord = try state.etcd()
     let record = try state.read()
     survey.authority = surveyor.owner
     survey.recordedMachines = record.machines(at: cluster.hosts)
-    survey.restore = record.unfinishedRestore
+    (survey.restore, survey.recovery) = (record.unfinishedRestore, record.recovery)
     survey.changedWorkers = record.changedWorkers
     survey.uncheckedServices = record.uncheckedServices ?? []
     return survey

@@ -87,8 +87,10 @@ package struct Renderer: Sendable {
     return !folders.isEmpty
   }
 
-  /// Returns the contexts for a renewal, which reads no file and asks no source of binaries.
-  func credentialContexts(_ survey: Survey, _ controlPlane: any ControlPlane) -> [HostContext] {
+  /// Returns the contexts for credentials, which need no file and no source of binaries.
+  func contexts(in scope: HostContext.Scope, _ survey: Survey, _ controlPlane: any ControlPlane)
+    -> [HostContext]
+  {
     let shared = SharedFiles(survey.cluster, podSubnets: survey.podSubnets)
     return survey.cluster.hosts.compactMap { host in
       guard let facts = survey.facts[host.name] else { return nil }
@@ -102,7 +104,7 @@ package struct Renderer: Sendable {
         binaries: [:],
         eks: credentials.eks
       )
-      context.scope = .credentials
+      context.scope = scope
       return context
     }
   }

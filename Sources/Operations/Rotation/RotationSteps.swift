@@ -14,6 +14,8 @@ package struct RotationSteps: Sendable {
   let session: ClusterSession
   let timeout: Duration
   private let approval: Approval
+  /// The hosts that the user has agreed to leave out.
+  var absent: Set<String> = []
 
   var store: any CredentialStore { session.surveyor.store }
 
@@ -34,19 +36,12 @@ package struct RotationSteps: Sendable {
   func run<Result: Sendable>(
     _ body: () async throws -> Result
   ) async throws -> Result {
-    guard session.cluster.manages(.keys) else {
-      throw Failure(
-        .invalidInput,
-        "Kubewright cannot replace the keys of \(session.cluster.name)",
-        why: "Amazon EKS has them",
-        remedy: "see the documentation of EKS"
-      )
-    }
+    try requireOwnKeys()
     guard session.state.hasAuthorities else {
       throw Failure(
         .state,
         "\(session.state.path) has no keys",
-        remedy: "run `kubewright up` first"
+        remedy: PKIStore.waysToGetKeys
       )
     }
     return try await session.exclusively {
@@ -59,21 +54,34 @@ package struct RotationSteps: Sendable {
     }
   }
 
+  func requireOwnKeys() throws {
+    guard session.cluster.manages(.keys) else {
+      throw Failure(
+        .invalidInput,
+        "Kubewright cannot replace the keys of \(session.cluster.name)",
+        why: "Amazon EKS has them",
+        remedy: "see the documentation of EKS"
+      )
+    }
+  }
+
   /// With this snapshot, a restore brings back no retired key and no former token.
   ///
   /// Older ones still work, so a failure must not make anybody repeat the rotation.
-  private func saveEtcd(_ facts: [String: HostFacts]) async throws {
+  func saveEtcd(_ facts: [String: HostFacts]) async throws {
     let members: [HostSpec] = session.cluster.hosts(with: .etcd)
     // Switches keep no snapshots.
     guard members.contains(where: { facts[$0.name].map($0.profile(by:)) != .eos }) else { return }
     await session.events(.phase("save etcd"))
-    do { try await EtcdOperation(session).save() } catch let failures as Failures {
-      await session.events(.note("warning: the keys are replaced, but: \(failures)"))
+    do { try await EtcdOperation(session).save() } catch let all as Failures {
+      for failure in all.failures where !absent.contains(failure.host ?? "") {
+        await session.events(.note("warning: the keys are replaced, but: \(failure)"))
+      }
     }
   }
 
   private func requireNo(_ outage: Outage) throws {
-    guard !outage.isEmpty else { return }
+    guard !absent.isSuperset(of: outage.hosts) else { return }
     throw outage.refusal(
       to: "replace keys",
       because:
@@ -94,10 +102,16 @@ package struct RotationSteps: Sendable {
     try await applyAgreed()
   }
 
+  private var reached: [HostSpec] { session.cluster.hosts.filter { !absent.contains($0.name) } }
+
+  private func clients() async throws -> ClusterClients {
+    try await session.surveyor.recordedControlPlane().clients.without(absent)
+  }
+
   /// Checks that new keys would reach all API servers.
-  private func requireOwnServers() async throws {
-    let clients = try await session.surveyor.recordedControlPlane().clients
-    let own = Set(session.cluster.hosts.flatMap(\.nodeIPs.all))
+  func requireOwnServers() async throws {
+    let clients = try await clients()
+    let own = Set(reached.flatMap(\.nodeIPs.all))
     // One that has just stopped stays in the list until its lease ends.
     let limit = min(timeout, .seconds(45))
     let poll = Poll(until: "all API servers are in the spec", timeout: limit, session.events)
@@ -107,7 +121,8 @@ package struct RotationSteps: Sendable {
       guard try await poll.again("\(other) is not") else {
         throw Failure(
           .state,
-          "the API server on \(other) would keep the old keys, because its host is not in the spec",
+          "the API server on \(other) would keep the old keys, because its host is not in the spec"
+            + (absent.isEmpty ? "" : ", or does not answer"),
           why: "clients still use it, and it would reject what the others sign or encrypt",
           remedy: "run `systemctl disable --now kube-apiserver` there, then the same command again"
         )
@@ -117,8 +132,9 @@ package struct RotationSteps: Sendable {
 
   /// Checks that new certificates would reach all nodes that work.
   func requireOwnNodes() async throws {
-    let clients = try await session.surveyor.recordedControlPlane().clients
+    let clients = try await clients()
     let own = Set(session.cluster.hosts.map(\.name))
+    try await requireDown(clients)
     let others = try await clients.withAnyAPI { try await $0.nodes() }
       .filter { $0.ready && !own.contains($0.name) }.map { TerminalText.escape($0.name) }
     guard let first = others.first else { return }
@@ -133,6 +149,20 @@ package struct RotationSteps: Sendable {
         """
       )
     )
+  }
+
+  /// Checks that the absent hosts run no nodes; Kubernetes needs about a minute to notice that.
+  private func requireDown(_ clients: ClusterClients) async throws {
+    let poll = Poll(until: "the absent nodes are not Ready", timeout: timeout, session.events)
+    while !absent.isEmpty, let node = try await clients.nodes(Array(absent)).first(where: \.ready) {
+      if try await poll.again("\(node.name) is Ready") { continue }
+      throw Failure(
+        .state,
+        host: node.name,
+        "its node works, but would lose the API, because the host does not answer over SSH",
+        remedy: Remedy("repair its login, or turn it off; then \(.runAgain)")
+      )
+    }
   }
 
   /// Brings everything to the hosts that differs from the spec, if the user agrees.
@@ -153,28 +183,37 @@ package struct RotationSteps: Sendable {
   /// Restarts all pods, which use the CA and the tokens that they have read at their start.
   /// - Throws: the errors of `WorkloadRestart`.
   func restartWorkloads(so purpose: WorkloadRestart.Purpose) async throws {
-    let clients = try await session.surveyor.recordedControlPlane().clients
-    try await WorkloadRestart(clients, so: purpose, timeout: timeout, events: session.events)
-      .run()
+    let clients = try await clients()
+    var restart = WorkloadRestart(clients, so: purpose, timeout: timeout, events: session.events)
+    restart.absentNodes = absent
+    try await restart.run()
   }
 
   /// Brings them to the hosts.
   /// - Throws: `Failure` or `Failures`, also if a server was left out, or with `needsAll` a worker.
-  func apply(needsAll: Bool = false, with other: Approval? = nil) async throws {
+  func apply(_ intent: Intent = .up, needsAll: Bool = false, with other: Approval? = nil)
+    async throws
+  {
     let approval = other ?? approval
-    let operation = ApplyOperation(session, timeout: timeout, verifies: false, approval: approval)
-    let (skipped, outage): ([String], Outage) =
+    let operation = ApplyOperation(
+      session,
+      for: intent,
+      timeout: timeout,
+      verifies: false,
+      approval: approval
+    )
+    let (plan, outage): (ClusterPlan, Outage) =
       switch try await operation.run() {
       case .unchanged(let plan, _, let left), .applied(let plan, _, let left):
-        (plan.skipped, left.outage)
+        (plan, left.outage)
       case .declined: throw Approval.declined
       }
     try requireNo(outage)
-    guard !needsAll || skipped.isEmpty else {
+    guard !needsAll || absent.isSuperset(of: plan.skippedHosts) else {
       throw Failure(
         .step,
         "some workers do not have the new CA yet, and would lose the API with the next step",
-        why: skipped.joined(separator: "\n"),
+        why: plan.skipped.joined(separator: "\n"),
         remedy: "repair them or remove them from the spec, then run the same command again"
       )
     }

@@ -43,7 +43,7 @@ package struct SharedState: Sendable {
       throw Failure(
         .state,
         "\(state.path) has no keys to share",
-        remedy: "run `kubewright up` first"
+        remedy: PKIStore.waysToGetKeys
       )
     }
     let answers = try await session.surveyor.guardedFleet().each(of: hosts) {
@@ -54,8 +54,8 @@ package struct SharedState: Sendable {
     }
     guard strangers.isEmpty else { throw Failures(strangers) }
     // After a reset, the hosts have none, but other operators still remember the last one.
-    let former = try await max(versions().values.max() ?? 0, state.shared()?.version ?? 0)
-    guard try former == 0 || state.shared() != nil else {
+    let former = try await max(versions().values.max() ?? 0, state.sharedVersion())
+    guard try former == state.sharedVersion() || state.shared() != nil else {
       throw Failure(
         .state,
         "the state of \(session.cluster.name) is shared already",
@@ -187,13 +187,16 @@ package struct SharedState: Sendable {
 
   private func fetch(passphrase: Sensitive) async throws -> Int {
     try await settle()
-    guard let (host, version) = try await versions().max(by: { $0.value < $1.value }), version > 0,
+    guard let (host, version) = try await versions().max(by: { $0.value < $1.value }),
+      version > (try? state.read().abandonedVersion) ?? 0,
       let member = session.fleet[host]
     else {
       throw Failure(
         .state,
         "the control-plane hosts have no shared state",
-        remedy: "run `kubewright state share` where the cluster was created"
+        remedy:
+          "run `kubewright state share` where the cluster was created; if that folder is lost, "
+          + "run `kubewright restore BACKUP --keys-only` or `kubewright state recover`"
       )
     }
     let bytes = try await content(of: version, on: member)

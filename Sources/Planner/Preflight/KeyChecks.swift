@@ -2,16 +2,12 @@
 
 import Components
 package import Facts
+import PKI
 package import Spec
 package import Values
 
 /// Checks that the state folder has the keys of the cluster.
 package enum KeyChecks {
-  /// The remedy for a machine without the keys of a cluster that exists.
-  package static let waysToGetKeys =
-    "run `kubewright state pull` if the state is shared; or copy the state folder from the machine "
-    + "that created the cluster; or run `kubewright restore BACKUP --keys-only`"
-
   /// New keys would lock out the hosts of an existing cluster.
   static func missingKeys(_ survey: Survey) -> [Failure] {
     let (name, facts) = (survey.cluster.name, survey.facts)
@@ -21,8 +17,8 @@ package enum KeyChecks {
     let isShared = facts.values.contains { $0.sharedState != nil }
     let what =
       "already belongs to \(name), but the keys of that cluster are not in \(survey.stateFolder)/pki"
-    let remedy = isShared ? "run `kubewright state pull`" : waysToGetKeys
-    return [Failure(.state, host: host.name, what, remedy: remedy)]
+    let why: String? = isShared ? "the control planes have shared state" : nil
+    return [Failure(.state, host: host.name, what, why: why, remedy: PKIStore.waysToGetKeys)]
   }
 
   /// Only control planes keep the shared state, and no worker may hold up a run.
@@ -30,8 +26,17 @@ package enum KeyChecks {
     let isOutdated = survey.names(with: .controlPlane).compactMap { survey.facts[$0] }.contains {
       $0.manifestCluster == survey.cluster.name && $0.sharedState ?? 0 > survey.sharedVersion
     }
-    return isOutdated ? [outdated(survey.stateFolder)] : []
+    guard isOutdated else { return [] }
+    return [survey.sharedVersion == 0 ? neverPulled : outdated(survey.stateFolder)]
   }
+
+  private static let neverPulled = Failure(
+    .state,
+    "the control planes have shared state, which this machine has not pulled",
+    why: "its keys and records may be newer than those of a backup or a copied folder",
+    remedy: "run `kubewright state pull`, then the same command again; only if its passphrase is "
+      + "lost, delete /var/lib/kubewright/shared/version on the control planes"
+  )
 
   /// The error for a state folder that lacks what others have shared since.
   package static func outdated(_ folder: String) -> Failure {
@@ -177,9 +182,8 @@ package enum KeyChecks {
       "belongs to a cluster '\(cluster)' with another CA than the one in this state folder",
       why: why,
       remedy:
-        "correct its address in the spec, or copy the state folder from the machine that created "
-        + "that cluster; only if nobody needs its data and snapshots, delete it: run `kubewright "
-        + "reset` in another folder, with a spec that has only its hosts"
+        "correct its address in the spec, or move this state folder away; then, "
+        + PKIStore.waysToGetKeys
     )
   }
 }

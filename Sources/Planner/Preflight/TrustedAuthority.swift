@@ -42,8 +42,8 @@ enum TrustedAuthority {
         host: $0,
         "trusts a newer CA than this state folder has",
         why: "somebody has replaced the cluster's CA since",
-        remedy: "use the newest state folder: copy it from the machine that replaced the CA, run "
-          + "`kubewright state pull`, or restore the keys from a newer backup"
+        remedy: "use the newest state folder, or move this one away; then, "
+          + PKIStore.waysToGetKeys
       )
     }
   }

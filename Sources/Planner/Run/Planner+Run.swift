@@ -34,6 +34,7 @@ extension Planner {
       plan.steps = order.changes
       plan.next = next(after: earlier, plan, survey)
     }
+    if intent == .recover { plan.steps = Recovery.withoutEndlessWaits(plan.steps, survey) }
     plan.warnings += Drains(survey).warnings(plan.announcedSteps)
     plan.warnings += OutageChecks(survey)?.warnings(of: plan) ?? []
     if survey.isPartial, plan.next != .done, intent == .up {

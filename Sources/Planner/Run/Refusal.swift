@@ -25,6 +25,11 @@ package struct Refusal: Sendable {
   private static let unrestored = changing.subtracting([.restore, .startRestored])
 
   static let all: [Self] = [
+    // A restore is the way out if etcd has lost its quorum too.
+    Self(.answers, [.up, .renew, .reboot]) {
+      list($0.recovery == .lockedOut ? Recovery.unfinished : nil)
+    },
+    Self(.answers, [.rotate]) { list($0.recovery == nil ? nil : Recovery.unfinished) },
     Self(.answers, changing.union([.renew]), KeyChecks.missingKeys),
     // Without the keys, a host could not leave etcd and the API, which the others go on to use.
     Self(.answers, [.reset]) {
@@ -106,7 +111,8 @@ package struct Refusal: Sendable {
     Self(.laterUpgrade, changing, PackageChecks.deadRepositoryFaults),
     Self(.plan, [.renew], Renewal.unfinishedRun),
     Self(changing) { survey, plan in try survey.etcd?.requireStart(in: plan) },
-    Self(changing.union([.renew])) { survey, plan in
+    Self([.recover], ofPlan: Recovery.requireOnlyCredentials),
+    Self(changing.union([.renew]).subtracting([.recover])) { survey, plan in
       if let fault = OutageChecks(survey)?.fault(of: plan) { throw fault }
     },
     Self([.rotate]) { survey, plan in

@@ -22,6 +22,8 @@ package enum Intent: Sendable, CaseIterable {
   case startRestored
   /// The restored cluster runs. It keeps the objects that the spec no longer has.
   case finishRestore
+  /// New CAs replace lost ones, also without some servers, and nothing else changes.
+  case recover
 
   package var followsRestore: Bool { self == .startRestored || self == .finishRestore }
 }
@@ -51,6 +53,7 @@ package struct Survey: Sendable {
   package var rebootRecord: RebootRecord?
   /// The restore that is unfinished.
   package var restore: RestoreRecord?
+  package var recovery: RecoveryPhase?
 
   package var facts: [String: HostFacts] = [:]
   /// The facts of hosts that a reset leaves alone, and whose names it has found on other machines.

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Engine
+import PKI
+import Planner
+import Resources
+import Spec
+import Values
+
+/// Takes a running cluster back whose state folder is lost, with the spec and SSH alone.
+///
+/// It is a rotation of all CAs. The lost ones can sign nothing, so the servers first learn the new
+/// ones in a step that needs no API, and hosts keep their certificates until pods trust both.
+package struct RecoverOperation: Sendable {
+  private let session: ClusterSession
+  private let timeout: Duration
+  private let mayEndSharing: Bool
+
+  private var state: StateFolder { session.state }
+  private var store: any CredentialStore { session.surveyor.store }
+  private var observer: RecoveryObserver { RecoveryObserver(session.surveyor) }
+
+  package init(_ session: ClusterSession, timeout: Duration, mayEndSharing: Bool = false) {
+    (self.session, self.timeout, self.mayEndSharing) = (session, timeout, mayEndSharing)
+  }
+
+  /// Writes nothing if `agrees` throws; returns what is left for the user to do.
+  /// - Throws: `Failure` or `Failures`; running it again continues.
+  package func run(agrees: (RecoveryPlan) async throws -> Void) async throws -> String {
+    // No plan has more than credentials, so none needs another question.
+    var steps = RotationSteps(session, timeout: timeout) { _ in false }
+    try steps.requireOwnKeys()
+    return try await session.exclusively(createsState: false) {
+      let phase: RecoveryPhase = try firstPhase()
+      let (survey, files) = try await observer.hosts()
+      steps.absent = Set(survey.skipped.keys)
+      let surviving = phase == .lockedOut ? try SurvivingCluster(survey, files) : nil
+      let plan: RecoveryPlan =
+        surviving?.plan
+        ?? RecoveryPlan(cluster: session.cluster, phase: phase, absent: steps.absent.sorted())
+      guard mayEndSharing || !plan.endsSharing else { throw Self.pullFirst }
+      try await agrees(plan)
+      if let surviving {
+        try await takeOver(surviving, survey)
+        try await regainAccess(survey)
+      }
+      try await rotate(steps)
+      try await steps.saveEtcd(survey.facts)
+      try state.update { $0.recovery = nil }
+      return plan.advice
+    }
+  }
+
+  private static let pullFirst = Failure(
+    .state,
+    "the control planes have shared state, with all keys",
+    remedy: "run `kubewright state pull`, which restarts nothing; only if nobody has its "
+      + "passphrase or a state folder, add --lost-passphrase"
+  )
+
+  private func firstPhase() throws -> RecoveryPhase {
+    if let phase = try state.read().recovery { return phase }
+    guard state.hasAuthorities else { return .lockedOut }
+    throw Failure(
+      .state,
+      "\(state.path) has keys, so there is nothing to recover",
+      remedy: "if somebody has copied them, run `kubewright certs rotate-ca`; if they are damaged "
+        + "or outdated, move that folder away, and run the same command again"
+    )
+  }
+
+  private func takeOver(_ surviving: SurvivingCluster, _ survey: Survey) async throws {
+    try session.createState()
+    // First, because it keeps other commands from using incomplete keys.
+    try state.update(surviving.complete)
+    try store.takeOver(surviving.keys)
+    try store.save(try await store.draft(cluster: session.cluster))
+    _ = try await session.fleet.guarded(by: survey).all(of: Array(surviving.sharedVersions.keys)) {
+      try await $0.run(
+        SharedStateScripts.abandon,
+        or: "cannot end the shared state",
+        remedy: "\(.runAgain)"
+      )
+    }
+  }
+
+  private func regainAccess(_ survey: Survey) async throws {
+    let (found, order) = try await observer.servers(of: survey)
+    let applier = Applier(found, session.surveyor, timeout: timeout)
+    try await saveEtcd(onAnyOf: order.healthyMembers, survey)
+    do {
+      try await applier.run(order.steps)
+      try await applier.gate.until("the API accepts you", host: nil) {
+        try state.record(podSubnets: try await observer.nodes(found).podSubnets)
+        return nil
+      }
+    } catch  where order.healthyMembers.isEmpty && !Failures(in: error).failures.isEmpty {
+      await session.events(
+        .note(
+          "the keys of Secrets are back. If etcd has lost its quorum for good, run "
+            + "`kubewright restore --from HOST`, and then `kubewright state recover` again"
+        )
+      )
+      throw error
+    }
+    if order.healthyMembers.isEmpty {
+      try await saveEtcd(onAnyOf: survey.names(with: .etcd), survey)
+    }
+    try state.update { $0.recovery = .trusting }
+  }
+
+  /// Switches keep no snapshots.
+  private func saveEtcd(onAnyOf hosts: [String], _ survey: Survey) async throws {
+    let keep: Int = max(1, session.cluster.etcd.snapshots.keep)
+    let script: String = Shell.command([EtcdSnapshots.script, "\(keep)", "", "recovery"]) + "\n"
+    var failures: [Failure] = []
+    for host in hosts {
+      guard survey.manifests[host]?.contains(where: { $0.id.name == EtcdSnapshots.script }) == true,
+        let member = session.fleet.guarded(by: survey)[host]
+      else { continue }
+      do {
+        let output: String = try await member.run(
+          script,
+          or: "cannot save etcd before the recovery",
+          remedy: "fix the cause, then \(.runAgain)"
+        )
+        let path: String = TerminalText.escape(String(output.prefix { $0 != "\n" }))
+        return await session.events(.note("\(host): saved etcd in \(path)"))
+      } catch let failure as Failure { failures.append(failure) }
+    }
+    guard failures.isEmpty else { throw Failures(failures) }
+  }
+
+  private func rotate(_ steps: RotationSteps) async throws {
+    func advance(to phase: RecoveryPhase) throws { try state.update { $0.recovery = phase } }
+    if try state.read().recovery == .trusting {
+      await session.events(.note("everything trusts the new CAs too"))
+      try await steps.requireOwnServers()
+      try await rollOut(steps)
+      try await steps.restartWorkloads(so: .newCA)
+      try advance(to: .signing)
+    }
+    if try state.read().recovery == .signing {
+      try await steps.change("the new CAs sign all certificates", store.removeBorrowedLeaves)
+      try await rollOut(steps)
+      try advance(to: .distrusting)
+    }
+    try await steps.change("nothing trusts the lost CAs any more", store.distrustLostAuthorities)
+    try await rollOut(steps)
+  }
+
+  /// Only hosts that are really down may miss a phase.
+  private func rollOut(_ steps: RotationSteps) async throws {
+    try await steps.apply(.recover, needsAll: true)
+    try await steps.requireOwnNodes()
+  }
+}

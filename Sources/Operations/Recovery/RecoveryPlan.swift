@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Planner
+import Spec
+
+/// What `state recover` tells the user before it asks, and at its end.
+package struct RecoveryPlan: Sendable {
+  let cluster: ClusterSpec
+  let phase: RecoveryPhase
+  /// The hosts that do not answer.
+  let absent: [String]
+  /// The control planes that agree on the keys.
+  var witnesses: [String] = []
+  /// The servers with an expired certificate.
+  var expired: [String] = []
+  var endsSharing: Bool = false
+
+  private static let course: [(phase: RecoveryPhase, text: String)] = [
+    (.lockedOut, "Store the keys of tokens and Secrets here, and make new CAs."),
+    (.lockedOut, "Save a snapshot of etcd."),
+    (.lockedOut, "Restart etcd and the API servers in turn, so that they accept you."),
+    (.trusting, "Compare the cluster with the spec, and stop if they differ."),
+    (.trusting, "Give all hosts the new CAs; their services restart in turn."),
+    (.trusting, "Restart all Deployments, DaemonSets and StatefulSets."),
+    (.signing, "Give all hosts new keys and certificates."),
+    (.distrusting, "Remove the lost CAs; services restart once more."),
+  ]
+
+  package var text: String {
+    let steps: [String] = Self.course.enumerated().drop { $1.phase != phase }
+      .map { "  \($0 + 1). \($1.text)" }
+    let source: String =
+      phase == .lockedOut
+      ? "The keys come from \(witnesses.joined(separator: ", "))."
+      : "This continues an interrupted run."
+    let sections: [[String]] = [
+      ["Recovery of \(cluster.name)"],
+      [source, "Data and volumes stay, and no node is drained."],
+      ["In this order"] + steps,
+      warnings.map { "warning: \($0)" },
+      ["Cannot be undone", "  Every kubeconfig and certificate of the lost CAs stops working."]
+        + (endsSharing ? ["  The shared state ends, and other operators lose their access."] : []),
+    ]
+    return sections.filter { !$0.isEmpty }.joined(separator: [""]).joined(separator: "\n") + "\n"
+  }
+
+  private var warnings: [String] {
+    func working(_ role: Role) -> Int {
+      cluster.hosts(with: role).count { !absent.contains($0.name) }
+    }
+    let quorum = Quorum(of: cluster.hosts(with: .etcd).count)
+    var warnings: [String] = []
+    if !expired.isEmpty {
+      warnings.append(
+        "certificates have expired on \(expired.joined(separator: ", ")), so the snapshot may "
+          + "have to wait until etcd has restarted"
+      )
+    }
+    if working(.controlPlane) < 2 || !quorum.isReached(by: working(.etcd) - 1) {
+      warnings.append("the API pauses while a server restarts; pods run on")
+    }
+    return warnings + absent.map { "\($0) does not answer; when it returns, run `kubewright up`" }
+  }
+
+  /// What is left to do after the recovery.
+  package var advice: String {
+    let own: [String] =
+      cluster.pki.userAuthorities == nil
+      ? []
+      : ["  certificates of your own CAs, which stay: `kubewright certs rotate-ca NAME`"]
+    let lines: [String] =
+      [
+        "\(cluster.name) is yours again, and rejects the certificates of the lost CAs.", "",
+        "A thief of the lost folder still has these; replace them:",
+        "  the key of tokens, which can act as any pod: `kubewright tokens rotate-key`",
+        "  the key of Secrets, which opens snapshots: `kubewright secrets rotate-key`",
+      ] + own + [
+        "  that computer's SSH key: remove it from authorized_keys on every host", "",
+        "Next: `kubewright kubeconfig --merge`, and `kubewright state share` or a backup.",
+      ] + absent.map { "\($0) still has the lost CAs: when it returns, run `kubewright up`." }
+    return lines.joined(separator: "\n")
+  }
+}

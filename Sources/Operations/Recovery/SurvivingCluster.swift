@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Engine
+import Facts
+import PKI
+import Planner
+import Spec
+import Values
+
+/// The keys and the record that the servers of a cluster agree on.
+struct SurvivingCluster: Sendable {
+  let keys: SurvivingKeys
+  private let survey: Survey
+  private let files: [SurvivingFiles]
+
+  /// - Throws: `Failure` (`preflight`) if they disagree, or if they are not what the spec says.
+  init(_ survey: Survey, _ files: [SurvivingFiles]) throws {
+    (self.survey, self.files) = (survey, files)
+    let witnesses: [SurvivingFiles] = files.filter(\.hasAPIServer)
+    guard let owner = survey.authority, !witnesses.isEmpty else {
+      throw Failure(
+        .preflight,
+        "no control plane of the spec has an API server of the cluster '\(survey.cluster.name)'",
+        remedy: "check metadata.name and the hosts' addresses; if the hosts are new, "
+          + "`kubewright restore BACKUP` brings the cluster back"
+      )
+    }
+    var authorities: [AuthorityName: [String]] = [:]
+    for name in AuthorityName.allCases {
+      // During a rotation, some trust one more CA than others.
+      let all: [Set<String>] = try Self.agreed(
+        on: SurvivingFiles.path(of: name),
+        by: witnesses,
+        { $0.authorities(name).isEmpty ? nil : $0.authorities(name) },
+        areAlike: { !$0.isDisjoint(with: $1) }
+      )
+      authorities[name] = Set(all.joined()).sorted()
+    }
+    keys = try SurvivingKeys(
+      owner: owner,
+      authorities: authorities,
+      tokenKey: Self.agreed(on: SurvivingFiles.tokenKeyPath, by: witnesses, \.tokenKey)[0],
+      encryptionKeys: Self.agreed(on: SurvivingFiles.encryptionPath, by: witnesses) { found in
+        found.encryption.map(AdoptedEncryption.init).flatMap { $0.faults.isEmpty ? $0.keys : nil }
+      }[0],
+      leaves: files.reduce(into: [:]) { $0.merge($1.leaves) { $1 } }
+    )
+    try requireSameAddresses()
+    try requireQuorum()
+  }
+
+  /// Returns what each of `witnesses` has in a file.
+  private static func agreed<Value: Equatable>(
+    on path: String,
+    by witnesses: [SurvivingFiles],
+    _ read: (SurvivingFiles) -> Value?,
+    areAlike: (Value, Value) -> Bool = { $0 == $1 }
+  ) throws -> [Value] {
+    let remedy: String =
+      "copy that file from a control plane that works, or turn the other host off; then run the "
+      + "same command again"
+    var values: [Value] = []
+    for found in witnesses {
+      let host: String = found.host.name
+      guard let value = read(found) else {
+        throw Failure(.preflight, host: host, "\(path) is missing or damaged", remedy: remedy)
+      }
+      if let other = values.firstIndex(where: { !areAlike($0, value) }) {
+        throw Failure(
+          .preflight,
+          "the control planes \(witnesses[other].host.name) and \(host) disagree about \(path)",
+          why: "one has missed a rotation, or somebody has changed it",
+          remedy: remedy
+        )
+      }
+      values.append(value)
+    }
+    return values
+  }
+
+  private func requireSameAddresses() throws {
+    for found in files {
+      guard let address = found.address, address != found.host.nodeIP else { continue }
+      throw Failure(
+        .preflight,
+        host: found.host.name,
+        "its servers use the address \(address), not \(found.host.nodeIP)",
+        remedy: "set its nodeIP to \(address) in the spec"
+      )
+    }
+  }
+
+  private func requireQuorum() throws {
+    let silent: Int = survey.outage.hosts(with: .etcd).count
+    let present: Int = files.count { $0.initialCluster != nil }
+    guard silent > 0, !Quorum(of: present + silent).isReached(by: present) else { return }
+    throw survey.outage.refusal(
+      to: "reach etcd's quorum",
+      because: "\(present) of its \(present + silent) members are on hosts that answer",
+      ifLost: "remove it from the spec and \(.runAgain), which gets the keys for a restore"
+    )
+  }
+
+  /// The control planes that have shared state, with its version.
+  var sharedVersions: [String: Int] {
+    survey.facts.filter { survey.apiServers.contains($0.key) }.compactMapValues(\.sharedState)
+  }
+
+  /// Adds what runs need in order to leave running members alone, and dead ones out.
+  func complete(_ record: inout StateRecord) {
+    let members: [HostSpec] = survey.cluster.hosts(with: .etcd)
+    if !record.etcd.isFormed { record.etcd = record.etcd.after(.serve) }
+    for host in members {
+      // Without its data, a member that nobody could read must not begin a cluster.
+      var joined: EtcdInitialCluster = .founding(members)
+      joined.state = .existing
+      record.etcd.initialClusters[host.name] =
+        files.first { $0.host.name == host.name }?.initialCluster ?? joined
+    }
+    record.hosts = survey.cluster.hosts.filter { $0.roles != [.worker] }.compactMap(KnownHost.init)
+      .sorted { $0.name < $1.name }
+    record.abandonedVersion = [sharedVersions.values.max(), record.abandonedVersion].compactMap(
+      \.self
+    ).max()
+    record.recovery = .lockedOut
+  }
+
+  var plan: RecoveryPlan {
+    let expired: [SurvivingFiles] = files.filter { found in
+      found.host.roles != [.worker] && found.leaves.values.contains(where: \.hasExpired)
+    }
+    return RecoveryPlan(
+      cluster: survey.cluster,
+      phase: .lockedOut,
+      absent: survey.skipped.keys.sorted(),
+      witnesses: files.filter(\.hasAPIServer).map(\.host.name),
+      expired: expired.map(\.host.name),
+      endsSharing: !sharedVersions.isEmpty
+    )
+  }
+}

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import FoundationEssentials
+package import Spec
+package import Values
+import X509
+
+/// What the hosts still have of a cluster whose state folder is lost.
+package struct SurvivingKeys: Sendable {
+  /// The digest by which hosts know whose cluster they belong to.
+  package let owner: Digest
+  /// The certificates that control planes trust, each in PEM.
+  package let authorities: [AuthorityName: [String]]
+  package let tokenKey: Sensitive
+  package let encryptionKeys: [EncryptionKey]
+  /// Those that must stay in use until everything trusts the new CAs; nothing has checked them.
+  package let leaves: [LeafName: Credential]
+
+  package init(
+    owner: Digest,
+    authorities: [AuthorityName: [String]],
+    tokenKey: Sensitive,
+    encryptionKeys: [EncryptionKey],
+    leaves: [LeafName: Credential]
+  ) {
+    (self.owner, self.authorities, self.leaves) = (owner, authorities, leaves)
+    (self.tokenKey, self.encryptionKeys) = (tokenKey, encryptionKeys)
+  }
+}
+
+extension PKIPath {
+  /// How the names of CAs begin that are still trusted, and whose keys are lost.
+  fileprivate static func lostPrefix(_ name: AuthorityName) -> String { "\(name.rawValue).lost-" }
+
+  fileprivate static func lost(_ name: AuthorityName, _ certificate: Digest) -> String {
+    "authorities/\(lostPrefix(name))\(certificate.short).crt"
+  }
+
+  fileprivate static let borrowedPrefix: String = "borrowed."
+
+  fileprivate static func borrowed(_ name: LeafName, _ type: String) -> String {
+    "keys/\(borrowedPrefix)\(name).\(type)"
+  }
+}
+
+extension PKIReading {
+  /// Returns the paths of the lost CAs, except one that the user still has.
+  func lostAuthorities(_ name: AuthorityName) throws -> [String] {
+    let present: String? = try certificate(PKIPath.certificate(name)).map {
+      PKIPath.lost(name, Digest(of: $0.pem))
+    }
+    return try lostFiles(name).filter { $0 != present }
+  }
+
+  fileprivate func lostFiles(_ name: AuthorityName) throws -> [String] {
+    try files.names(in: "authorities")
+      .filter { $0.hasPrefix(PKIPath.lostPrefix(name)) && $0.hasSuffix(".crt") }
+      .map { "authorities/\($0)" }
+  }
+
+  /// Returns the certificates of lost CAs that hosts can go on using.
+  func borrowedLeaves(of cluster: ClusterSpec, at now: Date) throws -> [LeafName: Credential] {
+    var signers: [AuthorityName: [Certificate]] = [:]
+    for name in AuthorityName.allCases {
+      signers[name] = try lostAuthorities(name).compactMap { try certificate($0)?.certificate }
+        .filter { $0.notValidAfter > now }
+    }
+    guard signers.values.contains(where: { !$0.isEmpty }) else { return [:] }
+    var leaves: [LeafName: Credential] = [:]
+    for request in PKIProfile.leaves(for: cluster) {
+      guard let found = try certificate(PKIPath.borrowed(request.name, "crt")),
+        let key = try key(PKIPath.borrowed(request.name, "key")),
+        let facts = try? CertificateFacts(found.certificate),
+        signers[request.authority]?.contains(where: found.isSigned) == true,
+        key.publicKey == found.certificate.publicKey, facts.notAfter > now,
+        facts.commonName == request.subject.commonName
+      else { continue }
+      leaves[request.name] = Credential(certificate: found.pem, key: key.pem)
+    }
+    return leaves
+  }
+}
+
+extension Credential {
+  package var hasExpired: Bool {
+    CertificateFacts(pem: Array(certificate.utf8)).map { $0.notAfter <= Date() } ?? false
+  }
+}
+
+extension PKIBundle {
+  /// Lets hosts keep `borrowed` in place of the certificates of the new CAs.
+  package mutating func borrow(_ borrowed: [LeafName: Credential]) {
+    leaves.merge(borrowed) { $1 }
+    borrowedLeaves = Set(borrowed.keys)
+    // Members accept the operator's own certificate only after their restart.
+    for case (.apiServerEtcdClient, let credential) in borrowed.sorted(by: {
+      $0.key.description < $1.key.description
+    }) {
+      leaves[.etcdHealthcheckClient] = credential
+    }
+  }
+}
+
+/// The steps in which new CAs replace those whose keys are lost; each is safe to repeat.
+extension PKIStore {
+  package func takeOver(_ found: SurvivingKeys) throws {
+    let account: SigningKey = try PKIReading.key(
+      found.tokenKey.reveal(),
+      path: "sa.key of the control planes"
+    )
+    var new: [NewFile] = [
+      .open(PKIPath.identity, found.owner.hex + "\n"),
+      .secret(PKIPath.serviceAccountKey, account.pem),
+    ]
+    for name in AuthorityName.allCases {
+      for text in found.authorities[name] ?? [] {
+        let path: String = "the \(name.rawValue) CA of the control planes"
+        let pem: String = try PKIReading.certificate(Array(text.utf8), path: path).pem
+        new.append(.open(PKIPath.lost(name, Digest(of: pem)), pem))
+      }
+    }
+    // A host with a damaged certificate gets a new one at once.
+    for (name, leaf) in found.leaves {
+      guard let certificate = try? ParsedCertificate(pem: Array(leaf.certificate.utf8)),
+        let key = leaf.key.flatMap({ SigningKey(pem: $0.reveal()) })
+      else { continue }
+      new.append(.secret(PKIPath.borrowed(name, "key"), key.pem))
+      new.append(.open(PKIPath.borrowed(name, "crt"), certificate.pem))
+    }
+    try files.prepare()
+    try files.commit(new + EncryptionKey.files(of: found.encryptionKeys))
+  }
+
+  package func removeBorrowedLeaves() throws {
+    let names: [String] = try files.names(in: "keys")
+    try files.remove(names.filter { $0.hasPrefix(PKIPath.borrowedPrefix) }.map { "keys/\($0)" })
+  }
+
+  package func distrustLostAuthorities() throws {
+    let reading = PKIReading(files: files)
+    for name in AuthorityName.allCases {
+      for lost in try reading.lostAuthorities(name).compactMap(reading.certificate) {
+        try files.commit([.open(PKIPath.retired(name, Digest(of: lost.pem)), lost.pem)])
+      }
+      try files.remove(reading.lostFiles(name))
+    }
+  }
+}

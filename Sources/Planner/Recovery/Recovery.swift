@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Resources
+import Spec
+import Values
+
+/// How far `state recover` has come.
+package enum RecoveryPhase: String, Sendable, Codable {
+  /// The state folder may lack keys and pod subnets, and the servers may reject the operator.
+  case lockedOut
+  /// Hosts and pods learn the new CAs. All other commands work from here on.
+  case trusting
+  /// Hosts get certificates of the new CAs.
+  case signing
+  /// Hosts forget the lost CAs.
+  case distrusting
+}
+
+/// The rules for plans while new CAs replace lost ones.
+enum Recovery {
+  /// The objects that have a certificate or a CA.
+  private static let objects: [String] = [
+    "secret/metrics-server -n kube-system", "apiservice/v1beta1.metrics.k8s.io",
+  ]
+
+  static let unfinished = Failure(
+    .state,
+    "the recovery of the lost state folder is unfinished",
+    remedy: "run `kubewright state recover` again: it continues"
+  )
+
+  /// Checks that the plan changes only credentials: the spec that has survived may be an old one.
+  static func requireOnlyCredentials(_ survey: Survey, _ plan: ClusterPlan) throws {
+    var others: [String] = plan.stages.flatMap(\.objects)
+      .filter { $0.action != .update || !objects.contains($0.name) }
+      .map { "\($0.action.rawValue) \($0.name)" }
+    for host in survey.hosts {
+      let credentials: Set<ResourceID> = Renewal.credentials(of: host)
+      others += host.changes.filter { change in
+        ![.start, .restart, .reload].contains(change.action) && !credentials.contains(change.id)
+          && (change.action == .remove || !ServerTrust.isAuthority(change.id))
+      }.map { "\(host.host): \($0.action.rawValue) \($0.id)" }
+    }
+    others += plan.leaving.map { "remove the host \($0.host)" }
+    others += plan.later.map { "upgrade to \($0.kubernetes)" }
+    guard !others.isEmpty else { return }
+    let more: [String] = others.count > 10 ? ["and \(others.count - 10) more"] : []
+    throw Failure(
+      .state,
+      "you have access to \(survey.cluster.name) again, but it does not match this spec",
+      why: (others.prefix(10).map { TerminalText.escape($0) } + more).joined(separator: "\n"),
+      remedy: "see `kubewright plan`, and correct the spec or apply it with `kubewright up`; then "
+        + "run `kubewright state recover` again. Until then, the lost certificates still work"
+    )
+  }
+
+  /// Returns `steps` without the waits that cannot end.
+  ///
+  /// Pods may need their restart first. Members must restart for a new CA, even if etcd then pauses.
+  static func withoutEndlessWaits(_ steps: [Step], _ survey: Survey) -> [Step] {
+    let members: [String] = survey.names(with: .etcd)
+    let pauses: Bool = survey.outage.quorumFault(to: "restart etcd", members: members) != nil
+    return steps.filter { step in
+      if case .etcd(let wait) = step.action, wait.action == .awaitQuorum { return !pauses }
+      return step.action != .wait(.rolledOut)
+    }
+  }
+}

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import FoundationEssentials
+import PKI
+import Spec
+import TestSupport
+import Testing
+import Values
+
+@Suite struct LostAuthorityTests {
+  private let folder: Scratch
+  private let lost: PKIBundle
+  private let server = LeafName.apiServer(host: "one")
+
+  init() async throws {
+    folder = try Scratch()
+    lost = try await PKIStore(directory: folder.path + "/lost", issuance: .at(newYear))
+      .ensure(cluster: .sample()).bundle
+  }
+
+  private func takeOver(_ leaf: Credential?, days: Double = 1) throws -> PKIStore {
+    let store = PKIStore(directory: folder.store, issuance: .at(newYear + days * 86_400))
+    try store.takeOver(
+      SurvivingKeys(
+        owner: lost.owner,
+        authorities: lost.authorities.mapValues { [$0.certificate] },
+        tokenKey: lost.serviceAccountKey,
+        encryptionKeys: lost.encryptionKeys,
+        leaves: [server: try #require(leaf)]
+      )
+    )
+    return store
+  }
+
+  @Test func newAuthoritiesTakeOverInThreeSteps() async throws {
+    let former = lost.authority(.cluster)
+    let trusting = try await takeOver(lost.leaves[server]).ensure(cluster: .sample()).bundle
+    let new = try #require(trusting.authorities[.cluster]).certificate
+    #expect(trusting.authority(.cluster) == new + former && trusting.owner == lost.owner)
+    #expect(trusting.leaves[server] == lost.leaves[server])
+    #expect(trusting.encryptionKeys == lost.encryptionKeys && trusting.tokenKeys == lost.tokenKeys)
+    #expect(try folder.mode("pki/keys/borrowed.apiserver@one.key") == 0o600)
+    let store = try takeOver(lost.leaves[server])
+    #expect(try await store.ensure(cluster: .sample()).bundle == trusting)
+
+    try store.removeBorrowedLeaves()
+    let signing = try await store.ensure(cluster: .sample()).bundle
+    #expect(signing.leaves[server]?.key != lost.leaves[server]?.key)
+    #expect(signing.authority(.cluster) == new + former)
+
+    try store.distrustLostAuthorities()
+    let done = try await store.ensure(cluster: .sample()).bundle
+    #expect(done.authority(.cluster) == new && done.leaves == signing.leaves)
+    let held = try #require(try store.heldKeys(withBackup: nil))
+    #expect(held.authorities.contains(Digest(of: lost.authority(.etcd))))
+  }
+
+  enum Flaw: CaseIterable { case expired, expiredAuthority, foreign, otherName, otherKey, damaged }
+
+  @Test(arguments: Flaw.allCases) func aHostKeepsNoBadCertificate(flaw: Flaw) async throws {
+    var leaf = lost.leaves[flaw == .otherName ? .admin : server]
+    if flaw == .otherKey { leaf?.key = lost.serviceAccountKey }
+    if flaw == .damaged { leaf?.certificate = "text" }
+    if flaw == .foreign {
+      leaf = try await PKIStore(directory: folder.path + "/other", issuance: .at(newYear))
+        .ensure(cluster: .sample()).bundle.leaves[server]
+    }
+    let days = [Flaw.expired: 400.0, .expiredAuthority: 4000][flaw] ?? 1
+    let bundle = try await takeOver(leaf, days: days).ensure(cluster: .sample()).bundle
+    #expect(bundle.borrowedLeaves.isEmpty && bundle.leaves[server] != leaf)
+    #expect(bundle.otherAuthorities.isEmpty == (flaw == .expiredAuthority))
+  }
+}

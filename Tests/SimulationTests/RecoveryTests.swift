@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import PKI
+import Simulation
+import Spec
+import Testing
+
+/// `state recover` after the loss of the state folder.
+@Suite struct RecoveryTests {
+  private static let all: Set<Role> = [.etcd, .controlPlane, .worker]
+  private static let cluster: [Step] =
+    ["a", "b", "c"].map { .roles($0, all) } + [.roles("d", [.worker]), .up]
+  private static let recover = Step.run(.recover, killedAfter: nil)
+
+  @Test(arguments: UInt64(1)...12) func aClusterWithAPastComesBack(seed: UInt64) async {
+    let steps = Simulation.lostFolder(seed: seed)
+    let result = await Simulation.run(steps)
+    #expect(result.violations.isEmpty, "\(result.violations) \(steps) \(result.log)")
+  }
+
+  /// What happens after the loss, a part of the refusal, and the way out.
+  private static let refusals: [([Step], String, [Step])] = [
+    ([.up], "`kubewright state recover`", []),
+    ([.minor(31), recover], "does not match this spec", [.minor(30)]),
+    ([.edit(.taints(["d"])), recover], "update node/d", [.succeeds(.up)]),
+    ([.roles("c", []), recover], "members that are not in the spec", [.roles("c", all)]),
+    ([.roles("d", []), recover], "would lose the API", [.roles("d", [.worker])]),
+    ([.powerOff("a"), .powerOff("b"), recover], "cannot reach etcd's quorum", [.powerOn("a")]),
+    ([.run(.recover, killedAfter: 2), .up], "is unfinished", []),
+    ([recover, .loseFolder, .run(.replaceTokenKey, killedAfter: nil)], "state pull", []),
+    (
+      [.powerOff("a"), .powerOff("b"), .roles("a", []), .roles("b", []), recover], "etcd on c",
+      [.replace("a"), .replace("b"), .run(.restoreFrom("c", snapshot: false), killedAfter: nil)]
+    ),
+  ]
+
+  @Test(arguments: refusals) func eachRefusalHasAWayOut(steps: [Step], error: String, way: [Step])
+    async
+  {
+    let result = await Simulation.run(
+      Self.cluster + [.loseFolder] + steps + way + [.succeeds(.recover)]
+    )
+    #expect(result.violations.isEmpty, "\(result)")
+    #expect(result.log[steps.count(where: \.runsUp)].contains(error), "\(result.log)")
+  }
+
+  @Test func controlPlanesMustAgree() async {
+    let rotation = Step.run(.replaceSecretsKey, killedAfter: 1)
+    let result = await Simulation.run(Self.cluster + [rotation, .loseFolder, Self.recover])
+    #expect(result.log[2].contains("a and b disagree about"), "\(result.log)")
+  }
+}
