@@ -22,9 +22,12 @@ package enum SecretFolder {
     _ body: (String) async throws -> Result
   ) async throws -> Result {
     var parent = String(state.path[..<(state.path.lastIndex(of: "/") ?? state.path.startIndex)])
-    guard mkdir(parent, 0o700) == 0 || errno == EEXIST else {
+    let isNew: Bool = mkdir(parent, 0o700) == 0
+    guard isNew || errno == EEXIST else {
       throw failure(parent, remedy: "make the spec's folder writable")
     }
+    // It stays if `body` has made a state folder there.
+    defer { if isNew { rmdir(parent) } }
     var prefix = ".work-"
     if access(parent, W_OK) != 0 {
       prefix = "kubewright-work-"

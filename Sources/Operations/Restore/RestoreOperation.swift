@@ -136,6 +136,9 @@ package struct RestoreOperation: Sendable {
       )
       var plan: ClusterPlan = try Planner.plan(survey, restoring: record, proof, at: .now())
       plan.warnings += session.addresses.warnings
+      plan.warnings += session.surveyor.former.members.map {
+        "\($0.spec.name) is not in the spec, so the restore does not stop it: keep it off, or wipe it"
+      }
       if try await agrees(plan) {
         return Proposal(plan: plan, record: record, data: data, prover: prover)
       }

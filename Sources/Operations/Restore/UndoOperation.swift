@@ -36,6 +36,9 @@ package struct UndoOperation: Sendable {
       try await applier.gate.until("the API serves the former data", host: nil) {
         try await found.clients.withAnyAPI { _ in nil }
       }
+      await session.events(
+        .note("the API serves; controllers and proxies follow, and `kubewright verify` checks them")
+      )
     }
   }
 

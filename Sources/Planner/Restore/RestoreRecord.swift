@@ -109,7 +109,7 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
         "the cluster is stopped, because a restore has not finished; its pods run on",
         remedy: Remedy(
           """
-          to continue, run \(.repeatRestore): \(source.command)
+          to continue, fix the cause on the host or in the spec, and run \(.repeatRestore): \(source.command)
             to bring the former data back, run `kubewright restore --undo`
           """
         )

@@ -5,8 +5,8 @@ package enum RestoreText {
   package static func render(_ plan: ClusterPlan) -> String {
     let changes: [String] = PlanOverview.existing(plan)
     let course: [String] = [
-      "1. Prepare the hosts, while the cluster runs.",
-      "2. Stop it, and set etcd's data aside. Pods run on, and no node is drained.",
+      "1. Prepare the hosts; nothing stops yet.",
+      "2. Stop the cluster, and set etcd's data aside. Pods run on, without a drain.",
       "3. Start one member and one API server with the data below.",
       "4. Start the other services and members, and delete the nodes that are lost.",
       "5. Apply the spec's add-ons, manifests and charts.",
