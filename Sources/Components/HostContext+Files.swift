@@ -63,7 +63,7 @@ extension HostContext {
         .state,
         host: host.name,
         "the \(leaf) certificate or its key is not in the state folder",
-        remedy: "run `kubewright up` with the spec beside the cluster's state folder"
+        remedy: PKIStore.waysToGetKeys
       )
     }
     return (credential.certificate, key)

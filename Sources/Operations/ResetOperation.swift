@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
+import PKI
 import Planner
 import Spec
 import Values
@@ -61,6 +62,12 @@ package struct ResetOperation: Sendable {
     let event: EtcdRecord.Event = .reset(hosts, all: all, elsewhere: elsewhere)
     try session.state.record(etcd: try session.state.etcd().after(event))
     try session.state.forgetHosts(hosts)
-    if all { try session.state.update { ($0.unfinishedRun, $0.reboot) = (nil, nil) } }
+    guard all else { return }
+    try session.state.update { ($0.unfinishedRun, $0.reboot) = (nil, nil) }
+    // A new cluster must not trust the CAs of a lost folder.
+    guard try session.state.read().recovery != nil, !elsewhere else { return }
+    try session.surveyor.store.removeBorrowedLeaves()
+    try session.surveyor.store.distrustLostAuthorities()
+    try session.state.update { $0.recovery = nil }
   }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import FoundationEssentials
-package import Spec
+import Spec
 package import Values
 import X509
 
@@ -78,12 +78,6 @@ extension PKIReading {
       leaves[request.name] = Credential(certificate: found.pem, key: key.pem)
     }
     return leaves
-  }
-}
-
-extension Credential {
-  package var hasExpired: Bool {
-    CertificateFacts(pem: Array(certificate.utf8)).map { $0.notAfter <= Date() } ?? false
   }
 }
 

@@ -44,7 +44,16 @@ struct PKIRun {
       ),
       changes: changes
     )
-    outcome.bundle.borrow(try reading.borrowedLeaves(of: cluster, at: issuance.now()))
+    let borrowed = try reading.borrowedLeaves(of: cluster, at: issuance.now())
+    outcome.bundle.borrow(borrowed)
+    if let first = borrowed.values.compactMap(\.facts).min(by: { $0.notAfter < $1.notAfter }),
+      LeafCheck.renewal(of: first) <= issuance.now()
+    {
+      warnings.append(
+        "certificates of the lost CAs expire on \(first.notAfter.ISO8601Format()); only "
+          + "`kubewright state recover` replaces them in time"
+      )
+    }
     outcome.bundle.expiredLeaves = expired
     outcome.warnings = warnings(about: authorities) + warnings
     outcome.newFiles = newFiles

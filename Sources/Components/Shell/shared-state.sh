@@ -33,6 +33,19 @@ commit_shared() {
   done
 }
 
+# abandon_shared NEW: the last file stays under another name, because it may have retired keys.
+abandon_shared() {
+  for file in "$shared"/*.age; do
+    [ ! -e "$file" ] || mv -f "$file" "$file.abandoned" || return 1
+  done
+  echo "$1" >$shared/version.new && mv -f $shared/version.new $shared/version
+}
+
+print_shared() {
+  [ -e "$shared/$1.age" ] || echo 'after a recovery, its operator must share the state again' >&2
+  base64 <"$shared/$1.age"
+}
+
 # hold_cluster OPERATOR FORMER: keeps the cluster for this operator while the connection exists, and prints
 # "held TICKET VERSION" every second. If another one has it, prints that one's name and exits with 75.
 # FORMER is this run's last ticket: a host may notice a broken connection much later than the operator.

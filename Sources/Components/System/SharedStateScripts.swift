@@ -18,15 +18,15 @@ package enum SharedStateScripts {
 
   private static let folder = "/var/lib/kubewright/shared"
 
-  /// Ends the sharing; the last file stays, because it may have retired keys.
-  package static let abandon: String = "rm -f \(folder)/version\n"
+  /// Ends the sharing with a version that has no file, so that all former folders are outdated.
+  package static func abandon(as version: Int) -> String { library + "abandon_shared \(version)\n" }
 
   /// Where a file is uploaded to; operators who store a version at the same time use different files.
   package static func upload(of file: Digest) -> String { "\(folder)/\(file.short).upload" }
 
   /// Prints the file of a version in Base64.
   package static func content(of version: Int) -> String {
-    "base64 <\(folder)/\(version).age\n"
+    library + "print_shared \(version)\n"
   }
 
   /// Makes an uploaded file the present `version`, if the host has none after `former`.

@@ -41,7 +41,7 @@ struct OwnControlPlane: ControlPlane {
       let servers: [LeafName] = survey.apiServers.map { .apiServer(host: $0) }
       survey.hasExpiredCA =
         try !store.expiredAuthorities(isReplaced: true).isEmpty
-        || survey.recovery == .trusting
+        || survey.recovery == .trusting && cluster.pki.userAuthorities == nil
           && credentials.bundle.borrowedLeaves.isDisjoint(with: servers)
       try await addRunningCluster(to: &survey, for: intent)
     } else if case .draft(let intent) = source {

@@ -101,9 +101,15 @@ package struct WorkloadRestart: Sendable {
   ) async throws -> [String: String] {
     var most = -1
     var poll = Poll(until: "all workloads have restarted", timeout: timeout, events)
+    var stalled: [String: StalledDaemonSet] = [:]
     while true {
       let found = try await workloads().filter { restarted.contains($0.path) }
-      let waiting = found.filter { $0.missing != nil }
+      var waiting: [Workload] = []
+      for workload in found where workload.missing != nil {
+        if try await !advance(workload, &stalled[workload.path, default: StalledDaemonSet()]) {
+          waiting.append(workload)
+        }
+      }
       guard let first = waiting.first else { return [:] }
       // Crash loops come and go, so only the best result so far counts.
       let progress = found.reduce(found.count - waiting.count) { $0 + $1.updated }
@@ -125,6 +131,20 @@ package struct WorkloadRestart: Sendable {
         }
         return Dictionary(uniqueKeysWithValues: waiting.map { ($0.path, $0.description) })
       }
+    }
+  }
+
+  /// Returns whether a DaemonSet waits only for the absent nodes.
+  private func advance(_ workload: Workload, _ stalled: inout StalledDaemonSet) async throws -> Bool
+  {
+    guard !absentNodes.isEmpty, let (path, uid) = workload.daemonPods else { return false }
+    return try await clients.withAnyAPI { api in
+      let pods = try await api.list(path) { pod -> (pod: NodePod, isNew: Bool)? in
+        let metadata: JSONValue? = pod["metadata"]
+        guard metadata?["ownerReferences"]?[0]?["uid"]?.string == uid else { return nil }
+        return (NodePod(pod), metadata?["annotations"]?[Self.mark]?.string == workload.podMark)
+      }.compactMap(\.self).filter { !absentNodes.contains($0.pod.node) }
+      return try await stalled.advance(pods, api)
     }
   }
 
@@ -186,6 +206,8 @@ private struct Workload: Sendable {
   let missing: String?
   /// How many pods have its newest version.
   let updated: Int
+  /// For a DaemonSet, where its pods are listed, and the owner that they name.
+  let daemonPods: (path: String, uid: String)?
 
   var marks: [String] { [mark, podMark].compactMap(\.self) }
   var description: String { "\(title) (\(missing ?? "complete"))" }
@@ -196,6 +218,8 @@ private struct Workload: Sendable {
     let (namespace, name) = (metadata?["namespace"]?.string ?? "", metadata?["name"]?.string ?? "")
     path = "/apis/apps/v1/namespaces/\(namespace)/\(kind.lowercased())s/\(name)"
     title = TerminalText.escape(APIObject.title(kind: kind, name: name, namespace: namespace))
+    let uid: String = metadata?["uid"]?.string ?? ""
+    daemonPods = kind == "DaemonSet" ? ("/api/v1/namespaces/\(namespace)/pods", uid) : nil
     mark = metadata?["annotations"]?[WorkloadRestart.mark]?.string
     podMark = spec?["template"]?["metadata"]?["annotations"]?[WorkloadRestart.mark]?.string
     let rollout = Rollout(object.merging(["kind": .string(kind)]))

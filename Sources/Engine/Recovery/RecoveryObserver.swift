@@ -22,7 +22,7 @@ package struct RecoveryObserver: Sendable {
   /// Returns the facts of the cluster's hosts, and their files in the order of the spec.
   package func hosts() async throws -> (Survey, [SurvivingFiles]) {
     var survey: Survey = try observer.records()
-    (survey.lacksKeys, survey.recovery, survey.sharedVersion) = (false, nil, .max)
+    (survey.lacksKeys, survey.recovery) = (false, nil)
     let answers = try await surveyor.probe.each()
     let probes = answers.compactMapValues { try? $0.get() }
       .filter { $1.facts.manifestCluster == cluster.name }
@@ -35,8 +35,11 @@ package struct RecoveryObserver: Sendable {
     survey.manifests = try probes.mapValues { try Manifest.parse($0.manifest).entries }
     survey.authority =
       survey.authority ?? survey.apiServers.compactMap { survey.facts[$0]?.clusterCA }.first
+    // The operation decides about shared state.
+    var current: Survey = survey
+    current.sharedVersion = .max
     for phase in [Refusal.Phase.answers, .hosts] {
-      try Refusal.check(phase, of: survey, for: .renew)
+      try Refusal.check(phase, of: current, for: .renew)
     }
     await surveyor.events(.phase("read the keys"))
     let files = try await surveyor.fleet.guarded(by: survey).all(of: Array(probes.keys), read)

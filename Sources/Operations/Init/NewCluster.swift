@@ -2,6 +2,7 @@
 
 import Engine
 import Facts
+import PKI
 import Planner
 package import Spec
 import Values
@@ -127,7 +128,7 @@ package struct NewCluster: Sendable {
       return fault(
         "belongs to the cluster '\(owner)' already",
         remedy:
-          "use that cluster's spec; or run `kubewright backup` and then `kubewright reset` with it"
+          "choose another host for a new cluster; " + PKIStore.waysToGetKeys
       )
     }
     guard !host.facts.foreign.isEmpty else { return nil }

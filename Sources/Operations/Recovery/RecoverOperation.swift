@@ -45,7 +45,7 @@ package struct RecoverOperation: Sendable {
         try await takeOver(surviving, survey)
         try await regainAccess(survey)
       }
-      try await rotate(steps)
+      try await rotate(&steps)
       try await steps.saveEtcd(survey.facts)
       try state.update { $0.recovery = nil }
       return plan.advice
@@ -76,9 +76,10 @@ package struct RecoverOperation: Sendable {
     try state.update(surviving.complete)
     try store.takeOver(surviving.keys)
     try store.save(try await store.draft(cluster: session.cluster))
+    let version: Int = try state.sharedVersion()
     _ = try await session.fleet.guarded(by: survey).all(of: Array(surviving.sharedVersions.keys)) {
       try await $0.run(
-        SharedStateScripts.abandon,
+        SharedStateScripts.abandon(as: version),
         or: "cannot end the shared state",
         remedy: "\(.runAgain)"
       )
@@ -98,7 +99,8 @@ package struct RecoverOperation: Sendable {
     } catch  where order.healthyMembers.isEmpty && !Failures(in: error).failures.isEmpty {
       await session.events(
         .note(
-          "the keys of Secrets are back. If etcd has lost its quorum for good, run "
+          "the keys of Secrets are back. Check that the spec has all members: /etc/etcd/cluster lists "
+            + "them. Only if most are lost for good, run "
             + "`kubewright restore --from HOST`, and then `kubewright state recover` again"
         )
       )
@@ -112,7 +114,8 @@ package struct RecoverOperation: Sendable {
 
   /// Switches keep no snapshots.
   private func saveEtcd(onAnyOf hosts: [String], _ survey: Survey) async throws {
-    let keep: Int = max(1, session.cluster.etcd.snapshots.keep)
+    // The cluster may keep more snapshots than this spec says.
+    let keep: Int = 1_000_000
     let script: String = Shell.command([EtcdSnapshots.script, "\(keep)", "", "recovery"]) + "\n"
     var failures: [Failure] = []
     for host in hosts {
@@ -132,27 +135,25 @@ package struct RecoverOperation: Sendable {
     guard failures.isEmpty else { throw Failures(failures) }
   }
 
-  private func rotate(_ steps: RotationSteps) async throws {
-    func advance(to phase: RecoveryPhase) throws { try state.update { $0.recovery = phase } }
-    if try state.read().recovery == .trusting {
-      await session.events(.note("everything trusts the new CAs too"))
+  private func rotate(_ steps: inout RotationSteps) async throws {
+    /// Only hosts that are really down may miss a phase.
+    func rollOut(_ what: String, _ change: () throws -> Void) async throws {
       try await steps.requireOwnServers()
-      try await rollOut(steps)
+      if try state.read().recovery != .trusting { try await steps.requireOwnNodes() }
+      try await steps.change(what, change)
+      steps.absent = try await steps.apply(.recover, needsAll: true)
+    }
+    if try state.read().recovery == .trusting {
+      try await rollOut("everything trusts the new CAs too") {}
+      // Only now do the controllers surely run, which notice the nodes that are down.
+      try await steps.requireOwnNodes()
       try await steps.restartWorkloads(so: .newCA)
-      try advance(to: .signing)
+      try state.update { $0.recovery = .signing }
     }
     if try state.read().recovery == .signing {
-      try await steps.change("the new CAs sign all certificates", store.removeBorrowedLeaves)
-      try await rollOut(steps)
-      try advance(to: .distrusting)
+      try await rollOut("the new CAs sign all certificates", store.removeBorrowedLeaves)
+      try state.update { $0.recovery = .distrusting }
     }
-    try await steps.change("nothing trusts the lost CAs any more", store.distrustLostAuthorities)
-    try await rollOut(steps)
-  }
-
-  /// Only hosts that are really down may miss a phase.
-  private func rollOut(_ steps: RotationSteps) async throws {
-    try await steps.apply(.recover, needsAll: true)
-    try await steps.requireOwnNodes()
+    try await rollOut("nothing trusts the lost CAs any more", store.distrustLostAuthorities)
   }
 }

@@ -2,6 +2,7 @@
 
 import Planner
 import Spec
+import Values
 
 /// What `state recover` tells the user before it asks, and at its end.
 package struct RecoveryPlan: Sendable {
@@ -13,11 +14,13 @@ package struct RecoveryPlan: Sendable {
   var witnesses: [String] = []
   /// The servers with an expired certificate.
   var expired: [String] = []
+  /// The names in the API's certificates that the spec does not have.
+  var droppedNames: [String] = []
   var endsSharing: Bool = false
 
   private static let course: [(phase: RecoveryPhase, text: String)] = [
     (.lockedOut, "Store the keys of tokens and Secrets here, and make new CAs."),
-    (.lockedOut, "Save a snapshot of etcd."),
+    (.lockedOut, "Save a snapshot of etcd, if its hosts keep snapshots."),
     (.lockedOut, "Restart etcd and the API servers in turn, so that they accept you."),
     (.trusting, "Compare the cluster with the spec, and stop if they differ."),
     (.trusting, "Give all hosts the new CAs; their services restart in turn."),
@@ -59,6 +62,13 @@ package struct RecoveryPlan: Sendable {
     if working(.controlPlane) < 2 || !quorum.isReached(by: working(.etcd) - 1) {
       warnings.append("the API pauses while a server restarts; pods run on")
     }
+    if !droppedNames.isEmpty {
+      let names: String = TerminalText.escape(droppedNames.joined(separator: ", "))
+      warnings.append("the API loses the names \(names); controlPlane.extraSANs keeps them")
+    }
+    if cluster.pki.userAuthorities != nil {
+      warnings.append("your own CAs stay, and so do the lost certificates that they have signed")
+    }
     return warnings + absent.map { "\($0) does not answer; when it returns, run `kubewright up`" }
   }
 
@@ -71,7 +81,7 @@ package struct RecoveryPlan: Sendable {
     let lines: [String] =
       [
         "\(cluster.name) is yours again, and rejects the certificates of the lost CAs.", "",
-        "A thief of the lost folder still has these; replace them:",
+        "A thief of the lost folder still has these. Replace them, with all servers up:",
         "  the key of tokens, which can act as any pod: `kubewright tokens rotate-key`",
         "  the key of Secrets, which opens snapshots: `kubewright secrets rotate-key`",
       ] + own + [

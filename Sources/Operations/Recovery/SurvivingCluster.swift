@@ -58,8 +58,8 @@ struct SurvivingCluster: Sendable {
     areAlike: (Value, Value) -> Bool = { $0 == $1 }
   ) throws -> [Value] {
     let remedy: String =
-      "copy that file from a control plane that works, or turn the other host off; then run the "
-      + "same command again"
+      "turn off the host with the outdated or damaged file, and run the same command again; "
+      + "`kubewright up` repairs it afterwards. Overwrite no file: it may have the last copy of a key"
     var values: [Value] = []
     for found in witnesses {
       let host: String = found.host.name
@@ -70,7 +70,7 @@ struct SurvivingCluster: Sendable {
         throw Failure(
           .preflight,
           "the control planes \(witnesses[other].host.name) and \(host) disagree about \(path)",
-          why: "one has missed a rotation, or somebody has changed it",
+          why: "one has missed a rotation, or somebody has changed it; compare the files' dates",
           remedy: remedy
         )
       }
@@ -79,6 +79,16 @@ struct SurvivingCluster: Sendable {
     return values
   }
 
+  /// The names in the certificate of each API server, and those that the spec gives it.
+  private var apiNames: [(host: String, present: Set<String>, wanted: Set<String>)] {
+    PKIProfile.leaves(for: survey.cluster).compactMap { request in
+      guard case .apiServer(let host) = request.name, let facts = keys.leaves[request.name]?.facts
+      else { return nil }
+      return (host, Set(facts.names), Set(request.names.map(\.description)))
+    }
+  }
+
+  /// Servers keep their certificates for a while, and no lost CA can add a name to them.
   private func requireSameAddresses() throws {
     for found in files {
       guard let address = found.address, address != found.host.nodeIP else { continue }
@@ -87,6 +97,17 @@ struct SurvivingCluster: Sendable {
         host: found.host.name,
         "its servers use the address \(address), not \(found.host.nodeIP)",
         remedy: "set its nodeIP to \(address) in the spec"
+      )
+    }
+    for (host, present, wanted) in apiNames where !wanted.isSubset(of: present) {
+      throw Failure(
+        .preflight,
+        host: host,
+        "its API server does not have these names of the spec: "
+          + wanted.subtracting(present).sorted().joined(separator: ", "),
+        why: TerminalText.escape("it has \(present.sorted().joined(separator: ", "))"),
+        remedy:
+          "set controlPlane and network as they were applied, and change them after the recovery"
       )
     }
   }
@@ -102,10 +123,12 @@ struct SurvivingCluster: Sendable {
     )
   }
 
-  /// The control planes that have shared state, with its version.
+  /// The servers that have shared state, with its version.
   var sharedVersions: [String: Int] {
-    survey.facts.filter { survey.apiServers.contains($0.key) }.compactMapValues(\.sharedState)
+    survey.facts.filter { survey.hasServer($0.key) }.compactMapValues(\.sharedState)
   }
+
+  private var endsSharing: Bool { sharedVersions.values.contains { $0 > survey.sharedVersion } }
 
   /// Adds what runs need in order to leave running members alone, and dead ones out.
   func complete(_ record: inout StateRecord) {
@@ -120,9 +143,9 @@ struct SurvivingCluster: Sendable {
     }
     record.hosts = survey.cluster.hosts.filter { $0.roles != [.worker] }.compactMap(KnownHost.init)
       .sorted { $0.name < $1.name }
-    record.abandonedVersion = [sharedVersions.values.max(), record.abandonedVersion].compactMap(
-      \.self
-    ).max()
+    if let newest = sharedVersions.values.max(), endsSharing {
+      record.abandonedVersion = newest + 1
+    }
     record.recovery = .lockedOut
   }
 
@@ -136,7 +159,8 @@ struct SurvivingCluster: Sendable {
       absent: survey.skipped.keys.sorted(),
       witnesses: files.filter(\.hasAPIServer).map(\.host.name),
       expired: expired.map(\.host.name),
-      endsSharing: !sharedVersions.isEmpty
+      droppedNames: apiNames.flatMap { $0.present.subtracting($0.wanted) }.sorted().distinct,
+      endsSharing: endsSharing
     )
   }
 }

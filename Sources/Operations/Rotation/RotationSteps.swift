@@ -189,10 +189,11 @@ package struct RotationSteps: Sendable {
     try await restart.run()
   }
 
-  /// Brings them to the hosts.
+  /// Brings them to the hosts, and returns those that it has left out.
   /// - Throws: `Failure` or `Failures`, also if a server was left out, or with `needsAll` a worker.
+  @discardableResult
   func apply(_ intent: Intent = .up, needsAll: Bool = false, with other: Approval? = nil)
-    async throws
+    async throws -> Set<String>
   {
     let approval = other ?? approval
     let operation = ApplyOperation(
@@ -217,5 +218,6 @@ package struct RotationSteps: Sendable {
         remedy: "repair them or remove them from the spec, then run the same command again"
       )
     }
+    return Set(plan.skippedHosts)
   }
 }

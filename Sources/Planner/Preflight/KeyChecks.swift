@@ -152,8 +152,8 @@ package enum KeyChecks {
   /// The facts of hosts do not tell whose key is the newer one, so the user has to.
   private static func unlessMissed(_ remedy: String) -> Remedy {
     """
-    \(remedy); but if the host was away while you replaced the key, \(.restoreFormerRoles) and run \
-    `kubewright up` first
+    \(remedy); but if the host was away while you replaced the key, \(.restoreFormerRoles) and apply \
+    that. Otherwise move this state folder away; then, \(PKIStore.waysToGetKeys)
     """
   }
 
