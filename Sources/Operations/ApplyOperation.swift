@@ -64,12 +64,12 @@ package struct ApplyOperation: Sendable {
     }
     // The observer has failed already for a missing file that this cluster needs.
     let files = intent == .up && !plan.isEmpty ? try? await NamedContents(of: session.cluster) : nil
+    if !plan.isEmpty { try await session.state.confirmLock() }
     guard try await approval.allows(plan, from: files, after: earlier, events: session.events)
     else {
       return .declined
     }
     if !plan.isEmpty {
-      try await session.state.confirmLock()
       try session.createState()
       if verifies { try session.state.record(hasPendingChecks: true) }
       if intent == .up { try recordStart(of: plan) }

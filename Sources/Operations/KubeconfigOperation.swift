@@ -106,7 +106,7 @@ extension ClusterSession {
         .state,
         "no credentials for the cluster \(cluster.name)",
         why: "\(state.path) has no record of it",
-        remedy: PKIStore.waysToGetKeys
+        remedy: state.waysToGetKeys
       )
     }
     if cluster.hosts(with: .controlPlane).allSatisfy({ $0.nodeIP == .unspecified }) {

@@ -38,19 +38,21 @@ package struct ResetOperation: Sendable {
     let leaving = hosts.isEmpty ? session.cluster.hosts.map(\.name) : hosts
     let found = try await session.surveyor.observer(for: .reset).observe(leaving: leaving)
     let plan = try Planner.plan(found.survey, for: .reset)
+    let isElsewhere: Bool = try !session.state.reachesMember(in: found.survey)
+    if losesKeys, plan.isEmpty || isElsewhere, found.survey.etcdRecord.mayStillRun {
+      throw Failure(
+        .state,
+        "none of these hosts has the data of \(session.cluster.name), so its keys stay in "
+          + session.state.path,
+        why: "the cluster may run on other hosts",
+        remedy: "if those are gone, run `kubewright reset`, and delete the folder yourself"
+      )
+    }
     if !plan.isEmpty {
       guard try await agrees(plan) else { return nil }
       try await Applier(found, session.surveyor, timeout: Gate.defaultTimeout).run(plan.steps)
     }
-    if losesKeys, plan.isEmpty, try session.state.etcd().isFormed {
-      throw Failure(
-        .state,
-        "none of these hosts has \(session.cluster.name), so its keys stay in \(session.state.path)",
-        why: "the cluster may run on other hosts, which nobody could change without them",
-        remedy: "if those are gone, delete the folder yourself"
-      )
-    }
-    try forget(leaving, elsewhere: !session.state.reachesMember(in: found.survey))
+    try forget(leaving, elsewhere: isElsewhere)
     return plan.leaving.map(\.host)
   }
 

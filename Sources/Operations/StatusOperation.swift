@@ -34,10 +34,9 @@ package struct StatusOperation: Sendable {
     return (hosts, findings)
   }
 
-  /// Returns the advice for the end of `up`: of the first, and of all until the keys have a copy.
-  package func safety(isFirst: Bool) async -> Safety? {
-    guard isFirst || session.state.keyCopies == .onlyHere,
-      let members = try? await EvidenceReader(session.surveyor, limit: limit).members()
+  /// Reads only what `Safety` needs; nil if it does not apply, or cannot be read.
+  package func safety() async -> Safety? {
+    guard let members = try? await EvidenceReader(session.surveyor, limit: limit).members()
     else { return nil }
     return session.state.safety(of: session.cluster, members)
   }
@@ -104,7 +103,7 @@ package struct StatusOperation: Sendable {
     return Failure(
       .state,
       "the keys are not in \(path), so the nodes are unknown",
-      remedy: PKIStore.waysToGetKeys
+      remedy: state.waysToGetKeys
     )
   }
 

@@ -45,4 +45,13 @@ import Values
     try state.recordHosts(of: survey, isDone: false)
     #expect(try state.knownHosts().map(\.name) == (isCopy ? ["a"] : ["a", "b"]))
   }
+
+  @Test func missingKeysMayBeUnderTheFormerName() throws {
+    let scratch = try Scratch()
+    defer { scratch.remove() }
+    let state = StateFolder(besideSpec: try scratch.write("", to: "spec"), cluster: "new")
+    #expect(!state.waysToGetKeys.contains("renamed"))
+    try scratch.write("", to: ".kubewright/prod/pki/authorities/cluster.crt")
+    #expect(state.waysToGetKeys.contains("set metadata.name back to 'prod'"))
+  }
 }

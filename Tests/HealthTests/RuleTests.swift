@@ -96,11 +96,6 @@ struct RuleTests {
       $0.member("a") { $0.hasLeader = false }
       $0.loseAPI()
     },
-    Case("host-unreachable b, host-unreachable c, etcd-down a, etcd-quorum") {
-      for host in ["b", "c"] { $0.kill(host) }
-      $0["a"].member = .failed(Failure(.deadline, "no answer"))
-      $0.loseAPI()
-    },
     Case("host-unreachable a, host-unreachable b, host-unreachable c") {
       for host in ["a", "b", "c"] { $0.kill(host) }
       $0.api = nil

@@ -360,6 +360,7 @@ import Values
     let failure = try #require(throws: Failure.self) { try EtcdPlan(Self.cluster(["a"]), found) }
     #expect(failure.description.contains("SNAPSHOT") == has)
     #expect(failure.description.contains("reset") != has)
+    #expect(failure.description.contains("change metadata.name"))
   }
 
   private static let founding: EtcdRecord.Event = .found([host("a")], name: "test")

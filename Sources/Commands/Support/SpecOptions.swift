@@ -160,7 +160,7 @@ struct SpecOptions: ParsableArguments {
       throw Failure(
         .state,
         "\(state.path) does not say which spec was applied last",
-        remedy: state.hasAuthorities ? "run `kubewright up` once" : PKIStore.waysToGetKeys
+        remedy: state.hasAuthorities ? "run `kubewright up` once" : state.waysToGetKeys
       )
     }
     var spec = try await read(agreed: text, console)

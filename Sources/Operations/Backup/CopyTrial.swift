@@ -18,6 +18,7 @@ struct CopyTrial: Sendable {
   func run(without skipped: Set<String>) async throws -> [Check] {
     let spec: SnapshotSpec = session.cluster.etcd.snapshots
     guard spec.copy != nil else { return [] }
+    try await session.state.confirmLock()
     try await session.state.share()
     let hosts: [String] = session.cluster.hosts(with: .etcd).map(\.name)
       .filter { !skipped.contains($0) }

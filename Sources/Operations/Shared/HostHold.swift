@@ -45,16 +45,6 @@ actor HostHold {
     for await _ in answered {}
   }
 
-  /// The same once a second while somebody else has it, whose run may just have ended.
-  func take(attempts: Int) async {
-    await take()
-    for _ in 1..<attempts {
-      guard case .busy = last else { return }
-      do { try await Time.sleep(for: .seconds(1)) } catch { return }
-      await take()
-    }
-  }
-
   func release() async {
     script?.cancel()
     await script?.value

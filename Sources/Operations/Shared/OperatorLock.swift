@@ -16,8 +16,9 @@ actor OperatorLock {
   private let voters: [String]
   /// Also on former control planes, where an operator with the former spec looks for the lock.
   private let holds: [String: HostHold]
-  /// Asks the former control planes, of which a dead one takes an SSH timeout; nil once they count.
+  /// Asks the former control planes, of which a dead one takes an SSH timeout.
   private var asking: Task<Void, Never>?
+  private var countsFormerHosts: Bool = false
   /// Why the run has lost the lock for good.
   private var loss: (any Error)?
 
@@ -62,9 +63,7 @@ actor OperatorLock {
     )
     do {
       let isBooting: Bool = try session.state.read().reboot?.boots.isEmpty == false
-      await lock.askFormerHosts()
-      _ = try await lock.take(within: isBooting ? patience : .zero, attempts: 5)
-      if !readsFirst { try await lock.awaitFormerHosts() }
+      try await lock.begin(within: isBooting ? patience : .zero, readsFirst: readsFirst)
       try await shared.settle()
       let result: Result
       do {
@@ -74,6 +73,7 @@ actor OperatorLock {
         if !(error is CancellationError) { try? await lock.pushIfHeld() }
         throw error
       }
+      if try await lock.hasNewState() { try await lock.awaitFormerHosts() }
       try await lock.pushIfHeld()
       await lock.release()
       return result
@@ -89,11 +89,15 @@ actor OperatorLock {
     return twice > voters.count || twice == voters.count && held.isSuperset(of: voters.prefix(1))
   }
 
-  private func askFormerHosts() {
+  private func begin(within patience: Duration, readsFirst: Bool) async throws {
+    countsFormerHosts = !readsFirst
+    _ = try await take(within: patience, attempts: 5)
+    guard readsFirst else { return await nameFormerHosts() }
+    // They get one attempt: a plan must not come from the time of another operator's run.
     let former: [HostHold] = holds.filter { !voters.contains($0.key) }.map(\.value)
     asking = Task {
       await withTaskGroup(of: Void.self) { group in
-        for hold in former { group.addTask { await hold.take(attempts: 5) } }
+        for hold in former { group.addTask { await hold.take() } }
       }
     }
   }
@@ -106,10 +110,13 @@ actor OperatorLock {
       task.cancel()
     }
     try Task.checkCancellation()
-    asking = nil
-    let found: Tally = await tally()
-    if let person = found.busy.values.max() { throw Self.failure(person) }
-    for name in found.versions.keys.sorted() where !voters.contains(name) {
+    (asking, countsFormerHosts) = (nil, true)
+    if let person = await tally().busy.values.max() { throw Self.failure(person) }
+    await nameFormerHosts()
+  }
+
+  private func nameFormerHosts() async {
+    for name in await tally().versions.keys.sorted() where !voters.contains(name) {
       await session.events(.note("this run also locks the former control plane \(name)"))
     }
   }
@@ -191,7 +198,7 @@ actor OperatorLock {
 
   private func tally() async -> Tally {
     var found = Tally()
-    for (name, hold) in holds where asking == nil || voters.contains(name) {
+    for (name, hold) in holds where countsFormerHosts || voters.contains(name) {
       switch await hold.state {
       case .open: found.open.append(name)
       case .held(let version, _): found.versions[name] = version

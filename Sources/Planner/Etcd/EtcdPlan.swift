@@ -162,7 +162,7 @@ extension EtcdObservation {
     case .none, .founding: return
     // All hosts are new machines. But a reload deletes all signs of an adopted cluster, too.
     case .running where !isInstalled && gone.isEmpty && record.adoptedData == nil: return
-    case .running, .adopted: throw EtcdRefusal.noData(gone: gone, self)
+    case .running, .adopted: throw EtcdRefusal.noData(gone: gone, record, EtcdRescue(self))
     case .restoring: throw EtcdRefusal.unfinishedRestore
     }
   }

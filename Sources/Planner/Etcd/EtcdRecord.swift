@@ -45,7 +45,7 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
   package var isFormed: Bool { phase != .none && phase != .founding }
 
   /// Whether a cluster with these keys was made, and never reset.
-  var mayStillRun: Bool { isFormed || isAbandoned == true }
+  package var mayStillRun: Bool { isFormed || isAbandoned == true }
 
   package enum Event: Sendable {
     /// These hosts begin an empty cluster for the Kubernetes cluster of this name.

@@ -32,14 +32,14 @@ package enum EtcdRefusal {
   )
 
   static let secondCluster: String =
-    "for a second cluster, change metadata.name: it then gets keys of its own"
+    "for a second cluster, change metadata.name: only then does it get keys of its own"
 
-  static func noData(gone: [String], _ found: EtcdObservation) -> Failure {
-    let (record, rescue): (EtcdRecord, EtcdRescue) = (found.record, EtcdRescue(found))
-    let second: String = found.isInstalled ? "" : "\n  \(secondCluster)"
+  static func noData(gone: [String], _ record: EtcdRecord, _ rescue: EtcdRescue) -> Failure {
     let folders = Set((record.adoptedData ?? [:]).values).union(["/var/lib/etcd"]).sorted()
     let empty =
-      rescue.isEmpty ? ", or `kubewright reset` and `kubewright up` for an empty cluster" : ""
+      rescue.isEmpty
+      ? ", or `kubewright reset`, which wipes all hosts, and `kubewright up` for an empty cluster"
+      : ""
     return Failure(
       .state,
       "no host with the role etcd holds this cluster's data"
@@ -48,7 +48,8 @@ package enum EtcdRefusal {
       remedy: Remedy(
         """
         \(.returnHosts(gone)), and check that \(folders.joined(separator: " or ")) is mounted \
-        there; if the data is lost, \(rescue.remedy())\(empty)\(second)
+        there; if the data is lost, \(rescue.remedy())\(empty)
+          \(secondCluster)
         """
       )
     )

@@ -14,7 +14,6 @@ enum EtcdQuorum: Rule {
     // Hosts that do not answer prove nothing by themselves: this machine may be cut off.
     let isMinority =
       stopped > 0 && (stopped + members.count { $0.fault != nil }) * 2 >= members.count
-      || evidence.reachesOnlyMinority && members.contains { $0.member.error != nil }
     guard isLeaderless || isMinority, !evidence.hasQuorum(), evidence.api.value == nil else {
       return []
     }

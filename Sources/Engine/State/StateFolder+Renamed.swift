@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import PKI
+import Platform
+
+extension StateFolder {
+  /// The remedy for missing keys, which may be beside this folder under the cluster's former name.
+  package var waysToGetKeys: String {
+    let parent = String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)])
+    let names: [String] = ((try? FolderListing.names(in: parent)) ?? []).filter {
+      !$0.contains(".") && StateFolder(path: "\(parent)/\($0)").hasAuthorities
+    }
+    guard !hasAuthorities, !names.isEmpty else { return PKIStore.waysToGetKeys }
+    let former: String = names.map { "'\($0)'" }.joined(separator: " or ")
+    return "if you have renamed the cluster, set metadata.name back to \(former)\n  "
+      + PKIStore.waysToGetKeys
+  }
+}
