@@ -60,7 +60,7 @@ struct IPv6SpecTests {
     #expect(spec.network.podCIDRs.description == pods)
     #expect(spec.network.nodePrefixes.description == prefixes)
     #expect(spec.network.dnsServiceAddress.description == dns)
-    #expect(SpecFixture.read(ExampleWriter.plainText(of: spec)).spec == spec)
+    #expect(SpecFixture.read(spec.text).spec == spec)
   }
 
   @Test(arguments: [

@@ -52,7 +52,7 @@ struct MutationTests {
       #expect(!diagnostic.description.contains { $0.isNewline })
     }
     if let spec = result.spec {
-      #expect(SpecFixture.read(ExampleWriter.plainText(of: spec)).spec == spec, "\(text)")
+      #expect(SpecFixture.read(spec.text).spec == spec, "\(text)")
     }
   }
 

@@ -59,7 +59,7 @@ struct RuntimeSpecTests {
     #expect(result.spec?.hosts.last?.runtime == expected)
     // The written spec reads the same.
     let spec = try #require(result.spec)
-    let again = SpecFixture.read(ExampleWriter.plainText(of: spec))
+    let again = SpecFixture.read(spec.text)
     #expect(again.spec == spec)
   }
 

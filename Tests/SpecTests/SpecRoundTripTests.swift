@@ -13,7 +13,7 @@ struct SpecRoundTripTests {
     var generator = SeededGenerator(seed: seed)
     let spec = Self.spec(&generator)
     for text in [
-      ExampleWriter.plainText(of: spec), ExampleWriter.text(of: spec, introduction: "x"),
+      spec.text, ExampleWriter.text(of: spec, introduction: "x"),
     ] {
       let result = SpecFixture.read(text)
       #expect(result.diagnostics.filter { $0.severity == .error }.map(\.description) == [])

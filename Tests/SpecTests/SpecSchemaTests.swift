@@ -56,7 +56,7 @@ struct SpecSchemaTests {
     }
     for seed in UInt64(0)..<40 {
       var generator = SeededGenerator(seed: seed)
-      files.append(ExampleWriter.plainText(of: SpecRoundTripTests.spec(&generator)))
+      files.append(SpecRoundTripTests.spec(&generator).text)
     }
     files.append(GroupTests.layered)
     files.append(ShortLoginTests.text("admin@b:2222"))
