@@ -65,7 +65,7 @@ import Values
       leaf = try await PKIStore(directory: folder.path + "/other", issuance: .at(newYear))
         .ensure(cluster: .sample()).bundle.leaves[server]
     }
-    let days = [Flaw.expired: 400.0, .expiredAuthority: 4000][flaw] ?? 1
+    let days: Double = flaw == .expired ? 400 : flaw == .expiredAuthority ? 4000 : 1
     let bundle = try await takeOver(leaf, days: days).ensure(cluster: .sample()).bundle
     #expect(bundle.borrowedLeaves.isEmpty && bundle.leaves[server] != leaf)
     #expect(bundle.otherAuthorities.isEmpty == (flaw == .expiredAuthority))
