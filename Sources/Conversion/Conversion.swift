@@ -17,6 +17,8 @@ package struct Conversion: Sendable {
     package var folder = ""
     /// nil: the keys and paths decide between k3s and RKE2.
     package var tool: RancherTool?
+    /// Returns the path of an SSH key as the spec should have it.
+    package var keyFile: @Sendable (String) -> String = { $0 }
 
     package init() {}
   }
@@ -25,6 +27,8 @@ package struct Conversion: Sendable {
   package let text: String
   /// The texts of the new private files that the spec names, by name.
   package let files: [String: String]
+  /// The SSH keys that the spec names.
+  package let keyFiles: [String]
   /// What is not carried over and what the user must do, in the order of the file.
   package let notes: [Diagnostic]
 
@@ -78,10 +82,16 @@ package struct Conversion: Sendable {
     let cluster = choices.name ?? own ?? "my-cluster"
     if let name = tool.name, own == cluster { draft.ledger.carry(name, as: .string(cluster)) }
     draft.leaveOut(tool.name, "the cluster's name is \(cluster)")
-    let spec = draft.spec(root: root) { spec in
+    var spec = draft.spec(root: root) { spec in
       SpecReader.read(text: SpecText.text(name: cluster, spec: spec), file: "").diagnostics
         .filter { $0.severity == .error }
     }
+    let hosts: [JSONValue] = (spec["hosts"]?.array ?? []).map { host in
+      guard let key = host["ssh"]?["identityFile"]?.string else { return host }
+      return host.merging(["ssh": ["identityFile": .string(choices.keyFile(key))]])
+    }
+    if !hosts.isEmpty { spec = spec.merging(["hosts": .array(hosts)]) }
+    keyFiles = hosts.compactMap { $0["ssh"]?["identityFile"]?.string }
     for document in documents { draft.ledger.close(document) }
     let others = unread.map {
       Diagnostic(

@@ -58,13 +58,16 @@ package struct Safety: Sendable, Equatable {
       if let time = sample.snapshotTime, time > 0 {
         snapshots.append(Int64(time - sample.clockSkew))
       }
-      if let last = sample.lastCopy {
+      if let last = sample.lastCopy, last.time > 0 {
         copies.append((Int64(last.time - sample.clockSkew), last.hasKeys))
       }
     }
     let absent: Moment = members.contains { $0.sample == nil } ? .unknown : .never
     // The scripts of earlier versions leave no mark when they copy.
-    let unmarked: Moment = hasCopyCommand && !snapshots.isEmpty ? .unknown : absent
+    let mayBeOld: Bool = members.contains {
+      $0.sample?.snapshot != nil && $0.sample?.lastCopy == nil
+    }
+    let unmarked: Moment = hasCopyCommand && mayBeOld ? .unknown : absent
     let newest: (time: Int64, hasKeys: Bool)? = copies.max { $0.time < $1.time }
     snapshot = snapshots.max().map(Moment.at) ?? absent
     offHosts = newest.map { Moment.at($0.time) } ?? unmarked

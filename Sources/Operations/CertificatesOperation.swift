@@ -17,7 +17,7 @@ package struct CertificateStatus: Codable, Sendable {
   /// The number of days after which `up` renews it, less than zero if that is overdue; nil for CAs.
   package var daysToRenewal: Int?
   /// Whether commands use a new one in its place, so that only earlier kubeconfigs depend on it.
-  var isSuperseded: Bool = false
+  package var isSuperseded: Bool = false
 
   private enum CodingKeys: String, CodingKey {
     case name, signedBy, daysLeft, daysToRenewal

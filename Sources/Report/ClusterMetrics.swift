@@ -98,7 +98,11 @@ package struct ClusterMetrics {
       "The time until the certificate expires, rounded down to whole days.",
       each { $0.daysLeft * 86_400 }
     )
-    add("certificate_due", "Whether it is time to renew it.", each { $0.isDue ? 1 : 0 })
+    add(
+      "certificate_due",
+      "Whether it is time to renew it.",
+      each { $0.isDue && !$0.isSuperseded ? 1 : 0 }
+    )
     add(
       "certificate_overdue",
       "Whether half of the time to renew it has passed.",

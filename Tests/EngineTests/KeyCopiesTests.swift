@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
+import FoundationEssentials
 import Health
 import TestSupport
 import Testing
+import Values
 
 struct KeyCopiesTests {
   @Test(
@@ -22,6 +24,9 @@ struct KeyCopiesTests {
     #expect(state.keyCopies == .onlyHere)
     try state.markBackup()
     #expect(state.keyCopies == .inBackup)
+    try state.record(shared: SharedRecord(version: 1, digest: state.digest(), key: Data()))
+    #expect(state.keyCopies == .shared)
+    try folder.write("unshared", to: ".kubewright/c/pki/certs/kube-proxy.crt")
     try folder.write("new", to: ".kubewright/c/\(changed)")
     #expect(state.keyCopies == wanted)
   }

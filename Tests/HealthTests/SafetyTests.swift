@@ -29,6 +29,7 @@ struct SafetyTests {
     ("snapshot 400 x", nil, false, "10 minutes old", "unknown"),
     ("snapshot 400 x", "snapshot 990 x", false, "10 s old", "none"),
     ("snapshot 400 x", "", true, "10 minutes old", "unknown"),
+    ("snapshot 400 x\ncopied 0 none", "", true, "10 minutes old", "none"),
     ("copied 990 data", "copied 400 data+keys", true, "none", "10 s old, without keys"),
     ("copied 400 data", "copied 990 data+keys", true, "none", "10 s old, with keys"),
     ("time 100\nsnapshot 90 x\ncopied 95 data", "", true, "10 s old", "5 s old, without keys"),

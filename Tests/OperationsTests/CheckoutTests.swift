@@ -24,7 +24,7 @@ struct CheckoutTests {
     let text: String = try pages.map(page).joined()
     let patterns: [Regex<(Substring, Substring)>] = [
       #/kubewright kubeconfig (?:--user .*)?> *([\w.-]+)/#, #/passwordFile: ([\w.-]+)/#,
-      #/from: ([\w.-]+), secret: true/#,
+      #/from: ([\w.-]+), secret: true/#, #/ansible-inventory .*> *([\w.-]+)/#,
     ]
     return patterns.flatMap { pattern -> [String] in
       let names: [String] = text.matches(of: pattern).map { String($0.output.1) }
@@ -91,7 +91,8 @@ struct CheckoutTests {
     ("/home/ann", "/home/ann/.ssh/id", "~/.ssh/id"),
     ("/home/ann/prod", "/home/ann/prod/../.ssh/id", "~/.ssh/id"),
     ("/home/ann/prod", "/home/ann/prod/./keys/id", "keys/id"),
-    ("/srv", "/home/anna/id", "/home/anna/id"), ("/srv", "~/id", "~/id"),
+    ("/srv", "/home/anna/id", "/home/anna/id"), ("/srv", "~/id", "~/id"), ("/srv", "./id", "id"),
+    ("/home/ann/prod", "../id", "../id"),
     ("", "/etc/id", "/etc/id"),
   ])
   func aKeyIsFoundInAClone(folder: String, key: String, wanted: String) {

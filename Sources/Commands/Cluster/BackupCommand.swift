@@ -15,7 +15,7 @@ struct BackupCommand: ConsoleCommand {
     discussion: """
       `kubewright restore` brings the cluster back from it, also on new hosts. Keep the manifests, \
       charts and registry passwords that the spec names elsewhere. The file has the format of age, \
-      so you can open it without Kubewright: age --decrypt FILE | tar --extract --gzip
+      so you can open it without Kubewright, outside git: age --decrypt FILE | tar --extract --gzip
       """
   )
 

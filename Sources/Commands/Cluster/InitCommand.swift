@@ -129,7 +129,9 @@ struct InitCommand: ConsoleCommand {
     guard from.isEmpty else { return try await convert(console) }
     guard !hosts.isEmpty else {
       let name = example ?? SpecExample.names[0]
-      await console.out(SpecExample.text(named: name, release: try version()) ?? "")
+      let advice: String =
+        "# Before you commit this folder, add the .gitignore of docs/secrets.md.\n"
+      await console.out(try advice + (SpecExample.text(named: name, release: version()) ?? ""))
       return
     }
     // The commands that the user runs next need these options too.

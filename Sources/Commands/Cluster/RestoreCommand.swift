@@ -114,10 +114,12 @@ struct RestoreCommand: ConsoleCommand {
         await console.say(line)
       }
       guard access(spec.path, F_OK) == 0 else {
+        try Checkout(ofSpec: spec.path).ignoreSecrets()
         try FileManager.default.copyItem(atPath: "\(folder)/cluster.yaml", toPath: spec.path)
         await console.say(
-          "\(spec.path) is back, from the backup. If the hosts have other addresses now, edit it. "
-            + "Then run the same command again."
+          "\(spec.path) is back, from the backup. The cluster is not restored yet. If the hosts "
+            + "have other addresses now, edit them and controlPlane.endpoint. Then run the same "
+            + "command again."
         )
         return
       }
@@ -147,12 +149,13 @@ struct RestoreCommand: ConsoleCommand {
       )
       guard dryRun else {
         let outcome = try await operation.run { try await console.agrees(to: $0, yes) }
-        if case .applied = outcome, let secret, try session.state.shared() == nil {
+        if case .applied = outcome, let secret, let folder, try session.state.shared() == nil {
           // An error would make people repeat a restore that has succeeded.
-          do { try await SharedState(session).begin(passphrase: secret) } catch {
+          do { try await SharedState(session).resume(from: folder, passphrase: secret) } catch {
             await console.say("warning: `kubewright state share` is still to do: \(error)")
           }
         }
+        if let warning = try session.keylessCopies() { await console.say(warning) }
         return try await outcome.report(.text, console)
       }
       try await operation.dryRun { await console.out(RestoreText.render($0)) }

@@ -71,7 +71,7 @@ struct UpCommand: ConsoleCommand {
       {
         await console.say(reminder)
       }
-      if let safety = await StatusOperation(session).safety(isFirst: plan.isFirst) {
+      if plan.isFirst, let safety = await StatusOperation(session).safety() {
         await console.say(safety.text)
       }
     }

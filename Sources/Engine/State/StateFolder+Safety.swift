@@ -25,7 +25,8 @@ extension StateFolder {
   /// Where else the present keys are; a file that cannot be read proves no copy.
   package var keyCopies: Safety.Keys {
     guard hasAuthorities else { return .notHere }
-    if (try? shared()) != nil { return .shared }
+    // The hosts may lack the latest changes.
+    if let stored = try? shared(), stored.digest == (try? digest()) { return .shared }
     guard let mark = backupMark, mark.keys == (try? lastingKeys()) else { return .onlyHere }
     return .inBackup
   }

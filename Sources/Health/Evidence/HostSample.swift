@@ -38,7 +38,7 @@ package struct HostSample: Sendable {
   /// How many seconds the host's clock is ahead at least.
   private(set) var clockSkew = 0
   private(set) var snapshot: HostSnapshot?
-  /// When a snapshot last left the host, and whether the encrypted keys left with it.
+  /// When a snapshot last left the host (0: never), and whether the encrypted keys left with it.
   private(set) var lastCopy: (time: Int, hasKeys: Bool)?
   /// One for each file system.
   private(set) var disks: [Disk] = []

@@ -113,6 +113,7 @@ etcd_files() {
   [ -d "$1" ] || return 0
   echo 'snapshot 0 none'
   stat -c 'snapshot %Y %n' "$1"/*.db 2>/dev/null | sort | tail -n 1
+  [ ! -e /etc/etcd/copy-command ] || echo 'copied 0 none'
   [ ! -f "$1/.copied" ] || printf 'copied %s %s\n' "$(stat -c %Y "$1/.copied")" "$(head -n 1 "$1/.copied")"
 }
 

@@ -10,9 +10,9 @@ package struct Checkout: Sendable {
   ///
   /// `*.conf` would also match the files that a spec copies to hosts.
   static let secrets: [String] = [
-    ".kubewright/", "*.backup", "etcd-*.db", "etcd-*.state", "before-*.db", "/passphrase",
+    ".kubewright/", "*.backup", "etcd*.db", "etcd-*.state", "before-*.db", "/passphrase",
     "/kubeconfig", "*.kubeconfig", "admin.conf", "kube-vip.conf", "rclone.conf", "*.password",
-    "*.key", "/token",
+    "*.key", "/token", "/inventory.json",
   ]
 
   /// Absolute, with a final slash.
@@ -27,17 +27,20 @@ package struct Checkout: Sendable {
     return path.hasSuffix("/") ? path : path + "/"
   }
 
-  /// Returns an absolute path as the spec should have it: from its folder, or else from `~/`.
+  /// Returns a path as the spec should have it: from its folder, or else from `~/`.
   func portable(
     _ path: String,
     home: String = ProcessInfo.processInfo.environment["HOME"] ?? "/root"
   ) -> String {
-    guard path.hasPrefix("/") else { return path }
-    let (plain, home): (String, String) = (URL(filePath: path).standardized.path, Self.prefix(home))
+    guard !path.hasPrefix("~") else { return path }
+    let absolute: String = path.hasPrefix("/") ? path : folder + path
+    let (plain, home): (String, String) = (
+      URL(filePath: absolute).standardized.path, Self.prefix(home)
+    )
     if plain.hasPrefix(folder), !home.hasPrefix(folder) {
       return String(plain.dropFirst(folder.count))
     }
-    return plain.hasPrefix(home) ? "~/\(plain.dropFirst(home.count))" : path
+    return path == absolute && plain.hasPrefix(home) ? "~/\(plain.dropFirst(home.count))" : path
   }
 
   /// Appends the missing names of secrets to `.gitignore`, and those `files` that are in the folder.
@@ -52,7 +55,8 @@ package struct Checkout: Sendable {
     let known: [String] = present.split(whereSeparator: \.isNewline).map {
       String($0.trimmingPrefix("!"))
     }
-    let own: [String] = files.filter { !$0.hasPrefix("/") && !$0.hasPrefix("~/") }.map(Self.pattern)
+    let own: [String] = files.filter { file in !["/", "~", "../"].contains { file.hasPrefix($0) } }
+      .map(Self.pattern)
     let missing: [String] = (Self.secrets + own).distinct.filter { !known.contains($0) }
     guard !missing.isEmpty else { return }
     let title: String = "# Secrets of the cluster. Add an encrypted one with `git add --force`."

@@ -28,9 +28,7 @@ package struct ConvertOperation: Sendable {
     }
     var choices = choices
     let checkout = Checkout(ofSpec: file)
-    for (index, login) in choices.logins.enumerated() {
-      choices.logins[index].identityFile = login.identityFile.map { checkout.portable($0) }
-    }
+    choices.keyFile = { checkout.portable($0) }
     var inputs: [InputFile] = []
     var unreadable: [String] = []
     // k3s and RKE2 read the folder FILE.d together with FILE.
@@ -81,8 +79,7 @@ package struct ConvertOperation: Sendable {
     for new in files.dropLast() {
       try InitOperation.requireFree(new.path, remedy: "name a file in another folder with --file")
     }
-    let keys: [String] = choices.logins.compactMap(\.identityFile)
-    try checkout.ignoreSecrets(and: conversion.files.keys.sorted() + keys)
+    try checkout.ignoreSecrets(and: conversion.files.keys.sorted() + conversion.keyFiles)
     try AtomicFile.write(files)
     let found = SpecReader.read(text: conversion.text, file: file).diagnostics
     return (conversion, found.filter { $0.severity == .error })
