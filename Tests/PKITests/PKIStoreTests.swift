@@ -40,7 +40,7 @@ struct PKIStoreTests {
   @Test func `load creates nothing`() async throws {
     let failure = try await failure { _ = try await store.load(cluster: .sample()) }
     #expect(failure.kind == .state)
-    #expect(failure.remedy?.contains("kubewright up") == true)
+    #expect(failure.remedy?.contains("kubewright state recover") == true)
     #expect(!folder.exists("pki"))
 
     _ = try await store.ensure(cluster: .sample())

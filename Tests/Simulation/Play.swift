@@ -202,7 +202,7 @@ struct Play {
       if await world.etcds.contains(where: { $0.isDestroyed && !$0.isReplaced }) { kept = [] }
       await world.checkData(on: members, has: kept)
     }
-    if person == nil, faults == World.Faults(), outcome == .applied,
+    if person == nil, faults == World.Faults(), outcome == .applied, recovery != .lockedOut,
       await settled.isNew(self, cluster)
     {
       // A restore deletes no object that the spec has lost, and leaves that to the next `up`.

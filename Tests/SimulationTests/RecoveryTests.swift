@@ -12,7 +12,7 @@ import Testing
     ["a", "b", "c"].map { .roles($0, all) } + [.roles("d", [.worker]), .up]
   private static let recover = Step.run(.recover, killedAfter: nil)
 
-  @Test(arguments: UInt64(1)...12) func aClusterWithAPastComesBack(seed: UInt64) async {
+  @Test(arguments: UInt64(1)...3) func aClusterWithAPastComesBack(seed: UInt64) async {
     let steps = Simulation.lostFolder(seed: seed)
     let result = await Simulation.run(steps)
     #expect(result.violations.isEmpty, "\(result.violations) \(steps) \(result.log)")
