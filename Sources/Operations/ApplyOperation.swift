@@ -91,8 +91,7 @@ package struct ApplyOperation: Sendable {
     }
     var checks: [Check] = try await verify(found, applier.gate)
     if intent == .up, verifies {
-      checks += try await CopyTrial(session: session, timeout: timeout)
-        .run(without: Set(found.survey.skipped.keys))
+      checks += try await CopyTrial(session: session, timeout: timeout).run(found.survey)
     }
     return plan.isEmpty && earlier.isEmpty
       ? .unchanged(plan, checks: checks, leftOut)

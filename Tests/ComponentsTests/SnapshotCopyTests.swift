@@ -37,6 +37,13 @@ import Testing
     #expect(host.text(of: "\(Self.folder)/.copied") == "data\n")
   }
 
+  @Test func aTrialLacksTheVariablesOfALogin() async throws {
+    let host = try await Self.host(copiesState: false)
+    #expect(try await host.run(Self.trial).output == "nothing\n")
+    try Self.set("[ -z \"$HOME\" ]", on: host)
+    #expect(try await host.run(Self.trial, environment: ["HOME=/root"]).output == "data\n")
+  }
+
   @Test(arguments: Userland.allCases)
   func eachSetupIsTriedOnce(userland: Userland) async throws {
     let host = try await Self.host(copiesState: true, userland)

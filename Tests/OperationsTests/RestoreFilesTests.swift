@@ -4,12 +4,13 @@ import Artifacts
 import Backup
 import Engine
 import FoundationEssentials
-import Operations
 import PKI
 import Spec
 import TestSupport
 import Testing
 import Values
+
+@testable import Operations
 
 /// The state that a member of etcd gets, and its way back beside a snapshot.
 @Suite struct RestoreFilesTests {
@@ -56,9 +57,17 @@ import Values
       fleet: { Fleet(members: $0.map(member)) },
       events: { _ in },
       artifactEvents: { _ in },
-      { try await SharedState($0).push() }
+      { session in
+        try await SharedState(session).push()
+        // A timer's checkout has neither the state nor the spec's files.
+        try state.remove()
+        try scratch.remove("old/login")
+        _ = try await SharedState(session).pull(passphrase: Self.passphrase)
+        try state.record(hasPendingChecks: true)
+        try await SharedState(session).push()
+      }
     )
-    let sent = try Data(contentsOf: URL(filePath: "\(scratch.path)/member/shared/1.age"))
+    let sent = try Data(contentsOf: URL(filePath: "\(scratch.path)/member/shared/2.age"))
     try scratch.write(Array(sent), to: "a.state")
     let page: [UInt8] = Array(repeating: 0, count: 16) + [0xED, 0xDA, 0x0C, 0xED, 2]
     let end: [UInt8] = try #require(Hex.decode(Digest(of: page).hex.utf8))
@@ -88,6 +97,26 @@ import Values
     let text = Self.spec.replacing("copy: cp \"$1\" /mnt, ", with: "")
     let errors = SpecReader.read(text: text, file: "c").diagnostics.filter { $0.severity == .error }
     #expect(errors.map(\.keyPath) == ["spec.etcd.snapshots.copyState"])
+  }
+
+  @Test(arguments: [("/mnt", nil), ("/srv", true)] as [(String, Bool?)])
+  func onlyAChangedCommandIsTried(place: String, isTried: Bool?) async throws {
+    let former = Self.spec.replacing(", copyState: true", with: "")
+    let text = former.replacing("/mnt", with: place) + "\n# edited\n"
+    let state = StateFolder(besideSpec: "\(scratch.path)/old/c.yaml", cluster: "demo")
+    try state.update { $0.agreedSpec = former }
+    try await ClusterSession.with(
+      try #require(SpecReader.read(text: text, file: "c.yaml").unchecked),
+      text: text,
+      state: state,
+      artifacts: ArtifactStore(cache: scratch.path),
+      needsRelease: false,
+      fleet: { _ in Fleet(members: []) },
+      events: { _ in },
+      artifactEvents: { _ in },
+      { try SpecHistory(session: $0).record() }
+    )
+    #expect(try state.read().triesCopy == isTried)
   }
 
   @Test func theKeysNeedNoSnapshot() async throws {

@@ -8,6 +8,7 @@ import Values
 package enum SnapshotCopy {
   /// What has left a host.
   package enum Content: String, Sendable {
+    case nothing
     case data
     case dataAndKeys = "data+keys"
   }
@@ -19,7 +20,8 @@ package enum SnapshotCopy {
   ///
   /// It does nothing if the host's command has worked before.
   package static func trial(seconds: Int64) -> String {
-    "[ ! -x \(command) ] || \(EtcdSnapshots.copyScript) --try \(seconds)\n"
+    "if [ -x \(command) ]; then \(EtcdSnapshots.copyScript) --try \(seconds)\n"
+      + "else echo \(Content.nothing.rawValue); fi\n"
   }
 
   static func script(copiesState: Bool) -> String {

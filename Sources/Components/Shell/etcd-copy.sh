@@ -22,8 +22,7 @@ copy() {
     state=${1%.db}.state
     trap 'rm -f "$state"' EXIT
     trap 'exit 1' HUP INT TERM
-    # Hosts get each key in the shared state before they use it, so this version has all keys of
-    # the snapshot.
+    # After the snapshot, because runs share a new key before API servers use it.
     read -r version <$shared/version
     cp "$shared/$version.age" "$state"
     $command "$state"
@@ -38,7 +37,10 @@ try() {
   log=$(/usr/local/libexec/kubewright-etcd-snapshot 1000000 2>&1) || { echo "$log" >&2; return 1; }
   snapshot=$(echo "$log" | grep "^$folder/")
   status=0
-  timeout "$1" "$0" "$snapshot" </dev/null >&2 || status=$?
+  # The timer's service has no HOME either.
+  cd /
+  env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
+    timeout "$1" "$0" "$snapshot" </dev/null >&2 || status=$?
   case $status in
     0) echo $content; return 0 ;;
     124 | 143) echo "it did not end within $1 s; --timeout gives it longer" >&2 ;;

@@ -35,6 +35,8 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package var agreedFiles: SavedPlan.Seal?
   /// Whether a run has changed the cluster, and its checks have not passed since.
   package var hasPendingChecks = false
+  /// nil while `etcd.snapshots.copy` is as an earlier Kubewright has installed it, without a trial.
+  package var triesCopy: Bool?
   /// nil unless an `up` has begun to change the cluster, and has not applied its last plan.
   package var unfinishedRun: UnfinishedRun?
   /// The workers that runs have changed since the last one that came to its end, sorted.

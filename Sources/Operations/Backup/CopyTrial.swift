@@ -2,6 +2,8 @@
 
 import Components
 import Engine
+import Facts
+import Planner
 import Spec
 import Transport
 import Values
@@ -15,39 +17,54 @@ struct CopyTrial: Sendable {
   let timeout: Duration
 
   /// Returns a check for each host that has tried the command.
-  func run(without skipped: Set<String>) async throws -> [Check] {
-    let spec: SnapshotSpec = session.cluster.etcd.snapshots
-    guard spec.copy != nil else { return [] }
-    try await session.state.confirmLock()
-    try await session.state.share()
+  func run(_ survey: Survey) async throws -> [Check] {
+    guard session.cluster.etcd.snapshots.copy != nil, try session.state.read().triesCopy == true
+    else { return [] }
     let hosts: [String] = session.cluster.hosts(with: .etcd).map(\.name)
-      .filter { !skipped.contains($0) }
-    let outcomes = try await session.surveyor.guardedFleet().each(of: hosts) {
-      try await attempt(on: $0)
-    }
+      .filter { survey.skipped[$0] == nil }
+    try await session.state.confirmLock()
+    try await shareState(with: hosts, survey)
+    let fleet: Fleet = session.surveyor.guardedFleet()
     var checks: [Check] = []
-    var lacksKeys: Bool = false
-    for host in hosts {
-      switch outcomes[host] {
-      case .success(let output):
-        let word = String(output.prefix { !$0.isNewline })
-        guard let content = SnapshotCopy.Content(rawValue: word) else { continue }
-        lacksKeys = lacksKeys || content == .data
-        checks.append(Check(area: "copy", subject: host, passed: true, detail: "copied \(word)"))
-      case .failure(let failure):
-        await session.events(.note("error: \(failure)"))
-        checks.append(Check(area: "copy", subject: host, passed: false, detail: failure.what))
-      case nil: continue
-      }
+    // One at a time, because all of them may write to the same place.
+    for member in hosts.compactMap({ fleet[$0] }) {
+      if let check = try await check(member) { checks.append(check) }
     }
-    if lacksKeys {
-      let advice: String =
-        spec.copiesState
-        ? "run `kubewright state share`, then `kubewright up`"
-        : "see etcd.snapshots.copyState in docs/backup-and-restore.md"
-      await session.events(.note("warning: the copy lacks the keys for a restore: \(advice)"))
-    }
+    if let warning = try session.keylessCopies() { await session.events(.note(warning)) }
     return checks
+  }
+
+  /// Stores this run's record, also unchanged if a member has missed the last version.
+  private func shareState(with hosts: [String], _ survey: Survey) async throws {
+    guard session.cluster.etcd.snapshots.copiesState, var record = try session.state.shared()
+    else { return }
+    let versions: [Int] = hosts.map { survey.facts[$0]?.sharedState ?? 0 }
+    if versions.contains(where: { $0 < survey.sharedVersion }) {
+      record.digest = Digest(of: "")
+      try session.state.record(shared: record)
+    }
+    try await session.state.share()
+  }
+
+  private func check(_ member: Fleet.Member) async throws -> Check? {
+    let host: String = member.spec.name
+    let output: String
+    do { output = try await attempt(on: member) } catch let failure as Failure {
+      await session.events(.note("error: \(failure)"))
+      return Check(area: "copy", subject: host, passed: false, detail: failure.what)
+    }
+    let word = String(output.prefix { !$0.isNewline })
+    guard let content = SnapshotCopy.Content(rawValue: word) else { return nil }
+    guard content != .nothing else {
+      let why: String = "it is a switch, or no source has etcdctl"
+      await session.events(.note("warning: \(host) makes and copies no snapshots: \(why)"))
+      return nil
+    }
+    if !session.cluster.etcd.snapshots.copiesState {
+      let advice: String = "see etcd.snapshots.copyState in docs/backup-and-restore.md"
+      await session.events(.note("\(host) copies snapshots without their keys; \(advice)"))
+    }
+    return Check(area: "copy", subject: host, passed: true, detail: "copied \(word)")
   }
 
   private func attempt(on member: Fleet.Member) async throws -> String {
@@ -66,5 +83,13 @@ struct CopyTrial: Sendable {
         .joined(separator: "\n"),
       remedy: "correct the command, its programs or its passwords, and run `kubewright up` again"
     )
+  }
+}
+
+extension ClusterSession {
+  /// Returns a warning if the spec wants copies of a state that is not shared.
+  package func keylessCopies() throws -> String? {
+    guard cluster.etcd.snapshots.copiesState, try state.shared() == nil else { return nil }
+    return "warning: the copies of snapshots lack their keys until you run `kubewright state share`"
   }
 }

@@ -6,7 +6,9 @@ import Platform
 package import Values
 
 /// The files on this machine that `restore` was given: a backup, or the pair `NAME.db` and
-/// `NAME.state` that a host has sent. Either file of a pair stands for both.
+/// `NAME.state` that a host has sent.
+///
+/// Either file of a pair stands for both.
 package struct RestoreFiles: Sendable {
   package enum Kind: Sendable {
     case backup

@@ -41,14 +41,16 @@ package struct SavedFiles {
   /// Copies the files into the backup; returns a warning for each that cannot be read.
   ///
   /// That is no error, because a scheduled backup may run where the secrets are not.
-  func save() throws -> [String] {
+  func save(preferring earlier: SavedFiles? = nil) throws -> [String] {
     try FileManager.default.createDirectory(
       atPath: "\(folder)/\(Self.name)",
       withIntermediateDirectories: true
     )
     return try paths.compactMap { path in
+      let kept: String? = earlier?.copy(path)
+      let source: String = kept.flatMap { access($0, F_OK) == 0 ? $0 : nil } ?? original(path)
       guard
-        let bytes = try? UserFile.bytes(original(path), limit: .smallFile, what: "file", remedy: "")
+        let bytes = try? UserFile.bytes(source, limit: .smallFile, what: "file", remedy: "")
       else { return "the backup lacks \(original(path)), which cannot be read" }
       try AtomicFile.write(bytes, to: copy(path), isSynced: false)
       return nil
@@ -85,6 +87,24 @@ extension SavedFiles {
       SpecReader.read(text: text, file: "").unchecked?.etcd.snapshots.copiesState == true
     else { return [] }
     try AtomicFile.write(Array(text.utf8), to: "\(folder)/\(ClusterBackup.spec)", isSynced: false)
-    return try Self(in: folder, besideSpec: "\(state.specFolder)/\(ClusterBackup.spec)").save()
+    let spec: String = "\(state.specFolder)/\(ClusterBackup.spec)"
+    let warnings: [String] = try Self(in: folder, besideSpec: spec)
+      .save(preferring: Self(in: state.path, besideSpec: spec))
+    try keep(from: folder, in: state)
+    return warnings
+  }
+
+  /// Keeps the files of an archive for its next versions, because a timer's checkout may lack them,
+  /// and an operator's may have edits that nobody has applied.
+  static func keep(from folder: String, in state: StateFolder) throws {
+    forget(in: state)
+    guard access("\(folder)/\(name)", F_OK) == 0 else { return }
+    try FileManager.default.copyItem(atPath: "\(folder)/\(name)", toPath: "\(state.path)/\(name)")
+    StateOwner.keep("\(state.path)/\(name)")
+  }
+
+  /// Makes the next version read the files beside the spec again.
+  static func forget(in state: StateFolder) {
+    try? FileManager.default.removeItem(atPath: "\(state.path)/\(name)")
   }
 }

@@ -19,8 +19,13 @@ struct SpecHistory {
     let (known, chosen) = (try session.state.read(), session.addresses.chosen)
     guard known.agreedSpec != text || known.chosenAddresses != chosen else { return }
     try session.state.update { record in
+      let before: ClusterSpec? = record.agreedSpec.flatMap {
+        SpecReader.read(text: $0, file: "").unchecked
+      }
+      let now: SnapshotSpec = session.cluster.etcd.snapshots
+      if now.copiesState || now.copy != before?.etcd.snapshots.copy { record.triesCopy = true }
       if let former = record.agreedSpec, former != text {
-        let hosts = SpecReader.read(text: former, file: "").unchecked?.hosts.map(\.name) ?? []
+        let hosts = before?.hosts.map(\.name) ?? []
         record.replacedSpecs = ReplacedSpec(former, hosts: hosts)
           .added(to: record.replacedSpecs ?? [], by: current)
       }
@@ -37,6 +42,7 @@ struct SpecHistory {
     }
     // With a fixed salt, operators of EKS who share no state have the same record.
     let seal = try files.seal(key: key, salt: session.cluster.name)
+    SavedFiles.forget(in: session.state)
     try session.state.update { $0.agreedFiles = seal }
   }
 

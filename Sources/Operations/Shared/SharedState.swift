@@ -38,7 +38,17 @@ package struct SharedState: Sendable {
     try await session.exclusively(createsState: false) { try await share(passphrase: passphrase) }
   }
 
-  private func share(passphrase: Sensitive) async throws {
+  /// Begins again after a restore from the shared state that is unpacked in `folder`.
+  ///
+  /// Other operators may have later versions of the lost cluster, which must count as older.
+  package func resume(from folder: String, passphrase: Sensitive) async throws {
+    let floor: Int = (Self.version(in: folder) ?? 0) + 10_000
+    try await session.exclusively(createsState: false) {
+      try await share(passphrase: passphrase, above: floor)
+    }
+  }
+
+  private func share(passphrase: Sensitive, above floor: Int = 0) async throws {
     guard state.hasAuthorities, session.cluster.manages(.keys) else {
       throw Failure(
         .state,
@@ -65,7 +75,7 @@ package struct SharedState: Sendable {
     // Old keys must not replace those that somebody else has made since.
     try state.requireNewest(former)
     let key = try JSONEncoder().encode(EncryptedFile.Key(passphrase: passphrase))
-    let none = SharedRecord(version: former, digest: Digest(of: ""), key: key)
+    let none = SharedRecord(version: max(former, floor), digest: Digest(of: ""), key: key)
     try state.record(shared: none)
     try await push()
   }
@@ -159,6 +169,11 @@ package struct SharedState: Sendable {
   /// The file in a copy that says which version it is.
   private static let versionFile = "shared-version"
 
+  private static func version(in folder: String) -> Int? {
+    FileManager.default.contents(atPath: "\(folder)/\(versionFile)")
+      .flatMap { Int(String(decoding: $0, as: UTF8.self)) }
+  }
+
   private static let conflict = Failure(
     .state,
     "somebody else has changed the cluster at the same time",
@@ -216,8 +231,7 @@ package struct SharedState: Sendable {
       }
       // Hosts cannot change what is in the file, but they can offer an old one. Early copies of
       // format 0 do not say their version.
-      let stated = FileManager.default.contents(atPath: "\(folder)/\(Self.versionFile)")
-      let found = stated.flatMap { Int(String(decoding: $0, as: UTF8.self)) } ?? version
+      let found: Int = Self.version(in: folder) ?? version
       guard found == version, try version >= state.shared()?.version ?? 0 else {
         throw Failure(
           .state,
@@ -232,6 +246,7 @@ package struct SharedState: Sendable {
       }
       guard try await makeWay(for: copy, version) else { return }
       try state.install(copy, withHosts: true)
+      try SavedFiles.keep(from: folder, in: state)
       try state.record(
         shared: SharedRecord(
           version: version,
