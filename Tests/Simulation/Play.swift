@@ -2,6 +2,7 @@
 
 import FoundationEssentials
 import PKI
+import Planner
 import Spec
 import Values
 

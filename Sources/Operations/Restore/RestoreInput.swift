@@ -5,6 +5,7 @@ import Engine
 import FoundationEssentials
 import PKI
 import Planner
+import Spec
 import Values
 
 /// The data that the user wants back, and the keys that come with it.
@@ -49,8 +50,9 @@ package struct RestoreInput: Sendable {
   /// where they are.
   func surveyor(in session: ClusterSession) throws -> Surveyor {
     guard let copy, !session.state.hasAuthorities else { return session.surveyor }
-    let hosts: [KnownHost] = try session.state.read().hosts
-    try copy.update { ($0.hosts, $0.restore) = (hosts, nil) }
+    // Former addresses show an endpoint that leads nowhere; other hosts may run the original.
+    let names = Set<String>(session.cluster.hosts.map(\.name))
+    try copy.update { ($0.hosts, $0.restore) = ($0.hosts.filter { names.contains($0.name) }, nil) }
     var surveyor: Surveyor = session.surveyor
     surveyor.state = copy
     return surveyor
