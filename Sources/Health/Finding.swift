@@ -43,7 +43,8 @@ package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible 
     (self.severity, self.subject, host) = (severity, subject, subject.host)
     self.what = TerminalText.escape(what)
     self.evidence = evidence.flatMap { $0.split(separator: "\n") }.map(Self.line)
-    self.remedies = remedies.compactMap { $0.map { TerminalText.escape($0) } }
+    self.remedies = remedies.compactMap(\.self).flatMap { $0.split(separator: "\n  ") }
+      .map { TerminalText.escape(String($0)) }
     (self.log, self.explains) = (log, explains)
   }
 

@@ -39,6 +39,7 @@ package struct Safety: Sendable, Equatable {
   /// Other machines and earlier programs leave no record here, so this is never `never`.
   package let backup: Moment
   package let keys: Keys
+  private let hasCopyCommand: Bool
   private let folder: String
   private let now: Int64
 
@@ -73,12 +74,19 @@ package struct Safety: Sendable, Equatable {
     offHosts = newest.map { Moment.at($0.time) } ?? unmarked
     copyHasKeys = newest?.hasKeys
     backup = backupTime.map(Moment.at) ?? .unknown
+    self.hasCopyCommand = hasCopyCommand
     (self.keys, self.folder, self.now) = (keys, folder, now)
   }
 
   /// One line for people.
   package var text: String {
     let content: String = copyHasKeys.map { $0 ? ", with keys" : ", without keys" } ?? ""
+    let outlook: String =
+      switch (offHosts, hasCopyCommand) {
+      case (.never, true): ", so try `kubewright etcd snapshot`"
+      case (.at, false): ", and the spec makes no more"
+      default: ""
+      }
     let place: String =
       switch keys {
       case .notHere: "not in \(folder)"
@@ -86,7 +94,7 @@ package struct Safety: Sendable, Equatable {
       case .inBackup: "also in that backup, so keep it on another machine"
       case .shared: "also on the hosts, encrypted"
       }
-    return "Snapshot: \(age(snapshot)). Copy off the hosts: \(age(offHosts))\(content). "
+    return "Snapshot: \(age(snapshot)). Copy off the hosts: \(age(offHosts))\(content)\(outlook). "
       + "Backup: \(backup == .unknown ? "none known" : age(backup)). Keys: \(place)."
   }
 

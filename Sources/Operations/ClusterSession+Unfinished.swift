@@ -26,7 +26,12 @@ extension ClusterSession {
       found.append(.restore(command: "kubewright restore SAME-ARGUMENTS", .stopped))
     }
     if record.recovery != nil {
-      found.append(.rotation(of: "the lost CAs", command: "kubewright state recover"))
+      found.append(
+        .rotation(
+          of: "the lost CAs, whose certificates may still work,",
+          command: "kubewright state recover"
+        )
+      )
     }
     if state.hasAuthorities { found += try rotations() }
     // Restores and rotations apply the spec too.

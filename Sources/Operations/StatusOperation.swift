@@ -29,7 +29,8 @@ package struct StatusOperation: Sendable {
     evidence.activity = try await activity
     if evidence.activity != .outdated { evidence.unfinished = try session.unfinishedOperations() }
     let findings = evidence.findings
-    let safety: Safety? = session.state.safety(of: session.cluster, evidence.hosts)
+    let safety: Safety? =
+      evidence.outdatedKeys != nil ? nil : session.state.safety(of: session.cluster, evidence.hosts)
     let hosts = evidence.hosts.map { HostStatus($0, node: nodes[$0.name], findings, safety) }
     return (hosts, findings)
   }
@@ -55,6 +56,9 @@ package struct StatusOperation: Sendable {
   private func read() async throws -> (evidence: Evidence, nodes: [String: NodeStatus]) {
     var found = try await EvidenceReader(session.surveyor, limit: limit).read()
     found.evidence.missingState = missingState(found.evidence.hosts)
+    if found.nodes.isEmpty {
+      found.evidence.outdatedKeys = try await outdatedKeys(found.evidence.hosts)
+    }
     found.evidence.expiries =
       try await certificates().expiries(
         renewal: "run `kubewright certs renew --due`, or `kubewright up`"
@@ -84,6 +88,20 @@ package struct StatusOperation: Sendable {
       within: session.minimumTimeout.limit(.seconds(3))
     )
     return ReleaseStatus(version, newestPatch: newest)
+  }
+
+  /// To a folder from before a rotation or a recovery, all servers look broken.
+  private func outdatedKeys(_ hosts: [HostEvidence]) async throws -> Failure? {
+    guard session.state.hasAuthorities,
+      let keys = try? await session.surveyor.store.load(cluster: session.cluster).bundle
+    else { return nil }
+    let servers: [HostEvidence] = hosts.filter {
+      $0.spec.roles.contains(.controlPlane) && $0.runsKubernetes
+    }
+    let files: [String: String] = try await session.fleet.each(of: servers.map(\.name)) {
+      try await $0.output(of: TrustedAuthority.script)
+    }.compactMapValues { try? $0.get() }
+    return TrustedAuthority.fault(ofFiles: files, wanted: keys.authority(.cluster))
   }
 
   /// Says why nothing is known about the nodes, if this machine has no state of the cluster.

@@ -14,10 +14,10 @@ package struct PKIStore: Sendable {
 
   /// The remedy for each error about missing keys.
   package static let waysToGetKeys: String = """
-    if the cluster exists, use the spec beside its .kubewright folder, or get its keys:
-      `kubewright state pull`, if the state is shared
-      `kubewright restore BACKUP --keys-only`, if you have a backup
-      `kubewright state recover`, which needs only SSH, and replaces the CAs
+    if the cluster is made already, use the spec beside its .kubewright folder
+      with shared state, run `kubewright state pull`
+      with a backup since the last rotation, run `kubewright restore BACKUP --keys-only`
+      with SSH alone, run `kubewright state recover`, which replaces the CAs
     """
 
   /// - Parameters:

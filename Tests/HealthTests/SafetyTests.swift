@@ -24,12 +24,16 @@ struct SafetyTests {
 
   private static let cases: [(String, String?, Bool, String, String)] = [
     ("snapshot 0 none", "", false, "none", "none"),
-    ("snapshot 0 none", "", true, "none", "none"),
+    ("snapshot 0 none", "", true, "none", "none, so try `kubewright etcd snapshot`"),
+    ("copied 990 data", "", false, "none", "10 s old, without keys, and the spec makes no more"),
     ("snapshot 0 none", nil, false, "unknown", "unknown"),
     ("snapshot 400 x", nil, false, "10 minutes old", "unknown"),
     ("snapshot 400 x", "snapshot 990 x", false, "10 s old", "none"),
     ("snapshot 400 x", "", true, "10 minutes old", "unknown"),
-    ("snapshot 400 x\ncopied 0 none", "", true, "10 minutes old", "none"),
+    (
+      "snapshot 400 x\ncopied 0 none", "", true, "10 minutes old",
+      "none, so try `kubewright etcd snapshot`"
+    ),
     ("copied 990 data", "copied 400 data+keys", true, "none", "10 s old, without keys"),
     ("copied 400 data", "copied 990 data+keys", true, "none", "10 s old, with keys"),
     ("time 100\nsnapshot 90 x\ncopied 95 data", "", true, "10 s old", "5 s old, without keys"),

@@ -31,6 +31,9 @@ package struct RecoveryObserver: Sendable {
     guard failures.allSatisfy(\.isSilence), !survey.apiServers.isEmpty else {
       throw Failures(failures)
     }
+    survey.facts = answers.compactMapValues { try? $0.get().facts }
+    let foreign: [Failure] = MachineChecks.foreignHosts(survey)
+    guard foreign.isEmpty else { throw Failures(foreign) }
     survey.facts = probes.mapValues(\.facts)
     survey.manifests = try probes.mapValues { try Manifest.parse($0.manifest).entries }
     survey.authority =

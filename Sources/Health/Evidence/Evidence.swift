@@ -14,6 +14,8 @@ package struct Evidence: Sendable {
   package var tokenKeys: [Digest] = []
   /// Why this machine has no state folder.
   package var missingState: Failure?
+  /// Why the servers reject this machine's keys.
+  package var outdatedKeys: Failure?
   /// In the order in which they should be finished.
   package var unfinished: [UnfinishedOperation] = []
   package var activity: Activity = .idle

@@ -129,7 +129,9 @@ package struct RecoverOperation: Sendable {
           remedy: "fix the cause, then \(.runAgain)"
         )
         let path: String = TerminalText.escape(String(output.prefix { $0 != "\n" }))
-        return await session.events(.note("\(host): saved etcd in \(path)"))
+        return await session.events(
+          .note("\(host): saved etcd in \(path); before-recovery.db there stays for 30 days")
+        )
       } catch let failure as Failure { failures.append(failure) }
     }
     guard failures.isEmpty else { throw Failures(failures) }
@@ -144,16 +146,16 @@ package struct RecoverOperation: Sendable {
       steps.absent = try await steps.apply(.recover, needsAll: true)
     }
     if try state.read().recovery == .trusting {
-      try await rollOut("everything trusts the new CAs too") {}
+      try await rollOut("give all hosts the new CAs") {}
       // Only now do the controllers surely run, which notice the nodes that are down.
       try await steps.requireOwnNodes()
       try await steps.restartWorkloads(so: .newCA)
       try state.update { $0.recovery = .signing }
     }
     if try state.read().recovery == .signing {
-      try await rollOut("the new CAs sign all certificates", store.removeBorrowedLeaves)
+      try await rollOut("replace the last certificates of the lost CAs", store.removeBorrowedLeaves)
       try state.update { $0.recovery = .distrusting }
     }
-    try await rollOut("nothing trusts the lost CAs any more", store.distrustLostAuthorities)
+    try await rollOut("remove the lost CAs", store.distrustLostAuthorities)
   }
 }

@@ -47,9 +47,9 @@ package enum EtcdRefusal {
       why: "an empty etcd would replace everything in the cluster's API",
       remedy: Remedy(
         """
-        \(.returnHosts(gone)), and check that \(folders.joined(separator: " or ")) is mounted \
+        \(secondCluster)
+          otherwise \(.returnHosts(gone)), and check that \(folders.joined(separator: " or ")) is mounted \
         there; if the data is lost, \(rescue.remedy())\(empty)
-          \(secondCluster)
         """
       )
     )

@@ -152,8 +152,11 @@ package enum KeyChecks {
   /// The facts of hosts do not tell whose key is the newer one, so the user has to.
   private static func unlessMissed(_ remedy: String) -> Remedy {
     """
-    \(remedy); but if the host was away while you replaced the key, \(.restoreFormerRoles) and apply \
-    that. Otherwise move this state folder away; then, \(PKIStore.waysToGetKeys)
+    \(remedy)
+      if the host was away while you replaced the key, \(.restoreFormerRoles) and apply \
+    that
+      or move this state folder away, and get the keys:
+      \(PKIStore.waysToGetKeys)
     """
   }
 
@@ -182,7 +185,7 @@ package enum KeyChecks {
       "belongs to a cluster '\(cluster)' with another CA than the one in this state folder",
       why: why,
       remedy:
-        "correct its address in the spec, or move this state folder away; then, "
+        "correct its address in the spec, or move this state folder away first\n  "
         + PKIStore.waysToGetKeys
     )
   }

@@ -25,7 +25,7 @@ package enum MachineChecks {
   }
 
   /// Returns the hosts that belong to other clusters.
-  static func foreignHosts(_ survey: Survey) -> [Failure] {
+  package static func foreignHosts(_ survey: Survey) -> [Failure] {
     survey.facts.compactMap { host, facts in
       guard let owner = facts.manifestCluster, owner != survey.cluster.name else { return nil }
       let remedy: String = wayBack(to: owner)

@@ -4,13 +4,13 @@ import Components
 import FoundationEssentials
 import PKI
 import Resources
-import Values
+package import Values
 
 /// Checks that the hosts trust a CA of this state folder.
 ///
 /// An old copy of the folder, or an old backup, has only the CA from before `certs rotate-ca`. `up`
 /// would bring that back, and every host and pod would reject the others.
-enum TrustedAuthority {
+package enum TrustedAuthority {
   private static let file = ResourceID(kind: File.kind, name: "/etc/kubernetes/pki/ca.crt")
 
   /// Returns an error if no host of the cluster trusts what this folder would give it.
@@ -36,16 +36,30 @@ enum TrustedAuthority {
       }
       first = first ?? host.host
     }
-    return first.map {
-      Failure(
-        .state,
-        host: $0,
-        "trusts a newer CA than this state folder has",
-        why: "somebody has replaced the cluster's CA since",
-        remedy: "use the newest state folder, or move this one away; then, "
-          + PKIStore.waysToGetKeys
-      )
+    return first.map(outdated)
+  }
+
+  /// Prints the file for `fault(ofFiles:)`.
+  package static let script: String = "head -c 65536 \(file.name)\n"
+
+  /// The same for the files of the control planes, by host name.
+  package static func fault(ofFiles files: [String: String], wanted: String) -> Failure? {
+    let own: Set<String> = certificates(Array(wanted.utf8))
+    let areNewer: Bool = files.values.allSatisfy {
+      isNewer(certificates(Array($0.utf8)), than: own, Date())
     }
+    return areNewer ? files.keys.min().map(outdated) : nil
+  }
+
+  private static func outdated(_ host: String) -> Failure {
+    Failure(
+      .state,
+      host: host,
+      "trusts a newer CA than this state folder has",
+      why: "somebody has replaced the cluster's CA since",
+      remedy: "use the newest state folder, or move this one away first\n  "
+        + PKIStore.waysToGetKeys
+    )
   }
 
   /// Whether `present` has living certificates, none of them older than `wanted`.

@@ -30,6 +30,24 @@ enum Recovery {
     remedy: "run `kubewright state recover` again: it continues"
   )
 
+  /// For an `up` between two runs of a recovery.
+  static func warnings(_ survey: Survey) -> [String] {
+    guard survey.recovery != nil else { return [] }
+    let losesCopies: Bool =
+      survey.cluster.etcd.snapshots.copy == nil
+      && survey.hosts.flatMap(\.changes).contains {
+        $0.action == .remove && $0.id.name == EtcdSnapshots.copyScript
+      }
+    return [
+      "changes of CAs and certificates belong to the unfinished recovery; the lost certificates "
+        + "may work until you run `kubewright state recover` again"
+    ]
+      + (losesCopies
+        ? [
+          "the spec lacks etcd.snapshots.copy, so the copies end; members have it in /etc/etcd/copy-*"
+        ] : [])
+  }
+
   /// Checks that the plan changes only credentials: the spec that has survived may be an old one.
   static func requireOnlyCredentials(_ survey: Survey, _ plan: ClusterPlan) throws {
     var others: [String] = plan.stages.flatMap(\.objects)

@@ -95,7 +95,8 @@ package struct RestoreProof: Sendable {
       "written   \(time ?? "at an unknown time")",
       "release   \(release.map { "Kubernetes \($0)" } ?? "unknown, because it has no nodes")",
       "content   \(data.objects.counting("object")) in \((data.sizeKiB + 1023) / 1024) MiB",
-      "Secrets   " + (names.isEmpty ? "none is encrypted" : "their keys are here: \(names)"),
+      "Secrets   "
+        + (names.isEmpty ? "the data has none that needs a key" : "their keys are here: \(names)"),
     ]
     return lines.map { TerminalText.escape($0) }
   }
