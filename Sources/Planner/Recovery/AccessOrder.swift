@@ -48,7 +48,9 @@ package struct AccessOrder {
     stages.filter { $0.stage == stage }.flatMap(\.hosts)
   }
 
-  /// What works restarts one at a time. The next plan repairs the rest, unless no API would be left.
+  /// What works restarts one at a time.
+  ///
+  /// The next plan repairs the rest, unless no API would be left.
   @StepList package var steps: [Step] {
     let broken = Set<String>(survey.names(with: .etcd)).subtracting(etcd.healthy)
     let needsBroken: Bool = etcd.healthy.isEmpty || survey.apiServers.allSatisfy(broken.contains)
