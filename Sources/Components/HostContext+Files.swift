@@ -63,7 +63,7 @@ extension HostContext {
         .state,
         host: host.name,
         "the \(leaf) certificate or its key is not in the state folder",
-        remedy: PKIStore.waysToGetKeys
+        remedy: MissingKeys.remedy
       )
     }
     return (credential.certificate, key)

@@ -27,7 +27,7 @@ package struct VerifyOperation: Sendable {
       throw Failure(
         .state,
         "\(session.state.path) does not exist, so there is no cluster to verify",
-        remedy: session.cluster.manages(.keys) ? PKIStore.waysToGetKeys : "run `kubewright up`"
+        remedy: session.cluster.manages(.keys) ? MissingKeys.remedy : "run `kubewright up`"
       )
     }
     return try await run(session.surveyor.recordedControlPlane().clients)

@@ -86,7 +86,7 @@ extension PKIStore {
       throw Failure(
         .state,
         "the \(name.rawValue) CA is not in \(files.root)",
-        remedy: PKIStore.waysToGetKeys
+        remedy: MissingKeys.remedy
       )
     }
     var new: [NewFile] = []

@@ -12,14 +12,6 @@ package struct PKIStore: Sendable {
   let files: PKIFiles
   let issuance: Issuance
 
-  /// The remedy for each error about missing keys.
-  package static let waysToGetKeys: String = """
-    if the cluster is made already, use the spec beside its .kubewright folder
-      with shared state, run `kubewright state pull`
-      with a backup since the last rotation, run `kubewright restore BACKUP --keys-only`
-      with SSH alone, run `kubewright state recover`, which replaces the CAs
-    """
-
   /// - Parameters:
   ///   - directory: the folder, `SPEC-FOLDER/.kubewright/NAME/pki`, whose parent must exist.
   ///   - issuance: the clock and the random numbers.
@@ -88,7 +80,7 @@ package struct PKIStore: Sendable {
       throw Failure(
         .state,
         "no credentials in \(files.root)",
-        remedy: Self.waysToGetKeys
+        remedy: MissingKeys.remedy
       )
     }
     let leaves = try await PKIProfile.leaves(for: cluster).map(\.name).concurrentMap {

@@ -10,9 +10,9 @@ extension StateFolder {
     let names: [String] = ((try? FolderListing.names(in: parent)) ?? []).filter {
       !$0.contains(".") && StateFolder(path: "\(parent)/\($0)").hasAuthorities
     }
-    guard !hasAuthorities, !names.isEmpty else { return PKIStore.waysToGetKeys }
+    guard !hasAuthorities, !names.isEmpty else { return MissingKeys.remedy }
     let former: String = names.map { "'\($0)'" }.joined(separator: " or ")
     return "if you have renamed the cluster, set metadata.name back to \(former)\n  "
-      + PKIStore.waysToGetKeys
+      + MissingKeys.remedy
   }
 }

@@ -36,7 +36,7 @@ package struct AdoptOperation: Sendable {
           .preflight,
           host: member.spec.name,
           "belongs to the cluster '\(owner)' of Kubewright already",
-          remedy: "it needs no adoption; " + PKIStore.waysToGetKeys
+          remedy: "it needs no adoption; " + MissingKeys.remedy
         )
       }
       // The output has keys, so no error may quote it.

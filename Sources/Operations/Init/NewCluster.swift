@@ -128,7 +128,7 @@ package struct NewCluster: Sendable {
       return fault(
         "belongs to the cluster '\(owner)' already",
         remedy:
-          "choose another host for a new cluster; " + PKIStore.waysToGetKeys
+          "choose another host for a new cluster; " + MissingKeys.remedy
       )
     }
     guard !host.facts.foreign.isEmpty else { return nil }

@@ -41,7 +41,7 @@ package struct RotationSteps: Sendable {
       throw Failure(
         .state,
         "\(session.state.path) has no keys",
-        remedy: PKIStore.waysToGetKeys
+        remedy: MissingKeys.remedy
       )
     }
     return try await session.exclusively {

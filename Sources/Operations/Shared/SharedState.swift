@@ -53,7 +53,7 @@ package struct SharedState: Sendable {
       throw Failure(
         .state,
         "\(state.path) has no keys to share",
-        remedy: PKIStore.waysToGetKeys
+        remedy: MissingKeys.remedy
       )
     }
     let answers = try await session.surveyor.guardedFleet().each(of: hosts) {

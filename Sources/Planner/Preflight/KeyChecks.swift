@@ -18,7 +18,7 @@ package enum KeyChecks {
     let what =
       "already belongs to \(name), but the keys of that cluster are not in \(survey.stateFolder)/pki"
     let why: String? = isShared ? "the control planes have shared state" : nil
-    return [Failure(.state, host: host.name, what, why: why, remedy: PKIStore.waysToGetKeys)]
+    return [Failure(.state, host: host.name, what, why: why, remedy: MissingKeys.remedy)]
   }
 
   /// Only control planes keep the shared state, and no worker may hold up a run.
@@ -156,7 +156,7 @@ package enum KeyChecks {
       if the host was away while you replaced the key, \(.restoreFormerRoles) and apply \
     that
       or move this state folder away, and get the keys:
-      \(PKIStore.waysToGetKeys)
+      \(MissingKeys.remedy)
     """
   }
 
@@ -186,7 +186,7 @@ package enum KeyChecks {
       why: why,
       remedy:
         "correct its address in the spec, or move this state folder away first\n  "
-        + PKIStore.waysToGetKeys
+        + MissingKeys.remedy
     )
   }
 }

@@ -58,7 +58,7 @@ package enum TrustedAuthority {
       "trusts a newer CA than this state folder has",
       why: "somebody has replaced the cluster's CA since",
       remedy: "use the newest state folder, or move this one away first\n  "
-        + PKIStore.waysToGetKeys
+        + MissingKeys.remedy
     )
   }
 
