@@ -61,7 +61,7 @@ struct CopyTrial: Sendable {
       return nil
     }
     if !session.cluster.etcd.snapshots.copiesState {
-      let advice: String = "see etcd.snapshots.copyState in docs/backup-and-restore.md"
+      let advice: String = "see etcd.snapshots.copyState in docs/offsite.md"
       await session.events(.note("\(host) copies snapshots without their keys; \(advice)"))
     }
     return Check(area: "copy", subject: host, passed: true, detail: "copied \(word)")
