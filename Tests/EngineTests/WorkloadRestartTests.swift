@@ -117,6 +117,32 @@ import Values
     #expect(server.deployments.withLock { $0.mapValues(\.restarts) } == ["web": 1, "paused": 0])
   }
 
+  @Test func aStatefulSetWithAPodOnADeadNodeRunsOn() async throws {
+    let set: JSONValue = ["metadata": ["name": "db", "namespace": "shop", "uid": "1"]]
+    let owner: JSONValue = ["kind": "StatefulSet", "controller": true, "uid": "1"]
+    let pods = ["dead", "alive"].map { node -> JSONValue in
+      [
+        "metadata": ["name": .string(node), "namespace": "shop", "ownerReferences": [owner]],
+        "spec": ["nodeName": .string(node)], "status": ["phase": "Running"],
+      ]
+    }
+    let clients = ClusterClients.simulated { _, path, body in
+      #expect(body.flatMap(JSONValue.parse)?["spec"] == nil)
+      let items = path.contains("statefulsets") ? [set] : path.contains("pods") ? pods : []
+      return SecureClient.Reply(
+        status: 200,
+        body: JSONValue.object(["items": .array(items)]).encoded
+      )
+    }
+    let notes = Recording()
+    var restart = WorkloadRestart(clients, so: .newCA, timeout: .zero) { event in
+      if case .note(let text) = event { await notes.add(text) }
+    }
+    restart.absentNodes = ["dead"]
+    try await restart.run()
+    #expect(await notes.entries.last?.hasSuffix("yet: shop/alive") == true)
+  }
+
   @Test func aWorkloadThatBreaksByTheRestartStopsIt() async throws {
     let server = Server(["web": .init(breaks: true)])
     let failure = await #expect(throws: Failure.self) { try await restart(server) }

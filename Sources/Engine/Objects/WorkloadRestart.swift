@@ -45,7 +45,11 @@ package struct WorkloadRestart: Sendable {
   ///   still the old ones. These would lose the API with the former CA or key.
   package func run() async throws {
     await events(.phase("restart all workloads"))
-    let found = try await workloads()
+    let stranded: Set<String> = try await strandedSets()
+    var found: [Workload] = try await workloads()
+    for index in found.indices where stranded.contains(found[index].uid) {
+      found[index].obstacle = "it has a pod on a node that is down"
+    }
     let credential = clients.pki.map { pki in
       Digest(of: purpose == .newCA ? pki.authority(.cluster) : pki.serviceAccountPublicKey).short
     }
@@ -62,7 +66,22 @@ package struct WorkloadRestart: Sendable {
         .note("warning: these workloads did not restart: " + Self.list(left.values, by: "; "))
       )
     }
-    try await requireNewPods(mark)
+    try await requireNewPods(mark, except: stranded)
+  }
+
+  /// Returns the UIDs of the StatefulSets with a pod on an absent node.
+  ///
+  /// They may have no pod to spare, and their controller starts none behind the missing one.
+  private func strandedSets() async throws -> Set<String> {
+    guard !absentNodes.isEmpty else { return [] }
+    let owners: [String?] = try await clients.withAnyAPI { api in
+      try await api.list("/api/v1/pods") { pod -> String? in
+        let owner: JSONValue? = pod["metadata"]?["ownerReferences"]?[0]
+        let isAbsent: Bool = absentNodes.contains(pod["spec"]?["nodeName"]?.string ?? "")
+        return isAbsent && owner?["kind"]?.string == "StatefulSet" ? owner?["uid"]?.string : nil
+      }
+    }
+    return Set(owners.compactMap(\.self))
   }
 
   /// Returns those that cannot restart, with the reason, by path.
@@ -137,21 +156,22 @@ package struct WorkloadRestart: Sendable {
   /// Returns whether a DaemonSet waits only for the absent nodes.
   private func advance(_ workload: Workload, _ stalled: inout StalledDaemonSet) async throws -> Bool
   {
-    guard !absentNodes.isEmpty, let (path, uid) = workload.daemonPods else { return false }
+    guard !absentNodes.isEmpty, let path = workload.daemonPods else { return false }
     return try await clients.withAnyAPI { api in
       let pods = try await api.list(path) { pod -> (pod: NodePod, isNew: Bool)? in
         let metadata: JSONValue? = pod["metadata"]
-        guard metadata?["ownerReferences"]?[0]?["uid"]?.string == uid else { return nil }
+        guard metadata?["ownerReferences"]?[0]?["uid"]?.string == workload.uid else { return nil }
         return (NodePod(pod), metadata?["annotations"]?[Self.mark]?.string == workload.podMark)
       }.compactMap(\.self).filter { !absentNodes.contains($0.pod.node) }
       return try await stalled.advance(pods, api)
     }
   }
 
-  private func requireNewPods(_ mark: String) async throws {
+  private func requireNewPods(_ mark: String, except stranded: Set<String>) async throws {
     let old = try await clients.withAnyAPI { api in
       try await api.list("/api/v1/pods") { pod in
-        absentNodes.contains(pod["spec"]?["nodeName"]?.string ?? "") ? nil : OldPod(pod, mark)
+        absentNodes.contains(pod["spec"]?["nodeName"]?.string ?? "")
+          ? nil : OldPod(pod, mark, stranded)
       }.compactMap(\.self)
     }
     let others = old.filter { !$0.isReplaced }.map(\.title)
@@ -196,18 +216,19 @@ package struct WorkloadRestart: Sendable {
 /// A workload and its rollout.
 private struct Workload: Sendable {
   let path: String
+  let uid: String
   let title: String
   /// The annotation of itself, and that of its pods.
   let mark: String?
   let podMark: String?
   /// Why it does not replace all pods by itself.
-  let obstacle: String?
+  var obstacle: String?
   /// Why its rollout is not complete.
   let missing: String?
   /// How many pods have its newest version.
   let updated: Int
-  /// For a DaemonSet, where its pods are listed, and the owner that they name.
-  let daemonPods: (path: String, uid: String)?
+  /// For a DaemonSet, where its pods are listed.
+  let daemonPods: String?
 
   var marks: [String] { [mark, podMark].compactMap(\.self) }
   var description: String { "\(title) (\(missing ?? "complete"))" }
@@ -218,8 +239,8 @@ private struct Workload: Sendable {
     let (namespace, name) = (metadata?["namespace"]?.string ?? "", metadata?["name"]?.string ?? "")
     path = "/apis/apps/v1/namespaces/\(namespace)/\(kind.lowercased())s/\(name)"
     title = TerminalText.escape(APIObject.title(kind: kind, name: name, namespace: namespace))
-    let uid: String = metadata?["uid"]?.string ?? ""
-    daemonPods = kind == "DaemonSet" ? ("/api/v1/namespaces/\(namespace)/pods", uid) : nil
+    uid = metadata?["uid"]?.string ?? ""
+    daemonPods = kind == "DaemonSet" ? "/api/v1/namespaces/\(namespace)/pods" : nil
     mark = metadata?["annotations"]?[WorkloadRestart.mark]?.string
     podMark = spec?["template"]?["metadata"]?["annotations"]?[WorkloadRestart.mark]?.string
     let rollout = Rollout(object.merging(["kind": .string(kind)]))
@@ -239,7 +260,7 @@ private struct OldPod: Sendable {
   let isReplaced: Bool
 
   /// Returns nil for other pods.
-  init?(_ pod: JSONValue, _ mark: String) {
+  init?(_ pod: JSONValue, _ mark: String, _ stranded: Set<String>) {
     let metadata = pod["metadata"]
     guard pod["status"]?["phase"]?.string == "Running", metadata?["deletionTimestamp"] == nil,
       metadata?["annotations"]?[WorkloadRestart.mark]?.string != mark,
@@ -247,7 +268,9 @@ private struct OldPod: Sendable {
     else { return nil }
     title = NodePod(pod).title
     let owner = (metadata?["ownerReferences"]?.array ?? [])
-      .first { $0["controller"]?.bool == true }?["kind"]?.string
-    isReplaced = ["ReplicaSet", "DaemonSet", "StatefulSet"].contains(owner)
+      .first { $0["controller"]?.bool == true }
+    isReplaced =
+      ["ReplicaSet", "DaemonSet", "StatefulSet"].contains(owner?["kind"]?.string)
+      && !stranded.contains(owner?["uid"]?.string ?? "")
   }
 }
