@@ -74,7 +74,7 @@ package struct EtcdObserver: Sendable {
   private func ask(_ hosts: Set<String>, _ clients: ClusterClients) async throws
     -> Fleet.Outcomes<Answer>
   {
-    let wanted = cluster.hosts(with: .etcd).map(Etcd.peerURL)
+    let wanted = cluster.hosts(with: .etcd).filter { hosts.contains($0.name) }.map(Etcd.peerURL)
     return try await fleet.each(of: hosts.sorted()) { member in
       try await clients.withEtcd(of: member.spec.name) { etcd -> Answer in
         async let isHealthy = etcd.health()

@@ -25,9 +25,18 @@ package struct AccessOrder {
       return missing.reduce(Renewal.renewing(host)) { $0.without($1) }
     }
     stages = Planner.stages(hosts: hosts, objects: [:], leader: etcd.leader)
-    let others: [EtcdMember] = etcd.members.filter { member in
-      etcd.connected?.contains(member.id) == true
-        && !survey.cluster.hosts(with: .etcd).contains(where: member.isOn)
+    let working: [EtcdMember] = etcd.members.filter { etcd.connected?.contains($0.id) == true }
+    for host in survey.cluster.hosts(with: .etcd) where survey.skipped[host.name] != nil {
+      guard working.contains(where: { $0.isOn(host) }) else { continue }
+      throw Failure(
+        .preflight,
+        host: host.name,
+        "its member of etcd works, but would be cut off, because the host does not answer over SSH",
+        remedy: Remedy("repair its login, or turn it off; then \(.runAgain)")
+      )
+    }
+    let others: [EtcdMember] = working.filter { member in
+      !survey.cluster.hosts(with: .etcd).contains(where: member.isOn)
     }
     guard others.isEmpty else {
       throw Failure(
