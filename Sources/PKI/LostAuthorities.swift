@@ -2,6 +2,7 @@
 
 import FoundationEssentials
 import Spec
+import SwiftASN1
 package import Values
 import X509
 
@@ -12,6 +13,8 @@ package struct SurvivingKeys: Sendable {
   /// The certificates that control planes trust, each in PEM.
   package let authorities: [AuthorityName: [String]]
   package let tokenKey: Sensitive
+  /// The public keys that all control planes accept; a rotation has more than one.
+  package let acceptedTokenKeys: [String]
   package let encryptionKeys: [EncryptionKey]
   /// Those that must stay in use until everything trusts the new CAs; nothing has checked them.
   package let leaves: [LeafName: Credential]
@@ -20,11 +23,13 @@ package struct SurvivingKeys: Sendable {
     owner: Digest,
     authorities: [AuthorityName: [String]],
     tokenKey: Sensitive,
+    acceptedTokenKeys: [String],
     encryptionKeys: [EncryptionKey],
     leaves: [LeafName: Credential]
   ) {
     (self.owner, self.authorities, self.leaves) = (owner, authorities, leaves)
     (self.tokenKey, self.encryptionKeys) = (tokenKey, encryptionKeys)
+    self.acceptedTokenKeys = acceptedTokenKeys
   }
 }
 
@@ -106,6 +111,10 @@ extension PKIStore {
       .open(PKIPath.identity, found.owner.hex + "\n"),
       .secret(PKIPath.serviceAccountKey, account.pem),
     ]
+    let others: [String] = found.acceptedTokenKeys.filter { text in
+      (try? Certificate.PublicKey(pemEncoded: text)).map { $0 != account.publicKey } == true
+    }
+    if !others.isEmpty { new.append(.open(PKIPath.lostServiceAccountKeys, others.joined())) }
     for name in AuthorityName.allCases {
       for text in found.authorities[name] ?? [] {
         let path: String = "the \(name.rawValue) CA of the control planes"

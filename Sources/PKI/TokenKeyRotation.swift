@@ -9,14 +9,17 @@ extension PKIPath {
   static let nextServiceAccountKey = "service-account.next.key"
   /// The key that signed tokens before, which are still valid.
   static let oldServiceAccountKey = "service-account.old.key"
+  /// The other public keys that servers accepted when the state folder was lost.
+  static let lostServiceAccountKeys: String = "service-account.lost.pub"
 }
 
 extension PKIReading {
   /// The public keys of tokens that are valid beside those of the present key.
   func otherTokenKeys() throws -> [String] {
-    try [PKIPath.nextServiceAccountKey, PKIPath.oldServiceAccountKey].compactMap {
+    let lost: [UInt8]? = try files.read(PKIPath.lostServiceAccountKeys)
+    return try [PKIPath.nextServiceAccountKey, PKIPath.oldServiceAccountKey].compactMap {
       try key($0)?.publicKeyPEM
-    }
+    } + PEMText.blocks("PUBLIC KEY", in: String(decoding: lost ?? [], as: UTF8.self))
   }
 }
 
@@ -56,6 +59,6 @@ extension PKIStore {
 
   /// Ends the validity of the old key's tokens.
   package func removeOldTokenKey() throws {
-    try files.remove([PKIPath.oldServiceAccountKey])
+    try files.remove([PKIPath.lostServiceAccountKeys, PKIPath.oldServiceAccountKey])
   }
 }

@@ -18,13 +18,16 @@ import Values
       .ensure(cluster: .sample()).bundle
   }
 
-  private func takeOver(_ leaf: Credential?, days: Double = 1) throws -> PKIStore {
+  private func takeOver(_ leaf: Credential?, days: Double = 1, others: [String] = []) throws
+    -> PKIStore
+  {
     let store = PKIStore(directory: folder.store, issuance: .at(newYear + days * 86_400))
     try store.takeOver(
       SurvivingKeys(
         owner: lost.owner,
         authorities: lost.authorities.mapValues { [$0.certificate] },
         tokenKey: lost.serviceAccountKey,
+        acceptedTokenKeys: lost.tokenKeys + others,
         encryptionKeys: lost.encryptionKeys,
         leaves: [server: try #require(leaf)]
       )
@@ -53,6 +56,16 @@ import Values
     #expect(done.authority(.cluster) == new && done.leaves == signing.leaves)
     let held = try #require(try store.heldKeys(withBackup: nil))
     #expect(held.authorities.contains(Digest(of: lost.authority(.etcd))))
+  }
+
+  @Test func tokensOfAnInterruptedRotationStayValidUntilTheNext() async throws {
+    let former = try await PKIStore(directory: folder.path + "/other", issuance: .at(newYear))
+      .ensure(cluster: .sample()).bundle.tokenKeys
+    let store = try takeOver(lost.leaves[server], others: former + ["damaged"])
+    #expect(try await store.ensure(cluster: .sample()).bundle.tokenKeys == lost.tokenKeys + former)
+    #expect(try store.tokenKeyRotation() == .none)
+    try store.removeOldTokenKey()
+    #expect(try store.tokenKeys() == lost.tokenKeys)
   }
 
   enum Flaw: CaseIterable { case expired, expiredAuthority, foreign, otherName, otherKey, damaged }

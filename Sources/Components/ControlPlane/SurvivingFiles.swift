@@ -42,6 +42,7 @@ package struct SurvivingFiles: Sendable {
     if host.roles.contains(.etcd) { paths.append(memberUnit) }
     if host.roles.contains(.controlPlane) {
       paths += ServerTrust.authorityFiles.values + [serverUnit, tokenKeyPath, encryptionPath]
+      paths.append(APIServer.tokenKeysPath)
     }
     return paths.sorted()
   }
@@ -74,10 +75,11 @@ package struct SurvivingFiles: Sendable {
 
   /// Returns each certificate that the API server trusts as this CA.
   package func authorities(_ name: AuthorityName) -> Set<String> {
-    let end: String = "-----END CERTIFICATE-----\n"
-    let text: String = files[Self.path(of: name)]?.revealText() ?? ""
-    let parts = text.split(separator: end, omittingEmptySubsequences: false).dropLast()
-    return Set(parts.map { String($0) + end })
+    Set(PEMText.blocks("CERTIFICATE", in: files[Self.path(of: name)]?.revealText() ?? ""))
+  }
+
+  package var acceptedTokenKeys: [String] {
+    PEMText.blocks("PUBLIC KEY", in: files[APIServer.tokenKeysPath]?.revealText() ?? "")
   }
 
   package var leaves: [LeafName: Credential] {

@@ -41,6 +41,9 @@ struct SurvivingCluster: Sendable {
       owner: owner,
       authorities: authorities,
       tokenKey: Self.agreed(on: SurvivingFiles.tokenKeyPath, by: witnesses, \.tokenKey)[0],
+      acceptedTokenKeys: witnesses[0].acceptedTokenKeys.filter { key in
+        witnesses.allSatisfy { $0.acceptedTokenKeys.contains(key) }
+      },
       encryptionKeys: Self.agreed(on: SurvivingFiles.encryptionPath, by: witnesses) { found in
         found.encryption.map(AdoptedEncryption.init).flatMap { $0.faults.isEmpty ? $0.keys : nil }
       }[0],
