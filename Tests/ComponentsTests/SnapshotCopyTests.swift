@@ -58,6 +58,13 @@ import Testing
     #expect(unshared.output == "data\n")
   }
 
+  @Test func copiesGoOnAfterTheSharingHasEnded() async throws {
+    let host = try await Self.host(copiesState: true)
+    try Self.set("cp \"$1\" /opt", on: host)
+    #expect(try await host.run(SharedStateScripts.abandon(as: 8)).exitCode == 0)
+    #expect(try await host.run(Self.trial).output == "data\n")
+  }
+
   @Test(
     arguments: [
       ("exit 3", 600, "exit status 3", nil),

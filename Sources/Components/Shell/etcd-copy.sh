@@ -10,7 +10,10 @@ shared=/var/lib/kubewright/shared
 command=/etc/etcd/copy-command
 
 content=data
-if [ "$copies_state" = true ] && [ -s $shared/version ]; then content=data+keys; fi
+# After `state recover --lost-passphrase`, the version has no file.
+for file in "$shared"/*.age; do
+  if [ "$copies_state" = true ] && [ -s $shared/version ] && [ -e "$file" ]; then content=data+keys; fi
+done
 setup="$(sha256sum <$command) $copies_state $content"
 
 record() { echo "$2" >"$folder/$1.$$" && mv -f "$folder/$1.$$" "$folder/$1"; }
