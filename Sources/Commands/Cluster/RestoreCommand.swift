@@ -110,11 +110,10 @@ struct RestoreCommand: ConsoleCommand {
         )
       }
       guard !dryRun else { return try await restoreBackup() }
-      for line in try SavedFiles(in: folder, besideSpec: spec.path).bringBack() {
-        await console.say(line)
-      }
+      let saved = SavedFiles(in: folder, besideSpec: spec.path)
+      for line in try saved.bringBack() { await console.say(line) }
       guard access(spec.path, F_OK) == 0 else {
-        try Checkout(ofSpec: spec.path).ignoreSecrets()
+        try Checkout(ofSpec: spec.path).ignoreSecrets(and: saved.paths)
         try FileManager.default.copyItem(atPath: "\(folder)/cluster.yaml", toPath: spec.path)
         await console.say(
           "\(spec.path) is back, from the backup. The cluster is not restored yet. If the hosts "
@@ -147,6 +146,9 @@ struct RestoreCommand: ConsoleCommand {
         timeout: spec.healthLimit,
         mayContinue: !again
       )
+      if secret != nil, try session.state.shared() == nil {
+        await console.say("note: the restore shares the state again, with the same passphrase")
+      }
       guard dryRun else {
         let outcome = try await operation.run { try await console.agrees(to: $0, yes) }
         if case .applied = outcome, let secret, let folder, try session.state.shared() == nil {

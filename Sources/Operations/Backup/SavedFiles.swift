@@ -22,7 +22,7 @@ package struct SavedFiles {
   }
 
   /// The paths as the backup's spec has them.
-  private var paths: [String] {
+  package var paths: [String] {
     let bytes = FileManager.default.contents(atPath: "\(folder)/\(ClusterBackup.spec)") ?? Data()
     let text = UserText.string(Array(bytes))
     return SpecReader.read(text: text, file: spec).unchecked?.namedFiles.map(\.path) ?? []

@@ -81,7 +81,9 @@ package struct Checkout: Sendable {
 
   private static func pattern(of file: String) -> String {
     let special: Set<Character> = ["*", "?", "[", "\\", " "]
-    let escaped: [String] = file.map { special.contains($0) ? "\\\($0)" : "\($0)" }
+    let escaped: [String] = file.trimmingPrefix("./").map {
+      special.contains($0) ? "\\\($0)" : "\($0)"
+    }
     return "/" + escaped.joined()
   }
 }

@@ -23,7 +23,8 @@ extension ClusterSpec {
       .state,
       host: hosts.first { $0.nodeIP == .unspecified }?.name,
       "has no nodeIP, and the state folder has no address for it",
-      remedy: "set its nodeIP in the spec, or run `kubewright up` first"
+      remedy: "set its nodeIP in the spec; otherwise `kubewright up` chooses one for a new host, "
+        + "and `kubewright state pull` brings those that other operators have chosen"
     )
   }
 
