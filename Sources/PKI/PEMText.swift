@@ -1,11 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Splits files that have several certificates or keys.
+import Values
+
+/// Prepares PEM for its strict parser.
 package enum PEMText {
   /// Returns each block with this label, unparsed.
   package static func blocks(_ label: String, in text: String) -> [String] {
     let end: String = "-----END \(label)-----\n"
     return text.split(separator: end, omittingEmptySubsequences: false).dropLast()
       .map { String($0) + end }
+  }
+
+  /// Returns the text without what editors and pasting add: blanks, empty lines, other line ends.
+  static func cleaned(_ bytes: [UInt8]) -> String {
+    let lines = UserText.string(bytes).replacing("\u{FEFF}", with: "").split(
+      whereSeparator: \.isNewline
+    )
+    return lines.map { $0.split(whereSeparator: \.isWhitespace).joined(separator: " ") }
+      .filter { !$0.isEmpty }.map { $0 + "\n" }.joined()
   }
 }
