@@ -44,6 +44,9 @@ package struct RecoverOperation: Sendable {
       if let surviving {
         try await takeOver(surviving, survey)
         try await regainAccess(survey)
+      } else if !survey.outage.hosts(with: .etcd).isEmpty {
+        // It throws if a silent host's member works.
+        _ = try await observer.servers(of: survey)
       }
       try await rotate(&steps)
       try await steps.saveEtcd(survey.facts)

@@ -70,6 +70,17 @@ package struct RecoveryPlan: Sendable {
       warnings.append("your own CAs stay, and so do the lost certificates that they have signed")
     }
     return warnings + absent.map { "\($0) does not answer; when it returns, run `kubewright up`" }
+      + stranded
+  }
+
+  private var stranded: [String] {
+    guard cluster.hosts(with: .worker).contains(where: { absent.contains($0.name) }) else {
+      return []
+    }
+    return [
+      "StatefulSets with a pod there do not restart; if their pods use the API, they may lose it "
+        + "until you restart them."
+    ]
   }
 
   /// What is left to do after the recovery.
@@ -88,6 +99,6 @@ package struct RecoveryPlan: Sendable {
         "  that computer's SSH key: remove it from authorized_keys on every host", "",
         "Next: `kubewright kubeconfig --merge`, and `kubewright state share` or a backup.",
       ] + absent.map { "\($0) still has the lost CAs: when it returns, run `kubewright up`." }
-    return lines.joined(separator: "\n")
+    return (lines + stranded).joined(separator: "\n")
   }
 }
