@@ -23,13 +23,14 @@ import Testing
             - {path: /c, from: edited}
             - {path: /d, from: ../outside}
             - {path: /e, from: absent}
+      registries: [{name: registry.example.com, login: {username: me, passwordFile: word}}]
       hosts: [{name: a, nodeIP: 192.0.2.1, roles: [etcd, control-plane, worker]}]
     """
 
   @Test func missingFilesComeBackOnlyIntoTheSpecsFolder() throws {
     let (backup, old, new) = (try Scratch(), try Scratch(), try Scratch())
     try backup.write(Self.spec, to: "cluster.yaml")
-    for name in ["my/lost", "my/deep/lost", "my/edited", "outside"] {
+    for name in ["my/lost", "my/deep/lost", "my/edited", "outside", "my/word"] {
       try old.write(name, to: name)
     }
     let warnings = try SavedFiles(in: backup.path, besideSpec: old.path + "/my/c.yaml").save()
@@ -41,6 +42,7 @@ import Testing
       lines == [
         "lost is back, from the backup", "deep/lost is back, from the backup",
         "../outside is missing; the backup has it in its folder files",
+        "word is back, from the backup",
       ]
     )
     let texts = ["my/lost", "my/deep/lost", "my/edited", "outside"].map { name in
@@ -48,5 +50,7 @@ import Testing
         .map { String(decoding: $0, as: UTF8.self) }
     }
     #expect(texts == ["my/lost", "my/deep/lost", "newer", nil])
+    let ignored = try String(contentsOfFile: "\(new.path)/my/.gitignore", encoding: .utf8)
+    #expect(ignored.hasSuffix("\n/lost\n/deep/lost\n/word\n"))
   }
 }

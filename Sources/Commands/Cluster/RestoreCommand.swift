@@ -113,7 +113,7 @@ struct RestoreCommand: ConsoleCommand {
       let saved = SavedFiles(in: folder, besideSpec: spec.path)
       for line in try saved.bringBack() { await console.say(line) }
       guard access(spec.path, F_OK) == 0 else {
-        try Checkout(ofSpec: spec.path).ignoreSecrets(and: saved.paths)
+        try Checkout(ofSpec: spec.path).ignoreSecrets()
         try FileManager.default.copyItem(atPath: "\(folder)/cluster.yaml", toPath: spec.path)
         await console.say(
           "\(spec.path) is back, from the backup. The cluster is not restored yet. If the hosts "

@@ -36,8 +36,14 @@ struct CopyTrial: Sendable {
 
   /// Stores this run's record, also unchanged if a member has missed the last version.
   private func shareState(with hosts: [String], _ survey: Survey) async throws {
-    guard session.cluster.etcd.snapshots.copiesState, var record = try session.state.shared()
-    else { return }
+    guard session.cluster.etcd.snapshots.copiesState else { return }
+    guard var record = try session.state.shared() else {
+      // These were down when a recovery ended the sharing, and would go on sending that state.
+      let late: [String] = hosts.filter {
+        survey.facts[$0]?.sharedState ?? .max < survey.sharedVersion
+      }
+      return try await SharedState(session).abandon(on: late, survey)
+    }
     let versions: [Int] = hosts.map { survey.facts[$0]?.sharedState ?? 0 }
     if versions.contains(where: { $0 < survey.sharedVersion }) {
       record.digest = Digest(of: "")

@@ -22,10 +22,10 @@ package struct SavedFiles {
   }
 
   /// The paths as the backup's spec has them.
-  package var paths: [String] {
+  private var paths: [String] {
     let bytes = FileManager.default.contents(atPath: "\(folder)/\(ClusterBackup.spec)") ?? Data()
     let text = UserText.string(Array(bytes))
-    return SpecReader.read(text: text, file: spec).unchecked?.namedFiles.map(\.path) ?? []
+    return SpecReader.read(text: text, file: spec).unchecked.map(NamedContents.hostFiles) ?? []
   }
 
   private func original(_ path: String) -> String {
@@ -71,6 +71,7 @@ package struct SavedFiles {
         at: target.deletingLastPathComponent(),
         withIntermediateDirectories: true
       )
+      try Checkout(ofSpec: spec).ignoreSecrets(and: [path])
       try AtomicFile.write(Array(bytes), to: target.path)
       return "\(path) is back, from the backup"
     }

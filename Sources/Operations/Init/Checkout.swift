@@ -60,7 +60,8 @@ package struct Checkout: Sendable {
     let missing: [String] = (Self.secrets + own).distinct.filter { !known.contains($0) }
     guard !missing.isEmpty else { return }
     let title: String = "# Secrets of the cluster. Add an encrypted one with `git add --force`."
-    let lines: [String] = (present.isEmpty ? [title] : ["", title]) + missing
+    let hasTitle: Bool = known.contains(title) && present.hasSuffix("\n")
+    let lines: [String] = (present.isEmpty ? [title] : hasTitle ? [] : ["", title]) + missing
     do {
       let file: FileDescriptor = try FileDescriptor.open(
         path,

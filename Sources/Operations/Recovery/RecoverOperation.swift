@@ -79,14 +79,7 @@ package struct RecoverOperation: Sendable {
     try state.update(surviving.complete)
     try store.takeOver(surviving.keys)
     try store.save(try await store.draft(cluster: session.cluster))
-    let version: Int = try state.sharedVersion()
-    _ = try await session.fleet.guarded(by: survey).all(of: Array(surviving.sharedVersions.keys)) {
-      try await $0.run(
-        SharedStateScripts.abandon(as: version),
-        or: "cannot end the shared state",
-        remedy: "\(.runAgain)"
-      )
-    }
+    try await SharedState(session).abandon(on: Array(surviving.sharedVersions.keys), survey)
   }
 
   private func regainAccess(_ survey: Survey) async throws {

@@ -18,11 +18,16 @@ struct NamedContents: Sendable, Equatable {
   /// As secret as the files: a weak password can be guessed from its digest.
   private var digests: [Digest] = []
 
+  /// Returns the paths of `namedFiles`, and then those of the registries.
+  static func hostFiles(of cluster: ClusterSpec) -> [String] {
+    cluster.namedFiles.map(\.path)
+      + cluster.registries.flatMap { [$0.caFile, $0.login?.passwordFile] }.compactMap(\.self)
+  }
+
   /// - Throws: `Failure` or `Failures` (`invalidInput`) if a file cannot be read.
   init(of cluster: ClusterSpec) async throws {
     let named = cluster.namedFiles
-    var paths = named.map(\.path)
-    paths += cluster.registries.flatMap { [$0.caFile, $0.login?.passwordFile] }.compactMap(\.self)
+    var paths = Self.hostFiles(of: cluster)
     if let folder = cluster.controlPlane.eks?.hybrid?.certificates {
       paths += cluster.hosts.map { "\(folder)/\($0.name).crt" }
     }

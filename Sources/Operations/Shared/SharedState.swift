@@ -5,6 +5,7 @@ import Components
 import Engine
 import FoundationEssentials
 import PKI
+import Planner
 import Spec
 import Transport
 package import Values
@@ -147,6 +148,18 @@ package struct SharedState: Sendable {
     }
     try state.record(shared: SharedRecord(version: version, digest: digest, key: record.key))
     await session.events(.note("stored version \(version) of the shared state"))
+  }
+
+  /// Makes these hosts set aside a state whose passphrase is lost.
+  func abandon(on hosts: [String], _ survey: Survey) async throws {
+    let version: Int = try state.sharedVersion()
+    _ = try await session.fleet.guarded(by: survey).all(of: hosts) {
+      try await $0.run(
+        SharedStateScripts.abandon(as: version),
+        or: "cannot end the shared state",
+        remedy: "\(.runAgain)"
+      )
+    }
   }
 
   /// Finds out whether the next version on the hosts is the one that an interrupted run has sent.
