@@ -42,6 +42,11 @@ collect() {
   show df -Pk / /var/lib /var/log
   show df -Pi / /var/lib /var/log
   show ps -e -o pid,ppid,rss,stat,comm
+  show getenforce
+  show systemctl is-active fapolicyd.service
+  # Only the denials: other records have the arguments of programs.
+  log=/var/log/audit/audit.log
+  [ ! -f $log ] || show grep -E '^(node=[^ ]* )?type=(AVC|SELINUX_ERR|FANOTIFY) ' $log | tail -n 200
   file network.txt
   show ip address
   show ip route
@@ -49,6 +54,7 @@ collect() {
   show ss -lntup
   show iptables-save
   show ip6tables-save
+  show nft list table inet firewalld
   for unit in $units; do
     file "$unit.log"
     last journalctl --unit="$unit" "$@"

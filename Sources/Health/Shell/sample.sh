@@ -27,7 +27,7 @@ process() { sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | cut -d ' ' -f 1,20; }
 
 # service UNIT: prints its state, and whether it answers.
 service() {
-  state=$(systemctl is-active "$1" 2>/dev/null) pid=0 restarts=0 reply=unknown
+  state=$(systemctl is-active "$1" 2>/dev/null) pid=0 restarts='' reply=unknown
   for field in $(systemctl show -p LoadState -p MainPID -p NRestarts "$1" 2>/dev/null); do
     case $field in
       LoadState=not-found) reply=missing ;;
@@ -35,6 +35,8 @@ service() {
       NRestarts=*) restarts=${field#*=} ;;
     esac
   done
+  # Before systemd 235, only the journal tells of restarts.
+  : "${restarts:=$(timeout "$limit" journalctl -u "$1" --since=-2min -q -o cat 2>/dev/null | grep -c 'scheduling restart')}"
   main=$(process "$pid") own=$(process $$)
   case $state:${main%% *}:${1%.service} in
     active:[Tt]:*) reply=silent ;;
