@@ -59,6 +59,7 @@ package enum DesiredState {
         }
       }
     }
+    wanted = SELinux.allowingTransitions(in: wanted, on: context.facts)
     wanted = try UserPreparation.added(to: wanted, context)
     let packages = wanted.compactMap { item -> Package? in
       if case .package(let package) = item.resource { return package }

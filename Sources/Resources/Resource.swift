@@ -13,6 +13,7 @@ package indirect enum Resource: Sendable, Equatable {
   case package(Package)
   case keptPackages(KeptPackages)
   case aptKey(AptKey)
+  case rpmKey(RPMKey)
   case binary(Binary)
   case unpacked(UnpackedArchive)
   case program(RequiredProgram)
@@ -39,6 +40,7 @@ package indirect enum Resource: Sendable, Equatable {
     case .package(let value): value
     case .keptPackages(let value): value
     case .aptKey(let value): value
+    case .rpmKey(let value): value
     case .binary(let value): value
     case .unpacked(let value): value
     case .program(let value): value

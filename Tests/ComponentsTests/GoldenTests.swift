@@ -152,6 +152,7 @@ import Values
     case .kernelModule(let module): detail = module.shownBy.map { " shown by \($0)" } ?? ""
     case .package(let package): detail = " by \(package.manager)"
     case .aptKey(let key): detail = " from \(key.url)"
+    case .rpmKey(let key): detail = " from \(key.url)"
     case .keptPackages(let kept):
       detail = ""
       body = kept.packages.map { "\($0)\n" }.joined()

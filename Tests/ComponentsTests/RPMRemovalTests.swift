@@ -45,4 +45,62 @@ struct RPMRemovalTests {
     try await sandbox.converge([])
     #expect(try await Self.installed(in: sandbox) == "base iptables ")
   }
+
+  @Test(arguments: [("", "base "), ("/os/*/driver-*", "base driver modules modules ")])
+  func severalVersionsStayForThoseWhoNeedThem(others: String, left: String) async throws {
+    let sandbox = try await Self.host(after: ":")
+    try await sandbox.converge([.package(Package(name: "modules", manager: "dnf", reason: ""))])
+    #expect(
+      try await sandbox.run("rpm -i --oldpackage /os/*/modules-1-* \(others)\n").exitCode == 0
+    )
+    try await sandbox.converge([])
+    #expect(try await Self.installed(in: sandbox) == left)
+  }
+
+  @Test func aNameMayHaveAVersion() async throws {
+    let sandbox = try await Self.host(after: "rpm -i /os/*/modules-2-*")
+    let desired: [Resource] = [.package(Package(name: "modules-1-1", manager: "dnf", reason: ""))]
+    try await sandbox.converge(desired)
+    #expect(try await sandbox.changes(for: desired).isEmpty)
+    try await sandbox.converge([])
+    #expect(try await sandbox.run("rpm -q modules\n").output == "modules-2-1.noarch\n")
+  }
+
+  @Test(arguments: [(":", "base "), ("rpm -i /os/*/modules-2-*", "base modules modules ")])
+  func theRunningKernelGetsItsModules(before: String, left: String) async throws {
+    let sandbox = try await Self.host(after: before)
+    var modules = Package(name: "modules", manager: "dnf", reason: "")
+    modules.kernelModule = "example"
+    let desired: [Resource] = [.package(modules)]
+    try sandbox.write("#!/bin/sh\nrpm --quiet -q modules-1\n", to: "/stub/modprobe", mode: 0o755)
+    try sandbox.write("#!/bin/sh\ncat /kernel\n", to: "/stub/uname", mode: 0o755)
+    try sandbox.write("0-1.noarch\n", to: "/kernel")
+    let error = await #expect(throws: Unexpected.self) { try await sandbox.converge(desired) }
+    #expect(error?.description.contains("and reboot it") == true)
+
+    try sandbox.write("1-1.noarch\n", to: "/kernel")
+    try await sandbox.converge(desired)
+    #expect(try await sandbox.changes(for: desired).isEmpty)
+    try await sandbox.converge([])
+    #expect(try await Self.installed(in: sandbox) == left)
+  }
+
+  @Test func iptablesComesWithTheBackendOfTheDistribution() async throws {
+    let sandbox = try await Self.host(after: "rm -r /os && ln -s repository /os")
+    try await RPMRepository.made.value.publish("providers", in: sandbox)
+    try await sandbox.converge([.package(Package(name: "iptables", manager: "dnf", reason: ""))])
+    #expect(try await Self.installed(in: sandbox) == "base iptables-nft ")
+    try await sandbox.converge([])
+    #expect(try await Self.installed(in: sandbox) == "base ")
+  }
+
+  @Test func anUpdateFailsWithoutItsRepository() async throws {
+    let sandbox = try await Self.host(
+      after: "echo skip_if_unavailable=1 >>/etc/yum.repos.d/os.repo && dnf makecache && rm -r /os"
+    )
+    let result = try await sandbox.run(
+      Maintenance.updatePackages(manager: "dnf").script(cluster: "demo")
+    )
+    #expect(result.exitCode == 1 && Unexpected(result).description.contains("repomd.xml"))
+  }
 }

@@ -11,6 +11,8 @@ struct RPMRepository {
   private let scratch: Scratch
   /// Our public key, ASCII-armoured.
   let key: String
+  /// The key that signs `other`.
+  let otherKey: String
   /// What dnf puts in place of `$basearch`.
   let architecture: String
 
@@ -22,6 +24,7 @@ struct RPMRepository {
     let result = try await Command.run(["sh", "-s", scratch.path], input: Self.making)
     guard result.exitCode == 0 else { throw Unexpected(result) }
     key = try scratch.text(of: "key.asc")
+    otherKey = try scratch.text(of: "other.asc")
     architecture = try scratch.text(of: "architecture")
   }
 
@@ -34,8 +37,10 @@ struct RPMRepository {
     guard result.exitCode == 0 else { throw Unexpected(result) }
   }
 
-  /// The distribution's repository, and yum by its name: CentOS' own yum 3 needs a Python that is no more,
-  /// so this shows what dnf does when it is called so.
+  /// The distribution's repository, and yum by its name: this shows what dnf does when it is called
+  /// so.
+  ///
+  /// The scenario `old-tools` has the real yum 3.
   func prepare(_ sandbox: Sandbox) async throws {
     for folder in ["yum.repos.d", "zypp/repos.d"] {
       try sandbox.write(
@@ -73,6 +78,7 @@ struct RPMRepository {
         --quick-generate-key "$owner@example.invalid" rsa2048 sign never
     done
     gpg --homedir ours --armor --export >key.asc
+    gpg --homedir theirs --armor --export >other.asc
 
     # rpm NAME VERSION REPOSITORY [FIELD]: the sections after %description come over standard input.
     package() {
@@ -122,6 +128,13 @@ struct RPMRepository {
     echo '%files' | package heir 1 os
     echo '%files' | package heir 2 os 'Obsoletes: theirs'
     echo '%files' | package tool 1 os 'Requires: iptables, socat'
+    for version in 1 2; do
+      echo '%files' | package modules "$version" os 'Provides: installonlypkg(kernel-module)'
+    done
+    echo '%files' | package driver 1 os 'Requires: modules'
+    for name in legacy nft; do
+      echo '%files' | package "iptables-$name" 1 providers 'Provides: iptables'
+    done
     crio 1.11.15 unsigned
     cp -r unsigned crio
     cp -r unsigned other
@@ -129,7 +142,7 @@ struct RPMRepository {
     sign ours crio
     sign ours update
     sign theirs other
-    for name in os crio update unsigned other; do createrepo_c -q "$name/$arch"; done
+    for name in os crio update unsigned other providers; do createrepo_c -q "$name/$arch"; done
     cp -r os vendor
     gpg --homedir theirs --batch --armor --detach-sign "vendor/$arch/repodata/repomd.xml"
     gpg --homedir theirs --armor --export >"vendor/$arch/repodata/repomd.xml.key"

@@ -17,21 +17,22 @@ import Values
   private static func resources(
     _ repository: RPMRepository,
     by manager: PackageManager,
-    url: String = Self.url
+    url: String = Self.url,
+    key: String? = nil
   ) throws -> [Resource] {
     var fixture = Fixture.crio(Minor(1, 11), handlers: [])
     fixture.facts = try RecordedHost.centOS7.facts()
     fixture.facts.packageManager = manager
     fixture.cluster.hosts[2].runtime.crio?.repository = RepositorySpec(
       url: url,
-      key: repository.key
+      key: key ?? repository.key
     )
     let names = ["crio", "cri-o", "crictl", "cni/net.d", "chrony"]
     return try fixture.resources("gamma").map(\.resource).filter { resource in
       let id = resource.id
       switch id.kind {
       case "package": return id.name != "skopeo"
-      case "file", "directory", "absence", "unit":
+      case "file", "directory", "absence", "unit", "rpm-key":
         return names.contains(where: id.name.contains) && !id.name.contains("kubewright.conflist")
       default: return false
       }
@@ -83,7 +84,7 @@ import Values
     let left = try await Self.lasting(sandbox).symmetricDifference(before)
     #expect(left == [])
     let packages = try await sandbox.run("rpm -qa --qf '%{name}\n' | sort | tr '\\n' ' '\n").output
-    #expect(packages == "base gpg-pubkey ")
+    #expect(packages == "base ")
   }
 
   @Test(
@@ -109,11 +110,31 @@ import Values
     let reset = try await sandbox.reset()
     #expect(reset.exitCode == 0, "\(Unexpected(reset))")
     let packages = try await sandbox.run("rpm -qa --qf '%{name}\n' | sort | tr '\\n' ' '\n").output
-    #expect(packages == "base firewall gpg-pubkey iptables ")
+    #expect(packages == "base firewall iptables ")
     let notes = reset.output.split(separator: "\n").compactMap {
       HostScript.parse(resultLine: String($0))?.message
     }
     #expect(notes.contains { $0.hasPrefix("iptables stays, because others need it: iptables is") })
+  }
+
+  @Test(arguments: [false, true])
+  func aReplacedKeyLeavesUnlessTheHostHadIt(hadIt: Bool) async throws {
+    let repository = try await RPMRepository.made.value
+    let sandbox = try await Sandbox()
+    try await repository.prepare(sandbox)
+    try await repository.publish("crio", in: sandbox)
+    try sandbox.write(repository.key, to: "/key")
+    if hadIt { _ = try await sandbox.run("rpm --import /key\n") }
+    try await sandbox.converge(try Self.resources(repository, by: .dnf))
+    let replaced = try Self.resources(repository, by: .dnf, key: repository.otherKey)
+    #expect(try await sandbox.converge(replaced).map(\.id.kind) == ["file", "rpm-key"])
+
+    try await repository.publish("update", in: sandbox)
+    _ = try await sandbox.run("dnf -y --refresh update\n")
+    #expect(try await Self.installed("cri-o", in: sandbox) == (hadIt ? "1.11.16" : "1.11.15"))
+    #expect(try await sandbox.reset().exitCode == 0)
+    let keys = try await sandbox.run("rpm -q gpg-pubkey --qf '%{summary}'\n").output
+    #expect(keys.contains("ours@") == hadIt && !keys.contains("theirs@"))
   }
 
   /// The owner of the host updates packages, and our configuration stays.

@@ -40,7 +40,10 @@ import Values
     (.ubuntu2404, ["iproute2", "iptables", "conntrack", "ca-certificates", "socat"]),
     (.ubuntu2604, ["iproute2", "iptables", "conntrack", "ca-certificates", "socat", "chrony"]),
     (.rhel9, ["iproute", "iptables", "conntrack-tools", "socat", "chrony"]),
-    (.rhel10, ["iproute", "iptables", "conntrack-tools", "socat", "chrony"]),
+    (
+      .rhel10,
+      ["kernel-modules-extra", "iproute", "iptables", "conntrack-tools", "socat", "chrony"]
+    ),
   ])
   func programsComeFromThePackagesThatHaveThem(
     _ host: RecordedHost,

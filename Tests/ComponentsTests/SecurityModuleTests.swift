@@ -71,4 +71,38 @@ import Values
     #expect(lines.contains("NoNewPrivileges=true") == (systemd > 219))
     #expect(file.former == (systemd > 219 ? [plain.content] : []))
   }
+
+  @Test(arguments: ["alpha", "gamma"], [219, 252])
+  func oldPoliciesLetAllServicesChangeTheirDomain(host: String, systemd: Int) throws {
+    var fixture = Self.withVirtualIP()
+    fixture.facts.systemdVersion = systemd
+    func restricted(_ files: [File]) -> [File] {
+      files.filter { String(decoding: $0.bytes, as: UTF8.self).contains("NoNewPrivileges") }
+    }
+    let before = restricted(try fixture.resources(host).files)
+    fixture.facts.paths.append("/sys/fs/selinux")
+    let after = try fixture.resources(host).files
+    #expect(!before.isEmpty && restricted(after).count == (systemd > 219 ? before.count : 0))
+    // Services that run already keep their units.
+    for old in before where !old.path.contains("keepalived") && !old.path.contains("haproxy") {
+      let new = try #require(after.first { $0.path == old.path })
+      #expect(new.content == old.content || new.former.contains(old.content))
+    }
+  }
+
+  @Test(arguments: [false, true], [false, true])
+  func containerdIsLabeledIfItConfinesPods(hasSELinux: Bool, confines: Bool) throws {
+    var fixture = Fixture(Minor(1, 34))
+    if hasSELinux { fixture.facts.paths.append("/sys/fs/selinux") }
+    fixture.supplied = ProjectContainerd.programs
+    fixture.cluster.hosts[2].runtime.containerd.source = .project
+    fixture.cluster.hosts[2].runtime.containerd.config = [
+      "plugins": ["io.containerd.grpc.v1.cri": ["enable_selinux": .bool(confines)]]
+    ]
+    let label = "chcon -t container_runtime_exec_t /usr/local/kubewright/bin/containerd\n"
+    let texts = try fixture.resources("gamma").files.map {
+      String(decoding: $0.bytes, as: UTF8.self)
+    }
+    #expect(texts.contains { $0.contains(label) } == (hasSELinux && confines))
+  }
 }

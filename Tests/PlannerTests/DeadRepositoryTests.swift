@@ -52,4 +52,20 @@ import Values
         == "[base]\nbaseurl=https://vault.centos.org/centos/$releasever/os/$basearch/\n"
     )
   }
+
+  @Test(
+    arguments: [
+      ("7", "/dev/kvm", "package", ["CentOS"]), ("2", "/dev/kvm", "package", []),
+      ("2", Probe.fapolicyd, Binary.kind, ["fapolicyd"]), ("7", Probe.fapolicyd, "file", []),
+    ] as [(String, String, String, [String])]
+  )
+  func plansWarnOfOtherObstacles(release: String, path: String, kind: String, subjects: [String]) {
+    let facts = HostFacts(hostname: "a", osVersion: release, packageManager: .yum, paths: [path])
+    let id = ResourceID(kind: kind, name: "zstd")
+    let change = Change(id: id, action: .create, summary: "", reason: "")
+    let host = HostState(host: "a", desired: [], observed: [:], changes: [change])
+    let warnings = PackageChecks.warnings(of: [host], facts: ["a": facts])
+    let found: [String] = warnings.map { text in String(text.prefix { $0 != " " }) }
+    #expect(found == subjects)
+  }
 }

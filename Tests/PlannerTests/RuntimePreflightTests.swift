@@ -128,6 +128,20 @@ import Values
     #expect(offered.allSatisfy { $0.what.hasPrefix("its distribution's containerd v2.1.0 is too") })
   }
 
+  @Test(arguments: [
+    ("6.12.0-211.67.1.el10_2.x86_64", 0), ("6.12.0-116.el10.aarch64", 0),
+    ("6.12.0-116.el10.aarch64+64k", 1), ("6.17.1-1.el10.elrepo.x86_64", 1),
+    ("6.12.0-100.28.2.el10uek.x86_64", 1), ("5.14.0-570.el9.x86_64", 1),
+  ])
+  func modulesThatComeWithAPackageMayBeMissing(kernel: String, faults: Int) {
+    let found = Self.faults(RuntimeSpec()) { facts in
+      facts.kernel = kernel
+      facts.packageManager = .dnf
+      facts.lacksForProxy = ["br_netfilter", "iptables"]
+    }
+    #expect(found.count == faults)
+  }
+
   @Test func theBridgeModuleIsNeeded() {
     let found = Self.faults(RuntimeSpec()) { $0.lacksForProxy = ["br_netfilter"] }
     #expect(found.map(\.what) == ["its kernel has no module br_netfilter"])

@@ -64,7 +64,7 @@ struct UnitFile: Sendable {
   ///
   /// Source: fedora-selinux/selinux-policy, unconfined.te; systemd issue 3845.
   func unconfinedFile(on facts: HostFacts, reason: String) -> File {
-    guard facts.paths.contains("/sys/fs/selinux") else { return file(reason: reason) }
+    guard facts.hasSELinux else { return file(reason: reason) }
     let env = "/usr/bin/env"
     var unit = self
     unit.command.insert(env, at: 0)

@@ -83,7 +83,7 @@ package enum CRIOPackages {
   /// Source: README.md and cri-o.spec of cri-o/packaging.
   static func selinuxPolicy(_ context: HostContext) -> [Resource] {
     guard let manager = context.facts.packageManager, manager != .apt,
-      context.crio.source == .repository, context.facts.paths.contains("/sys/fs/selinux"),
+      context.crio.source == .repository, context.facts.hasSELinux,
       !context.crio.packages.contains(selinuxPackage)
     else { return [] }
     let reason = "SELinux lets CRI-O run containers only with this policy."
@@ -142,6 +142,8 @@ package enum CRIOPackages {
       }
       // Without a key in the spec, the package manager gets it over HTTPS from the repository.
       let key = spec.key == nil ? published : "file://\(rpmKey)"
+      let reason: String = "rpm checks CRI-O's packages with this key."
+      let trusted = RPMKey(name: CRIO.packageName, url: key, text: spec.key, reason: reason)
       return keyFile(spec.key, at: rpmKey)
         + [
           .file(
@@ -151,7 +153,8 @@ package enum CRIOPackages {
                 + (manager == .zypper ? zypperSettings : ""),
               reason: "The repository of CRI-O's packages, which must be signed."
             )
-          )
+          ),
+          .rpmKey(trusted),
         ]
     case .apt: return try aptRepository(at: spec.url ?? project + "deb/", key: spec.key, context)
     }

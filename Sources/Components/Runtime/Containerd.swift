@@ -35,10 +35,12 @@ package enum Containerd: Component {
       try [configuration] + place(context) + [openFiles(context)]
       + HTTPProxy.runtimeFiles(context) + ProjectContainerd.resources(context)
     let delivered = try PreloadedImages(context, engine: name)
+    let withoutRestart: [Resource] =
+      ContainerdRegistries.resources(context) + SELinux.containerdLabel(context)
     return
       (directories + package + client(context, for: delivered) + delivered.archives)
       .staged(.prepare)
-      + (ContainerdRegistries.resources(context) + files + [
+      + (withoutRestart + files + [
         .unit(
           Unit(
             name: "containerd.service",

@@ -23,7 +23,8 @@ enum HostPackages {
   /// Otherwise the next run would remove the packages that the first one installed.
   static func packages(_ context: HostContext) -> [Resource] {
     guard let manager = context.packageManager else { return [] }
-    return called(context).map { program in
+    let programs: [Program] = called(context)
+    let packages: [Resource] = programs.map { program in
       .package(
         Package(
           name: manager.package(of: program.name),
@@ -32,6 +33,15 @@ enum HostPackages {
         )
       )
     }
+    guard context.facts.hasExtraModules, programs.contains(where: { $0.name == "iptables" })
+    else { return packages }
+    var modules = Package(
+      name: "kernel-modules-extra",
+      manager: manager.rawValue,
+      reason: "Has the kernel's modules for bridges and iptables."
+    )
+    modules.kernelModule = "br_netfilter"
+    return [.package(modules)] + packages
   }
 
   private static func called(_ context: HostContext) -> [Program] {

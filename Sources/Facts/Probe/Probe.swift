@@ -42,11 +42,14 @@ package enum Probe {
       "/etc/etcd/founded", "/var/lib/kubelet/pods",
       "/var/lib/kubewright", "/usr/local/libexec/kubewright-nodes",
       "/var/run/docker.sock", "/etc/Eos-release", "/etc/arista-release", mountedPrograms,
-      crioRuntime, projectContainerd,
+      crioRuntime, projectContainerd, fapolicyd,
     ] + kubeadmSettings + InterfaceManager.allCases.map(\.path)
 
   /// The project's containerd leaves this file when it has started.
   package static let projectContainerd = "/var/lib/kubewright/stamps/project-containerd"
+
+  /// Exists while fapolicyd decides which programs may run.
+  package static let fapolicyd: String = "/run/fapolicyd/fapolicyd.fifo"
 
   /// The file that makes runc the default runtime of CRI-O.
   package static let crioRuntime = "/etc/crio/crio.conf.d/15-kubewright-runc.conf"

@@ -98,7 +98,7 @@ struct HandlerNeeds {
         remedy: remedy
       )
     }
-    guard handler.type == .gvisor, facts.paths.contains("/sys/fs/selinux") else { return nil }
+    guard handler.type == .gvisor, facts.hasSELinux else { return nil }
     return fault(
       what,
       why: "CRI-O gives each container an SELinux label, which gVisor rejects",

@@ -22,6 +22,7 @@ package enum MachineChecks {
       + HandlerFiles(survey.hosts).warnings
     return ofHosts + EstablishedChecks.backendWarnings(survey)
       + DecryptedFiles.warnings(of: survey.hosts)
+      + PackageChecks.warnings(of: survey.hosts, facts: facts)
   }
 
   /// Returns the hosts that belong to other clusters.

@@ -116,6 +116,38 @@ package enum PackageChecks {
       + list(hosts)
   }
 
+  /// Returns warnings about new packages and programs that hosts may not get, or may not run.
+  package static func warnings(of hosts: [HostState], facts: [String: HostFacts]) -> [String] {
+    var withoutZstd: [String] = []
+    var guarded: [String] = []
+    for host in hosts {
+      guard let found = facts[host.host] else { continue }
+      let coming: [ResourceID] = host.changes.filter { $0.action != .remove }.map(\.id)
+      if found.packageManager == .yum, found.osVersion.hasPrefix("7"),
+        coming.contains(ResourceID(kind: Package.kind, name: "zstd"))
+      {
+        withoutZstd.append(host.host)
+      }
+      if found.paths.contains(Probe.fapolicyd), coming.contains(where: { $0.kind == Binary.kind }) {
+        guarded.append(host.host)
+      }
+    }
+    var warnings: [String] = []
+    if !withoutZstd.isEmpty {
+      warnings.append(
+        "CentOS 7 and RHEL 7 get the package zstd from EPEL: make sure that yum has this "
+          + "repository on \(list(withoutZstd))"
+      )
+    }
+    if !guarded.isEmpty {
+      warnings.append(
+        "fapolicyd runs on \(list(guarded)), and by default blocks programs that are not from "
+          + "packages: allow those of the cluster in /etc/fapolicyd/rules.d"
+      )
+    }
+    return warnings
+  }
+
   /// `a, b, c and 2 more`.
   static func list(_ hosts: [String]) -> String {
     hosts.prefix(3).joined(separator: ", ")

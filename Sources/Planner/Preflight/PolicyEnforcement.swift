@@ -52,7 +52,9 @@ package enum PolicyEnforcement: Sendable {
     guard host.roles.contains(.worker) else { return nil }
     if host.profile(by: facts) == .eos { return "it is a switch, whose packet filter EOS manages" }
     if facts.architecture == .x86 { return "kube-router has no build for 32-bit x86" }
-    if facts.lacksForProxy.contains("ip_set") { return "its kernel has no module ip_set" }
+    if facts.lacksForProxy.contains("ip_set"), !facts.awaitsExtraModules {
+      return "its kernel has no module ip_set"
+    }
     return facts.packageManager == nil && facts.tools["ipset"] == nil
       ? "it has neither the program `ipset` nor a package manager" : nil
   }

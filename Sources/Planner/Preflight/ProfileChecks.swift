@@ -101,15 +101,15 @@ enum ProfileChecks {
     in cluster: ClusterSpec,
     facts: HostFacts
   ) -> [Failure] {
-    guard host.roles.contains(.worker) else { return [] }
+    guard host.roles.contains(.worker), !facts.awaitsExtraModules else { return [] }
     guard !facts.lacksForProxy.contains("br_netfilter") else {
       return [
         fault(
           host,
           "its kernel has no module br_netfilter",
           why: "without it, services do not work between pods of the same host",
-          remedy: "install it for the running kernel; on RHEL 10 and its relatives, the package is "
-            + "kernel-modules-extra-$(uname -r)"
+          remedy: "install it for the running kernel; look for a package with modules-extra in "
+            + "its name"
         )
       ]
     }

@@ -15,6 +15,8 @@ package struct Package: Sendable, Equatable {
   package var program: String?
   /// Whether an earlier package may bring `program`, in which case this one may not even exist.
   package var isFallback = false
+  /// A module that this RPM brings: if the running kernel lacks it, it gets its own version.
+  package var kernelModule: String?
   /// The file of the package's repository, if an earlier step installs it.
   package var repository: String?
   /// A unit that the package would start, but that must not run.
@@ -42,7 +44,10 @@ package struct Package: Sendable, Equatable {
   }
 
   /// One run of the package manager can install all packages of a batch.
-  var batch: String { "\(manager) \(repository ?? "") \(idle ?? "") \(isFallback ? name : "")" }
+  var batch: String {
+    let isAlone: Bool = isFallback || kernelModule != nil
+    return "\(manager) \(repository ?? "") \(idle ?? "") \(isAlone ? name : "")"
+  }
 }
 
 /// The minor that a package gets in the same run as a program, such as CRI-O with the kubelet.
@@ -88,12 +93,19 @@ extension Package: HostResource {
 
   package var id: ResourceID { ResourceID(kind: Self.kind, name: name) }
   package var manifestFields: [String] {
-    ["manager=\(manager)"] + (idle.map { ["idle=\($0)"] } ?? [])
+    var fields: [String] = ["manager=\(manager)"]
+    if let idle { fields.append("idle=\(idle)") }
+    if let kernelModule { fields.append("module=\(kernelModule)") }
+    return fields
   }
   package var prior: PriorState { idle.map { .mask($0) } ?? .nothing }
   package var fingerprint: Digest { Digest(of: "\(manager)\0\(name)") }
 
   package func observe(as label: String, in script: inout ObservationScript) {
+    if let kernelModule {
+      script.add([label, kernelModule], to: "packages_modules", definedBy: Self.observing)
+      return
+    }
     script.add(
       [label, name, program ?? "-"],
       to: "packages_\(family)",
@@ -108,7 +120,7 @@ extension Package: HostResource {
     }
   }
 
-  private var family: String { Self.family(of: manager) }
+  private var family: String { kernelModule == nil ? Self.family(of: manager) : "modules" }
 
   private static func family(of manager: String) -> String { manager == "apt" ? "deb" : "rpm" }
 
@@ -122,7 +134,7 @@ extension Package: HostResource {
 
   package func converge(_ change: Change, in context: ApplyContext) -> String {
     let start =
-      "leaving=\(Shell.quote(context.leavingPackages.joined(separator: " ")))\n" + keyImport
+      "leaving=\(Shell.quote(context.leavingPackages.joined(separator: " ")))\n" + preparation
     if change.action == .update, let upgrade {
       let words = [
         manager, name, upgrade.minor.description, upgrade.program, upgrade.programMinor.description,
@@ -139,16 +151,22 @@ extension Package: HostResource {
       + "install_\(family) \(Shell.command([manager] + names)) || return 1\n"
   }
 
-  /// zypper can import keys by itself, but then it trusts those of all repositories.
-  private var keyImport: String {
-    guard manager == "zypper", let repository else { return "" }
-    return "import_key \(Shell.quote(repository)) || return 1\n"
+  /// The statement that lets the package manager use the repository.
+  private var preparation: String {
+    guard let repository else { return "" }
+    switch manager {
+    // zypper can import keys by itself, but then it trusts those of all repositories.
+    case "zypper": return "import_key \(Shell.quote(repository)) || return 1\n"
+    case "yum": return "forget_lists \(Shell.quote(repository)) || return 1\n"
+    default: return ""
+    }
   }
 
   package static func removal(of entry: ManifestEntry) -> String {
     let manager = entry["manager"] ?? "apt"
     let unmask = entry["@prior"] == "masked" ? nil : entry["idle"]
-    return "remove_\(family(of: manager)) \(Shell.command([manager, entry.id.name])) || return 1\n"
+    let family: String = entry["module"] == nil ? Self.family(of: manager) : "modules"
+    return "remove_\(family) \(Shell.command([manager, entry.id.name])) || return 1\n"
       + (unmask.map { "systemctl unmask \(Shell.quote($0)) || return 1\n" } ?? "")
   }
 

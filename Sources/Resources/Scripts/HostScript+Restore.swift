@@ -49,7 +49,7 @@ extension Resource {
     // They are in the folder, or below a link to it.
     case .file, .binary: true
     // A host that loses its root file system at every boot installs no packages.
-    case .package, .keptPackages: true
+    case .package, .keptPackages, .rpmKey: true
     // It exists only in the manifest.
     case .footprint: true
     // Kubewright does not install it.

@@ -14,7 +14,8 @@ update_packages() {
           -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold upgrade
       ;;
     zypper) online ZYPP_LOCK_TIMEOUT=600 zypper -n refresh && update_zypper ;;
-    *) "$1" -q clean expire-cache && online "$1" -y update ;;
+    # If a repository does not answer, yum would use its expired lists, and both might skip it.
+    *) "$1" -q clean metadata && online "$1" -y --setopt='*.skip_if_unavailable=0' update ;;
   esac || return 1
   present=$(runtime_releases)
   [ "$present" = "$former" ] \

@@ -15,7 +15,8 @@ has_deb() {
   return 1
 }
 
-has_rpm() { rpm -q --whatprovides "$1" >/dev/null 2>&1; }
+# has_rpm NAME: no package provides a name with a version, such as kernel-devel-6.12.0-55.el10.
+has_rpm() { rpm -q --whatprovides "$1" || rpm -q "$1"; } >/dev/null 2>&1
 
 # packages_deb LABEL NAME PROGRAM-OR-DASH...
 packages_deb() {
@@ -29,6 +30,14 @@ packages_rpm() {
   while [ $# -gt 0 ]; do
     if has_rpm "$2" || command -v "$3" >/dev/null 2>&1; then printf 'exists %s\n' "$1"; fi
     shift 3
+  done
+}
+
+# packages_modules LABEL MODULE...: whether the running kernel has the module, from any package.
+packages_modules() {
+  while [ $# -gt 0 ]; do
+    if [ -d "/sys/module/$2" ] || modprobe -n -q "$2" 2>/dev/null; then printf 'exists %s\n' "$1"; fi
+    shift 2
   done
 }
 

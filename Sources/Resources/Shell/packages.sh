@@ -117,12 +117,26 @@ install_rpm() {
   manager=$1 wanted=$2 missing=''
   shift
   has_rpm "$1" && return 0
-  for name; do has_rpm "$name" || missing="$missing $name"; done
+  for name; do has_rpm "$name" || missing="$missing $(provider "$manager" "$name")"; done
   rpm_names >"$state/tmp/rpms" || return 1
   # shellcheck disable=SC2086 # a list of names
   run_rpm "$manager" $missing || return 1
   rpm_names | grep -vxF -f "$state/tmp/rpms" >>"$state/prior/new-rpms"
   has_rpm "$wanted" || refuse "$manager did not install $wanted"
+}
+
+# provider MANAGER NAME: prints the package to ask for. Of two that provide iptables, dnf would take
+# iptables-legacy, which the distribution's firewall does not use.
+provider() {
+  [ "$1 $2" = 'dnf iptables' ] \
+    && online dnf -q repoquery --whatprovides iptables --qf '%{name}\n' </dev/null | grep -m 1 -x iptables-nft \
+    || printf '%s\n' "$2"
+}
+
+# install_modules MANAGER NAME: without a version, dnf would install those of the newest kernel.
+install_modules() {
+  install_rpm "$1" "$2-$(uname -r)" || refuse "cannot install $2-$(uname -r); if the repositories \
+no longer have it, run \`$1 install kernel $2 && $1 update\` on the host, and reboot it"
 }
 
 rpm_names() {
@@ -152,6 +166,11 @@ does not need it, or do without the new package"
 # import_key FILE: trusts the key that the file of a repository names, and no other.
 import_key() {
   online rpm --import "$(sed -n -e "s/\$basearch/$(uname -m)/g" -e 's/^gpgkey=//p' "$1")"
+}
+
+# forget_lists FILE: yum keeps a repository's lists by its name, and rejects older ones of another URL.
+forget_lists() {
+  yum -q --disablerepo='*' --enablerepo="$(basename "$1" .repo)" clean metadata
 }
 
 # upgrade_deb MANAGER NAME MINOR PROGRAM PROGRAM-MINOR: installs the newest release of the minor,
@@ -202,14 +221,20 @@ keep_rpm() {
   esac
 }
 
-# is_needed NAME COMMAND...: whether the command, which pretends to remove the package, says that others
-# need it. apt and dnf would remove those too, so the package stays, with its service.
+# is_needed NAME COMMAND...: whether the command, which pretends to remove the package, fails. apt and
+# dnf would also remove the packages that need it, so it stays, with its service.
 is_needed() {
   name=$1
   shift
   why=$("$@" 2>&1) && return 1
-  why=$(printf '%s\n' "$why" | grep -e ' depends on ' -e ' is needed by ') || return 1
-  note="$name stays, because others need it:$(printf '%s' "$why" | tr -s '[:space:]' ' ')"
+  if users=$(printf '%s\n' "$why" | grep -e ' depends on ' -e ' is needed by '); then
+    why="others need it:$users"
+  else
+    # dpkg also fails while another program has its lock, for which apt waits.
+    [ "$1" = rpm ] || return 1
+    why="rpm cannot tell whether others need it: $why"
+  fi
+  note="$name stays, because $(printf '%s' "$why" | tr -s '[:space:]' ' ')"
   spared="$spared /etc/$name /var/lib/$name "
   case "$stopped " in
     *" $name.service "*) needed="$needed $name.service" ;;
@@ -247,22 +272,27 @@ apt_remove() {
 
 # remove_rpm MANAGER NAME: another package may provide the name, as iptables-nft does.
 remove_rpm() {
-  names=$(rpm -q --whatprovides --qf '%{NAME}\n' "$2" 2>/dev/null) || return 0
   new=$state/prior/new-rpms
   if rpm -q "$2" >/dev/null 2>&1; then
     names=$2
   else
     # The host's owner may have installed a provider in the place of ours.
-    names=$(printf '%s\n' "$names" | grep -sxF -f "$new") || return 0
+    names=$(rpm -q --whatprovides --qf '%{NAME}\n' "$2" 2>/dev/null | grep -sxF -f "$new") || return 0
   fi
   # shellcheck disable=SC2086 # a list of names
   set -- "$1" $names
-  ! is_needed "$2" rpm -e --test "$2" || return 0
+  # A kernel's packages are installed in several versions.
+  ! is_needed "$2" rpm -e --test --allmatches "$2" || return 0
   rpm_remove "$1" "$2" || return 1
   [ "$1" != zypper ] || return 0
   names=$("$1" -q repoquery --unneeded --qf '%{name}\n' 2>/dev/null | grep -sxF -f "$new") || return 0
   # shellcheck disable=SC2086 # a list of names
-  ! rpm -e --test $names || rpm_remove "$1" $names
+  ! rpm -e --test --allmatches $names || rpm_remove "$1" $names
+}
+
+# remove_modules MANAGER NAME: the package stays if the host had it before, for another kernel.
+remove_modules() {
+  ! grep -qsxF "$2" "$state/prior/new-rpms" || remove_rpm "$@"
 }
 
 # rpm_remove MANAGER NAME...: by itself, dnf would also take dependencies that were there before us.

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+
+extension HostFacts {
+  /// Whether the kernel has SELinux, enforcing or not.
+  package var hasSELinux: Bool { paths.contains("/sys/fs/selinux") }
+
+  /// Whether the modules for bridges, iptables and ipset are in the package kernel-modules-extra,
+  /// which the images of RHEL 10 and its relatives lack.
+  ///
+  /// Kernels of other vendors, and variants such as `+64k`, have other packages.
+  ///
+  /// Source: kubernetes/kops issue 18724.
+  package var hasExtraModules: Bool {
+    let parts: [Substring] = kernel.split { $0 == "." || $0 == "_" }
+    return packageManager == .dnf && parts.contains("el10") && !parts.contains("elrepo")
+      && !kernel.contains { $0 == "+" }
+  }
+
+  /// Whether `up` will install those modules, so that `lacksForProxy` says nothing about them yet.
+  package var awaitsExtraModules: Bool { hasExtraModules && lacksForProxy.contains("br_netfilter") }
+}
