@@ -27,11 +27,9 @@ package enum LeafName: Sendable, Hashable, Codable, CustomStringConvertible {
   case controllerManager(host: String)
   case scheduler(host: String)
   case kubeletServer(host: String)
+  /// The identity of the node, which its other services use too.
   case kubeletClient(host: String)
-  case kubeProxy
   case admin
-  /// The daemon of a pod network, or of its policies.
-  case podNetwork(String)
   case metricsServer
 
   /// The name of its files: `apiserver@master-1`.
@@ -48,9 +46,7 @@ package enum LeafName: Sendable, Hashable, Codable, CustomStringConvertible {
     case .scheduler(let host): "scheduler@\(host)"
     case .kubeletServer(let host): "kubelet-server@\(host)"
     case .kubeletClient(let host): "kubelet-client@\(host)"
-    case .kubeProxy: "kube-proxy"
     case .admin: "admin"
-    case .podNetwork(let name): name
     case .metricsServer: "metrics-server"
     }
   }

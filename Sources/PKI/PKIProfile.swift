@@ -25,16 +25,6 @@ package enum PKIProfile {
         )
       )
     }
-    if !cluster.hosts(with: .worker).isEmpty {
-      leaves.append(client(.kubeProxy, .cluster, LeafSubject("system:kube-proxy")))
-    }
-    if cluster.network.podNetwork?.daemon != nil {
-      let name = cluster.network.cni.rawValue
-      leaves.append(client(.podNetwork(name), .cluster, LeafSubject(name)))
-    }
-    if let name = cluster.network.policy.daemon?.program {
-      leaves.append(client(.podNetwork(name), .cluster, LeafSubject(name)))
-    }
     if cluster.addons.metrics == .metricsServer {
       leaves.append(
         LeafRequest(

@@ -261,7 +261,7 @@ import Values
     }
     #expect(resources.file("/etc/kubernetes/flannel.conf")?.mode == 0o600)
     let objects = ClusterObjects.all(fixture.cluster).map(\.name)
-    #expect(objects.contains("clusterrolebinding/kubewright:flannel"))
+    #expect(objects.contains("clusterrolebinding/kubewright:workers:flannel"))
     #expect(!ClusterObjects.all(Fixture().cluster).contains { $0.name.contains("flannel") })
   }
 }

@@ -130,14 +130,14 @@ struct InterruptionTests {
   @Test func `a leaf with the key of another leaf is issued again`() async throws {
     let before = try await store.ensure(cluster: cluster).bundle
     try folder.write(
-      try folder.text(of: "pki/keys/kube-proxy.key"),
+      try folder.text(of: "pki/keys/etcd-healthcheck-client.key"),
       to: "pki/keys/admin.key"
     )
     let failure = try await failure { _ = try await store.load(cluster: cluster) }
     #expect(failure.what.hasSuffix("admin.crt belongs to another key"))
     let outcome = try await store.ensure(cluster: cluster)
     #expect(outcome.changes == [.reissuedLeaf(.admin, faults: ["it belongs to another key"])])
-    #expect(outcome.bundle.leaves[.admin]?.key == before.leaves[.kubeProxy]?.key)
+    #expect(outcome.bundle.leaves[.admin]?.key == before.leaves[.etcdHealthcheckClient]?.key)
   }
 
   @Test func `pipes and huge files are rejected`() async throws {

@@ -17,7 +17,7 @@ struct LifetimeTests {
     let folder = try Scratch()
     let bundle = try await PKIStore(directory: folder.store, issuance: .at(newYear))
       .draft(cluster: cluster).bundle
-    #expect(bundle.leaves.count == 14)
+    #expect(bundle.leaves.count == 13)
     for (name, credential) in bundle.leaves {
       let days = Double(name == .admin ? adminDays : hostDays)
       #expect(credential.facts?.notAfter == newYear + days * 86_400, "\(name)")

@@ -20,14 +20,13 @@ struct PKIProfileTests {
       PKIProfile.leaves(for: cluster).map(\.name.description) == [
         "etcd-server@a", "etcd-peer@a", "apiserver@b", "apiserver-kubelet-client@b",
         "apiserver-etcd-client@b", "front-proxy-client@b", "controller-manager@b", "scheduler@b",
-        "kubelet-server@c", "kubelet-client@c", "etcd-healthcheck-client", "kube-proxy", "admin",
+        "kubelet-server@c", "kubelet-client@c", "etcd-healthcheck-client", "admin",
       ]
     )
   }
 
-  @Test func `a cluster without workers has no kube-proxy`() {
+  @Test func `a cluster without workers has no identity of a node`() {
     let names = PKIProfile.leaves(for: .sample([("a", [.etcd, .controlPlane])])).map(\.name)
-    #expect(!names.contains(.kubeProxy))
     #expect(!names.contains(.kubeletClient(host: "a")))
   }
 
@@ -72,7 +71,6 @@ struct PKIProfileTests {
     (.scheduler(host: "b"), "CN=system:kube-scheduler", .cluster),
     (.kubeletServer(host: "c"), "O=system:nodes, CN=system:node:c", .cluster),
     (.kubeletClient(host: "c"), "O=system:nodes, CN=system:node:c", .cluster),
-    (.kubeProxy, "CN=system:kube-proxy", .cluster),
     (.admin, "O=system:masters, CN=kubernetes-admin", .cluster),
   ])
   func `subjects and CAs`(

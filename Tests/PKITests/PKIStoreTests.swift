@@ -19,8 +19,8 @@ struct PKIStoreTests {
 
   @Test func `a second run changes nothing`() async throws {
     let first = try await store.ensure(cluster: .sample())
-    // Three CAs, the service account's key, an encryption key, 13 leaves.
-    #expect(first.changes.count == 18)
+    // Three CAs, the service account's key, an encryption key, 12 leaves.
+    #expect(first.changes.count == 17)
     let files = try folder.storedFiles()
     let second = try await store.ensure(cluster: .sample())
     #expect(second.changes == [])
@@ -146,7 +146,7 @@ struct PKIStoreTests {
     }
     #expect(try await outcome(hours: 5839).changes == [])
     let after = try await outcome(hours: 5840)
-    #expect(after.changes.count == 13)
+    #expect(after.changes.count == 12)
     #expect(
       after.changes.last
         == .reissuedLeaf(.admin, faults: ["it expires on 2027-01-01T00:00:00Z"])
@@ -155,7 +155,7 @@ struct PKIStoreTests {
     #expect(after.bundle.leaves.mapValues(\.key) == before.leaves.mapValues(\.key))
     #expect(after.bundle.authorities == before.authorities)
     #expect(after.bundle.expiredLeaves == [])
-    #expect(try await outcome(hours: 20_000).bundle.expiredLeaves.count == 13)
+    #expect(try await outcome(hours: 20_000).bundle.expiredLeaves.count == 12)
   }
 
   @Test func `an expired CA ends the run`() async throws {

@@ -100,7 +100,13 @@ struct Expectation {
     // Routes and firewall rules follow the hosts and roles that a plan has changed.
     case .installed(let id, _), .removed(let id, _):
       return command.isProcedure || hasAgreed && id.name.contains("kubewright-")
-    // So does the list of Kubewright's objects; drains and repairs patch nodes.
+    // A node's rights go with it.
+    case .wrote("clusterrolebinding/kubewright:workers:kube-proxy"):
+      return command.isProcedure
+        || announced.contains {
+          if case .deleted(let name) = $0 { name.hasPrefix("node/") } else { false }
+        }
+    // The list of Kubewright's objects follows a plan; drains and repairs patch nodes.
     case .wrote(let name):
       let follows = name == "configmap/kubewright -n kube-system" || name.hasPrefix("node/")
       return command.isProcedure || hasAgreed && follows

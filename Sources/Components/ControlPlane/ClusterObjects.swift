@@ -22,22 +22,21 @@ package struct ClusterObject: Sendable, Equatable {
 /// The API objects that a cluster needs in addition to those that API servers create.
 package enum ClusterObjects {
   /// Returns the objects of the stage `objects`, in the order to create them.
-  package static func all(_ cluster: ClusterSpec) -> [ClusterObject] {
+  ///
+  /// The nodes `keeping` their rights are no workers of the spec any more.
+  package static func all(_ cluster: ClusterSpec, keeping: [String] = []) -> [ClusterObject] {
     let minor = cluster.kubernetes.version.minor
     // EKS has its own RBAC rules and policies.
     if !cluster.manages(.servers) { return RuntimeClasses.all(cluster) }
-    return [kubeletAccess(minor)]
-      + RuntimeClasses.all(cluster)
-      + (Admission.usesPodSecurityPolicy(cluster) ? PodSecurityPolicies.objects(minor) : [])
-      + InstalledPodNetwork.objects(cluster) + ReservedNodePorts.objects(cluster)
-      + KubeRouter.objects(cluster)
+    var objects: [ClusterObject] = [kubeletAccess(minor)] + RuntimeClasses.all(cluster)
+    if Admission.usesPodSecurityPolicy(cluster) { objects += PodSecurityPolicies.objects(minor) }
+    objects += InstalledPodNetwork.objects(cluster) + ReservedNodePorts.objects(cluster)
+    return objects + KubeRouter.objects(cluster) + WorkerRights.bindings(cluster, keeping: keeping)
   }
 
   /// Gives the API server access to kubelets.
   ///
-  /// kube-proxy and nodes have built-in permissions (`system:node-proxier`, the Node authorizer).
-  ///
-  /// The API server's own client has none, because it is not in `system:masters`.
+  /// Its client has no built-in permissions, because it is not in `system:masters`.
   private static func kubeletAccess(_ minor: Minor) -> ClusterObject {
     RBACObject(
       minor: minor,
@@ -134,23 +133,6 @@ struct RBACObject {
       summary: "new",
       reason: reason
     )
-  }
-
-  /// Returns a ClusterRole with `rules` for a program on the hosts, and its binding to `user`.
-  static func grant(_ rules: [JSONValue], to user: String, program: String, at minor: Minor)
-    -> [ClusterObject]
-  {
-    let role = "kubewright:\(user)"
-    return [
-      Self(minor: minor, kind: "ClusterRole", name: role).object(
-        [("rules", .array(rules))],
-        reason: "The permissions of \(program) in the API."
-      ),
-      Self(minor: minor, kind: "ClusterRoleBinding", name: role).object(
-        [("roleRef", clusterRole(role)), ("subjects", [subject("User", user)])],
-        reason: "Grants \(program) its permissions."
-      ),
-    ]
   }
 
   static func clusterRole(_ name: String) -> JSONValue {

@@ -85,7 +85,7 @@ enum Flannel: PodNetworkFiles {
 
   static let rules: [JSONValue] = [
     ["apiGroups": [""], "resources": ["nodes"], "verbs": ["get", "list", "watch"]],
-    // It records in its own node how others reach it.
+    // It records in its own node how others reach it. NodeRestriction forbids other nodes.
     ["apiGroups": [""], "resources": ["nodes/status"], "verbs": ["patch"]],
     // Releases before 0.13 read their own pod.
     ["apiGroups": [""], "resources": ["pods"], "verbs": ["get"]],

@@ -48,8 +48,8 @@ package enum KubeRouter: Component {
     try context.access(
       at: kubeconfig,
       server: context.nearestAPIServer,
-      user: name,
-      leaf: .podNetwork(name),
+      user: WorkerRights.user(of: context.host.name),
+      leaf: .kubeletClient(host: context.host.name),
       reason: "Credentials of kube-router for the API."
     )
   }
@@ -130,6 +130,6 @@ package enum KubeRouter: Component {
       ["apiGroups": ["discovery.k8s.io"], "resources": ["endpointslices"], "verbs": verbs],
       ["apiGroups": ["networking.k8s.io"], "resources": ["networkpolicies"], "verbs": verbs],
     ]
-    return RBACObject.grant(rules, to: name, program: name, at: cluster.kubernetes.version.minor)
+    return [WorkerRights.role(name, rules, program: name, in: cluster)]
   }
 }

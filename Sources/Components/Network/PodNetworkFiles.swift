@@ -85,8 +85,8 @@ enum InstalledPodNetwork: Component {
     return try context.kubeconfig(
       at: type.kubeconfig,
       server: context.nearestAPIServer,
-      user: type.rawValue,
-      leaf: .podNetwork(type.rawValue),
+      user: WorkerRights.user(of: context.host.name),
+      leaf: .kubeletClient(host: context.host.name),
       reason: "Credentials of \(program) for the API."
     )
   }
@@ -140,7 +140,6 @@ enum InstalledPodNetwork: Component {
   static func objects(_ cluster: ClusterSpec) -> [ClusterObject] {
     let type = cluster.network.cni
     guard let daemon = cluster.network.podNetwork?.daemon, let files = type.files else { return [] }
-    let minor = cluster.kubernetes.version.minor
-    return RBACObject.grant(files.rules, to: type.rawValue, program: daemon.program, at: minor)
+    return [WorkerRights.role(type.rawValue, files.rules, program: daemon.program, in: cluster)]
   }
 }

@@ -71,8 +71,8 @@ package enum KubeProxy: Component {
     try context.access(
       at: Layout.proxyKubeconfig,
       server: context.nearestAPIServer,
-      user: "system:kube-proxy",
-      leaf: .kubeProxy,
+      user: WorkerRights.user(of: context.host.name),
+      leaf: .kubeletClient(host: context.host.name),
       reason: "Credentials of kube-proxy for the API."
     )
   }

@@ -50,6 +50,7 @@ struct Remover: Sendable {
     guard machine == nil || InstanceIdentity.isHostname(name) else {
       throw Failure(.invalidInput, "this is not a valid node name")
     }
+    if machine == nil { try await api.revokeRights(of: name) }
     let path = "/api/v1/nodes/\(name)"
     guard let node = try await api.get(path) else { return "has no node in the cluster" }
     if let machine, let provider = node["spec"]?["providerID"]?.string,
@@ -73,6 +74,7 @@ struct Remover: Sendable {
         reason = try await clients.withAnyAPI { api in
           let others = try await api.nodes().filter { !hosts.contains($0.name) }
           for node in others where !node.ready {
+            try await api.revokeRights(of: node.name)
             try await api.delete("/api/v1/nodes/\(node.name)")
             await events(.stepDone(host: "api", step: "deleted the lost node \(node.name)"))
           }

@@ -24,6 +24,7 @@ struct DesiredObjects: Sendable {
   var replacesProxy = false
   /// Whether only releases that change lose objects; no later run would find those.
   var keepsOthers = false
+  var sharedKeys = SharedKeys()
   var held = HeldObjects()
 
   var releases: [Release] { order.charts.map(\.release) }
@@ -50,6 +51,7 @@ struct DesiredObjects: Sendable {
       api
     )
     if prunes, replacesProxy { try await comparison.removeKubeadmProxy(api) }
+    if case .now = pruning { try await comparison.revoke(sharedKeys, api) }
     return comparison
   }
 
@@ -69,7 +71,7 @@ struct DesiredObjects: Sendable {
     }
     var changes = comparison.changes
     changes[.addons] = try await lines(comparison, ready: ready, api)
-    return (changes, comparison.unreadable.map(\.warning))
+    return (changes, comparison.unreadable.map(\.warning) + comparison.warnings)
   }
 
   /// Returns the lines for add-ons, manifests and charts, of which `ready` can be applied.
@@ -94,7 +96,7 @@ struct DesiredObjects: Sendable {
       ready: ready,
       late: Set((comparison.withoutKind + forbidden).map(\.identity)),
       removals: comparison.chartRemoval.lines(around: comparison.removals)
-        .filter { prunes || order.hasChart(of: $0) }
+        .filter { prunes || order.hasChart(of: $0) || SharedKeys.revokes($0) }
     ) { found[$0.identity] }
     lines.removeAll { $0.chart.map(held.releases.contains) == true }
     var data = StoredData(api: api)

@@ -59,6 +59,7 @@ struct NodePlanner: Sendable {
     let nodes = try await patch(api, events: events)
     for name in former
     where nodes[name] != nil && listed.contains(where: { $0.name == "node/\(name)" }) {
+      try await api.revokeRights(of: name)
       try await api.delete("/api/v1/nodes/\(name)")
       await events(.stepDone(host: name, step: "its node is deleted"))
     }

@@ -33,6 +33,7 @@ struct ObjectComparison: Sendable {
   private(set) var removals: [ObjectRemoval] = []
   /// The kinds whose removals are not known.
   private(set) var unreadable: [UnreadableKind] = []
+  private(set) var warnings: [String] = []
   private(set) var chartRemoval = ChartRemoval()
   private(set) var faults: [Failure] = []
   /// Whether all faults are kinds that the cluster does not have yet.
@@ -187,6 +188,10 @@ struct ObjectComparison: Sendable {
         }
       }
     }
+  }
+
+  mutating func revoke(_ keys: SharedKeys, _ api: KubernetesAPI) async throws {
+    warnings = try await keys.adjust(&removals, api)
   }
 
   /// Removes the kube-proxy that kubeadm runs in pods, because every host has its own now.

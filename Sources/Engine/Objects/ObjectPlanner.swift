@@ -37,6 +37,9 @@ package struct ObjectPlanner: Sendable {
   private var comparisonWarnings: [String] = []
   /// Whether the plan was made without the API.
   private(set) var isBlind = false
+  var sharedKeys = SharedKeys()
+  /// Whether the API may have nodes that are no workers of the spec.
+  var mayHaveOtherNodes: Bool = false
 
   /// `managed` has the labels and taints that earlier runs set, by host name.
   ///
@@ -246,7 +249,9 @@ package struct ObjectPlanner: Sendable {
     // Our own DNS stays beside another: somebody may have made its service again, without our
     // label.
     let others = hasForeignDNS ? try wanted(hasForeignDNS: false).values.flatMap(\.self) : []
-    let wanted = try wanted(hasForeignDNS: hasForeignDNS)
+    var keeping: [String] = []
+    if mayHaveOtherNodes, let api { keeping = try await api.nodesWithRights() }
+    let wanted = try wanted(hasForeignDNS: hasForeignDNS, keeping: keeping)
     return DesiredObjects(
       own: wanted[.objects] ?? [],
       order: try ChartOrder(addons == nil ? [] : releases, beside: wanted[.addons] ?? []),
@@ -256,15 +261,18 @@ package struct ObjectPlanner: Sendable {
       method: method(at: minor ?? cluster.kubernetes.version.minor),
       minor: cluster.kubernetes.version.minor,
       replacesProxy: hasOwnProxies && manifests != nil,
-      keepsOthers: keepsOthers
+      keepsOthers: keepsOthers,
+      sharedKeys: sharedKeys
     )
   }
 
   /// The objects of the spec, by the stage that applies them.
   ///
   /// With `hasForeignDNS` Kubewright's own DNS is left out.
-  func wanted(hasForeignDNS: Bool) throws -> [Stage: [APIObject]] {
-    let own = ClusterObjects.all(cluster).map { APIObject($0.content, reason: $0.reason) }
+  func wanted(hasForeignDNS: Bool, keeping: [String] = []) throws -> [Stage: [APIObject]] {
+    let own = ClusterObjects.all(cluster, keeping: keeping).map {
+      APIObject($0.content, reason: $0.reason)
+    }
     // On EKS the operator may lack permission for the ConfigMap that lists the kinds of our
     // objects.
     guard let addons else { return own.isEmpty ? [:] : [.objects: own] }

@@ -102,7 +102,12 @@ package struct Observer: Sendable {
     survey.hosts = try await resources(in: .credentials, survey, controlPlane)
     try Refusal.check(.resources, of: survey, for: intent)
     let objects = try objectPlanner(survey, [], [], controlPlane.clients)
-    return Observed(survey: Renewal.narrowed(survey), objects: objects, controlPlane: controlPlane)
+    survey = Renewal.narrowed(survey)
+    // A recovered folder does not tell which keys the lost one had.
+    if objects.sharedKeys.wereIssued || survey.recovery != nil, survey.hasDifferences {
+      survey.objects[.objects] = try await objects.missingRights()
+    }
+    return Observed(survey: survey, objects: objects, controlPlane: controlPlane)
   }
 
   func resources(in scope: HostContext.Scope, _ survey: Survey, _ controlPlane: any ControlPlane)
@@ -273,7 +278,7 @@ package struct Observer: Sendable {
   )
     throws -> ObjectPlanner
   {
-    ObjectPlanner(
+    var planner = ObjectPlanner(
       cluster: survey.cluster,
       manifests: survey.route.isEmpty ? manifests : nil,
       charts: intent == .backUp ? charts.map(\.unapplied) : charts,
@@ -286,6 +291,11 @@ package struct Observer: Sendable {
       absent: survey.absent,
       keepsOthers: intent.followsRestore
     )
+    guard let running = survey.running else { return planner }
+    let workers: Set<String> = Set(survey.names(with: .worker))
+    planner.mayHaveOtherNodes = running.nodes?.contains { !workers.contains($0.name) } ?? true
+    planner.sharedKeys = SharedKeys(survey, state)
+    return planner
   }
 
   /// Operators who join workers to EKS may lack permission for its API, so its objects are

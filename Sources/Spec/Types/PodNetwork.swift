@@ -19,7 +19,7 @@ package struct PodNetwork: Sendable {
   let summary: String
   /// Connects the pod subnets of the workers; nil: Kubewright sets routes between the hosts.
   ///
-  /// It authenticates to the API with a certificate in the name of the network.
+  /// It authenticates to the API as its node.
   package var daemon: HostService?
   /// CNI plugins in addition to the reference plugins.
   package var plugins: [String] = []

@@ -134,6 +134,12 @@ api() {
   return "$answer"
 }
 
+# status_for CERTIFICATE PATH prints the status with which the first API server answers the holder of a certificate.
+status_for() {
+  curl -sS --max-time 20 -o /dev/null -w '%{http_code}' --cacert "$pki/authorities/cluster.crt" \
+    --cert "$pki/certs/$1.crt" --key "$pki/keys/$1.key" "https://${servers%% *}:6443$2"
+}
+
 # is_unavailable COMMAND...: it fails, and its curl reports a refusal, a timeout or a bad certificate.
 is_unavailable() { refuses 1 'curl: ' "$@" && grep -qE '^curl: \((7|22|28|35|56|60)\)' "$work/refused.log"; }
 

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Components
+import Values
+
+/// A worker keeps its rights as long as it has a node, so that its services work during a drain.
+extension KubernetesAPI {
+  static func bindingPath(_ name: String) -> String {
+    "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/\(name)"
+  }
+
+  /// Returns the nodes that exist, and that an earlier run has granted the rights of workers.
+  func nodesWithRights() async throws -> [String] {
+    let binding: JSONValue? = try await get(Self.bindingPath(WorkerRights.bindingNames[0]))
+    let users: Set<String> = Set(
+      (binding?["subjects"]?.array ?? []).compactMap { $0["name"]?.string }
+    )
+    guard !users.isEmpty else { return [] }
+    return try await nodes().map(\.name).filter { users.contains(WorkerRights.user(of: $0)) }
+  }
+
+  /// Comes before the deletion of a node, whose key could register it again.
+  func revokeRights(of node: String) async throws {
+    for path in WorkerRights.bindingNames.map(Self.bindingPath) {
+      guard let others = try await subjects(at: path, without: WorkerRights.user(of: node)) else {
+        continue
+      }
+      let rest: JSONValue = others.isEmpty ? .null : .array(others)
+      _ = try await merge(["subjects": rest], into: path)
+    }
+  }
+
+  /// Returns the other subjects of a binding; nil if it does not have `user`.
+  func subjects(at path: String, without user: String) async throws -> [JSONValue]? {
+    let all: [JSONValue] = try await get(path)?["subjects"]?.array ?? []
+    let others: [JSONValue] = all.filter { $0["name"]?.string != user }
+    return others.count == all.count ? nil : others
+  }
+}
