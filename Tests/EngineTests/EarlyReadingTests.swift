@@ -58,7 +58,7 @@ import Values
     let known = await objects.differences(on: "a")
     let changes = try await objects.changes(apiMayRun: true, isNew: false, known: known)
     let paths = await record.entries
-    #expect(changes[.objects]?.count == 1)
+    #expect(changes[.objects]?.count == 2)
     #expect(paths.contains("/readyz"))
     #expect(Set(paths).count == paths.count)
   }
