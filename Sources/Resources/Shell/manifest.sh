@@ -6,7 +6,7 @@
 # If the disk is full, the old manifest stays.
 rewrite_manifest() {
   if { printf '%s\n' "$header" && keep_entries && "$1"; } >"$state/manifest.new"; then
-    sync "$state/manifest.new" 2>/dev/null || sync
+    sync -d "$state/manifest.new" 2>/dev/null || sync
     mv -f "$state/manifest.new" "$state/manifest"
     return
   fi

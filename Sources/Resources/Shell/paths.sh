@@ -21,7 +21,8 @@ place() {
 store() {
   set +C
   chown "$2" "$temp" && chmod "$1" "$temp" || return 1
-  sync "$temp" 2>/dev/null || sync
+  # Without -d, the sync of uutils flushes all file systems.
+  sync -d "$temp" 2>/dev/null || sync
 }
 
 place_link() {

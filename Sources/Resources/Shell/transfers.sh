@@ -18,7 +18,7 @@ verify() {
 
 # store FILE DIGEST: moves a file into the cache.
 store() {
-  chmod 0600 "$1" && { sync "$1" 2>/dev/null || sync; } && mv -f "$1" "$cache/$2" || return 1
+  chmod 0600 "$1" && { sync -d "$1" 2>/dev/null || sync; } && mv -f "$1" "$cache/$2" || return 1
   rm -f "$cache/$2".*
 }
 
