@@ -135,6 +135,9 @@ package struct PodProblem: Sendable, Equatable {
   package var remedy: String {
     switch kind {
     case .image: PullError(message).remedy
+    // The image of the sandbox is the first that a node pulls.
+    case .creating where message.contains("failed to pull") || message.contains("pulling image"):
+      PullError(message).remedy
     case .crash: "kubectl logs -n \(namespace) \(pod) --previous"
     case .unready: "kubectl logs -n \(namespace) \(pod)"
     case .configuration, .creating, .unschedulable: "kubectl describe pod -n \(namespace) \(pod)"

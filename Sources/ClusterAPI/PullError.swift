@@ -29,7 +29,12 @@ struct PullError: Sendable, Equatable {
 
   var remedy: String {
     func says(_ words: String...) -> Bool { words.contains { reason.contains($0) } }
-    if says("401", "403", "unauthorized", "authorization", "auth credentials") {
+    // Public registries block the addresses of some hosting providers, and no login helps then.
+    if says("Forbidden", ": 403", " 403 ") {
+      return "the registry may block the node's address: set a mirror in spec.registries, or give "
+        + "the host another public address; for a private image, correct the registry's login"
+    }
+    if says("401", "unauthorized", "authorization", "auth credentials") {
       return "correct the registry's login in spec.registries"
     }
     if says("x509") { return "set the registry's CA: caFile in spec.registries" }

@@ -16,6 +16,10 @@ import Testing
       "spec.registries"
     ),
     ("unexpected status from HEAD request to https://r.example/v2/: 401 Unauthorized", "login"),
+    (
+      "unexpected status from HEAD request to https://r.example/v2/: 403 Forbidden",
+      "public address"
+    ),
     ("r.example/a:1: not found", "name or tag"),
     ("dial tcp 192.0.2.1:443: connect: connection refused", "spec.artifacts.sources"),
     ("x509: certificate signed by unknown authority", "caFile"),

@@ -13,7 +13,9 @@ package enum Cloud: String, Sendable, Codable, CaseIterable {
 
   /// Finds the cloud by one field of a machine's firmware, such as `sys_vendor Amazon EC2`.
   init?(firmware field: String) {
-    guard let cloud = Self.signs[field] else { return nil }
+    // EC2's older instance types have the vendor Xen, and a version such as `4.11.amazon`.
+    let isXenOfAWS: Bool = field.hasPrefix("bios_version ") && field.hasSuffix(".amazon")
+    guard let cloud = isXenOfAWS ? Self.aws : Self.signs[field] else { return nil }
     self = cloud
   }
 

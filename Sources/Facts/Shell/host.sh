@@ -192,7 +192,7 @@ time_services() {
 
 # firmware: prints who made the machine, which tells its cloud without a request to anybody.
 firmware() {
-  for name in sys_vendor product_name chassis_asset_tag; do
+  for name in sys_vendor product_name chassis_asset_tag bios_version; do
     first_line "firmware $name" "/sys/class/dmi/id/$name"
   done
   first_line product-uuid /sys/class/dmi/id/product_uuid
