@@ -100,7 +100,9 @@ struct PodReport {
   }
 
   /// Returns a check for each question; a missing answer is a failure.
-  func checks(of questions: [Question], from source: String) -> [Check] {
+  ///
+  /// `tunnel` has the ports that carry pods' packets between nodes.
+  func checks(of questions: [Question], from source: String, tunnel: [String] = []) -> [Check] {
     questions.compactMap { question in
       let answer = answer(to: question)
       func check(
@@ -126,6 +128,12 @@ struct PodReport {
             "only small packets arrive, so the pods' MTU is too large; lower network.mtu, or that of your own pod network"
         )
       case .large, .arp, .ingress: nil
+      case .pod(let node) where !tunnel.isEmpty:
+        check(
+          "pod",
+          "\(source) to pod on \(node)",
+          bad: "no answer (firewalls between workers must allow \(tunnel.joined(separator: ", ")))"
+        )
       case .pod(let node): check("pod", "\(source) to pod on \(node)")
       // `SourceAddressCheck` judges these together.
       case .source, .addresses: nil

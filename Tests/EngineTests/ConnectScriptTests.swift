@@ -6,14 +6,16 @@ import Testing
 @testable import Engine
 
 @Suite struct ConnectScriptTests {
-  /// Runs a command while the port FIRST listens without answering, and SECOND refuses.
+  /// Runs a command while the port FIRST listens, SECOND refuses, and THIRD drops packets.
   private static let server = """
     import socket, subprocess, sys
-    sockets = {"FIRST": socket.socket(), "SECOND": socket.socket()}
+    sockets = {"FIRST": socket.socket(), "SECOND": socket.socket(), "THIRD": socket.socket()}
     for name, each in sockets.items():
       each.bind(("127.0.0.1", 0))
       sys.argv[-1] = sys.argv[-1].replace(name, str(each.getsockname()[1]))
     sockets["FIRST"].listen()
+    sockets["THIRD"].listen(0)
+    fills_queue = socket.create_connection(sockets["THIRD"].getsockname())
     found = dict(map(str.split, subprocess.check_output(sys.argv[1:], text=True).splitlines()))
     print(*[found["%s:%d" % each.getsockname()] for each in sockets.values()], end="")
     """
@@ -21,8 +23,9 @@ import Testing
   /// A failing `ip` stands for a host without a route.
   @Test(
     arguments: [
-      (["bash", "timeout"], "open closed"), (["curl"], "open closed"), ([], "unknown unknown"),
-      (["bash", "timeout", "ip"], "open unknown"),
+      (["bash", "timeout"], "open closed silent"), (["curl"], "open closed silent"),
+      ([], "unknown unknown unknown"),
+      (["bash", "timeout", "ip"], "open unknown silent"),
     ] as [([String], String)]
   )
   func hostsConnectWithWhatTheyHave(_ programs: [String], _ results: String) async throws {
@@ -32,7 +35,7 @@ import Testing
       let path = try Command.path(of: program == "ip" ? "false" : program)
       try await Command.run("ln", "-s", path, "\(scratch.path)/\(program)")
     }
-    let script = ServiceHealth.script(["127.0.0.1:FIRST", "127.0.0.1:SECOND"])
+    let script = Connection.script(["127.0.0.1:FIRST", "127.0.0.1:SECOND", "127.0.0.1:THIRD"])
     let result = try await Command.run(
       ["python3", "-c", Self.server, "env", "PATH=\(scratch.path)", "/bin/sh", "-c", script]
     )

@@ -71,6 +71,11 @@ struct SimulatedAccess: HostAccess, Transport {
     try await answering().runs("kube-proxy") ? .synced : .silent
   }
 
+  func connect(to targets: [String]) async throws -> [Connection] {
+    _ = try await answering()
+    return targets.map { _ in .closed }
+  }
+
   func bootID() async throws -> String? { try await answering().facts.bootID }
 
   func run(_ work: Maintenance, of cluster: String, _ events: @escaping EventSink) async throws

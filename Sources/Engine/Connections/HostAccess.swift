@@ -46,6 +46,9 @@ package protocol HostAccess: Sendable {
   /// Whether kube-proxy has written its rules for all IP families of `network`.
   func proxySync(in network: NetworkSpec) async throws -> ProxySync
 
+  /// Tries a TCP connection from the host to each `ADDRESS:PORT`.
+  func connect(to targets: [String]) async throws -> [Connection]
+
   /// The ID of the host's current boot; nil while it shuts down.
   func bootID() async throws -> String?
 
@@ -158,6 +161,10 @@ struct ScriptedHost: HostAccess {
 
   func proxySync(in network: NetworkSpec) async throws -> ProxySync {
     ProxySync(answer: try await read(ProxySync.script()).standardOutput, network: network)
+  }
+
+  func connect(to targets: [String]) async throws -> [Connection] {
+    Connection.results(of: targets, in: try await read(Connection.script(targets)).standardOutput)
   }
 
   package func bootID() async throws -> String? {

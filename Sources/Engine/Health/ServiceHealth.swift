@@ -11,13 +11,6 @@ import Values
 struct ServiceHealth {
   let health: StageHealth
 
-  private enum Connection: String {
-    case open
-    case closed
-    /// The host lacks a program or a route to try it.
-    case unknown
-  }
-
   /// How many node ports are tried.
   private static let portLimit = 16
 
@@ -62,13 +55,15 @@ struct ServiceHealth {
   {
     let address = health.survey.cluster.network.apiServiceAddress
     let own = try await connect(from: node, to: address, [443])
-    if own == [.closed] { return "it does not reach the service kubernetes at \(address.host):443" }
+    if own.contains(where: \.hasFailed) {
+      return "it does not reach the service kubernetes at \(address.host):443"
+    }
     if let peer {
       // A port that fails on the other node too has no pods, or a firewall closes it.
       let there = try await connect(from: node, to: peer.spec.nodeIP, ports)
       let served = zip(ports, there).filter { $0.1 == .open }.map { $0.0 }
       let here = try await connect(from: peer, to: node.spec.nodeIP, served)
-      if let port = served.first, here.allSatisfy({ $0 == .closed }) {
+      if let port = served.first, here.allSatisfy(\.hasFailed) {
         return "its node port \(port) does not answer, but that of \(peer.spec.name) does"
       }
     }
@@ -85,14 +80,7 @@ struct ServiceHealth {
   {
     guard !ports.isEmpty else { return [] }
     let targets = ports.map { "\(address.host):\($0)" }
-    let lines = try await member.output(of: Self.script(targets)).split(separator: "\n")
-    return targets.map { target in
-      let word = lines.first { $0.hasPrefix("\(target) ") }?.dropFirst(target.count + 1)
-      return word.flatMap { Connection(rawValue: String($0)) } ?? .closed
-    }
-  }
-
-  static func script(_ targets: [String]) -> String {
-    Shell.library(PackageResources.connect_sh) + "\nconnections \(Shell.command(targets))\n"
+    let output: String = try await member.output(of: Connection.script(targets))
+    return Connection.results(of: targets, in: output)
   }
 }

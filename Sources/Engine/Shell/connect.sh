@@ -2,16 +2,18 @@
 # SPDX-License-Identifier: Apache-2.0
 # Tries TCP connections from this host.
 
-# connection ADDRESS:PORT: prints `open`, `closed`, or `unknown` if this host cannot try it.
+# connection ADDRESS:PORT: prints `open`, `closed`, `silent` after a timeout, or `unknown` if this host cannot try it.
 connection() {
   address=$(echo "${1%:*}" | tr -d '[]')
   if command -v bash >/dev/null 2>&1 && command -v timeout >/dev/null 2>&1; then
     # shellcheck disable=SC2016 # bash expands it
     timeout 3 bash -c 'exec 3<>"/dev/tcp/$0/$1"' "$address" "${1##*:}" && echo open && return
+    [ $? != 124 ] || { echo silent && return; }
   elif command -v curl >/dev/null 2>&1; then
     # curl sends its request only if it has a connection. The server need not speak HTTP.
-    case $(curl -q -gsI -m 3 --noproxy '*' -o /dev/null -w '%{size_request}' "http://$1/") in
+    case $(curl -q -gsI -m 3 --noproxy '*' -o /dev/null -w '%{size_request}' "http://$1/" || echo " $?") in
       [1-9]*) echo open && return ;;
+      '0 28') echo silent && return ;;
     esac
   else
     echo unknown && return

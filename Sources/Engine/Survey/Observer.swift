@@ -218,6 +218,10 @@ package struct Observer: Sendable {
     if intent != .renew {
       try await surveyor.fleet.requireFreeVirtualIP(of: cluster, facts: survey.facts)
     }
+    if intent == .up {
+      let warnings: [String] = try await surveyor.fleet.checkPorts(survey)
+      survey.warnings += warnings
+    }
     survey.manifests = try probes.filter { survey.skipped[$0.key] == nil }
       .mapValues { try Manifest.parse($0.manifest).entries }
     return survey

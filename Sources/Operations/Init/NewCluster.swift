@@ -86,6 +86,20 @@ package struct NewCluster: Sendable {
         "containerd comes from its project, where the distribution has none for \(release.minor)"
       )
     }
+    let unknown: [String] = hosts.indices.filter { (index: Int) -> Bool in
+      spec.hosts[index].roles.contains(.worker) && !lacking.contains(index)
+        && ContainerdChecks.lacksPackageLists(hosts[index].facts)
+    }.map { names[$0] }
+    if !unknown.isEmpty {
+      notes.append(
+        "apt knows no containerd on \(unknown.joined(separator: ", ")) before `apt-get update`; "
+          + "if it is too old, set runtime.containerd.source to project"
+      )
+    }
+    if hosts.count > 1, let cloud = hosts.compactMap(\.facts.cloud).first {
+      let ports: String = PortTrial.portList(of: spec)
+      notes.append("firewalls of \(cloud.rawValue) must allow \(ports) between the hosts")
+    }
     notes += spec.hosts.filter { $0.ssh?.hostKey == nil }.map {
       "\($0.name) has no ssh.hostKey, because ssh did not verify it by a key in known_hosts"
     }

@@ -17,12 +17,21 @@ package enum ContainerdChecks {
     guard facts.tools["dockerd"] == nil, catalog.has(.criV1, at: minor),
       Catalog.publishedArchitectures.contains(facts.architecture)
     else { return false }
-    let own =
-      KubernetesVersion(facts.containerdVersion ?? facts.offeredContainerd ?? "")?.minor
-      ?? (facts.osID == "debian" ? Catalog.containerdOfDebian[facts.osVersion] : nil)
-    guard let own else { return facts.packageManager == nil || lacksPackage(facts) }
+    guard let own = ownRelease(facts) else {
+      return facts.packageManager == nil || lacksPackage(facts)
+    }
     return own < catalog.testedContainerd(at: minor)
       ?? catalog.release(.containerdMinimum, at: minor).minor
+  }
+
+  /// Whether the release that apt will install is unknown.
+  package static func lacksPackageLists(_ facts: HostFacts) -> Bool {
+    facts.packageManager == .apt && ownRelease(facts) == nil
+  }
+
+  private static func ownRelease(_ facts: HostFacts) -> Minor? {
+    KubernetesVersion(facts.containerdVersion ?? facts.offeredContainerd ?? "")?.minor
+      ?? (facts.osID == "debian" ? Catalog.containerdOfDebian[facts.osVersion] : nil)
   }
 
   private static func lacksPackage(_ facts: HostFacts) -> Bool {

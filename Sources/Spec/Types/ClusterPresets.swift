@@ -89,7 +89,7 @@ extension ClusterSpec {
   }
 
   /// The ports that the presets' pods open on workers.
-  var presetPorts: [OpenPort] {
+  package var presetPorts: [OpenPort] {
     presets.flatMap { preset in preset.ports.map { OpenPort($0, of: preset.title) } }
   }
 }

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Facts
+package import Spec
+package import Values
+
+/// A connection that the cluster will need between a new host and another one.
+///
+/// Nothing has to listen yet: a refusal shows that packets arrive, and a timeout that they do not.
+package struct PortTrial: Sendable {
+  package let source: String
+  package let target: String
+  package let port: Int
+  /// `ADDRESS:PORT`.
+  package let address: String
+  /// Whether the host cannot join without it.
+  package let isRequired: Bool
+
+  /// Returns the trials among the hosts that have `facts`; none without a new host.
+  ///
+  /// Each has a server at one end, so their number is linear in that of the workers.
+  package static func all(in cluster: ClusterSpec, facts: [String: HostFacts]) -> [Self] {
+    func isNew(_ host: HostSpec) -> Bool { facts[host.name]?.manifestCluster == nil }
+    let hosts: [HostSpec] = cluster.hosts.filter { facts[$0.name] != nil }
+    let new: [HostSpec] = hosts.filter(isNew)
+    let planes: [HostSpec] = hosts.filter { $0.roles.contains(.controlPlane) }
+    let members: [HostSpec] = hosts.filter { $0.roles.contains(.etcd) }
+    var trials: [Self] = []
+    for (index, target) in hosts.enumerated() {
+      // A host's own firewall drops packets until `up` opens it.
+      guard let found = facts[target.name], !found.hasFirewall, found.firewalld == nil,
+        found.filterChains == nil
+      else { continue }
+      func add(_ port: Int, from sources: [HostSpec], isRequired: Bool = true) {
+        for source in sources where source.name != target.name {
+          let address: String = "\(target.nodeIP.host):\(port)"
+          trials.append(
+            Self(
+              source: source.name,
+              target: target.name,
+              port: port,
+              address: address,
+              isRequired: isRequired
+            )
+          )
+        }
+      }
+      if target.roles.contains(.controlPlane) {
+        let nodes: [HostSpec] = (isNew(target) ? hosts : new).filter { $0.roles.contains(.worker) }
+        // Behind a load balancer, only pods connect to the server itself.
+        let endpoint: String? = cluster.controlPlane.endpoint?.host
+        let isDirect: Bool = endpoint == nil || endpoint == target.nodeIP.description
+        add(cluster.controlPlane.port, from: nodes, isRequired: isDirect)
+      }
+      // On members of the cluster, our own rules may close the other ports to a new host.
+      guard isNew(target) else { continue }
+      if target.roles.contains(.etcd) {
+        add(OpenPort.etcd.ports.lowerBound, from: planes)
+        add(OpenPort.etcd.ports.upperBound, from: members)
+      }
+      let others: [HostSpec] = planes.filter { $0.name != target.name }
+      if target.roles.contains(.worker), !others.isEmpty {
+        let source: HostSpec = others[index % others.count]
+        add(OpenPort.kubelet.ports.lowerBound, from: [source], isRequired: false)
+      }
+    }
+    return trials
+  }
+
+  /// Returns one failure for all trials that have timed out; nil if there are none.
+  package static func failure(of silent: [Self], in cluster: ClusterSpec) -> Failure? {
+    guard !silent.isEmpty else { return nil }
+    var lines: [String] = silent.prefix(6).map { "\($0.source) to \($0.target) (\($0.address))" }
+    if silent.count > lines.count { lines.append("and \(silent.count - lines.count) more") }
+    return Failure(
+      .preflight,
+      "connections between hosts time out, so a firewall or a security group drops them",
+      why: lines.joined(separator: "\n"),
+      remedy: "allow \(portList(of: cluster)) between the hosts, or correct their nodeIP"
+    )
+  }
+
+  /// Returns the ports that hosts need of each other: `2379-2380/tcp, 6443/tcp, 10250/tcp`.
+  package static func portList(of cluster: ClusterSpec) -> String {
+    let own: [OpenPort] = cluster.hosts.flatMap { cluster.services(on: $0).flatMap(\.open) }
+    let ports: [OpenPort] = Set(own + cluster.presetPorts.filter { $0.clients != .anyone })
+      .sorted { $0.ports.lowerBound < $1.ports.lowerBound }
+    return ports.map { "\($0.range())/\($0.transport)" }.joined(separator: ", ")
+  }
+}

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Facts
+import Planner
+import Spec
+import Testing
+import Values
+
+/// The servers a and b, and the worker w.
+@Suite struct PortTrialTests {
+  private let cluster = ClusterSpec(
+    name: "demo",
+    kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 3)),
+    controlPlane: ControlPlaneSpec(),
+    hosts: ["a", "b", "w"].enumerated().map { index, name in
+      HostSpec(
+        name: name,
+        ssh: nil,
+        nodeIP: IPAddress(raw: 0xC000_0201 + UInt32(index)),
+        roles: name == "w" ? [.worker] : [.etcd, .controlPlane]
+      )
+    }
+  )
+
+  @Test(arguments: [
+    ("", "", "", ""),
+    ("w", "", "", "w>a:6443 w>b:6443 a>w:10250?"),
+    ("w", "aw", "", "w>b:6443"),
+    ("w", "", "a", "w>b:6443 b>w:10250?"),
+    ("b", "", "", "w>b:6443 a>b:2379 a>b:2380"),
+    ("abw", "abw", "", ""),
+  ])
+  func onlyNewPathsWithoutOwnFirewallsAreTried(
+    _ new: String,
+    _ filtering: String,
+    _ dead: String,
+    _ expected: String
+  ) {
+    var facts: [String: HostFacts] = [:]
+    for name in "abw" where !dead.contains(name) {
+      facts["\(name)"] = HostFacts(
+        hostname: "host",
+        filtersInput: filtering.contains(name),
+        manifestCluster: new.contains(name) ? nil : "demo"
+      )
+    }
+    let trials = PortTrial.all(in: cluster, facts: facts)
+      .map { "\($0.source)>\($0.target):\($0.port)\($0.isRequired ? "" : "?")" }
+    #expect(trials.joined(separator: " ") == expected)
+  }
+
+  @Test func theListHasTheTunnel() {
+    var cluster = cluster
+    cluster.network.cni = .flannel
+    #expect(PortTrial.portList(of: cluster) == "2379-2380/tcp, 6443/tcp, 8472/udp, 10250/tcp")
+  }
+}
