@@ -52,9 +52,11 @@ jobs:
       - run: chmod +x kubewright
       - run: >
           sudo env "PATH=$PATH" "KUBEWRIGHT_PROGRAM=$PWD/kubewright" "KUBEWRIGHT_STATIC=$PWD/kubewright"
-          scripts/end-to-end "$NAME"
+          "KUBEWRIGHT_MAY_SKIP=$MAY_SKIP" scripts/end-to-end "$NAME"
         env:
           NAME: ${{ matrix.name }}
+          # These need programs or charts that the caller provides. Any other skip fails.
+          MAY_SKIP: crio network wireguard ingress/charts ingress/load-balancer ingress/policy
 
   static:
     strategy:

@@ -5,6 +5,7 @@
 work=$(mktemp -d)
 passed=0
 failed=0
+skipped=
 
 # check WHAT COMMAND... counts whether COMMAND succeeds, and shows its output if it fails. `set -e` is off in
 # COMMAND, so a function must join its steps with `&&`, or end them with `|| return 1`.
@@ -187,13 +188,30 @@ all_checks_pass() {
 # summary prints the last line, and fails if a check has failed.
 summary() {
   rm -rf "$work"
-  printf '%s passed, %s failed\n' "$passed" "$failed"
+  printf '%s passed, %s failed%s\n' "$passed" "$failed" "${skipped:+, $skipped skipped}"
   [ "$failed" = 0 ]
 }
 
+# count_skip NAME WHY: workflows set KUBEWRIGHT_MAY_SKIP to the scenarios and parts that they cannot run.
+count_skip() {
+  case " ${KUBEWRIGHT_MAY_SKIP-$1} " in
+    *" $1 "*)
+      skipped=$((${skipped:-0} + 1))
+      say "skipped $1: $2"
+      ;;
+    *)
+      failed=$((failed + 1))
+      say "FAILED: $1 was skipped, but KUBEWRIGHT_MAY_SKIP does not name it: $2"
+      ;;
+  esac
+}
+
+# skip_part PART WHY counts SCENARIO/PART as skipped. Like `check`, it counts nothing in a subshell.
+skip_part() { count_skip "${0##*/}/$1" "$2"; }
+
 # skip WHY ends a scenario that cannot run here.
 skip() {
-  say "skipped: $1"
+  count_skip "${0##*/}" "$1"
   summary
   exit
 }
