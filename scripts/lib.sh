@@ -7,6 +7,8 @@ KUBEWRIGHT_CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/kubewright
 KUBEWRIGHT_BUILD=${KUBEWRIGHT_BUILD:-$KUBEWRIGHT_CACHE/build}
 KUBEWRIGHT_RELEASE=${KUBEWRIGHT_RELEASE:-$KUBEWRIGHT_CACHE/static}
 
+. scripts/archives.sh
+
 say() {
   printf '== %s\n' "$*" >&2
 }
@@ -174,11 +176,11 @@ sops_programs() {
 
 # reference_programs VERSION prints a folder with kubectl, the five server programs, etcd, Helm, sops and age.
 reference_programs() (
-  links=$KUBEWRIGHT_CACHE/releases/reference-$1
+  etcd=$(etcd_programs) || exit
+  links=$KUBEWRIGHT_CACHE/releases/reference-$1-etcd-$(etcd_release)
   programs=$(release "$1")
-  conda_forge "$KUBEWRIGHT_CACHE/releases/etcd" etcd
   mkdir -p "$links"
-  ln -sf "$programs/kubectl" "$programs/kube-apiserver" "$KUBEWRIGHT_CACHE"/releases/etcd/bin/etcd* \
+  ln -sf "$programs/kubectl" "$programs/kube-apiserver" "$etcd"/etcd* \
     "$programs/kube-controller-manager" "$programs/kube-scheduler" "$programs/kubelet" "$programs/kube-proxy" \
     "$(helm_program)" "$(sops_programs)/sops" "$(sops_programs)/age-keygen" "$links"
   printf '%s\n' "$links"
@@ -197,17 +199,16 @@ network_plugins() {
   printf '%s\n' "$KUBEWRIGHT_CACHE/releases/plugins/lib/cni"
 }
 
-# with_release VERSION copies the output of `lab spec`, with the folders of `release` and `network_plugins` in place of
-# the published programs. etcd then comes from Debian, whose release is newer than conda-forge's.
+# with_release VERSION copies the output of `lab spec`, with the folders of `etcd_programs`, `release` and
+# `network_plugins` in place of the published programs.
 with_release() (
   programs=$(release "$1")
   plugins=$(network_plugins)
   FOLDERS="{folder: \"$programs\"}, {folder: \"$plugins\"}" awk '
     /^  artifacts: / && (at = index($0, "published")) {
-      print "  etcd: {version: 3.4.23}"
       $0 = substr($0, 1, at - 1) ENVIRON["FOLDERS"] substr($0, at + length("published"))
     }
-    { print }'
+    { print }' | with_etcd
 )
 
 # need_swift ends the script unless Swift is installed.

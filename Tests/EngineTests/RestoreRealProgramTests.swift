@@ -22,6 +22,21 @@ struct RestoreRealProgramTests {
   )
   private static let id = EtcdIdentity.id(of: [Etcd.peerURL(of: host)], token: "t")
 
+  /// A cluster with the release that the real etcd reports.
+  private static func spec() async throws -> ClusterSpec {
+    var cluster = ClusterSpec(
+      name: "demo",
+      kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 3)),
+      controlPlane: ControlPlaneSpec(),
+      hosts: [host]
+    )
+    let result = try await Command.run("\(programs)/etcd", "--version")
+    let numbers: [Int] = result.output.split { !$0.isNumber }.compactMap { Int($0) }
+    guard numbers.count >= 3 else { throw Unexpected(result) }
+    cluster.etcd.version = KubernetesVersion(numbers[0], numbers[1], numbers[2])
+    return cluster
+  }
+
   /// Runs `commands` against an etcd with the member's data; `c` is its client.
   @discardableResult
   private static func withMember(_ sandbox: Sandbox, _ commands: String) async throws -> String {
@@ -54,12 +69,10 @@ struct RestoreRealProgramTests {
     }
     try sandbox.write("root:x:0:0::/root:/bin/sh\netcd:x:9:9::/:/bin/false\n", to: "/etc/passwd")
     try sandbox.write("root:x:0:\netcd:x:9:\n", to: "/etc/group")
-    _ = try await Command.run(
-      "cp",
-      "\(programs)/etcd",
-      "\(programs)/etcdctl",
-      sandbox.root + "/local/bin"
-    )
+    let tools = EtcdSnapshots.tools(of: try await spec())
+    for name in ["etcd"] + tools {
+      _ = try await Command.run("cp", "\(programs)/\(name)", sandbox.root + "/local/bin")
+    }
     try await withMember(
       sandbox,
       """
@@ -80,13 +93,7 @@ struct RestoreRealProgramTests {
     on sandbox: Sandbox,
     fails: Bool = false
   ) async throws -> Command.Result {
-    var cluster = ClusterSpec(
-      name: "demo",
-      kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 3)),
-      controlPlane: ControlPlaneSpec(),
-      hosts: [host]
-    )
-    cluster.etcd.version = KubernetesVersion(3, 4, 16)
+    let cluster = try await spec()
     let scripts = EtcdRestore(stamp: "NOW", id: id)
       .seeding(host, of: cluster, token: "t", architecture: .amd64, cached: [:])
     let result = try await sandbox.run(

@@ -17,7 +17,7 @@ write_spec() {
 
 # new_cache SPEC gives `up` a cache with only the programs and their digests. So it packs its uploads, as a first run does.
 new_cache() {
-  [ -d "$work/cache" ] || preparing "getting etcd and the images of pause and BusyBox" "$kubewright" plan -f "$1"
+  [ -d "$work/cache" ] || preparing "getting the images of pause and BusyBox" "$kubewright" plan -f "$1"
   rm -rf "$work/cache" "${pki%/pki}"
   mkdir -p "$work/cache/kubewright/artifacts"
   ln -s "$KUBEWRIGHT_CACHE/artifacts/programs" "$work/cache/kubewright/artifacts"

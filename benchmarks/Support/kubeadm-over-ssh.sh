@@ -16,8 +16,7 @@ publish_images() {
 
 # offer_release VERSION: kubeadm gets this release next, with the etcd that Kubewright gets.
 offer_release() {
-  use_release "$1" "$internet/content/etcd/programs/etcd"
-  etcd_tag=$(etcd_release "$internet/content")-0
+  use_release "$1"
   [ -e "$site/etcd-v$1.tgz" ] || preparing "making kubeadm's images of $1" publish_images
 }
 

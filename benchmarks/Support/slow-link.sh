@@ -49,7 +49,7 @@ shape() {
 # The stand-in packs and hashes a file when it is first asked. Real sites have done that before.
 warm_sites() {
   local folder urls=(
-    "github.com/etcd-io/etcd/releases/download/v$(etcd_release "$internet/content")/SHA256SUMS"
+    "github.com/etcd-io/etcd/releases/download/v$(etcd_release)/SHA256SUMS"
     # All releases have the same archive.
     github.com/containernetworking/plugins/releases/download/v1.9.1/cni-plugins-linux-amd64-v1.9.1.tgz.sha256
   )
@@ -84,7 +84,7 @@ new_hosts() {
 write_spec() {
   {
     printf 'apiVersion: kubewright/v1alpha1\nkind: Cluster\nmetadata: {name: wan}\nspec:\n'
-    printf '  %s\n' "kubernetes: {version: v$1}" "etcd: {version: $(etcd_release "$internet/content")}" \
+    printf '  %s\n' "kubernetes: {version: v$1}" "etcd: {version: $(etcd_release)}" \
       'addons: {dns: {type: none}}' "${3:-}" hosts:
     for node in $nodes; do
       address=$network.1${node#node-} roles=worker

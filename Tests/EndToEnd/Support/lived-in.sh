@@ -143,7 +143,8 @@ cd "$1"
 url=http://127.0.0.1:12379
 export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=$url
 rm -rf edited
-etcdctl snapshot restore recent.db --data-dir edited
+# Hosts get etcdutl from etcd 3.6 on.
+"$(command -v etcdutl || echo etcdctl)" snapshot restore recent.db --data-dir edited
 etcd --data-dir edited --listen-client-urls $url --advertise-client-urls $url \
   --listen-peer-urls http://127.0.0.1:12380 >edited.log 2>&1 &
 trap 'kill $!; wait; rm -r edited' EXIT
