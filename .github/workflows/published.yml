@@ -36,6 +36,69 @@ jobs:
       - run: sudo install kubewright /usr/local/bin
       - run: kubewright artifacts check --all
 
+  # What a new user gets: no option, and no edit of the spec. Debian 13 gets containerd from its project.
+  three-hosts:
+    needs: build
+    strategy:
+      fail-fast: false
+      matrix:
+        userland: ["distribution: ubuntu, release: noble", "distribution: debian, release: trixie"]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v5
+        with:
+          name: kubewright-ubuntu-24.04
+      - run: sudo install kubewright /usr/local/bin
+      - name: Start three lab hosts without a container runtime
+        env:
+          USERLAND: ${{ matrix.userland }}
+        run: |
+          sudo apt-get update
+          sudo apt-get install --yes systemd-container debootstrap debian-archive-keyring
+          # The hosts share the runner's kernel, and cannot load modules.
+          sudo modprobe --all overlay br_netfilter nf_conntrack vxlan ip_set xt_set nfnetlink_log
+          sudo swapoff --all
+          sudo sh -ec '. scripts/lib.sh; preset_kernel'
+          mkdir lab
+          sed "s/^spec:/&\n  userland: {$USERLAND, packages: [sudo]}/" examples/three-hosts/topology.yaml >lab/topology.yaml
+          sudo kubewright lab up -f lab/topology.yaml --yes
+      - name: Give them the internet and a user with sudo
+        run: |
+          sudo sysctl -w net.ipv4.ip_forward=1
+          sudo iptables -I FORWARD -s 172.30.77.0/24 -j ACCEPT
+          sudo iptables -I FORWARD -d 172.30.77.0/24 -m conntrack --ctstate ESTABLISHED,RELATED -j ACCEPT
+          sudo iptables -t nat -A POSTROUTING -s 172.30.77.0/24 ! -d 172.30.77.0/24 -j MASQUERADE
+          install -d -m 0700 ~/.ssh
+          ssh-keygen -q -t ed25519 -N '' -f ~/.ssh/id_ed25519
+          on_host() { sudo kubewright lab exec -f lab/topology.yaml "node-$number" -- "$@"; }
+          for number in 1 2 3; do
+            on_host tee /etc/resolv.conf </run/systemd/resolve/resolv.conf
+            # debootstrap leaves out the updates, which every installed server has.
+            on_host sed -Ei 'p; s/ (noble|trixie) / \1-updates /' /etc/apt/sources.list
+            on_host apt-get update
+            on_host useradd --create-home --password '*' owner
+            echo 'owner ALL=(ALL) NOPASSWD: ALL' | on_host tee /etc/sudoers.d/owner
+            on_host runuser --login owner --command 'umask 077; mkdir .ssh; cat >.ssh/authorized_keys' <~/.ssh/id_ed25519.pub
+            ssh -o StrictHostKeyChecking=accept-new "owner@172.30.77.1$number" true
+          done
+      - run: kubewright init owner@172.30.77.11 owner@172.30.77.12 owner@172.30.77.13 && cat cluster.yaml
+      - run: kubewright up --yes
+      - run: kubewright plan --detailed-exitcode
+      - name: Restore a backup with the published etcd
+        run: |
+          openssl rand -hex 16 >passphrase
+          kubewright backup -o first.backup --passphrase-file passphrase
+          kubewright restore first.backup --passphrase-file passphrase --yes
+      - run: kubewright reset --yes
+      - if: failure()
+        run: |
+          for host in node-1 node-2 node-3; do
+            sudo kubewright lab exec -f lab/topology.yaml "$host" -- \
+              journalctl --no-pager --lines 300 -u etcd -u 'kube*' -u containerd
+          done
+
   cluster:
     needs: build
     strategy:
