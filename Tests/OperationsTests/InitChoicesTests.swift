@@ -17,7 +17,7 @@ import Values
     named address: String? = nil,
     routes: [String] = []
   ) throws -> NewCluster.Host {
-    let own = (addresses ?? ["eth0 192.0.2.\(number)/24"]).map { $0.split(separator: " ") }
+    let own = (addresses ?? ["eth0 192.168.2.\(number)/24"]).map { $0.split(separator: " ") }
     let lines =
       ["kubewright-networks 1", "route4 default dev eth0", "route6 default dev eth0"]
       + own.map { "address 2: \($0[0]) inet \($0[1]) scope global" }
@@ -131,13 +131,44 @@ import Values
   }
 
   @Test(arguments: [
-    ("192.0.2.2/24", nil, CNIType.bridge), ("198.51.100.2/24", nil, .flannel),
-    ("192.0.2.2/24", Cloud.aws, .flannel),
+    ("192.168.2.2/24", nil, CNIType.bridge), ("192.168.3.2/24", nil, .flannel),
+    ("192.168.2.2/24", Cloud.aws, .flannel),
   ])
   func flannelReplacesRoutesThatWouldNotWork(second: String, cloud: Cloud?, cni: CNIType) throws {
     var hosts = try [Self.host(1), Self.host(2, ["eth0 \(second)"])]
     hosts[1].facts.cloud = cloud
     #expect(try Self.spec(hosts).network.cni == cni)
+  }
+
+  /// The user names the public addresses, and each host has a `second` one.
+  @Test(arguments: [
+    ("eth1 10.0.0.N/24", "172.16.0.0/16", "10.0.0.2 vxlan", "private network 10.0.0.0/24"),
+    ("eth1 10.0.0.N/32", "10.0.0.0/16", "10.0.0.2 vxlan", "private network 10.0.0.0/16"),
+    ("eth1 fd07::N/64", "172.16.0.0/16", "fd07::2 vxlan", "private network fd07::/64"),
+    ("eth1 10.0.N.1/24", "172.16.0.0/16", "203.0.113.2 wireguard", "with WireGuard"),
+    ("eth0 10.10.0.N/16", "172.16.0.0/16", "203.0.113.2 wireguard", "with WireGuard"),
+    ("docker0 172.17.0.N/16", "172.16.0.0/16", "203.0.113.2 wireguard", "with WireGuard"),
+  ])
+  func podTrafficIsPrivateOrEncrypted(second: String, route: String, choice: String, note: String)
+    throws
+  {
+    let hosts: [NewCluster.Host] = try (1...2).map { number in
+      let own: [String] = ["eth0 203.0.113.\(number)/24", second.replacing("N", with: "\(number)")]
+      return try Self.host(number, own, named: "203.0.113.\(number)", routes: [route])
+    }
+    let spec = try Self.spec(hosts)
+    #expect(spec.network.cni == .flannel)
+    #expect("\(spec.hosts[1].nodeIP) \(spec.network.flannelBackend.rawValue)" == choice)
+    let cluster = try NewCluster(name: "a", release: KubernetesVersion(1, 34, 3), hosts: hosts)
+    #expect(cluster.text.contains(note))
+  }
+
+  @Test func aKernelWithoutWireGuardIsNamed() throws {
+    var hosts = try [Self.host(1, ["eth0 192.0.2.1/24"]), Self.host(2, ["eth0 203.0.113.2/24"])]
+    hosts[1].facts.lacksForProxy = ["wireguard"]
+    let cluster = try NewCluster(name: "a", release: KubernetesVersion(1, 34, 3), hosts: hosts)
+    #expect(cluster.spec.network.cni == .flannel && cluster.spec.network.flannelBackend == .vxlan)
+    #expect(cluster.text.contains("not encrypted") && cluster.text.contains("wireguard on host-2"))
   }
 
   @Test func hostsThatCannotFormAClusterAreRejected() throws {

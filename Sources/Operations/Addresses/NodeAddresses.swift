@@ -134,7 +134,7 @@ enum NodeAddresses {
   }
 
   /// Returns the addresses of each host that no other has: behind NAT, all may have 10.0.2.15.
-  private static func ownAddresses(of hosts: [Host]) -> [[Address]] {
+  static func ownAddresses(of hosts: [Host]) -> [[Address]] {
     var owners: [IPAddress: Int] = [:]
     for host in hosts {
       for address in Set(host.addresses.map(\.address)) {
@@ -155,7 +155,7 @@ enum NodeAddresses {
   /// Returns the first address of each interface, that of the default route first.
   ///
   /// Further addresses of an interface often move between hosts.
-  private static func mainAddresses(_ list: [Address]) -> [Address] {
+  static func mainAddresses(_ list: [Address]) -> [Address] {
     var seen: Set<String> = []
     let main = list.filter { seen.insert($0.interface).inserted }
     return main.filter(\.hasDefaultRoute) + main.filter { !$0.hasDefaultRoute }

@@ -33,15 +33,18 @@ package struct NewCluster: Sendable {
         ?? MachineChecks.architectureFault(of: host.argument, facts: host.facts, at: release)
     }
     guard faults.isEmpty else { throw Failures(faults) }
-    let addresses = try NodeAddresses.choose(
-      for: hosts.map {
-        NodeAddresses.Host(
-          name: $0.argument,
-          named: IPAddress($0.ssh.address),
-          addresses: $0.networks.addresses
-        )
-      }
-    )
+    let candidates: [NodeAddresses.Host] = hosts.map {
+      NodeAddresses.Host(
+        name: $0.argument,
+        named: IPAddress($0.ssh.address),
+        addresses: $0.networks.addresses
+      )
+    }
+    let obvious: [IPAddress] = try NodeAddresses.choose(for: candidates)
+    let shared: PrivateNetwork? =
+      obvious.contains(where: PrivateNetwork.isPublic)
+      ? PrivateNetwork.shared(by: candidates, knowing: hosts.map(\.networks.used)) : nil
+    let addresses: [IPAddress] = shared?.addresses ?? obvious
     let names = HostNames.choose(for: hosts.map { ($0.facts.hostname, $0.ssh.address) })
     var spec = SpecExample.spec(
       hosts: hosts.enumerated().map { index, host in
@@ -64,10 +67,7 @@ package struct NewCluster: Sendable {
     ].filter { $0.1 != $0.2 }.map { "\($0) get \($2), because the hosts use addresses in \($1)" }
 
     let facts = Dictionary(uniqueKeysWithValues: zip(names, hosts.map(\.facts)))
-    if let obstacle = PodNetworkObstacle(cluster: spec, facts: facts) {
-      spec.network.cni = .flannel
-      notes.append("the pod network is flannel, because \(Self.reason(of: obstacle))")
-    }
+    notes += Self.choosePodNetwork(of: &spec, facts: facts, in: shared?.network)
     let unable = zip(spec.hosts, hosts).compactMap { host, found in
       PolicyEnforcement.obstacle(on: host, facts: found.facts).map { "\(host.name): \($0)" }
     }
@@ -113,6 +113,43 @@ package struct NewCluster: Sendable {
       ["Written by `kubewright init`. Without hosts, that command explains all other keys."]
       + notes.map { "Note: \($0)." }
     return comments.map { "# \($0)\n" }.joined() + spec.textWithCommonLogin
+  }
+
+  /// Sets the pod network, and returns the notes about it.
+  ///
+  /// `shared` is the private network that has taken the place of public addresses.
+  private static func choosePodNetwork(
+    of spec: inout ClusterSpec,
+    facts: [String: HostFacts],
+    in shared: CIDR?
+  ) -> [String] {
+    if let shared {
+      spec.network.cni = .flannel
+      return [
+        "the nodes use their private network \(shared) instead of their public addresses",
+        "the pod network is flannel, because such networks often drop packets of pods",
+      ]
+    }
+    var notes: [String] = []
+    if let exposed = spec.hosts.first(where: { PrivateNetwork.isPublic($0.nodeIP) }) {
+      let cause: String = "\(exposed.name) has the public address \(exposed.nodeIP)"
+      let lacking: [String] = facts.filter { $0.value.lacksForProxy.contains("wireguard") }.keys
+        .sorted()
+      guard let first = lacking.first else {
+        spec.network.cni = .flannel
+        spec.network.flannelBackend = .wireguard
+        return ["the pod network is flannel with WireGuard, because \(cause)"]
+      }
+      notes.append(
+        "pod traffic is not encrypted although \(cause): install the kernel module wireguard on "
+          + "\(first), and write this file again before the first `up`"
+      )
+    }
+    if let obstacle = PodNetworkObstacle(cluster: spec, facts: facts) {
+      spec.network.cni = .flannel
+      notes.append("the pod network is flannel, because \(reason(of: obstacle))")
+    }
+    return notes
   }
 
   private static func reason(of obstacle: PodNetworkObstacle) -> String {
