@@ -54,6 +54,7 @@ import Values
       done
       ip6tables -A INPUT -p ipv6-icmp -j ACCEPT
       iptables \(own)
+      \(isDetected ? ":" : "ip6tables -A INPUT -j ACCEPT")
       iptables -A INPUT -j REJECT --reject-with icmp-host-prohibited
       ip6tables -A INPUT -j REJECT --reject-with icmp6-adm-prohibited
       echo 0 >/proc/sys/net/ipv4/icmp_ratelimit
@@ -157,6 +158,28 @@ import Values
       from: expected.keys.sorted(),
       own: "-A INPUT -p tcp --dport 22 -j ACCEPT",
       ports: "4240 5473 9100"
+    )
+    #expect(reached == expected)
+  }
+
+  @Test func withoutAFirewallPortsCloseInBothFamilies() async throws {
+    var fixture = Fixture(Minor(1, 34))
+    fixture.cluster.network.cni = .cilium
+    fixture.cluster.network.clusterPorts = [ClusterPort(6000...7000)]
+    fixture.cluster.network.trustedSources = [try #require(CIDR("fd00:3::/64"))]
+    let address = PerFamily(IPAddress(raw: 0x0A00_0032))
+    fixture.otherNodes = [OtherNode(name: "other", address: address, podSubnet: nil)]
+    let all = "4240 6000 6443"
+    let expected = [
+      "10.0.0.13": all, "10.0.0.50": all, "fd00:3::1": all, "10.0.0.99": "6443",
+      "fd00:2::1": "6443",
+    ]
+    let reached = try await Self.reached(
+      fixture,
+      from: expected.keys.sorted(),
+      own: "-A INPUT -j ACCEPT",
+      ports: all,
+      isDetected: false
     )
     #expect(reached == expected)
   }

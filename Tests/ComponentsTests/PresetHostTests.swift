@@ -9,14 +9,22 @@ import Values
 
 struct PresetHostTests {
   @Test(arguments: [CNIType.cilium, .calico])
-  func changingToAPresetChangesNoFile(cni: CNIType) throws {
+  func changingToAPresetChangesOnlyFilterRules(cni: CNIType) throws {
     var fixture = Fixture(Minor(1, 34))
     fixture.cluster.network.cni = .none
     let before = try fixture.resources("alpha")
     fixture.cluster.network.cni = cni
     let after = try fixture.resources("alpha")
-    #expect(after.map(\.resource.id) == before.map(\.resource.id))
-    #expect(after.files.map(\.bytes) == before.files.map(\.bytes))
+    #expect(Set(after.map(\.resource.id)).isSuperset(of: before.map(\.resource.id)))
+    let changed: [String] = after.files.filter { before.file($0.path)?.bytes != $0.bytes }.map(
+      \.path
+    )
+    let units: String = "/etc/systemd/system/kubewright-routes"
+    let expected: Set<String> = [
+      "\(units).service",
+      "/usr/local/libexec/kubewright-network", "/usr/local/libexec/kubewright-nodes",
+    ]
+    #expect(Set(changed) == expected)
     let paths = after.flatMap { item -> [String] in
       guard case .footprint(let footprint) = item.resource else { return [] }
       return footprint.networkPaths

@@ -21,7 +21,9 @@ import Values
         var survey = try await living.survey()
         try survey.addPodSubnets(state)
         try state.record(otherNodes: survey.otherNodes)
-        return survey.otherNodes.map { "\($0.name) \($0.podSubnet) \($0.address)" }
+        return survey.otherNodes.map {
+          "\($0.name) \($0.podSubnet?.description ?? "none") \($0.address)"
+        }
       }
       try living.list(nodes: ["a": 1, "b": 2, "gone": 9])
       let gone = ["gone 10.244.9.0/24 10.0.0.9"]

@@ -34,7 +34,9 @@ enum FirewallExplanation {
     }
     guard facts.filtersInput else {
       return ["\(name) does not filter incoming traffic, so Kubewright opens no ports there."]
-        + (context.portsToOpen.isEmpty ? [] : ["  Only the cluster reaches the ports of metrics."])
+        + context.portsToOpen.filter(context.cluster.closes).map {
+          "  Only the cluster reaches \($0.transport) \($0.range())."
+        }
     }
     let version = facts.firewalld.map { "firewalld \($0.version)" } ?? ""
     switch Firewalld.method(facts) {

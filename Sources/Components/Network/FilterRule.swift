@@ -18,6 +18,8 @@ struct FilterRule {
   var source: CIDR?
   /// The interface at which packets arrive; no rule of firewalld has one.
   var interface: String?
+  /// The interface at which packets leave; likewise.
+  var exit: String?
   var destination: CIDR?
   var port: OpenPort?
   /// Whether it is for the packets of keepalived, which have no port.
@@ -40,6 +42,7 @@ struct FilterRule {
     var words: [String] = []
     if let source { words.append("-s \(source)") }
     if let interface { words.append("-i \(interface)") }
+    if let name = self.exit { words.append("-o \(name)") }
     if let destination { words.append("-d \(destination)") }
     if let port { words.append("-p \(port.transport) --dport \(port.range(":"))") }
     if isVRRP { words.append("-p 112") }

@@ -66,7 +66,7 @@ enum Flannel: PodNetworkFiles {
     return [
       // It creates its key in /run/flannel, and restricts the file only afterwards.
       ("UMask", "0077"),
-      // At SIGTERM it deletes the tunnel, and pods' packets take the default route unencrypted.
+      // At SIGTERM it deletes the tunnel, and pods no longer reach other nodes.
       ("KillSignal", "SIGKILL"), ("SuccessExitStatus", "SIGKILL"),
     ]
   }

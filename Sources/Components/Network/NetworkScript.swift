@@ -19,7 +19,7 @@ struct NetworkScript {
 
   /// Whether it can say what of it is in force: rules and routes that somebody else may take away.
   static func checks(_ context: HostContext) -> Bool {
-    checksRoutes(context) || !filters(context).isEmpty
+    checksRoutes(context) || !filters(context).isEmpty || TunnelOnly.applies(context)
   }
 
   private static func checksRoutes(_ context: HostContext) -> Bool {
@@ -31,7 +31,13 @@ struct NetworkScript {
     let filters = Self.filters(families[0])
     // In the order of starting.
     var filtering = (context.needsNodeList ? ["nodes"] : []) + (filters.isEmpty ? [] : ["filters"])
+    if TunnelOnly.applies(context) { filtering.insert("fallback", at: 0) }
+    if families.count == 1, context.needsNodeList { filtering.append("other_family") }
     if KubeRouter.runs(context) { filtering.append("router") }
+    // Tunnels and pods outlive this unit at a shutdown.
+    let staying: String =
+      PodRoutes.guardsPods(context)
+      ? "    [ \"$(systemctl is-system-running 2>/dev/null)\" != stopping ] || exit 0\n" : ""
     let guarding = KubeRouter.runs(context) ? "  guard) guard ;;\n" : ""
     let checked =
       filtering.map { "check_\($0)" }
@@ -53,10 +59,10 @@ struct NetworkScript {
       \(started.map { "    start_\($0)" }.joined(separator: "\n"))
           ;;
         stop)
-      \(parts.reversed().map { "    stop_\($0)" }.joined(separator: "\n"))
+      \(staying)\(parts.reversed().map { "    stop_\($0)" }.joined(separator: "\n"))
           ;;
       \(checked.isEmpty ? "" : "  check)\n    \(checked.joined(separator: " && "))\n    ;;\n"
-        + "  mend) \"$0\" check || exec \"$0\" start ;;\n")\
+        + Self.mending(context))\
       \(guarding)\
         *)
           echo "usage: $0 start|stop\(checked.isEmpty ? "" : "|check|mend")" >&2
@@ -67,6 +73,17 @@ struct NetworkScript {
       """
   }
 
+  /// Returns the cases for the timer, which also admits the new peers of a tunnel.
+  private static func mending(_ context: HostContext) -> String {
+    let mend: String = "  mend) \"$0\" check || exec \"$0\" start"
+    guard context.portsToOpen.contains(where: { $0.clients == .tunnelEnds }) else {
+      return "\(mend) ;;\n"
+    }
+    let families: [String] = context.byFamily.count == 1 ? [""] : [" first", " second"]
+    let calls: String = families.map { "; \"$0\" peers\($0)" }.joined()
+    return "\(mend)\(calls) ;;\n  peers) start_nodes ;;\n"
+  }
+
   /// The functions for one IP family.
   private static func functions(_ context: HostContext, isOnly: Bool) -> String {
     let filters = filters(context).map { filter in
@@ -74,7 +91,10 @@ struct NetworkScript {
       filter.rules = filter.rules.flatMap { PortLimits.rules(for: $0, context) }
       return filter
     }
-    var filtering = filters.isEmpty ? [] : [filterFunctions(filters)]
+    var filtering: [String] =
+      filters.isEmpty ? [] : [filterFunctions(filters + TunnelOnly.filters(context))]
+    if TunnelOnly.applies(context) { filtering.append(TunnelOnly.functions(context)) }
+    if isOnly, context.needsNodeList { filtering.append(PortLimits.otherFamilyFunctions(context)) }
     if KubeRouter.runs(context) { filtering.append(KubeRouter.functions(beside: filters, context)) }
     // Each family has a policy of its own.
     let record =
@@ -235,66 +255,5 @@ struct NetworkScript {
       )
     }
     return filters
-  }
-
-  /// The functions for the chain of nodes, which the host fills from the list that all hosts share.
-  private static func nodeFunctions(_ context: HostContext) -> String {
-    let list = Layout.nodeList
-    return """
-      nodes() { grep -\(context.cluster.network.isIPv6 ? "" : "v")F : \(list); }
-
-      \(Shell.library(PackageResources.node_rules_sh))
-
-      """
-  }
-
-  private static func filterFunctions(_ filters: [FilterTable]) -> String {
-    let tables = ["filter", "nat"].compactMap { table -> String? in
-      let chains = filters.filter { $0.table == table }
-      guard !chains.isEmpty else { return nil }
-      let declared = chains.map { ":\($0.chain) - [0:0]" }
-      let rules = chains.flatMap { filter in
-        filter.rules.map { "-A \(filter.chain) \($0.iptables)" }
-      }
-      return (["*\(table)"] + declared + rules + ["COMMIT"]).joined(separator: "\n")
-    }
-    let jumps = filters.map { "  jump \($0.table) \($0.parent) \($0.chain)" }
-    let held = filters.flatMap { filter in
-      ["  held \(filter.table) \(filter.parent) -j \(filter.chain) || return 1"]
-        + filter.rules.map {
-          "  held \(filter.table) \(filter.chain) \($0.iptables) || return 1"
-        }
-    }
-    let removals = filters.map { "  drop \($0.table) \($0.parent) \($0.chain)" }
-    return """
-      # Declaring a chain empties it; a table changes whole or not at all.
-      rules() {
-        cat <<'EOF'
-      \(tables.joined(separator: "\n"))
-      EOF
-      }
-
-      \(Shell.library(PackageResources.filter_rules_sh))
-
-      start_filters() {
-        rules | restore
-      \(jumps.joined(separator: "\n"))
-      }
-
-      held() {
-        table=$1 chain=$2
-        shift 2
-        $iptables -w -t "$table" -C "$chain" "$@" 2>/dev/null || { echo "$chain lacks $*"; return 1; }
-      }
-
-      check_filters() {
-      \(held.joined(separator: "\n"))
-      }
-
-      stop_filters() {
-      \(removals.joined(separator: "\n"))
-      }
-
-      """
   }
 }

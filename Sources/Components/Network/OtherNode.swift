@@ -5,13 +5,14 @@ package import Values
 
 /// A node of the cluster that is not a host of the spec, such as a worker that left it.
 ///
-/// It still runs pods, so all hosts need a route to them.
+/// It still runs pods, so all hosts need a route to them, and admit its tunnel.
 package struct OtherNode: Sendable, Equatable, Codable {
   package var name: String
   package var address: PerFamily<IPAddress>
-  package var podSubnet: PerFamily<CIDR>
+  /// nil if its pod network assigns addresses by itself.
+  package var podSubnet: PerFamily<CIDR>?
 
-  package init(name: String, address: PerFamily<IPAddress>, podSubnet: PerFamily<CIDR>) {
+  package init(name: String, address: PerFamily<IPAddress>, podSubnet: PerFamily<CIDR>?) {
     self.name = name
     self.address = address
     self.podSubnet = podSubnet

@@ -6,11 +6,12 @@ import Spec
 import Values
 
 /// Routes to the pods of other nodes, and firewall rules: they allow the traffic of pods, protect
-/// etcd from pods, and open the cluster's ports if the host filters incoming traffic.
+/// etcd from pods, close ports without authentication, and open the cluster's ports in a firewall.
 ///
 /// A unit adds them at each boot. The script removes only its own.
 package enum PodRoutes: Component {
   package static let unit = "kubewright-routes.service"
+  package static let scriptPath: String = Layout.networkScript
 
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
     guard isNeeded(context) else { return [] }
@@ -84,11 +85,25 @@ package enum PodRoutes: Component {
       || !context.portsToOpen.isEmpty || isOurs && context.needsNodeList
   }
 
+  /// Whether the rules must be in force as long as the host has pods or a tunnel.
+  static func guardsPods(_ context: HostContext) -> Bool {
+    TunnelOnly.applies(context) || !context.closedWildcardPorts.isEmpty
+  }
+
+  /// Returns the units that open ports without authentication, or start pods that do.
+  private static func guardedUnits(_ context: HostContext) -> [String] {
+    let hasMetrics: Bool = context.cluster.showsMetrics || !context.closingPorts.isEmpty
+    var units: [String] = hasMetrics ? ["etcd.service", "kube-proxy.service"] : []
+    guard guardsPods(context) else { return units }
+    if let daemon = context.cluster.network.podNetwork?.daemon { units.append(daemon.unit) }
+    return units + ["kubelet.service"]
+  }
+
   /// Returns the stage, because ports must be open before other hosts connect to them.
   ///
   /// Hosts that are not nodes must not be in the stage `workers`, which waits for nodes.
   private static func stage(_ context: HostContext) -> Stage {
-    if !context.portsToOpen.isEmpty { return .prepare }
+    if !context.portsToOpen.isEmpty || TunnelOnly.applies(context) { return .prepare }
     if context.isWorker { return .workers }
     return context.isControlPlane ? .controlPlane : .etcd
   }
@@ -100,9 +115,7 @@ package enum PodRoutes: Component {
       // Docker sets a policy when it starts, and firewalld clears the tables.
       after: ["network-online.target", "docker.service"]
         + (context.facts.firewalld == nil ? [] : ["firewalld.service"]),
-      // Their metrics have no authentication.
-      before: context.cluster.showsMetrics || !context.closingPorts.isEmpty
-        ? ["etcd.service", "kube-proxy.service"] : [],
+      before: guardedUnits(context),
       wants: ["network-online.target"],
       command: [Layout.networkScript, "start"],
       service: [

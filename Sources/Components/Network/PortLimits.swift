@@ -4,11 +4,11 @@ package import Facts
 package import Spec
 import Values
 
-/// Limits the ports that Kubewright opens in a host's firewall to their clients.
+/// Limits the ports that Kubewright opens to their clients.
 ///
-/// The user's own rules decide about other sources. But firewalld opens these ports for all, as it
-/// would have to reload for each new node; there, our chain drops other sources. A packet must pass
-/// both.
+/// At a port without authentication, our chain drops other sources on every host. At the others,
+/// the user's own rules decide. But firewalld opens ports for all, as it would have to reload for
+/// each new node; there, our chain drops other sources too. A packet must pass both.
 enum PortLimits {
   /// Returns the rules that take the place of `rule`, for the one IP family of `context`.
   static func rules(for rule: FilterRule, _ context: HostContext) -> [FilterRule] {
@@ -28,23 +28,76 @@ enum PortLimits {
     case .anyone: return [rule]
     case .servers: return accepting(context.shared.sources.servers + trusted) + others
     case .cluster: return accepting([pods] + trusted) + [nodes] + others
-    case .members:
-      return accepting(context.cluster.isEKS ? trusted : [pods] + trusted) + [nodes] + others
-    case .clusterAlone: return accepting([pods] + trusted) + [nodes, drop]
-    case .tunnelEnds: return [nodes, drop]
+    case .members where context.cluster.isEKS: return accepting(trusted) + [nodes] + others
+    case .members, .clusterAlone: return accepting([pods] + trusted) + [nodes, drop]
+    case .tunnelEnds:
+      // Users name sources to get them through a firewall to etcd, which must not open the tunnel.
+      return (context.facts.filtersInput ? [] : accepting(trusted)) + [nodes, drop]
     }
+  }
+
+  /// Returns the network script's functions for the IP family that the cluster does not use.
+  static func otherFamilyFunctions(_ context: HostContext) -> String {
+    let network: NetworkSpec = context.cluster.network
+    let trusted: [CIDR] = network.trustedSources.filter { $0.family != network.podCIDR.family }
+    let closed: [OpenPort] = context.closedWildcardPorts
+    var rules: [FilterRule] = []
+    for port in context.portsToOpen where closed.contains(where: port.overlaps) {
+      rules.append(FilterRule(port: port, verdict: closed.contains(port) ? .drop : .leave))
+    }
+    if !rules.isEmpty {
+      let exempt: [FilterRule] = trusted.map { FilterRule(source: $0, verdict: .leave) }
+      rules = [FilterRule(interface: "lo", verdict: .leave)] + exempt + rules
+    }
+    let lines: String = rules.map { "\($0.iptables)\n" }.joined()
+    return """
+      other_iptables=\(network.isIPv6 ? "iptables" : "ip6tables")
+
+      other_rules() {
+        cat <<'EOF'
+      \(lines)EOF
+      }
+
+      \(Shell.library(PackageResources.other_family_sh))
+
+      """
   }
 }
 
 extension ClusterSpec {
-  /// Returns the ports of metrics that the spec no longer has, and at which a service still listens.
+  /// Whether some host has rules against strangers even without a firewall.
+  package var closesPorts: Bool {
+    hosts.contains { openPorts(of: $0).contains(where: closes) }
+  }
+
+  /// Whether only the cluster reaches `port`, with or without a firewall.
+  func closes(_ port: OpenPort) -> Bool {
+    switch port.clients {
+    case .anyone, .servers, .cluster: false
+    case .members: !isEKS
+    case .clusterAlone, .tunnelEnds: true
+    }
+  }
+
+  /// Returns the ports that strangers no longer reach when `host` gets new rules.
+  ///
+  /// `script` is its present network script. Metrics do not listen before they have their rules.
+  package func newlyClosedPorts(of host: HostSpec, after script: String) -> [OpenPort] {
+    openPorts(of: host).filter { port in
+      closes(port) && port.clients != .clusterAlone
+        && !script.contains("INPUT \(FilterRule(port: port, verdict: .drop).iptables)")
+    }
+  }
+
+  /// Returns the ports of metrics and tunnels that the spec no longer has, and that still listen.
   ///
   /// They keep their rules until a later plan finds them closed.
   package func closingPorts(of host: HostSpec, _ facts: HostFacts?) -> [OpenPort] {
-    guard let guarded = facts?.guardedPorts else { return [] }
+    guard !isEKS, let guarded = facts?.guardedPorts else { return [] }
     let wanted = openPorts(of: host)
-    return HostService.metricsPorts.filter {
-      guarded.contains($0.ports.lowerBound) && !wanted.contains($0)
+    return (HostService.metricsPorts + OpenPort.formerTunnels).filter { port in
+      guarded.contains(port.ports.lowerBound)
+        && !wanted.contains { $0.ports == port.ports && $0.isUDP == port.isUDP }
     }
   }
 }
@@ -54,13 +107,18 @@ extension HostContext {
   ///
   /// If it does not filter incoming traffic, they are only those that others must not reach.
   var portsToOpen: [OpenPort] {
-    guard facts.filtersInput || cluster.showsMetrics else { return closingPorts }
     var serving = host
     serving.roles = host.servedRoles(by: facts)
-    let ports = cluster.openPorts(of: serving).filter {
-      facts.filtersInput || $0.clients == .clusterAlone
-    }
+    let all: [OpenPort] = cluster.openPorts(of: serving)
+    let closed: [OpenPort] = all.filter(cluster.closes)
+    // A range of `clusterPorts` must not close the API.
+    let ports: [OpenPort] = all.filter { facts.filtersInput || closed.contains(where: $0.overlaps) }
     return ports + closingPorts.filter { !ports.contains($0) }
+  }
+
+  /// The ports that only the cluster reaches, and that may listen at all addresses of the host.
+  var closedWildcardPorts: [OpenPort] {
+    portsToOpen.filter { cluster.closes($0) && $0.clients != .clusterAlone }
   }
 
   var closingPorts: [OpenPort] { cluster.closingPorts(of: host, facts) }

@@ -16,7 +16,7 @@ package struct SharedFiles: Sendable {
   /// The addresses of etcd's members.
   let members: [IPAddress]
   let sources: ClusterSources
-  /// The addresses of all hosts and other nodes, for hosts with a firewall.
+  /// The addresses of all hosts and other nodes, for hosts that limit ports to them.
   let nodeList: Resource
 
   /// `podSubnets` are those of the hosts, by name; `otherNodes` are not hosts of the spec.
@@ -55,9 +55,9 @@ package struct SharedFiles: Sendable {
       return
     }
     // Also of hosts that are no workers: one that loses the role has pods until they have moved.
-    let nodes =
+    let nodes: [(PerFamily<CIDR>, PerFamily<IPAddress>)] =
       cluster.hosts.compactMap { host in podSubnets[host.name].map { ($0, host.nodeIPs) } }
-      + otherNodes.map { ($0.podSubnet, $0.address) }
+      + otherNodes.compactMap { node in node.podSubnet.map { ($0, node.address) } }
     podRoutes = .file(
       File(
         path: Layout.podRoutes,

@@ -188,10 +188,10 @@ extension Survey {
       gone: gone.filter { !known.contains($0) } + gone.filter(known.contains)
     )
     let nodes = running?.nodes?.compactMap { node -> OtherNode? in
-      guard let address = node.address, let subnet = node.podSubnet else { return nil }
-      return OtherNode(name: node.name, address: address, podSubnet: subnet)
+      guard let address = node.address else { return nil }
+      return OtherNode(name: node.name, address: address, podSubnet: node.podSubnet)
     }
     // While no API server answers, the recorded nodes keep their routes.
-    otherNodes = isInstalled ? cluster.otherNodes(in: nodes ?? record.otherNodes) : []
+    otherNodes = cluster.otherNodes(in: nodes ?? (isInstalled ? record.otherNodes : []))
   }
 }

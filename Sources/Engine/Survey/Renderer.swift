@@ -34,7 +34,7 @@ package struct Renderer: Sendable {
     let hasOutage = !survey.outage.isEmpty
     // Firewalls also stay open for hosts that this run does not read.
     let isPartial = facts.count < cluster.hosts.count + formerHosts.count
-    let hasRules = cluster.showsMetrics || facts.values.contains(where: \.hasFirewall)
+    let hasRules = cluster.closesPorts || facts.values.contains(where: \.hasFirewall)
     let recorded = isPartial && hasRules ? try state.facts() : [:]
     let shared = SharedFiles(
       cluster,

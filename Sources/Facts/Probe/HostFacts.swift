@@ -126,7 +126,7 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var delaysShutdown: Bool?
   /// The units of etcd and the API server in the host's manifest; nil if it has neither.
   package var serverUnits: [String]?
-  /// The TCP ports that Kubewright's rules close to strangers, and at which a program listens for
+  /// The ports that Kubewright's rules close to strangers, and at which a program listens for
   /// other machines; nil if there are none.
   package var guardedPorts: [Int]?
   /// What others have set up on the host; nil in facts that an earlier version recorded.

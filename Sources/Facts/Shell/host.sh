@@ -172,9 +172,9 @@ listening() {
 # there at another address than 127.0.0.1.
 guarded_ports() {
   [ -f "$network_script" ] || return 0
-  ports=$(sed -n 's/^-A KUBEWRIGHT-INPUT -p tcp --dport \([0-9]*\) -j DROP$/\1/p' "$network_script" | sort -u)
+  ports=$(sed -n 's/^-A KUBEWRIGHT-INPUT -p ... --dport \([0-9]*\) -j DROP$/\1/p' "$network_script" | sort -u)
   [ -n "$ports" ] || return 0
-  sockets=$(grep -hs ':0000 0A ' /proc/net/tcp /proc/net/tcp6 | grep -v ' 0100007F:')
+  sockets=$(grep -hs ':0000 0[A7] ' /proc/net/tcp /proc/net/tcp6 /proc/net/udp /proc/net/udp6 | grep -v ' 0100007F:')
   printf guarded
   for port in $ports; do
     case $sockets in *":$(printf %04X "$port") "*) printf ' %s' "$port" ;; esac

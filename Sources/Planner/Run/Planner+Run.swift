@@ -94,6 +94,7 @@ extension Planner {
     plan.skippedObjects = survey.skippedObjects.map(\.description)
     plan.skippedHosts = survey.skipped.keys.sorted()
     plan.warnings = MachineChecks.warnings(survey) + survey.warnings
+    plan.warnings += NewPortLimits.warnings(survey)
     for host in etcd?.unhealthy ?? [] {
       plan.warnings.append("etcd is not healthy on \(host): run `kubewright status`")
     }
@@ -115,7 +116,7 @@ extension Planner {
     // Firewalls and keepalived still count a host that stops being a server during the plan.
     let leavesPortsOpen =
       (survey.facts.values.contains(where: \.hasFirewall)
-        || survey.cluster.controlPlane.virtualIP != nil || survey.cluster.showsMetrics)
+        || survey.cluster.controlPlane.virtualIP != nil || survey.cluster.closesPorts)
       && survey.cluster.hosts.contains { $0.servedRoles(by: survey.facts[$0.name]) != $0.roles }
       || survey.cluster.hosts.contains {
         !survey.cluster.closingPorts(of: $0, survey.facts[$0.name]).isEmpty

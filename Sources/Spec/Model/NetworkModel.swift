@@ -28,11 +28,11 @@ enum NetworkModel {
       \.network.trustedSources,
       .distinct(.network(example: "192.0.2.8/32"))
     ) {
-      "Networks outside the cluster that may connect to etcd and the kubelets, such as those of "
-        + "your monitoring. It matters only on hosts with a firewall."
+      "Networks outside the cluster that may connect to the ports that only the cluster reaches, "
+        + "such as those of your monitoring."
     },
     .defaulted("clusterPorts", \.network.clusterPorts, .distinct(.clusterPort)) {
-      "Further ports that the hosts' firewalls open for hosts, pods and `trustedSources`."
+      "Further ports that only hosts, pods and `trustedSources` reach; firewalls open them."
     },
     .optional(
       "mtu",

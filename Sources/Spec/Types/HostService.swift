@@ -69,6 +69,8 @@ package struct OpenPort: Sendable, Hashable {
     /// All hosts and pods: a pod reaches another node from the address of its own node.
     case cluster
     /// All hosts and `podCIDR`, also if the user's pod network may have other addresses.
+    ///
+    /// Others never connect, except with EKS, whose nodes Kubewright does not know.
     case members
     /// All hosts and pods, and never anybody else, also on hosts without a firewall.
     case clusterAlone
@@ -100,6 +102,15 @@ package struct OpenPort: Sendable, Hashable {
     clients: .cluster,
     use: "the kubelet, from hosts of the control plane, and from pods that collect metrics"
   )
+
+  /// The ports of VXLAN, which the kernel keeps open after a pod network has stopped.
+  package static let formerTunnels: [Self] = [8472, 4789].map { (port: Int) -> Self in
+    Self(ports: port...port, isUDP: true, clients: .tunnelEnds, use: "a former VXLAN tunnel")
+  }
+
+  package func overlaps(_ other: Self) -> Bool {
+    isUDP == other.isUDP && ports.overlaps(other.ports)
+  }
 
   fileprivate static func api(_ port: Int) -> Self {
     Self(ports: port...port, use: "the API, from all hosts, pods and clients")
