@@ -82,7 +82,17 @@ package struct Catalog: Sendable {
   ///
   /// Caches, mirrors and bundles without internet access may have nothing else.
   package func former(_ key: FactKey, at minor: Minor) -> String? {
-    key.steps.last { Minor(1, $0.since) <= minor }?.former
+    formerValues(key, at: minor).first
+  }
+
+  /// Returns all values that earlier versions of Kubewright used at `minor`, newest first.
+  package func formerValues(_ key: FactKey, at minor: Minor) -> [String] {
+    key.steps.last { Minor(1, $0.since) <= minor }?.former ?? []
+  }
+
+  /// Returns the fact's values at all supported minors.
+  package func values(_ key: FactKey) -> [String] {
+    minors.map { fact(key, at: $0) }
   }
 
   /// Returns the fact's value at `minor` as a release.

@@ -105,16 +105,17 @@ struct AvailabilityTests {
     }
   }
 
-  /// The releases that members must run on the way from one to another.
+  /// On the way from one release to another, members must run the etcd of Kubernetes 1.`stop`.
   @Test(arguments: [
     ("3.5.32", "3.6.5", nil), ("3.6.5", "3.6.8", nil), ("3.6.8", "3.5.26", nil),
-    ("3.4.23", "3.5.9", nil), ("3.5.26", "3.6.5", "3.5.33"), ("3.4.23", "3.6.5", "3.5.33"),
-    ("3.3.17", "3.6.5", "3.4.13"), ("3.6.8", "3.7.0", "3.6.14"), ("3.6.11", "3.7.0", nil),
-    ("3.2.24", "3.4.3", "3.3.17"),
+    ("3.4.23", "3.5.9", nil), ("3.5.26", "3.6.5", 33), ("3.4.23", "3.6.5", 33),
+    ("3.3.17", "3.6.5", 19), ("3.6.8", "3.7.0", 36), ("3.6.11", "3.7.0", nil),
+    ("3.2.24", "3.4.3", 16),
   ])
-  func etcdStop(running: String, wanted: String, stop: String?) throws {
+  func etcdStop(running: String, wanted: String, stop: Int?) throws {
     let running = try #require(KubernetesVersion(running))
     let wanted = try #require(KubernetesVersion(wanted))
-    #expect(catalog.etcdStop(from: running, to: wanted) == stop.flatMap(KubernetesVersion.init))
+    let usual: KubernetesVersion? = stop.map { catalog.release(.etcdVersion, at: Minor(1, $0)) }
+    #expect(catalog.etcdStop(from: running, to: wanted) == usual)
   }
 }

@@ -39,7 +39,7 @@ struct FactTests {
   }
 
   @Test(arguments: [
-    (FactKey.etcdVersion, 11, "3.2.18"), (.etcdVersion, 20, "3.4.13"), (.etcdVersion, 36, "3.6.14"),
+    (FactKey.etcdVersion, 11, "3.2.18"), (.etcdVersion, 20, "3.4.13"),
     (.cniPluginsVersion, 20, "0.8.7"), (.pauseImage, 20, "k8s.gcr.io/pause:3.2"),
     (.pauseImage, 24, "k8s.gcr.io/pause:3.7"), (.pauseImage, 25, "registry.k8s.io/pause:3.8"),
     (.encryptionFlag, 12, "experimental-encryption-provider-config"),

@@ -25,6 +25,16 @@ struct PublicationTests {
     for url in catalog.crioRepositories { #expect(catalog.publication(of: url) != nil, "\(url)") }
   }
 
+  @Test func everyChartHasEvidence() {
+    for preset in Preset.all {
+      for release in preset.releases {
+        for version in Set(catalog.values(release.version)) where !version.isEmpty {
+          #expect(preset.publication(ofChart: release.chart, version: version) != nil, "\(version)")
+        }
+      }
+    }
+  }
+
   /// A new fact must not escape these tests.
   @Test(arguments: FactKey.allCases)
   func factsThatNameImagesAreListed(key: FactKey) {
@@ -51,8 +61,9 @@ struct PublicationTests {
   /// A member does not start with the data of a newer minor.
   @Test func aFormerEtcdHasTheSameMinor() {
     for step in FactKey.etcdVersion.steps {
-      let former = KubernetesVersion(step.former ?? step.value)
-      #expect(former?.minor == KubernetesVersion(step.value)?.minor)
+      for former in step.former {
+        #expect(KubernetesVersion(former)?.minor == KubernetesVersion(step.value)?.minor)
+      }
     }
   }
 }

@@ -127,6 +127,8 @@ import Values
     try Self.expect(.nothing, file) { $0.network.cni = .cilium }
     try Self.expect(.refuses("another pod network"), file) { $0.network.cni = .calico }
     try Self.expect(.warns("too old for Cilium"), "kernel 5.4.0") { $0.network.cni = .cilium }
+    try Self.expect(.warns("no BTF"), "lacks-btf yes") { $0.network.cni = .cilium }
+    try Self.expect(.nothing, "lacks-btf yes") { $0.network.cni = .calico }
   }
 
   @Test func theSpecCanResolveAConflict() throws {

@@ -20,17 +20,17 @@ package enum FactKey: String, Sendable, CaseIterable {
   case localPathProvisionerImage
   /// An image with BusyBox, for test pods and for the helper of local-path-provisioner.
   case testImage
-  /// flanneld: `0.27.4`.
+  /// The release of flanneld.
   case flannelVersion
-  /// flannel's CNI plugin: `1.9.1-flannel1`.
+  /// flannel's CNI plugin, with a suffix such as `-flannel1`.
   case flannelPluginVersion
-  /// kube-router: `2.11.1`.
+  /// The release of kube-router.
   case kubeRouterVersion
   /// The oldest containerd that serves the CRI that the kubelet needs: `1.6.0`.
   case containerdMinimum
-  /// The containerd that Kubewright installs from its project: `2.3.7`.
+  /// The containerd that Kubewright installs from its project.
   case containerdVersion
-  /// The runc for it: `1.5.3`.
+  /// The runc for it.
   case runcVersion
   /// The oldest kernel that Kubernetes is tested with: `4.19.0`.
   case kernelMinimum
@@ -78,11 +78,11 @@ package enum FactKey: String, Sendable, CaseIterable {
   case ecrCredentialProviderVersion
   /// The default runtime of CRI-O: `runc` or `crun`.
   case crioDefaultRuntime
-  /// The Kata Containers that Kubewright installs: `4.2.0`; empty where none works.
+  /// The Kata Containers that Kubewright installs; empty where none works.
   case kataVersion
   /// The gVisor that Kubewright installs: `20261012.0`.
   case gvisorVersion
-  /// The Helm that renders charts on the operator's machine: `4.2.0`.
+  /// The Helm that renders charts on the operator's machine.
   case helmVersion
   /// The versions of the presets' charts; empty for minors that are too old.
   case ciliumChart
@@ -96,8 +96,8 @@ package enum FactKey: String, Sendable, CaseIterable {
 struct FactStep: Sendable {
   let since: Int
   let value: String
-  /// The value that earlier versions of Kubewright used.
-  let former: String?
+  /// The values that earlier versions of Kubewright used, newest first.
+  let former: [String]
   let source: String
 }
 
@@ -121,7 +121,7 @@ extension FactKey {
       if line.hasPrefix(" ") {
         let since = Int(words[0].dropFirst("1.".count)) ?? 0
         let value = words.count > 1 ? words[1] : ""
-        let former = words.count == 4 && words[2] == "was" ? words[3] : nil
+        let former: [String] = Array(words.dropFirst(3))
         table[fact, default: []].append(
           FactStep(since: since, value: value, former: former, source: source ?? usual)
         )

@@ -9,6 +9,7 @@ extension Preset {
   package static let cilium = Preset(
     title: "Cilium",
     repository: "https://helm.cilium.io",
+    project: "cilium/cilium",
     namespace: "kube-system",
     releases: [
       Release(
@@ -23,6 +24,8 @@ extension Preset {
     ports: [.tcp(4240, "health checks"), .tcp(4244, "Hubble"), .tunnel(8472, "VXLAN")],
     replacesProxy: true,
     oldestKernel: Minor(5, 10),
+    // cilium/cilium#48778
+    needsBTF: true,
     architectures: [.amd64, .arm64],
     remains: Remains(
       interfaces: ["cilium_*", "lxc_health"],
@@ -40,6 +43,7 @@ extension Preset {
   package static let calico = Preset(
     title: "Calico",
     repository: "https://docs.tigera.io/calico/charts",
+    project: "projectcalico/calico",
     namespace: "tigera-operator",
     isPrivileged: true,
     releases: [
@@ -75,13 +79,15 @@ extension Preset {
     ),
     outages: [
       Outage(kind: "Deployment", name: "tigera-operator", effect: "pods lose their network")
-    ]
+    ],
+    agent: "calico-system/daemonsets/calico-node"
   )
 
   /// Source: metallb/metallb, website/content.
   package static let metalLB = Preset(
     title: "MetalLB",
     repository: "https://metallb.github.io/metallb",
+    project: "metallb/metallb",
     namespace: "metallb-system",
     isPrivileged: true,
     releases: [
@@ -114,6 +120,7 @@ extension Preset {
   package static let traefik = Preset(
     title: "Traefik",
     repository: "https://traefik.github.io/charts",
+    project: "traefik/traefik-helm-chart",
     namespace: "traefik",
     releases: [
       Release(

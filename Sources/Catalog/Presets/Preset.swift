@@ -8,6 +8,8 @@ package import Values
 package struct Preset: Sendable {
   package let title: String
   package let repository: String
+  /// The repository at GitHub whose tags are the versions of its last release's chart.
+  package let project: String
   package let namespace: String
   /// Whether its namespace must admit privileged pods.
   package var isPrivileged = false
@@ -20,12 +22,22 @@ package struct Preset: Sendable {
   /// What kube-proxy's configuration needs, by its mode.
   package var proxyConfig: [String: JSONValue] = [:]
   package var oldestKernel: Minor?
+  /// Whether its BPF programs need the kernel's type information.
+  package var needsBTF = false
   /// nil: no limit is known.
   package var architectures: [Architecture]?
   /// The interfaces that NetworkManager must leave alone, as patterns.
   package var unmanagedInterfaces: [String] = []
   package var remains = Remains()
   package var outages: [Outage] = []
+
+  /// The path below `namespaces` of the workload that shows its version, if no chart brings that.
+  package var agent: String?
+
+  /// Returns the evidence for one of its charts; nil if there is none.
+  package func publication(ofChart chart: String, version: String) -> Publication? {
+    Catalog.standard.publication(of: "\(repository)/\(chart)-\(version).tgz")
+  }
 
   /// What stops working when one of its workloads is deleted.
   package struct Outage: Sendable {

@@ -15,6 +15,8 @@ package struct SystemSettings: Sendable, Equatable, Codable {
   package var acceptedSources: [CIDR] = []
   /// Whether the kernel runs without the cgroup controller for memory; nil if it has it.
   package var lacksMemoryCgroup: Bool?
+  /// Whether the kernel has no type information for BPF programs; nil if it has it.
+  package var lacksBTF: Bool?
   /// The size of the kernel's memory pages; nil if it is not known.
   package var pageKiB: Int?
   /// The release from which dnf takes packages; nil if that is the installed one.
@@ -48,6 +50,7 @@ package struct SystemSettings: Sendable, Equatable, Codable {
     case "other-accepts":
       if let source = CIDR(value) { ProbeReader.append(source, to: &acceptedSources) }
     case "lacks-memory-cgroup": lacksMemoryCgroup = true
+    case "lacks-btf": lacksBTF = true
     case "page-kib": pageKiB = Int(value)
     case "dnf-release": dnfRelease = value.isEmpty ? nil : value
     default: return

@@ -66,6 +66,7 @@ page_size() {
 system_settings() {
   memory_cgroup
   page_size
+  [ -e /sys/kernel/btf/vmlinux ] || echo 'lacks-btf yes'
   first_line dnf-release /etc/dnf/vars/releasever
   default_proxy
   noexec /usr/local/bin /opt/cni/bin

@@ -12,7 +12,9 @@ struct PresetConflicts {
 
   var conflicts: [Conflict] {
     guard host.isWorker else { return [] }
-    let needs: [Conflict?] = cluster.presets.flatMap { [architecture(for: $0), kernel(for: $0)] }
+    let needs: [Conflict?] = cluster.presets.flatMap {
+      [architecture(for: $0), kernel(for: $0), types(for: $0)]
+    }
     return (needs + [unknownPorts, balancedAddresses]).compactMap(\.self)
   }
 
@@ -37,6 +39,38 @@ struct PresetConflicts {
       why: "that needs the features of Linux \(oldest)",
       remedy: "upgrade the kernel, unless your distribution has added them"
     )
+  }
+
+  private func types(for preset: Preset) -> Conflict? {
+    guard preset.needsBTF, host.facts.system?.lacksBTF == true else { return nil }
+    return Conflict(
+      .doubtful,
+      "its kernel has no BTF, which \(preset.title) needs",
+      why: "without /sys/kernel/btf/vmlinux, new pods may get no network",
+      remedy: "boot a kernel with CONFIG_DEBUG_INFO_BTF"
+    )
+  }
+
+  /// Refuses the catalog's version on workers without BTF, also in a running cluster.
+  ///
+  /// That version changes without an edit of the user, and older ones happened to work there.
+  static func versionFaults(_ survey: Survey) -> [Failure] {
+    let cluster: ClusterSpec = survey.cluster
+    guard let preset = cluster.presets.first(where: \.needsBTF), let release = preset.releases.last,
+      cluster.allCharts.contains(where: { $0.name == release.name && !$0.isHandedOver }),
+      !cluster.choosesVersion(of: release, in: preset)
+    else { return [] }
+    return cluster.hosts(with: .worker).compactMap { spec -> Failure? in
+      guard let facts = survey.facts[spec.name],
+        let found = Self(cluster: cluster, host: ProbedHost(spec: spec, facts: facts)).types(
+          for: preset
+        )
+      else { return nil }
+      let remedy: String =
+        "\(found.remedy), or name a version that works there in spec.charts: "
+        + "{name: \(release.name), version: VERSION}"
+      return Failure(.preflight, host: spec.name, found.what, why: found.why, remedy: remedy)
+    }
   }
 
   private var unknownPorts: Conflict? {

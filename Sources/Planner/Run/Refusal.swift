@@ -61,6 +61,7 @@ package struct Refusal: Sendable {
     Self(eachHost: MachineChecks.portFaults),
     Self(.hosts, changing, EKSChecks.instanceFaults),
     Self(.hosts, changing) { HostConflicts(cluster: $0.cluster, facts: $0.facts).faults },
+    Self(.hosts, [.up], PresetConflicts.versionFaults),
     Self(.hosts, changing) { ProfileChecks.storageFaults(of: $0.cluster, facts: $0.facts) },
     Self(.hosts, changing) { VirtualIPConflicts(cluster: $0.cluster, facts: $0.facts).faults },
     Self(.hosts, changing) { $0.formerEndpointFaults },
