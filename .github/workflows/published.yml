@@ -10,6 +10,33 @@ permissions:
   contents: read
 
 jobs:
+  bump:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    permissions:
+      contents: write
+      pull-requests: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+    steps:
+      - uses: actions/checkout@v5
+      - shell: bash
+        run: scripts/bump.py | tee "$RUNNER_TEMP/changes"
+      - name: Open a pull request, also if some sites have failed
+        if: ${{ !cancelled() }}
+        run: |
+          if git diff --quiet; then exit 0; fi
+          title='Raise the patch releases'
+          git switch --create bump
+          git -c user.name=github-actions -c user.email=github-actions@users.noreply.github.com \
+            commit --all --message "$title" --message "$(cat "$RUNNER_TEMP/changes")"
+          git push --force origin bump
+          if [ "$(gh pr list --head bump --json number --jq length)" = 0 ]; then
+            gh pr create --head bump --title "$title" --body-file "$RUNNER_TEMP/changes"
+          else
+            gh pr edit bump --body-file "$RUNNER_TEMP/changes"
+          fi
+
   build:
     strategy:
       matrix:

@@ -1,0 +1,228 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Raises the patch releases in the Catalog, records their digests, and writes the manual's table.
+
+It prints what has changed. A release whose files are not all there stays as it is, and the exit code is 1.
+"""
+import argparse
+import hashlib
+import json
+import os
+import re
+import sys
+import urllib.parse
+import urllib.request
+from dataclasses import dataclass
+from pathlib import Path
+
+FACTS = Path("Sources/Catalog/Tables/facts.txt")
+PUBLICATIONS = Path("Sources/Catalog/Tables/publications.txt")
+MINORS = Path("Sources/Catalog/Tables/end-of-life.txt")
+STAND_IN = Path("Tests/Internet/published.txt")
+MANUAL = Path("docs/support.md")
+REFERENCE = Path("docs/spec.md")
+# Older minors of Kubernetes keep their releases.
+MAINTAINED = 7
+INDEX_TYPES = "application/vnd.oci.image.index.v1+json, application/vnd.docker.distribution.manifest.list.v2+json"
+
+
+@dataclass(frozen=True)
+class Part:
+    name: str
+    fact: str
+    # A repository at GitHub or of charts. Images have theirs in the fact; all else without one is raised by hand.
+    home: str = ""
+    charts: tuple[str, ...] = ()
+
+
+PARTS = [
+    Part("etcd", "etcdVersion", "etcd-io/etcd"),
+    Part("cni-plugins", "cniPluginsVersion", "containernetworking/plugins"),
+    Part("containerd", "containerdVersion", "containerd/containerd"),
+    Part("runc", "runcVersion", "opencontainers/runc"),
+    Part("flannel", "flannelVersion", "flannel-io/flannel"),
+    Part("flannel-cni-plugin", "flannelPluginVersion", "flannel-io/cni-plugin"),
+    Part("kube-router", "kubeRouterVersion", "cloudnativelabs/kube-router"),
+    Part("aws-iam-authenticator", "iamAuthenticatorVersion", "kubernetes-sigs/aws-iam-authenticator"),
+    Part("ecr-credential-provider", "ecrCredentialProviderVersion"),
+    Part("kata", "kataVersion", "kata-containers/kata-containers"),
+    Part("gvisor", "gvisorVersion"),
+    Part("helm", "helmVersion", "helm/helm"),
+    Part("coredns", "coreDNSImage"),
+    Part("metrics-server", "metricsServerImage"),
+    Part("local-path", "localPathProvisionerImage"),
+    Part("cilium", "ciliumChart", "https://helm.cilium.io", ("cilium",)),
+    Part("calico", "calicoChart", "https://docs.tigera.io/calico/charts",
+         ("tigera-operator", "crd.projectcalico.org.v1")),
+    Part("metallb", "metalLBChart", "https://metallb.github.io/metallb", ("metallb",)),
+    Part("traefik", "traefikChart", "https://traefik.github.io/charts", ("traefik",)),
+    Part("traefik-crds", "gatewayAPIChart", "https://traefik.github.io/charts", ("traefik-crds",)),
+]
+
+
+@dataclass(frozen=True)
+class Sites:
+    copy: Path | None
+
+    def get(self, url: str, token: str = "", accept: str = "*/*") -> bytes:
+        if not url.startswith("https://"):
+            raise ValueError(f"{url} does not use HTTPS")
+        if self.copy:
+            return (self.copy / url.removeprefix("https://")).read_bytes()
+        request = urllib.request.Request(url, headers={"Accept": accept, "User-Agent": "kubewright"})
+        if token:
+            request.add_unredirected_header("Authorization", f"Bearer {token}")
+        with urllib.request.urlopen(request, timeout=60) as answer:
+            return bytes(answer.read())
+
+    def registry(self, image: str, path: str) -> bytes:
+        host, name = image.split("/", 1)
+        token = ""
+        if host == "docker.io":
+            grant = self.get(f"https://auth.docker.io/token?service=registry.docker.io&scope=repository:{name}:pull")
+            host, token = "registry-1.docker.io", json.loads(grant)["token"]
+        return self.get(f"https://{host}/v2/{name}/{path}", token, INDEX_TYPES + ", application/json")
+
+    def archives(self, part: Part) -> dict[str, str]:
+        """Returns the URLs in the index of a chart repository, by their file names."""
+        urls = re.findall(r"^ *- (\S+\.tgz)$", self.get(f"{part.home}/index.yaml").decode(), re.MULTILINE)
+        return {url.split("/")[-1]: urllib.parse.urljoin(part.home + "/", url) for url in urls}
+
+    def releases(self, part: Part, image: str) -> list[str]:
+        """Returns the releases as the Catalog writes them."""
+        if image:
+            return list(json.loads(self.registry(image, "tags/list"))["tags"])
+        if part.charts:
+            return [name.removeprefix(part.charts[0] + "-").removesuffix(".tgz") for name in self.archives(part)]
+        url = f"https://api.github.com/repos/{part.home}/releases?per_page=100"
+        found = json.loads(self.get(url, os.environ.get("GH_TOKEN", "")))
+        return [release["tag_name"].removeprefix("v") for release in found if not release["prerelease"]]
+
+    def digest(self, part: Part, name: str) -> str:
+        if part.charts:
+            content = self.get(self.archives(part)[name.split("/")[-1]])
+        elif part.home:
+            content = self.get(name)
+        else:
+            image, tag = name.split(":")
+            content = self.registry(image, f"manifests/{tag}")
+        return hashlib.sha256(content).hexdigest()
+
+
+def block(text: str, heading: str) -> str:
+    """Returns the line that begins with `heading`, and the indented lines below it."""
+    match = re.search(rf"^{re.escape(heading)}( .*)?\n( .*\n)+", text, re.MULTILINE)
+    if not match:
+        raise ValueError(f"no block '{heading}'")
+    return match[0]
+
+
+def values(part: Part) -> dict[str, int]:
+    """Returns the values for the maintained minors, each with the first minor that gets it."""
+    newest = int(re.findall(r"^1\.(\d+) ", MINORS.read_text(), re.MULTILINE)[-1])
+    steps = re.findall(r"^  1\.(\d+) ([^#\s]+)", block(FACTS.read_text(), part.fact), re.MULTILINE)
+    found: dict[str, int] = {}
+    for minor in range(newest - MAINTAINED + 1, newest + 1):
+        for value in [value for since, value in steps if int(since) <= minor][-1:]:
+            found[value] = min(int(since) for since, same in steps if same == value)
+    return found
+
+
+def numbers(release: str) -> list[int]:
+    """Returns nothing for a pre-release."""
+    is_final = re.fullmatch(r"v?\d+\.\d+\.\d+(-flannel\d+)?", release)
+    return [int(number) for number in re.findall(r"\d+", release)] if is_final else []
+
+
+def files(part: Part, old: str, new: str) -> list[str]:
+    """Returns the names in publications.txt for the value `new`; a program's follow from those for `old`."""
+    if not part.home or part.charts:
+        return [f"{part.home}/{chart}-{new}.tgz" for chart in part.charts] or [new]
+    place = "https://get.helm.sh/helm-" if part.name == "helm" else f"https://github.com/{part.home}/releases/download/"
+    ends = re.findall(rf"^{re.escape(place)}(v?){re.escape(old)}([/-]\S+)", PUBLICATIONS.read_text(), re.MULTILINE)
+    if not ends:
+        raise ValueError(f"{PUBLICATIONS} has no file of it")
+    return [place + prefix + new + end.replace(old.split("-")[0], new.split("-")[0]) for prefix, end in ends]
+
+
+def record(part: Part, names: list[str], sites: Sites) -> None:
+    """Adds the digests that are missing, all or none. A known digest never changes."""
+    text = PUBLICATIONS.read_text()
+    digests = {name: sites.digest(part, name) for name in names if f"\n{name} " not in text}
+    heading = "\n# scripts/bump.py has fetched these from their publishers\n"
+    for name, digest in digests.items():
+        text = text.replace(f"\n{name}\n", "\n") + ("" if heading in text else heading)
+        text = text.replace(heading, f"{heading}{name} {digest}\n")
+        print(f"* the digest of {name}")
+    PUBLICATIONS.write_text(re.sub(r"\n# .*\n(?=\n)", "", text))
+
+
+def bump(part: Part, old: str, sites: Sites) -> None:
+    image, _, release = old.rpartition(":")
+    if not image and not part.home:
+        return
+    patches = [found for found in sites.releases(part, image) if numbers(found)[:2] == numbers(release)[:2]]
+    newest = max([release, *patches], key=numbers)
+    new = old.removesuffix(release) + newest
+    record(part, files(part, old, new), sites)
+    if new == old:
+        return
+    facts = FACTS.read_text()
+    steps = block(facts, part.fact)
+    # Mirrors and caches without internet access may have only a former release of a program.
+    words = new if image or part.charts else f"{new} was {old}"
+    raised = re.sub(rf"^(  \S+) {re.escape(old)}( was)?(?=\s)", rf"\1 {words}", steps, flags=re.MULTILINE)
+    FACTS.write_text(facts.replace(steps, raised))
+    REFERENCE.write_text(REFERENCE.read_text().replace(
+        f"of {part.name}, such as `v{old}`", f"of {part.name}, such as `v{new}`"))
+    if not part.charts:
+        text = STAND_IN.read_text()
+        listed = block(text, f"image {image}" if image else f"files {part.name}")
+        tag = newest if release in listed.split() else f"v{newest}"
+        if tag not in listed.split():
+            STAND_IN.write_text(text.replace(listed, f"{listed}  {tag}\n"))
+    print(f"* {part.name} {release} becomes {newest}")
+
+
+def manual() -> str:
+    heading = "| component | release, and the first Kubernetes that gets it |\n"
+    table = heading + "|---|---|\n"
+    for part in PARTS:
+        cells = [value.split(":")[-1] + (f" (1.{since})" if since > 11 else "")
+                 for value, since in values(part).items()]
+        table += f"| `{part.name}` | {', '.join(cells)} |\n"
+    before, after = re.split(rf"{re.escape(heading)}(?:\|.*\n)*", MANUAL.read_text())
+    return f"{before}{table}{after}"
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("names", nargs="*", help="raise only these, as the manual's table names them")
+    parser.add_argument("--docs", action="store_true", help="only write the manual's table")
+    parser.add_argument("--check", action="store_true", help="only check the manual's table")
+    parser.add_argument("--sites", type=Path, help="read from this copy of the sites, as HOST/PATH")
+    options = parser.parse_args()
+    if unknown := set(options.names) - {part.name for part in PARTS}:
+        parser.error(f"unknown: {', '.join(sorted(unknown))}")
+    sites = Sites(options.sites.resolve() if options.sites else None)
+    os.chdir(Path(__file__).resolve().parent.parent)
+    if options.check:
+        if manual() != MANUAL.read_text():
+            sys.exit(f"{MANUAL} differs from the Catalog: run scripts/bump.py --docs")
+        return 0
+    status = 0
+    for part in PARTS:
+        if options.docs or (options.names and part.name not in options.names):
+            continue
+        for value in values(part):
+            try:
+                bump(part, value, sites)
+            except (OSError, KeyError, ValueError) as error:
+                print(f"* cannot raise {part.name} {value}: {error}")
+                status = 1
+    MANUAL.write_text(manual())
+    return status
+
+
+if __name__ == "__main__":
+    sys.exit(main())
