@@ -37,7 +37,7 @@ enum CoreDNS: Addon {
   private static func deployment(_ cluster: ClusterSpec, _ corefile: String, _ absent: Set<String>)
     -> APIObject
   {
-    let image = Catalog.standard.fact(.coreDNSImage, at: cluster.kubernetes.version.minor)
+    let image = cluster.image(of: .coreDNS)
     let nodes = nodes(in: cluster, without: absent)
     // One for every 16 nodes, but at least two if there are two nodes.
     let replicas = max(1, min(nodes, max(2, (nodes + 15) / 16)))

@@ -69,8 +69,7 @@ enum LocalPath: Addon {
   }
 
   private static func deployment(_ cluster: ClusterSpec) -> APIObject {
-    let minor = cluster.kubernetes.version.minor
-    let image = Catalog.standard.fact(.localPathProvisionerImage, at: minor)
+    let image = cluster.image(of: .localPath)
     return builder.object(
       "apps/v1",
       "Deployment",

@@ -91,7 +91,7 @@ enum MetricsServer: Addon {
   }
 
   private static func container(_ cluster: ClusterSpec) -> JSONValue {
-    let image = Catalog.standard.fact(.metricsServerImage, at: cluster.kubernetes.version.minor)
+    let image = cluster.image(of: .metricsServer)
     // 1 millicore and 2 MiB per node, in steps of 100 nodes. Source: metrics-server's README.md.
     let size = max(1, (cluster.hosts(with: .worker).count + 99) / 100) * 100
     return [

@@ -2,6 +2,7 @@
 
 package import Artifacts
 import Backup
+import Catalog
 package import Spec
 package import Values
 
@@ -44,7 +45,12 @@ package struct Chart: Sendable {
     let files = try read(specs, of: cluster)
     let release = cluster.kubernetes.version
     let helm = Helm(
-      path: try await artifacts.helm(release: release, sources: sources, progress: progress)
+      path: try await artifacts.helm(
+        release: release,
+        pins: cluster.pins,
+        sources: sources,
+        progress: progress
+      )
     )
     var charts: [Chart] = []
     for (spec, own) in zip(specs, files) {
@@ -54,6 +60,8 @@ package struct Chart: Sendable {
       if let archive = spec.archive {
         path = try await artifacts.chart(
           archive,
+          known: cluster.preset(ofChart: spec.name)?
+            .publication(ofChart: archive.name, version: archive.version)?.digest,
           release: release,
           sources: sources,
           progress: progress

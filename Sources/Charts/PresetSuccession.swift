@@ -4,13 +4,13 @@ import Catalog
 import ClusterAPI
 import Manifests
 import Spec
-import Values
+package import Values
 
 /// Checks that a preset's release can follow what the cluster runs.
 ///
 /// Its version changes with Kubewright and with Kubernetes, without an edit of the user. The live
 /// workload shows which version runs, no matter who installed it.
-struct PresetSuccession: Sendable {
+package struct PresetSuccession: Sendable {
   private let preset: Preset
   private let release: Preset.Release
   /// Whether the spec names the version, so that a downgrade is intended.
@@ -89,7 +89,7 @@ struct PresetSuccession: Sendable {
   }
 
   /// Returns the versions of its chart and of its image; not every chart labels its objects.
-  private static func versions(_ workload: JSONValue) -> [KubernetesVersion?] {
+  package static func versions(_ workload: JSONValue) -> [KubernetesVersion?] {
     let label = workload["metadata"]?["labels"]?["helm.sh/chart"]?.string ?? ""
     let image = workload["spec"]?["template"]?["spec"]?["containers"]?[0]?["image"]?.string ?? ""
     let chart = label.drop { !$0.isNumber }

@@ -29,7 +29,7 @@ package struct KubewrightCommand: AsyncParsableCommand {
           RenderCommand.self, PlanCommand.self, UpCommand.self, StatusCommand.self,
           VerifyCommand.self, ReportCommand.self, KubeconfigCommand.self, RebootCommand.self,
           ResetCommand.self,
-          AdoptCommand.self,
+          AdoptCommand.self, VersionsCommand.self,
         ]
       ),
       CommandGroup(name: "Diagnosis", subcommands: [LogsCommand.self, SupportBundleCommand.self]),

@@ -67,7 +67,13 @@ package struct BundleOperation: Sendable {
     for machine in Set(machines + [.current]) where !charts.isEmpty {
       do {
         others[HelmProgram.member(for: machine)] =
-          try await store.helm(for: machine, release: release, sources: sources, progress: progress)
+          try await store.helm(
+            for: machine,
+            release: release,
+            pins: cluster.pins,
+            sources: sources,
+            progress: progress
+          )
       } catch let failure as Failure where machine != .current {
         await progress(.note("the bundle has no Helm for \(machine): \(failure)"))
       }

@@ -20,6 +20,13 @@ struct AddonListTests {
     #expect(images == Set(facts.map { Catalog.standard.fact($0, at: Minor(1, 34)) }))
   }
 
+  @Test func theSpecReplacesImages() throws {
+    var addons: AddonsSpec = Self.everything
+    addons.images = ["coredns": "a:1", "metrics-server": "b:1", "local-path": "c:1"]
+    let images = try Addons.images(of: AddonContext.sample(addons, minor: 34).cluster)
+    #expect(images == ["a:1", "b:1", "c:1"])
+  }
+
   @Test func aForeignDNSLeavesOutOnlyCoreDNS() throws {
     let objects = try Addons.objects(.sample(Self.everything, minor: 34), hasForeignDNS: true)
     let workloads = objects.filter { $0.kind == "Deployment" }.map(\.name)

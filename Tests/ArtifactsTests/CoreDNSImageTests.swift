@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Testing
 import Values
 
@@ -43,7 +44,9 @@ struct CoreDNSImageTests {
       #expect(read == expected)
       let names = try ArchivedNames(of: image.path).references.map(\.description)
       #expect(names.contains("registry.k8s.io/coredns:1.7.0"))
-      #expect(names.contains("registry.k8s.io/coredns/coredns:v1.14.2"))
+      #expect(
+        names.contains(Catalog.standard.fact(.coreDNSImage, at: Catalog.standard.proven.minor))
+      )
     }
   }
 

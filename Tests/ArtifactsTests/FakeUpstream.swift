@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Platform
 import Synchronization
 import TestSupport
@@ -193,13 +194,13 @@ func binary(
   return bytes + Array(content.utf8)
 }
 
-/// A request for these artifacts of v1.20.2 only.
+/// A request for these artifacts of v1.20.2 only, which accepts stand-ins.
 func request(
   _ needed: ArtifactName...,
   version: KubernetesVersion = KubernetesVersion(1, 20, 2),
   architecture: Architecture = .amd64
 ) -> ArtifactRequest {
-  ArtifactRequest(
+  var request = ArtifactRequest(
     version: version,
     architecture: architecture,
     etcdVersion: "3.4.13",
@@ -207,6 +208,8 @@ func request(
     pauseReference: "k8s.gcr.io/pause:3.2",
     needed: needed
   )
+  request.pins.digests = ["etcd": "source", "cni-plugins": "source"]
+  return request
 }
 
 /// Collects a store's events.

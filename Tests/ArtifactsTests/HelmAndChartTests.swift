@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Platform
 import TestSupport
 import Testing
@@ -14,7 +15,8 @@ struct HelmAndChartTests {
   @Test(arguments: [true, false])
   func helmIsVerifiedAndFetchedOnce(isIntact: Bool) async throws {
     try await FakeUpstream.with { site in
-      let name = "helm-\(HelmProgram.version)-darwin-arm64.tar.gz"
+      let pins = Pins(versions: ["helm": "4.2.0"], digests: ["helm/darwin-arm64": "source"])
+      let name = "helm-v4.2.0-darwin-arm64.tar.gz"
       try site.put(Array("program".utf8), at: "darwin-arm64/helm")
       _ = try await LocalCommand(["tar", "-czf", name, "darwin-arm64"], folder: site.root).outcome()
       let digest = isIntact ? try LocalFile.digest(of: "\(site.root)/\(name)") : Digest(of: "other")
@@ -22,7 +24,12 @@ struct HelmAndChartTests {
       let store = ArtifactStore(cache: "\(site.root)/cache")
       func fetch() async throws -> [UInt8] {
         try LocalFile.read(
-          try await store.helm(for: Self.mac, release: release, sources: [.mirror(site.base)]) {
+          try await store.helm(
+            for: Self.mac,
+            release: release,
+            pins: pins,
+            sources: [.mirror(site.base)]
+          ) {
             _ in
           }
         )
@@ -41,9 +48,9 @@ struct HelmAndChartTests {
     let scratch = try Scratch()
     let store = ArtifactStore(cache: scratch.path)
     var pulls = 0
-    func fetch(digest: Digest?) async throws -> String {
+    func fetch(digest: Digest?, known: Digest? = nil) async throws -> String {
       let archive = ChartArchive(repository: "oci://r", name: "a", version: "1.0.0", digest: digest)
-      return try await store.chart(archive, release: release, sources: []) { _ in
+      return try await store.chart(archive, known: known, release: release, sources: []) { _ in
       } pull: {
         pulls += 1
         try LocalFile.write(Array("chart".utf8), to: "\($0)/a-1.0.0.tgz")
@@ -53,5 +60,9 @@ struct HelmAndChartTests {
     #expect(pulls == 1)
     let failure = await #expect(throws: Failure.self) { try await fetch(digest: Digest(of: "x")) }
     #expect(failure?.what == "the chart a 1.0.0 of oci://r does not match its digest in the spec")
+    let other = Digest(of: "x")
+    let refusal = await #expect(throws: Failure.self) { try await fetch(digest: nil, known: other) }
+    #expect(refusal?.what.hasSuffix("does not match the digest that Kubewright knows") == true)
+    #expect(try await fetch(digest: Digest(of: "chart"), known: other) == fetch(digest: nil))
   }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Platform
 import Testing
 import Values
@@ -9,11 +10,15 @@ import Values
 /// Which source and which release a binary comes from, and what verifies it.
 @Suite struct ReleaseChoiceTests {
   private static let recent = KubernetesVersion(1, 36, 3)
+  private static let pins = Pins(
+    versions: ["flannel": "0.27.4", "flannel-cni-plugin": "1.9.1-flannel1"],
+    digests: ["etcd": "source", "flannel": "source", "flannel-cni-plugin": "source"]
+  )
 
   private static func wanted(_ names: ArtifactName..., etcd: KubernetesVersion? = nil)
     -> ArtifactRequest
   {
-    ArtifactRequest(version: recent, architecture: .amd64, etcd: etcd, needed: names)
+    ArtifactRequest(version: recent, architecture: .amd64, etcd: etcd, pins: pins, needed: names)
   }
 
   /// Puts a file into the cache as if `build` had made it.
@@ -67,6 +72,7 @@ import Values
 
   @Test func theFormerEtcdServesUntilASourceHasTheNewOne() async throws {
     try await FakeUpstream.with { upstream in
+      let usual: KubernetesVersion = Catalog.standard.release(.etcdVersion, at: Self.recent.minor)
       try await Self.putEtcd("v3.6.8", on: upstream)
       let (store, log) = (try upstream.store(), EventLog())
       func versions(etcd: KubernetesVersion? = nil) async throws -> [String] {
@@ -77,13 +83,13 @@ import Values
         ).values.map(\.version)
       }
       #expect(try await versions() == ["v3.6.8", "v3.6.8"])
-      #expect(log.notes == ["hosts get the older etcd v3.6.8: no source has v3.6.14"])
+      #expect(log.notes == ["hosts get the older etcd v3.6.8: no source has \(usual)"])
       // The cache has it now.
       try LocalFile.remove("\(upstream.root)/etcd-io")
       #expect(try await versions() == ["v3.6.8", "v3.6.8"])
-      await #expect(throws: Failure.self) { try await versions(etcd: KubernetesVersion(3, 6, 14)) }
-      try await Self.putEtcd("v3.6.14", on: upstream)
-      #expect(try await versions() == ["v3.6.14", "v3.6.14"])
+      await #expect(throws: Failure.self) { try await versions(etcd: usual) }
+      try await Self.putEtcd("\(usual)", on: upstream)
+      #expect(try await versions() == ["\(usual)", "\(usual)"])
     }
   }
 
@@ -117,29 +123,10 @@ import Values
     }
   }
 
-  @Test func theCatalogVerifiesWhatHasNoChecksum() async throws {
-    try await FakeUpstream.with { upstream in
-      let (store, request) = (try upstream.store(), Self.wanted(.flanneld))
-      var release = try #require(store.publishedSite.releases(of: [.flanneld], request).first)
-      try upstream.put(binary("other"), at: String(release.url.dropFirst(upstream.base.count + 1)))
-      let failure = await #expect(throws: Failure.self) {
-        try await store.ensure(request, sources: [.published]) { _ in }
-      }
-      #expect(failure?.what.contains("does not match the digest that Kubewright knows") == true)
-
-      release.pinned = Digest(of: binary("other"))
-      let downloader = try #require(try store.downloader(for: .published) { _ in })
-      let offer = try await downloader.offer(of: release, request)
-      let fetched = try await downloader.fetch(offer, request)
-      #expect(fetched.result.stored[.flanneld]?.digest == release.pinned)
-    }
-  }
-
   @Test func flannelIsDownloadedUnlessAFolderHasIt() async throws {
     try await FakeUpstream.with { upstream in
       let daemon = "flannel-io/flannel/releases/download/v0.27.4/flanneld-amd64"
       try upstream.put(binary("flanneld"), at: daemon)
-      // A checksum beside the file wins over the catalog's.
       try upstream.mark(daemon, "sha256", Digest(of: binary("flanneld")).hex)
       try await upstream.put(
         archive: "flannel-io/cni-plugin/releases/download/v1.9.1-flannel1/"

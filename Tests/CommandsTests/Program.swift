@@ -33,6 +33,11 @@ struct Program {
     _ arguments: String...,
     environment: [String: String] = [:]
   ) async throws -> Outcome {
+    // No test may reach a real site, and `init` asks one for the newest release.
+    let offline: [String: String] = [
+      "https_proxy": "http://127.0.0.1:1", "no_proxy": "127.0.0.1,localhost",
+    ]
+    let environment: [String: String] = offline.merging(environment) { $1 }
     let result = try await run(
       .path(ForSubprocess.path(Self.path)),
       arguments: Arguments(arguments),

@@ -22,7 +22,7 @@ spec:
   kubernetes: {version: $kubernetes}
   controlPlane:
     eks: {cloudProvider: external, authenticator: {program: /usr/local/bin/eks-token}${3:+, $3}}
-  artifacts: {sources: [$2]}
+  artifacts: {sources: [$2], digests: {cni-plugins: source}}
   hosts:
     - name: $1
 END

@@ -68,6 +68,23 @@ import Values
     var steps: [String]
   }
 
+  /// Returns a step with the catalog's etcd.
+  private static func usual(_ kubernetes: String) -> String {
+    "v\(kubernetes) \(Etcd.version(for: cluster(kubernetes, etcd: nil)))"
+  }
+
+  @Test(arguments: [
+    ("", "1.33.9", true), ("1.33.4", "1.33.9", true), ("1.33.9", "1.33.9", false),
+    ("1.32.1", "1.34.1", false),
+  ])
+  func onlyAnInstallationWarnsOfTheEndOfLife(running: String, wanted: String, warns: Bool) throws {
+    var survey = Survey(Self.cluster("1.33.9", etcd: nil))
+    survey.route = [Self.cluster(wanted, etcd: nil)]
+    survey.running = KubernetesVersion(running).map { RunningCluster(releases: ["a": $0]) }
+    let now = try #require(Timestamp(rfc3339: "2026-07-01T00:00:00Z"))
+    #expect(UpgradeChecks.endOfLifeWarnings(survey, at: now).isEmpty != warns)
+  }
+
   /// etcd 3.6 needs 3.5.32 on every member before it, and 3.7 needs 3.6.11.
   @Test(arguments: [
     Steps(
@@ -75,29 +92,29 @@ import Values
       etcd: "3.5.24",
       through: ["1.33.9"],
       wanted: "1.34.1",
-      steps: ["v1.33.9 v3.5.33", "v1.34.1 v3.6.14"]
+      steps: [usual("1.33.9"), usual("1.34.1")]
     ),
     Steps(
       kubernetes: "1.33.9",
       etcd: "3.5.24",
       wanted: "1.34.1",
-      steps: ["v1.33.9 v3.5.33", "v1.34.1 v3.6.14"]
+      steps: [usual("1.33.9"), usual("1.34.1")]
     ),
-    Steps(kubernetes: "1.33.9", etcd: "3.5.32", wanted: "1.34.1", steps: ["v1.34.1 v3.6.14"]),
+    Steps(kubernetes: "1.33.9", etcd: "3.5.32", wanted: "1.34.1", steps: [usual("1.34.1")]),
     // A newer etcd does not go back on the way.
     Steps(
       kubernetes: "1.32.1",
       etcd: "3.6.5",
       through: ["1.33.9"],
       wanted: "1.34.1",
-      steps: ["v1.33.9 v3.6.5", "v1.34.1 v3.6.14"]
+      steps: ["v1.33.9 v3.6.5", usual("1.34.1")]
     ),
     Steps(
       kubernetes: "1.33.9",
       etcd: "3.5.24",
       wanted: "1.33.9",
       pinned: "3.6.8",
-      steps: ["v1.33.9 v3.5.33", "v1.33.9 v3.6.8"]
+      steps: [usual("1.33.9"), "v1.33.9 v3.6.8"]
     ),
   ])
   func etcdComesAlong(example: Steps) {

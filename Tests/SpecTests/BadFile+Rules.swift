@@ -212,7 +212,7 @@ extension BadFile {
         ("  hosts:", "  etcd: {version: v3.0.17}\n  hosts:")
       ],
       expected: [
-        "c.yaml:17:19: error: spec.etcd.version: etcd v3.0.17 is too old for Kubernetes 1.30: set v3.4.0 or later, or leave it out for v3.5.33"
+        "c.yaml:17:19: error: spec.etcd.version: etcd v3.0.17 is too old for Kubernetes 1.30: set v3.4.0 or later, or leave it out for \(Catalog.standard.release(.etcdVersion, at: Minor(1, 30)))"
       ]
     ),
     Self(

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Spec
 import Testing
 import Values
@@ -28,9 +29,16 @@ struct PresetSpecTests {
     )
   }
 
+  private static func usual(_ key: FactKey) -> String {
+    Catalog.standard.fact(key, at: Minor(1, 36))
+  }
+
   private static let installed: [(String, String)] = [
-    (cilium, "kube-system/cilium 1.20.0"),
-    ("network: {cni: {type: cilium}, proxy: {mode: none}}", "kube-system/cilium 1.20.0"),
+    (cilium, "kube-system/cilium \(usual(.ciliumChart))"),
+    (
+      "network: {cni: {type: cilium}, proxy: {mode: none}}",
+      "kube-system/cilium \(usual(.ciliumChart))"
+    ),
     (
       "\(cilium), charts: [{name: a, chart: a}, {name: cilium, chart: c.tgz}]",
       "kube-system/cilium /x/c.tgz, default/a /x/a"
@@ -41,11 +49,11 @@ struct PresetSpecTests {
     ),
     (
       "\(traefik), charts: [{name: a, chart: a}]",
-      "traefik/traefik-crds 1.18.0, default/a /x/a, traefik/traefik 41.3.0"
+      "traefik/traefik-crds \(usual(.gatewayAPIChart)), default/a /x/a, traefik/traefik \(usual(.traefikChart))"
     ),
     (
       "\(pool("192.0.2.64/28")), charts: [{name: metallb, values: v}, {name: a, chart: a}]",
-      "metallb-system/metallb 0.16.1, default/a /x/a"
+      "metallb-system/metallb \(usual(.metalLBChart)), default/a /x/a"
     ),
     (
       "network: {clusterPorts: [80/tcp, 81-82/udp]}, charts: [{name: cilium, chart: c}]",
@@ -72,8 +80,32 @@ struct PresetSpecTests {
     #expect(privileged.map(\.name) == ["calico-crds", "calico", "metallb"])
   }
 
+  private static let digest: String = "'sha256:\(Digest(of: ""))'"
+  private static let pins: [(String, String)] = [
+    (
+      "artifacts: {versions: {runc: v1.5.4, gvisor: 20261012.0}, digests: {runc/arm64: \(digest)}}",
+      ""
+    ),
+    ("addons: {images: {coredns: 'r.example:5000/dns:v1'}}", ""),
+    ("artifacts: {versions: {etcd: 3.6.1}}", "use spec.etcd.version"),
+    ("artifacts: {versions: {runk: 1.5.4}}", "is unknown"),
+    ("artifacts: {versions: {runc: 1.5}}", "is not a release"),
+    ("artifacts: {digests: {runc/x64: source}}", "is unknown"),
+    ("artifacts: {digests: {runc: \(digest)}}", "set spec.artifacts.versions.runc too"),
+    ("artifacts: {digests: {kubernetes: \(digest)}}", "must be `source`"),
+    ("addons: {images: {coredns: dns}}", "is not an image with its tag"),
+  ]
+
+  @Test(arguments: pins) func otherVersionsAreKeysToo(keys: String, error: String) {
+    let result = Self.read(keys)
+    #expect(result.diagnostics.map { $0.message.contains(error) } == (error.isEmpty ? [] : [true]))
+    if let spec = result.spec { #expect(SpecFixture.read(spec.text).spec == spec) }
+  }
+
   @Test func theVersionFollowsTheMinor() {
-    #expect(Self.read(Self.cilium, minor: 32).spec?.allCharts.first?.version == "1.19.6")
+    #expect(
+      Self.read(Self.cilium, minor: 32).spec?.allCharts.first?.version?.hasPrefix("1.19.") == true
+    )
     #expect(Self.read(Self.cilium, minor: 30).spec == nil)
     let chosen = "\(Self.cilium), charts: [{name: cilium, version: 1.18.12}]"
     #expect(Self.read(chosen, minor: 30).spec?.allCharts.first?.version == "1.18.12")

@@ -107,6 +107,15 @@ struct Registry: Sendable {
     )
   }
 
+  private struct TagList: Decodable {
+    var tags: [String]
+  }
+
+  func tags(of repository: String) async throws -> [String] {
+    let text: String = try await get("\(endpoint.url(of: repository))/tags/list")
+    return try Self.decode(TagList.self, text).tags
+  }
+
   /// Returns the body at `url`, and logs in if the registry demands it.
   private func get(_ url: String) async throws -> String {
     var (outcome, transfer) = try await download.answer(url, headers: [Self.accept])

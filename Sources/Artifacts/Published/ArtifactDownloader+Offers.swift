@@ -25,7 +25,7 @@ extension ArtifactDownloader {
 
   func offer(of release: DownloadSite.Release, _ request: ArtifactRequest) async throws -> Offer {
     async let asked = remoteSize(of: release, request)
-    let expectation = try await download.expectation(of: release)
+    let expectation = try await download.requirement(of: release)
     let size = try await asked
     return Offer(release: release, expectation: expectation, size: size)
   }

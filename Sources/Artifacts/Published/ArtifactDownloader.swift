@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Values
 
 /// Fetches artifacts from a download site, and checks each before it is cached.
@@ -107,7 +108,7 @@ struct ArtifactDownloader: Sendable {
   /// Fetches and verifies one file.
   /// - Throws: `Failure(.artifact)` if it does not match its digest.
   func verified(_ release: DownloadSite.Release) async throws -> Verified {
-    try await verified(release, download.expectation(of: release))
+    try await verified(release, download.requirement(of: release))
   }
 
   private func verified(_ release: DownloadSite.Release, _ expectation: Download.Expectation)
@@ -119,10 +120,8 @@ struct ArtifactDownloader: Sendable {
     }
     let absence = "\(release.url) does not exist"
     let expected: Checksum
-    let origin: String
     switch expectation {
-    case .published(let checksum): (expected, origin) = (checksum, "its published digest")
-    case .pinned(let checksum): (expected, origin) = (checksum, "the digest that Kubewright knows")
+    case .published(let checksum), .pinned(let checksum): expected = checksum
     case .none(.absent):
       let exists = try await download.probe(release.url) != .absent
       return failed(.absent, exists ? "no digest is published for \(release.url)" : absence)
@@ -135,9 +134,16 @@ struct ArtifactDownloader: Sendable {
     let found = try Checksum(expected.algorithm, ofFile: path)
     guard found == expected else {
       try LocalFile.remove(path)
+      if let pin = release.pin {
+        throw pin.mismatch(
+          of: release.url,
+          found: found.description,
+          repair: "run the command again"
+        )
+      }
       throw Failure(
         .artifact,
-        "\(release.url) does not match \(origin); the download was deleted",
+        "\(release.url) does not match its published digest; the download was deleted",
         why: "expected: \(expected)\nfetched:  \(found)",
         remedy: "run the command again; if the digest is still wrong, do not use this source"
       )

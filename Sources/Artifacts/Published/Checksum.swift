@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Crypto
 import FoundationEssentials
 import SystemPackage
@@ -83,7 +84,7 @@ extension Download {
   enum Expectation: Sendable, Equatable {
     /// The site serves it.
     case published(Checksum)
-    /// The site serves none, but the catalog has one.
+    /// The spec or the catalog has it.
     case pinned(Checksum)
     /// `absent` if neither has one.
     case none(Outcome)
@@ -96,7 +97,18 @@ extension Download {
     }
   }
 
-  /// Returns the checksum that verifies `release`: the site's, or else the catalog's.
+  /// Returns the checksum that verifies `release`: its pin, or else the site's.
+  /// - Throws: `Failure(.artifact)` if the site announces another file than the pinned one.
+  func requirement(of release: DownloadSite.Release) async throws -> Expectation {
+    let found: Expectation = try await expectation(of: release)
+    guard let pin = release.pin, case .published = found else { return found }
+    if let announced = found.sha256, announced != pin.digest {
+      throw pin.mismatch(of: release.url, found: announced.hex)
+    }
+    return .pinned(Checksum(pin.digest))
+  }
+
+  /// Returns the site's checksum of `release`, or else its pin.
   ///
   /// A checksum gives way to the next only if the site says that it does not exist.
   func expectation(of release: DownloadSite.Release) async throws -> Expectation {

@@ -10,15 +10,17 @@ struct DownloadSite: Sendable {
     var url: String
     /// The files that may have its digest, best first.
     var checksums: [(algorithm: Checksum.Algorithm, url: String)]
-    /// The catalog's digest of the publisher's file.
-    var pinned: Digest?
+    var pin: Pin?
     /// The path of each binary in the archive; empty for a file that is a binary.
     var members: [ArtifactName: String] = [:]
     var names: [ArtifactName]
+
+    var pinned: Digest? { pin?.digest }
   }
 
   private static let kubernetes = "https://dl.k8s.io"
   private static let github = "https://github.com"
+  private static let githubAPI = "https://api.github.com"
   private static let binaries = "https://artifacts.k8s.io"
   private static let helm = "https://get.helm.sh"
   private static let google = "https://storage.googleapis.com"
@@ -61,6 +63,7 @@ struct DownloadSite: Sendable {
   private func release(of name: ArtifactName, _ request: ArtifactRequest) -> Release? {
     let architecture = request.architecture.rawValue
     let version = request.version(of: name)
+    let project: String = name.software?.project ?? ""
 
     /// `list` is a file of checksums in the same folder; without one, the file has its own.
     func file(
@@ -74,14 +77,14 @@ struct DownloadSite: Sendable {
       return Release(
         url: "\(place)/\(file)",
         checksums: [(.sha256, "\(place)/\(list ?? "\(file).sha256")")],
-        pinned: Catalog.standard.publication(of: "\(site)/\(folder)/\(file)")?.digest,
+        pin: name.software.flatMap {
+          request.pins.pin(of: $0, on: architecture, url: "\(site)/\(folder)/\(file)")
+        },
         members: member.map { [name: $0] } ?? [:],
         names: [name]
       )
     }
-    func asset(_ project: String, _ name: String, list: String? = nil, member: String? = nil)
-      -> Release
-    {
+    func asset(_ name: String, list: String? = nil, member: String? = nil) -> Release {
       file(Self.github, "\(project)/releases/download/\(version)", name, list: list, member: member)
     }
 
@@ -96,12 +99,11 @@ struct DownloadSite: Sendable {
     case .etcd:
       let stem = "etcd-\(version)-linux-\(architecture)"
       let member = "\(stem)/\(name.rawValue)"
-      return asset("etcd-io/etcd", "\(stem).tar.gz", list: "SHA256SUMS", member: member)
+      return asset("\(stem).tar.gz", list: "SHA256SUMS", member: member)
     case .networkPlugins:
       // Up to 0.7, the file name does not include the system.
       let isOld = KubernetesVersion(version).map { $0.minor < Minor(0, 8) } ?? false
       return asset(
-        "containernetworking/plugins",
         "cni-plugins-\(isOld ? "" : "linux-")\(architecture)-\(version).tgz",
         member: "./\(name.rawValue)"
       )
@@ -109,29 +111,26 @@ struct DownloadSite: Sendable {
       // The other archive needs glibc 2.35, which RHEL 9 lacks.
       let archive = "containerd-static-\(version.dropFirst())-linux-\(architecture).tar.gz"
       let member = "bin/\(name.rawValue)"
-      return asset("containerd/containerd", archive, list: "\(archive).sha256sum", member: member)
+      return asset(archive, list: "\(archive).sha256sum", member: member)
     case .runc:
-      return asset("opencontainers/runc", "runc.\(architecture)", list: "runc.sha256sum")
+      return asset("runc.\(architecture)", list: "runc.sha256sum")
     case .flannel:
-      return asset("flannel-io/flannel", "flanneld-\(architecture)")
+      return asset("flanneld-\(architecture)")
     case .flannelPlugin:
       // The file name has the release without its suffix.
       return asset(
-        "flannel-io/cni-plugin",
         "cni-plugin-flannel-linux-\(architecture)-\(version.prefix { $0 != "-" }).tgz",
         member: "flannel-\(architecture)"
       )
     case .kubeRouter:
       let machine = request.architecture == .arm ? "armv7" : architecture
       return asset(
-        "cloudnativelabs/kube-router",
         "kube-router_\(version.dropFirst())_linux_\(machine).tar.gz",
         list: "checksums.txt",
         member: name.rawValue
       )
     case .authenticator:
       return asset(
-        "kubernetes-sigs/aws-iam-authenticator",
         "aws-iam-authenticator_\(request.authenticatorVersion)_linux_\(architecture)",
         list: "authenticator_\(request.authenticatorVersion)_checksums.txt"
       )
@@ -144,7 +143,6 @@ struct DownloadSite: Sendable {
     case .kata:
       guard !version.isEmpty else { return nil }
       return asset(
-        "kata-containers/kata-containers",
         "kata-static-\(version)-\(architecture).tar.zst"
       )
     case .gvisor:
@@ -166,13 +164,13 @@ struct DownloadSite: Sendable {
   /// Returns the archive of Helm for a machine of an operator.
   ///
   /// Source: helm/helm, scripts/get-helm-4.
-  func helm(for machine: OperatorMachine) -> Release {
-    let file = "helm-\(HelmProgram.version)-\(machine).tar.gz"
+  func helm(for machine: OperatorMachine, pins: Pins = Pins()) -> Release {
+    let file = "helm-\(HelmProgram.version(pins))-\(machine).tar.gz"
     let url = "\(base ?? Self.helm)/\(file)"
     return Release(
       url: url,
       checksums: [(.sha256, "\(url).sha256")],
-      pinned: Catalog.standard.publication(of: "\(Self.helm)/\(file)")?.digest,
+      pin: pins.pin(of: .helm, on: machine.description, url: "\(Self.helm)/\(file)"),
       members: [.helm: "\(machine)/helm"],
       names: [.helm]
     )
@@ -197,6 +195,11 @@ struct DownloadSite: Sendable {
   /// Returns the URL of the file that names the newest patch release of a minor.
   func newestPatch(of minor: Minor) -> String {
     "\(base ?? Self.kubernetes)/release/stable-\(minor).txt"
+  }
+
+  /// Returns the URL of the list of a project's tags at GitHub.
+  func tags(of project: String, startingWith prefix: String) -> String {
+    "\(base ?? Self.githubAPI)/repos/\(project)/git/matching-refs/tags/\(prefix)"
   }
 
   /// Returns the URL of a release's kubelet.

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
+
 /// The binaries and image archives that clusters need, by file name.
 package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   package let rawValue: String
@@ -67,8 +69,6 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   var isOptional: Bool { family == .image || self == .etcdctl || self == .etcdutl }
 
   /// Whether a file in a folder of the user wins over a download, wherever the folder stands.
-  ///
-  /// The spec has no key for the releases of these, so a folder is how users choose one.
   var prefersFolders: Bool {
     [.flannel, .flannelPlugin, .kubeRouter, .kata, .gvisor, .containerd, .runc].contains(family)
   }
@@ -94,6 +94,25 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
     case gvisor
     /// Only the user can supply it, in a folder.
     case supplied
+  }
+
+  /// nil for images, and for what only the user can supply.
+  var software: Software? {
+    switch family {
+    case .kubernetes: .kubernetes
+    case .etcd: .etcd
+    case .networkPlugins: .cniPlugins
+    case .containerd: .containerd
+    case .runc: .runc
+    case .flannel: .flannel
+    case .flannelPlugin: .flannelPlugin
+    case .kubeRouter: .kubeRouter
+    case .authenticator: .iamAuthenticator
+    case .cloudProvider: .ecrCredentialProvider
+    case .kata: .kata
+    case .gvisor: .gvisor
+    case .image, .supplied: nil
+    }
   }
 
   var family: Family {

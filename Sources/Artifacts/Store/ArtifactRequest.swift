@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Catalog
+package import Catalog
 package import Values
 
 /// The binaries and images to get for one Kubernetes version and one architecture.
@@ -18,11 +18,10 @@ package struct ArtifactRequest: Sendable, Equatable {
   /// `1.31.7`; empty if the minor needs none.
   package var cloudProviderVersion: String
   package var needed: [ArtifactName]
-  /// The etcd to use if no source has `etcdVersion`; nil if only that one will do.
-  package var formerEtcdVersion: String?
   package var needs = Need.files
-  /// Releases that take the place of the catalog's.
-  private var releases: [FactKey: String] = [:]
+  package var pins = Pins()
+  /// The software that may have a former default, if no source has the present one.
+  private var defaulted: Set<Software> = []
 
   /// What this computer needs of the binaries.
   package enum Need: Sendable {
@@ -58,39 +57,49 @@ package struct ArtifactRequest: Sendable, Equatable {
     version: KubernetesVersion,
     architecture: Architecture,
     etcd: KubernetesVersion? = nil,
+    pins: Pins = Pins(),
     needed: [ArtifactName]
   ) {
-    func fact(_ key: FactKey) -> String { Catalog.standard.fact(key, at: version.minor) }
+    func release(_ software: Software) -> String { pins.version(of: software, at: version.minor) }
     self.init(
       version: version,
       architecture: architecture,
-      etcdVersion: etcd.map { "\($0.minor).\($0.patch)" } ?? fact(.etcdVersion),
-      cniVersion: fact(.cniPluginsVersion),
-      pauseReference: fact(.pauseImage),
-      authenticatorVersion: fact(.iamAuthenticatorVersion),
-      cloudProviderVersion: fact(.ecrCredentialProviderVersion),
+      etcdVersion: etcd.map { "\($0.minor).\($0.patch)" } ?? release(.etcd),
+      cniVersion: release(.cniPlugins),
+      pauseReference: Catalog.standard.fact(.pauseImage, at: version.minor),
+      authenticatorVersion: release(.iamAuthenticator),
+      cloudProviderVersion: release(.ecrCredentialProvider),
       needed: needed
     )
-    if etcd == nil { formerEtcdVersion = Catalog.standard.former(.etcdVersion, at: version.minor) }
+    self.pins = pins
+    defaulted = Set(Software.allCases.filter { pins.versions[$0.rawValue] == nil })
+    if etcd != nil { defaulted.remove(.etcd) }
   }
 
-  /// Returns a request for those of `names` of which earlier versions of Kubewright used another
-  /// release.
-  func former(_ names: [ArtifactName]) -> Self {
-    var former = self
-    former.etcdVersion = formerEtcdVersion ?? etcdVersion
-    former.cloudProviderVersion =
-      Catalog.standard.former(.ecrCredentialProviderVersion, at: version.minor)
-      ?? cloudProviderVersion
-    for key in FactKey.allCases {
-      former.releases[key] = Catalog.standard.former(key, at: version.minor)
+  /// The projects that its programs come from.
+  package var software: [Software] {
+    Software.allCases.filter { software in needed.contains { $0.software == software } }
+  }
+
+  /// The requests for the releases that earlier versions of Kubewright used, newest first.
+  var former: [Self] {
+    var requests: [Self] = []
+    for software in self.software where defaulted.contains(software) {
+      guard let fact = software.fact else { continue }
+      for release in Catalog.standard.formerValues(fact, at: version.minor) {
+        var older: Pins = pins
+        older.versions[software.rawValue] = release
+        let names: [ArtifactName] = needed.filter { $0.software == software }
+        var request = Self(version: version, architecture: architecture, pins: older, needed: names)
+        request.needs = needs
+        requests.append(request)
+      }
     }
-    former.needed = names.filter { former.version(of: $0) != version(of: $0) }
-    return former
+    return requests
   }
 
-  private func release(_ key: FactKey) -> String {
-    releases[key] ?? Catalog.standard.fact(key, at: version.minor)
+  private func release(_ software: Software) -> String {
+    pins.version(of: software, at: version.minor)
   }
 
   /// Returns the requested version of `name`, as its own project writes it.
@@ -99,16 +108,16 @@ package struct ArtifactRequest: Sendable, Equatable {
     case .kubernetes: version.description
     case .etcd: "v" + etcdVersion.trimmingRelease()
     case .networkPlugins: "v" + cniVersion.trimmingRelease()
-    case .containerd: "v" + release(.containerdVersion)
-    case .runc: "v" + release(.runcVersion)
-    case .flannel: "v" + release(.flannelVersion)
-    case .flannelPlugin: "v" + release(.flannelPluginVersion)
-    case .kubeRouter: "v" + release(.kubeRouterVersion)
+    case .containerd: "v" + release(.containerd)
+    case .runc: "v" + release(.runc)
+    case .flannel: "v" + release(.flannel)
+    case .flannelPlugin: "v" + release(.flannelPlugin)
+    case .kubeRouter: "v" + release(.kubeRouter)
     case .image: name == .pause ? pauseReference : BusyboxImage.reference
     case .authenticator: "v" + authenticatorVersion
     case .cloudProvider: "v" + cloudProviderVersion
-    case .kata: release(.kataVersion)
-    case .gvisor: release(.gvisorVersion)
+    case .kata: release(.kata)
+    case .gvisor: release(.gvisor)
     case .supplied: "supplied"
     }
   }

@@ -111,22 +111,27 @@ package struct ArtifactStore: Sendable {
     func complete() async throws -> [ArtifactName: StoredArtifact] {
       var result = try await gather(request, from: asked)
       // A cache or a mirror without internet access has only the releases that it was filled with.
-      let former = request.former(request.needed.filter { result.stored[$0] == nil })
       let mirrors = asked.filter { if case .mirror = $0 { true } else { false } }
-      let older = try await gather(former, from: mirrors).stored
-      for name in former.needed where older[name] != nil && !name.isOptional {
-        await progress(
-          .note(
-            "hosts get the older \(name.rawValue) \(former.version(of: name)): no source has "
-              + request.version(of: name)
+      for var former in request.former {
+        former.needed.removeAll { result.stored[$0] != nil }
+        let older = try await gather(former, from: mirrors).stored
+        for name in former.needed where older[name] != nil && !name.isOptional {
+          await progress(
+            .note(
+              "hosts get the older \(name.rawValue) \(former.version(of: name)): no source has "
+                + request.version(of: name)
+            )
           )
-        )
+        }
+        result.merge(SourceResult(stored: older))
       }
-      result.merge(SourceResult(stored: older))
       return try await checked(result, request, progress: progress)
     }
     let stored = isComplete ? found : try await CacheLock.hold(cache, progress: progress, complete)
-    for note in order.notes(on: stored, request) { await progress(.note(note)) }
+    try request.requirePins(of: stored)
+    for note in order.notes(on: stored, request) + request.unprovenReleases(in: stored) {
+      await progress(.note(note))
+    }
     return stored
   }
 

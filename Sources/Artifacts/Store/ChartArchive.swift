@@ -28,9 +28,12 @@ package struct ChartArchive: Sendable, Equatable {
 extension ArtifactStore {
   /// Returns the path of a chart's archive: in a bundle, in the cache, or after `pull` has put it
   /// into the empty folder that it gets.
+  ///
+  /// Without a digest in the spec, a download must have the `known` one.
   /// - Throws: `Failure(.artifact)` if the archive has another digest, and the errors of `pull`.
   package func chart(
     _ archive: ChartArchive,
+    known: Digest? = nil,
     release: KubernetesVersion,
     sources: [ArtifactSource],
     progress: @escaping ArtifactEventSink,
@@ -39,7 +42,8 @@ extension ArtifactStore {
     let kept = "\(cache)/\(archive.member)"
     let bundled = supplied([archive.member], in: try await opened(sources, for: release))
     for case let path? in [bundled, kept] where LocalFile.exists(path) {
-      if try archive.digest == nil || archive.digest == LocalFile.digest(of: path) { return path }
+      let wanted: Digest? = archive.digest ?? (path == kept ? known : nil)
+      if try wanted == nil || wanted == LocalFile.digest(of: path) { return path }
     }
     return try await CacheLock.hold(cache, progress: progress) {
       let stage = "fetch \(archive.title)"
@@ -60,6 +64,15 @@ extension ArtifactStore {
           "\(archive.title) does not match its digest in the spec",
           why: "its digest is sha256:\(found), not sha256:\(digest)",
           remedy: "if you changed the version, set the new digest; otherwise do not use this chart"
+        )
+      }
+      if archive.digest == nil, let known, known != found {
+        try LocalFile.remove(folder)
+        throw Failure(
+          .artifact,
+          "\(archive.title) does not match the digest that Kubewright knows",
+          why: "its digest is sha256:\(found), not sha256:\(known)",
+          remedy: "if you trust this chart, set `version` and `digest` in its entry in spec.charts"
         )
       }
       try LocalFile.makeFolder(kept.parentFolder)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Catalog
+package import Catalog
 import Platform
 package import Values
 
@@ -38,8 +38,8 @@ package struct OperatorMachine: Sendable, Hashable, CustomStringConvertible {
 
 /// Helm, which runs on the operator's machine and never on hosts.
 package enum HelmProgram {
-  static var version: String {
-    "v" + Catalog.standard.fact(.helmVersion, at: Catalog.standard.newest.minor)
+  static func version(_ pins: Pins) -> String {
+    "v" + pins.version(of: .helm, at: Catalog.standard.newest.minor)
   }
 
   /// Returns its path in a folder source or a bundle, which is also that in Helm's own archive.
@@ -54,6 +54,7 @@ extension ArtifactStore {
   package func helm(
     for machine: OperatorMachine = .current,
     release: KubernetesVersion,
+    pins: Pins,
     sources: [ArtifactSource],
     progress: @escaping ArtifactEventSink
   ) async throws -> String {
@@ -61,23 +62,28 @@ extension ArtifactStore {
     let sources = try await opened(sources, for: release)
     let supplied = supplied([member] + (machine == .current ? ["helm"] : []), in: sources)
     let sites = try sources.compactMap { try downloader(for: $0, progress: progress) }
+    // The cache does not keep the archive, so another digest in the spec needs another download.
+    let pin: Pin? = DownloadSite.official.helm(for: machine, pins: pins).pin
+    let suffix: String = pin.map { $0.isChosen ? "-\($0.digest.short)" : "" } ?? ""
     func cached(_ site: ArtifactDownloader) -> String {
-      "\(cache)/helm/\(HelmProgram.version)/\(site.source.folderName)/\(member)"
+      "\(cache)/helm/\(HelmProgram.version(pins))\(suffix)/\(site.source.folderName)/\(member)"
     }
     if let path = supplied ?? sites.map(cached).first(where: LocalFile.exists) { return path }
     return try await CacheLock.hold(cache, progress: progress) {
       var reasons: [String] = []
       for site in sites {
-        guard let reason = try await site.fetchHelm(for: machine, to: cached(site)) else {
+        guard let reason = try await site.fetchHelm(for: machine, pins: pins, to: cached(site))
+        else {
           return cached(site)
         }
         reasons.append(reason)
       }
       throw Failure(
         .artifact,
-        "no source has Helm \(HelmProgram.version), which renders spec.charts",
+        "no source has Helm \(HelmProgram.version(pins)), which renders spec.charts",
         why: reasons.isEmpty ? nil : reasons.joined(separator: "\n"),
-        remedy: "unpack \(DownloadSite.official.helm(for: machine).url) in a folder, and add "
+        remedy:
+          "unpack \(DownloadSite.official.helm(for: machine, pins: pins).url) in a folder, and add "
           + "{folder: PATH} to spec.artifacts.sources"
       )
     }
@@ -95,11 +101,12 @@ extension ArtifactStore {
 
 extension ArtifactDownloader {
   /// Puts Helm at `target`, or returns why the site does not have it.
-  fileprivate func fetchHelm(for machine: OperatorMachine, to target: String) async throws
+  fileprivate func fetchHelm(for machine: OperatorMachine, pins: Pins, to target: String)
+    async throws
     -> String?
   {
-    let release = site.helm(for: machine)
-    let stage = "fetch helm \(HelmProgram.version) for \(machine) (\(source.label))"
+    let release = site.helm(for: machine, pins: pins)
+    let stage = "fetch helm \(HelmProgram.version(pins)) for \(machine) (\(source.label))"
     let start = ContinuousClock.now
     await progress(.started(stage: stage))
     if let reason = try await fetchProgram(of: release, to: target) { return reason }

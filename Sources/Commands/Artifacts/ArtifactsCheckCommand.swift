@@ -11,8 +11,8 @@ struct ArtifactsCheckCommand: ConsoleCommand {
     commandName: "check",
     abstract: "Ask the download sites and registries whether they have what a cluster needs.",
     discussion: """
-      It downloads no binaries and no layers. It exits with 1 if something is missing or a site \
-      cannot be asked; with --all, also if a digest is not the one that Kubewright knows.
+      It downloads no binaries and no layers. It exits with 1 if something is missing, a site \
+      cannot be asked, or a file has another digest than its pin; with --all, also if an image has.
       """
   )
 
@@ -65,7 +65,9 @@ struct ArtifactsCheckCommand: ConsoleCommand {
       "\(count(.found)) found, \(count(.differs)) with another digest, \(count(.missing)) missing, "
         + "\(count(.unknown)) could not be asked"
     )
-    guard count(.missing) + count(.unknown) + (all ? count(.differs) : 0) == 0 else {
+    // Nodes pull images by their tags, so another digest does not stop them.
+    let refused: Int = results.count { $0.state == .differs && (all || !$0.name.contains(":")) }
+    guard count(.missing) + count(.unknown) + refused == 0 else {
       throw ExitCode(1)
     }
   }

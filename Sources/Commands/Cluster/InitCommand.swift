@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Artifacts
 import Catalog
 import Conversion
 import FoundationEssentials
@@ -46,7 +47,7 @@ struct InitCommand: ConsoleCommand {
   @Option(
     name: .customLong("kubernetes"),
     help: ArgumentHelp(
-      "Install this release of Kubernetes (default: \(Catalog.standard.proven)).",
+      "Install this release of Kubernetes (default: \(Catalog.standard.proven); with hosts, its newest patch).",
       valueName: "version"
     )
   )
@@ -125,6 +126,19 @@ struct InitCommand: ConsoleCommand {
     return version
   }
 
+  /// Returns the user's release, or else the newest patch of the proven one.
+  private func newestVersion(_ console: Console) async throws -> KubernetesVersion {
+    let known: KubernetesVersion = try version()
+    guard release == nil else { return known }
+    let newest: KubernetesVersion? = await ArtifactStore(cache: cacheFolder() + "/artifacts")
+      .announcedPatch(after: known, sources: [.published], within: .seconds(5))
+    if let newest { return max(known, newest) }
+    await console.say(
+      "note: the download site does not answer, so \(known) may not be the newest patch"
+    )
+    return known
+  }
+
   func run(_ console: Console) async throws {
     guard from.isEmpty else { return try await convert(console) }
     guard !hosts.isEmpty else {
@@ -144,7 +158,7 @@ struct InitCommand: ConsoleCommand {
     let progress = Progress(console: console)
     let operation = InitOperation(
       name: name ?? "my-cluster",
-      release: try version(),
+      release: try await newestVersion(console),
       file: spec.path,
       events: { await progress.show($0) }
     )

@@ -82,7 +82,11 @@ package struct UserData: Sendable {
       kubernetes: cluster.kubernetes,
       controlPlane: ControlPlaneSpec(eks: cluster.controlPlane.eks?.completed(by: membership)),
       network: network,
-      artifacts: ArtifactsSpec(sources: sources),
+      artifacts: ArtifactsSpec(
+        sources: sources,
+        versions: cluster.artifacts.versions,
+        digests: cluster.artifacts.digests
+      ),
       registries: registries,
       hosts: [host.here]
     )

@@ -2,6 +2,7 @@
 
 import Catalog
 import Resources
+import Spec
 import Values
 
 /// The reference CNI plugins, which all our pod networks use, and their folders.
@@ -35,11 +36,11 @@ enum CNIPlugins {
   }
 
   /// The version of the CNI specification that configurations are written in.
-  /// - Throws: `Failure` (`internalError`) if the catalog has no version.
+  /// - Throws: `Failure` (`invalidInput`) if their release does not have three numbers.
   static func specification(_ context: HostContext) throws -> String {
-    let text = Catalog.standard.fact(.cniPluginsVersion, at: context.minor)
+    let text = context.cluster.version(of: .cniPlugins)
     guard let version = KubernetesVersion(text) else {
-      throw Failure(.internalError, "the catalog's CNI plugins version '\(text)' is not a version")
+      throw Failure(.invalidInput, "the CNI plugins version '\(text)' is not a version")
     }
     return Catalog.standard.cniSpecification(plugins: version)
   }

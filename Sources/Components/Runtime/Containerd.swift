@@ -11,12 +11,12 @@ package enum Containerd: Component {
   package static let name = "containerd"
 
   /// Returns the release that a worker will run; nil if it is not known, or has another runtime.
-  package static func release(on host: HostSpec, at minor: Minor, facts: HostFacts)
+  package static func release(on host: HostSpec, in cluster: ClusterSpec, facts: HostFacts)
     -> KubernetesVersion?
   {
     guard host.runtime.engine == .containerd else { return nil }
     return switch host.runtime.containerd.source {
-    case .project: Catalog.standard.release(.containerdVersion, at: minor)
+    case .project: cluster.containerdRelease
     case .distribution: KubernetesVersion(facts.containerdVersion ?? facts.offeredContainerd ?? "")
     }
   }

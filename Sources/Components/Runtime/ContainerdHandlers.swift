@@ -46,7 +46,7 @@ enum ContainerdHandlers {
   ///
   /// Source: containerd container.go of these releases; runtime/v2/README.md.
   private static func shimType(_ program: HandlerProgram, _ context: HostContext) -> String {
-    let takesPaths = Containerd.release(on: context.host, at: context.minor, facts: context.facts)
+    let takesPaths = Containerd.release(on: context.host, in: context.cluster, facts: context.facts)
       .map { $0.minor >= Catalog.firstContainerdWithShimPaths }
     guard let shim = program.shim, program.isInPATH || takesPaths == false else {
       return program.path

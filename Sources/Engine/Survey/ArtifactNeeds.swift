@@ -17,6 +17,7 @@ extension ClusterSpec {
       version: kubernetes.version,
       architecture: architecture,
       etcd: etcd.version,
+      pins: pins,
       needed: (manages(.servers) ? ArtifactName.hostPrograms + etcdTools : workerPrograms)
         + chosenPrograms + runtimes(for: architecture, facts: facts)
         + policyPrograms(for: architecture)

@@ -41,7 +41,7 @@ package enum ContainerdChecks {
 
   static func faults(of host: HostSpec, in cluster: ClusterSpec, facts: HostFacts) -> [Failure] {
     let minor = cluster.kubernetes.version.minor
-    guard let release = Containerd.release(on: host, at: minor, facts: facts) else { return [] }
+    guard let release = Containerd.release(on: host, in: cluster, facts: facts) else { return [] }
     let isProjects = ProjectContainerd.isUsed(on: host)
     let whose =
       isProjects ? "the project's" : facts.containerdVersion == nil ? "its distribution's" : "its"
@@ -97,8 +97,7 @@ package enum ContainerdChecks {
           remedy: "run `\(Shell.command(["rm"] + dropIns))`"
         )
       }
-      let minor = survey.cluster.kubernetes.version.minor
-      let ours = Catalog.standard.release(.containerdVersion, at: minor)
+      let ours = survey.cluster.containerdRelease
       if change.action == .create, let own = KubernetesVersion(facts.containerdVersion ?? ""),
         ours.minor < own.minor
       {
@@ -138,7 +137,8 @@ package enum ContainerdChecks {
     guard let oldest = Catalog.standard.testedContainerd(at: minor) else { return nil }
     let hosts = cluster.hosts(with: .worker).compactMap { host -> String? in
       guard let facts = facts[host.name],
-        let release = Containerd.release(on: host, at: minor, facts: facts), release.minor < oldest
+        let release = Containerd.release(on: host, in: cluster, facts: facts),
+        release.minor < oldest
       else { return nil }
       return "\(host.name) (\(release.minor))"
     }

@@ -70,8 +70,7 @@ struct HandlerNeeds {
     }
     let oldest =
       archive == .gvisor ? Catalog.oldestContainerdForGVisor : Catalog.firstContainerdWithShimPaths
-    let minor = cluster.kubernetes.version.minor
-    guard let containerd = Containerd.release(on: host, at: minor, facts: facts),
+    guard let containerd = Containerd.release(on: host, in: cluster, facts: facts),
       containerd.minor < oldest
     else { return nil }
     return fault(

@@ -33,11 +33,7 @@ enum RegistryChecks {
     }
     let first = Catalog.firstContainerdWithHosts
     guard needsFiles,
-      let version = Containerd.release(
-        on: host,
-        at: cluster.kubernetes.version.minor,
-        facts: facts
-      ),
+      let version = Containerd.release(on: host, in: cluster, facts: facts),
       version.minor < first
     else { return [] }
     return [

@@ -2,6 +2,7 @@
 
 import Catalog
 import Components
+import Facts
 package import Spec
 package import Values
 
@@ -52,6 +53,22 @@ package enum UpgradeChecks {
       )
     }
     return warnings
+  }
+
+  /// Returns a warning if the run creates a cluster with a release past its end of life, or upgrades
+  /// to one.
+  ///
+  /// AWS supports the releases of EKS for longer.
+  package static func endOfLifeWarnings(_ survey: Survey, at now: Timestamp) -> [String] {
+    let wanted: KubernetesVersion = (survey.route.last ?? survey.cluster).kubernetes.version
+    let isNew: Bool = survey.facts.values.allSatisfy { $0.manifestCluster == nil }
+    guard !survey.cluster.isEKS, survey.release.map({ $0 != wanted }) ?? isNew,
+      let end = ReleaseStatus(wanted).endOfLife, end <= now
+    else { return [] }
+    return [
+      "Kubernetes \(wanted.minor) reached its end of life on \(end.description.prefix(10)), and gets "
+        + "no security fixes; `kubewright versions` shows newer releases"
+    ]
   }
 
   /// Returns why a release on the way would not work, before the first upgrade begins.

@@ -47,7 +47,8 @@ enum AddonsModel {
     loadBalancer,
     .defaulted("ingress", \.addons.ingress, ingressType) {
       "The controller for Ingress objects and the Gateway API."
-    }
+    },
+    PinModel.images
   )
 
   private static let loadBalancer: Field<ClusterSpec> = .optional(

@@ -205,6 +205,8 @@ enum ClusterModel {
       \.artifacts.sources,
       .list(of: .artifactSource, minimum: 1, identity: identity)
     ) { "Where binaries come from, in the order in which they are tried." },
+    PinModel.versions,
+    PinModel.digests,
     .defaulted("delivery", \.artifacts.delivery, Choices.delivery) {
       "How binaries reach the hosts. If that fails, the next way of this list is tried."
     },

@@ -4,7 +4,7 @@ import Catalog
 import Values
 
 enum VersionRules {
-  static let all = [supported, proxyMode, etcd, lifetimes]
+  static let all = [supported, proxyMode, etcd, digests, lifetimes]
 
   static let version = SpecPath("spec", "kubernetes", "version")
 
@@ -68,6 +68,25 @@ enum VersionRules {
       "etcd \(etcd) is too old for Kubernetes \(minor): set \(oldest) or later, or leave it out for "
         + "\(Catalog.standard.release(.etcdVersion, at: minor))"
     )
+  }
+
+  private static let digests = Rule(
+    "A digest in `artifacts.digests` needs the program's release in the spec. `kubernetes` has "
+      + "many files, and takes only `source`."
+  ) { spec, reading in
+    for key in spec.artifacts.digests.keys.sorted()
+    where spec.artifacts.digests[key] != Pins.trustsSource {
+      let name: String = String(key.prefix { $0 != "/" })
+      guard let software = Software(rawValue: name) else { continue }
+      let path = SpecPath("spec", "artifacts", "digests")[key]
+      let isNamed: Bool =
+        software == .etcd ? spec.etcd.version != nil : spec.artifacts.versions[name] != nil
+      if software == .kubernetes {
+        reading.error(path, "must be `source`: one digest cannot fit all programs of Kubernetes")
+      } else if !isNamed {
+        reading.error(path, "a digest fits only one release: set spec.\(software.key) too")
+      }
+    }
   }
 
   private static let lifetimes = Rule("No certificate is valid longer than its CA.") {

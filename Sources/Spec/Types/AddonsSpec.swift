@@ -11,6 +11,8 @@ package struct AddonsSpec: Sendable, Equatable {
   /// nil: Kubewright gives LoadBalancer services no address.
   package var loadBalancer: LoadBalancerSpec?
   package var ingress = IngressType.none
+  /// The images that replace the catalog's, by the names of `AddonImage`.
+  package var images: [String: String] = [:]
 
   package init(
     dns: DNSSpec = DNSSpec(),

@@ -308,9 +308,18 @@ package struct ArtifactsSpec: Sendable, Equatable {
   package var delivery = Delivery.download
   /// The port at which hosts copy binaries from each other; nil for the first free one of some.
   package var relayPort: Int?
+  /// See `Pins`.
+  package var versions: [String: String]
+  package var digests: [String: String]
 
-  package init(sources: [Source] = [.published, .build]) {
+  package init(
+    sources: [Source] = [.published, .build],
+    versions: [String: String] = [:],
+    digests: [String: String] = [:]
+  ) {
     self.sources = sources
+    self.versions = versions
+    self.digests = digests
   }
 }
 

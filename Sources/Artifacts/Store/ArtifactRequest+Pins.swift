@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+import Values
+
+extension ArtifactRequest {
+  /// Checks cached downloads, which may be older than their pins.
+  /// - Throws: `Failure(.artifact)` if one has another digest.
+  func requirePins(of stored: [ArtifactName: StoredArtifact]) throws {
+    for request in [self] + former {
+      for name in request.needed {
+        guard let artifact = stored[name], let url = artifact.url, let found = artifact.published,
+          artifact.version == request.version(of: name),
+          let pin = DownloadSite.official.releases(of: [name], request).first?.pin,
+          pin.digest != found
+        else { continue }
+        throw pin.mismatch(
+          of: "the cached \(url)",
+          found: found.hex,
+          repair: "run `rm -r \(Shell.quote(artifact.path.parentFolder))` to fetch it again"
+        )
+      }
+    }
+  }
+
+  /// Returns a note for each release that the spec names, but that no download has brought.
+  func unprovenReleases(in stored: [ArtifactName: StoredArtifact]) -> [String] {
+    let local: [StoredArtifact] = needed.compactMap { stored[$0] }.filter { $0.url == nil }
+    return software.compactMap { software -> String? in
+      guard let release = pins.versions[software.rawValue],
+        let file = local.first(where: { $0.name.software == software })
+      else { return nil }
+      return "hosts get \(file.path), which may not be the \(release) of \(software.key)"
+    }
+  }
+}

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+/// A project whose programs Kubewright downloads, by its name in the spec.
+package enum Software: String, Sendable, CaseIterable {
+  case kubernetes
+  case etcd
+  case cniPlugins = "cni-plugins"
+  case containerd
+  case runc
+  case flannel
+  case flannelPlugin = "flannel-cni-plugin"
+  case kubeRouter = "kube-router"
+  case iamAuthenticator = "aws-iam-authenticator"
+  case ecrCredentialProvider = "ecr-credential-provider"
+  case kata
+  case gvisor
+  case helm
+
+  /// The fact with its default release; nil for Kubernetes, which has none.
+  package var fact: FactKey? {
+    switch self {
+    case .kubernetes: nil
+    case .etcd: .etcdVersion
+    case .cniPlugins: .cniPluginsVersion
+    case .containerd: .containerdVersion
+    case .runc: .runcVersion
+    case .flannel: .flannelVersion
+    case .flannelPlugin: .flannelPluginVersion
+    case .kubeRouter: .kubeRouterVersion
+    case .iamAuthenticator: .iamAuthenticatorVersion
+    case .ecrCredentialProvider: .ecrCredentialProviderVersion
+    case .kata: .kataVersion
+    case .gvisor: .gvisorVersion
+    case .helm: .helmVersion
+    }
+  }
+
+  /// Its repository at GitHub; nil if the tags there do not tell what can be downloaded.
+  package var project: String? {
+    switch self {
+    case .kubernetes, .ecrCredentialProvider, .gvisor: nil
+    case .etcd: "etcd-io/etcd"
+    case .cniPlugins: "containernetworking/plugins"
+    case .containerd: "containerd/containerd"
+    case .runc: "opencontainers/runc"
+    case .flannel: "flannel-io/flannel"
+    case .flannelPlugin: "flannel-io/cni-plugin"
+    case .kubeRouter: "cloudnativelabs/kube-router"
+    case .iamAuthenticator: "kubernetes-sigs/aws-iam-authenticator"
+    case .kata: "kata-containers/kata-containers"
+    case .helm: "helm/helm"
+    }
+  }
+
+  /// Whether its release is set outside of `artifacts.versions`.
+  package var hasOwnKey: Bool { self == .kubernetes || self == .etcd }
+
+  /// The key of the spec that sets its release.
+  package var key: String { hasOwnKey ? "\(rawValue).version" : "artifacts.versions.\(rawValue)" }
+}
+
+/// The releases and digests that a spec puts in the place of the catalog's.
+package struct Pins: Sendable, Equatable {
+  /// By the name of the software, without a leading v.
+  package var versions: [String: String]
+  /// `sha256:HEX` or `source`, by `NAME` or `NAME/PLATFORM`.
+  package var digests: [String: String]
+
+  /// The word that leaves the digest to the source's checksum file.
+  package static let trustsSource: String = "source"
+
+  package init(versions: [String: String] = [:], digests: [String: String] = [:]) {
+    self.versions = versions
+    self.digests = digests
+  }
+
+  /// Returns the release for a minor of Kubernetes; empty if there is none.
+  package func version(of software: Software, at minor: Minor) -> String {
+    if let chosen = versions[software.rawValue] { return chosen }
+    return software.fact.map { Catalog.standard.fact($0, at: minor) } ?? ""
+  }
+
+  /// Returns the digest that the file at the publisher's `url` must have; nil if its source decides.
+  package func pin(of software: Software, on platform: String, url: String) -> Pin? {
+    let exact: String = "\(software.rawValue)/\(platform)"
+    for key in [exact, software.rawValue] {
+      guard let text = digests[key] else { continue }
+      if text == Self.trustsSource { return nil }
+      return Digest(hex: String(text.dropFirst("sha256:".count)))
+        .map { Pin(digest: $0, key: key, isChosen: true) }
+    }
+    guard let known = Catalog.standard.publication(of: url)?.digest else { return nil }
+    return Pin(digest: known, key: exact, isChosen: false)
+  }
+}
+
+/// The digest that a download must have, whatever its source says.
+package struct Pin: Sendable, Equatable {
+  package let digest: Digest
+  /// The key in `artifacts.digests` that has set it, or would override it.
+  let key: String
+  /// Whether it is the spec's, and not the catalog's.
+  package let isChosen: Bool
+
+  /// Returns the error for a `file` with the digest `found`.
+  package func mismatch(of file: String, found: String, repair: String = "use another source")
+    -> Failure
+  {
+    let origin: String = isChosen ? "its digest in the spec" : "the digest that Kubewright knows"
+    return Failure(
+      .artifact,
+      "\(file) does not match \(origin)",
+      why: "expected: \(digest)\nfound:    \(found)",
+      remedy: "\(repair); or, if you trust this file, set \(key) in spec.artifacts.digests to its "
+        + "digest, or to `\(Pins.trustsSource)`"
+    )
+  }
+}

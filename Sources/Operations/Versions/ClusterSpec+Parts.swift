@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Artifacts
+import Catalog
+import Engine
+import Spec
+import Values
+
+extension ClusterSpec {
+  /// The programs, add-ons and presets that the cluster gets from Kubewright.
+  var versionedParts: [VersionedPart] {
+    var programs: [Software] = artifactRequest(for: .amd64).software
+    if !allCharts.isEmpty { programs.append(.helm) }
+    var parts: [VersionedPart] = programs.map { part(of: $0) }
+    if !isEKS, addons.dns.type != DNSType.none {
+      parts.append(part(of: .coreDNS, at: "kube-system/deployments/coredns"))
+    }
+    if addons.metrics == .metricsServer {
+      parts.append(part(of: .metricsServer, at: "kube-system/deployments/metrics-server"))
+    }
+    if addons.storage == .localPath {
+      parts.append(
+        part(of: .localPath, at: "local-path-storage/deployments/local-path-provisioner")
+      )
+    }
+    return parts + presets.compactMap { part(ofPreset: $0) }
+  }
+
+  private func part(of software: Software) -> VersionedPart {
+    let catalog = Catalog.standard
+    let release: String = version(of: software)
+    var part = VersionedPart(
+      name: software.rawValue,
+      version: software.hasOwnKey ? "v\(release)" : release,
+      known: software.fact.map { catalog.values($0) } ?? [],
+      line: "\(software.key): VERSION"
+    )
+    if let project = software.project {
+      part.list = Self.tags(of: project, like: software == .kata ? release : "v\(release)")
+    } else if software == .kubernetes {
+      part.known = [catalog.proven.description, catalog.newest.description]
+      part.list = .kubernetes(kubernetes.version)
+      part.endOfLife = ReleaseStatus(kubernetes.version).endOfLife
+    }
+    return part
+  }
+
+  private func part(of addon: AddonImage, at workload: String) -> VersionedPart {
+    func tag(_ image: String) -> String { String(image.split(separator: ":").last ?? "") }
+    let own: String = String(image(of: addon).prefix { $0 != "@" })
+    let repository: String = String(own.dropLast(tag(own).count))
+    return VersionedPart(
+      name: addon.rawValue,
+      version: tag(own),
+      known: Catalog.standard.values(addon.fact).filter { $0.hasPrefix(repository) }.map(tag),
+      list: .image(own),
+      line: "addons.images.\(addon.rawValue): \(repository)VERSION",
+      workload: workload
+    )
+  }
+
+  /// Returns nil if its chart is a path, which has no version in the spec.
+  private func part(ofPreset preset: Preset) -> VersionedPart? {
+    guard let release = preset.releases.last, let workload = release.workload,
+      let chosen = allCharts.first(where: { $0.name == release.name })?.version
+    else { return nil }
+    return VersionedPart(
+      name: release.name,
+      version: chosen,
+      known: Catalog.standard.values(release.version),
+      list: Self.tags(of: preset.project, like: "v" + VersionedPart.bare(chosen)),
+      line: "charts: [{name: \(release.name), version: VERSION}]",
+      workload: preset.agent
+        ?? "\(preset.namespace)/\(workload.kind.lowercased())s/\(workload.name)"
+    )
+  }
+
+  /// Returns the list of the tags of one major release.
+  private static func tags(of project: String, like tag: String) -> ReleaseList {
+    .gitHub(project: project, prefix: String(tag.prefix { $0 != "." }))
+  }
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Artifacts
+import Values
+
+/// One row of `versions`; its releases have no leading v.
+package struct ComponentVersion: Encodable, Sendable {
+  package let name: String
+  /// Empty if nobody has told.
+  package let installed: [String]
+  package let spec: String
+  package let newestPatch: String
+  package let nextMinor: String?
+  package let endOfLife: String?
+  /// Whether its site has answered; otherwise only the catalog's releases count.
+  package let confirmed: Bool
+  /// The line of the spec for the newest patch, or else for the next minor.
+  package let change: String?
+}
+
+/// A part of a cluster whose release the spec can set.
+struct VersionedPart: Sendable {
+  let name: String
+  let version: String
+  /// The releases that the catalog names.
+  var known: [String]
+  var list: ReleaseList?
+  /// The line of the spec, with `VERSION` for the release.
+  let line: String
+  /// The path below `namespaces` of the workload that shows its release.
+  var workload: String?
+  var endOfLife: Timestamp?
+
+  static func bare(_ tag: String) -> String { String(tag.drop { $0 == "v" }) }
+
+  /// Returns the numbers of a release, and none for a pre-release or another tag.
+  private static func numbers(_ release: String) -> [Int] {
+    guard release.wholeMatch(of: /[0-9]+(\.[0-9]+){1,2}(-flannel[0-9]+)?/) != nil else { return [] }
+    return release.split { !$0.isNumber }.compactMap { Int($0) }
+  }
+
+  func row(installed: [String], announced: [String]?) -> ComponentVersion {
+    func minor(_ release: String) -> [Int] { Array(Self.numbers(release).prefix(2)) }
+    func precedes(_ left: String, _ right: String) -> Bool {
+      Self.numbers(left).lexicographicallyPrecedes(Self.numbers(right))
+    }
+    let own: String = Self.bare(version)
+    let all: [String] = (known + (announced ?? [])).map { Self.bare($0) }
+    let newer: [String] = all.filter { !minor(own).isEmpty && precedes(own, $0) }.sorted(
+      by: precedes
+    )
+    let patch: String? = newer.last { minor($0) == minor(own) }
+    let following: [Int]? = newer.map(minor).first { $0 != minor(own) }
+    let next: String? = newer.last { minor($0) == following }
+    let prefix: String = version.hasPrefix("v") ? "v" : ""
+    return ComponentVersion(
+      name: name,
+      installed: Set(installed).sorted(),
+      spec: own,
+      newestPatch: patch ?? own,
+      nextMinor: next,
+      endOfLife: endOfLife.map { String($0.description.prefix(10)) },
+      confirmed: announced != nil,
+      change: (patch ?? next).map { line.replacing("VERSION", with: prefix + $0) }
+    )
+  }
+}

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+import Values
+
+/// The keys that replace the catalog's releases, digests and images.
+enum PinModel {
+  private static let programs: [String] = Software.allCases.filter { !$0.hasOwnKey }.map(\.rawValue)
+  private static let addons: [String] = AddonImage.allCases.map(\.rawValue)
+
+  static let versions: Field<ClusterSpec> = .conditional(
+    "versions",
+    \.artifacts.versions,
+    Form<[String: String]>.map(keys: program, values: release),
+    none: [:],
+    absent: "the releases that come with Kubewright"
+  ) { "The releases of these programs: \(programs.joined(separator: ", "))." }
+
+  static let digests: Field<ClusterSpec> = .conditional(
+    "digests",
+    \.artifacts.digests,
+    Form<[String: String]>.map(keys: download, values: digest),
+    none: [:],
+    absent: "the digests that Kubewright knows, or else the source's"
+  ) { "The digests that downloads must have. With `source`, the source's checksum file decides." }
+
+  static let images: Field<ClusterSpec> = .conditional(
+    "images",
+    \.addons.images,
+    Form<[String: String]>.map(keys: addon, values: image),
+    none: [:],
+    absent: "the images that come with Kubewright"
+  ) { "The images of these add-ons: \(addons.joined(separator: ", "))." }
+
+  private static func require(_ word: String, among words: [String]) throws(Misfit) {
+    guard !words.contains(word) else { return }
+    throw Misfit("is unknown", allowed: words, suggestion: NearestSpelling.of(word, among: words))
+  }
+
+  private static var program: Form<String> {
+    Form<String>.text("a program", example: "runc", pattern: "^[a-z-]+$") { (text) throws(Misfit) in
+      if let software = Software(rawValue: text), software.hasOwnKey {
+        throw Misfit("is unknown here: use spec.\(software.key)")
+      }
+      try require(text, among: programs)
+      return text
+    }
+  }
+
+  private static var addon: Form<String> {
+    Form<String>.text("an add-on", example: "coredns", pattern: "^[a-z-]+$") {
+      (text) throws(Misfit) in
+      try require(text, among: addons)
+      return text
+    }
+  }
+
+  private static var download: Form<String> {
+    Form<String>.text("PROGRAM or PROGRAM/ARCH", example: "runc", pattern: "^[a-z0-9/-]+$") {
+      (text) throws(Misfit) in
+      let name: String = String(text.prefix { $0 != "/" })
+      try require(name, among: Software.allCases.map(\.rawValue))
+      let platforms: [String] =
+        name == Software.helm.rawValue
+        ? ["linux-amd64", "linux-arm64", "darwin-amd64", "darwin-arm64"]
+        : Architecture.allCases.map(\.rawValue)
+      try require(text, among: [name] + platforms.map { "\(name)/\($0)" })
+      return text
+    }
+  }
+
+  /// YAML takes a release of gVisor, which is a date and a number, for a number.
+  private static var release: Form<String> {
+    Form<String>.text(
+      "a release",
+      example: "1.5.4",
+      pattern: "^v?[0-9][0-9a-z.-]+$",
+      mayBeNumber: true
+    ) {
+      (text) throws(Misfit) in
+      let format = /v?([0-9]+\.[0-9]+\.[0-9]+(?:-[0-9a-z.]+)?|[0-9]{8}\.[0-9]+)/
+      return text.wholeMatch(of: format).map { String($0.1) }
+    }
+  }
+
+  private static var digest: Form<String> {
+    Form<String>.word(
+      "sha256:HEX or the word source",
+      example: Pins.trustsSource,
+      pattern: "^(\(Pins.trustsSource)|sha256:[0-9a-f]{64})$"
+    )
+  }
+
+  private static var image: Form<String> {
+    Form<String>.word(
+      "an image with its tag",
+      example: "registry.example.com/coredns:v1.14.7",
+      pattern:
+        "^([a-z0-9.-]+(:[0-9]+)?/)?[a-z0-9][a-z0-9._/-]*:[A-Za-z0-9_][A-Za-z0-9._-]*(@sha256:[0-9a-f]{64})?$",
+      maximumLength: 400
+    )
+  }
+}

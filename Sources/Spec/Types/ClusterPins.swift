@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Catalog
+package import Values
+
+/// An add-on with an image, by its name in `addons.images`.
+package enum AddonImage: String, Sendable, CaseIterable {
+  case coreDNS = "coredns"
+  case metricsServer = "metrics-server"
+  case localPath = "local-path"
+
+  package var fact: FactKey {
+    switch self {
+    case .coreDNS: .coreDNSImage
+    case .metricsServer: .metricsServerImage
+    case .localPath: .localPathProvisionerImage
+    }
+  }
+}
+
+extension ClusterSpec {
+  package var pins: Pins { Pins(versions: artifacts.versions, digests: artifacts.digests) }
+
+  /// The containerd of hosts that get it from its project.
+  package var containerdRelease: KubernetesVersion {
+    KubernetesVersion.reported(version(of: .containerd)) ?? .unspecified
+  }
+
+  /// Returns the release that the cluster gets, without a leading v.
+  package func version(of software: Software) -> String {
+    let own: KubernetesVersion? =
+      software == .kubernetes ? kubernetes.version : software == .etcd ? etcd.version : nil
+    if let own { return "\(own.minor).\(own.patch)" }
+    return pins.version(of: software, at: kubernetes.version.minor)
+  }
+
+  package func image(of addon: AddonImage) -> String {
+    addons.images[addon.rawValue] ?? Catalog.standard.fact(addon.fact, at: kubernetes.version.minor)
+  }
+}
