@@ -4,7 +4,6 @@
 
 home=/var/lib/etcd
 beside=$home/restore-by-kubewright
-export ETCDCTL_API=3
 
 fail() {
   echo "$*" >&2
@@ -69,6 +68,8 @@ enter_private() {
   trap 'close_data; rm -rf "$private" /usr/local/bin/.restore-etcd*' EXIT
   trap 'exit 1' HUP INT TERM PIPE
   program etcd "$etcd" && program etcdctl "$etcdctl" && program "$tool" "$tool_file" || exit 1
+  # Before 3.4, etcdctl knows our commands only with this variable. From 3.6 on, it warns of it.
+  ./etcdctl version >/dev/null 2>&1 || export ETCDCTL_API=3
 }
 
 # running ARGUMENT...: asks the host's member.

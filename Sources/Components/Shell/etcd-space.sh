@@ -4,13 +4,17 @@
 
 member() {
   pki=/etc/etcd/pki
-  ETCDCTL_API=3 /usr/local/bin/etcdctl --endpoints https://127.0.0.1:2379 --cacert $pki/ca.crt \
+  # Before 3.4, etcdctl knows our commands only with this variable. From 3.6 on, it warns of it.
+  /usr/local/bin/etcdctl version >/dev/null 2>&1 || export ETCDCTL_API=3
+  /usr/local/bin/etcdctl --endpoints https://127.0.0.1:2379 --cacert $pki/ca.crt \
     --cert $pki/server.crt --key $pki/server.key --command-timeout 10m "$@"
 }
 
 # Prints the same line on all members that have the same data.
 etcd_hash() {
-  member endpoint hashkv
+  line=$(member endpoint hashkv) || return 1
+  # etcdctl 3.6 adds a column, and hosts have different releases during an upgrade.
+  echo "$line" | cut -d , -f 1,2
 }
 
 # Drops the history of all members.
