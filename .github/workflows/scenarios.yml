@@ -55,8 +55,8 @@ jobs:
           "KUBEWRIGHT_MAY_SKIP=$MAY_SKIP" scripts/end-to-end "$NAME"
         env:
           NAME: ${{ matrix.name }}
-          # These need programs or charts that the caller provides. Any other skip fails.
-          MAY_SKIP: crio network wireguard ingress/charts ingress/load-balancer ingress/policy
+          # These need programs or charts that the caller provides, or cgroup v1. Any other skip fails.
+          MAY_SKIP: crio network wireguard old-tools ingress/charts ingress/load-balancer ingress/policy
 
   static:
     strategy:
