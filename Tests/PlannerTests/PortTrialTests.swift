@@ -27,7 +27,7 @@ import Values
     ("w", "", "", "w>a:6443 w>b:6443 a>w:10250?"),
     ("w", "aw", "", "w>b:6443"),
     ("w", "", "a", "w>b:6443 b>w:10250?"),
-    ("b", "", "", "w>b:6443 a>b:2379 a>b:2380"),
+    ("b", "", "", "b>a:2379 b>a:2380 w>b:6443 a>b:2379 a>b:2380"),
     ("abw", "abw", "", ""),
   ])
   func onlyNewPathsWithoutOwnFirewallsAreTried(

@@ -22,7 +22,6 @@ package struct PortTrial: Sendable {
   package static func all(in cluster: ClusterSpec, facts: [String: HostFacts]) -> [Self] {
     func isNew(_ host: HostSpec) -> Bool { facts[host.name]?.manifestCluster == nil }
     let hosts: [HostSpec] = cluster.hosts.filter { facts[$0.name] != nil }
-    let new: [HostSpec] = hosts.filter(isNew)
     let planes: [HostSpec] = hosts.filter { $0.roles.contains(.controlPlane) }
     let members: [HostSpec] = hosts.filter { $0.roles.contains(.etcd) }
     var trials: [Self] = []
@@ -32,7 +31,7 @@ package struct PortTrial: Sendable {
         found.filterChains == nil
       else { continue }
       func add(_ port: Int, from sources: [HostSpec], isRequired: Bool = true) {
-        for source in sources where source.name != target.name {
+        for source in sources where source.name != target.name && (isNew(source) || isNew(target)) {
           let address: String = "\(target.nodeIP.host):\(port)"
           trials.append(
             Self(
@@ -46,25 +45,28 @@ package struct PortTrial: Sendable {
         }
       }
       if target.roles.contains(.controlPlane) {
-        let nodes: [HostSpec] = (isNew(target) ? hosts : new).filter { $0.roles.contains(.worker) }
+        let nodes: [HostSpec] = hosts.filter { $0.roles.contains(.worker) }
         // Behind a load balancer, only pods connect to the server itself.
         let endpoint: String? = cluster.controlPlane.endpoint?.host
         let isDirect: Bool = endpoint == nil || endpoint == target.nodeIP.description
         add(cluster.controlPlane.port, from: nodes, isRequired: isDirect)
       }
-      // On members of the cluster, our own rules may close the other ports to a new host.
-      guard isNew(target) else { continue }
-      if target.roles.contains(.etcd) {
+      if target.roles.contains(.etcd), isNew(target) || !limitsEtcd(on: target, cluster) {
         add(OpenPort.etcd.ports.lowerBound, from: planes)
         add(OpenPort.etcd.ports.upperBound, from: members)
       }
       let others: [HostSpec] = planes.filter { $0.name != target.name }
-      if target.roles.contains(.worker), !others.isEmpty {
+      if target.roles.contains(.worker), isNew(target), !others.isEmpty {
         let source: HostSpec = others[index % others.count]
         add(OpenPort.kubelet.ports.lowerBound, from: [source], isRequired: false)
       }
     }
     return trials
+  }
+
+  /// Whether a range of `clusterPorts` closes etcd's ports to hosts that have not joined yet.
+  private static func limitsEtcd(on host: HostSpec, _ cluster: ClusterSpec) -> Bool {
+    cluster.openPorts(of: host).contains { $0.clients == .members && $0.overlaps(.etcd) }
   }
 
   /// Returns one failure for all trials that have timed out; nil if there are none.
