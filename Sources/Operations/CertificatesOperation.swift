@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Components
 import Engine
 import FoundationEssentials
 import Health
@@ -90,6 +91,14 @@ package struct CertificatesOperation: Sendable {
     approval: Approval
   ) async throws -> ApplyOperation.Outcome {
     let leaves = PKIProfile.leaves(for: session.cluster).map(\.name)
+    // These services use the certificate of their node.
+    let services: [String] = [KubeProxy.name] + WorkerRights.daemons
+    let nodes: [String] = session.cluster.hosts(with: .worker).map {
+      LeafName.kubeletClient(host: $0.name).description
+    }
+    let names: [String] = names.flatMap { (name: String) -> [String] in
+      services.contains(name) && !nodes.isEmpty ? nodes : [name]
+    }
     if let unknown = names.first(where: { name in !leaves.contains { "\($0)" == name } }) {
       throw Failure(
         .invalidInput,

@@ -37,8 +37,10 @@ struct Remover: Sendable {
       await events(.note("\(host): \(result)"))
     } catch {
       let why = (error as? Failure)?.cause ?? "\(error)"
+      let rights: String =
+        machine == nil ? ", and `kubewright up` without this host to end its rights" : ""
       await events(
-        .note("\(host): cannot delete its node: \(why); run `kubectl delete node \(node)`")
+        .note("\(host): cannot delete its node: \(why); run `kubectl delete node \(node)`\(rights)")
       )
     }
   }

@@ -34,7 +34,8 @@ struct SharedKeys: Sendable {
     let user: String = TerminalText.escape(users?.first ?? "a node")
     return [
       "the keys that all workers once shared keep their rights, because \(user) may still use "
-        + "them; a later `kubewright up` that reaches every node revokes them"
+        + "them; `kubewright up` revokes them once it reaches every node, so add nodes outside "
+        + "the spec to it, or remove them with `kubectl delete node`"
     ]
   }
 

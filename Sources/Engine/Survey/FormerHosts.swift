@@ -67,7 +67,7 @@ struct FormerHosts {
       .note(
         "warning: \(host.name) has left the spec, but stays in the cluster: \(why); to remove it, run "
           + "`kubewright reset --host \(host.name)` with a spec that has it, or "
-          + "`kubectl delete node \(host.name)` if the machine is gone"
+          + "`kubectl delete node \(host.name)` and `kubewright up` if the machine is gone"
       )
     )
   }
