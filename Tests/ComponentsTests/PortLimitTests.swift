@@ -70,6 +70,11 @@ import Values
           there timeout 3 bash -c ": </dev/tcp/$target/$port" 2>&1 | grep -q refused || continue
           printf ' %s' "$port"
         done
+        # The host's own connection comes from a port that `clusterPorts` may close.
+        if \(!isDetected); then
+          echo 6500 6999 >/proc/sys/net/ipv4/ip_local_port_range
+          timeout 3 bash -c ": </dev/tcp/$source/9" 2>&1 | grep -q refused || printf ' no-reply'
+        fi
         echo
         there ip addr flush dev far scope global
         there ip -4 route replace default dev far

@@ -144,7 +144,7 @@ import Values
   @Test(arguments: [
     ("eth1 10.0.0.N/24", "172.16.0.0/16", "10.0.0.2 vxlan", "private network 10.0.0.0/24"),
     ("eth1 10.0.0.N/32", "10.0.0.0/16", "10.0.0.2 vxlan", "private network 10.0.0.0/16"),
-    ("eth1 fd07::N/64", "172.16.0.0/16", "fd07::2 vxlan", "private network fd07::/64"),
+    ("eth1 fd07::N/64", "172.16.0.0/16", "203.0.113.2 wireguard", "with WireGuard"),
     ("eth1 10.0.N.1/24", "172.16.0.0/16", "203.0.113.2 wireguard", "with WireGuard"),
     ("eth0 10.10.0.N/16", "172.16.0.0/16", "203.0.113.2 wireguard", "with WireGuard"),
     ("docker0 172.17.0.N/16", "172.16.0.0/16", "203.0.113.2 wireguard", "with WireGuard"),
@@ -158,6 +158,8 @@ import Values
     }
     let spec = try Self.spec(hosts)
     #expect(spec.network.cni == .flannel)
+    let names: [String] = choice.hasSuffix("vxlan") ? ["203.0.113.1"] : []
+    #expect(spec.controlPlane.extraSANs == names)
     #expect("\(spec.hosts[1].nodeIP) \(spec.network.flannelBackend.rawValue)" == choice)
     let cluster = try NewCluster(name: "a", release: KubernetesVersion(1, 34, 3), hosts: hosts)
     #expect(cluster.text.contains(note))

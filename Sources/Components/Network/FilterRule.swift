@@ -24,6 +24,8 @@ struct FilterRule {
   var port: OpenPort?
   /// Whether it is for the packets of keepalived, which have no port.
   var isVRRP = false
+  /// Whether it is for replies to the host's own connections; no rule of firewalld is.
+  var isReply: Bool = false
   var verdict: Verdict
 
   /// The port that the rule opens, if it does.
@@ -46,6 +48,7 @@ struct FilterRule {
     if let destination { words.append("-d \(destination)") }
     if let port { words.append("-p \(port.transport) --dport \(port.range(":"))") }
     if isVRRP { words.append("-p 112") }
+    if isReply { words.append("-m conntrack --ctstate ESTABLISHED --ctdir REPLY") }
     return words
   }
 

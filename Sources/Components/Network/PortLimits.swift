@@ -29,7 +29,11 @@ enum PortLimits {
     case .servers: return accepting(context.shared.sources.servers + trusted) + others
     case .cluster: return accepting([pods] + trusted) + [nodes] + others
     case .members where context.cluster.isEKS: return accepting(trusted) + [nodes] + others
-    case .members, .clusterAlone: return accepting([pods] + trusted) + [nodes, drop]
+    case .members:
+      // The kernel may take the ports of the host's own connections from the same range.
+      let replies = FilterRule(port: port, isReply: true, verdict: .leave)
+      return accepting([pods] + trusted) + [nodes, replies, drop]
+    case .clusterAlone: return accepting([pods] + trusted) + [nodes, drop]
     case .tunnelEnds:
       // Users name sources to get them through a firewall to etcd, which must not open the tunnel.
       return (context.facts.filtersInput ? [] : accepting(trusted)) + [nodes, drop]
@@ -47,7 +51,10 @@ enum PortLimits {
     }
     if !rules.isEmpty {
       let exempt: [FilterRule] = trusted.map { FilterRule(source: $0, verdict: .leave) }
-      rules = [FilterRule(interface: "lo", verdict: .leave)] + exempt + rules
+      let own: [FilterRule] = [
+        FilterRule(interface: "lo", verdict: .leave), FilterRule(isReply: true, verdict: .leave),
+      ]
+      rules = own + exempt + rules
     }
     let lines: String = rules.map { "\($0.iptables)\n" }.joined()
     return """

@@ -41,9 +41,13 @@ package struct NewCluster: Sendable {
       )
     }
     let obvious: [IPAddress] = try NodeAddresses.choose(for: candidates)
+    // Pods with only IPv6 would reach no IPv4 site, so the family stays.
+    let known: [Set<CIDR>] = hosts.map { host in
+      host.networks.used.filter { $0.family == obvious.first?.family }
+    }
     let shared: PrivateNetwork? =
       obvious.contains(where: PrivateNetwork.isPublic)
-      ? PrivateNetwork.shared(by: candidates, knowing: hosts.map(\.networks.used)) : nil
+      ? PrivateNetwork.shared(by: candidates, knowing: known) : nil
     let addresses: [IPAddress] = shared?.addresses ?? obvious
     let names = HostNames.choose(for: hosts.map { ($0.facts.hostname, $0.ssh.address) })
     var spec = SpecExample.spec(
@@ -68,6 +72,12 @@ package struct NewCluster: Sendable {
 
     let facts = Dictionary(uniqueKeysWithValues: zip(names, hosts.map(\.facts)))
     notes += Self.choosePodNetwork(of: &spec, facts: facts, in: shared?.network)
+    if shared != nil, let first = obvious.first {
+      let count: Int = spec.hosts(with: .controlPlane).count
+      spec.controlPlane.extraSANs = obvious.prefix(count).map(\.description)
+      let server: String = "https://\(first.host):\(spec.controlPlane.port)"
+      notes.append("outside that network, use `kubectl --server \(server)`")
+    }
     let unable = zip(spec.hosts, hosts).compactMap { host, found in
       PolicyEnforcement.obstacle(on: host, facts: found.facts).map { "\(host.name): \($0)" }
     }

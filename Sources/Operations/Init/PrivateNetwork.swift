@@ -16,7 +16,7 @@ struct PrivateNetwork {
 
   static func isPublic(_ address: IPAddress) -> Bool { !ranges.contains { $0.contains(address) } }
 
-  /// Returns the smallest one, with IPv4 if possible; nil if there is none, or only one host.
+  /// Returns the smallest one; nil if there is none, or only one host.
   ///
   /// `known` has the subnets and the routes' targets of each host. Routes count, because some
   /// providers give each host a /32.
@@ -25,8 +25,8 @@ struct PrivateNetwork {
     let own: [[IPAddress]] = NodeAddresses.ownAddresses(of: hosts).map { list in
       NodeAddresses.mainAddresses(list).map(\.address).filter { !isPublic($0) }
     }
-    func rank(_ network: CIDR) -> (Int, Int, IPAddress) {
-      (network.family.width, network.hostBits, network.base)
+    func rank(_ network: CIDR) -> (Int, IPAddress) {
+      (network.hostBits, network.base)
     }
     let common: Set<CIDR> = known.reduce(first) { $0.intersection($1) }
     for network in common.sorted(by: { rank($0) < rank($1) }) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
+import Facts
 import Resources
 import Spec
 import Values
@@ -11,7 +12,11 @@ enum NewPortLimits {
     let script = ResourceID(kind: File.kind, name: PodRoutes.scriptPath)
     var ports: [String] = []
     for state in survey.hosts {
-      guard let bytes = state.observed[script]?.content,
+      let found: Observation? = state.observed[script]
+      let isAdopted: Bool =
+        found?.exists != true && survey.facts[state.host]?.foreign.isEmpty == false
+      let former: [UInt8]? = isAdopted ? [] : found?.content
+      guard let bytes = former,
         let host = survey.cluster.hosts.first(where: { $0.name == state.host })
       else { continue }
       let text = String(decoding: bytes, as: UTF8.self)

@@ -113,14 +113,18 @@ extension Planner {
     _ plan: ClusterPlan,
     _ survey: Survey
   ) -> ClusterPlan.Next {
+    // A worker's former tunnel listens until a reboot.
+    let closesPort: Bool = survey.cluster.hosts.contains { host in
+      survey.cluster.closingPorts(of: host, survey.facts[host.name]).contains {
+        !$0.isUDP || !host.roles.contains(.worker)
+      }
+    }
     // Firewalls and keepalived still count a host that stops being a server during the plan.
     let leavesPortsOpen =
       (survey.facts.values.contains(where: \.hasFirewall)
         || survey.cluster.controlPlane.virtualIP != nil || survey.cluster.closesPorts)
       && survey.cluster.hosts.contains { $0.servedRoles(by: survey.facts[$0.name]) != $0.roles }
-      || survey.cluster.hosts.contains {
-        !survey.cluster.closingPorts(of: $0, survey.facts[$0.name]).isEmpty
-      }
+      || closesPort
     let hasForgotten = earlier.contains { $0.next == .afterDepartures }
     let left = Set(earlier.filter(\.postponed.isEmpty).flatMap(\.leaving).map(\.host))
     let leaves = plan.postponed.isEmpty && !left.isSuperset(of: plan.leaving.map(\.host))

@@ -125,10 +125,10 @@ extension Footprint: HostResource {
     entry.values("interface").contains { $0.hasPrefix("flannel") }
   }
 
-  /// The chain KUBEWRIGHT-INPUT stays: a host that only stops being a node still needs it, and the
-  /// unit that made it removes it.
+  /// The chains for incoming packets stay: a host that only stops being a node still needs them,
+  /// and the unit that made them removes them.
   private static func chains(_ prefix: String) -> [String] {
-    prefix == "KUBEWRIGHT-" ? ["FORWARD", "MASQ", "NODES"].map { prefix + $0 } : [prefix]
+    prefix == "KUBEWRIGHT-" ? ["FORWARD", "MASQ", "TUNNEL"].map { prefix + $0 } : [prefix]
   }
 
   /// Describes what `removal` removes, one kind of thing in a line.

@@ -29,7 +29,7 @@ enum NetworkModel {
       .distinct(.network(example: "192.0.2.8/32"))
     ) {
       "Networks outside the cluster that may connect to the ports that only the cluster reaches, "
-        + "such as those of your monitoring."
+        + "such as those of your monitoring. On hosts without a firewall, that includes VXLAN."
     },
     .defaulted("clusterPorts", \.network.clusterPorts, .distinct(.clusterPort)) {
       "Further ports that only hosts, pods and `trustedSources` reach; firewalls open them."
