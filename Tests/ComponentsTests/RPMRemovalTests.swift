@@ -57,6 +57,14 @@ struct RPMRemovalTests {
     #expect(try await Self.installed(in: sandbox) == left)
   }
 
+  @Test func aRejectedKeyStaysInThePlan() async throws {
+    let sandbox = try await Self.host(after: "echo bad >/key")
+    let key = Resource.rpmKey(RPMKey(name: "a", url: "file:///key", text: "bad", reason: ""))
+    let error = await #expect(throws: Unexpected.self) { try await sandbox.converge([key]) }
+    #expect(error?.description.contains("rpm rejects the key") == true)
+    #expect(try await sandbox.changes(for: [key]).count == 1)
+  }
+
   @Test func aNameMayHaveAVersion() async throws {
     let sandbox = try await Self.host(after: "rpm -i /os/*/modules-2-*")
     let desired: [Resource] = [.package(Package(name: "modules-1-1", manager: "dnf", reason: ""))]

@@ -41,12 +41,15 @@ package enum PackageChecks {
       manager != .apt
     else { return nil }
     let command = manager == .zypper ? "transactional-update pkg install" : "rpm-ostree install"
+    let names: [String] = packages.map(\.id.name).map {
+      $0 == "kernel-modules-extra" ? "\($0)-$(uname -r)" : $0
+    }
     return Failure(
       .preflight,
       host: host.host,
       "cannot install packages with \(manager.rawValue)",
       why: "/usr is read-only",
-      remedy: "run `\(command) \(packages.map(\.id.name).joined(separator: " "))` on the host, "
+      remedy: "run `\(command) \(names.joined(separator: " "))` on the host, "
         + "and restart it"
     )
   }

@@ -41,7 +41,7 @@ extension RPMKey: HostResource {
   }
 
   package func converge(_ change: Change, in context: ApplyContext) -> String {
-    "trust_key \(Shell.quote(url)) || return 1\n"
+    "rm -f \(Shell.quote(Self.seal)) && trust_key \(Shell.quote(url)) || return 1\n"
       + "echo \(fingerprint.hex) >|\(Shell.quote(Self.seal)) || return 1\n"
   }
 
