@@ -169,8 +169,8 @@ def bump(part: Part, old: str, sites: Sites) -> None:
         return
     facts = FACTS.read_text()
     steps = block(facts, part.fact)
-    # Mirrors and caches without internet access may have only a former release of a program.
-    words = new if image or part.charts else f"{new} was {old}"
+    # Mirrors and caches without internet access may have only a former program or chart.
+    words = new if image else f"{new} was {old}"
     raised = re.sub(rf"^(  \S+) {re.escape(old)}( was)?(?=\s)", rf"\1 {words}", steps, flags=re.MULTILINE)
     FACTS.write_text(facts.replace(steps, raised))
     REFERENCE.write_text(REFERENCE.read_text().replace(

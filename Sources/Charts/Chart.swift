@@ -2,7 +2,6 @@
 
 package import Artifacts
 import Backup
-import Catalog
 package import Spec
 package import Values
 
@@ -53,20 +52,15 @@ package struct Chart: Sendable {
       )
     )
     var charts: [Chart] = []
-    for (spec, own) in zip(specs, files) {
+    for (wanted, own) in zip(specs, files) {
+      let (spec, path) = try await wanted.fetched(
+        for: cluster,
+        artifacts: artifacts,
+        sources: sources,
+        progress: progress
+      ) { try await helm.pull($0, into: $1) }
       let preset = try PresetValues(ofChart: spec.name, in: cluster)
       let values = own.map(\.values).reduce(preset.values, ChartValues.merged)
-      var path = spec.chart
-      if let archive = spec.archive {
-        path = try await artifacts.chart(
-          archive,
-          known: cluster.preset(ofChart: spec.name)?
-            .publication(ofChart: archive.name, version: archive.version)?.digest,
-          release: release,
-          sources: sources,
-          progress: progress
-        ) { try await helm.pull(archive, into: $0) }
-      }
       let decrypted = own.flatMap(\.decrypted)
       var digest = Digest(of: try ChartFolder.digest(of: path).hex.utf8 + values.encoded)
       if !decrypted.isEmpty {

@@ -62,9 +62,9 @@ extension ArtifactStore {
     let sources = try await opened(sources, for: release)
     let supplied = supplied([member] + (machine == .current ? ["helm"] : []), in: sources)
     let sites = try sources.compactMap { try downloader(for: $0, progress: progress) }
-    // The cache does not keep the archive, so another digest in the spec needs another download.
+    // The cache does not keep the archive, so the folder's name tells which pin it has matched.
     let pin: Pin? = DownloadSite.official.helm(for: machine, pins: pins).pin
-    let suffix: String = pin.map { $0.isChosen ? "-\($0.digest.short)" : "" } ?? ""
+    let suffix: String = pin.map { "-\($0.digest.short)" } ?? ""
     func cached(_ site: ArtifactDownloader) -> String {
       "\(cache)/helm/\(HelmProgram.version(pins))\(suffix)/\(site.source.folderName)/\(member)"
     }
@@ -77,6 +77,18 @@ extension ArtifactStore {
           return cached(site)
         }
         reasons.append(reason)
+      }
+      // Without internet access, the cache has only what earlier versions of Kubewright fetched.
+      let isDefault: Bool = pins.versions[Software.helm.rawValue] == nil
+      for folder in isDefault ? LocalFile.names(in: "\(cache)/helm").sorted(by: >) : [] {
+        let paths: [String] = sites.map {
+          "\(cache)/helm/\(folder)/\($0.source.folderName)/\(member)"
+        }
+        guard let path = paths.first(where: LocalFile.exists) else { continue }
+        await progress(
+          .note("no source has Helm \(HelmProgram.version(pins)), so \(path) is used unchecked")
+        )
+        return path
       }
       throw Failure(
         .artifact,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Artifacts
-import Catalog
+package import Catalog
 import Components
 package import Facts
 package import Spec
@@ -22,6 +22,23 @@ extension ClusterSpec {
         + chosenPrograms + runtimes(for: architecture, facts: facts)
         + policyPrograms(for: architecture)
     )
+  }
+
+  /// The projects whose programs Kubewright fetches for this cluster.
+  package var software: [Software] {
+    artifactRequest(for: .amd64).software + (allCharts.isEmpty ? [] : [Software.helm])
+  }
+
+  /// A warning for each release in the spec that nothing gets.
+  var idleVersionWarnings: [String] {
+    let named: [Software] = Software.allCases.filter { artifacts.versions[$0.rawValue] != nil }
+    return named.filter { !software.contains($0) }.map { idle -> String in
+      let why: String =
+        idle == .runc || idle == .containerd
+        ? "hosts have their runtime from packages; run `kubewright reboot --update`, or set runtime.containerd.source to project"
+        : "Kubewright does not install it in this cluster"
+      return "\(idle.key) has no effect: \(why)"
+    }
   }
 
   private func runtimes(

@@ -73,7 +73,10 @@ package struct Observer: Sendable {
     survey.bringsNetwork = objects.bringsNetwork
     survey.warnings += cluster.poolWarnings(among: manifests ?? [])
     survey.warnings += PresetOutages.warnings(of: survey.objects[.addons] ?? [])
-    if intent == .up { survey.warnings += UpgradeChecks.endOfLifeWarnings(survey, at: .now()) }
+    if intent == .up {
+      survey.warnings +=
+        UpgradeChecks.endOfLifeWarnings(survey, at: .now()) + cluster.idleVersionWarnings
+    }
     // A restore has a later plan of its own.
     if objects.isBlind, survey.running != nil, intent == .up { survey.isPartial = true }
     var next = survey

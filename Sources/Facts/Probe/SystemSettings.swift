@@ -17,6 +17,8 @@ package struct SystemSettings: Sendable, Equatable, Codable {
   package var lacksMemoryCgroup: Bool?
   /// Whether the kernel has no type information for BPF programs; nil if it has it.
   package var lacksBTF: Bool?
+  /// The release of the containerd that Kubewright has installed; nil if that does not run.
+  package var projectContainerd: KubernetesVersion?
   /// The size of the kernel's memory pages; nil if it is not known.
   package var pageKiB: Int?
   /// The release from which dnf takes packages; nil if that is the installed one.
@@ -51,6 +53,7 @@ package struct SystemSettings: Sendable, Equatable, Codable {
       if let source = CIDR(value) { ProbeReader.append(source, to: &acceptedSources) }
     case "lacks-memory-cgroup": lacksMemoryCgroup = true
     case "lacks-btf": lacksBTF = true
+    case "project-containerd": projectContainerd = KubernetesVersion.reported(value)
     case "page-kib": pageKiB = Int(value)
     case "dnf-release": dnfRelease = value.isEmpty ? nil : value
     default: return

@@ -63,7 +63,16 @@ page_size() {
   sed -n '/^KernelPageSize:/{s/[^0-9]//g;s/^/page-kib /p;q;}' /proc/self/smaps
 } 2>/dev/null
 
+# project_containerd: a release that does not start may be taken back, so only a running one counts.
+project_containerd() {
+  set -- /usr/local/kubewright/bin/containerd
+  if [ -x "$1" ] && systemctl is-active --quiet containerd; then
+    "$1" --version | cut -d ' ' -f 3 | sed 's/^/project-containerd /'
+  fi
+} 2>/dev/null
+
 system_settings() {
+  project_containerd
   memory_cgroup
   page_size
   [ -e /sys/kernel/btf/vmlinux ] || echo 'lacks-btf yes'

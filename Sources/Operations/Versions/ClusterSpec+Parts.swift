@@ -9,9 +9,7 @@ import Values
 extension ClusterSpec {
   /// The programs, add-ons and presets that the cluster gets from Kubewright.
   var versionedParts: [VersionedPart] {
-    var programs: [Software] = artifactRequest(for: .amd64).software
-    if !allCharts.isEmpty { programs.append(.helm) }
-    var parts: [VersionedPart] = programs.map { part(of: $0) }
+    var parts: [VersionedPart] = software.map { part(of: $0) }
     if !isEKS, addons.dns.type != DNSType.none {
       parts.append(part(of: .coreDNS, at: "kube-system/deployments/coredns"))
     }

@@ -107,6 +107,14 @@ package enum ContainerdChecks {
           remedy: "keep runtime.containerd.source at distribution for this host"
         )
       }
+      if change.action == .update, let own = facts.system?.projectContainerd, ours.minor < own.minor
+      {
+        return fault(
+          "its containerd \(own) cannot go back to \(ours)",
+          why: "an older release may not read its data",
+          remedy: "set artifacts.versions.containerd to \(own) or later"
+        )
+      }
       // The user may take back a change that has failed.
       guard change.action == .remove, facts.paths.contains(Probe.projectContainerd) else {
         return nil
