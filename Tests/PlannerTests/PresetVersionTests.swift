@@ -22,4 +22,21 @@ struct PresetVersionTests {
     survey.facts["a"] = facts
     #expect(PresetConflicts.versionFaults(survey).count == faults)
   }
+
+  @Test(arguments: [("{}", true, true), ("{}", false, false), ("{version: 3.6.15}", true, false)])
+  func onlyTheDefaultEtcdWaitsForADeadHost(etcd: String, isDown: Bool, waits: Bool) throws {
+    let text: String = """
+      {apiVersion: kubewright/v1alpha1, kind: Cluster, metadata: {name: a}, spec: {
+        kubernetes: {version: v1.36.0}, etcd: \(etcd), hosts: [
+          {name: a, ssh: {address: a}, nodeIP: 192.0.2.1, roles: [etcd, control-plane, worker]},
+          {name: b, ssh: {address: b}, nodeIP: 192.0.2.2, roles: [etcd]},
+          {name: c, ssh: {address: c}, nodeIP: 192.0.2.3, roles: [etcd]}]}}
+      """
+    var survey = Survey(try #require(SpecReader.read(text: text, file: "c").spec))
+    let former = KubernetesVersion(3, 6, 14)
+    survey.running = RunningCluster(etcd: ["a": former, "b": former])
+    if isDown { survey.skipped["c"] = Failure(.unreachable, "no answer") }
+    survey.postponeDefaultEtcd()
+    #expect((survey.route[0].etcd.version == former) == waits)
+  }
 }

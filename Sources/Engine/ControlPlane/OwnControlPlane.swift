@@ -93,6 +93,7 @@ struct OwnControlPlane: ControlPlane {
         releases.append(try await release(of: minor, running))
       }
       survey.route = running.steps(to: cluster, through: releases)
+      survey.postponeDefaultEtcd()
       try Refusal.check(.route, of: survey, for: intent)
     }
     try await connections
