@@ -83,6 +83,23 @@ import Values
     #expect(output == "1 0")
   }
 
+  @Test mutating func aLeavingHostAdmitsANewNode() async throws {
+    var next = fixture
+    next.cluster.hosts.append(Fixture.host("delta", 14, [.worker]))
+    next.haveBothFamilies()
+    let update: String = NodeLists.script(from: try next.resources("alpha"))
+    let output = try await run(
+      """
+      look() { iptables -S KUBEWRIGHT-NODES | grep -cF 10.0.0.14/32 || :; }
+      systemctl() { /network start; }
+      /network start; look
+      \(update)
+      look
+      """
+    )
+    #expect(output == "0 1")
+  }
+
   @Test(arguments: [(CNIType.flannel, "flanneld.service kubelet"), (.cilium, "kubelet")])
   mutating func theRuleComesBeforeTheTunnel(cni: CNIType, units: String) throws {
     fixture.cluster.network.cni = cni

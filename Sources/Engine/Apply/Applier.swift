@@ -168,6 +168,7 @@ package struct Applier: Sendable {
     case .endRestore: try await restorer.end(on: hosts)
     case .leaveEtcd(let url, let others):
       try await remover.removeMember(of: hosts.joined(), at: url, asking: others)
+    case .shareNodes: try await changer.shareNodes(with: hosts)
     case .reset: try await changer.reset(hosts)
     case .deleteNode(let node, let machine):
       await remover.delete(node, of: hosts.joined(), machine: machine)

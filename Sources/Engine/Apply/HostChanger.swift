@@ -26,7 +26,23 @@ struct HostChanger: Sendable {
         events: events
       )
     }
-    // A broken disk must not hold up other hosts; a change of its own host reports it again.
+    try await tolerateFailedScripts(outcomes)
+  }
+
+  func shareNodes(with hosts: [String]) async throws {
+    let script: String = NodeLists.script(from: survey.hosts.flatMap(\.desired))
+    let outcomes: Fleet.Outcomes<Void> = try await fleet.each(of: hosts) { member in
+      _ = try await member.run(
+        script,
+        or: "cannot update its list of nodes, so its pods may not reach new nodes",
+        remedy: Applier.continueRemedy
+      )
+    }
+    try await tolerateFailedScripts(outcomes)
+  }
+
+  /// A broken disk must not hold up other hosts; a change of its own host reports it again.
+  private func tolerateFailedScripts(_ outcomes: Fleet.Outcomes<Void>) async throws {
     let failures: [Failure] = outcomes.failures().sorted { $0.key < $1.key }.map(\.value)
     guard failures.allSatisfy({ $0.kind == .step }) else { throw Failures(failures) }
     for failure in failures { await events(.note("warning: \(failure)")) }

@@ -101,6 +101,14 @@ package struct Removal {
   /// Comes before etcd's stage: without its member, nothing else may tell that a host must be wiped.
   @StepList var mark: [Step] { on(hosts.map(\.host.name), .record(.leaving)) }
 
+  /// Comes before new nodes start, because the hosts serve until the end of the run.
+  var shareNodes: [Step] {
+    let listing: [Departure] = hosts.filter { departure in
+      departure.manifest.contains { NodeLists.contains($0.id) }
+    }
+    return on(listing.map(\.host.name), .shareNodes)
+  }
+
   /// The lines of the plan.
   var leaving: [LeavingHost] {
     let drained = drains.drained

@@ -45,6 +45,7 @@ struct RunOrder {
     Step.Action.record(.agreed)
     survey.identification
     Removal(survey).mark
+    if !stages.isEmpty { Removal(survey).shareNodes }
     for stage in stages {
       (transfers.steps(before: stage.stage) + steps(of: stage)).within(stage.stage)
     }

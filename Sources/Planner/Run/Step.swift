@@ -50,6 +50,8 @@ package struct Step: Sendable, Equatable {
     case endRestore
     /// Removes the member of a host that is about to be reset, through one on the other hosts.
     case leaveEtcd(peerURL: String, asking: [String])
+    /// Gives leaving hosts the addresses and routes of all nodes.
+    case shareNodes
     case reset
     /// With `machine`, the node stays if its provider ID names another one.
     case deleteNode(String, machine: String?)
@@ -138,6 +140,7 @@ extension Step: Encodable {
     case .deleteLostNodes: ("deleteLostNodes", "delete the nodes that are lost")
     case .restore(let step): ("restore", step.words)
     case .endRestore: ("endRestore", "end the restore")
+    case .shareNodes: ("shareNodes", "update the list of nodes")
     case .reset: ("reset", "reset")
     case .deleteNode: ("deleteNode", "delete the node")
     case .awaitWorkloads(let names):

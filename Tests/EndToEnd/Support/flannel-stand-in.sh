@@ -1,10 +1,13 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Stands in for flanneld, and for its CNI plugin, on node-1 and node-2. The tunnel is the kernel's, with flannel's
-# name, port and ID. /opt/peer has the address of the other node.
+# Stands in for flanneld, and for its CNI plugin, in the scenario `exposure`. The tunnel is the kernel's, with flannel's
+# name, port and ID. /opt/peer has the address of one other node.
 set -eu
-own=$(($(sed 's/.*-//' /etc/hostname) - 1))
-other=$((1 - own))
+case $(cat /etc/hostname) in
+  node-1) own=0 other=1 ;;
+  node-2) own=1 other=0 ;;
+  *) own=2 other=0 ;;
+esac
 
 if [ -n "${CNI_COMMAND:-}" ]; then
   version=$(sed -n 's/.*"cniVersion": *"\([^"]*\)".*/\1/p')

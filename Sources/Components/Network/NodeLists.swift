@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Resources
+import Values
+
+/// The addresses and pod subnets of all nodes, for a host that has left the spec.
+///
+/// It has no desired state, but its pods must reach new nodes until they have moved.
+package enum NodeLists {
+  private static let paths: [String] = [Layout.nodeList, Layout.podRoutes]
+
+  /// Whether `id` is such a list; switches have them below another folder.
+  package static func contains(_ id: ResourceID) -> Bool {
+    paths.contains { id.name.hasSuffix($0) }
+  }
+
+  /// Returns a script that installs the lists among `desired`, the resources of other hosts.
+  package static func script(from desired: [StagedResource]) -> String {
+    var lines: [String] = ["set -e", Shell.library(PackageResources.share_list_sh)]
+    for path in paths {
+      for item in desired {
+        guard case .file(let file) = item.resource, file.path.hasSuffix(path) else { continue }
+        lines.append(
+          Shell.command(["share_list", path, String(decoding: file.bytes, as: UTF8.self)])
+        )
+        break
+      }
+    }
+    lines.append("systemctl reload-or-try-restart \(PodRoutes.unit)\n")
+    return lines.joined(separator: "\n")
+  }
+}
