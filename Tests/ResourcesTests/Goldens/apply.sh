@@ -154,7 +154,7 @@ started() {
 # If the disk is full, the old manifest stays.
 rewrite_manifest() {
   if { printf '%s\n' "$header" && keep_entries && "$1"; } >"$state/manifest.new"; then
-    sync "$state/manifest.new" 2>/dev/null || sync
+    sync -d "$state/manifest.new" 2>/dev/null || sync
     mv -f "$state/manifest.new" "$state/manifest"
     return
   fi
@@ -288,7 +288,8 @@ place() {
 store() {
   set +C
   chown "$2" "$temp" && chmod "$1" "$temp" || return 1
-  sync "$temp" 2>/dev/null || sync
+  # Without -d, the sync of uutils flushes all file systems.
+  sync -d "$temp" 2>/dev/null || sync
 }
 
 place_link() {
