@@ -170,7 +170,7 @@ import Values
     "rejects packages without the right signature, and says so",
     arguments: [
       ("unsigned", "is not signed"),
-      ("other", "Public key for cri-o-1.11.15-1.noarch.rpm is not installed"),
+      ("other", "already installed but they are not correct for this package"),
       ("damaged", "incorrect checksum"),
     ]
   )
