@@ -127,7 +127,12 @@ import Values
     try Self.expect(.nothing, file) { $0.network.cni = .cilium }
     try Self.expect(.refuses("another pod network"), file) { $0.network.cni = .calico }
     try Self.expect(.warns("too old for Cilium"), "kernel 5.4.0") { $0.network.cni = .cilium }
-    try Self.expect(.warns("no BTF"), "lacks-btf yes") { $0.network.cni = .cilium }
+    try Self.expect(.refuses("no BTF"), "lacks-btf yes") { $0.network.cni = .cilium }
+    try Self.expect(.warns("no BTF"), "lacks-btf yes") {
+      $0.network.cni = .cilium
+      $0.charts = [ChartSpec(name: "cilium")]
+      $0.charts[0].version = "1.20.1"
+    }
     try Self.expect(.nothing, "lacks-btf yes") { $0.network.cni = .calico }
   }
 
