@@ -110,7 +110,7 @@ struct UserAuthorityTests {
 
     let asked = try await failure { _ = try await store.ensure(cluster: cluster) }
     #expect(asked.kind == .state)
-    #expect(asked.what.hasPrefix("8 certificates need a signature"))
+    #expect(asked.what.hasPrefix("7 certificates need a signature"))
     #expect(asked.why?.contains("admin by the cluster CA") == true)
     #expect(asked.remedy?.contains("\(folder.store)/certs/NAME.crt") == true)
     let before = try folder.storedFiles()
@@ -140,7 +140,7 @@ struct UserAuthorityTests {
     )
     let plan = try await later.draft(cluster: cluster)
     #expect(plan.changes == [])
-    #expect(plan.warnings.contains { $0.hasPrefix("8 certificates of an external CA expire soon") })
+    #expect(plan.warnings.contains { $0.hasPrefix("7 certificates of an external CA expire soon") })
   }
 
   private func sign(
