@@ -160,6 +160,7 @@ def record(part: Part, names: list[str], sites: Sites) -> None:
 def bump(part: Part, old: str, sites: Sites) -> None:
     image, _, release = old.rpartition(":")
     if not image and not part.home:
+        print(f"{part.name} {old} is raised only by hand", file=sys.stderr)
         return
     patches = [found for found in sites.releases(part, image) if numbers(found)[:2] == numbers(release)[:2]]
     newest = max([release, *patches], key=numbers)

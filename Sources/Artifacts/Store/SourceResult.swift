@@ -47,12 +47,17 @@ struct SourceResult: Sendable {
           + (missing.contains(.kubewright)
             ? "; or run the kubewright that scripts/static builds: hosts get a copy of it" : "")
       }
+    let chosen: [Software] = request.software.filter { software in
+      request.pins.versions[software.rawValue] != nil
+        && missing.contains { $0.software == software }
+    }
+    let checks: String = chosen.map { "check the release in \($0.key); " }.joined()
     return Failure(
       .artifact,
       "no source has \(missing.map(\.rawValue).joined(separator: ", ")) for Kubernetes "
         + "\(request.version) on \(request.architecture.rawValue)",
       why: reasons.joined(separator: "\n"),
-      remedy: remedy
+      remedy: checks + remedy
     )
   }
 

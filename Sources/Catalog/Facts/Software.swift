@@ -114,7 +114,7 @@ package struct Pin: Sendable, Equatable {
       "\(file) does not match \(origin)",
       why: "expected: \(digest)\nfound:    \(found)",
       remedy: "\(repair); or, if you trust this file, set \(key) in spec.artifacts.digests to its "
-        + "digest, or to `\(Pins.trustsSource)`"
+        + "digest (and name its release in the spec), or to `\(Pins.trustsSource)`"
     )
   }
 }

@@ -36,7 +36,8 @@ extension ClusterSpec {
     if let project = software.project {
       part.list = Self.tags(of: project, like: software == .kata ? release : "v\(release)")
     } else if software == .kubernetes {
-      part.known = [catalog.proven.description, catalog.newest.description]
+      let firsts: [String] = catalog.minors.map { "\($0).0" }
+      part.known = firsts + [catalog.proven.description, catalog.newest.description]
       part.list = .kubernetes(kubernetes.version)
       part.endOfLife = ReleaseStatus(kubernetes.version).endOfLife
     }

@@ -46,11 +46,12 @@ struct VersionedPart: Sendable {
     }
     let own: String = Self.bare(version)
     let all: [String] = (known + (announced ?? [])).map { Self.bare($0) }
-    let newer: [String] = all.filter { !minor(own).isEmpty && precedes(own, $0) }.sorted(
-      by: precedes
-    )
-    let patch: String? = newer.last { minor($0) == minor(own) }
-    let following: [Int]? = newer.map(minor).first { $0 != minor(own) }
+    // A pre-release precedes its release.
+    let base: String = own.replacing(/-(alpha|beta|rc).*/, with: "")
+    let candidates: [String] = minor(base).isEmpty ? [] : all.sorted(by: precedes)
+    let newer: [String] = candidates.filter { $0 != own && !precedes($0, base) }
+    let patch: String? = newer.last { minor($0) == minor(base) }
+    let following: [Int]? = newer.map(minor).first { $0 != minor(base) }
     let next: String? = newer.last { minor($0) == following }
     let prefix: String = version.hasPrefix("v") ? "v" : ""
     return ComponentVersion(
