@@ -51,8 +51,8 @@ debian_etcd() (
   exec 9>"$place.lock"
   flock 9
   if [ ! -d "$place" ]; then
-    packages=$(download_packages debian "$1" etcd-server etcd-client) || exit
-    for package in "$packages"/etcd-*.deb; do dpkg-deb -x "$package" "$place.part" || exit; done
+    etcd_packages=$(download_packages debian "$1" etcd-server etcd-client) || exit
+    for package in "$etcd_packages"/etcd-*.deb; do dpkg-deb -x "$package" "$place.part" || exit; done
     mv "$place.part" "$place" || exit
   fi
   printf '%s\n' "$place/usr/bin"
