@@ -63,6 +63,7 @@ package struct Applier: Sendable {
           noted.watches = try await followers.baseline(noted.watches, before: step)
         }
         try await state.confirmLock(writes: !Self.reading.contains(step.action))
+        if case .change = step.action { try SharedKeys.retire(in: state) }
         try await KubernetesAPI.outlastingRecovery {
           try await run(step, &noted, &resolved, &downloads)
         }

@@ -69,7 +69,17 @@ extension SharedKeys {
       guard let installed = survey.manifests[node] else { return true }
       return losesProxy && installed.contains { $0.id == proxy }
     }
-    self.init(wereIssued: PathKind(at: "\(state.pki)/certs/kube-proxy.crt") != nil, users: users)
+    self.init(wereIssued: Self.areIn(state), users: users)
+  }
+
+  private static func areIn(_ state: StateFolder) -> Bool {
+    PathKind(at: "\(state.pki)/certs/kube-proxy.crt") != nil
+  }
+
+  /// Stops earlier programs, whose runs and timers would install the revoked keys again.
+  static func retire(in state: StateFolder) throws {
+    guard areIn(state), try state.read().usesNodeKeys == nil else { return }
+    try state.update { $0.usesNodeKeys = true }
   }
 }
 

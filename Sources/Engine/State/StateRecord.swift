@@ -53,6 +53,8 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package var recovery: RecoveryPhase?
   /// The last version of the shared state that a recovery has ended; a host may return with it.
   package var abandonedVersion: Int?
+  /// Set where workers once shared keys, so that the programs of that time refuse the record.
+  package var usesNodeKeys: Bool?
 
   package init() {}
 
