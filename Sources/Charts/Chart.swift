@@ -62,7 +62,7 @@ package struct Chart: Sendable {
       let preset = try PresetValues(ofChart: spec.name, in: cluster)
       let values = own.map(\.values).reduce(preset.values, ChartValues.merged)
       let decrypted = own.flatMap(\.decrypted)
-      var digest = Digest(of: try ChartFolder.digest(of: path).hex.utf8 + values.encoded)
+      var digest = Digest(of: try ChartFolder.digest(of: path).hex.utf8 + values.recordedForm)
       if !decrypted.isEmpty {
         // The cluster stores it outside of Secrets. A key would rerun hooks at each rotation.
         digest = try Sensitive(digest.hex).slowDigest(salt: "\(cluster.name)/\(spec.release)")

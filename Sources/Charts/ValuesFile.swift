@@ -34,7 +34,7 @@ struct ValuesFile: Sendable {
       decrypted.append(Sensitive(text))
       // It is valid as a name and as base64, and long enough for most keys.
       return "encryptedvalueencryptedvalue0000"
-    case .number:
+    case .number, .largeInteger:
       decrypted.append(Sensitive(value.encoded))
       return 97
     default: return value

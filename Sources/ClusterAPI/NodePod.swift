@@ -97,6 +97,7 @@ package struct NodeRoom: Sendable, Equatable {
   /// Source: apimachinery/pkg/api/resource/quantity.go of Kubernetes.
   package static func number(_ value: JSONValue?) -> Double? {
     if case .number(let number) = value { return number }
+    if let integer = value?.integer { return Double(integer) }
     guard let text = value?.string else { return nil }
     let digits = text.prefix { $0.isNumber || ".+-".contains($0) }
     let suffix = String(text.dropFirst(digits.count))

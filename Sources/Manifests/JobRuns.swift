@@ -52,6 +52,6 @@ package struct JobRuns: Sendable {
   }
 
   private static func digest(of job: APIObject) -> JSONValue {
-    .string(Digest(of: (job.content["spec"] ?? .null).encoded).hex)
+    .string(Digest(of: (job.content["spec"] ?? .null).recordedForm).hex)
   }
 }

@@ -190,7 +190,10 @@ extension JSONValue {
 
   /// A text or a number.
   var scalarText: String? {
-    if case .number = self { String(decoding: encoded, as: UTF8.self) } else { string }
+    switch self {
+    case .number, .largeInteger: String(decoding: encoded, as: UTF8.self)
+    default: string
+    }
   }
 
   fileprivate var scalars: [String] {

@@ -6,7 +6,7 @@ extension JSONValue {
   /// This value as YAML on one line, as a user would write it into a spec.
   package var flow: String {
     switch self {
-    case .null, .bool, .number: scalarText
+    case .null, .bool, .number, .largeInteger: scalarText
     case .string(let text): Self.quoteIfNeeded(text)
     case .array(let items): "[" + items.map(\.flow).joined(separator: ", ") + "]"
     case .object:

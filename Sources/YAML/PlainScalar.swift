@@ -18,8 +18,10 @@ package enum PlainScalar {
   package static func value(_ text: String) -> JSONValue {
     if let word = words[text] { return word }
     guard let digits = digits(text) else { return .string(text) }
-    return (integer(digits).map { Double($0) } ?? fraction(digits)).map { .number($0) }
-      ?? .string(text)
+    guard let whole = integer(digits) else {
+      return fraction(digits).map { .number($0) } ?? .string(text)
+    }
+    return Int(exactly: whole).map(JSONValue.integer) ?? .number(Double(whole))
   }
 
   /// Returns the name that an unquoted key has in JSON.

@@ -86,6 +86,7 @@ enum SilentChanges {
     case .null: return [Edit(path: path, value: "added")]
     case .bool(let flag): return [Edit(path: path, value: .bool(!flag), isFlip: true)]
     case .number(let number): return [Edit(path: path, value: .number(number + 1))]
+    case .largeInteger(let number): return [Edit(path: path, value: .integer(number / 2))]
     case .string(let text):
       let changed = Edit(path: path, value: "x\(text)")
       guard text.hasPrefix("--") else { return [changed] }

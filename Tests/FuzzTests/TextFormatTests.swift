@@ -36,6 +36,7 @@ struct TextFormatTests {
     case .null: "null"
     case .bool(let value): "\(value)"
     case .number(let value): "#\(value.bitPattern)"
+    case .largeInteger(let value): "#\(Double(value).bitPattern)"
     case .string(let text): "'\(text.hex)"
     case .array(let items): Reference.list(items.map(content))
     case .object(let members, _): Reference.table(members.mapValues(content))

@@ -132,7 +132,7 @@ import Values
       ("1", .number(1)), ("-2", .number(-2)), ("0644", .number(420)), ("0x10", .number(16)),
       ("1e3", .number(1000)), ("1_000", .number(1000)), ("1.5", .number(1.5)), ("~", .null),
       ("yes", .bool(true)), ("Off", .bool(false)), ("100m", .string("100m")),
-      ("1Gi", .string("1Gi")),
+      ("1Gi", .string("1Gi")), ("9007199254740993", .largeInteger(9_007_199_254_740_993)),
       ("10:30", .string("10:30")), ("2026-01-01", .string("2026-01-01")),
       ("1.2.3", .string("1.2.3")),
       ("'1'", .string("1")), ("!!str 1", .string("1")), ("\"yes\"", .string("yes")),

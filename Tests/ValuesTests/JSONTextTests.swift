@@ -18,7 +18,8 @@ import Values
       } else if let bool = try? container.decode(Bool.self) {
         value = .bool(bool)
       } else if let number = try? container.decode(Double.self) {
-        value = .number(number)
+        let whole = abs(number) > 1e15 ? try? container.decode(Int.self) : nil
+        value = whole.map(JSONValue.integer) ?? .number(number)
       } else if let string = try? container.decode(String.self) {
         value = .string(string)
       } else if let items = try? container.decode([Reference].self) {
@@ -36,6 +37,7 @@ import Values
       case .null: try container.encodeNil()
       case .bool(let value): try container.encode(value)
       case .number(let value): try container.encode(value)
+      case .largeInteger(let value): try container.encode(value)
       case .string(let value): try container.encode(value)
       case .array(let items): try container.encode(items.map(Reference.init))
       case .object(let members, _): try container.encode(members.mapValues(Reference.init))
@@ -101,6 +103,17 @@ import Values
       #expect(String(decoding: value.encoded, as: UTF8.self) == expected)
       #expect(JSONValue.parse(value.encoded) == value)
     }
+  }
+
+  @Test(arguments: [
+    ("9007199254740992", "9007199254740992"), ("9007199254740993", "9007199254740992"),
+    ("-1234567890123456789", "-1234567890123456768"),
+    ("9223372036854775807", "9.223372036854776e+18"),
+  ])
+  func wholeNumbersStayExactAndKeepTheirDigests(text: String, recorded: String) throws {
+    let value = try #require(JSONValue.parse(Array(text.utf8)))
+    #expect(value.integer == Int(text) && value.scalarText == text)
+    #expect(value.recordedForm == Array(recorded.utf8))
   }
 
   @Test func deepNestingIsRefused() {

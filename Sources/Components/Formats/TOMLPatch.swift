@@ -53,7 +53,7 @@ struct TOMLPatch {
     case .array(let items): "[\(items.map(text(of:)).joined(separator: ", "))]"
     case .object:
       "{\(value.entries.map { "\(name($0.key)) = \(text(of: $0.value))" }.joined(separator: ", "))}"
-    case .null, .bool, .number, .string: String(value.json.dropLast())
+    case .null, .bool, .number, .largeInteger, .string: String(value.json.dropLast())
     }
   }
 }

@@ -75,7 +75,7 @@ struct ForeignSettings {
     // A URL may have a password.
     case .string(let text) where !text.contains("://"): "\(name): \(text)"
     case .bool(let flag): "\(name): \(flag)"
-    case .number: "\(name): \(value.integer.map(String.init) ?? "…")"
+    case .number, .largeInteger: "\(name): \(value.integer.map(String.init) ?? "…")"
     default: name
     }
   }

@@ -45,7 +45,7 @@ struct NamedContents: Sendable, Equatable {
       digests.append(Digest(of: bytes))
     }
     let objects = try await ManifestFiles.readLocal(cluster.manifests).map(\.content)
-    digests += try (objects + Chart.readFiles(of: cluster)).map { Digest(of: $0.encoded) }
+    digests += try (objects + Chart.readFiles(of: cluster)).map { Digest(of: $0.recordedForm) }
     for chart in cluster.charts where chart.isPath && !chart.isHandedOver {
       digests.append(try ChartFolder.digest(of: chart.chart))
     }

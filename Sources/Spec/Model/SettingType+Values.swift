@@ -49,7 +49,8 @@ extension SettingType {
   private func holds(_ value: JSONValue) -> Bool {
     switch (self, value) {
     case (.boolean, .bool), (.number, .number), (.list, .array), (.mapping, .object): true
-    case (.int32, .number), (.int64, .number), (.uint32, .number), (.uint64, .number):
+    case (.number, .largeInteger): true
+    case (.int32, _), (.int64, _), (.uint32, _), (.uint64, _):
       value.integer.map { parses(String($0)) } ?? false
     case (.duration, _), (.quantity, _), (.size, _), (.threshold, _), (.text, _):
       value.string.map(parses) ?? false

@@ -53,7 +53,7 @@ private struct JSONReader {
     case UInt8(ascii: "t"): return word("true", .bool(true))
     case UInt8(ascii: "f"): return word("false", .bool(false))
     case UInt8(ascii: "n"): return word("null", .null)
-    default: return number().map(JSONValue.number)
+    default: return number()
     }
   }
 
@@ -93,7 +93,7 @@ private struct JSONReader {
 
   // MARK: Numbers
 
-  private mutating func number() -> Double? {
+  private mutating func number() -> JSONValue? {
     let start = position
     if next == UInt8(ascii: "-") { position += 1 }
     let first = next
@@ -108,8 +108,11 @@ private struct JSONReader {
       if next == UInt8(ascii: "+") || next == UInt8(ascii: "-") { position += 1 }
       guard digits() > 0 else { return nil }
     }
-    let number = Double(String(decoding: bytes[start..<position], as: UTF8.self))
-    return number?.isFinite == true ? number : nil
+    let text: String = String(decoding: bytes[start..<position], as: UTF8.self)
+    // 2^53 has 16 digits.
+    if whole > 15, let integer = Int(text) { return .integer(integer) }
+    guard let number = Double(text), number.isFinite else { return nil }
+    return .number(number)
   }
 
   /// Skips digits, and returns how many there were.

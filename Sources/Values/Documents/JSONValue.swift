@@ -9,6 +9,8 @@ package enum JSONValue: Sendable {
   case null
   case bool(Bool)
   case number(Double)
+  /// A whole number that no `Double` holds; `integer(_:)` chooses the case.
+  case largeInteger(Int)
   case string(String)
   case array([JSONValue])
   /// Files have the keys of `order` first, and then the others, sorted. Equality ignores the order.
@@ -19,7 +21,9 @@ package enum JSONValue: Sendable {
     .object(Dictionary(entries.map { ($0.key, $0.value) }) { $1 }, order: entries.map(\.key))
   }
 
-  package static func integer(_ value: Int) -> JSONValue { .number(Double(value)) }
+  package static func integer(_ value: Int) -> JSONValue {
+    Double(exactly: value).map(JSONValue.number) ?? .largeInteger(value)
+  }
 
   package static func strings(_ values: some Sequence<String>) -> JSONValue {
     .array(values.map(JSONValue.string))
@@ -42,6 +46,7 @@ package enum JSONValue: Sendable {
 
   package var integer: Int? {
     if case .number(let value) = self { return Int(exactly: value) }
+    if case .largeInteger(let value) = self { return value }
     return nil
   }
 
@@ -87,6 +92,7 @@ extension JSONValue: Equatable {
     case (.null, .null): true
     case (.bool(let left), .bool(let right)): left == right
     case (.number(let left), .number(let right)): left == right
+    case (.largeInteger(let left), .largeInteger(let right)): left == right
     case (.string(let left), .string(let right)): left == right
     case (.array(let left), .array(let right)): left == right
     case (.object(let left, _), .object(let right, _)): left == right
@@ -109,7 +115,7 @@ extension JSONValue: ExpressibleByStringInterpolation, ExpressibleByIntegerLiter
   ExpressibleByBooleanLiteral, ExpressibleByArrayLiteral, ExpressibleByDictionaryLiteral
 {
   package init(stringLiteral value: String) { self = .string(value) }
-  package init(integerLiteral value: Int) { self = .number(Double(value)) }
+  package init(integerLiteral value: Int) { self = .integer(value) }
   package init(booleanLiteral value: Bool) { self = .bool(value) }
   package init(arrayLiteral elements: JSONValue...) { self = .array(elements) }
   package init(dictionaryLiteral elements: (String, JSONValue)...) {

@@ -11,6 +11,16 @@ extension JSONValue {
     return writer.text
   }
 
+  /// The input of the digests in records and saved plans.
+  ///
+  /// It rounds whole numbers above 2^53, as the stored digests do. Otherwise Jobs and hooks would
+  /// run again.
+  package var recordedForm: [UInt8] {
+    var writer: JSONWriter = JSONWriter(layout: .canonical, rounds: true)
+    writer.write(self, depth: 0)
+    return writer.text
+  }
+
   /// This value as a JSON file: members in their order, indented by two spaces.
   package var json: String {
     var writer = JSONWriter(layout: .indented)
@@ -29,6 +39,7 @@ private struct JSONWriter {
   }
 
   let layout: Layout
+  var rounds: Bool = false
   var text: [UInt8] = []
 
   mutating func write(_ value: JSONValue, depth: Int) {
@@ -36,6 +47,7 @@ private struct JSONWriter {
     case .null: text += "null".utf8
     case .bool(let value): text += (value ? "true" : "false").utf8
     case .number(let value): text += Self.digits(of: value).utf8
+    case .largeInteger(let value): text += (rounds ? Self.digits(of: Double(value)) : "\(value)").utf8
     case .string(let value): write(value)
     case .array(let items):
       text.append(UInt8(ascii: "["))
