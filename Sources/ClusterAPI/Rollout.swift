@@ -20,11 +20,13 @@ package struct Rollout: Sendable, Equatable {
 
   /// Whether a workload has a ready pod, and lacks only those that need one of the broken `nodes`.
   ///
-  /// Those pods are on such a node, or must not share one of the others.
+  /// Those pods are on such a node, or must not share one of the others. Each `cordoned` node
+  /// excuses one of the latter too.
   package static func isComplete(
     _ object: JSONValue,
     _ pods: [JSONValue],
-    without nodes: Set<String>
+    without nodes: Set<String>,
+    cordoned: Set<String> = []
   )
     -> Bool
   {
@@ -41,7 +43,8 @@ package struct Rollout: Sendable, Equatable {
       return rules?["requiredDuringSchedulingIgnoredDuringExecution"] != nil
         && PodProblem(pod)?.kind == .unschedulable
     }
-    return Rollout(object, excused: stranded + min(homeless, nodes.count))?.missing == nil
+    return Rollout(object, excused: stranded + min(homeless, nodes.union(cordoned).count))?.missing
+      == nil
   }
 
   private init?(_ object: JSONValue, excused: Int) {

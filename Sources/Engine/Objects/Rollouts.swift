@@ -32,7 +32,11 @@ struct Rollouts: Sendable {
       guard let missing = rollout.missing else { return (rollout, nil, []) }
       let all = try await api.pods(in: workload.namespace ?? "default", labels: rollout.podLabels)
       let newest = RolloutWatch.newest(all)
-      if Rollout.isComplete(object, newest, without: nodes) { return (rollout, nil, []) }
+      let lacksNode: Bool = newest.contains { PodProblem($0)?.kind == .unschedulable }
+      let cordoned: Set<String> = lacksNode ? try await Self.cordonedNodes(api) : []
+      if Rollout.isComplete(object, newest, without: nodes, cordoned: cordoned) {
+        return (rollout, nil, [])
+      }
       return (rollout, "\(workload.title): \(missing)", newest)
     }
     var waiting: [String: Set<String>] = [:]
@@ -51,6 +55,13 @@ struct Rollouts: Sendable {
     if pods.contains(where: { PodProblem($0)?.kind == .unschedulable }) {
       try await addNetwork(api)
     }
+  }
+
+  private static func cordonedNodes(_ api: KubernetesAPI) async throws -> Set<String> {
+    let items: [JSONValue] = try await api.list(
+      "/api/v1/nodes?fieldSelector=spec.unschedulable%3Dtrue"
+    )
+    return Set(items.map { NodeStatus($0) }.filter { !$0.isSchedulable }.map(\.name))
   }
 
   /// The chart of a pod network may have only an operator, which starts the network's pods later.
