@@ -122,6 +122,13 @@ import Values
     try Self.expect(.refuses("\n  remove it from the host"), Self.address, members: ["b"])
   }
 
+  @Test(arguments: [CNIType.bridge, .cilium, .calico])
+  func multusIsALeftoverOnlyOnANewHost(cni: CNIType) throws {
+    let file = "cni-file 00-multus.conf"
+    try Self.expect(.nothing, file, members: ["a", "b"]) { $0.network.cni = cni }
+    try Self.expect(.refuses("another pod network"), file) { $0.network.cni = cni }
+  }
+
   @Test func presetsHaveTheirOwnNeeds() throws {
     let file = "cni-file 05-cilium.conflist"
     try Self.expect(.nothing, file) { $0.network.cni = .cilium }

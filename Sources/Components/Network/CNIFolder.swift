@@ -8,12 +8,15 @@ package enum CNIFolder {
   /// Returns the paths of the files that a runtime would prefer to the cluster's own.
   ///
   /// It takes the first in the order of names. Kubewright removes the examples of CRI-O itself.
+  /// On a member, Multus passes each pod on to the cluster's network; on a new host, it is a leftover.
   package static func rivals(
     among names: [String],
     on host: HostSpec,
-    in cluster: ClusterSpec
+    in cluster: ClusterSpec,
+    isMember: Bool
   ) -> [String] {
-    let removed = host.runtime.engine == .crio ? CRIOFiles.packagedNetworks : []
+    var removed = host.runtime.engine == .crio ? CRIOFiles.packagedNetworks : []
+    if isMember { removed += ["00-multus.conf", "00-multus.conflist"] }
     let own = cluster.network.cni.preset?.remains.paths ?? []
     return names.filter { !removed.contains($0) }.map { "\(Layout.cniConfigurations)/\($0)" }
       .filter { cluster.network.podNetwork == nil || $0 < InstalledPodNetwork.configuration }

@@ -30,7 +30,12 @@ struct Leftovers {
   /// Runtimes use the first file in the order of names.
   private var networkFiles: Conflict? {
     guard host.isWorker, installsNetwork || host.isNew else { return nil }
-    let paths = CNIFolder.rivals(among: host.setup.cniFiles, on: host.spec, in: cluster)
+    let paths = CNIFolder.rivals(
+      among: host.setup.cniFiles,
+      on: host.spec,
+      in: cluster,
+      isMember: !host.isNew
+    )
     guard !paths.isEmpty else { return nil }
     return Conflict(
       installsNetwork ? .fatal : .doubtful,
