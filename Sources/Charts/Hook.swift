@@ -28,6 +28,20 @@ package struct Hook: Sendable {
   /// Whether it runs until it succeeds or fails; other hooks only have to exist.
   package var runs: Bool { ["Job.batch", "Pod"].contains(object.groupKind.description) }
 
+  /// The object to create: Kubernetes must not delete a Job before its result is known.
+  package var withoutLifetime: APIObject {
+    guard lifetime != nil else { return object }
+    var held: APIObject = object
+    held.content = object.content.merging(["spec": ["ttlSecondsAfterFinished": .null]])
+    return held
+  }
+
+  /// The merge patch that adds what `withoutLifetime` lacks; nil if it lacks nothing.
+  package var lifetime: JSONValue? {
+    guard runs, let seconds = object.content["spec"]?["ttlSecondsAfterFinished"] else { return nil }
+    return ["spec": ["ttlSecondsAfterFinished": seconds]]
+  }
+
   /// Whether an interrupted run has started `live`, and it may still succeed or has succeeded.
   package func isContinued(by live: JSONValue) -> Bool {
     if case .failed = Progress(live) { return false }

@@ -17,8 +17,9 @@ struct HookRun: Sendable {
     var resources = try await api.resources(of: Set(hooks.map(\.object.apiVersion)))
     resources.expect(hooks.map(\.object))
     var temporary: [String] = []
+    var lifetimes: [(path: String, patch: JSONValue)] = []
     for hook in hooks {
-      let object = hook.object.asMember
+      let object = hook.withoutLifetime.asMember
       guard let path = resources[object]?.path(name: object.name, namespace: object.namespace)
       else { throw object.unknownKind }
       let pending = ObjectComparison.Pending(object: object, path: path, change: .running(hook))
@@ -28,8 +29,18 @@ struct HookRun: Sendable {
         try await application.apply(pending, api)
       }
       if hook.runs { try await awaitEnd(of: hook, at: path) }
-      if object.isTemporaryHook { temporary.append(path) }
+      if object.isTemporaryHook {
+        temporary.append(path)
+      } else if let patch = hook.lifetime {
+        lifetimes.append((path, patch))
+      }
       await application.events(.stepDone(host: "api", step: object.title))
+    }
+    for (path, patch) in lifetimes {
+      // A later hook may have deleted it.
+      do { _ = try await api.merge(patch, into: path) } catch let failure as Failure
+        where failure.status == 404
+      {}
     }
     for path in temporary.reversed() { try await api.delete(path) }
   }
@@ -37,7 +48,6 @@ struct HookRun: Sendable {
   private func awaitEnd(of hook: Hook, at path: String) async throws {
     let what = "the \(hook.event) hook \(hook.object.title)"
     let poll = Poll(until: "\(what) has finished", timeout: timeout, application.events)
-    // With `ttlSecondsAfterFinished: 0`, Kubernetes deletes a Job as soon as it ends.
     while let live = try await api.get(path) {
       switch Hook.Progress(live) {
       case .succeeded: return
@@ -67,6 +77,11 @@ struct HookRun: Sendable {
         throw failure
       }
     }
+    throw Failure(
+      .step,
+      "\(what) was deleted before it had succeeded",
+      remedy: "find out what deletes it; the next `kubewright up` runs the hook again"
+    )
   }
 
   /// Returns the pods of a Job, oldest first, or the Pod itself.
