@@ -8,6 +8,7 @@ package import Values
 /// The record is in the data of the ApplySet's ConfigMap, where all operators find it:
 /// `chart.NAMESPACE.NAME` is `install DIGEST` or `upgrade DIGEST`, and `upgrade unfinished` in
 /// between. `hooks.NAMESPACE.NAME` is the DIGEST whose `DeleteHooks` are stored, or `none`.
+/// `handover.NAMESPACE.NAME` is the tool that has yet to get some of the release's objects.
 package struct ChartRecord: Sendable {
   package enum HookState: Sendable {
     /// An earlier version of Kubewright has completed the release.
@@ -16,9 +17,10 @@ package struct ChartRecord: Sendable {
     case stored
   }
 
-  private enum Topic: String {
+  private enum Topic: String, CaseIterable {
     case chart
     case hooks
+    case handover
   }
 
   private static let unfinished: JSONValue = "upgrade unfinished"
@@ -36,6 +38,7 @@ package struct ChartRecord: Sendable {
   /// operations apart.
   func state(of chart: ChartSpec, digest: Digest) -> Release.State? {
     guard let entry = entries[Self.key(of: chart)]?.string else { return nil }
+    guard successor(of: chart) == nil else { return .due(.upgrade) }
     let completed = Release.Operation.allCases.first { entry == "\($0.rawValue) \(digest)" }
     return completed.map { .completed($0) } ?? .due(.upgrade)
   }
@@ -50,6 +53,7 @@ package struct ChartRecord: Sendable {
   package static func patch(completing release: Release) -> JSONValue {
     let entry = "\(release.state.operation.rawValue) \(release.digest)"
     var data = [key(of: release.spec): JSONValue.string(entry)]
+    data[key(.handover, of: release.spec)] = .null
     if release.deleteHooks.isEmpty { data[key(.hooks, of: release.spec)] = noHooks }
     return ["data": .object(data)]
   }
@@ -78,7 +82,17 @@ package struct ChartRecord: Sendable {
   }
 
   package static func patch(forgetting chart: ChartSpec) -> JSONValue {
-    ["data": .object([key(of: chart): .null, key(.hooks, of: chart): .null])]
+    let keys: [String] = Topic.allCases.map { key($0, of: chart) }
+    return ["data": .ordered(keys.map { (key: $0, value: .null) })]
+  }
+
+  /// Returns the tool whose handover has begun and not ended.
+  package func successor(of chart: ChartSpec) -> ChartSpec.Manager? {
+    entries[Self.key(.handover, of: chart)]?.string.flatMap { ChartSpec.Manager(rawValue: $0) }
+  }
+
+  package static func patch(handing chart: ChartSpec, to tool: ChartSpec.Manager) -> JSONValue {
+    ["data": .object([key(.handover, of: chart): .string(tool.rawValue)])]
   }
 
   /// Returns the recorded releases besides `wanted`, with only their names and namespaces.

@@ -31,16 +31,20 @@ struct ChartRemoval: Sendable {
 
   /// `unwanted` has the members of the ApplySet that neither `wanted` has nor `releases` need.
   init(
-    _ unwanted: [ObjectRemoval],
+    _ unwanted: ObjectRemoval.Found,
     besides wanted: [APIObject],
     _ releases: [Release],
     record: ChartRecord,
     succession: Succession
   ) async throws {
-    removals = try await succession.sparing(unwanted)
-    let inUse = Set((wanted + removals.filter(\.isHandedOver).compactMap(\.live)).map(\.identity))
+    let leaving: [ChartSpec] = record.stale(besides: releases.map(\.spec))
+    var succession: Succession = succession
+    for chart in leaving { succession.begun[chart.release] = record.successor(of: chart) }
+    removals = try await succession.sparing(unwanted.removals)
+    let spared: [ObjectRemoval] = removals.filter { $0.successor != nil }
+    let inUse = Set((wanted + spared.compactMap(\.live)).map(\.identity))
     for release in releases { store(release, record) }
-    for chart in record.stale(besides: releases.map(\.spec)) {
+    for chart in leaving {
       var forgetting = ObjectRemoval(
         forgetting: chart.title,
         by: ChartRecord.patch(forgetting: chart)
@@ -53,7 +57,14 @@ struct ChartRemoval: Sendable {
           + "`kubewright up` with its entry"
       case .unknown, .absent: break
       }
-      records.append(forgetting)
+      let tool: ChartSpec.Manager? =
+        succession.namedSuccessor(of: chart.release)
+        ?? spared.first { $0.live?.release == chart.release }?.successor
+      if let tool, tool != record.successor(of: chart) {
+        removals.insert(ObjectRemoval(handing: chart, to: tool), at: 0)
+      }
+      // An unreadable kind may have further objects for that tool.
+      if tool == nil || unwanted.unreadable.isEmpty { records.append(forgetting) }
     }
   }
 
@@ -65,6 +76,11 @@ struct ChartRemoval: Sendable {
     let end = removals.lastIndex { $0.live != nil }.map { $0 + 1 } ?? 0
     all.insert(contentsOf: due.filter { $0.event == .after }.flatMap(\.lines), at: end)
     return stores + due.filter { $0.event == .before }.flatMap(\.lines) + all
+  }
+
+  /// Whether a delete hook has yet to start pods in `namespace`.
+  func runsPods(in namespace: String) -> Bool {
+    due.flatMap(\.hooks).contains { $0.runs && $0.object.namespace == namespace }
   }
 
   private func deletesObjects(of chart: ChartSpec) -> Bool {

@@ -136,7 +136,7 @@ struct ObjectComparison: Sendable {
       let members: ObjectRemoval.Found = try await unwanted
       unreadable = members.unreadable
       chartRemoval = try await ChartRemoval(
-        members.removals,
+        members,
         besides: all,
         charts,
         record: ChartRecord(parent: present),

@@ -16,8 +16,8 @@ struct ObjectRemoval: Sendable {
   var patch: JSONValue?
   /// The object as the cluster has it, if it is a member of the ApplySet.
   var live: APIObject?
-  /// Whether the object stays for another tool.
-  var isHandedOver = false
+  /// The tool for which the object stays.
+  var successor: ChartSpec.Manager?
 }
 
 extension ObjectRemoval {
@@ -108,6 +108,14 @@ extension ObjectRemoval {
     )
     change.identity = title
     self.init(path: ApplySet.path, change: change, patch: patch)
+  }
+
+  /// Records that a release passes to `tool`, so that no later run deletes the rest of its objects.
+  init(handing chart: ChartSpec, to tool: ChartSpec.Manager) {
+    self.init(forgetting: chart.title, by: ChartRecord.patch(handing: chart, to: tool))
+    change.summary = "record that \(chart.title) passes to \(tool.title)"
+    change.reason = "The objects that this run cannot hand over must stay too."
+    (change.identity, change.parts) = ("handover of \(chart.title)", [])
   }
 }
 

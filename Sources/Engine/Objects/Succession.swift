@@ -11,6 +11,8 @@ import Values
 struct Succession: Sendable {
   /// The entries of the spec that name another tool.
   let handedOver: [ChartSpec]
+  /// The tools of the handovers that earlier runs have not finished, by release.
+  var begun: [String: ChartSpec.Manager] = [:]
   let api: KubernetesAPI
 
   /// Returns the removals with a hand-over in the place of each deletion of another tool's object.
@@ -41,12 +43,15 @@ struct Succession: Sendable {
     return order.map { removals[$0] }
   }
 
-  /// Returns the tool that the spec names for a release, or else the one that each object shows.
+  /// Returns the tool that the spec or the record names for a release.
+  func namedSuccessor(of release: String) -> ChartSpec.Manager? {
+    handedOver.first { $0.release == release }?.manager ?? begun[release]
+  }
+
+  /// Returns the tool that is named for a release, or else the one that each object shows.
   func successors(of objects: [APIObject], in release: String) async throws -> [ChartSpec.Manager?]
   {
-    if let entry = handedOver.first(where: { $0.release == release }) {
-      return objects.map { _ in entry.manager }
-    }
+    if let tool = namedSuccessor(of: release) { return objects.map { _ in tool } }
     let revised = try await lastRevision(of: release)
     return objects.map { $0.successor(helmRevisedAt: revised) }
   }
@@ -69,7 +74,7 @@ extension ObjectRemoval {
   fileprivate mutating func handOver(to tool: ChartSpec.Manager, withFields: Bool) {
     guard let live else { return }
     keep()
-    isHandedOver = true
+    successor = tool
     change.summary = "kept, and left to \(tool.title)"
     change.reason = "The spec hands it over to \(tool.title), or \(tool.title) has taken it over."
     if withFields { patch = tool.patch(receiving: live) }

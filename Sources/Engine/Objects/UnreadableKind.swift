@@ -25,7 +25,7 @@ struct UnreadableKind: Sendable {
   var warning: String {
     "the plan neither removes nor hands over objects of the kind \(name), because the API server "
       + "cannot list them (\(why)): repair the webhook or service of that kind, and run "
-      + "`kubewright up`; until then, do not change or remove a chart that has such objects"
+      + "`kubewright up`; until then, do not change a chart that has such objects"
   }
 
   /// - Throws: `Failure` (`step`) if one of the planned `removals` is of this kind.
