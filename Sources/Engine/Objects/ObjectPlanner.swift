@@ -186,6 +186,7 @@ package struct ObjectPlanner: Sendable {
     }
     return comparisonWarnings + releases.flatMap(\.warnings)
       + DefaultStorage.warnings(wanted: classes, live: live ?? [])
+      + IdlePolicies.warnings(among: objects, in: cluster.network)
   }
 
   /// Writes the data of the add-ons' secrets, if they exist.

@@ -11,6 +11,7 @@ spec:
       repository: https://charts.longhorn.io
       chart: longhorn
       version: 1.12.1
+      values: longhorn.yaml
       podSecurity: privileged
   hostDefaults:
     ssh: {user: ubuntu}

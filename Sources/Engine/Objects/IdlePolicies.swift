@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Manifests
+import Spec
+import Values
+
+/// Warns of NetworkPolicy objects that the spec's pod network does not enforce.
+enum IdlePolicies {
+  static func warnings(among objects: [APIObject], in network: NetworkSpec) -> [String] {
+    guard network.podNetwork != nil, network.policy == .none else { return [] }
+    let kind: GroupKind = GroupKind("NetworkPolicy.networking.k8s.io")
+    let titles: [String] = objects.filter { $0.groupKind == kind }.map(\.title)
+    guard !titles.isEmpty else { return [] }
+    return [
+      "the pod network does not enforce \(ShortList.of(titles)), so the checks after `up` fail: set "
+        + "network.policy to kube-router, or remove these objects from the manifests or by the "
+        + "charts' values"
+    ]
+  }
+}
