@@ -1,10 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Manifests
+package import Manifests
 import Spec
+import Values
 
 extension APIObject {
   private static let controllers = ["Deployment.apps", "DaemonSet.apps", "StatefulSet.apps"]
+
+  /// Whether this namespace may refuse pods that `live` admits.
+  ///
+  /// Without a label, it has the cluster's level, which may be the strictest.
+  package func mayRefusePods(of live: APIObject) -> Bool {
+    func strictness(_ namespace: APIObject) -> Int {
+      let label = namespace.content["metadata"]?["labels"]?["pod-security.kubernetes.io/enforce"]
+      let lenient: [PodSecurity] = [.privileged, .baseline]
+      return lenient.firstIndex { $0.rawValue == label?.string } ?? lenient.count
+    }
+    return strictness(self) > strictness(live)
+  }
 
   /// Returns a namespace or a workload with the `podSecurity` of the charts in that namespace.
   ///

@@ -42,6 +42,7 @@ package struct Chart: Sendable {
     let specs = cluster.allCharts.filter { !$0.isHandedOver }
     guard !specs.isEmpty else { return [] }
     let files = try read(specs, of: cluster)
+    let logins: [ChartLogin?] = try specs.map { try $0.login.map(ChartLogin.init) }
     let release = cluster.kubernetes.version
     let helm = Helm(
       path: try await artifacts.helm(
@@ -52,13 +53,13 @@ package struct Chart: Sendable {
       )
     )
     var charts: [Chart] = []
-    for (wanted, own) in zip(specs, files) {
+    for (wanted, (own, login)) in zip(specs, zip(files, logins)) {
       let (spec, path) = try await wanted.fetched(
         for: cluster,
         artifacts: artifacts,
         sources: sources,
         progress: progress
-      ) { try await helm.pull($0, into: $1) }
+      ) { try await helm.pull($0, as: login, into: $1) }
       let preset = try PresetValues(ofChart: spec.name, in: cluster)
       let values = own.map(\.values).reduce(preset.values, ChartValues.merged)
       let decrypted = own.flatMap(\.decrypted)
@@ -119,6 +120,14 @@ extension Chart {
   package var unapplied: Chart {
     var chart = self
     chart.succession = nil
+    return chart
+  }
+
+  /// Returns the chart with further values, and with the same digest.
+  func adding(_ further: JSONValue) -> Chart {
+    var chart: Chart = self
+    chart.values = ChartValues.merged(values, further)
+    chart.placeholders = ChartValues.merged(placeholders, further)
     return chart
   }
 

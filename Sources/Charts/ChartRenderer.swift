@@ -34,6 +34,16 @@ package struct ChartRenderer: Sendable {
         releases.append(try await release(of: chart, after: earlier, api, asksCluster: false))
       }
     }
+    let all: [APIObject] = others + releases.flatMap(\.objects)
+    for (index, chart) in charts.enumerated() {
+      let warnings: [String]? = try await chart.succession?.check(
+        releases[index].objects,
+        beside: all
+      ) {
+        try await api?.get($0)
+      }
+      releases[index].warnings += warnings ?? []
+    }
     return releases
   }
 
@@ -45,11 +55,15 @@ package struct ChartRenderer: Sendable {
   }
 
   private func release(
-    of chart: Chart,
+    of plain: Chart,
     after earlier: [APIObject],
     _ api: KubernetesAPI?,
     asksCluster: Bool
   ) async throws -> Release {
+    let running: JSONValue? = try await plain.succession?.running { try await api?.get($0) }
+    let kept: JSONValue =
+      plain.succession?.compatibility(with: running, besides: plain.values) ?? [:]
+    let chart: Chart = plain.adding(kept)
     let state = try await state(of: chart, api)
     let apiVersions = earlier.compactMap(KindDefinition.init).flatMap(\.capabilities)
     let target =
@@ -73,7 +87,6 @@ package struct ChartRenderer: Sendable {
     try await markDecrypted(&pairs, of: chart, apiVersions)
     let objects = pairs.map(\.first)
     let served = try await api?.resources(of: Set(objects.map(\.apiVersion)))
-    if let api { try await chart.succession?.check(objects, api) }
     let passwords = chart.values.passwords
     let scopes = Scopes(defined: earlier + objects)
     for (index, object) in objects.enumerated() {
@@ -101,9 +114,15 @@ package struct ChartRenderer: Sendable {
       guard let resource = served?[object] else { return nil }
       return try await api?.get(resource.path(name: object.name, namespace: nil))
     }
-    var release = Release(chart.spec, state: state, digest: chart.digest, rendered: rendered)
+    let noted: [APIObject] = rendered.map { chart.succession?.noting(kept, in: $0) ?? $0 }
+    var release = Release(chart.spec, state: state, digest: chart.digest, rendered: noted)
     release.isForecast = !seesCluster
-    release.warnings = warnings
+    release.warnings += warnings
+    release.isPodNetwork = chart.succession?.isPodNetwork == true
+    // In a new cluster, the agent may need a later chart, and the wait for the nodes covers it.
+    if state == .due(.upgrade) {
+      release.agent = chart.succession?.agent(ofVersion: chart.spec.version, values: chart.values)
+    }
     return release
   }
 

@@ -19,26 +19,44 @@ struct Helm: Sendable {
     case assumed(KubernetesVersion, apiVersions: [String])
   }
 
-  /// Puts the archive of a chart into `folder`, with the logins and proxies of the user's own Helm.
+  /// Puts the archive of a chart into `folder`, with the proxies of the user's own Helm, and
+  /// without `login` also with its logins.
   /// - Throws: `Failure` (`artifact`).
-  func pull(_ archive: ChartArchive, into folder: String) async throws {
+  func pull(_ archive: ChartArchive, as login: ChartLogin?, into folder: String) async throws {
     let repository = archive.repository
-    var words = [path, "pull", "--version", archive.version, "--destination", folder]
-    if repository.hasPrefix("oci://") {
-      let isLocal = ["oci://127.0.0.1:", "oci://localhost:"].contains(where: repository.hasPrefix)
-      words += (isLocal ? ["--plain-http"] : []) + ["\(repository)/\(archive.name)"]
-    } else {
-      words += ["--repo", repository, archive.name]
+    let isLocal = ["oci://127.0.0.1:", "oci://localhost:"].contains(where: repository.hasPrefix)
+    let plain: [String] = isLocal ? ["--plain-http"] : []
+    let logins: PrivateFolder? = login == nil ? nil : try PrivateFolder()
+    defer { withExtendedLifetime(logins) {} }
+    let environment: [String: String?] = try logins.map(ChartLogin.environment) ?? [:]
+    func run(_ words: [String], input: String = "") async throws {
+      let outcome = try await LocalCommand([path] + words, environment: environment, folder: folder)
+        .outcome(input: input)
+      guard outcome.exitCode != 0 else { return }
+      throw Failure(
+        .artifact,
+        "cannot fetch \(archive.title)",
+        why: Redactor([login?.password].compactMap(\.self)).redact(Self.reason(outcome)),
+        remedy: "check repository, login, chart and version in spec.charts; without access to the "
+          + "repository, use a bundle, or name the chart's archive as `chart`"
+      )
     }
-    let outcome = try await LocalCommand(words, folder: folder).outcome()
-    guard outcome.exitCode != 0 else { return }
-    throw Failure(
-      .artifact,
-      "cannot fetch \(archive.title)",
-      why: Self.reason(outcome),
-      remedy: "check repository, chart and version in spec.charts; without access to the "
-        + "repository, use a bundle, or name the chart's archive as `chart`"
-    )
+    let source: [String]
+    let access: [String]
+    if repository.hasPrefix("oci://") {
+      let host: Substring = repository.trimmingPrefix("oci://").prefix { $0 != "/" }
+      source = plain + ["\(repository)/\(archive.name)"]
+      access = ["registry", "login", String(host)] + plain
+    } else {
+      // `pull --repo` takes a password only as an argument.
+      source = login == nil ? ["--repo", repository, archive.name] : ["own/\(archive.name)"]
+      access = ["repo", "add", "own", repository]
+    }
+    if let login {
+      let user: [String] = ["--username=\(login.username)", "--password-stdin"]
+      try await run(access + user, input: login.password.revealText())
+    }
+    try await run(["pull", "--version", archive.version, "--destination", folder] + source)
   }
 
   /// Returns the text of each template and of each file in `crds/`, by its path in the chart.

@@ -11,12 +11,17 @@ package import Values
 /// Its version changes with Kubewright and with Kubernetes, without an edit of the user. The live
 /// workload shows which version runs, no matter who installed it.
 package struct PresetSuccession: Sendable {
-  private let preset: Preset
-  private let release: Preset.Release
+  let preset: Preset
+  let release: Preset.Release
   /// Whether the spec names the version, so that a downgrade is intended.
   private let isChosen: Bool
   /// The other pod networks, if it is one.
   private let rivals: [Preset]
+
+  /// Returns the object at a path of the API.
+  typealias Reader = (String) async throws -> JSONValue?
+
+  var isPodNetwork: Bool { !rivals.isEmpty }
 
   init?(ofChart name: String, in cluster: ClusterSpec) {
     guard let preset = cluster.preset(ofChart: name),
@@ -30,22 +35,38 @@ package struct PresetSuccession: Sendable {
     rivals = isNetwork ? CNIType.allCases.filter { $0 != cni }.compactMap(\.preset) : []
   }
 
-  /// - Throws: `Failure` (`preflight`).
-  func check(_ rendered: [APIObject], _ api: KubernetesAPI) async throws {
-    try await check(rendered) { try await api.get($0) }
+  /// Returns the release's workload as the cluster has it.
+  func running(_ get: Reader) async throws -> JSONValue? {
+    guard let workload = release.workload else { return nil }
+    return try await get(Self.path(of: workload, in: preset))
   }
 
-  /// `get` returns the object at a path of the API.
-  func check(_ rendered: [APIObject], get: (String) async throws -> JSONValue?) async throws {
-    guard let workload = release.workload else { return }
-    if let live = try await get(Self.path(of: workload, in: preset)) {
-      for object in rendered where object.kind == workload.kind && object.name == workload.name {
+  func isWorkload(_ object: APIObject) -> Bool {
+    object.kind == release.workload?.kind && object.name == release.workload?.name
+      && object.namespace ?? preset.namespace == preset.namespace
+  }
+
+  /// Returns the warnings for a plan; `others` has the objects of manifests and of all charts.
+  /// - Throws: `Failure` (`preflight`).
+  func check(_ rendered: [APIObject], beside others: [APIObject] = [], get: Reader) async throws
+    -> [String]
+  {
+    guard release.workload != nil else { return [] }
+    if let live = try await running(get) {
+      var warnings: [String] = []
+      for object in rendered where isWorkload(object) {
         for case (let old?, let new?) in zip(Self.versions(live), Self.versions(object.content)) {
           try check(from: old, to: new)
+          guard old.minor < new.minor, let advice = release.minorAdvice else { continue }
+          warnings = [
+            "\(preset.title) goes from \(old) to \(new), another minor: \(advice); to wait, name a "
+              + "version in spec.charts: {name: \(release.name), version: \(old.minor).PATCH}"
+          ]
         }
       }
-      return
+      return warnings
     }
+    try await refuseTwin(among: others, get)
     for rival in rivals {
       for other in rival.releases.compactMap(\.workload) {
         let live = try await get(Self.path(of: other, in: rival))
@@ -58,6 +79,32 @@ package struct PresetSuccession: Sendable {
         )
       }
     }
+    return []
+  }
+
+  /// Refuses to install the software beside itself under another name or in another namespace.
+  private func refuseTwin(among others: [APIObject], _ get: Reader) async throws {
+    guard let kind = release.workload?.kind, let label = release.uniqueLabel else { return }
+    let selector: String = "\(label.key)=\(label.value)".percentEncoded
+    let list: JSONValue? = try await get(
+      "/apis/apps/v1/\(kind.lowercased())s?labelSelector=\(selector)"
+    )
+    let live: [APIObject] = (list?["items"]?.array ?? []).map {
+      APIObject($0.merging(["kind": .string(kind)]), reason: "")
+    }
+    let twin: APIObject? = (live + others).first { object in
+      object.kind == kind && !isWorkload(object)
+        && object.release != "\(preset.namespace)/\(release.name)"
+        && object.content["metadata"]?["labels"]?[label.key]?.string == label.value
+    }
+    guard let twin else { return }
+    throw Failure(
+      .preflight,
+      "the preset would install \(preset.title) a second time",
+      why: "\(TerminalText.escape(twin.title)) is not the preset's release \(release.name) in "
+        + preset.namespace,
+      remedy: "turn the preset off, and keep \(preset.title) as a chart of your own"
+    )
   }
 
   private func check(from old: KubernetesVersion, to new: KubernetesVersion) throws {

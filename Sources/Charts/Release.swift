@@ -29,6 +29,10 @@ package struct Release: Sendable {
   /// Whether its templates have not seen the cluster, so that it must not be applied.
   package internal(set) var isForecast = false
   package internal(set) var warnings: [String] = []
+  /// Whether it is the pod network of a preset.
+  var isPodNetwork: Bool = false
+  /// The workload that its operator updates after this release; nil if no run waits for one.
+  package internal(set) var agent: PresetAgent?
   /// The namespaces among its templates.
   var namespaces: [APIObject]
   /// The objects of `crds/`, which hooks and templates may need.
@@ -49,6 +53,11 @@ package struct Release: Sendable {
     self.digest = digest
     let all = rendered.filter { !$0.isUnusedHook }.map {
       $0.owned(by: spec.name, in: spec.namespace).withPodSecurity(of: [spec])
+        .ignoring(spec.ignoredFields ?? [])
+    }
+    for entry in spec.ignoredFields ?? [] where !all.contains(where: entry.matches) {
+      let object: String = [entry.kind, entry.name].compactMap(\.self).joined(separator: " ")
+      warnings.append("the chart \(spec.name) has no \(object): correct its ignoreFields")
     }
     let deletion = DeleteHooks.Event.allCases.map(\.rawValue)
     deleteHooks = rendered.filter { !$0.hookEvents.isDisjoint(with: deletion) }.map {
@@ -70,13 +79,37 @@ package struct Release: Sendable {
 
   package var isDue: Bool { state == .due(state.operation) }
 
+  /// Whether the names of field managers decide which changes of its objects are drift.
+  package var guessesOperators: Bool { !isDue && spec.ignoredFields == nil }
+
+  /// The objects that must run before its hooks and the next chart; the others follow at the end.
+  ///
+  /// Of a pod network, these are the pods on the host's network. The others may need a later chart,
+  /// such as the cloud controller that removes the taint of new nodes.
+  package var awaitedFirst: [APIObject] {
+    guard isPodNetwork else { return objects }
+    return objects.filter { $0.content["spec"]?["template"]?["spec"]?["hostNetwork"] == true }
+  }
+
   /// Everything that it creates at some time.
   package var everything: [APIObject] {
     [namespaces, definitions, objects, hooks, deleteHooks.filter(\.isUnusedHook)].flatMap(\.self)
   }
 }
 
+extension ChartSpec.IgnoredFields {
+  fileprivate func matches(_ object: APIObject) -> Bool {
+    kind == object.kind && (name == nil || name == object.name)
+  }
+}
+
 extension APIObject {
+  fileprivate func ignoring(_ entries: [ChartSpec.IgnoredFields]) -> Self {
+    var object: APIObject = self
+    object.ignoredFields = entries.filter { $0.matches(self) }.flatMap(\.paths)
+    return object
+  }
+
   var isNamespace: Bool { groupKind == GroupKind("Namespace") }
 
   /// Whether it comes from `templates/` of a chart, and not from `crds/`.

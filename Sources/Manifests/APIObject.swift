@@ -18,6 +18,8 @@ package struct APIObject: Sendable, Equatable {
   package var decrypted: [Sensitive] = []
   /// What plans may show if it has `PublicLines.mark`.
   package var publicLines = PublicLines()
+  /// JSON pointers to the fields that keep their live values.
+  package var ignoredFields: [String] = []
 
   package init(_ content: JSONValue, reason: String, text: ManifestText? = nil) {
     self.content = content

@@ -32,6 +32,9 @@ package struct SpecFiles: Sendable {
       warnings += cluster.poolWarnings(among: objects)
     } catch { try add(error) }
     try check { try Chart.readFiles(of: cluster) }
+    for login in cluster.chartLogins where !skips(login.passwordFile) {
+      try check { _ = try ChartLogin(login) }
+    }
     for case .url(let url, _) in cluster.manifests {
       warnings.append("\(url) is not checked: only `plan` and `up` download it")
     }

@@ -16,7 +16,8 @@ extension YAMLNode {
   /// The syntax for `value`, with its members sorted, so that equal values have equal texts.
   package init(_ value: JSONValue) {
     switch value {
-    case .null, .bool, .number, .largeInteger: self.init(content: .scalar(YAMLScalar(value.scalarText, .plain)))
+    case .null, .bool, .number, .largeInteger:
+      self.init(content: .scalar(YAMLScalar(value.scalarText, .plain)))
     case .string(let text) where text.contains("\n"):
       self.init(content: .scalar(YAMLScalar(text, .literal)))
     case .string(let text): self = .text(text)

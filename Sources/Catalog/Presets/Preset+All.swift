@@ -5,7 +5,7 @@ import Values
 extension Preset {
   package static let all: [Preset] = [cilium, calico, metalLB, traefik]
 
-  /// Sources: cilium/cilium, system_requirements.rst and post_uninstall_cleanup.go.
+  /// Sources: cilium/cilium, system_requirements.rst, upgrade.rst and post_uninstall_cleanup.go.
   package static let cilium = Preset(
     title: "Cilium",
     repository: "https://helm.cilium.io",
@@ -18,7 +18,11 @@ extension Preset {
         version: .ciliumChart,
         comesFirst: true,
         workload: ("DaemonSet", "cilium"),
-        needsEveryMinor: true
+        needsEveryMinor: true,
+        compatibilityValue: "upgradeCompatibility",
+        minorAdvice: "first run the newest patch of the present minor, read the upgrade notes, and "
+          + "run the pre-flight check (https://docs.cilium.io/en/stable/operations/upgrade/)",
+        uniqueLabel: ("k8s-app", "cilium")
       )
     ],
     ports: [.tcp(4240, "health checks"), .tcp(4244, "Hubble"), .tunnel(8472, "VXLAN")],
@@ -36,7 +40,9 @@ extension Preset {
         "/sys/fs/bpf/cilium/socketlb", "/etc/sysctl.d/99-zzz-override_cilium.conf",
       ]
     ),
-    outages: [Outage(kind: "DaemonSet", name: "cilium", effect: "pods lose their network")]
+    outages: [Outage(kind: "DaemonSet", name: "cilium", effect: "pods lose their network")],
+    // cilium/cilium#35559
+    redirectsToProxies: true
   )
 
   /// Sources: Calico's "System requirements for Kubernetes", and tigera/operator, pkg/render.
@@ -60,7 +66,8 @@ extension Preset {
         chart: "tigera-operator",
         version: .calicoChart,
         comesFirst: true,
-        workload: ("Deployment", "tigera-operator")
+        workload: ("Deployment", "tigera-operator"),
+        uniqueLabel: ("k8s-app", "tigera-operator")
       ),
     ],
     // The operator turns BGP on even with VXLAN.
@@ -70,17 +77,18 @@ extension Preset {
     remains: Remains(
       interfaces: ["vxlan.calico", "vxlan-v6.calico", "wireguard.cali", "wg-v6.cali"],
       chainPrefixes: ["cali-"],
-      nftTables: ["calico"],
+      nftTables: ["calico", "calico-arp"],
       paths: [
         "/etc/cni/net.d/10-calico.conflist", "/etc/cni/net.d/calico-kubeconfig",
         "/opt/cni/bin/calico", "/opt/cni/bin/calico-ipam", "/run/calico", "/var/lib/calico",
-        "/var/log/calico",
+        "/var/log/calico", "/usr/libexec/kubernetes/kubelet-plugins/volume/exec/nodeagent~uds",
       ]
     ),
     outages: [
       Outage(kind: "Deployment", name: "tigera-operator", effect: "pods lose their network")
     ],
-    agent: "calico-system/daemonsets/calico-node"
+    agent: "calico-system/daemonsets/calico-node",
+    agentVersionValue: ["tigeraOperator", "version"]
   )
 
   /// Source: metallb/metallb, website/content.
@@ -95,7 +103,8 @@ extension Preset {
         name: "metallb",
         chart: "metallb",
         version: .metalLBChart,
-        workload: ("Deployment", "metallb-controller")
+        workload: ("Deployment", "metallb-controller"),
+        uniqueLabel: ("app.kubernetes.io/name", "metallb")
       )
     ],
     ports: [.tcp(7946, "speakers"), .udp(7946, "speakers")],

@@ -33,6 +33,10 @@ package struct Preset: Sendable {
 
   /// The path below `namespaces` of the workload that shows its version, if no chart brings that.
   package var agent: String?
+  /// The path of the value with which users choose another version of `agent` than the chart's.
+  package var agentVersionValue: [String] = []
+  /// Whether the host's firewall sees the packets that it redirects to its proxies.
+  package var redirectsToProxies: Bool = false
 
   /// Returns the evidence for one of its charts; nil if there is none.
   package func publication(ofChart chart: String, version: String) -> Publication? {
@@ -57,6 +61,12 @@ package struct Preset: Sendable {
     package var workload: (kind: String, name: String)?
     /// Whether an upgrade must not skip a minor.
     package var needsEveryMinor = false
+    /// The value that keeps the defaults of the minor that was installed first.
+    package var compatibilityValue: String?
+    /// What its makers ask for before another minor.
+    package var minorAdvice: String?
+    /// The label of `workload` under any release name, if a cluster cannot have two of them.
+    package var uniqueLabel: (key: String, value: String)?
     /// The first version of the chart, if the project has older ones without it.
     package var existsSince: Minor?
 

@@ -33,6 +33,10 @@ release: cilium
 when: onlyIPv6
 values: {ipv4: {enabled: false}, underlayProtocol: ipv6}
 ---
+# Its FlexVolume driver needs a folder in /usr, which may be read-only. No kubelet of ours looks there.
+release: calico
+values: {installation: {flexVolumePath: None}}
+---
 # The operator writes its defaults into the Installation (tigera/operator, ippool/defaults.go). So a
 # pool has all fields, or it would differ for ever. A running cluster may have `firstFound` from
 # there, and the operator refuses two methods.

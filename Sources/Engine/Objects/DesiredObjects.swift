@@ -42,7 +42,7 @@ struct DesiredObjects: Sendable {
       wanted: [.objects: own, .addons: order.objects.map(\.asMember)],
       only: chosen,
       held: held.identities,
-      settled: Set(releases.filter { !$0.isDue }.flatMap(\.everything).map(\.identity)),
+      settled: Set(releases.filter(\.guessesOperators).flatMap(\.everything).map(\.identity)),
       hooks: hooks.map(\.object) + releases.flatMap(\.deleteHooks),
       pruning: pruning,
       handedOver: handedOver,
@@ -92,11 +92,14 @@ struct DesiredObjects: Sendable {
     let forbidden = comparison.forbidden.filter { ofCharts.mayAccept($0, isForbidden: true) }
     // An object that is left out may be the successor of one that the spec no longer has.
     let prunes = !keepsOthers && held.reasons.isEmpty
+    var removals: [ObjectChange] = comparison.chartRemoval.lines(around: comparison.removals)
+    for identity in try await namespacesAfterHooks(comparison, api) {
+      if let change = found.removeValue(forKey: identity) { removals.append(change) }
+    }
     var lines = order.lines(
       ready: ready,
       late: Set((comparison.withoutKind + forbidden).map(\.identity)),
-      removals: comparison.chartRemoval.lines(around: comparison.removals)
-        .filter { prunes || order.hasChart(of: $0) || SharedKeys.revokes($0) }
+      removals: removals.filter { prunes || order.hasChart(of: $0) || SharedKeys.revokes($0) }
     ) { found[$0.identity] }
     lines.removeAll { $0.chart.map(held.releases.contains) == true }
     var data = StoredData(api: api)
@@ -107,6 +110,22 @@ struct DesiredObjects: Sendable {
       if let index { lines[index].losses = losses }
     }
     return lines
+  }
+
+  /// Returns the identities of the namespaces whose new level could refuse the pods of delete hooks.
+  private func namespacesAfterHooks(_ comparison: ObjectComparison, _ api: KubernetesAPI)
+    async throws -> [String]
+  {
+    var identities: [String] = []
+    for pending in comparison.pending[.addons] ?? []
+    where pending.object.groupKind == GroupKind("Namespace") {
+      guard comparison.chartRemoval.runsPods(in: pending.object.name),
+        let live = try await api.get(pending.path),
+        pending.object.mayRefusePods(of: APIObject(live, reason: ""))
+      else { continue }
+      identities.append(pending.object.identity)
+    }
+    return identities
   }
 
   /// The lines of the plan for a new cluster, whose charts wait until templates can see it.

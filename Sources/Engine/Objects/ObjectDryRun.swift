@@ -18,7 +18,7 @@ struct ObjectDryRun: Sendable {
     case unknownKind(APIObject)
   }
 
-  let object: APIObject
+  var object: APIObject
   let resource: APIResources.Entry
   /// nil if the API server has no dry runs.
   let method: ApplyMethod?
@@ -43,6 +43,14 @@ struct ObjectDryRun: Sendable {
       let why = TerminalText.escape(failure.why ?? failure.what)
       return .pending(pending(nil, "if it differs: the API server cannot read it now, \(why)"))
     }
+    // The record of a Job needs its content as it was rendered.
+    guard let present, run == nil else { return try await outcome(present) }
+    var trial: ObjectDryRun = self
+    trial.object = object.keepingIgnoredFields(of: present)
+    return try await trial.outcome(present)
+  }
+
+  private func outcome(_ present: JSONValue?) async throws -> Outcome {
     if run == .sameContent, !lacksMetadata(present) { return .unchanged }
     guard let method else { return untried(present) }
     switch try await api.apply(object, at: path, present: present, by: method, isDryRun: true) {

@@ -123,7 +123,24 @@ struct ObjectRun: Sendable {
   }
 
   private func awaitRollout(of release: Release) async throws {
-    let watch = RolloutWatch(api: api, objects: release.objects, without: skippedNodes)
+    try await awaitRollout(release.awaitedFirst, of: release)
+    guard let agent = release.agent else { return }
+    let poll: Poll = Poll(until: "the chart \(release.spec.name) runs", timeout: timeout, events)
+    while let live = try await api.get(agent.path) {
+      guard let reason = agent.lag(of: live) else {
+        return try await awaitRollout([agent.object], of: release)
+      }
+      guard try await !poll.again(reason) else { continue }
+      var failure: Failure = poll.failure(reason)
+      failure.recommend(
+        Remedy("read the log of the operator in \(release.spec.namespace), and \(.runAgain)")
+      )
+      throw failure
+    }
+  }
+
+  private func awaitRollout(_ objects: [APIObject], of release: Release) async throws {
+    let watch = RolloutWatch(api: api, objects: objects, without: skippedNodes)
     var poll = Poll(until: "the chart \(release.spec.name) runs", timeout: timeout, events)
     while let reason = try await watch.check() {
       poll.extend(for: await watch.progress())

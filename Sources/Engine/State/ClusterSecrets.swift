@@ -29,7 +29,7 @@ package struct ClusterSecrets {
       }
     }
     let logins = cluster.registries.map(\.login) + [cluster.network.httpProxy?.login]
-    for login in logins.compactMap(\.self) {
+    for login in logins.compactMap(\.self) + cluster.chartLogins {
       if let bytes = read(login.passwordFile) { add(line: bytes) }
     }
     if let shared = try? state?.shared() { values.append(Sensitive(Array(shared.key))) }

@@ -21,7 +21,7 @@ extension RegistryFiles {
       }
       passwords[registry.name] = try (registry.login?.passwordFile).flatMap { path in
         try Self.value(&faults) {
-          try Self.password(try Self.read(path, "password", of: registry), path: path)
+          try UserText.password(try Self.read(path, "password", of: registry), path: path)
         }
       }
     }
@@ -53,22 +53,5 @@ extension RegistryFiles {
       remedy: "create the file, or correct its path in spec.registries"
     )
     return UserText.utf8(file.bytes)
-  }
-
-  /// Returns the file's contents without the line breaks that editors add at the end.
-  private static func password(_ bytes: [UInt8], path: String) throws -> Sensitive {
-    var end = bytes.endIndex
-    while end > 0, bytes[end - 1] == 0x0A || bytes[end - 1] == 0x0D { end -= 1 }
-    guard end > 0 else {
-      throw Failure(
-        .invalidInput,
-        "\(path) is empty",
-        remedy: "write the registry's password to this file"
-      )
-    }
-    guard !bytes.contains(0) else {
-      throw Failure(.invalidInput, "\(path) has a NUL character", remedy: UserText.nulAdvice)
-    }
-    return Sensitive(Array(bytes[..<end]))
   }
 }

@@ -18,10 +18,11 @@ struct NamedContents: Sendable, Equatable {
   /// As secret as the files: a weak password can be guessed from its digest.
   private var digests: [Digest] = []
 
-  /// Returns the paths of `namedFiles`, and then those of the registries.
+  /// Returns the paths of `namedFiles`, and then those of the registries and repositories.
   static func hostFiles(of cluster: ClusterSpec) -> [String] {
     cluster.namedFiles.map(\.path)
       + cluster.registries.flatMap { [$0.caFile, $0.login?.passwordFile] }.compactMap(\.self)
+      + cluster.chartLogins.map(\.passwordFile)
   }
 
   /// - Throws: `Failure` or `Failures` (`invalidInput`) if a file cannot be read.

@@ -13,7 +13,7 @@ struct PresetConflicts {
   var conflicts: [Conflict] {
     guard host.isWorker else { return [] }
     let needs: [Conflict?] = cluster.presets.flatMap {
-      [architecture(for: $0), kernel(for: $0), types(for: $0)]
+      [architecture(for: $0), kernel(for: $0), types(for: $0), proxies(of: $0)]
     }
     return (needs + [unknownPorts, balancedAddresses]).compactMap(\.self)
   }
@@ -71,6 +71,19 @@ struct PresetConflicts {
         + "{name: \(release.name), version: VERSION}"
       return Failure(.preflight, host: spec.name, found.what, why: found.why, remedy: remedy)
     }
+  }
+
+  /// No policy of firewalld can match the mark by which the preset's own rule accepts these packets.
+  private func proxies(of preset: Preset) -> Conflict? {
+    guard host.isNew, preset.redirectsToProxies, host.facts.firewalld?.usesIPTables == false else {
+      return nil
+    }
+    return Conflict(
+      .doubtful,
+      "its firewalld rejects the packets for \(preset.title)'s proxies",
+      why: "policies with DNS or HTTP rules, and its Ingress and Gateway, need them",
+      remedy: "to use those, turn firewalld off"
+    )
   }
 
   private var unknownPorts: Conflict? {

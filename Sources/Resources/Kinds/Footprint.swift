@@ -24,7 +24,7 @@ package struct Footprint: Sendable, Equatable {
   package var containers: Bool
   /// Whether Docker has to remove the containers of pods.
   package var dockerContainers: Bool
-  /// Names of nftables tables, for IPv4 and IPv6.
+  /// Names of nftables tables, for IPv4, IPv6 and ARP.
   package var nftTables: [String]
   /// Whether the pod network is the Amazon VPC CNI plugin; `VPCCNI` describes what it leaves.
   package var vpcCNI: Bool

@@ -126,7 +126,7 @@ remove_interfaces() {
 # remove_tables NAME
 remove_tables() {
   command -v nft >/dev/null 2>&1 || return 0
-  for family in ip ip6; do
+  for family in ip ip6 arp; do
     if nft list table "$family" "$1" >/dev/null 2>&1; then
       nft delete table "$family" "$1" || return 1
     fi

@@ -31,6 +31,9 @@ enum ChartModel {
     .optional("repository", \.repository, .chartRepository, absent: "`chart` is a path") {
       "The https URL of a chart repository, or the `oci://` URL of a registry's folder."
     },
+    .optional("login", \.login, .record(start: RegistryLogin(), login), absent: "none") {
+      "How your machine logs in to the repository."
+    },
     chart.shownInExamples,
     .optional("version", \.version, .chartVersion, absent: "required with `repository`") {
       "The chart's exact version in the repository."
@@ -51,11 +54,35 @@ enum ChartModel {
     .defaulted("wait", \.waits, .bool) {
       "Whether `up` waits for the chart's pods before its hooks and the next chart."
     },
+    .defaulted("beforePresets", \.precedesPresets, .bool) {
+      "Whether it precedes all presets, even the pod network. For definitions that they need."
+    },
+    .optional(
+      "ignoreFields",
+      \.ignoredFields,
+      .list(of: .record(start: ChartSpec.IgnoredFields(), ignored)),
+      absent: "fields that operators seem to have written"
+    ) { "The fields of its objects that others may change: `up` keeps their live values." },
     .defaulted("crds", \.definitions, definitions) {
       "What happens to the chart's custom resource definitions."
     },
     .defaulted("managedBy", \.manager, manager) {
       "The tool that applies the chart. With another one, `up` hands the objects over to it."
+    },
+  ]
+
+  private static let login: [Field<RegistryLogin>] = [
+    .required("username", \.username, .registryUser) { "The user, or the name of the token." },
+    .required("passwordFile", \.passwordFile, .path("a file", example: "charts.password")) {
+      "A file that holds only the password or token, relative to this file."
+    },
+  ]
+
+  private static let ignored: [Field<ChartSpec.IgnoredFields>] = [
+    .required("kind", \.kind, .objectKind) { "The kind of the objects." },
+    .optional("name", \.name, .objectName, absent: "all of that kind") { "The object's name." },
+    .required("paths", \.paths, .distinct(Form<String>.fieldPointer, minimum: 1)) {
+      "JSON pointers to the fields. `*` stands for each item of a list, and `~1` for a slash."
     },
   ]
 
@@ -87,6 +114,27 @@ extension Form where Value == String {
       pattern: "^\(TextFormat.labelPattern)$",
       maximumLength: 53
     )
+  }
+
+  fileprivate static var objectKind: Self {
+    word("a kind", example: "Deployment", pattern: "^[A-Z][A-Za-z0-9]*$")
+  }
+
+  fileprivate static var objectName: Self {
+    word("an object's name", example: "web", pattern: "^[^\\s/]+$")
+  }
+
+  fileprivate static var fieldPointer: Self {
+    text("a JSON pointer", example: "/spec/replicas", pattern: "^(/[^/]+)+$", maximumLength: 1024) {
+      (text) throws(Misfit) in
+      let parts: [Substring] = text.split(separator: "/")
+      guard !parts.isEmpty, text == parts.map({ "/\($0)" }).joined() else { return nil }
+      let isOwn: Bool = parts.count == 3 && ["labels", "annotations"].contains(parts[1])
+      guard parts[0] != "metadata" || isOwn else {
+        throw Misfit("of the metadata, name one label or annotation: /metadata/labels/a.example~1b")
+      }
+      return text
+    }
   }
 
   fileprivate static var chartVersion: Self {

@@ -4,7 +4,7 @@ import Catalog
 import Values
 
 enum ChartRules {
-  static let all = [origin, ownNamespace, replacedProxy, ownMTU]
+  static let all = [origin, login, early, ownNamespace, replacedProxy, ownMTU]
 
   private static let origin = Rule(
     "A chart from a repository has a name and a `version`, and over http also a `digest`. A chart "
@@ -53,6 +53,30 @@ enum ChartRules {
     }
     if chart.repository?.hasPrefix("http://") == true, !reading.isWritten(path["digest"]) {
       reading.error(path["repository"], "is not encrypted: use https, or add the chart's `digest`")
+    }
+  }
+
+  private static let login = Rule("A chart's `login` needs a `repository` with https or oci.") {
+    spec,
+    reading in
+    for (index, chart) in spec.charts.enumerated() where chart.login != nil {
+      let path: SpecPath = SpecPath("spec", "charts")[index]
+      guard reading.isSound(path["repository"]) else { continue }
+      if chart.repository == nil {
+        reading.error(path["login"], "needs `repository`")
+      } else if chart.repository?.hasPrefix("http://") == true {
+        reading.error(path["login"], "would send the password unencrypted: use https")
+      }
+    }
+  }
+
+  private static let early = Rule("An entry for a preset has no `beforePresets`.") {
+    spec,
+    reading in
+    for (index, chart) in spec.charts.enumerated()
+    where chart.precedesPresets && spec.preset(ofChart: chart.name) != nil {
+      let path: SpecPath = SpecPath("spec", "charts")[index]["beforePresets"]
+      reading.error(path, "is only for your own charts: remove it")
     }
   }
 

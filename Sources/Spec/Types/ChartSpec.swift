@@ -23,6 +23,27 @@ package struct ChartSpec: Sendable, Equatable {
   package var waits = true
   package var definitions = Definitions.upgrade
   package var manager = Manager.kubewright
+  /// How Helm logs in to the repository.
+  package var login: RegistryLogin?
+  /// Whether it precedes even the presets' pod network.
+  package var precedesPresets: Bool = false
+  /// nil: the names of field managers decide which fields belong to operators.
+  package var ignoredFields: [IgnoredFields]?
+
+  /// Fields of a chart's objects that keep their live values.
+  package struct IgnoredFields: Sendable, Equatable {
+    package var kind: String
+    /// nil for all objects of the kind.
+    package var name: String?
+    /// JSON pointers, in which `*` stands for each item of a list.
+    package var paths: [String]
+
+    package init(kind: String = "", name: String? = nil, paths: [String] = []) {
+      self.kind = kind
+      self.name = name
+      self.paths = paths
+    }
+  }
 
   /// The tool that applies a chart.
   package enum Manager: String, Sendable, CaseIterable {
@@ -76,6 +97,7 @@ package struct ChartSpec: Sendable, Equatable {
     var entry = self
     if isPath { entry.chart = resolved(chart) }
     entry.values = values.map(resolved)
+    if let login { entry.login?.passwordFile = resolved(login.passwordFile) }
     return entry
   }
 }

@@ -48,8 +48,8 @@ extension ClusterSpec {
   /// because its pods may need the user's pod network or cloud controller.
   package var allCharts: [ChartSpec] {
     guard usesCharts else { return [] }
-    var first: [ChartSpec] = []
-    var others = charts
+    var first: [ChartSpec] = charts.filter(\.precedesPresets)
+    var others = charts.filter { !$0.precedesPresets }
     for preset in presets {
       for release in preset.releases {
         let complete = chart(of: release, in: preset)
@@ -64,6 +64,11 @@ extension ClusterSpec {
       }
     }
     return first + others
+  }
+
+  /// The logins of the charts that Kubewright fetches.
+  package var chartLogins: [RegistryLogin] {
+    charts.filter { !$0.isHandedOver }.compactMap(\.login)
   }
 
   func entry(of release: Preset.Release) -> ChartSpec? { charts.first { $0.name == release.name } }

@@ -47,7 +47,8 @@ private struct JSONWriter {
     case .null: text += "null".utf8
     case .bool(let value): text += (value ? "true" : "false").utf8
     case .number(let value): text += Self.digits(of: value).utf8
-    case .largeInteger(let value): text += (rounds ? Self.digits(of: Double(value)) : "\(value)").utf8
+    case .largeInteger(let value):
+      text += (rounds ? Self.digits(of: Double(value)) : "\(value)").utf8
     case .string(let value): write(value)
     case .array(let items):
       text.append(UInt8(ascii: "["))

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+package import Manifests
+package import Values
+
+/// What a preset's release needs when its version changes.
+extension PresetSuccession {
+  /// The annotation of the workload that has the minor which was installed first.
+  private static let firstMinorKey: String = "kubewright/first-minor"
+
+  /// Returns the values that keep the defaults of the first minor, unless `own` has that key.
+  ///
+  /// They come from the cluster, so they do not count for the chart's digest.
+  func compatibility(with live: JSONValue?, besides own: JSONValue) -> JSONValue {
+    guard let key = release.compatibilityValue, own[key] == nil, let live else { return [:] }
+    let noted: String? = live["metadata"]?["annotations"]?[Self.firstMinorKey]?.string
+    guard let first = noted.flatMap({ Minor($0) }) ?? Self.minor(of: live) else { return [:] }
+    return .object([key: .string(first.description)])
+  }
+
+  /// Returns the workload with the minor of `compatibility`, once its own version differs.
+  func noting(_ compatibility: JSONValue, in object: APIObject) -> APIObject {
+    guard isWorkload(object), let first = compatibility.entries.first?.value.string,
+      first != Self.minor(of: object.content)?.description
+    else { return object }
+    return object.annotated([Self.firstMinorKey: first])
+  }
+
+  /// Returns the workload that the release's operator updates.
+  func agent(ofVersion version: String?, values: JSONValue) -> PresetAgent? {
+    guard release.workload != nil, let place = preset.agent?.split(separator: "/"), place.count == 3
+    else { return nil }
+    let chosen: JSONValue? = preset.agentVersionValue.reduce(Optional(values)) { $0?[$1] }
+    return PresetAgent(
+      namespace: String(place[0]),
+      name: String(place[2]),
+      version: chosen == nil ? version.flatMap(KubernetesVersion.reported) : nil
+    )
+  }
+
+  private static func minor(of workload: JSONValue) -> Minor? {
+    versions(workload).compactMap(\.self).first?.minor
+  }
+}
+
+/// The DaemonSet that a preset's operator runs.
+package struct PresetAgent: Sendable {
+  let namespace: String
+  let name: String
+  /// nil if the chart does not tell it.
+  let version: KubernetesVersion?
+
+  package var path: String { "/apis/apps/v1/namespaces/\(namespace)/daemonsets/\(name)" }
+
+  /// Only its kind and its name.
+  package var object: APIObject {
+    let metadata: JSONValue = ["name": .string(name), "namespace": .string(namespace)]
+    return APIObject(
+      ["apiVersion": "apps/v1", "kind": "DaemonSet", "metadata": metadata],
+      reason: ""
+    )
+  }
+
+  /// Returns why `live` is not of the new version yet; nil if it is, or if it shows none.
+  package func lag(of live: JSONValue) -> String? {
+    guard let version, let found = PresetSuccession.versions(live).compactMap(\.self).last,
+      found != version
+    else { return nil }
+    return "\(object.title) has \(found), and its operator has yet to give it \(version)"
+  }
+}
