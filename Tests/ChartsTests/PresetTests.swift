@@ -52,6 +52,7 @@ struct PresetTests {
     let pools = values["installation"]?["calicoNetwork"]?["ipPools"]?.array ?? []
     #expect(pools.map { $0["cidr"]?.string } == ["10.244.0.0/16", "fd00:10:244::/48"])
     #expect(pools.map(\.object.count) == [9, 9])
+    #expect(values["installation"]?["flexVolumePath"] == "None")
   }
 
   @Test func aManifestAddsFieldsToThePool() throws {
@@ -105,7 +106,7 @@ struct PresetTests {
     if isChosen { cluster.charts = [ChartSpec(name: "cilium", version: "1.20.1")] }
     let succession = try #require(PresetSuccession(ofChart: "cilium", in: cluster))
     do {
-      try await succession.check([APIObject(agent("v1.20.1"), reason: "")]) { path in
+      _ = try await succession.check([APIObject(agent("v1.20.1"), reason: "")]) { path in
         path.hasSuffix(name) ? agent(tag) : nil
       }
       return "accepted"
@@ -130,5 +131,28 @@ struct PresetTests {
   ])
   func noSecondPodNetworkIsInstalled(name: String, text: String) async throws {
     #expect(try await Self.refusal(name, "v1.0.0", isChosen: false).contains(text))
+  }
+
+  @Test(arguments: [("kube-system", false), ("cni", true)])
+  func aChartOfTheSpecMustNotBringTheSameNetwork(namespace: String, isRefused: Bool) async throws {
+    let succession = try #require(PresetSuccession(ofChart: "cilium", in: Self.cluster(.cilium)))
+    let metadata: JSONValue = [
+      "name": "cilium", "namespace": .string(namespace), "labels": ["k8s-app": "cilium"],
+    ]
+    let other = APIObject(["kind": "DaemonSet", "metadata": metadata], reason: "")
+    let warnings = try? await succession.check([], beside: [other]) { _ in nil }
+    #expect((warnings == nil) == isRefused)
+  }
+
+  @Test func calicosAgentHasTheVersionOfTheChartOrOfTheValues() throws {
+    let cluster = Self.cluster(.calico)
+    let calico = try #require(PresetSuccession(ofChart: "calico", in: cluster))
+    let usual = try #require(calico.agent(ofVersion: "v3.32.1", values: [:]))
+    #expect(usual.path == "/apis/apps/v1/namespaces/calico-system/daemonsets/calico-node")
+    #expect(usual.version == KubernetesVersion(3, 32, 1))
+    let pinned: JSONValue = ["tigeraOperator": ["version": "v1.42.0"]]
+    #expect(try #require(calico.agent(ofVersion: "v3.32.1", values: pinned)).version == nil)
+    let definitions = try #require(PresetSuccession(ofChart: "calico-crds", in: cluster))
+    #expect(definitions.agent(ofVersion: "v3.32.1", values: [:]) == nil)
   }
 }

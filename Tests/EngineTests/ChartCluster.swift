@@ -23,12 +23,25 @@ final class ChartCluster: Sendable {
   /// The Jobs that have ended, and the workloads that have become ready, in this order.
   private let finished = Mutex<[String]>([])
 
-  init(_ api: KubernetesAPI) throws {
-    self.api = api
+  private let cni: CNIType
+
+  init(_ api: KubernetesAPI, cni: CNIType = .bridge) throws {
+    (self.api, self.cni) = (api, cni)
     scratch = try Scratch()
     let helm = "\(RealAPIServer.folder ?? "")/helm"
     let script = "#!/bin/sh\necho >>'\(scratch.path)/starts'\nexec '\(helm)' \"$@\"\n"
     try scratch.write(script, to: "helm", mode: 0o700)
+  }
+
+  /// Writes a chart with one template, and returns its entry.
+  func chart(_ name: String, in namespace: String, _ template: String) throws -> ChartSpec {
+    try scratch.write("{apiVersion: v2, name: \(name), version: 1.0.0}", to: "\(name)/Chart.yaml")
+    try scratch.write(template, to: "\(name)/templates/a.yaml")
+    return ChartSpec(name: name, namespace: namespace, chart: "\(scratch.path)/\(name)")
+  }
+
+  func warnings(_ charts: [ChartSpec]) async throws -> [String] {
+    try await observe(charts, []).survey.warnings
   }
 
   /// How often Helm has started since the last `up` began.
@@ -45,6 +58,7 @@ final class ChartCluster: Sendable {
       hosts: []
     )
     cluster.charts = charts
+    cluster.network.cni = cni
     cluster.artifacts.sources = [.folder(scratch.path)]
     let store = ArtifactStore(cache: "\(scratch.path)/cache")
     let releases = try await ChartRenderer(
@@ -60,6 +74,7 @@ final class ChartCluster: Sendable {
     )
     var survey = Survey(cluster)
     survey.running = RunningCluster()
+    survey.warnings = releases.flatMap(\.warnings)
     survey.objects = try await desired.changes(api).lines
     return (survey, desired)
   }

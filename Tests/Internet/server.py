@@ -27,6 +27,7 @@ TOKEN = "anonymous"
 CHALLENGE = 'Bearer realm="https://auth.docker.io/token",service="registry.docker.io"'
 ECR = "123456789012.dkr.ecr.us-west-2.amazonaws.com"
 ECR_LOGIN = "Basic " + base64.b64encode(b"AWS:of-the-lab").decode()
+CHARTS_LOGIN = "Basic " + base64.b64encode(b"reader:open sesame").decode()
 faults = threading.Lock()
 
 
@@ -97,6 +98,8 @@ class Site(Handler):
             self.answer(401, headers={"WWW-Authenticate": f'Basic realm="https://{ECR}/",service="ecr.amazonaws.com"'})
         elif host == ECR:
             self.registry(path if path == "/v2/" else path.replace("/v2/", "/v2/registry.k8s.io/", 1))
+        elif (host + path).startswith("charts.example/private/") and self.headers["Authorization"] != CHARTS_LOGIN:
+            self.answer(401)
         elif host in ("packages.example", "charts.example"):
             file = FOLDER / "content" / host.partition(".")[0] / Path(urllib.parse.unquote(path)).name
             self.answer(*((200, file.read_bytes()) if file.is_file() else (404, b"")))

@@ -31,6 +31,18 @@ extension BadFile {
       "chart: 'oci://r/a'",
       "24: error: spec.charts[0].chart: must be a name or a path: put the URL up to the chart's name into `repository`"
     ),
+    chart(
+      "chart: a, login: {username: u, passwordFile: p}",
+      "34: error: spec.charts[0].login: needs `repository`"
+    ),
+    chart(
+      "chart: a, ignoreFields: [{kind: A, paths: [a.b]}]",
+      "60: error: spec.charts[0].ignoreFields[0].paths[0]: 'a.b' is not a JSON pointer, such as /spec/replicas"
+    ),
+    chart(
+      "chart: a, ignoreFields: [{kind: A, paths: [/metadata]}]",
+      "60: error: spec.charts[0].ignoreFields[0].paths[0]: of the metadata, name one label or annotation: /metadata/labels/a.example~1b"
+    ),
     Self(
       "no kube-proxy with the default pod network",
       edits: [("mode: iptables", "mode: none")],

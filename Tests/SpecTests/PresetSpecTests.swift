@@ -44,6 +44,10 @@ struct PresetSpecTests {
       "kube-system/cilium /x/c.tgz, default/a /x/a"
     ),
     (
+      "\(cilium), charts: [{name: a, chart: a}, {name: b, chart: b, beforePresets: true}]",
+      "default/b /x/b, kube-system/cilium \(usual(.ciliumChart)), default/a /x/a"
+    ),
+    (
       "\(calico), charts: [{name: calico, version: v3.33.0}]",
       "tigera-operator/calico-crds v3.33.0, tigera-operator/calico v3.33.0"
     ),

@@ -5,4 +5,5 @@ database: db-1
 hook: "true"
 deleteHooks: false
 extra: false
+fleeting: false
 storage: false

@@ -27,6 +27,9 @@ metadata:
     helm.sh/hook-delete-policy: {{ index . 3 | quote }}
 spec:
   backoffLimit: 0
+  {{- if $.Values.fleeting }}
+  ttlSecondsAfterFinished: 0
+  {{- end }}
   template:
     spec:
       restartPolicy: Never
