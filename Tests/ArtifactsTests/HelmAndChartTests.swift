@@ -44,6 +44,27 @@ struct HelmAndChartTests {
     }
   }
 
+  @Test(arguments: [
+    ("v4.0.0-0123456789ab", true), ("v4.0.0", false), (HelmProgram.version(Pins()), false),
+    (HelmProgram.version(Pins()) + "-0123456789ab", false),
+  ])
+  func aFormerHelmCountsOnlyIfItHasMatchedItsPin(_ name: String, _ isUsed: Bool) async throws {
+    try await FakeUpstream.with { site in
+      let source = ArtifactSource.mirror(site.base)
+      let folder = "cache/helm/\(name)/\(source.folderName)"
+      try site.put(Array("program".utf8), at: "\(folder)/darwin-arm64/helm")
+      let store = ArtifactStore(cache: "\(site.root)/cache")
+      func find(in source: ArtifactSource) async throws -> String {
+        try await store.helm(for: Self.mac, release: release, pins: Pins(), sources: [source]) {
+          _ in
+        }
+      }
+      let path = "\(site.root)/\(folder)/darwin-arm64/helm"
+      #expect((try? await find(in: source)) == (isUsed ? path : nil))
+      #expect(try await find(in: .folder("\(site.root)/\(folder)")) == path)
+    }
+  }
+
   @Test func aChartIsPulledOnceAndMustHaveItsDigest() async throws {
     let scratch = try Scratch()
     let store = ArtifactStore(cache: scratch.path)

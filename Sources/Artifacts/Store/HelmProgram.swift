@@ -80,24 +80,44 @@ extension ArtifactStore {
       }
       // Without internet access, the cache has only what earlier versions of Kubewright fetched.
       let isDefault: Bool = pins.versions[Software.helm.rawValue] == nil
-      for folder in isDefault ? LocalFile.names(in: "\(cache)/helm").sorted(by: >) : [] {
-        let paths: [String] = sites.map {
-          "\(cache)/helm/\(folder)/\($0.source.folderName)/\(member)"
-        }
-        guard let path = paths.first(where: LocalFile.exists) else { continue }
-        await progress(
-          .note("no source has Helm \(HelmProgram.version(pins)), so \(path) is used unchecked")
-        )
-        return path
+      let copies: [CachedHelm] = cachedHelms(of: sites, for: machine)
+      let wanted: String = HelmProgram.version(pins)
+      if isDefault, let former = copies.first(where: { $0.hasMatchedPin && $0.version != wanted }) {
+        await progress(.note("no source has Helm \(wanted), so \(former.version) is used"))
+        return "\(former.folder)/\(member)"
+      }
+      let unchecked: String? = copies.first { !$0.hasMatchedPin }.map {
+        "; or name \($0.folder) there, whose Helm was never compared with a known digest"
       }
       throw Failure(
         .artifact,
-        "no source has Helm \(HelmProgram.version(pins)), which renders spec.charts",
+        "no source has Helm \(wanted), which renders spec.charts",
         why: reasons.isEmpty ? nil : reasons.joined(separator: "\n"),
         remedy:
           "unpack \(DownloadSite.official.helm(for: machine, pins: pins).url) in a folder, and add "
-          + "{folder: PATH} to spec.artifacts.sources"
+          + "{folder: PATH} to spec.artifacts.sources\(unchecked ?? "")"
       )
+    }
+  }
+
+  private struct CachedHelm {
+    let folder: String
+    let version: String
+    /// Whether its archive had the digest that was known when it was fetched.
+    let hasMatchedPin: Bool
+  }
+
+  /// Returns the copies of Helm that the cache has from `sites`, the newest first.
+  private func cachedHelms(of sites: [ArtifactDownloader], for machine: OperatorMachine)
+    -> [CachedHelm]
+  {
+    LocalFile.names(in: "\(cache)/helm").sorted(by: >).flatMap { name -> [CachedHelm] in
+      let pinned = name.wholeMatch(of: #/(.+)-[0-9a-f]{8,}/#)
+      return sites.map { "\(cache)/helm/\(name)/\($0.source.folderName)" }
+        .filter { LocalFile.exists("\($0)/\(HelmProgram.member(for: machine))") }
+        .map {
+          CachedHelm(folder: $0, version: pinned.map { "\($0.1)" } ?? name, hasMatchedPin: pinned != nil)
+        }
     }
   }
 
