@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Planner
 import TestSupport
 import Testing
 
@@ -25,7 +26,7 @@ import Testing
     arguments: [
       (["bash", "timeout"], "open closed silent"), (["curl"], "open closed silent"),
       ([], "unknown unknown unknown"),
-      (["bash", "timeout", "ip"], "open unknown silent"),
+      (["bash", "timeout", "ip"], "open unrouted silent"),
     ] as [([String], String)]
   )
   func hostsConnectWithWhatTheyHave(_ programs: [String], _ results: String) async throws {

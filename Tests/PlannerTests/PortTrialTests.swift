@@ -49,6 +49,20 @@ import Values
     #expect(trials.joined(separator: " ") == expected)
   }
 
+  @Test(arguments: [
+    (Connection.open, true, "passes"), (.closed, false, "passes"), (.closed, true, "warns"),
+    (.unknown, false, "warns"), (.silent, false, "stops"), (.rejected, false, "stops"),
+    (.unrouted, false, "stops"),
+  ])
+  func noResultPassesWithoutAWord(_ result: Connection, _ isServed: Bool, _ expected: String) {
+    var server = HostFacts(hostname: "a", manifestCluster: "demo")
+    server.listening = isServed ? [ListeningPort(port: 6443, program: "kube-apiserver")] : []
+    let trial = PortTrial.all(in: cluster, facts: ["a": server, "w": HostFacts(hostname: "w")])[0]
+    let outcomes = trial.passes(with: result) ? [] : [(trial: trial, result: result)]
+    let warnings = try? PortTrial.judge(outcomes, in: cluster)
+    #expect((warnings.map { $0.isEmpty ? "passes" : "warns" } ?? "stops") == expected)
+  }
+
   @Test func theListHasTheTunnel() {
     var cluster = cluster
     cluster.network.cni = .flannel

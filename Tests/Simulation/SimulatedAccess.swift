@@ -2,6 +2,7 @@
 
 import Engine
 import Facts
+import Planner
 import Resources
 import Spec
 import Transport
@@ -73,7 +74,7 @@ struct SimulatedAccess: HostAccess, Transport {
 
   func connect(to targets: [String]) async throws -> [Connection] {
     _ = try await answering()
-    return targets.map { _ in .closed }
+    return targets.map { _ in .open }
   }
 
   func bootID() async throws -> String? { try await answering().facts.bootID }

@@ -1,18 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Planner
 import Values
 
-/// The result of a host's attempt to open a TCP connection.
-package enum Connection: String, Sendable {
-  case open
-  /// It failed at once, usually because nothing listens.
-  case closed
-  /// It timed out, so something drops the packets.
-  case silent
-  /// The host lacks a program or a route to try it.
-  case unknown
-
-  var hasFailed: Bool { self == .closed || self == .silent }
+extension Connection {
+  var hasFailed: Bool { [.closed, .silent, .rejected].contains(self) }
 
   /// Returns the script that tries all `ADDRESS:PORT` at the same time.
   static func script(_ targets: [String]) -> String {

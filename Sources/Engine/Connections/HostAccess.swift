@@ -2,6 +2,7 @@
 
 import EKSJoin
 package import Facts
+package import Planner
 package import Resources
 package import Spec
 package import Transport

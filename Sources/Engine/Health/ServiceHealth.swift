@@ -67,7 +67,7 @@ struct ServiceHealth {
         return "its node port \(port) does not answer, but that of \(peer.spec.name) does"
       }
     }
-    if own == [.unknown] {
+    if own == [.unknown] || own == [.unrouted] {
       let lack = "cannot check cluster IPs without a route to \(address), and bash or curl"
       await health.gate.events(.note("warning: \(node.spec.name): \(lack)"))
     }

@@ -15,6 +15,14 @@ package struct PortTrial: Sendable {
   package let address: String
   /// Whether the host cannot join without it.
   package let isRequired: Bool
+  /// Whether a program listens at that port of the target, so that a refusal is a firewall's.
+  let isServed: Bool
+
+  package typealias Outcome = (trial: PortTrial, result: Connection)
+
+  package func passes(with result: Connection) -> Bool {
+    result == .open || result == .closed && !isServed
+  }
 
   /// Returns the trials among the hosts that have `facts`; none without a new host.
   ///
@@ -39,7 +47,8 @@ package struct PortTrial: Sendable {
               target: target.name,
               port: port,
               address: address,
-              isRequired: isRequired
+              isRequired: isRequired,
+              isServed: !isNew(target) && found.listening.contains { $0.port == port }
             )
           )
         }
@@ -69,17 +78,38 @@ package struct PortTrial: Sendable {
     cluster.openPorts(of: host).contains { $0.clients == .members && $0.overlaps(.etcd) }
   }
 
-  /// Returns one failure for all trials that have timed out; nil if there are none.
-  package static func failure(of silent: [Self], in cluster: ClusterSpec) -> Failure? {
-    guard !silent.isEmpty else { return nil }
-    var lines: [String] = silent.prefix(6).map { "\($0.source) to \($0.target) (\($0.address))" }
-    if silent.count > lines.count { lines.append("and \(silent.count - lines.count) more") }
-    return Failure(
-      .preflight,
-      "connections between hosts time out, so a firewall or a security group drops them",
-      why: lines.joined(separator: "\n"),
-      remedy: "allow \(portList(of: cluster)) between the hosts, or correct their nodeIP"
-    )
+  /// Returns a warning for each kind of result among the trials that have not passed.
+  /// - Throws: `Failures` (`preflight`) if a host cannot join.
+  package static func judge(_ outcomes: [Outcome], in cluster: ClusterSpec) throws -> [String] {
+    let allow: String = "allow \(portList(of: cluster)) between the hosts, or correct their nodeIP"
+    // A server that is about to get another address refuses too, so that is no proof.
+    let kinds: [(result: Connection, isProof: Bool, what: String, remedy: String)] = [
+      (.silent, true, "time out, so a firewall or a security group drops them", allow),
+      (.rejected, true, "are rejected by a firewall or a router", allow),
+      (.unrouted, true, "have no route", "add routes between the hosts, or correct their nodeIP"),
+      (.closed, false, "are refused although the port is in use, so a firewall may reject them", allow),
+      (.unknown, false, "cannot be tried", "install bash or curl on the hosts that they start from"),
+    ]
+    var (failures, warnings): ([Failure], [String]) = ([], [])
+    for kind in kinds {
+      let trials: [Self] = outcomes.filter { $0.result == kind.result }.map(\.trial)
+      guard !trials.isEmpty else { continue }
+      var lines: [String] = trials.prefix(6).map { "\($0.source) to \($0.target) (\($0.address))" }
+      if trials.count > lines.count { lines.append("and \(trials.count - lines.count) more") }
+      let failure: Failure = Failure(
+        .preflight,
+        "connections between hosts \(kind.what)",
+        why: lines.joined(separator: "\n"),
+        remedy: kind.remedy
+      )
+      if kind.isProof, trials.contains(where: \.isRequired) {
+        failures.append(failure)
+      } else {
+        warnings.append(failure.description)
+      }
+    }
+    guard failures.isEmpty else { throw Failures(failures) }
+    return warnings
   }
 
   /// Returns the ports that hosts need of each other: `2379-2380/tcp, 6443/tcp, 10250/tcp`.

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// The result of a host's attempt to open a TCP connection.
+package enum Connection: String, Sendable {
+  case open
+  /// It was refused, usually because nothing listens.
+  case closed
+  /// It timed out, so something drops the packets.
+  case silent
+  /// A firewall or a router has answered that the target cannot be reached.
+  case rejected
+  /// The host has no route to the address.
+  case unrouted
+  /// The host lacks a program to try it.
+  case unknown
+}
