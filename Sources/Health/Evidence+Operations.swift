@@ -8,6 +8,10 @@ extension Evidence {
     let operations: [UnfinishedOperation] = stop.map { [$0] } ?? unfinished
     let left: [Finding] = all.filter { fault in !operations.contains { explains($0, fault) } }
     let first: [Finding] = operations.map { operation -> Finding in
+      if case .stop = operation {
+        let remedy: String = "repair that, then repeat that run's command; it names the other ways"
+        return Self.finding("operation-stopped", .advice, operation.summary, remedy: remedy)
+      }
       let hidden: [Finding] = all.filter { explains(operation, $0) }
       let condition: String =
         activity.isRunning
@@ -73,6 +77,7 @@ extension Evidence {
       fault.rule == NodeCordoned.name && hosts.first { $0.name == host }?.node?.cordon == .byRun
     switch operation {
     case .up, .rotation, .restore(_, .started): return isDrained || Self.undone.contains(fault.rule)
+    case .stop(let held, _): return isDrained && host == held
     case .reboot(_, let pending, let booting):
       // Without a run that waits for it, a host that does not come back needs attention.
       return isDrained && pending.contains(host) || activity.isRunning && booting.contains(host)

@@ -38,6 +38,10 @@ extension ClusterSession {
     if found.isEmpty, let run = record.unfinishedRun {
       found.append(.up(upgradingTo: run.upgrade?.description))
     }
+    let stops: [UnfinishedOperation] = cluster.hosts.compactMap { host in
+      record.baselines?[host.name]?.harms.map { .stop(host: host.name, harms: $0) }
+    }
+    found = stops + found
     guard let reboot = record.reboot else { return found }
     let pending: [String] = cluster.hosts.map(\.name).filter { reboot.pending.contains($0) }
     guard !pending.isEmpty else { return found }

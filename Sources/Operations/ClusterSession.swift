@@ -13,7 +13,7 @@ package struct ClusterSession: Sendable {
   package let specText: String?
   package let state: StateFolder
   package let fleet: Fleet
-  package let surveyor: Surveyor
+  package private(set) var surveyor: Surveyor
   package let events: EventSink
   /// Raises the time limits of the checks, as it does those of the fleet's connections.
   package let minimumTimeout: MinimumTimeout
@@ -89,6 +89,13 @@ package struct ClusterSession: Sendable {
       await former.close()
       throw error
     }
+  }
+
+  /// Returns a session whose runs go on although these workloads or findings get worse.
+  package func tolerating(_ names: [String]) -> Self {
+    var session: Self = self
+    session.surveyor.tolerated = Set(names)
+    return session
   }
 
   /// Checks that the spec has these hosts.

@@ -86,7 +86,8 @@ import Values
       try steps(RebootRequest(hosts: ["x"], isIfNeeded: true, updates: true)) == [
         "abc wait until all nodes are connected", "x drain", "x update the packages",
         "x reboot if needed", "x wait until the node is back", "x wait until kube-proxy has synced",
-        "x uncordon", "x wait until the pods are ready again",
+        "x wait until it is no worse than before", "x uncordon",
+        "x wait until the pods are ready again",
       ]
     )
   }
@@ -97,6 +98,7 @@ import Values
       try steps(RebootRequest(hosts: ["b"])) == [
         "b wait until etcd has quorum without it", "ac wait until the API server is ready",
         "b reboot", "b wait until etcd is healthy", "b wait until the API server is ready",
+        "b wait until it is no worse than before",
       ]
     )
   }
@@ -122,6 +124,15 @@ import Values
     survey.rebootRecord = RebootRecord(RebootRequest(), pending: ["x"], after: nil)
     survey.nodes?[0].isCordonedByRun = true
     #expect(try steps(RebootRequest(isIfNeeded: true)) == ["x uncordon"])
+  }
+
+  @Test mutating func anotherRequestDoesNotPassTheHostAtWhichARunStopped() throws {
+    survey.baselines["z"] = Baseline(.reboot)
+    survey.baselines["z"]?.harms = ["it burns"]
+    #expect(
+      try steps(RebootRequest(hosts: ["x"])).first == "z wait until it is no worse than before"
+    )
+    #expect(try reboots().first == "z")
   }
 
   @Test mutating func switchesAndThisMachineAreLeftOut() throws {

@@ -265,8 +265,8 @@ import Values
           in this order
             a: send the binaries
             cp: wait until all nodes are connected
-            a: drain, change, wait until the node is registered, the node is Ready again, uncordon,
-              wait until the pods are ready again
+            a: drain, change, wait until the node is registered, the node is Ready again,
+              it is no worse than before, uncordon, wait until the pods are ready again
 
         At the end
             a: wait until the node is Ready
@@ -278,7 +278,7 @@ import Values
     let json = try #require(JSONValue.parse(Array(try JSONEncoder().encode(plan))))
     #expect(
       json["steps"]?.array.compactMap { $0["step"]?.string }.joined(separator: " ")
-        == "record sendBinaries begin wait drain noteHealth record change wait wait uncordon wait wait wait record"
+        == "record sendBinaries begin wait drain noteHealth noteBaseline record change wait wait wait uncordon wait wait wait record"
     )
     #expect(json["next"]?.string == "done" && json["stages"]?.array.count == 1)
   }

@@ -116,7 +116,11 @@ extension ArtifactStore {
       return sites.map { "\(cache)/helm/\(name)/\($0.source.folderName)" }
         .filter { LocalFile.exists("\($0)/\(HelmProgram.member(for: machine))") }
         .map {
-          CachedHelm(folder: $0, version: pinned.map { "\($0.1)" } ?? name, hasMatchedPin: pinned != nil)
+          CachedHelm(
+            folder: $0,
+            version: pinned.map { "\($0.1)" } ?? name,
+            hasMatchedPin: pinned != nil
+          )
         }
     }
   }

@@ -34,10 +34,16 @@ struct RebootCommand: ConsoleCommand {
   @Flag(name: .shortAndLong, help: "Reboot without asking.")
   var yes = false
 
+  @OptionGroup var tolerated: TolerateOption
+
   func run(_ console: Console) async throws {
     let request = RebootRequest(hosts: hosts, isIfNeeded: ifNeeded, updates: update)
     try await spec.session(console, needsRelease: false) { session in
-      let operation = RebootOperation(session, request, timeout: spec.healthLimit)
+      let operation = RebootOperation(
+        session.tolerating(tolerated.names),
+        request,
+        timeout: spec.healthLimit
+      )
       try await operation.run { plan in
         for warning in plan.warnings { await console.say("warning: \(warning)") }
         let steps = StepText.lines(plan.steps, isComplete: true)

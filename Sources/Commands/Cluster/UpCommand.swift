@@ -43,6 +43,8 @@ struct UpCommand: ConsoleCommand {
   )
   var planFile: String?
 
+  @OptionGroup var tolerated: TolerateOption
+
   func run(_ console: Console) async throws {
     let saved = try planFile.map { (file: $0, plan: try SavedPlan(file: $0)) }
     try await arguments.spec.session(console, showsWarnings: true) { session in
@@ -58,7 +60,7 @@ struct UpCommand: ConsoleCommand {
           }
         }
       let operation = ApplyOperation(
-        session,
+        session.tolerating(tolerated.names),
         timeout: arguments.spec.healthLimit,
         verifies: !noVerify,
         approval: approval

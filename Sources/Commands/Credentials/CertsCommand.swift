@@ -141,10 +141,13 @@ private struct RotateAuthorityCommand: ConsoleCommand {
   @Flag(name: .shortAndLong, help: "Replace it without asking.")
   var yes = false
 
+  @OptionGroup var tolerated: TolerateOption
+
   func run(_ console: Console) async throws {
     try await spec.session(console) { session in
       try await console.require("Replace the \(name.rawValue) CA of \(session.cluster.name)?", yes)
-      let steps = RotationSteps(session, timeout: spec.healthLimit) { plan in
+      let steps = RotationSteps(session.tolerating(tolerated.names), timeout: spec.healthLimit) {
+        plan in
         try await console.agrees(to: plan, yes)
       }
       try await AuthorityReplacement(steps, of: name).run()

@@ -30,13 +30,18 @@ private struct RotateKeyCommand: ConsoleCommand {
   @Flag(name: .shortAndLong, help: "Replace it without asking.")
   var yes = false
 
+  @OptionGroup var tolerated: TolerateOption
+
   func run(_ console: Console) async throws {
     try await arguments.spec.session(console) { session in
       try await console.require(
         "Replace the key that encrypts the secrets of \(session.cluster.name)?",
         yes
       )
-      let steps = RotationSteps(session, timeout: arguments.spec.healthLimit) { plan in
+      let steps = RotationSteps(
+        session.tolerating(tolerated.names),
+        timeout: arguments.spec.healthLimit
+      ) { plan in
         try await console.agrees(to: plan, yes)
       }
       let count = try await SecretsRotation(steps).run()

@@ -32,13 +32,18 @@ private struct RotateTokenKeyCommand: ConsoleCommand {
   @Flag(name: .shortAndLong, help: "Replace it without asking.")
   var yes = false
 
+  @OptionGroup var tolerated: TolerateOption
+
   func run(_ console: Console) async throws {
     try await arguments.spec.session(console) { session in
       try await console.require(
         "Replace all tokens of service accounts of \(session.cluster.name)?",
         yes
       )
-      let steps = RotationSteps(session, timeout: arguments.spec.healthLimit) { plan in
+      let steps = RotationSteps(
+        session.tolerating(tolerated.names),
+        timeout: arguments.spec.healthLimit
+      ) { plan in
         try await console.agrees(to: plan, yes)
       }
       try await TokenKeyReplacement(steps).run()

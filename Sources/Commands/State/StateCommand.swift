@@ -74,10 +74,12 @@ private struct RecoverCommand: ConsoleCommand {
   @Flag(name: .shortAndLong, help: "Replace the CAs without asking.")
   var yes: Bool = false
 
+  @OptionGroup var tolerated: TolerateOption
+
   func run(_ console: Console) async throws {
     try await arguments.spec.session(console) { session in
       let operation = RecoverOperation(
-        session,
+        session.tolerating(tolerated.names),
         timeout: arguments.spec.healthLimit,
         mayEndSharing: lostPassphrase
       )

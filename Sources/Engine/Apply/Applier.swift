@@ -41,12 +41,13 @@ package struct Applier: Sendable {
 
   /// The steps of an empty plan that change neither hosts nor the API.
   private static let reading: [Step.Action] = [
-    .record(.unchanged), .wait(.ready), .wait(.rolledOut),
+    .record(.unchanged), .wait(.ready), .wait(.noWorse), .wait(.rolledOut),
   ]
 
   private var survey: Survey { found.survey }
   private var state: StateFolder { surveyor.state }
   private var health: StageHealth { StageHealth(survey: survey, fleet: fleet, gate: gate) }
+  private var hostGate: HostGate { HostGate(gate: gate, surveyor: surveyor) }
   private var restorer: Restorer { Restorer(survey: survey, surveyor: surveyor) }
   private var followers: ClientHealth { ClientHealth(health: health, followed: surveyor.followed) }
 
@@ -153,11 +154,20 @@ package struct Applier: Sendable {
     case .drain(let drain): noted.nodes.formUnion(try await drainer.run(drain))
     case .podsStay: break
     case .noteHealth: try await noted.add(hosts, gate)
-    case .change(let batch): try await changer.change(batch, in: stage)
+    case .noteBaseline(let change): try await hostGate.note(hosts, before: change)
+    case .change(let batch):
+      try await changer.change(batch, in: stage)
+      noted.restarted = Set(batch.filter(\.restartsKubelet).map { gate.nodeName(of: $0.host) })
     case .wait(let condition): try await wait(until: condition, on: hosts, &noted)
-    case .uncordon: try await drainer.uncordon(hosts.map(gate.nodeName))
+    case .uncordon:
+      let held: Set<String> = try hostGate.held()
+      try await drainer.uncordon(hosts.filter { !held.contains($0) }.map(gate.nodeName))
     case .patchNodes:
-      _ = try await clients.withAnyAPI { try await found.objects.nodes.patch($0, events: events) }
+      let nodes: NodePlanner = try nodePlanner()
+      _ = try await clients.withAnyAPI { try await nodes.patch($0, events: events) }
+    case .objects(let step) where stage == .nodes:
+      let nodes: NodePlanner = try nodePlanner()
+      try await clients.withAnyAPI { try await nodes.apply(step.changes, $0, events: events) }
     case .objects(let step):
       try await found.objects.run(step, in: stage, timeout: gate.timeout, events: events)
       if stage == .objects { await events(.gatePassed(stage.rawValue)) }
@@ -166,11 +176,16 @@ package struct Applier: Sendable {
     case .deleteLostNodes:
       try await remover.deleteNodes(except: survey.cluster.hosts.map(\.name), timeout: gate.timeout)
     case .restore(let step): try await restorer.run(step, on: hosts)
-    case .endRestore: try await restorer.end(on: hosts)
+    case .endRestore:
+      try await restorer.end(on: hosts)
+      // The cluster that they describe is gone.
+      if survey.restore != nil { try hostGate.forget(Array(survey.baselines.keys)) }
     case .leaveEtcd(let url, let others):
       try await remover.removeMember(of: hosts.joined(), at: url, asking: others)
     case .shareNodes: try await changer.shareNodes(with: hosts)
-    case .reset: try await changer.reset(hosts)
+    case .reset:
+      try await changer.reset(hosts)
+      try hostGate.forget(hosts)
     case .deleteNode(let node, let machine):
       await remover.delete(node, of: hosts.joined(), machine: machine)
     case .awaitWorkloads(let workloads): try await between.wait(for: workloads, before: hosts)
@@ -181,6 +196,12 @@ package struct Applier: Sendable {
       try state.update { $0.reboot = RebootRecord(request, pending: pending, after: $0.reboot) }
       try await state.share()
     }
+  }
+
+  private func nodePlanner() throws -> NodePlanner {
+    var nodes: NodePlanner = found.objects.nodes
+    nodes.held = Set(try hostGate.held().map(gate.nodeName))
+    return nodes
   }
 
   private func wait(until condition: Step.Condition, on hosts: [String], _ noted: inout NotedHealth)
@@ -207,7 +228,13 @@ package struct Applier: Sendable {
     case .proxySynced: try await nodes.awaitProxies(on: hosts)
     case .servicesWork: try await ServiceHealth(health: health).awaitServices(on: hosts)
     case .credentialsAccepted: try await health.confirmCredentials(of: hosts)
-    case .podsReady: try await workloads.awaitReturn(of: names.flatMap { noted.pods[$0] ?? [] })
+    case .noWorse:
+      let pods: [NodePod] = noted.takeDaemonPods(on: names)
+      try await workloads.awaitReports(of: pods, since: noted.beginWait())
+      try await hostGate.pass(hosts)
+    case .podsReady:
+      let pods: [NodePod] = names.flatMap { noted.pods[$0] ?? [] }
+      try await workloads.awaitReturn(of: pods, since: noted.beginWait())
     case .rolledOut:
       try await workloads.awaitRollouts(of: found.objects)
       await found.objects.reportRefusedPods(to: gate.events)

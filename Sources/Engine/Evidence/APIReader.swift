@@ -53,6 +53,22 @@ struct APIReader: Sendable {
     return reading
   }
 
+  /// Reads the named nodes alone.
+  func read(only names: [String]) async throws -> Reading {
+    var reading: Reading = Reading()
+    guard !names.isEmpty else { return reading }
+    async let sandboxes = optional { try await self.sandboxErrors() }
+    let nodes: [Node] = try await pinging(
+      named(names),
+      clients.cluster.manages(.allNodes) ? Set(names) : []
+    )
+    for node in nodes { reading.nodes[node.status.name] = node }
+    for (node, namespace, error) in try await sandboxes {
+      reading.nodes[node]?.evidence.sandboxErrors[namespace] = error
+    }
+    return reading
+  }
+
   /// An operator of EKS may be allowed to read nodes alone, and a long list may take too long.
   private func optional<Item: Sendable>(_ read: @escaping @Sendable () async throws -> [Item])
     async throws -> [Item]
@@ -71,13 +87,18 @@ struct APIReader: Sendable {
   }
 
   private func nodes(_ names: [String], running: Set<String>) async throws -> [Node] {
-    guard clients.cluster.manages(.allNodes) else {
-      return try await names.concurrentMap(limit: 8) {
-        try await api.get("/api/v1/nodes/\($0.percentEncoded)").map(Self.node)
-      }.compactMap(\.self)
-    }
-    let all = try await api.list("/api/v1/nodes", Self.node)
-    return try await all.concurrentMap(limit: KubernetesAPI.requestLimit) { found in
+    guard clients.cluster.manages(.allNodes) else { return try await named(names) }
+    return try await pinging(api.list("/api/v1/nodes", Self.node), running)
+  }
+
+  private func named(_ names: [String]) async throws -> [Node] {
+    try await names.concurrentMap(limit: 8) {
+      try await api.get("/api/v1/nodes/\($0.percentEncoded)").map(Self.node)
+    }.compactMap(\.self)
+  }
+
+  private func pinging(_ all: [Node], _ running: Set<String>) async throws -> [Node] {
+    try await all.concurrentMap(limit: KubernetesAPI.requestLimit) { found in
       guard found.status.ready, running.contains(found.status.name) else { return found }
       var node = found
       node.evidence.proxyError = try await Answer(within: limit) {

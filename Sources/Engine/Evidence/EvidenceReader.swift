@@ -62,6 +62,32 @@ package struct EvidenceReader: Sendable {
     return specs.map { (try? found[$0.name]?.get()) ?? HostEvidence($0) }
   }
 
+  /// Returns what is broken on some hosts.
+  ///
+  /// It asks no other host, and the API only about their nodes.
+  func faults(of names: [String], _ clients: ClusterClients) async throws -> [String: [HostFault]] {
+    let specs: [HostSpec] = cluster.hosts.filter { names.contains($0.name) }
+    async let answer = Answer(within: limit * 6) {
+      try await clients.withAnyAPI { api in
+        try await APIReader(api: api, clients: clients, limit: limit)
+          .read(only: specs.filter { $0.roles.contains(.worker) }.map { nodeName($0.name) })
+      }
+    }
+    let found = try await surveyor.fleet.each(of: names) { member in
+      try await host(specs.first { $0.name == member.spec.name } ?? member.spec, member, clients)
+    }
+    let reading: APIReader.Reading? = try await answer.value
+    let hosts: [HostEvidence] = specs.map { spec in
+      var host: HostEvidence = (try? found[spec.name]?.get()) ?? HostEvidence(spec)
+      if case .failure(let failure) = found[spec.name] { host.answer = .failed(failure) }
+      host.node = reading?.nodes[nodeName(spec.name)]?.evidence
+      return host
+    }
+    var evidence: Evidence = Evidence(cluster, hosts: hosts)
+    if let reading { evidence.api = .given(reading.api) }
+    return evidence.faultsByHost
+  }
+
   private func nodeName(_ host: String) -> String { facts[host]?.nodeName ?? host }
 
   private func hosts(_ clients: ClusterClients?) async throws -> [HostEvidence] {

@@ -11,6 +11,24 @@ struct NotedHealth {
   var nodes: Set<String> = []
   var pods: [String: [NodePod]] = [:]
   var watches = WatchBaseline.uncounted
+  /// The nodes whose kubelets the last change has restarted.
+  var restarted: Set<String> = []
+  private var firstWait: Duration?
+
+  /// Returns when the run began to wait for the noted pods.
+  mutating func beginWait() -> Duration {
+    let start: Duration = firstWait ?? Time.now
+    firstWait = start
+    return start
+  }
+
+  /// Hands the pods of DaemonSets over to the gate; returns those whose status may be outdated.
+  mutating func takeDaemonPods(on nodes: [String]) -> [NodePod] {
+    func isDaemon(_ pod: NodePod) -> Bool { pod.isBound && !pod.isStatic }
+    let taken: [NodePod] = nodes.filter(restarted.contains).flatMap { pods[$0] ?? [] }
+    for node in nodes { pods[node]?.removeAll(where: isDaemon) }
+    return taken.filter(isDaemon)
+  }
 
   /// Without the API, or permission for it, a later stage finds what does not work.
   mutating func add(_ hosts: [String], _ gate: Gate) async throws {
@@ -19,6 +37,7 @@ struct NotedHealth {
     let names = hosts.map(gate.nodeName)
     let ready = try await unlessDown { try await gate.clients.pods(on: names).filter(\.isReady) }
     pods = Dictionary(grouping: ready ?? [], by: \.node)
+    (restarted, firstWait) = ([], nil)
   }
 }
 
@@ -35,11 +54,21 @@ struct WorkloadHealth {
   /// the node before it is Ready. If the next nodes followed at once, a service could lose all its
   /// pods. Source: kubernetes/kubernetes issue 100277.
   /// - Throws: `Failure` (`deadline`) with the pods that are not ready.
-  func awaitReturn(of ready: [NodePod]) async throws {
+  func awaitReturn(of ready: [NodePod], since start: Duration = Time.now) async throws {
+    try await wait(for: ready, since: start, isForReadiness: true)
+  }
+
+  /// Waits only until their new kubelets have reported pods, whether these are ready or not.
+  func awaitReports(of ready: [NodePod], since start: Duration) async throws {
+    try await wait(for: ready, since: start, isForReadiness: false)
+  }
+
+  private func wait(for ready: [NodePod], since start: Duration, isForReadiness: Bool) async throws
+  {
     guard !ready.isEmpty else { return }
     // A new kubelet reports the pods between 3 and 20 s after the node.
-    let end = Time.now + min(.seconds(20), gate.timeout / 2)
-    try await Time.sleep(for: min(.seconds(3), gate.timeout))
+    let end = start + min(.seconds(20), gate.timeout / 2)
+    try await Time.sleep(for: max(.zero, start + min(.seconds(3), gate.timeout) - Time.now))
     let known = Dictionary(ready.map { ($0.uid, $0) }) { first, _ in first }
     var nodes = Set(ready.map(\.node))
     do {
@@ -47,7 +76,7 @@ struct WorkloadHealth {
         let waiting = try await gate.clients.pods(on: nodes.sorted()).filter { pod in
           guard let former = known[pod.uid], !(pod.isLeaving || pod.isFinished || pod.isCrashing)
           else { return false }
-          return !pod.isReady || pod.awaitsProbe(since: former) && Time.now < end
+          return isForReadiness && !pod.isReady || pod.awaitsProbe(since: former) && Time.now < end
         }
         nodes = Set(waiting.map(\.node))
         let names = waiting.prefix(10).map { "\($0.title) on \(TerminalText.escape($0.node))" }

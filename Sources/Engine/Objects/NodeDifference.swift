@@ -24,7 +24,8 @@ struct NodeDifference: Sendable, Equatable {
     wanted: JSONValue,
     what: String,
     taints: [Taint],
-    managed: ManagedNodeLabels
+    managed: ManagedNodeLabels,
+    staysCordoned: Bool = false
   ) {
     /// Returns the patch for labels or annotations, and the keys that it removes.
     func part(_ name: String, _ managed: [String]) -> ([String: JSONValue], stale: [String]) {
@@ -48,8 +49,8 @@ struct NodeDifference: Sendable, Equatable {
 
     // An interrupted run left it cordoned. If somebody has uncordoned it since, the mark must not
     // make the next person's cordon look like Kubewright's.
-    let isCordoned = node.map { NodeStatus($0).isDrained } == true
-    let isMarked = node?["metadata"]?["annotations"]?[NodeStatus.drainMark] != nil
+    let isCordoned = !staysCordoned && node.map { NodeStatus($0).isDrained } == true
+    let isMarked = !staysCordoned && node?["metadata"]?["annotations"]?[NodeStatus.drainMark] != nil
     let drain = isCordoned ? ["uncordon"] : isMarked ? ["forget an interrupted drain"] : []
     let others =
       (node?.satisfies(wanted) == true ? [] : [what]) + added.map { "taint \($0)" }

@@ -17,6 +17,8 @@ struct NodePlanner: Sendable {
   private let managed: [String: ManagedNodeLabels]
   /// The names of hosts that differ from their node's name, by node name.
   private let hostNames: [String: String]
+  /// The nodes that stay cordoned.
+  var held: Set<String> = []
 
   init(
     cluster: ClusterSpec,
@@ -131,7 +133,8 @@ struct NodePlanner: Sendable {
       wanted: host.patch.content,
       what: host.patch.summary,
       taints: host.taints,
-      managed: managed[host.name] ?? ManagedNodeLabels()
+      managed: managed[host.name] ?? ManagedNodeLabels(),
+      staysCordoned: held.contains(host.name)
     )
   }
 

@@ -160,7 +160,6 @@ package struct ObjectPlanner: Sendable {
     async throws
   {
     try await clients.withAnyAPI { api in
-      if stage == .nodes { return try await nodes.apply(step.changes, api, events: events) }
       try await ObjectRun(
         desired: planned(api),
         isBlind: isBlind,

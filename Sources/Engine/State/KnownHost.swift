@@ -141,6 +141,7 @@ extension StateFolder {
       record.hosts.removeAll { names.contains($0.name) }
       // The agreed spec may still have these hosts, so timers need their addresses.
       for name in names { record.chosenAddresses?[name]?.source = nil }
+      for name in names { record.set(baseline: nil, of: name) }
     }
   }
 }

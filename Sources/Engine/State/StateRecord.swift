@@ -43,6 +43,8 @@ package struct StateRecord: Sendable, Equatable, Codable {
   ///
   /// If a change has broken one of them, the next run must not break another.
   package private(set) var changedWorkers: [String] = []
+  /// How each host was that a run has changed, until it is no worse than that; nil if there is none.
+  package private(set) var baselines: [String: Baseline]?
   /// The workers whose services have not worked since kube-proxy began to leave; nil if none.
   package var uncheckedServices: [String]?
   /// nil unless a `kubewright reboot` is unfinished.
@@ -70,6 +72,12 @@ package struct StateRecord: Sendable, Equatable, Codable {
   }
 
   package mutating func forgetChangedWorkers() { changedWorkers = [] }
+
+  package mutating func set(baseline: Baseline?, of host: String) {
+    var all: [String: Baseline] = baselines ?? [:]
+    all[host] = baseline
+    baselines = all.isEmpty ? nil : all
+  }
 }
 
 /// What `status` says about an `up` that has not come to its end; no plan depends on it.

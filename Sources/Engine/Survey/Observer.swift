@@ -164,6 +164,7 @@ package struct Observer: Sendable {
     survey.recordedMachines = record.machines(at: cluster.hosts)
     (survey.restore, survey.recovery) = (record.unfinishedRestore, record.recovery)
     survey.changedWorkers = record.changedWorkers
+    survey.baselines = record.baselines ?? [:]
     survey.uncheckedServices = record.uncheckedServices ?? []
     return survey
   }

@@ -2,6 +2,7 @@
 
 package import Charts
 package import Components
+package import Health
 package import PKI
 package import Spec
 package import Values
@@ -24,6 +25,9 @@ package struct SurveyInputs: Sendable {
   package var servers: ClusterClients.SimulatedServers?
   /// Runs the command of `upgrade.between`; nil for the shell.
   package var shell: (@Sendable (String) async -> Void)?
+
+  /// Returns what is broken on a host; nil for the diagnosis.
+  package var faults: (@Sendable (String) async -> [HostFault])?
 
   /// The time that names a restore.
   package var now: @Sendable () -> Timestamp = { .now() }

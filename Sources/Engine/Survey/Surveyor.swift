@@ -32,6 +32,8 @@ package struct Surveyor: Sendable {
   package let artifactEvents: @Sendable (ArtifactEvent) async -> Void
   private let simulated: SurveyInputs?
   let followed = FollowedServers()
+  /// The workloads, as `NAMESPACE/NAME`, and the findings that may get worse in this run.
+  package var tolerated: Set<String> = []
 
   /// `inputs` is nil outside simulations.
   package init(

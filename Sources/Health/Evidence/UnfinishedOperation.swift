@@ -17,6 +17,8 @@ package enum UnfinishedOperation: Sendable, Equatable {
   /// `booting` are those of the `pending` hosts that were told to reboot.
   case reboot(command: String, pending: [String], booting: [String])
   case up(upgradingTo: String?)
+  /// A run has found `host` worse than before its change.
+  case stop(host: String, harms: [String])
 
   package var isRestore: Bool { if case .restore = self { true } else { false } }
   var stopsCluster: Bool { if case .restore(_, .stopped) = self { true } else { false } }
@@ -25,7 +27,7 @@ package enum UnfinishedOperation: Sendable, Equatable {
   var command: String {
     switch self {
     case .restore(let command, _), .rotation(_, let command), .reboot(let command, _, _): command
-    case .up: "kubewright up"
+    case .up, .stop: "kubewright up"
     }
   }
 
@@ -39,6 +41,8 @@ package enum UnfinishedOperation: Sendable, Equatable {
         + (pending.count > 5 ? " and \(pending.count - 5) more" : "")
     case .up(let release?): "the upgrade to \(release) is unfinished"
     case .up(nil): "a change of the cluster is unfinished"
+    case .stop(let host, let harms):
+      "the last run has stopped at \(host): \(harms.joined(separator: "; "))"
     }
   }
 }

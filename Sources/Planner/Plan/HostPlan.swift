@@ -41,7 +41,7 @@ package struct HostPlan: Sendable, Equatable, Encodable {
   var removesAPIServer: Bool { action(of: APIServer.name) == .remove }
   var restartsAPIServer: Bool { action(of: APIServer.name) == .restart }
   var removesKubelet: Bool { action(of: Kubelet.name) == .remove }
-  var restartsKubelet: Bool { action(of: Kubelet.name) == .restart }
+  package var restartsKubelet: Bool { action(of: Kubelet.name) == .restart }
   /// Whether the host restarts a service, and stays a node.
   var restartsNode: Bool { restartsServices && !removesKubelet }
 

@@ -2,7 +2,7 @@
 
 package import Facts
 package import Spec
-package import Values
+import Values
 
 /// A connection that the cluster will need between a new host and another one.
 ///
@@ -87,8 +87,13 @@ package struct PortTrial: Sendable {
       (.silent, true, "time out, so a firewall or a security group drops them", allow),
       (.rejected, true, "are rejected by a firewall or a router", allow),
       (.unrouted, true, "have no route", "add routes between the hosts, or correct their nodeIP"),
-      (.closed, false, "are refused although the port is in use, so a firewall may reject them", allow),
-      (.unknown, false, "cannot be tried", "install bash or curl on the hosts that they start from"),
+      (
+        .closed, false, "are refused although the port is in use, so a firewall may reject them",
+        allow
+      ),
+      (
+        .unknown, false, "cannot be tried", "install bash or curl on the hosts that they start from"
+      ),
     ]
     var (failures, warnings): ([Failure], [String]) = ([], [])
     for kind in kinds {

@@ -29,6 +29,7 @@ struct RebootOrder {
     // An unfinished run ends even if none of its hosts is left, or it would hold up all later ones.
     if !hosts.isEmpty || survey.rebootRecord != nil {
       Step.Action.recordReboots(request, pending: hosts)
+      on(survey.uncomparedHosts.filter { !hosts.contains($0) }, .wait(.noWorse))
       on(survey.leftDrained.filter { !hosts.contains($0) }, .uncordon)
     }
     for (index, batch) in batches.enumerated() {
@@ -77,7 +78,7 @@ struct RebootOrder {
   }
 
   private func hasBegun(_ host: String) -> Bool {
-    choice.record?.boots[host] != nil || survey.leftDrained.contains(host)
+    choice.record?.boots[host] != nil || survey.leftDrained.contains(host) || survey.isHeld(host)
   }
 
   private func hasRebooted(_ host: String) -> Bool {
@@ -98,6 +99,7 @@ struct RebootOrder {
     if !drained.isEmpty { on(servers, .wait(.nodesFollow)) }
     pods
     on(returning, .noteHealth)
+    on(batch, .noteBaseline(.reboot))
     on(updated, .updatePackages)
     // Drains and updates take long.
     if !drained.isEmpty || !updated.isEmpty { awaitOthers(due) }
@@ -106,6 +108,7 @@ struct RebootOrder {
     on(batch.filter(servers.contains), .wait(.apiReady))
     on(returning, .wait(.nodeReturned))
     on(batch.filter(proxies.contains), .wait(.proxySynced))
+    on(batch, .wait(.noWorse))
     on(returning, .uncordon)
     on(returning, .wait(.podsReady))
   }
@@ -138,6 +141,7 @@ extension Planner {
     plan.steps = RebootOrder(choice).steps
     plan.warnings =
       choice.warnings + plan.steps.staying.lines("stop with their host") + survey.warnings
+      + survey.gateWarnings
     return plan
   }
 

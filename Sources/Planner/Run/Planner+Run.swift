@@ -19,7 +19,12 @@ extension Planner {
     if isRestored { survey.drainObstacle = .restore }
     if intent == .startRestored { survey.postponeRemovals() }
     var plan = differences(survey)
-    let order = RunOrder(survey, plan.stages, isRestored: isRestored, after: earlier.last)
+    var order = RunOrder(survey, plan.stages, isRestored: isRestored, after: earlier.last)
+    // After a CA has expired or was lost, pods may work only when they have restarted.
+    if intent == .up, !survey.hasExpiredCA, survey.recovery == nil {
+      order.gates = HostGates(survey, plan.stages)
+      plan.warnings += survey.gateWarnings
+    }
     switch intent {
     case .reset:
       plan.steps = Removal(survey).steps
@@ -61,12 +66,15 @@ extension Planner {
   static func differences(_ survey: Survey) -> ClusterPlan {
     let (cluster, etcd) = (survey.cluster, survey.etcd)
     let postponed = etcd?.postponed ?? []
+    let hosts: [HostState] =
+      survey.hosts.filter { survey.isHeld($0.host) }
+      + survey.hosts.filter { !survey.isHeld($0.host) }
     var plan = ClusterPlan(
       cluster: cluster.name,
       version: cluster.kubernetes.version.description,
       credentials: survey.newCredentials,
       stages: stages(
-        hosts: survey.hosts.map { postponed.contains($0.host) ? $0.without(.etcd) : $0 },
+        hosts: hosts.map { postponed.contains($0.host) ? $0.without(.etcd) : $0 },
         objects: survey.objects,
         // etcd allows one learner at a time.
         joining: (etcd?.learners ?? []) + (etcd?.joining ?? []),

@@ -6,7 +6,8 @@ import Spec
 
 /// The order of a run.
 ///
-/// `RunParts`, `Transfers`, `EtcdPlan`, `Drains` and `Removal` say which hosts each step is for.
+/// `RunParts`, `Transfers`, `EtcdPlan`, `Drains`, `HostGates` and `Removal` say which hosts each step
+/// is for.
 struct RunOrder {
   private let survey: Survey
   private let stages: [PlannedStage]
@@ -17,6 +18,7 @@ struct RunOrder {
   private let isRestored: Bool
   /// The waits that the previous plan has left to this one.
   private var inherited: [Step] = []
+  var gates: HostGates = HostGates()
 
   init(_ survey: Survey, _ stages: [PlannedStage], isRestored: Bool, after last: ClusterPlan? = nil)
   {
@@ -52,6 +54,7 @@ struct RunOrder {
     if !postpones {
       awaitEndpoint
       lastNodeWaits
+      gates.last
       Step.Action.wait(.rolledOut)
       parts.awaitUncheckedServices
     }
@@ -67,6 +70,7 @@ struct RunOrder {
     awaitEndpoint
     inherited
     on(isRestored ? survey.workers : parts.mayBeRejected, .wait(.ready))
+    gates.last
     Step.Action.wait(.rolledOut)
     parts.awaitUncheckedServices
     parts.endRestore
@@ -136,10 +140,13 @@ struct RunOrder {
     let losingProxy: [String] = stage == .addons ? batch.hosts { $0.proxyAction == .remove } : []
     let between = isRestored ? [] : survey.between(before: batch, in: stage)
     let drain = drains.steps(for: batch, in: stages, between: between)
+    let gate = gates.steps(for: batch, in: stage)
+    gate.earlier
     // An earlier run may have left the other servers broken.
     if stage == .controlPlane, batch.contains(where: \.removesAPIServer) { parts.awaitServers }
     drain.before
     on(hosts.filter { nodes.contains($0) || pods.contains($0) }, .noteHealth)
+    gate.note
     survey.etcd?.steps(before: batch, in: stage)
     if stage == .workers { on(hosts, .record(.changing)) }
     on(losingProxy, .record(.losingProxy))
@@ -153,6 +160,7 @@ struct RunOrder {
     if stage == .workers {
       on(batch.hosts(where: \.renewsCredentials), .wait(.credentialsAccepted))
     }
+    gate.wait
     drain.after
     on(pods, .wait(.podsReady))
   }

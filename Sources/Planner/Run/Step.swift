@@ -32,9 +32,11 @@ package struct Step: Sendable, Equatable {
     case podsStay(Drain.Obstacle)
     /// Notes which nodes and pods are ready, for the conditions `readyAgain` and `podsReady`.
     case noteHealth
+    /// Writes to the state folder how the hosts are, for the condition `noWorse`.
+    case noteBaseline(Baseline.Change)
     case change([HostPlan])
     case wait(Condition)
-    /// Uncordons the nodes that Kubewright has cordoned.
+    /// Uncordons the nodes that Kubewright has cordoned, unless they still have a baseline.
     case uncordon
     /// Gives the workers' nodes their labels, taints and pod subnets.
     case patchNodes
@@ -84,6 +86,7 @@ package struct Step: Sendable, Equatable {
     case proxySynced = "kube-proxy has synced"
     case servicesWork = "services work without kube-proxy"
     case credentialsAccepted = "EKS accepts the credentials"
+    case noWorse = "it is no worse than before"
     case podsReady = "the pods are ready again"
     case rolledOut = "all workloads are rolled out"
   }
@@ -121,6 +124,7 @@ extension Step: Encodable {
     case .record, .recordReboots: ("record", nil)
     case .identify: ("identify", nil)
     case .noteHealth: ("noteHealth", nil)
+    case .noteBaseline: ("noteBaseline", nil)
     case .sendBinaries: ("sendBinaries", "send the binaries")
     case .download: ("download", "begin to download the binaries")
     case .downloadAhead: ("downloadAhead", "begin to download the binaries of the next upgrade")

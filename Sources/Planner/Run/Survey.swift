@@ -44,6 +44,8 @@ package struct Survey: Sendable {
   package var etcdRecord = EtcdRecord()
   /// The workers that an unfinished run has changed.
   package var changedWorkers: [String] = []
+  /// How the hosts were that runs have changed, and have not found to be as well as before.
+  package var baselines: [String: Baseline] = [:]
   /// The workers whose services have not worked since kube-proxy began to leave.
   package var uncheckedServices: [String] = []
   /// The addresses that hosts had before this run, if the spec has others.

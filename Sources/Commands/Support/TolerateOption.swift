@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+
+/// The option of the commands that change hosts or workloads in turn.
+struct TolerateOption: ParsableArguments {
+  @Option(
+    name: .customLong("tolerate"),
+    help: ArgumentHelp(
+      "Go on although this workload (NAMESPACE/NAME) or finding gets worse. Repeatable.",
+      valueName: "name"
+    )
+  )
+  var names: [String] = []
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Values
+
+/// The pod of a DaemonSet on one node.
+struct DaemonPod: Sendable {
+  /// `NAMESPACE/NAME` of the DaemonSet.
+  let owner: String
+  /// Changes whenever the pod is replaced, or one of its containers starts.
+  let start: String
+  /// nil if it is ready.
+  let problem: String?
+
+  /// Returns nil for other pods.
+  init?(_ object: JSONValue) {
+    let pod: NodePod = NodePod(object)
+    let controller: JSONValue? = object["metadata"]?["ownerReferences"]?.array.first {
+      $0["controller"]?.bool == true && $0["kind"]?.string == "DaemonSet"
+    }
+    guard let name = controller?["name"]?.string else { return nil }
+    owner = "\(pod.namespace)/\(name)"
+    let starts: [String] = (object["status"]?["containerStatuses"]?.array ?? []).map {
+      $0["state"]?["running"]?["startedAt"]?.string ?? ""
+    }
+    start = Digest(of: ([pod.uid] + starts).joined(separator: " ")).short
+    problem =
+      pod.isReady && !pod.isLeaving
+      ? nil : PodProblem(object)?.description ?? "\(pod.title) is not ready"
+  }
+}
+
+extension KubernetesAPI {
+  /// Returns the pods of DaemonSets on a node by their owners; of two, the one that is ready.
+  func daemonPods(on node: String) async throws -> [String: DaemonPod] {
+    let path: String = "/api/v1/pods?fieldSelector=spec.nodeName%3D\(node.percentEncoded)"
+    let pods: [DaemonPod] = try await list(path, DaemonPod.init).compactMap(\.self)
+    return Dictionary(pods.map { ($0.owner, $0) }) { $0.problem == nil ? $0 : $1 }
+  }
+
+  /// Whether the DaemonSet `NAMESPACE/NAME` exists, and some node lacks its pod.
+  func lacksPod(daemonSet: String) async throws -> Bool {
+    let names: [String] = daemonSet.split(separator: "/").map { String($0).percentEncoded }
+    guard names.count == 2,
+      let set = try await get("/apis/apps/v1/namespaces/\(names[0])/daemonsets/\(names[1])"),
+      set["metadata"]?["deletionTimestamp"] == nil
+    else { return false }
+    let status: JSONValue? = set["status"]
+    return status?["currentNumberScheduled"]?.integer ?? 0
+      < status?["desiredNumberScheduled"]?.integer ?? 0
+  }
+
+  func bootID(of node: String) async throws -> String? {
+    try await get("/api/v1/nodes/\(node.percentEncoded)")?["status"]?["nodeInfo"]?["bootID"]?.string
+  }
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Health
+import Planner
+import Values
+
+/// Something that is worse on a host than in its baseline.
+struct Harm: Sendable, Equatable {
+  /// What `--tolerate` takes: a DaemonSet, or the name of a finding.
+  let name: String
+  let text: String
+}
+
+/// Compares one host with its baseline, as often as it is read.
+struct HostComparison {
+  let baseline: Baseline
+  let tolerated: Set<String>
+  /// How long a container that has started must stay ready: many crash after some seconds.
+  let settling: Duration
+  /// Since when each DaemonSet has been as it is.
+  private var seen: [String: (start: String?, since: Duration)] = [:]
+
+  init(_ baseline: Baseline, tolerated: Set<String>, settling: Duration) {
+    (self.baseline, self.tolerated, self.settling) = (baseline, tolerated, settling)
+  }
+
+  /// Those that must be ready again.
+  var daemonSets: [String] { baseline.daemonSets.keys.filter { !tolerated.contains($0) }.sorted() }
+
+  /// `lacking` are the DaemonSets that want more pods than they have; the others may have left.
+  mutating func harms(
+    among pods: [String: DaemonPod],
+    lacking: Set<String>,
+    bootID: String?,
+    at now: Duration
+  ) -> [Harm] {
+    daemonSets.compactMap { name -> Harm? in
+      let pod: DaemonPod? = pods[name]
+      let problem: String? =
+        pod?.problem ?? (pod == nil && lacking.contains(name) ? "it has no pod there" : nil)
+      if let problem {
+        seen[name] = nil
+        return Harm(name: name, text: "the DaemonSet \(name) is not ready again: \(problem)")
+      }
+      guard pod?.start != baseline.daemonSets[name] else {
+        // The API keeps a pod's last status until the kubelet reports it.
+        let text: String = "the DaemonSet \(name) has not started since the reboot"
+        return bootID == baseline.bootID ? nil : Harm(name: name, text: text)
+      }
+      if seen[name] == nil || seen[name]?.start != pod?.start { seen[name] = (pod?.start, now) }
+      guard now < (seen[name]?.since ?? now) + settling else { return nil }
+      let text: String =
+        "the DaemonSet \(name) has not been ready for \(settling.components.seconds) s"
+      return Harm(name: name, text: text)
+    }
+  }
+
+  func harms(among faults: [HostFault]) -> [Harm] {
+    var known: Set<String> = Set(baseline.brokenParts)
+    return faults.compactMap { fault -> Harm? in
+      let isNew: Bool = !known.contains(fault.part) && !tolerated.contains(fault.rule)
+      // What a fault explains is no second harm.
+      known.formUnion(fault.parts)
+      return isNew ? Harm(name: fault.rule, text: fault.what) : nil
+    }
+  }
+}

@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Health
+import Planner
+import Spec
+import Transport
+import Values
+
+/// Lets the next host follow only if this one is no worse than before it changed.
+struct HostGate {
+  let gate: Gate
+  let surveyor: Surveyor
+
+  private var state: StateFolder { surveyor.state }
+
+  /// Records how hosts are, unless an earlier run has.
+  ///
+  /// What cannot be read counts as broken, and so holds up nothing.
+  func note(_ hosts: [String], before change: Baseline.Change) async throws {
+    let known: [String: Baseline] = try state.read().baselines ?? [:]
+    let new: [String] = hosts.filter { known[$0] == nil }
+    guard !new.isEmpty else { return }
+    async let found: [String: [HostFault]] = faults(of: new)
+    let baselines: [Baseline] = try await new.concurrentMap(limit: KubernetesAPI.requestLimit) {
+      [gate] host in
+      let node: String = gate.nodeName(of: host)
+      return try await unlessDown {
+        try await gate.clients.withAnyAPI { api in
+          var baseline: Baseline = Baseline(change)
+          baseline.daemonSets = try await api.daemonPods(on: node)
+            .compactMapValues { $0.problem == nil ? $0.start : nil }
+          if !baseline.daemonSets.isEmpty { baseline.bootID = try await api.bootID(of: node) }
+          return baseline
+        }
+      } ?? Baseline(change)
+    }
+    let faults: [String: [HostFault]] = try await found
+    try state.update { record in
+      for (host, var baseline) in zip(new, baselines) {
+        baseline.brokenParts = Set((faults[host] ?? []).flatMap(\.parts)).sorted()
+        record.set(baseline: baseline, of: host)
+      }
+    }
+    try await state.share()
+  }
+
+  /// Waits until hosts are no worse than their baselines, and then forgets these.
+  /// - Throws: `Failure` (`deadline`) with what is worse, and the ways on and back.
+  func pass(_ hosts: [String]) async throws {
+    let baselines: [String: Baseline] = try state.read().baselines ?? [:]
+    var open: [String: HostComparison] = baselines.filter { hosts.contains($0.key) }.mapValues {
+      HostComparison(
+        $0,
+        tolerated: surveyor.tolerated,
+        settling: min(.seconds(10), gate.timeout / 2)
+      )
+    }
+    guard !open.isEmpty else { return }
+    let what: String =
+      "\(ShortList.of(open.keys.sorted())) \(open.count == 1 ? "is" : "are") no worse than before"
+    var harms: [String: [Harm]] = [:]
+    do {
+      try await gate.until(what, host: nil) {
+        harms = try await compare(&open)
+        let passed: [String] = open.keys.filter { harms[$0] == nil }
+        try forget(passed)
+        for host in passed { open[host] = nil }
+        return Self.lines(harms).reason
+      }
+    } catch let failure as Failure where failure.kind == .deadline && !harms.isEmpty {
+      try state.update { record in
+        for (host, found) in harms {
+          var baseline: Baseline? = baselines[host]
+          baseline?.harms = found.map { gate.clients.cluster.redacting($0.text) }
+          record.set(baseline: baseline, of: host)
+        }
+      }
+      try? await state.share()
+      throw stop(at: harms, after: harms.keys.min().flatMap { baselines[$0]?.change } ?? .spec)
+    }
+    await gate.events(.gatePassed(what))
+  }
+
+  /// Drops the baselines of hosts.
+  func forget(_ hosts: [String]) throws {
+    guard try held().contains(where: hosts.contains) else { return }
+    try state.update { record in
+      for host in hosts { record.set(baseline: nil, of: host) }
+    }
+  }
+
+  /// Returns the hosts that have a baseline, whose nodes stay cordoned.
+  func held() throws -> Set<String> { Set((try state.read().baselines ?? [:]).keys) }
+
+  /// Returns the harms of the hosts that have some; the diagnosis is slower, so it comes second.
+  private func compare(_ open: inout [String: HostComparison]) async throws -> [String: [Harm]] {
+    var harms: [String: [Harm]] = [:]
+    for (host, comparison) in open where !comparison.daemonSets.isEmpty {
+      let (node, names): (String, [String]) = (gate.nodeName(of: host), comparison.daemonSets)
+      let (pods, lacking, bootID) = try await gate.clients.withAnyAPI { api in
+        let bootID: String? = try await api.bootID(of: node)
+        let pods: [String: DaemonPod] = try await api.daemonPods(on: node)
+        var lacking: Set<String> = []
+        for name in names where pods[name] == nil {
+          if try await api.lacksPod(daemonSet: name) { lacking.insert(name) }
+        }
+        return (pods, lacking, bootID)
+      }
+      harms[host] = open[host]?.harms(among: pods, lacking: lacking, bootID: bootID, at: Time.now)
+    }
+    let rest: [String] = open.keys.filter { harms[$0, default: []].isEmpty }
+    for (host, faults) in try await faults(of: rest) {
+      harms[host] = open[host]?.harms(among: faults)
+    }
+    return harms.filter { !$0.value.isEmpty }
+  }
+
+  private func faults(of hosts: [String]) async throws -> [String: [HostFault]] {
+    guard !hosts.isEmpty else { return [:] }
+    guard let simulated = surveyor.inputs.faults else {
+      return try await EvidenceReader(surveyor, limit: max(.seconds(5), gate.timeout / 36))
+        .faults(of: hosts, gate.clients)
+    }
+    var found: [String: [HostFault]] = [:]
+    for host in hosts { found[host] = await simulated(host) }
+    return found
+  }
+
+  private static func lines(_ harms: [String: [Harm]]) -> [String] {
+    harms.sorted { $0.key < $1.key }.flatMap { host, found in
+      found.map { TerminalText.escape("\(host): \($0.text)") }
+    }
+  }
+
+  private func stop(at harms: [String: [Harm]], after change: Baseline.Change) -> Failure {
+    let hosts: String = ShortList.of(harms.keys.sorted())
+    let options: [String] = Set(harms.values.joined().map(\.name)).sorted().map {
+      TerminalText.escape("--tolerate \($0)")
+    }
+    let back: String =
+      switch change {
+      case .reboot: "undo the update on the host, or boot its former kernel"
+      case .upgrade:
+        "set the former release in the spec, and run `kubewright plan`, which names the snapshot to restore"
+      case .spec: "take your last edit of the spec back, and run `kubewright up`"
+      }
+    var failure: Failure = Failure(
+      .deadline,
+      "\(hosts) \(harms.count == 1 ? "is" : "are") worse than before, so no other host follows",
+      why: gate.clients.cluster.redacting(Self.lines(harms).prefix(10).joined(separator: "\n"))
+    )
+    failure.recommend(
+      """
+      repair it, then \(.runAgain) (\(MinimumTimeout.option(beyond: gate.timeout)) waits longer)
+        to go back, \(back)
+        to accept this on all hosts, add \(options.joined(separator: " "))
+      """
+    )
+    return failure
+  }
+}

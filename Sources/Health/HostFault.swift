@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// A broken finding about a host, as the gate between hosts compares it.
+package struct HostFault: Sendable, Equatable {
+  package let rule: String
+  package let what: String
+  /// The part that is broken, by a name that the state folder keeps.
+  package let part: String
+  /// That part, and all that may fail because of it.
+  package let parts: [String]
+
+  package init(rule: String, what: String, part: String, parts: [String]) {
+    (self.rule, self.what, self.part, self.parts) = (rule, what, part, parts)
+  }
+}
+
+extension Evidence {
+  /// Returns what is broken on each host, causes first.
+  ///
+  /// Nothing is hidden: the evidence lacks the other hosts, and a repair may uncover an older fault.
+  package var faultsByHost: [String: [HostFault]] {
+    var found: [String: [HostFault]] = [:]
+    for rule in Self.rules {
+      for finding in rule.findings(in: self) where finding.severity == .broken {
+        guard let host = finding.host else { continue }
+        let parts: [Part] = [finding.subject] + finding.explains
+        found[host, default: []].append(fault(rule.name, finding.what, parts, on: host))
+      }
+    }
+    // Without the API, nobody knows how a node is.
+    for host in hosts where host.sample != nil && api.value == nil && host.runs("kubelet") != nil {
+      let what: String = "the API does not tell how its node is"
+      found[host.name, default: []].append(
+        fault(APIUnreachable.name, what, [.link(host.name)], on: host.name)
+      )
+    }
+    return found
+  }
+
+  private func fault(_ rule: String, _ what: String, _ parts: [Part], on host: String) -> HostFault
+  {
+    var (all, open): (Set<Part>, [Part]) = ([], parts)
+    while let part = open.popLast() {
+      if all.insert(part).inserted { open += part.dependents(in: cluster) }
+    }
+    let own: [String] = all.filter { $0.host == host }.map(\.nameOnHost).sorted()
+    return HostFault(rule: rule, what: what, part: parts.first?.nameOnHost ?? "", parts: own)
+  }
+}
+
+extension Part {
+  fileprivate var nameOnHost: String {
+    switch self {
+    case .machine(_, let what): "machine/\(what)"
+    case .service(let program, _): "service/\(program)"
+    case .pressure(_, let condition): "pressure/\(condition)"
+    case .link: "link"
+    case .node: "node"
+    case .pods: "pods"
+    default: "host"
+    }
+  }
+}

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Artifacts
+import ClusterAPI
+import Health
+import PKI
+import Planner
+import Synchronization
+import TestSupport
+import Testing
+import Values
+
+@testable import Engine
+
+/// Whether the next host may follow the host `a`.
+@Suite struct HostGateTests {
+  /// What the API and the diagnosis say; `start` is nil for a DaemonSet without a pod there.
+  struct Moment: Sendable {
+    var start: String? = "1"
+    var isReady = true
+    var boot = "first"
+    var isWanted = true
+    /// Whether its container starts anew before each reading.
+    var flaps = false
+    var faults: [String] = []
+  }
+
+  private final class Node: Sendable {
+    let moment: Mutex<Moment>
+    let readings = Mutex(0)
+
+    init(_ moment: Moment) { self.moment = Mutex(moment) }
+
+    func answer(_ path: String) -> JSONValue {
+      let now = moment.withLock { $0 }
+      if path.contains("/nodes/") { return ["status": ["nodeInfo": ["bootID": .string(now.boot)]]] }
+      if path.contains("/daemonsets/") {
+        return ["status": ["desiredNumberScheduled": now.isWanted ? 1 : 0]]
+      }
+      guard let start = now.start else { return ["items": []] }
+      let count = readings.withLock { readings in
+        readings += 1
+        return readings
+      }
+      let running: JSONValue = ["startedAt": .string(now.flaps ? "\(count)" : start)]
+      let owner: JSONValue = ["kind": "DaemonSet", "name": "net", "controller": true]
+      let ready: JSONValue = ["type": "Ready", "status": now.isReady ? "True" : "False"]
+      let pod: JSONValue = [
+        "metadata": ["name": "net-1", "namespace": "kube-system", "ownerReferences": [owner]],
+        "status": ["conditions": [ready], "containerStatuses": [["state": ["running": running]]]],
+      ]
+      return ["items": [pod]]
+    }
+
+    /// A broken node explains broken pods.
+    var faults: [HostFault] {
+      moment.withLock { $0.faults }.map {
+        HostFault(
+          rule: "\($0)-rule",
+          what: $0,
+          part: $0,
+          parts: $0 == "node" ? [$0, "pods"] : [$0]
+        )
+      }
+    }
+  }
+
+  private func gate(_ node: Node, in scratch: Scratch, tolerating: Set<String> = []) throws
+    -> HostGate
+  {
+    let clients = ClusterClients.simulated { _, path, _ in
+      SecureClient.Reply(status: 200, body: node.answer(path).encoded)
+    }
+    let state = StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "test")
+    try state.create()
+    var inputs = SurveyInputs(credentials: PKIStore(directory: state.pki))
+    inputs.faults = { _ in node.faults }
+    var surveyor = Surveyor(
+      cluster: clients.cluster,
+      state: state,
+      fleet: Fleet(members: []),
+      artifacts: ArtifactStore(cache: scratch.path),
+      events: { _ in },
+      artifactEvents: { _ in },
+      inputs: inputs
+    )
+    surveyor.tolerated = tolerating
+    return HostGate(
+      gate: Gate(clients: clients, timeout: .seconds(30)) { _ in },
+      surveyor: surveyor
+    )
+  }
+
+  /// Returns the remedy if the gate stops the run.
+  private func run(_ gate: HostGate, then change: () -> Void = {}) async throws -> String? {
+    try await gate.note(["a"], before: .reboot)
+    change()
+    do {
+      try await Time.$source.withValue(JumpingTime()) { try await gate.pass(["a"]) }
+      return nil
+    } catch let failure as Failure { return failure.remedy }
+  }
+
+  private static let cases: [(Moment, Moment, String?)] = [
+    (Moment(), Moment(), nil),
+    (Moment(), Moment(start: "2", boot: "second"), nil),
+    (Moment(), Moment(isReady: false), "kube-system/net"),
+    (Moment(), Moment(boot: "second"), "kube-system/net"),
+    (Moment(), Moment(boot: "second", flaps: true), "kube-system/net"),
+    (Moment(), Moment(start: nil), "kube-system/net"),
+    (Moment(), Moment(start: nil, isWanted: false), nil),
+    (Moment(isReady: false), Moment(isReady: false), nil),
+    (Moment(), Moment(faults: ["node", "pods"]), "node-rule"),
+    (Moment(faults: ["disk"]), Moment(faults: ["disk"]), nil),
+    (Moment(faults: ["node"]), Moment(faults: ["pods"]), nil),
+    (Moment(faults: ["pods"]), Moment(faults: ["node"]), "node-rule"),
+  ]
+
+  @Test(arguments: cases)
+  func onlyWhatGotWorseStopsARun(_ before: Moment, _ after: Moment, _ harm: String?) async throws {
+    let scratch = try Scratch()
+    defer { scratch.remove() }
+    let node = Node(before)
+    let first = try gate(node, in: scratch)
+    let remedy = try await run(first) { node.moment.withLock { $0 = after } }
+    guard let harm else {
+      #expect(remedy == nil)
+      #expect(try first.held() == [])
+      return
+    }
+    #expect(remedy?.hasSuffix("add --tolerate \(harm)") == true)
+    #expect(try await run(gate(node, in: scratch)) == remedy, "the next run stops too")
+    #expect(try await run(gate(node, in: scratch, tolerating: [harm])) == nil)
+    #expect(try first.held() == [])
+  }
+}

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Spec
+import Testing
+import Values
+
+@testable import Planner
+@testable import Resources
+
+/// Where a run compares hosts with their baselines.
+@Suite struct HostGatesTests {
+  private static let units: [Character: (String, Stage)] = [
+    "s": ("kube-apiserver.service", .controlPlane), "k": ("kubelet.service", .workers),
+  ]
+
+  /// `restarts` has `s` for the API server and `k` for the kubelet, by host.
+  private func survey(_ restarts: [String: String]) -> Survey {
+    let names = ["a", "b", "c"]
+    var survey = Survey(
+      ClusterSpec(
+        name: "test",
+        kubernetes: KubernetesSpec(version: KubernetesVersion(1, 30, 2)),
+        controlPlane: ControlPlaneSpec(),
+        hosts: names.map {
+          HostSpec(name: $0, ssh: nil, nodeIP: IPAddress(raw: 1), roles: Set(Role.allCases))
+        }
+      )
+    )
+    survey.hosts = names.map { name in
+      let desired = (restarts[name] ?? "").compactMap { Self.units[$0] }.map {
+        StagedResource($0.1, .unit(Resources.Unit(name: $0.0, reason: "")))
+      }
+      let ids = desired.map(\.resource.id)
+      let active = Observation(exists: true, attributes: ["active": "active"])
+      return HostState(
+        host: name,
+        desired: desired,
+        observed: Dictionary(uniqueKeysWithValues: ids.map { ($0, active) }),
+        changes: ids.map { Change(id: $0, action: .restart, summary: "", reason: "") }
+      )
+    }
+    survey.nodes = names.map { .init(name: $0, isReady: true) }
+    survey.running = RunningCluster()
+    survey.running?.nodes = survey.nodes
+    return survey
+  }
+
+  private func order(_ survey: Survey, _ intent: Intent = .up) throws -> String {
+    try Planner.plan(survey, for: intent).steps.compactMap { step -> String? in
+      let word: String? =
+        switch step.action {
+        case .noteBaseline: "note"
+        case .change: "change"
+        case .wait(.noWorse): "gate"
+        case .uncordon: "uncordon"
+        default: nil
+        }
+      return word.map { "\($0) \(step.hosts.joined())" }
+    }.joined(separator: ", ")
+  }
+
+  private func stop(_ survey: inout Survey, at index: Int) {
+    var baseline = Baseline(.spec)
+    baseline.harms = ["it burns"]
+    survey.baselines[survey.cluster.hosts[index].name] = baseline
+    survey.nodes?[index].isCordonedByRun = true
+  }
+
+  @Test(
+    arguments: [
+      (["a": "k", "b": "k"], "note a, change a, gate a, note b, change b, gate b"),
+      (["a": "s", "b": "s"], "note a, change a, gate a, note b, change b, gate b"),
+      (
+        ["a": "sk", "b": "sk"],
+        "note a, change a, note b, change b, change a, gate a, change b, gate b"
+      ),
+    ] as [([String: String], String)]
+  )
+  func eachHostIsComparedBeforeTheNext(_ restarts: [String: String], _ expected: String) throws {
+    #expect(try order(survey(restarts)) == expected)
+  }
+
+  @Test(
+    arguments: [
+      ([:], "gate b, uncordon b"), (["c": "k"], "gate b, uncordon b, note c, change c, gate c"),
+      (["a": "k", "b": "k"], "change b, gate b, note a, change a, gate a"),
+    ] as [([String: String], String)]
+  )
+  func theNextRunBeginsWhereTheLastStopped(_ restarts: [String: String], _ expected: String) throws
+  {
+    var survey = survey(restarts)
+    stop(&survey, at: 1)
+    #expect(try order(survey) == expected)
+    #expect(try Planner.plan(survey, for: .up).warnings.contains { $0.hasSuffix("it burns") })
+  }
+
+  @Test func aRepairDoesNotWaitForAnotherHost() throws {
+    var survey = survey(["c": "k"])
+    stop(&survey, at: 1)
+    survey.running?.nodes?[2].isReady = false
+    #expect(try order(survey) == "note c, change c, gate c, gate b, uncordon b")
+  }
+
+  @Test func aHostThatHasDiedSinceIsNamed() throws {
+    var survey = survey(["a": "k"])
+    survey.cluster.hosts[1].roles = [.worker]
+    survey.baselines["b"] = Baseline(.spec)
+    survey.skipped["b"] = Failure(.unreachable, "no route")
+    #expect(try order(survey) == "note a, change a, gate a")
+    #expect(try Planner.plan(survey, for: .up).warnings.contains { $0.hasPrefix("b has failed") })
+  }
+
+  @Test func nothingHoldsUpNewCAsAfterTheFormerOnesExpired() throws {
+    var survey = survey(["a": "k"])
+    survey.hasExpiredCA = true
+    #expect(try order(survey) == "change a")
+  }
+}
