@@ -21,6 +21,8 @@ import Values
       var restarts = 0
       var hasOldPod = true
       var annotations: JSONValue = [:]
+      /// Whether its budget forbids an eviction.
+      var isProtected = false
     }
     let deployments: Mutex<[String: Deployment]>
 
@@ -46,10 +48,19 @@ import Values
           all[name] = deployment
           return SecureClient.Reply(status: 200, body: Array("{}".utf8))
         }
+        if bare.contains("/deployments/"), let deployment = all[name] {
+          return SecureClient.Reply(status: 200, body: Self.object(name, deployment).encoded)
+        }
+        if name == "eviction" {
+          let isRefused = all.values.contains(where: \.isProtected)
+          return SecureClient.Reply(status: isRefused ? 429 : 201, body: Array("{}".utf8))
+        }
         let items: [JSONValue] =
           switch bare {
           case "/apis/apps/v1/deployments": all.sorted { $0.key < $1.key }.map(Self.object)
           case "/api/v1/pods": all.filter(\.value.hasOldPod).keys.sorted().map(Self.oldPod)
+          case "/api/v1/namespaces/shop/pods":
+            [["status": ["conditions": [["type": "Ready", "status": "True"]]]]]
           default: []
           }
         let list: JSONValue = ["items": .array(items)]
@@ -81,12 +92,14 @@ import Values
   }
 
   /// Returns the warnings.
-  private func restart(_ server: Server) async throws -> [String] {
+  private func restart(_ server: Server, tolerating: Set<String> = []) async throws -> [String] {
     let notes = Recording()
     let clients = ClusterClients.simulated { server.answer($0, $1, $2) }
-    try await WorkloadRestart(clients, so: .newTokens, timeout: .zero) { event in
+    var restart = WorkloadRestart(clients, so: .newTokens, timeout: .zero) { event in
       if case .note(let text) = event { await notes.add(text) }
-    }.run()
+    }
+    restart.tolerated = tolerating
+    try await Time.$source.withValue(JumpingTime()) { [restart] in try await restart.run() }
     return await notes.entries
   }
 
@@ -141,11 +154,53 @@ import Values
     restart.absentNodes = ["dead"]
     try await restart.run()
     #expect(await notes.entries.last?.hasSuffix("yet: shop/alive") == true)
+    #expect(await notes.entries.last?.contains("when the node that is down is back") == true)
   }
 
-  @Test func aWorkloadThatBreaksByTheRestartStopsIt() async throws {
-    let server = Server(["web": .init(breaks: true)])
-    let failure = await #expect(throws: Failure.self) { try await restart(server) }
-    #expect(failure?.kind == .deadline)
+  @Test func aWorkloadThatBreaksByTheRestartStopsEveryRun() async throws {
+    let server = Server(["a": .init(breaks: true), "b": .init()])
+    for _ in 1...2 {
+      let failure = await #expect(throws: Failure.self) { try await restart(server) }
+      #expect(failure?.remedy?.hasSuffix("--tolerate shop/a") == true)
+      #expect(server.deployments.withLock { $0.mapValues(\.restarts) } == ["a": 1, "b": 0])
+    }
+    _ = try await restart(server, tolerating: ["shop/a"])
+    #expect(server.deployments.withLock { $0.mapValues(\.restarts) } == ["a": 1, "b": 1])
+  }
+
+  @Test(
+    arguments: [
+      (["strategy": ["type": "Recreate"]], false),
+      (["strategy": ["rollingUpdate": ["maxUnavailable": "25%", "maxSurge": "25%"]]], true),
+      (["strategy": ["rollingUpdate": ["maxUnavailable": 1, "maxSurge": 1]]], false),
+      (["strategy": ["rollingUpdate": ["maxUnavailable": "25%", "maxSurge": 0]]], false),
+    ] as [(JSONValue, Bool)]
+  )
+  func aBudgetHoldsUpRolloutsThatStopPodsFirst(_ spec: JSONValue, _ restarts: Bool) async throws {
+    let server = Server(["db": .init(spec: spec, isProtected: true)])
+    #expect((try? await restart(server)) == (restarts ? [] : nil))
+    #expect(server.deployments.withLock { $0["db"]?.restarts } == (restarts ? 1 : 0))
+    #expect(try await restart(server, tolerating: ["shop/db"]) == [])
+  }
+
+  @Test func thePodNetworkComesFirstAndNamespacesTakeTurns() {
+    func workload(_ namespace: String, _ name: String, _ kind: String, _ pod: JSONValue = [:])
+      -> RestartedWorkload
+    {
+      let metadata: JSONValue = ["namespace": .string(namespace), "name": .string(name)]
+      return RestartedWorkload(["metadata": metadata, "spec": ["template": ["spec": pod]]], kind)
+    }
+    let rounds = RestartedWorkload.rounds(of: [
+      workload("ceph", "mon-a", "Deployment", ["hostNetwork": true]),
+      workload("ceph", "mon-b", "Deployment"), workload("apps", "db", "StatefulSet"),
+      workload("kube-system", "coredns", "Deployment"),
+      workload("net", "node", "DaemonSet", ["volumes": [["hostPath": ["path": "/opt/cni/bin"]]]]),
+      workload("net", "typha", "Deployment", ["hostNetwork": true]),
+    ])
+    #expect(
+      rounds.map { $0.map(\.name).joined(separator: " ") } == [
+        "net/typha", "net/node", "kube-system/coredns", "apps/db ceph/mon-a", "ceph/mon-b",
+      ]
+    )
   }
 }

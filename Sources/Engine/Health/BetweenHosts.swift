@@ -9,13 +9,22 @@ import Values
 /// Waits for what `upgrade.between` names.
 ///
 /// Each wait throws `Failure` (`deadline`) with the latest reason.
-struct BetweenHosts {
+struct BetweenHosts: Sendable {
   let clients: ClusterClients
   let state: StateFolder
   let events: EventSink
   let inputs: SurveyInputs
 
   private var timeout: Duration { .seconds(clients.cluster.upgrade.between.timeout) }
+
+  /// Waits for both parts before a rotation restarts these workloads.
+  func wait(beforeWorkloads names: [String]) async throws {
+    let between: BetweenSpec = clients.cluster.upgrade.between
+    if !between.workloads.isEmpty { try await wait(for: between.workloads, before: names) }
+    if let command = between.command {
+      try await wait(for: command, before: names, variable: "KUBEWRIGHT_WORKLOADS")
+    }
+  }
 
   func wait(for workloads: [WorkloadName], before hosts: [String]) async throws {
     try await wait(until: "the workloads are rolled out", before: hosts) { _ in
@@ -42,9 +51,14 @@ struct BetweenHosts {
   }
 
   /// Repeats a command on this machine, in the folder of the spec.
-  func wait(for text: String, before hosts: [String]) async throws {
+  ///
+  /// It finds `hosts` in the environment `variable`.
+  func wait(for text: String, before hosts: [String], variable: String = "KUBEWRIGHT_HOSTS")
+    async throws
+  {
     if let shell = inputs.shell { return await shell(text) }
-    var environment: [String: String?] = ["KUBEWRIGHT_HOSTS": hosts.joined(separator: " ")]
+    var environment: [String: String?] = ["KUBEWRIGHT_HOSTS": "", "KUBEWRIGHT_WORKLOADS": ""]
+    environment[variable] = hosts.joined(separator: " ")
     let folder = URL(filePath: state.path).absoluteURL
     let kubeconfig = folder.appending(path: "admin.conf").path
     if access(kubeconfig, R_OK) == 0 { environment["KUBECONFIG"] = kubeconfig }

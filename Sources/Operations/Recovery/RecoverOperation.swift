@@ -145,7 +145,7 @@ package struct RecoverOperation: Sendable {
       try await rollOut("give all hosts the new CAs") {}
       // Only now do the controllers surely run, which notice the nodes that are down.
       try await steps.requireOwnNodes()
-      try await steps.restartWorkloads(so: .newCA)
+      try await steps.restartWorkloads(so: .newCA, isRepair: true)
       try state.update { $0.recovery = .signing }
     }
     if try state.read().recovery == .signing {

@@ -77,7 +77,7 @@ package struct AuthorityReplacement: Sendable {
       try await steps.applyAgreed()
     }
     if (expired + begun).contains(.cluster) {
-      try await steps.restartWorkloads(so: .newCA)
+      try await steps.restartWorkloads(so: .newCA, isRepair: true)
     }
     try await steps.change("the old CAs are forgotten") {
       for name in expired + begun { try store.distrustOld(name) }

@@ -182,9 +182,15 @@ package struct RotationSteps: Sendable {
 
   /// Restarts all pods, which use the CA and the tokens that they have read at their start.
   /// - Throws: the errors of `WorkloadRestart`.
-  func restartWorkloads(so purpose: WorkloadRestart.Purpose) async throws {
+  func restartWorkloads(so purpose: WorkloadRestart.Purpose, isRepair: Bool = false) async throws {
     let clients = try await clients()
-    var restart = WorkloadRestart(clients, so: purpose, timeout: timeout, events: session.events)
+    var restart = WorkloadRestart(
+      clients,
+      session.surveyor,
+      so: purpose,
+      timeout: timeout,
+      isRepair: isRepair
+    )
     restart.absentNodes = absent
     try await restart.run()
   }

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Values
+
+/// Finds the running pods that a restart of all workloads has not replaced.
+struct OldPods {
+  private enum Fate {
+    /// Its workload starts another one if it is deleted.
+    case replaceable
+    /// Its StatefulSet has a pod on a node that is down.
+    case stranded
+    case unowned
+  }
+
+  let clients: ClusterClients
+  let purpose: WorkloadRestart.Purpose
+  let absentNodes: Set<String>
+  let events: EventSink
+
+  /// Returns the UIDs of the StatefulSets with a pod on an absent node.
+  ///
+  /// They may have no pod to spare, and their controller starts none behind the missing one.
+  func strandedSets() async throws -> Set<String> {
+    guard !absentNodes.isEmpty else { return [] }
+    let owners: [String?] = try await clients.withAnyAPI { api in
+      try await api.list("/api/v1/pods") { pod -> String? in
+        let owner: JSONValue? = pod["metadata"]?["ownerReferences"]?[0]
+        let isAbsent: Bool = absentNodes.contains(pod["spec"]?["nodeName"]?.string ?? "")
+        return isAbsent && owner?["kind"]?.string == "StatefulSet" ? owner?["uid"]?.string : nil
+      }
+    }
+    return Set(owners.compactMap(\.self))
+  }
+
+  /// Warns about the pods from before `mark` that nothing would replace.
+  /// - Throws: `Failure` (`step`) if there are others.
+  func requireNone(before mark: String, stranded: Set<String>) async throws {
+    let old: [(title: String, fate: Fate)] = try await clients.withAnyAPI { api in
+      try await api.list("/api/v1/pods") { pod in
+        fate(of: pod, mark, stranded).map { (title: NodePod(pod).title, fate: $0) }
+      }.compactMap(\.self)
+    }
+    let advice: [(Fate, String)] = [
+      (.unowned, "restart them yourself"),
+      (.stranded, "restart their StatefulSets when the node that is down is back or removed"),
+    ]
+    for (fate, what) in advice {
+      let titles: [String] = old.filter { $0.fate == fate }.map(\.title)
+      guard !titles.isEmpty else { continue }
+      await events(
+        .note(
+          "warning: nothing restarts these \(titles.count) pods; if they use the API, \(what), "
+            + "because they do not \(purpose.rawValue) yet: "
+            + WorkloadRestart.list(titles, by: ", ")
+        )
+      )
+    }
+    let replaced: [String] = old.filter { $0.fate == .replaceable }.map(\.title)
+    guard !replaced.isEmpty else { return }
+    throw Failure(
+      .step,
+      "\(replaced.count) pods do not \(purpose.rawValue) yet, and would lose the API with the next step",
+      why: WorkloadRestart.list(replaced, by: "\n"),
+      remedy: "delete them with `kubectl delete pod`, and their workloads start new ones; then run "
+        + "the same command again: it continues, and restarts nothing twice"
+    )
+  }
+
+  /// Returns nil for a pod that is new, or does not run.
+  private func fate(of pod: JSONValue, _ mark: String, _ stranded: Set<String>) -> Fate? {
+    let metadata: JSONValue? = pod["metadata"]
+    guard pod["status"]?["phase"]?.string == "Running", metadata?["deletionTimestamp"] == nil,
+      !absentNodes.contains(pod["spec"]?["nodeName"]?.string ?? ""),
+      metadata?["annotations"]?[RestartedWorkload.annotation]?.string != mark,
+      metadata?["creationTimestamp"]?.string ?? "" < mark
+    else { return nil }
+    let owner: JSONValue? = (metadata?["ownerReferences"]?.array ?? [])
+      .first { $0["controller"]?.bool == true }
+    if stranded.contains(owner?["uid"]?.string ?? "") { return .stranded }
+    let isOwned: Bool = ["ReplicaSet", "DaemonSet", "StatefulSet"].contains(owner?["kind"]?.string)
+    return isOwned ? .replaceable : .unowned
+  }
+}

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Manifests
+import Values
+
+/// A Deployment, DaemonSet or StatefulSet, and how far its restart has come.
+struct RestartedWorkload: Sendable {
+  /// The annotation of restarted pods: when the restart began, and the CA or key that they get.
+  ///
+  /// On the workload itself, it says that the run cannot expect a complete rollout.
+  static let annotation: String = "kubewright/restarted"
+
+  let path: String
+  let uid: String
+  let kind: String
+  let namespace: String
+  /// `NAMESPACE/NAME`, as `--tolerate` takes it.
+  let name: String
+  let title: String
+  /// The annotation of itself, and that of its pods.
+  let mark: String?
+  let podMark: String?
+  /// Why it does not replace all pods by itself.
+  var obstacle: String?
+  /// Why its rollout is not complete.
+  let missing: String?
+  /// How many pods have its newest version, and how many are ready.
+  let updated: Int
+  let available: Int
+  let podLabels: [String: String]
+  /// Whether its rollout may stop a pod before the successor is ready.
+  let losesPods: Bool
+  private let usesHostNetwork: Bool
+  private let installsNetwork: Bool
+
+  var marks: [String] { [mark, podMark].compactMap(\.self) }
+  var description: String { "\(title) (\(missing ?? "complete"))" }
+
+  /// Reads an item of a list, which does not name its kind.
+  init(_ object: JSONValue, _ kind: String) {
+    let (metadata, spec) = (object["metadata"], object["spec"])
+    let own: String = metadata?["name"]?.string ?? ""
+    let template: JSONValue? = spec?["template"]
+    self.kind = kind
+    namespace = metadata?["namespace"]?.string ?? ""
+    name = TerminalText.escape("\(namespace)/\(own)")
+    path = "/apis/apps/v1/namespaces/\(namespace)/\(kind.lowercased())s/\(own)"
+    title = TerminalText.escape(APIObject.title(kind: kind, name: own, namespace: namespace))
+    uid = metadata?["uid"]?.string ?? ""
+    mark = metadata?["annotations"]?[Self.annotation]?.string
+    podMark = template?["metadata"]?["annotations"]?[Self.annotation]?.string
+    podLabels = (template?["metadata"]?["labels"]?.object ?? [:]).compactMapValues(\.string)
+    let rollout: Rollout? = Rollout(object.merging(["kind": .string(kind)]))
+    (missing, updated, available) = (
+      rollout?.missing, rollout?.updated ?? 0, rollout?.available ?? 0
+    )
+    let partition: Int = spec?["updateStrategy"]?["rollingUpdate"]?["partition"]?.integer ?? 0
+    obstacle =
+      spec?["paused"]?.bool == true
+      ? "paused" : rollout == nil ? "OnDelete" : partition > 0 ? "it has a partition" : nil
+    losesPods = kind != "Deployment" || Self.mayBeUnavailable(in: spec)
+    usesHostNetwork = template?["spec"]?["hostNetwork"]?.bool == true
+    installsNetwork =
+      kind == "DaemonSet"
+      && (template?["spec"]?["volumes"]?.array ?? []).contains {
+        ($0["hostPath"]?["path"]?.string ?? "").split(separator: "/").contains("cni")
+      }
+  }
+
+  /// Source: ResolveFenceposts in pkg/controller/deployment/util of Kubernetes.
+  private static func mayBeUnavailable(in deployment: JSONValue?) -> Bool {
+    guard let limits = deployment?["strategy"]?["rollingUpdate"] else { return true }
+    func hundredths(_ key: String) -> Int {
+      let percent: Int? = limits[key]?.string.flatMap { Int($0.dropLast()) }
+      let replicas: Int = min(deployment?["replicas"]?.integer ?? 1, 1_000_000)
+      return percent.map { min(max($0, 0), 100) * max(replicas, 0) }
+        ?? min(max(limits[key]?.integer ?? 0, 0), 1) * 100
+    }
+    return hundredths("maxUnavailable") >= 100 || hundredths("maxSurge") == 0
+  }
+
+  /// Returns the workloads that restart together, round by round: at most one of each namespace.
+  ///
+  /// The pod network comes first, with its operators before its agents, and then `kube-system`.
+  static func rounds(of all: [Self]) -> [[Self]] {
+    let networks: Set<String> = Set(all.filter(\.installsNetwork).map(\.namespace))
+    func tier(_ workload: Self) -> Int {
+      if workload.installsNetwork { return 1 }
+      if workload.usesHostNetwork, networks.contains(workload.namespace) { return 0 }
+      return workload.namespace == "kube-system" ? 2 : 3
+    }
+    return Dictionary(grouping: all, by: tier).sorted { $0.key < $1.key }.flatMap { _, members in
+      var (rounds, taken): ([[Self]], [String: Int]) = ([], [:])
+      for workload in members.sorted(by: { $0.path < $1.path }) {
+        let turn: Int = taken[workload.namespace, default: 0]
+        if turn == rounds.count { rounds.append([]) }
+        rounds[turn].append(workload)
+        taken[workload.namespace] = turn + 1
+      }
+      return rounds
+    }
+  }
+}
