@@ -15,6 +15,7 @@ enum LeafCheck {
     publicKey: Certificate.PublicKey,
     authority: Authority,
     signedHere: Bool,
+    minutes: Int,
     now: Date
   ) -> [String] {
     var faults: [String] = []
@@ -44,7 +45,22 @@ enum LeafCheck {
     } else if signedHere, renewal(of: facts) <= now {
       faults.append("it expires on \(facts.notAfter.ISO8601Format())")
     }
+    if faults.isEmpty, signedHere, !lasts(facts, minutes, under: authority) {
+      let time: String =
+        minutes.isMultiple(of: 60) ? "\(minutes / 60) h" : "\(minutes) min"
+      faults.append("its lifetime changes to \(time)")
+    }
     return faults
+  }
+
+  /// Whether a certificate has this lifetime, or as much of it as its CA allows.
+  private static func lasts(_ facts: CertificateFacts, _ minutes: Int, under authority: Authority)
+    -> Bool
+  {
+    let wanted: Date = facts.notBefore + Issuance.backdating + Double(minutes) * 60
+    let end: Date = min(wanted, authority.certificate.certificate.notValidAfter)
+    // Other signers do not backdate.
+    return abs(facts.notAfter.timeIntervalSince(end)) <= Issuance.backdating + 1
   }
 
   /// Returns when a third of the lifetime is left, so that a few runs of `up` a year are enough.

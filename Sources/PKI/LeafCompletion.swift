@@ -106,6 +106,7 @@ extension PKIRun {
           publicKey: key.publicKey,
           authority: authority,
           signedHere: authority.key != nil,
+          minutes: PKIProfile.minutes(of: request.name, cluster.pki),
           now: issuance.now()
         )
         if faults.isEmpty {

@@ -23,8 +23,8 @@ package struct PKIStore: Sendable {
   /// Creates missing keys and certificates, and reissues those that expire soon or no longer match.
   ///
   /// Nothing is written: a plan shows what `save` writes later. Existing keys stay, except those of
-  /// leaves that a former CA signed. The spec's algorithm and lifetimes apply only to new keys and
-  /// certificates. Certificates that an external CA has to sign are placeholders.
+  /// leaves that a former CA signed. The spec's algorithm applies only to new keys, and its lifetime
+  /// of CAs to new ones. Certificates that an external CA has to sign are placeholders.
   /// - Throws: `Failure` (`state`) if a file is damaged or a CA is not valid.
   package func draft(cluster: ClusterSpec) async throws -> PKIOutcome {
     var run = PKIRun(cluster: cluster, files: files, issuance: issuance)

@@ -24,6 +24,26 @@ struct LifetimeTests {
     }
   }
 
+  /// The CA ends after 87600 hours.
+  @Test(arguments: [
+    (8760, 43_800, true), (43_800, 8760, true), (8760, 8760, false), (87_600, 87_600, false),
+  ])
+  func anotherLifetimeCountsAtOnce(old: Int, new: Int, isIssued: Bool) async throws {
+    var cluster = ClusterSpec.sample()
+    let folder = try Scratch()
+    func leaves(_ hours: Int, day: Double) async throws -> [LeafName: Credential] {
+      cluster.pki.hostHours = hours
+      return try await PKIStore(directory: folder.store, issuance: .at(newYear + day * 86_400))
+        .ensure(cluster: cluster).bundle.leaves
+    }
+    _ = try await leaves(24, day: 0)
+    let (before, after) = try await (leaves(old, day: 2), leaves(new, day: 3))
+    for (name, credential) in after {
+      #expect((credential != before[name]) == (isIssued && name != .admin), "\(name)")
+    }
+    #expect(try await leaves(new, day: 4) == after)
+  }
+
   @Test(arguments: [
     (100.0, true, false), (300, true, true), (730, true, true), (730, false, false),
   ])
