@@ -106,6 +106,30 @@ struct ReviewTests {
     #expect(Agreement.nothing.news(in: Self.plan(["/routes": "1"]), after: [first]).isEmpty != asks)
   }
 
+  @Test(
+    arguments: [
+      (true, true, [], false), (false, true, [], true), (true, false, [], true),
+      (true, true, ["h"], true),
+    ] as [(Bool, Bool, [String], Bool)]
+  )
+  func aSavedPlanGoesOnAfterAHostHasLeft(
+    continues: Bool,
+    hasLeft: Bool,
+    skipped: [String],
+    stops: Bool
+  ) throws {
+    var (first, rest) = (Self.plan([:]), Self.plan(["/routes": "1"]))
+    Addition.reset.add(to: &first)
+    first.skippedHosts = skipped
+    if !hasLeft { Addition.reset.add(to: &rest) }
+    let file = try JSONEncoder().encode(SavedPlan(first, again: first, spec: Digest(of: "spec")))
+    let saved = try JSONDecoder().decode(SavedPlan.self, from: file)
+    let agreement = continues ? saved.continuedAgreement : saved.agreement
+    #expect(agreement.news(in: rest).isEmpty != stops)
+    Addition.deletion.add(to: &rest)
+    #expect(agreement.news(in: rest).contains { $0.contains("secret/a") })
+  }
+
   @Test func everyFormEndsWithTheLosses() throws {
     var plan = Self.plan(["/a": "1"])
     try plan.requireNoLosses()

@@ -42,7 +42,7 @@ package actor Approval {
     allowsLosses: Bool = true,
     show: @escaping @Sendable (ClusterPlan) async -> Void
   ) {
-    agreement = saved.plan.agreement
+    agreement = saved.agreement
     files = saved.contents
     self.allowsLosses = allowsLosses
     source = .file(saved)

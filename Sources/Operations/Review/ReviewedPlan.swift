@@ -7,7 +7,7 @@ import Values
 
 /// A saved plan that is known to be for the spec and the files of a session.
 package struct ReviewedPlan: Sendable {
-  let plan: SavedPlan
+  let agreement: Agreement
   private let file: String
   let contents: NamedContents
 
@@ -15,8 +15,11 @@ package struct ReviewedPlan: Sendable {
   /// - Throws: `Failure` (`state`) if `plan`, which `file` holds, was made from other input.
   package init(_ plan: SavedPlan, from file: String, for session: ClusterSession) async throws {
     let cluster = session.cluster
-    (self.plan, self.file) = (plan, file)
+    self.file = file
     contents = try await NamedContents(of: session.cluster)
+    let record: StateRecord = try session.state.read()
+    let continues: Bool = record.unfinishedRun != nil && record.agreedSpec == session.specText
+    agreement = continues ? plan.continuedAgreement : plan.agreement
     guard plan.cluster == cluster.name else {
       throw refusal(
         "the plan is for the cluster \(TerminalText.escape(plan.cluster)), not for \(cluster.name)"
@@ -43,7 +46,7 @@ package struct ReviewedPlan: Sendable {
       )
     }
     // A plan does not show which secret it replaces.
-    if let applied = try session.state.read().agreedFiles,
+    if let applied = record.agreedFiles,
       applied.hidden(by: key) != plan.formerFiles?.hidden(by: key),
       try !contents.matches(applied, key: key)
     {

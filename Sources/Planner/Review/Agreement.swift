@@ -12,6 +12,9 @@ package struct Agreement: Sendable, Equatable {
   /// The kinds of effect that the user has agreed to without a list.
   private(set) var blanket: Set<Effect.Kind> = []
 
+  /// The hosts that the plan of an interrupted run has left out; nil if no such run goes on.
+  var interruptedWithout: Set<String>?
+
   package static let nothing = Self()
 
   /// The agreement to a rotation or a restore, whose plans can be made only on its way.
@@ -25,10 +28,15 @@ package struct Agreement: Sendable, Equatable {
   ///
   /// The run has applied the plans `earlier`.
   package func news(in plan: ClusterPlan, after earlier: [ClusterPlan] = []) -> [String] {
-    let announced = earlier.last?.next.announced ?? []
+    let all: [String: Effect] = Dictionary(plan.effects.map { ($0.name, $0) }) { $1 }
+    // Once a host has left, an interrupted run is at the plan that would have followed.
+    let hasLeft: Bool =
+      interruptedWithout != nil
+      && items.keys.contains { $0.hasPrefix(Effect.hostPrefix) && all[$0] == nil }
+    let announced = (earlier.last?.next ?? (hasLeft ? .afterDepartures : .done)).announced
     // No plan has shown the changes that were left out.
-    let unseen = Set(earlier.last.map { $0.skippedHosts + $0.postponedMembers } ?? [])
-    let effects = Dictionary(plan.effects.map { ($0.name, $0) }) { $1 }.values.filter { effect in
+    let unseen = earlier.last.map { Set($0.unseenHosts) } ?? interruptedWithout ?? []
+    let effects = all.values.filter { effect in
       !blanket.contains(effect.kind)
         && (!announced.contains(effect.kind) || effect.host.map(unseen.contains) == true)
     }
@@ -52,6 +60,10 @@ package struct Agreement: Sendable, Equatable {
     if agreed.summary != now.summary { return changed }
     return agreed.diff == now.diff ? nil : "changed: \(name)  other contents"
   }
+}
+
+extension ClusterPlan {
+  var unseenHosts: [String] { skippedHosts + postponedMembers }
 }
 
 extension ClusterPlan.Next {

@@ -29,6 +29,9 @@ package struct Effect: Sendable, Equatable {
     var text: String { action + (summary.map { ": \($0)" } ?? "") }
   }
 
+  /// Begins the name of a host's removal.
+  static let hostPrefix: String = "host "
+
   let kind: Kind
   /// The same in every plan that has this effect.
   let name: String
@@ -59,7 +62,7 @@ extension ClusterPlan {
     }
     // It names a time, so a saved plan does not count again after a newer spec.
     if let rollback { effects.append(Effect(.workload, "go back", rollback)) }
-    effects += leaving.map { Effect(.disruption, "remove", "host \($0.host)") }
+    effects += leaving.map { Effect(.disruption, "remove", Effect.hostPrefix + $0.host) }
     // Each member's removal is an effect already, and their number rises while one is replaced.
     effects += losses.filter { $0.kind != .fewerMembers }.map {
       Effect(.consequence, $0.verb, "data of \($0.name)")

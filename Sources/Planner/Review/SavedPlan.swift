@@ -34,6 +34,8 @@ package struct SavedPlan: Sendable, Equatable, Codable {
   package let files: Seal?
   /// The files that were applied last when it was saved.
   package var formerFiles: Seal?
+  /// The hosts whose changes it does not show; nil if there are none.
+  private let unseenHosts: [String]?
   /// What happens to each thing, by its name.
   private var items: [String: Effect.Item]
 
@@ -43,6 +45,7 @@ package struct SavedPlan: Sendable, Equatable, Codable {
     first.add(plan)
     second.add(again)
     (cluster, self.spec, self.files, items) = (plan.cluster, spec, files, first.items)
+    unseenHosts = plan.unseenHosts.isEmpty ? nil : plan.unseenHosts.sorted()
     for (name, item) in items where second.items[name] != item {
       items[name] = Effect.Item(action: item.action)
     }
@@ -52,6 +55,13 @@ package struct SavedPlan: Sendable, Equatable, Codable {
   package var agreement: Agreement {
     guard format < 2 else { return Agreement(items: items) }
     return Agreement(items: items.mapValues(Self.converted), blanket: [.consequence])
+  }
+
+  /// The agreement if a run of this spec was interrupted.
+  package var continuedAgreement: Agreement {
+    var continued: Agreement = agreement
+    continued.interruptedWithout = Set(unseenHosts ?? [])
+    return continued
   }
 
   /// Format 1 names a file's contents twice: in `diff`, and at the start of `summary`.
