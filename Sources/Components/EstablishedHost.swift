@@ -2,7 +2,7 @@
 
 package import Resources
 package import Spec
-import Values
+package import Values
 
 /// What the pods and the data of a running host depend on, so that the spec cannot change it.
 package struct EstablishedHost: Sendable, Equatable {
@@ -17,6 +17,12 @@ package struct EstablishedHost: Sendable, Equatable {
   package var etcdFolder: String?
   /// The name of its node; nil if the kubelet's unit was not read.
   package var nodeName: String?
+  /// The path of the kubelet's configuration, which depends on the profile.
+  package var kubeletConfig: String?
+  /// CRI-O's storage driver; nil if its configuration was not read.
+  package var storageDriver: String?
+  /// The pod network in kube-proxy's configuration; nil if that was not read.
+  package var podCIDRs: PerFamily<CIDR>?
 
   /// Prints the releases of a host's programs, and its addresses for services.
   package static let installationScript = Shell.library(PackageResources.installation_sh) + "\n"
@@ -49,6 +55,17 @@ package struct EstablishedHost: Sendable, Equatable {
     backend = content(Flannel.settings).flatMap(Flannel.backend)
     domain = content(Layout.kubeletConfig).flatMap(KubeletConfiguration.domain)
     nodeName = content("\(UnitFile.directory)/kubelet.service").flatMap(Self.nodeName)
+    kubeletConfig = path(File.kind, Layout.kubeletConfig)
+    storageDriver =
+      [CRIOConfiguration.dropIn, CRIOConfiguration.mainFile].lazy.compactMap(content)
+      .compactMap { Self.value(after: "storage_driver =", in: $0) }.first
+    podCIDRs = content(Layout.proxyConfig).flatMap { Self.value(after: "clusterCIDR:", in: $0) }
+      .flatMap { PerFamily(text: $0) }
+  }
+
+  private static func value(after key: String, in file: [UInt8]) -> String? {
+    String(decoding: file, as: UTF8.self).split(separator: "\n").first { $0.hasPrefix(key) }
+      .map { $0.dropFirst(key.count).filter { !" \"'".contains($0) } }
   }
 
   /// Reads the name in a unit that Kubewright wrote; those of adopted hosts may have variables.

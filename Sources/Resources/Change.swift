@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Values
+
 /// A change of one resource.
 package struct Change: Sendable, Equatable, Encodable {
   package enum Action: String, Sendable, Encodable {
@@ -30,6 +32,8 @@ package struct Change: Sendable, Equatable, Encodable {
   /// How the contents change, unless they are secret.
   package var contents: ContentChange?
   package var reason: String
+  /// The state with which a service would not start after this change.
+  package var staleState: StaleState?
 
   /// A unified diff of the contents, if they are text without secrets.
   package var diff: String? { contents?.diff }
@@ -51,6 +55,22 @@ package struct Change: Sendable, Equatable, Encodable {
   private enum CodingKeys: String, CodingKey {
     case id, action, summary, reason
     case contents = "diff"
+  }
+}
+
+/// Files that a service has written for its former settings, and writes again if they are missing.
+package struct StaleState: Sendable, Equatable {
+  let unit: String
+  let files: [String]
+
+  package init(of unit: String, files: [String]) { (self.unit, self.files) = (unit, files) }
+
+  /// The statements that come before the change.
+  ///
+  /// After an interruption, the host has either no such files or its former settings, which the
+  /// next run finds again.
+  var removal: String {
+    "systemctl stop \(Shell.quote(unit)) && rm -f \(Shell.command(files)) && sync || return 1\n"
   }
 }
 

@@ -137,13 +137,6 @@ import Values
     let refusal = "network.cni.backend \(new.rawValue) is not the cluster's backend"
     let isRefused = old != new && [old, new].contains(.wireguard)
     #expect(faults.map(\.what) == (isRefused ? [refusal] : []))
-    guard !isRefused else { return }
-    var survey = Survey(cluster)
-    survey.hosts = [HostState(host: "a", desired: [], observed: observed, changes: [])]
-    survey.manifests["a"] = ids.map { ManifestEntry(id: $0) }
-    let harm = old == .vxlan ? "8472/udp" : "MTU"
-    let warnings = EstablishedChecks.backendWarnings(survey)
-    #expect(warnings.map { $0.contains(harm) } == (old == new ? [] : [true]))
   }
 
   @Test func anotherDomainIsRefused() {

@@ -50,7 +50,7 @@ struct ArchiveTests {
     }
 
     _ = try await sandbox.run("rm /opt/demo/bin/shim")
-    #expect(try await sandbox.converge(old).map(\.action) == [.update])
+    #expect(try await sandbox.converge(old).map(\.action) == [.create])
     #expect(sandbox.text(of: "/opt/demo/old") == "old\n")
 
     try await sandbox.converge(Self.pack("new", in: sandbox))

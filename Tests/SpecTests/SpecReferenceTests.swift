@@ -50,7 +50,7 @@ struct SpecReferenceTests {
 
   @Test func everyRowHasItsColumns() {
     let rows = Self.page.split(separator: "\n").filter { $0.hasPrefix("|") }
-    #expect(rows.filter { $0.count(where: { $0 == "|" }) != 5 } == [])
+    #expect(rows.filter { $0.count(where: { $0 == "|" }) != 6 } == [])
   }
 
   @Test func sentencesEnd() {

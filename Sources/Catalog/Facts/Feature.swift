@@ -8,6 +8,8 @@ package enum Feature: String, Sendable, CaseIterable {
   case anonymousPaths
   /// The API server accepts the tokens of several OIDC issuers.
   case severalIssuers
+  /// The API server accepts the tokens of service accounts from several issuers.
+  case severalTokenIssuers
   /// PodSecurityPolicy objects are served.
   case podSecurityPolicy
   /// RuntimeClass objects are served without a CRD.

@@ -147,11 +147,14 @@ package enum APIServer: Component {
   }
 
   private static func tokens(_ context: HostContext) -> [Flag] {
-    let bound: [Flag] = [
-      .set("service-account-issuer", context.cluster.tokenIssuer),
-      .set("service-account-signing-key-file", "\(Layout.pki)/sa.key"),
-      .ifKnown("service-account-extend-token-expiration", "false"),
-    ]
+    let issuers: [Flag] = context.cluster.tokenIssuers.map {
+      .repeated("service-account-issuer", $0)
+    }
+    let bound: [Flag] =
+      issuers + [
+        .set("service-account-signing-key-file", "\(Layout.pki)/sa.key"),
+        .ifKnown("service-account-extend-token-expiration", "false"),
+      ]
     let always: [Flag] = [
       .set("service-account-key-file", tokenKeysPath),
       .set("service-account-lookup", "true"),

@@ -7,7 +7,9 @@ import Values
 ///
 /// The API server picks node ports at random, and gives each to one service only. So a service holds
 /// them that kube-proxy ignores.
-enum ReservedNodePorts {
+package enum ReservedNodePorts {
+  package static let name: String = "kubewright-reserved-ports"
+
   static func objects(_ cluster: ClusterSpec) -> [ClusterObject] {
     let ports = cluster.reservedNodePorts.map { port -> JSONValue in
       [
@@ -16,7 +18,6 @@ enum ReservedNodePorts {
       ]
     }
     guard !ports.isEmpty else { return [] }
-    let name = "kubewright-reserved-ports"
     let collection = "/api/v1/namespaces/kube-system/services"
     let service: JSONValue = [
       "apiVersion": "v1", "kind": "Service",

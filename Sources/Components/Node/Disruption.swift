@@ -20,6 +20,10 @@ package enum Disruption: Sendable {
   case runtimeMinor
   /// The project's containerd takes the place of the host's.
   case runtimeSource
+  /// The kubelet assigns CPUs, memory or cgroups to pods in another way.
+  case resourceManagers
+  /// The programs of a sandbox are replaced or removed.
+  case sandbox
   /// The host stops being a node.
   case lostRole
 
@@ -34,10 +38,15 @@ package enum Disruption: Sendable {
 
 extension Change {
   package var disruptions: [Disruption] {
+    (staleState == nil ? [] : [.resourceManagers]) + ofResource
+  }
+
+  private var ofResource: [Disruption] {
     switch (id.kind, action) {
     case (Binary.kind, .update) where id.name.hasSuffix("/\(Kubelet.name)"): [.kubeletRelease]
     case (Package.kind, .update) where id.name == CRIO.packageName: [.runtimeMinor]
     case (Binary.kind, .create) where id == ProjectContainerd.daemon: [.runtimeSource]
+    case (UnpackedArchive.kind, .update), (UnpackedArchive.kind, .remove): [.sandbox]
     case (Unit.kind, .remove) where id.name == "\(Kubelet.name).service": [.lostRole]
     case (File.kind, .update) where id.name.hasSuffix("/kubelet/config.yaml"):
       Disruption.kubeletFields.filter { contents?.changes($0.name, default: $0.default) == true }

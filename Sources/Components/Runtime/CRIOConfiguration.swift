@@ -18,9 +18,11 @@ struct CRIOConfiguration {
 
   /// Returns the path of a drop-in file if CRI-O reads them, and else of the main file.
   static func path(at minor: Minor) -> String {
-    Catalog.standard.has(.crioDropIns, at: minor)
-      ? "/etc/crio/crio.conf.d/50-kubewright.conf" : "/etc/crio/crio.conf"
+    Catalog.standard.has(.crioDropIns, at: minor) ? dropIn : mainFile
   }
+
+  static let dropIn: String = "/etc/crio/crio.conf.d/50-kubewright.conf"
+  static let mainFile: String = "/etc/crio/crio.conf"
 
   /// - Throws: `Failure` (`internalError`) for a key that the minor lacks.
   func text() throws -> String {

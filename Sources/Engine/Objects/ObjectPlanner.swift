@@ -245,6 +245,7 @@ package struct ObjectPlanner: Sendable {
   func desired(_ releases: [Release], _ api: KubernetesAPI?, at minor: Minor? = nil)
     async throws -> DesiredObjects
   {
+    async let networks = serviceNetworks(api)
     let hasForeignDNS = try await findsForeignDNS(api)
     // Our own DNS stays beside another: somebody may have made its service again, without our
     // label.
@@ -253,7 +254,7 @@ package struct ObjectPlanner: Sendable {
     if mayHaveOtherNodes, let api { keeping = try await api.nodesWithRights() }
     let wanted = try wanted(hasForeignDNS: hasForeignDNS, keeping: keeping)
     return DesiredObjects(
-      own: wanted[.objects] ?? [],
+      own: try await (wanted[.objects] ?? []) + networks,
       order: try ChartOrder(addons == nil ? [] : releases, beside: wanted[.addons] ?? []),
       pruning: addons == nil || manifests == nil
         ? .none : .now(except: others, charts: releases),
@@ -294,6 +295,14 @@ package struct ObjectPlanner: Sendable {
     return (services ?? []).contains { service in
       service["spec"]?["clusterIP"]?.string == address
         && service["metadata"]?["labels"]?[ApplySet.memberLabel] == nil
+    }
+  }
+
+  private func serviceNetworks(_ api: KubernetesAPI?) async throws -> [APIObject] {
+    guard let api, addons != nil else { return [] }
+    let first: [CIDR] = ServiceNetwork.networks(of: try await api.get(ServiceNetwork.defaultPath))
+    return ServiceNetwork.objects(cluster, beside: first).map {
+      APIObject($0.content, reason: $0.reason).asMember
     }
   }
 

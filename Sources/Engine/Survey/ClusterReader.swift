@@ -83,12 +83,14 @@ struct ClusterReader {
       let found = try await withServer(on: host.name) { api in
         async let service = api.get("/api/v1/namespaces/default/services/kubernetes")
         async let servers = api.serverAddresses()
+        async let networks = api.get(ServiceNetwork.defaultPath)
         var running = RunningCluster()
         running.answeringServer = host.name
         running.nodes = try await api.nodes().map(RunningCluster.Node.init)
         running.apiService = try await service?["spec"]?["clusterIP"]?.string.flatMap(
           IPAddress.init
         )
+        running.serviceNetworks = ServiceNetwork.networks(of: try await networks)
         running.apiServers = try await servers
         return running
       }

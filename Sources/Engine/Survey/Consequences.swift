@@ -25,6 +25,13 @@ struct Consequences {
     }
     try await addRemovedAPIs(to: &survey)
     try await addPolicies(to: &survey)
+    guard ServerChanges(survey).shrinksRanges else { return }
+    let services = try await unlessDown {
+      try await clients.withAnyAPI {
+        try await $0.list("/api/v1/services", ServerChanges.Service.init)
+      }
+    }
+    survey.services = services ?? []
   }
 
   /// Adds what `reset` does to pods and volumes; it also works without the API.

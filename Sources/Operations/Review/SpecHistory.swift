@@ -46,14 +46,20 @@ struct SpecHistory {
     try session.state.update { $0.agreedFiles = seal }
   }
 
-  /// Returns `plan`, with warnings if an address changes, or if a newer spec was applied before.
+  /// Returns `plan`, with warnings about new addresses, deferred changes, and a spec that is older.
   func warning(in plan: ClusterPlan) throws -> ClusterPlan {
     var plan = plan
     plan.warnings.insert(contentsOf: session.addresses.warnings, at: 0)
     let record = try session.state.read()
-    guard record.agreedSpec != session.specText,
-      let warning = current.warning(of: plan, in: record.replacedSpecs ?? [])
-    else { return plan }
+    guard record.agreedSpec != session.specText else { return plan }
+    if !plan.isFirst, let text = record.agreedSpec,
+      let before = SpecReader.read(text: text, file: "").unchecked
+    {
+      plan.warnings += DeferredChanges.warnings(from: before, to: session.cluster)
+    }
+    guard let warning = current.warning(of: plan, in: record.replacedSpecs ?? []) else {
+      return plan
+    }
     plan.warnings.insert(warning, at: 0)
     plan.rollback = warning
     return plan

@@ -80,6 +80,31 @@ extension HostState {
     )
     self.init(host: host, desired: wanted, observed: observed, changes: changes)
     removals = files.removals
+    markStaleKubeletState()
+  }
+
+  /// Returns what a file has on the host, and what it should have; nil if either is unknown.
+  func contents(of usualPath: String) -> (id: ResourceID, old: [UInt8], new: [UInt8])? {
+    for item in desired {
+      guard case .file(let file) = item.resource, file.path.hasSuffix(usualPath),
+        let found = observed[file.id]
+      else { continue }
+      // Contents are read only if they differ.
+      let isSame: Bool = found.attributes["sha256"] == file.digest.hex
+      return (isSame ? file.bytes : found.content).map { (file.id, $0, file.bytes) }
+    }
+    return nil
+  }
+
+  private mutating func markStaleKubeletState() {
+    guard let config = contents(of: ResourceManagers.configuration),
+      let unit = contents(of: "/system/\(Planner.kubeletUnit.name)"),
+      let first = changes.firstIndex(where: { $0.id == config.id || $0.id == unit.id }),
+      let former = ResourceManagers(config: config.old, unit: unit.old),
+      former != ResourceManagers(config: config.new, unit: unit.new)
+    else { return }
+    changes[first].staleState = ResourceManagers.state
+    changes[first].summary += "; the kubelet forgets which CPUs and memory its pods have"
   }
 
   /// Whether an API server runs on the host, as a service or still as a static pod of kubeadm.

@@ -32,6 +32,7 @@ struct ServiceFiles {
     _ manifest: [ManifestEntry]
   ) {
     (self.desired, self.observed) = (desired, observed)
+    stageSandboxes()
     stageChanges()
     let wanted = Set(desired.map(\.resource.id))
     // A path that another resource takes must be free before.
@@ -54,6 +55,17 @@ struct ServiceFiles {
     }
   }
 
+  /// Another release of a sandbox comes with a restart of the kubelet, and so one node after the other.
+  private mutating func stageSandboxes() {
+    guard let kubelet = services.first(where: { $0.unit.id == Planner.kubeletUnit }) else { return }
+    var unit: Unit = kubelet.unit
+    for case .unpacked(let archive) in desired.map(\.resource)
+    where archive.replaces(observed[archive.id]) {
+      unit.otherFiles.append(archive.id)
+    }
+    desired[kubelet.index].resource = .unit(unit)
+  }
+
   private mutating func stageChanges() {
     for file in Set(services.flatMap(\.unit.otherFiles)) {
       // Also a service that this run adds needs the file when it starts.
@@ -69,6 +81,8 @@ struct ServiceFiles {
 
   private mutating func stageRemovals(_ ids: [ResourceID]) {
     let files = ids.filter { [File.kind, Link.kind].contains($0.kind) }
+    // Pods need their sandbox until the drain.
+    for id in ids where id.kind == UnpackedArchive.kind { removals[id] = .notBefore(.workers) }
     guard !files.isEmpty else { return }
     let present = FileReaders(desired.map(\.resource))
     let former = FileReaders(desired.map(\.resource), former: observed)

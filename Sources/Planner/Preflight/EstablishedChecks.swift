@@ -161,29 +161,13 @@ package enum EstablishedChecks {
       let former = established(host, in: survey)
       let wanted = EstablishedHost(host.desired.map(\.resource.id))
       return faults(of: host.host, in: survey.cluster, from: former, to: wanted)
+        + NodeChanges(host: host, former: former, wanted: wanted, cluster: survey.cluster).faults
         + (survey.eks.map { EKSChecks.faults(of: host, in: $0, isNode: former.engine != nil) } ?? [])
     }.distinct
   }
 
   private static func established(_ host: HostState, in survey: Survey) -> EstablishedHost {
     EstablishedHost((survey.manifests[host.host] ?? []).map(\.id), observed: host.observed)
-  }
-
-  /// Returns what a change between `vxlan` and `host-gw` does to pods.
-  ///
-  /// Each replaces the other's route to a node, once that node has the same backend.
-  /// Source: flannel v0.27.4, pkg/backend/route_network.go and vxlan/vxlan_network.go.
-  package static func backendWarnings(_ survey: Survey) -> [String] {
-    let wanted = survey.cluster.network.flannelBackend
-    let backends = survey.hosts.compactMap { established($0, in: survey).backend }
-    guard let former = backends.first(where: { $0 != wanted }) else { return [] }
-    let rest = former == .vxlan ? "the tunnel listens on 8472/udp" : "pods have too large an MTU"
-    return [
-      """
-      pods on different nodes may not reach each other until all nodes use \(wanted.rawValue); \
-      after that, \(rest) until you run `kubewright reboot`
-      """
-    ]
   }
 
   /// Returns the changes in the spec that would break the running cluster.

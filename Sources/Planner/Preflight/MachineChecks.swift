@@ -20,8 +20,7 @@ package enum MachineChecks {
       ].compactMap { $0(cluster, facts) } + HostConflicts(cluster: cluster, facts: facts).warnings
       + DiscardedSettings.warnings(of: survey.hosts, facts: facts, manifests: survey.manifests)
       + HandlerFiles(survey.hosts).warnings
-    return ofHosts + EstablishedChecks.backendWarnings(survey)
-      + DecryptedFiles.warnings(of: survey.hosts)
+    return ofHosts + DecryptedFiles.warnings(of: survey.hosts)
       + PackageChecks.warnings(of: survey.hosts, facts: facts)
   }
 

@@ -47,6 +47,8 @@ package struct RunningCluster: Sendable, Equatable {
   package var etcd: [String: KubernetesVersion]
   /// The address of the service `kubernetes`, the first of the service network.
   package var apiService: IPAddress?
+  /// The networks of the ServiceCIDR `kubernetes`; none before Kubernetes 1.33.
+  package var serviceNetworks: [CIDR] = []
   /// The addresses of all API servers that run for the cluster.
   package var apiServers: [IPAddress]
   /// The nodes in the API; nil if no API server answered.

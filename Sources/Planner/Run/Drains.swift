@@ -27,7 +27,8 @@ package struct Drains {
   private func need(of plan: HostPlan, at release: KubernetesVersion) -> DrainChoice.Need? {
     let reasons: [(Disruption, Drain.Reason)] = [
       (.lostRole, .lostRole), (.podLimit, .restart), (.cgroupDriver, .restart),
-      (.runtimeSource, .restart), (.kubeletRelease, .upgrade(release.minor)),
+      (.runtimeSource, .restart), (.resourceManagers, .restart), (.sandbox, .restart),
+      (.kubeletRelease, .upgrade(release.minor)),
     ]
     let disruptions = plan.disruptions
     return reasons.first { disruptions.contains($0.0) }.map {

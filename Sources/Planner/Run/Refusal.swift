@@ -110,6 +110,7 @@ package struct Refusal: Sendable {
     Self(.resources, [.restore]) { $0.staticPodFaults },
     Self(.laterUpgrade, changing) { PackageChecks.expiredKeyFaults(of: $0.hosts) },
     Self(.laterUpgrade, changing, PackageChecks.deadRepositoryFaults),
+    Self(.plan, [.up]) { ServerChanges($0).faults },
     Self(.plan, [.renew], Renewal.unfinishedRun),
     Self(changing) { survey, plan in try survey.etcd?.requireStart(in: plan) },
     Self([.recover], ofPlan: Recovery.requireOnlyCredentials),

@@ -120,6 +120,8 @@ package struct Survey: Sendable {
   package var strandedVolumes: [Loss] = []
   /// How many pods a drain would move, by node name.
   package var movingPods: [String: Int] = [:]
+  /// The services in the API, if the spec takes addresses or node ports away.
+  package var services: [ServerChanges.Service] = []
   /// What the API tells about the consequences for pods and clients.
   package var warnings: [String] = []
 

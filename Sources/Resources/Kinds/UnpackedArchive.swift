@@ -33,6 +33,11 @@ package struct UnpackedArchive: Sendable, Equatable {
     self.reason = reason
   }
 
+  /// Whether the folder has the files of another archive.
+  package func replaces(_ observed: Observation?) -> Bool {
+    observed?["stamp"].map { $0 != digest.hex } ?? false
+  }
+
   /// Whether somebody else has put something at the folder's path.
   package static func isForeign(_ observed: Observation) -> Bool {
     observed.exists && observed["stamp"] == nil
@@ -55,9 +60,10 @@ extension UnpackedArchive: HostResource {
   }
 
   package func change(from observed: Observation, in context: PlanContext) -> Change? {
-    guard let stamp = observed["stamp"] else { return change(.create, "unpack \(archive)") }
-    guard stamp == digest.hex else { return change(.update, "another release") }
-    return observed["value"] == nil ? nil : change(.update, "unpack again: a program is missing")
+    guard observed["stamp"] != nil else { return change(.create, "unpack \(archive)") }
+    if replaces(observed) { return change(.update, "another release") }
+    // An update would drain the node, and pods cannot end without their programs.
+    return observed["value"] == nil ? nil : change(.create, "unpack again: a program is missing")
   }
 
   package func converge(_ change: Change, in context: ApplyContext) -> String {

@@ -14,7 +14,7 @@ struct HostsFrom: Sendable {
   static let form = Form<HostsFrom>.record(start: HostsFrom(), fields)
 
   private static let fields: [Field<HostsFrom>] = [
-    .required("file", \.file, .path("a JSON file", example: "hosts.json")) {
+    .required("file", \.file, .path("a JSON file", example: "hosts.json"), change: .applied) {
       "A list of hosts in JSON, or what `terraform output -json` or `ansible-inventory --list` "
         + "prints; relative to this file."
     },
@@ -22,7 +22,8 @@ struct HostsFrom: Sendable {
       "groups",
       \.groups,
       .distinct(inventoryGroup, minimum: 1),
-      absent: "the names in `spec.groups`"
+      absent: "the names in `spec.groups`",
+      change: .applied
     ) {
       "The groups of an Ansible inventory whose hosts belong to the cluster. A host gets the keys "
         + "of the first one that has it and is in `spec.groups`."

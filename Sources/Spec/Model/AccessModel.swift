@@ -16,7 +16,8 @@ enum AccessModel {
       guard let bare, IPAddress(bare) != nil else { return nil }
       throw Misfit("give only the address", suggestion: bare)
     },
-    absent: "kubeconfigs name the endpoint, or the first control-plane host"
+    absent: "kubeconfigs name the endpoint, or the first control-plane host",
+    change: .keptByKubeconfigs
   ) {
     "A free address in the subnet of the control-plane hosts, for kubeconfigs. keepalived keeps "
       + "it on a host whose API server is ready. For a load balancer, set `endpoint` instead."
@@ -27,7 +28,8 @@ enum AccessModel {
     \.controlPlane.oidc,
     .oneOrList(of: .record(start: OIDCSpec(), provider)),
     none: [],
-    absent: "people log in with certificates"
+    absent: "people log in with certificates",
+    change: .applied
   ) { "An OpenID Connect provider with which people log in, or a list of them." }
 
   static let requestSigner: Field<ClusterSpec> = .defaulted(
@@ -39,7 +41,8 @@ enum AccessModel {
       case .controllerManager:
         "The cluster signs them at once. Every control-plane host gets the key of the cluster's CA."
       }
-    }
+    },
+    change: .applied
   ) { "Who signs the certificate signing requests that somebody has approved." }
 
   static let componentMetrics: Field<ClusterSpec> = .optional(
@@ -48,43 +51,55 @@ enum AccessModel {
     .record(
       start: ComponentMetricsSpec(),
       [
-        .defaulted("release", \.release, .label) {
+        .defaulted("release", \.release, .label, change: .applied) {
           "The name of your Helm release of kube-prometheus-stack."
         }
       ]
     ),
-    absent: "only the host itself can read these metrics"
+    absent: "only the host itself can read these metrics",
+    change: .applied
   ) {
     "Lets Prometheus in the cluster find and read the metrics of etcd, the scheduler, the "
       + "controller manager and kube-proxy."
   }
 
   private static let provider: [Field<OIDCSpec>] = [
-    .required("issuerURL", \.issuerURL, .issuerURL) {
+    .required("issuerURL", \.issuerURL, .issuerURL, change: .applied) {
       "The provider's URL, exactly as in the claim `iss` of its tokens."
     },
-    .required("clientID", \.clientID, .visible("a client's ID", example: "kubernetes")) {
+    .required(
+      "clientID",
+      \.clientID,
+      .visible("a client's ID", example: "kubernetes"),
+      change: .applied
+    ) {
       "The client for which the tokens are issued."
     },
     .optional(
       "caFile",
       \.caFile,
       .path("a file", example: "oidc-ca.crt"),
-      absent: "the certificate authorities that the hosts trust"
+      absent: "the certificate authorities that the hosts trust",
+      change: .applied
     ) { "The provider's certificate authority: a file in PEM, relative to this file." },
-    .defaulted("usernameClaim", \.usernameClaim, .claim) { "The claim with the user's name." },
-    .defaulted("usernamePrefix", \.usernamePrefix, .prefix) {
+    .defaulted("usernameClaim", \.usernameClaim, .claim, change: .applied) {
+      "The claim with the user's name."
+    },
+    .defaulted("usernamePrefix", \.usernamePrefix, .prefix, change: .applied) {
       "Text in front of each user's name; `\"\"` for none."
     },
-    .defaulted("groupsClaim", \.groupsClaim, .claim) { "The claim with the user's groups." },
-    .defaulted("groupsPrefix", \.groupsPrefix, .prefix) {
+    .defaulted("groupsClaim", \.groupsClaim, .claim, change: .applied) {
+      "The claim with the user's groups."
+    },
+    .defaulted("groupsPrefix", \.groupsPrefix, .prefix, change: .applied) {
       "Text in front of each group's name. With `\"\"`, the provider can name any group, also "
         + "`system:masters`."
     },
     .defaulted(
       "requiredClaims",
       \.requiredClaims,
-      .map(keys: .claim, values: .visible("a claim's value", example: "example.com"))
+      .map(keys: .claim, values: .visible("a claim's value", example: "example.com")),
+      change: .applied
     ) { "Claims that a token must have, with their values." },
   ]
 }

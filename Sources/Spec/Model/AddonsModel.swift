@@ -14,38 +14,42 @@ enum AddonsModel {
         "type",
         \.addons.dns.type,
         dnsType,
-        absent: "`coredns`, unless the cluster has another DNS already"
+        absent: "`coredns`, unless the cluster has another DNS already",
+        change: .applied
       ) { "The DNS server to install." },
-      .defaulted("upstreams", \.addons.dns.upstreams, .distinct(.dnsServer)) {
+      .defaulted("upstreams", \.addons.dns.upstreams, .distinct(.dnsServer), change: .applied) {
         "Name servers for names outside the cluster, instead of the nodes' own."
       },
       .defaulted(
         "stubDomains",
         \.addons.dns.stubDomains,
-        .list(of: .record(start: StubDomain(), stubDomain), identity: \.domain)
+        .list(of: .record(start: StubDomain(), stubDomain), identity: \.domain),
+        change: .applied
       ) { "Domains with their own name servers." },
       .optional(
         "plugins",
         \.addons.dns.plugins,
         .corefile(example: "log"),
-        absent: "nothing is added"
+        absent: "nothing is added",
+        change: .applied
       ) { "Lines of a Corefile to add to the server block that answers for the cluster." },
       .optional(
         "serverBlocks",
         \.addons.dns.serverBlocks,
         .corefile(example: "example.org { whoami }"),
-        absent: "nothing is added"
+        absent: "nothing is added",
+        change: .applied
       ) { "Server blocks to add to the Corefile." }
     ),
-    .defaulted("metrics", \.addons.metrics, metricsType) {
+    .defaulted("metrics", \.addons.metrics, metricsType, change: .applied) {
       "The source of CPU and memory metrics."
     },
     AccessModel.componentMetrics,
-    .defaulted("storage", \.addons.storage, storageType) {
+    .defaulted("storage", \.addons.storage, storageType, change: .applied) {
       "The default StorageClass, for claims that name no other."
     },
     loadBalancer,
-    .defaulted("ingress", \.addons.ingress, ingressType) {
+    .defaulted("ingress", \.addons.ingress, ingressType, change: .applied) {
       "The controller for Ingress objects and the Gateway API."
     },
     PinModel.images
@@ -55,13 +59,15 @@ enum AddonsModel {
     "loadBalancer",
     \.addons.loadBalancer,
     .record(start: LoadBalancerSpec(), [addresses]),
-    absent: "Kubewright gives such services no address"
+    absent: "Kubewright gives such services no address",
+    change: .applied
   ) { "MetalLB, which gives services of the type LoadBalancer an address." }
 
   private static let addresses: Field<LoadBalancerSpec> = .required(
     "addresses",
     \.addresses,
-    .list(of: Form<ClosedRange<IPAddress>>.addressRange, minimum: 1)
+    .list(of: Form<ClosedRange<IPAddress>>.addressRange, minimum: 1),
+    change: .applied
   ) { "Addresses in the workers' subnet that nothing else uses." }
 
   private static let ingressType = Form.choice(of: "an ingress controller") { (type: IngressType) in
@@ -74,7 +80,8 @@ enum AddonsModel {
   static let manifests: Field<ClusterSpec> = .defaulted(
     "manifests",
     \.manifests,
-    .distinct(.manifestSource)
+    .distinct(.manifestSource),
+    change: .limited("A field that the API server keeps immutable; delete that object first.")
   ) {
     "Kubernetes objects to apply: YAML or JSON files, folders of them, or https URLs with a "
       + "digest. Objects that you remove here are deleted from the cluster."
@@ -102,8 +109,10 @@ enum AddonsModel {
   }
 
   private static let stubDomain: [Field<StubDomain>] = [
-    .required("domain", \.domain, .dnsDomain) { "The domain." },
-    .required("servers", \.servers, .distinct(.dnsServer, minimum: 1)) { "Its name servers." },
+    .required("domain", \.domain, .dnsDomain, change: .applied) { "The domain." },
+    .required("servers", \.servers, .distinct(.dnsServer, minimum: 1), change: .applied) {
+      "Its name servers."
+    },
   ]
 }
 

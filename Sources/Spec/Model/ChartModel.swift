@@ -7,7 +7,8 @@ enum ChartModel {
   static let charts: Field<ClusterSpec> = .defaulted(
     "charts",
     \.charts,
-    .list(of: .record(start: ChartSpec(), fields), identity: \.release)
+    .list(of: .record(start: ChartSpec(), fields), identity: \.release),
+    change: .applied
   ) {
     "Helm charts to install, in this order. The objects of a chart that you remove here are "
       + "deleted from the cluster."
@@ -18,27 +19,52 @@ enum ChartModel {
     \.chart,
     .path("a chart's name or path", example: "cilium"),
     none: "",
-    absent: "required, except for a preset"
+    absent: "required, except for a preset",
+    change: .applied
   ) { "The chart's name in the repository, or else its folder or archive, relative to this file." }
 
   private static let fields: [Field<ChartSpec>] = [
-    .required("name", \.name, .releaseName) {
+    .required("name", \.name, .releaseName, change: .applied) {
       "The release name, which most charts put into the names of their objects."
     },
-    .defaulted("namespace", \.namespace, .label) {
+    .defaulted("namespace", \.namespace, .label, change: .applied) {
       "The release's namespace. It is created if it is missing."
     },
-    .optional("repository", \.repository, .chartRepository, absent: "`chart` is a path") {
+    .optional(
+      "repository",
+      \.repository,
+      .chartRepository,
+      absent: "`chart` is a path",
+      change: .applied
+    ) {
       "The https URL of a chart repository, or the `oci://` URL of a registry's folder."
     },
-    .optional("login", \.login, .record(start: RegistryLogin(), login), absent: "none") {
+    .optional(
+      "login",
+      \.login,
+      .record(start: RegistryLogin(), login),
+      absent: "none",
+      change: .nextRun
+    ) {
       "How your machine logs in to the repository."
     },
     chart.shownInExamples,
-    .optional("version", \.version, .chartVersion, absent: "required with `repository`") {
+    .optional(
+      "version",
+      \.version,
+      .chartVersion,
+      absent: "required with `repository`",
+      change: .limited("For a preset, [some steps](presets.md#versions).")
+    ) {
       "The chart's exact version in the repository."
     },
-    .optional("digest", \.digest, .archiveDigest, absent: "the repository is trusted") {
+    .optional(
+      "digest",
+      \.digest,
+      .archiveDigest,
+      absent: "the repository is trusted",
+      change: .nextRun
+    ) {
       "The SHA-256 digest that the chart's archive in the repository must have."
     },
     .conditional(
@@ -46,42 +72,60 @@ enum ChartModel {
       \.values,
       .oneOrList(of: Form<String>.path("a file", example: "values.yaml")),
       none: [],
-      absent: "the chart's defaults"
+      absent: "the chart's defaults",
+      change: .limited("A field that the API server keeps immutable; delete that object first.")
     ) { "Files with the chart's values, relative to this file. Later ones override earlier ones." },
-    .optional("podSecurity", \.podSecurity, Choices.podSecurity, absent: "the cluster's level") {
+    .optional(
+      "podSecurity",
+      \.podSecurity,
+      Choices.podSecurity,
+      absent: "the cluster's level",
+      change: .applied
+    ) {
       "The Pod Security level of the chart's namespace."
     },
-    .defaulted("wait", \.waits, .bool) {
+    .defaulted("wait", \.waits, .bool, change: .nextRun) {
       "Whether `up` waits for the chart's pods before its hooks and the next chart."
     },
-    .defaulted("beforePresets", \.precedesPresets, .bool) {
+    .defaulted("beforePresets", \.precedesPresets, .bool, change: .nextRun) {
       "Whether it precedes all presets, even the pod network. For definitions that they need."
     },
     .optional(
       "ignoreFields",
       \.ignoredFields,
       .list(of: .record(start: ChartSpec.IgnoredFields(), ignored)),
-      absent: "fields that operators seem to have written"
+      absent: "fields that operators seem to have written",
+      change: .applied
     ) { "The fields of its objects that others may change: `up` keeps their live values." },
-    .defaulted("crds", \.definitions, definitions) {
+    .defaulted("crds", \.definitions, definitions, change: .applied) {
       "What happens to the chart's custom resource definitions."
     },
-    .defaulted("managedBy", \.manager, manager) {
+    .defaulted("managedBy", \.manager, manager, change: .applied) {
       "The tool that applies the chart. With another one, `up` hands the objects over to it."
     },
   ]
 
   private static let login: [Field<RegistryLogin>] = [
-    .required("username", \.username, .registryUser) { "The user, or the name of the token." },
-    .required("passwordFile", \.passwordFile, .path("a file", example: "charts.password")) {
+    .required("username", \.username, .registryUser, change: .nextRun) {
+      "The user, or the name of the token."
+    },
+    .required(
+      "passwordFile",
+      \.passwordFile,
+      .path("a file", example: "charts.password"),
+      change: .nextRun
+    ) {
       "A file that holds only the password or token, relative to this file."
     },
   ]
 
   private static let ignored: [Field<ChartSpec.IgnoredFields>] = [
-    .required("kind", \.kind, .objectKind) { "The kind of the objects." },
-    .optional("name", \.name, .objectName, absent: "all of that kind") { "The object's name." },
-    .required("paths", \.paths, .distinct(Form<String>.fieldPointer, minimum: 1)) {
+    .required("kind", \.kind, .objectKind, change: .applied) { "The kind of the objects." },
+    .optional("name", \.name, .objectName, absent: "all of that kind", change: .applied) {
+      "The object's name."
+    },
+    .required("paths", \.paths, .distinct(Form<String>.fieldPointer, minimum: 1), change: .applied)
+    {
       "JSON pointers to the fields. `*` stands for each item of a list, and `~1` for a slash."
     },
   ]

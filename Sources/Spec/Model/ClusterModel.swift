@@ -28,7 +28,7 @@ enum ClusterModel {
     .group(
       "metadata",
       "The cluster's metadata.",
-      .required("name", \.name, .label) {
+      .required("name", \.name, .label, change: .refused("Restore the name.")) {
         "The cluster's name. Its state is in `.kubewright/NAME` beside this file."
       }
     ),
@@ -39,8 +39,8 @@ enum ClusterModel {
       LifecycleModel.upgrade,
       controlPlane,
       NetworkModel.network,
-      pki,
-      secretsEncryption,
+      PKIModel.pki,
+      PKIModel.secretsEncryption,
       audit,
       LifecycleModel.etcd,
       artifacts,
@@ -68,7 +68,8 @@ enum ClusterModel {
       \.kubernetes.version,
       version,
       none: .unspecified,
-      absent: "required; with EKS, the newest patch of the cluster's minor"
+      absent: "required; with EKS, the newest patch of the cluster's minor",
+      change: .limited("An older minor; restore a backup.")
     ) { "The release to install, or to upgrade to." },
     SettingsModel.featureGates,
     SettingsModel.cloudProvider
@@ -81,7 +82,8 @@ enum ClusterModel {
       "endpoint",
       \.controlPlane.endpoint,
       .endpoint,
-      absent: "nodes find the control planes by themselves"
+      absent: "nodes find the control planes by themselves",
+      change: .limited("One that does not lead to the API.", otherwise: .keptByKubeconfigs)
     ) {
       "The load balancer or virtual address of the API, for nodes and users. Its port is 6443 by "
         + "default."
@@ -90,7 +92,11 @@ enum ClusterModel {
       "apiPort",
       \.controlPlane.apiPort,
       .integer(Ports.all, example: Endpoint.defaultPort),
-      absent: "the port of the endpoint, or 6443"
+      absent: "the port of the endpoint, or 6443",
+      change: .limited(
+        "A port where the load balancer would not find the API.",
+        otherwise: .keptByKubeconfigs
+      )
     ) { "The port on which the API servers listen." },
     AccessModel.virtualIP,
     AccessModel.oidc,
@@ -98,21 +104,36 @@ enum ClusterModel {
       "eks",
       \.controlPlane.eks,
       .record(start: EKSSpec(), EKSModel.fields),
-      absent: "hosts of this file run the control plane"
+      absent: "hosts of this file run the control plane",
+      change: .refused("Run `kubewright reset` first.")
     ) {
       "The Amazon EKS cluster that the hosts join as workers. `{}` finds it by the instances' "
         + "tags."
     },
-    .defaulted("extraSANs", \.controlPlane.extraSANs, .distinct(.subjectAlternativeName)) {
+    .defaulted(
+      "extraSANs",
+      \.controlPlane.extraSANs,
+      .distinct(.subjectAlternativeName),
+      change: .deferred(
+        "Certificates keep a name that you take out until `kubewright certs renew`.",
+        .removal
+      )
+    ) {
       "Additional names and addresses in the API servers' certificates."
     },
-    .defaulted("admissionPlugins", \.controlPlane.admissionPlugins, .distinct(.admissionPlugin)) {
+    .defaulted(
+      "admissionPlugins",
+      \.controlPlane.admissionPlugins,
+      .distinct(.admissionPlugin),
+      change: .applied
+    ) {
       "Admission plugins to enable in addition to the default ones."
     },
     .defaulted(
       "disabledAdmissionPlugins",
       \.controlPlane.disabledAdmissionPlugins,
-      .distinct(.admissionPlugin)
+      .distinct(.admissionPlugin),
+      change: .applied
     ) {
       "Admission plugins to disable, also those that Kubewright enables itself, such as "
         + "DenyServiceExternalIPs from Kubernetes 1.25 on."
@@ -121,7 +142,8 @@ enum ClusterModel {
       "podSecurity",
       \.controlPlane.podSecurity,
       Choices.podSecurity,
-      absent: "`baseline` before Kubernetes 1.22, `privileged` from then on"
+      absent: "`baseline` before Kubernetes 1.22, `privileged` from then on",
+      change: .deferred("Running pods are checked only when they are created again.")
     ) {
       "What pods may do, except those in `kube-system` and in namespaces with a label that allows "
         + "more."
@@ -130,70 +152,38 @@ enum ClusterModel {
       "staticPodPath",
       \.controlPlane.staticPodPath,
       .hostPath(example: "/etc/kubernetes/manifests"),
-      absent: "kubelets run no static pods"
+      absent: "kubelets run no static pods",
+      change: .applied
     ) { "A folder for manifests of static pods on control-plane hosts, such as kube-vip." },
-    .optional(
+    .conditional(
       "tokenIssuer",
-      \.controlPlane.tokenIssuer,
-      .issuer,
-      absent: "`https://kubernetes.default.svc.` and `network.dnsDomain`"
+      \.controlPlane.tokenIssuers,
+      .oneOrList(of: Form<String>.issuer),
+      none: [],
+      absent: "`https://kubernetes.default.svc.` and `network.dnsDomain`",
+      change: .limited(
+        "A value that lacks the present issuer; [list both](settings.md#another-issuer-of-tokens)."
+      )
     ) {
-      "The issuer in the tokens of service accounts. If it changes, pods lose access to the API "
-        + "until they get new tokens, within an hour."
+      "The issuer in the tokens of service accounts. The others of a list are accepted too."
     },
     SettingsModel.apiServer,
     SettingsModel.controllerManager,
     SettingsModel.scheduler
   )
 
-  private static let pki: Field<ClusterSpec> = .group(
-    "pki",
-    "Keys and certificates.",
-    .defaulted("algorithm", \.pki.algorithm, Choices.keyAlgorithm) { "The algorithm of all keys." },
-    .defaulted("authorityHours", \.pki.authorityHours, .integer(24...876_000)) {
-      "How long certificate authorities are valid, in hours."
-    },
-    .defaulted("leafHours", \.pki.leafHours, .integer(1...876_000)) {
-      "How long other certificates are valid, in hours. `up` renews them when a third of that "
-        + "is left."
-    },
-    .optional("hostHours", \.pki.hostHours, .integer(1...876_000), absent: "leafHours counts") {
-      SpecExample.hostHoursNote
-    },
-    // Clients of Kubernetes read a new certificate within five minutes, which must fit into a third.
-    .optional("leafMinutes", \.pki.leafMinutes, .integer(20...60), absent: "leafHours counts") {
-      "How long both kinds are valid in minutes instead, to try unattended renewal."
-    },
-    .optional(
-      "userAuthorities",
-      \.pki.userAuthorities,
-      .path("a folder", example: "authorities"),
-      absent: "Kubewright makes them"
-    ) {
-      "A folder with your own certificate authorities (`ca.crt`, `ca.key`, …), relative to "
-        + "this file."
-    },
-    AccessModel.requestSigner
-  )
-
-  private static let secretsEncryption: Field<ClusterSpec> = .group(
-    "secretsEncryption",
-    "Encryption of secrets in etcd.",
-    .defaulted("provider", \.secretsEncryption.provider, Choices.encryptionProvider) {
-      "How new secrets are encrypted."
-    }
-  )
-
   private static let audit: Field<ClusterSpec> = .group(
     "audit",
     "The API server's audit logs that each control-plane host keeps.",
-    .defaulted("maxAge", \.audit.maxAge, .integer(0...3650)) {
+    .defaulted("maxAge", \.audit.maxAge, .integer(0...3650), change: .applied) {
       "Days to keep old files; 0 keeps them forever."
     },
-    .defaulted("maxBackup", \.audit.maxBackup, .integer(0...1000)) {
+    .defaulted("maxBackup", \.audit.maxBackup, .integer(0...1000), change: .applied) {
       "Number of old files; 0 keeps all."
     },
-    .defaulted("maxSize", \.audit.maxSize, .integer(1...10240)) { "Size of a file in MiB." },
+    .defaulted("maxSize", \.audit.maxSize, .integer(1...10240), change: .applied) {
+      "Size of a file in MiB."
+    },
     SettingsModel.auditPolicy
   )
 
@@ -203,18 +193,20 @@ enum ClusterModel {
     .defaulted(
       "sources",
       \.artifacts.sources,
-      .list(of: .artifactSource, minimum: 1, identity: identity)
+      .list(of: .artifactSource, minimum: 1, identity: identity),
+      change: .applied
     ) { "Where binaries come from, in the order in which they are tried." },
     PinModel.versions,
     PinModel.digests,
-    .defaulted("delivery", \.artifacts.delivery, Choices.delivery) {
+    .defaulted("delivery", \.artifacts.delivery, Choices.delivery, change: .nextRun) {
       "How binaries reach the hosts. If that fails, the next way of this list is tried."
     },
     .optional(
       "relayPort",
       \.artifacts.relayPort,
       .integer(1...65535),
-      absent: "the first free one from 10222 to 10229"
+      absent: "the first free one from 10222 to 10229",
+      change: .nextRun
     ) {
       "The TCP port at which hosts copy binaries from each other."
     }

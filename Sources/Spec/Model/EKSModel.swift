@@ -10,48 +10,65 @@ enum EKSModel {
       "cluster",
       \.cluster,
       .eksClusterName,
-      absent: "the instance's tag `kubernetes.io/cluster/NAME`"
+      absent: "the instance's tag `kubernetes.io/cluster/NAME`",
+      change: .limited("Another EKS cluster; run `kubewright reset` first.")
     ) { "The cluster's name." },
-    .optional("region", \.region, .awsRegion, absent: "AWS_REGION, the profile's, the instance's") {
+    .optional(
+      "region",
+      \.region,
+      .awsRegion,
+      absent: "AWS_REGION, the profile's, the instance's",
+      change: .limited("Another EKS cluster; run `kubewright reset` first.")
+    ) {
       "The cluster's region."
     },
-    .optional("endpoint", \.endpoint, .apiURL, absent: "from EKS") {
+    .optional(
+      "endpoint",
+      \.endpoint,
+      .apiURL,
+      absent: "from EKS",
+      change: .limited("Another EKS cluster; run `kubewright reset` first.")
+    ) {
       "The API server's URL. With `certificateAuthority`, Kubewright does not ask EKS."
     },
     .optional(
       "certificateAuthority",
       \.certificateAuthority,
       .certificateAuthority,
-      absent: "from EKS"
+      absent: "from EKS",
+      change: .limited("Another EKS cluster; run `kubewright reset` first.")
     ) { "The API server's certificate authority: PEM, or base64 as EKS shows it." },
     .optional(
       "serviceCIDR",
       \.serviceCIDR,
       .network(example: "172.20.0.0/16"),
-      absent: "from EKS, or derived from the host's network"
+      absent: "from EKS, or derived from the host's network",
+      change: .keptByPods
     ) {
       "The cluster's service network. The tenth address is the DNS server's. With an IPv6 network, "
         + "nodes have IPv6 addresses."
     },
-    .defaulted("authenticator", \.authenticator, .authenticator) {
+    .defaulted("authenticator", \.authenticator, .authenticator, change: .applied) {
       "The program that gets tokens for kubelets."
     },
     .optional(
       "cloudProvider",
       \.cloudProvider,
       Choices.cloudProvider,
-      absent: "in-tree up to Kubernetes 1.25, external from 1.26 on, as on EKS's own nodes"
+      absent: "in-tree up to Kubernetes 1.25, external from 1.26 on, as on EKS's own nodes",
+      change: .applied
     ) { "The cloud provider, which reports a node's addresses and zone." },
     .optional(
       "maxPods",
       \.maxPods,
       .integer(1...1000, example: 110),
-      absent: "as many as the instance type has addresses for; 110 on hybrid nodes"
+      absent: "as many as the instance type has addresses for; 110 on hybrid nodes",
+      change: .applied
     ) { "The maximum number of pods on a node." },
-    .defaulted("podAddresses", \.podAddresses, Choices.podAddresses) {
+    .defaulted("podAddresses", \.podAddresses, Choices.podAddresses, change: .applied) {
       "How the cluster's VPC CNI assigns addresses to pods."
     },
-    .defaulted("instanceMetadata", \.instanceMetadata, Choices.metadataVersions) {
+    .defaulted("instanceMetadata", \.instanceMetadata, Choices.metadataVersions, change: .applied) {
       "The allowed versions of the instance metadata service."
     },
     .group(
@@ -61,26 +78,30 @@ enum EKSModel {
         "eks",
         \.endpoints.eks,
         .url(example: "https://eks.example"),
-        absent: "the region's"
+        absent: "the region's",
+        change: .nextRun
       ) { "EKS." },
       .optional(
         "ec2",
         \.endpoints.ec2,
         .url(example: "https://ec2.example"),
-        absent: "the region's"
+        absent: "the region's",
+        change: .applied
       ) { "EC2." },
       .optional(
         "sts",
         \.endpoints.sts,
         .url(example: "https://sts.example"),
-        absent: "the region's"
+        absent: "the region's",
+        change: .applied
       ) { "STS. Tokens name it too, unless it is a VPC endpoint; EKS accepts only names of STS." }
     ),
     .optional(
       "hybrid",
       \.hybrid,
       .record(start: HybridSpec(), HybridModel.fields),
-      absent: "the hosts are EC2 instances"
+      absent: "the hosts are EC2 instances",
+      change: .limited("A change of the nodes' names; run `kubewright reset --host` first.")
     ) {
       "For hosts outside AWS, which join as hybrid nodes: how they get AWS credentials, from "
         + "IAM Roles Anywhere or AWS Systems Manager."

@@ -3,7 +3,7 @@
 import Values
 import YAML
 
-/// One key of a mapping: its name, what it means, where its value goes, and how that is written.
+/// One key of a mapping: its name, meaning, target and form, and what a change of it does.
 ///
 /// The decoder, the JSON Schema, the reference and the examples all come from values of this type;
 /// defaults are those of the spec's own types.
@@ -20,9 +20,10 @@ struct Field<Root: Sendable>: Sendable {
     _ key: String,
     _ target: any WritableKeyPath<Root, Value> & Sendable,
     _ form: Form<Value>,
+    change: KeyChange,
     doc: () -> String
   ) -> Self {
-    value(key, target, form, isRequired: true, doc()) { _ in .required }
+    value(key, target, form, isRequired: true, change, doc()) { _ in .required }
   }
 
   /// A key whose value is that of the start while it is left out.
@@ -30,9 +31,12 @@ struct Field<Root: Sendable>: Sendable {
     _ key: String,
     _ target: any WritableKeyPath<Root, Value> & Sendable,
     _ form: Form<Value>,
+    change: KeyChange,
     doc: () -> String
   ) -> Self {
-    value(key, target, form, doc()) { start in .defaulted(form.write(start[keyPath: target])) }
+    value(key, target, form, change, doc()) { start in
+      .defaulted(form.write(start[keyPath: target]))
+    }
   }
 
   /// A key that may be left out, with what holds then.
@@ -41,6 +45,7 @@ struct Field<Root: Sendable>: Sendable {
     _ target: any WritableKeyPath<Root, Value?> & Sendable,
     _ form: Form<Value>,
     absent: String,
+    change: KeyChange,
     doc: () -> String
   ) -> Self {
     let doc = doc()
@@ -48,7 +53,13 @@ struct Field<Root: Sendable>: Sendable {
       key: key,
       isRequired: false,
       shape: { _ in
-        FieldShape(key: key, doc: doc, presence: .optional(absent), shape: form.shape)
+        FieldShape(
+          key: key,
+          doc: doc,
+          presence: .optional(absent),
+          shape: form.shape,
+          change: change
+        )
       },
       read: { node, path, root, reading in
         if let value = form.read(node, path, &reading) { root[keyPath: target] = value }
@@ -66,9 +77,10 @@ struct Field<Root: Sendable>: Sendable {
     _ form: Form<Value>,
     none: Value,
     absent: String,
+    change: KeyChange,
     doc: () -> String
   ) -> Self {
-    value(key, target, form, doc()) { _ in
+    value(key, target, form, change, doc()) { _ in
       .optional(absent)
     } isAbsent: {
       $0 == none
@@ -80,6 +92,7 @@ struct Field<Root: Sendable>: Sendable {
     _ target: any WritableKeyPath<Root, Value> & Sendable,
     _ form: Form<Value>,
     isRequired: Bool = false,
+    _ change: KeyChange,
     _ doc: String,
     presence: @escaping @Sendable (_ start: Root) -> FieldShape.Presence,
     isAbsent: @escaping @Sendable (Value) -> Bool = { _ in false }
@@ -87,7 +100,9 @@ struct Field<Root: Sendable>: Sendable {
     Self(
       key: key,
       isRequired: isRequired,
-      shape: { FieldShape(key: key, doc: doc, presence: presence($0), shape: form.shape) },
+      shape: {
+        FieldShape(key: key, doc: doc, presence: presence($0), shape: form.shape, change: change)
+      },
       read: { node, path, root, reading in
         if let value = form.read(node, path, &reading) { root[keyPath: target] = value }
       },
@@ -116,7 +131,8 @@ struct Field<Root: Sendable>: Sendable {
       key: key,
       doc: doc,
       presence: .required,
-      shape: .choice([Choice(word: word, doc: doc)])
+      shape: .choice([Choice(word: word, doc: doc)]),
+      change: .ofKeys
     )
     return Self(
       key: key,
@@ -147,7 +163,8 @@ struct Field<Root: Sendable>: Sendable {
           key: key,
           doc: doc,
           presence: isRequired ? .required : .group,
-          shape: .record(fields.map { $0.shape(start) })
+          shape: .record(fields.map { $0.shape(start) }),
+          change: .ofKeys
         )
       },
       read: { node, path, root, reading in reading.read(node, path, fields, into: &root) },

@@ -211,6 +211,6 @@ struct Pair<Value: Sendable>: Sendable {
   let get: @Sendable (Value) -> String?
 
   var field: FieldShape {
-    FieldShape(key: key, doc: doc, presence: .required, shape: form.shape)
+    FieldShape(key: key, doc: doc, presence: .required, shape: form.shape, change: .ofKeys)
   }
 }

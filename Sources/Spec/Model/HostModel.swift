@@ -10,7 +10,8 @@ enum HostModel {
   static let hosts = Field<ClusterSpec>.required(
     "hosts",
     \.hosts,
-    .list(of: .record(start: start, own + shared), minimum: 1)
+    .list(of: .record(start: start, own + shared), minimum: 1),
+    change: .applied
   ) { "The hosts and their roles." }
   .supplied(absent: "required without `hostsFrom`")
 
@@ -47,7 +48,7 @@ enum HostModel {
   static let sharedFields = [ssh(with: login)] + shared
 
   private static let own: [Field<HostSpec>] = [
-    .required("name", \.name, .nodeName) {
+    .required("name", \.name, .nodeName, change: .needsReset) {
       "The node's name. EC2 instances that join EKS have their private DNS name instead."
     },
     .layer("group", groupName.shape, "The group in `spec.groups` whose keys the host gets.") {
@@ -60,7 +61,8 @@ enum HostModel {
       .perFamily(.address),
       none: PerFamily(.unspecified),
       absent: "[chosen once](hosts.md#addresses); on EC2 instances that join EKS, the address in "
-        + "their metadata"
+        + "their metadata",
+      change: .limited("Other IP families, or new addresses for all members of etcd at once.")
     ) {
       "The address that the other hosts use. One of the host's interfaces must have it. "
         + "With a pair, the cluster has IPv4 and IPv6."
@@ -78,7 +80,8 @@ enum HostModel {
         from: { roles in Role.allCases.filter(roles.contains) }
       ),
       none: [],
-      absent: "required; with EKS, `[worker]`"
+      absent: "required; with EKS, `[worker]`",
+      change: .applied
     ) { "The roles of the host." },
     .optional(
       "nodeInterface",
@@ -89,19 +92,21 @@ enum HostModel {
         pattern: "^[A-Za-z0-9_][A-Za-z0-9_.-]*$",
         maximumLength: 15
       ),
-      absent: "any"
+      absent: "any",
+      change: .applied
     ) { "The network interface whose address the host gets if it has no `nodeIP`." },
-    .optional("profile", \.profile, Choices.profile, absent: "detected") {
+    .optional("profile", \.profile, Choices.profile, absent: "detected", change: .needsReset) {
       "Where files are on the host."
     },
     RuntimeModel.runtime,
     SettingsModel.kubelet,
-    .defaulted("labels", \.labels, .labels) { "Labels of the node." },
+    .defaulted("labels", \.labels, .labels, change: .applied) { "Labels of the node." },
     SettingsModel.annotations,
     .defaulted(
       "taints",
       \.taints,
-      .list(of: .taint, identity: { "\($0.key):\($0.effect.rawValue)" })
+      .list(of: .taint, identity: { "\($0.key):\($0.effect.rawValue)" }),
+      change: .applied
     ) { "Taints of the node, as `key=value:Effect`. Taints that others set are kept." },
     SystemModel.system,
   ]
@@ -111,34 +116,49 @@ enum HostModel {
       "ssh",
       \.ssh,
       .record(start: SSHSpec(address: ""), fields),
-      absent: "the host is this machine"
+      absent: "the host is this machine",
+      change: .nextRun
     ) {
       "How to connect to the host. In a host, `[USER@]ADDRESS[:PORT]` is short for these three keys."
     }
     .removable
   }
 
-  private static let address = Field<SSHSpec>.required("address", \.address, .sshAddress) {
+  private static let address = Field<SSHSpec>.required(
+    "address",
+    \.address,
+    .sshAddress,
+    change: .nextRun
+  ) {
     "The host's address, or its name in ssh_config."
   }
 
   private static let login: [Field<SSHSpec>] = [
-    .optional("port", \.port, .integer(Ports.all, example: 22), absent: "from ssh_config, or 22") {
+    .optional(
+      "port",
+      \.port,
+      .integer(Ports.all, example: 22),
+      absent: "from ssh_config, or 22",
+      change: .nextRun
+    ) {
       "The port of sshd."
     },
-    .optional("user", \.user, .sshUser, absent: "from ssh_config") {
+    .optional("user", \.user, .sshUser, absent: "from ssh_config", change: .nextRun) {
       "The user to log in as: root, or one who may use sudo."
     },
     .optional(
       "identityFile",
       \.identityFile,
       .path("a private key's file", example: "~/.ssh/id_ed25519"),
-      absent: "the agent and ssh_config"
+      absent: "the agent and ssh_config",
+      change: .nextRun
     ) { "The private key: a file, relative to this file." },
-    .optional("hostKey", \.hostKey, .hostKey, absent: "known_hosts") {
+    .optional("hostKey", \.hostKey, .hostKey, absent: "known_hosts", change: .nextRun) {
       "The host's public key, as ssh-keyscan prints it after the name. No other is accepted."
     },
-    .optional("jump", \.jump, .jump, absent: "no jump") { "Jump hosts, as for ssh -J." },
+    .optional("jump", \.jump, .jump, absent: "no jump", change: .nextRun) {
+      "Jump hosts, as for ssh -J."
+    },
   ]
 }
 
@@ -153,7 +173,9 @@ extension Field {
     Self(
       key: key,
       isRequired: false,
-      shape: { _ in FieldShape(key: key, doc: doc, presence: .optional("none"), shape: shape) },
+      shape: { _ in
+        FieldShape(key: key, doc: doc, presence: .optional("none"), shape: shape, change: .ofKeys)
+      },
       read: { node, path, _, reading in check(node, path, &reading) },
       write: { _ in nil }
     )
@@ -166,7 +188,13 @@ extension Field {
       isRequired: isRequired,
       shape: { start in
         let field = shape(start)
-        return FieldShape(key: key, doc: field.doc, presence: .optional(absent), shape: field.shape)
+        return FieldShape(
+          key: key,
+          doc: field.doc,
+          presence: .optional(absent),
+          shape: field.shape,
+          change: field.change
+        )
       },
       read: read,
       write: write

@@ -9,7 +9,8 @@ enum HybridModel {
       "trustAnchorARN",
       \.trustAnchorARN,
       .rolesAnywhereARN(of: "trust-anchor"),
-      absent: absent
+      absent: absent,
+      change: .applied
     ) {
       "The trust anchor of IAM Roles Anywhere: the authority that signed the hosts' certificates."
     },
@@ -17,16 +18,18 @@ enum HybridModel {
       "profileARN",
       \.profileARN,
       .rolesAnywhereARN(of: "profile"),
-      absent: absent
+      absent: absent,
+      change: .applied
     ) {
       "The profile of IAM Roles Anywhere. It must accept custom role session names."
     },
-    .required("roleARN", \.roleARN, .roleARN) { "The IAM role of the nodes." },
+    .required("roleARN", \.roleARN, .roleARN, change: .applied) { "The IAM role of the nodes." },
     .optional(
       "certificates",
       \.certificates,
       .path("a folder", example: "certificates"),
-      absent: absent
+      absent: absent,
+      change: .applied
     ) {
       "A folder with the certificate and the key of each host, `NAME.crt` and `NAME.key`, "
         + "relative to this file."

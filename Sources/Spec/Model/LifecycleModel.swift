@@ -8,17 +8,18 @@ enum LifecycleModel {
   static let upgrade: Field<ClusterSpec> = .group(
     "upgrade",
     "How nodes are upgraded to another minor of Kubernetes, restarted and rebooted.",
-    .defaulted("pods", \.upgrade.pods, Choices.podsDuringUpgrade) {
+    .defaulted("pods", \.upgrade.pods, Choices.podsDuringUpgrade, change: .nextRun) {
       "Where the pods of a node are meanwhile."
     },
-    .defaulted("drainTimeout", \.upgrade.drainTimeout, .integer(1...86400)) {
+    .defaulted("drainTimeout", \.upgrade.drainTimeout, .integer(1...86400), change: .nextRun) {
       "Seconds in which the pods of a node must have left it. Otherwise the upgrade stops."
     },
     .optional(
       "maxUnavailable",
       \.upgrade.maxUnavailable,
       .integer(1...1000),
-      absent: "a tenth of them, and at least one"
+      absent: "a tenth of them, and at least one",
+      change: .nextRun
     ) { "How many workers restart at the same time, after a first one works." },
     .group(
       "between",
@@ -26,7 +27,8 @@ enum LifecycleModel {
       .defaulted(
         "workloads",
         \.upgrade.between.workloads,
-        .list(of: .workload, identity: \.description)
+        .list(of: .workload, identity: \.description),
+        change: .nextRun
       ) {
         "Deployments, StatefulSets and DaemonSets that must be rolled out, with all pods ready."
       },
@@ -34,9 +36,10 @@ enum LifecycleModel {
         "command",
         \.upgrade.between.command,
         .command(example: "./storage-is-healthy"),
-        absent: "none"
+        absent: "none",
+        change: .nextRun
       ) { "Runs on your machine, in the folder of the spec, repeatedly until it succeeds." },
-      .defaulted("timeout", \.upgrade.between.timeout, .integer(1...86400)) {
+      .defaulted("timeout", \.upgrade.between.timeout, .integer(1...86400), change: .nextRun) {
         "Seconds to wait for the workloads, and for the command. Then the run stops."
       }
     )
@@ -53,28 +56,30 @@ enum LifecycleModel {
         example: Catalog.standard.release(.etcdVersion, at: Catalog.standard.proven.minor)
           .description
       ),
-      absent: "the release that fits the Kubernetes release"
+      absent: "the release that fits the Kubernetes release",
+      change: .limited("An older minor.")
     ) { "The release of etcd." },
     SettingsModel.etcdFlags,
     .group(
       "snapshots",
       "Copies of the database that each member keeps in `/var/lib/etcd-snapshots`.",
-      .defaulted("hours", \.etcd.snapshots.hours, .integer(1...720)) {
+      .defaulted("hours", \.etcd.snapshots.hours, .integer(1...720), change: .applied) {
         "Hours from one snapshot to the next."
       },
-      .defaulted("keep", \.etcd.snapshots.keep, .integer(0...1000)) {
+      .defaulted("keep", \.etcd.snapshots.keep, .integer(0...1000), change: .applied) {
         "Number of snapshots to keep; with 0, only upgrades and rotations make one."
       },
       .optional(
         "copy",
         \.etcd.snapshots.copy,
         .command(example: #"rclone copy "$1" backup:etcd"#),
-        absent: "they stay on the members' hosts"
+        absent: "they stay on the members' hosts",
+        change: .applied
       ) {
         "Copies each new snapshot, `$1`, to another place. Every member's host runs it as root, and "
           + "must have its programs and passwords."
       },
-      .defaulted("copyState", \.etcd.snapshots.copiesState, .bool) {
+      .defaulted("copyState", \.etcd.snapshots.copiesState, .bool, change: .applied) {
         "Whether `copy` runs a second time, with the encrypted shared state and the spec as `$1`. "
           + "The command must keep the files' names."
       }

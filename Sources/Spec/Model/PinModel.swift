@@ -13,7 +13,8 @@ enum PinModel {
     \.artifacts.versions,
     Form<[String: String]>.map(keys: program, values: release),
     none: [:],
-    absent: "the releases that come with Kubewright"
+    absent: "the releases that come with Kubewright",
+    change: .limited("An older minor of containerd.")
   ) { "The releases of these programs: \(programs.joined(separator: ", "))." }
 
   static let digests: Field<ClusterSpec> = .conditional(
@@ -21,7 +22,8 @@ enum PinModel {
     \.artifacts.digests,
     Form<[String: String]>.map(keys: download, values: digest),
     none: [:],
-    absent: "the digests that Kubewright knows, or else the source's"
+    absent: "the digests that Kubewright knows, or else the source's",
+    change: .nextRun
   ) { "The digests that downloads must have. With `source`, the source's checksum file decides." }
 
   static let images: Field<ClusterSpec> = .conditional(
@@ -29,7 +31,8 @@ enum PinModel {
     \.addons.images,
     Form<[String: String]>.map(keys: addon, values: image),
     none: [:],
-    absent: "the images that come with Kubewright"
+    absent: "the images that come with Kubewright",
+    change: .applied
   ) { "The images of these add-ons: \(addons.joined(separator: ", "))." }
 
   private static func require(_ word: String, among words: [String]) throws(Misfit) {

@@ -7,16 +7,17 @@ enum RegistryModel {
   static let registries: Field<ClusterSpec> = .defaulted(
     "registries",
     \.registries,
-    .list(of: .record(start: RegistrySpec(name: ""), fields), identity: \.name)
+    .list(of: .record(start: RegistrySpec(name: ""), fields), identity: \.name),
+    change: .applied
   ) {
     "Image registries that need a login, a certificate authority or mirrors. Others need no entry."
   }
 
   private static let fields: [Field<RegistrySpec>] = [
-    .required("name", \.name, .registryName) {
+    .required("name", \.name, .registryName, change: .applied) {
       "The registry, as in the names of its images: `docker.io` for Docker Hub."
     },
-    .defaulted("mirrors", \.mirrors, .distinct(.registryMirror)) {
+    .defaulted("mirrors", \.mirrors, .distinct(.registryMirror), change: .applied) {
       "Mirrors to try first, in this order. The registry itself is last. To log in to a mirror, "
         + "add an entry for the mirror's own registry."
     },
@@ -24,19 +25,33 @@ enum RegistryModel {
       "caFile",
       \.caFile,
       .path("a file", example: "registry-ca.crt"),
-      absent: "the certificate authorities that the hosts trust"
+      absent: "the certificate authorities that the hosts trust",
+      change: .applied
     ) { "The registry's certificate authority: a file in PEM, relative to this file." },
-    .optional("login", \.login, .record(start: RegistryLogin(), login), absent: "none") {
+    .optional(
+      "login",
+      \.login,
+      .record(start: RegistryLogin(), login),
+      absent: "none",
+      change: .applied
+    ) {
       "How nodes log in to the registry."
     },
-    .defaulted("protocol", \.protocol, Choices.registryProtocol) {
+    .defaulted("protocol", \.protocol, Choices.registryProtocol, change: .applied) {
       "The protocol of the registry."
     },
   ]
 
   private static let login: [Field<RegistryLogin>] = [
-    .required("username", \.username, .registryUser) { "The user, or the name of the token." },
-    .required("passwordFile", \.passwordFile, .path("a file", example: "registry.password")) {
+    .required("username", \.username, .registryUser, change: .applied) {
+      "The user, or the name of the token."
+    },
+    .required(
+      "passwordFile",
+      \.passwordFile,
+      .path("a file", example: "registry.password"),
+      change: .applied
+    ) {
       "A file that holds only the password or token, relative to this file."
     },
   ]

@@ -8,7 +8,8 @@ enum SettingsModel {
   static let featureGates: Field<ClusterSpec> = .defaulted(
     "featureGates",
     \.kubernetes.featureGates,
-    .featureGates
+    .featureGates,
+    change: .applied
   ) { "Feature gates for all programs of Kubernetes; with EKS, for the kubelets." }
 
   static let cloudProvider: Field<ClusterSpec> = .defaulted(
@@ -19,13 +20,23 @@ enum SettingsModel {
       case .none: "Kubernetes knows no cloud."
       case .external: "New nodes wait for a cloud controller manager, which you install."
       }
-    }
+    },
+    change: .deferred(
+      "Existing nodes neither get nor lose the taint "
+        + "`node.cloudprovider.kubernetes.io/uninitialized=true:NoSchedule`. Add it with "
+        + "`kubectl taint` once the cloud's controller runs, so that it initializes them."
+    )
   ) { "What gives nodes the addresses and labels of their cloud." }
 
   static let apiServer: Field<ClusterSpec> = .group(
     "apiServer",
     "Settings of kube-apiserver.",
-    flags(\.controlPlane.apiServerFlags, of: .flags(.apiServer), example: ["event-ttl": "2h"])
+    flags(
+      \.controlPlane.apiServerFlags,
+      of: .flags(.apiServer),
+      example: ["event-ttl": "2h"],
+      change: .applied
+    )
   )
 
   static let controllerManager: Field<ClusterSpec> = .group(
@@ -34,14 +45,20 @@ enum SettingsModel {
     flags(
       \.controlPlane.controllerManagerFlags,
       of: .flags(.controllerManager),
-      example: ["node-monitor-grace-period": "60s"]
+      example: ["node-monitor-grace-period": "60s"],
+      change: .applied
     )
   )
 
   static let scheduler: Field<ClusterSpec> = .group(
     "scheduler",
     "Settings of kube-scheduler.",
-    flags(\.controlPlane.scheduler.flags, of: .flags(.scheduler), example: ["v": 2]),
+    flags(
+      \.controlPlane.scheduler.flags,
+      of: .flags(.scheduler),
+      example: ["v": 2],
+      change: .applied
+    ),
     .defaulted(
       "config",
       \.controlPlane.scheduler.config,
@@ -49,21 +66,24 @@ enum SettingsModel {
         "fields of KubeSchedulerConfiguration",
         of: .scheduler,
         example: ["parallelism": 8]
-      )
+      ),
+      change: .applied
     ) { "Its configuration, such as `profiles`, from Kubernetes 1.25 on." }
   )
 
   static let etcdFlags = flags(
     \ClusterSpec.etcd.flags,
     of: .etcdFlags,
-    example: ["snapshot-count": 5000]
+    example: ["snapshot-count": 5000],
+    change: .applied
   )
 
   static let auditPolicy: Field<ClusterSpec> = .optional(
     "policyFile",
     \.audit.policyFile,
     .path("a file", example: "audit.yaml"),
-    absent: "who did what, without the contents of secrets"
+    absent: "who did what, without the contents of secrets",
+    change: .applied
   ) { "The audit policy, which selects the requests to log: a file, relative to this file." }
 
   static let proxyConfig: Field<ClusterSpec> = .defaulted(
@@ -73,32 +93,58 @@ enum SettingsModel {
       "fields of KubeProxyConfiguration",
       of: .kubeProxy,
       example: ["ipvs": ["strictARP": true]]
-    )
+    ),
+    change: .applied
   ) { "More of its configuration." }
 
   static let httpProxy: Field<ClusterSpec> = .optional(
     "httpProxy",
     \.network.httpProxy,
     .record(start: HTTPProxySpec(url: ""), httpProxyFields),
-    absent: "the hosts' own settings"
+    absent: "the hosts' own settings",
+    change: .applied
   ) { "The proxy through which hosts download packages and images." }
 
   private static let httpProxyFields: [Field<HTTPProxySpec>] = [
-    .required("url", \.url, .proxyURL) { "The proxy, for HTTP and HTTPS." },
-    .optional("login", \.login, .record(start: RegistryLogin(), proxyLogin), absent: "none") {
+    .required("url", \.url, .proxyURL, change: .applied) { "The proxy, for HTTP and HTTPS." },
+    .optional(
+      "login",
+      \.login,
+      .record(start: RegistryLogin(), proxyLogin),
+      absent: "none",
+      change: .applied
+    ) {
       "How hosts log in to the proxy."
     },
-    .defaulted("noProxy", \.noProxy, .distinct(.proxyException)) {
+    .defaulted("noProxy", \.noProxy, .distinct(.proxyException), change: .applied) {
       "What hosts reach directly, in addition to the cluster and their own subnet."
     },
   ]
 
   private static let proxyLogin: [Field<RegistryLogin>] = [
-    .required("username", \.username, .registryUser) { "The user." },
-    .required("passwordFile", \.passwordFile, .path("a file", example: "proxy.password")) {
+    .required("username", \.username, .registryUser, change: .applied) { "The user." },
+    .required(
+      "passwordFile",
+      \.passwordFile,
+      .path("a file", example: "proxy.password"),
+      change: .applied
+    ) {
       "A file that holds only the password, relative to this file."
     },
   ]
+
+  /// The settings that a kubelet reads only when it creates a pod, or its node.
+  private static let keptKubeletFields: [String] = [
+    "clusterDNS", "resolvConf", "podPidsLimit", "seccompDefault", "cpuCFSQuota",
+    "cpuCFSQuotaPeriod", "singleProcessOOMKill", "providerID",
+  ]
+  private static let keptKubeletFlags: [String] = [
+    "cluster-dns", "resolv-conf", "pod-max-pids", "seccomp-default", "cpu-cfs-quota",
+    "cpu-cfs-quota-period", "provider-id",
+  ]
+  private static let keptByNodes: String =
+    "Running pods keep their DNS settings, limits and seccomp profile until `kubewright reboot`, "
+    + "and a node its provider ID until `kubewright reset --host`."
 
   static let kubelet: Field<HostSpec> = .group(
     "kubelet",
@@ -110,42 +156,66 @@ enum SettingsModel {
         "fields of KubeletConfiguration",
         of: .kubelet,
         example: ["containerLogMaxSize": "50Mi"]
-      )
+      ),
+      change: .deferred(keptByNodes, .settings(keptKubeletFields))
     ) { "More of its configuration." },
-    flags(\.kubelet.flags, of: .flags(.kubelet), example: ["v": 2])
+    flags(
+      \.kubelet.flags,
+      of: .flags(.kubelet),
+      example: ["v": 2],
+      change: .deferred(keptByNodes, .settings(keptKubeletFlags))
+    )
   )
 
   static let annotations: Field<HostSpec> = .defaulted(
     "annotations",
     \.annotations,
-    .map(keys: .annotationKey, values: .annotationValue)
+    .map(keys: .annotationKey, values: .annotationValue),
+    change: .applied
   ) { "Annotations of the node. Annotations that others set are kept." }
 
   static let containerd: Field<HostSpec> = .group(
     "containerd",
     "Settings of containerd.",
-    .defaulted("source", \.runtime.containerd.source, Choices.containerdSource) {
+    .defaulted(
+      "source",
+      \.runtime.containerd.source,
+      Choices.containerdSource,
+      change: .limited("The way back to `distribution`; run `kubewright reset --host` first.")
+    ) {
       "Where containerd and runc come from."
     },
     .optional(
       "root",
       \.runtime.containerd.root,
       .hostPath(example: "/data/containerd"),
-      absent: "the host's, usually `/var/lib/containerd`"
-    ) { "The folder for images and containers. It cannot be changed while the host is a node." },
+      absent: "the host's, usually `/var/lib/containerd`",
+      change: .limited(
+        "Another folder on a node; run `kubewright reset --host` first.",
+        otherwise: .deferred(
+          "If you take it out, the folder stays in use until `kubewright reset --host`.",
+          .removal
+        )
+      )
+    ) { "The folder for images and containers." },
     .defaulted(
       "config",
       \.runtime.containerd.config,
-      .configuration("tables and keys of config.toml", example: ["debug": ["level": "warn"]])
+      .configuration("tables and keys of config.toml", example: ["debug": ["level": "warn"]]),
+      change: .deferred(
+        "Running pods keep the settings of containers until `kubewright reboot`.",
+        .settings(["plugins"])
+      )
     ) { "More of its configuration, in the names of the file's version 2." }
   )
 
   private static func flags<Root>(
     _ target: any WritableKeyPath<Root, FlagValues> & Sendable,
     of names: SettingNames,
-    example: JSONValue
+    example: JSONValue,
+    change: KeyChange
   ) -> Field<Root> {
-    .defaulted("flags", target, .flags(of: names, example: example)) {
+    .defaulted("flags", target, .flags(of: names, example: example), change: change) {
       "More flags, without their dashes."
     }
   }

@@ -7,24 +7,39 @@ enum SystemModel {
   static let system: Field<HostSpec> = .group(
     "system",
     "What the host needs besides Kubernetes. Taking an entry out undoes it, and so does `reset`.",
-    .defaulted("packages", \.system.packages, .distinct(package)) {
+    .defaulted("packages", \.system.packages, .distinct(package), change: .applied) {
       "Packages of the distribution. Those that the host had before are never removed."
     },
-    .defaulted("kernelModules", \.system.kernelModules, .distinct(module)) {
+    .defaulted(
+      "kernelModules",
+      \.system.kernelModules,
+      .distinct(module),
+      change: .deferred(
+        "A module that you take out stays loaded until `kubewright reboot`.",
+        .removal
+      )
+    ) {
       "Kernel modules to load, now and at boot."
     },
-    .defaulted("sysctls", \.system.sysctls, .map(keys: sysctlName, values: sysctlValue)) {
+    .defaulted(
+      "sysctls",
+      \.system.sysctls,
+      .map(keys: sysctlName, values: sysctlValue),
+      change: .applied
+    ) {
       "Kernel settings, now and at boot."
     },
     .defaulted(
       "files",
       \.system.files,
-      .list(of: .record(start: HostFileSpec(path: ""), file), identity: \.path)
+      .list(of: .record(start: HostFileSpec(path: ""), file), identity: \.path),
+      change: .applied
     ) { "Files that belong to root. A file that they replace comes back." },
     .defaulted(
       "hostAliases",
       \.system.hostAliases,
-      .list(of: .record(start: HostAlias(ip: .unspecified, hostnames: []), alias))
+      .list(of: .record(start: HostAlias(ip: .unspecified, hostnames: []), alias)),
+      change: .applied
     ) { "Lines for the host's `/etc/hosts`." },
     .defaulted(
       "swap",
@@ -34,13 +49,16 @@ enum SystemModel {
         case .disable: "Kubewright turns swap off, also after a reboot."
         case .keep: "Swap stays as the host has it, and the kubelet gets `failSwapOn: false`."
         }
-      }
+      },
+      change: .applied
     ) { "What happens to the swap of a host with the role worker." }
   )
 
   private static let alias: [Field<HostAlias>] = [
-    .required("ip", \.ip, .address) { "The address." },
-    .required("hostnames", \.hostnames, .distinct(hostname, minimum: 1)) { "Its names." },
+    .required("ip", \.ip, .address, change: .applied) { "The address." },
+    .required("hostnames", \.hostnames, .distinct(hostname, minimum: 1), change: .applied) {
+      "Its names."
+    },
   ]
 
   private static let hostname = Form<String>.word(
@@ -50,18 +68,26 @@ enum SystemModel {
   )
 
   private static let file: [Field<HostFileSpec>] = [
-    .required("path", \.path, filePath) { "The file's path on the host." },
-    .optional("from", \.from, .path("a file", example: "example.conf"), absent: "`content`") {
+    .required("path", \.path, filePath, change: .applied) { "The file's path on the host." },
+    .optional(
+      "from",
+      \.from,
+      .path("a file", example: "example.conf"),
+      absent: "`content`",
+      change: .applied
+    ) {
       "The file to copy, relative to this file."
     },
-    .optional("content", \.content, content, absent: "`from`") { "The file's text." },
-    .optional("mode", \.mode, mode, absent: "`0644`, or `0600` for a secret") {
+    .optional("content", \.content, content, absent: "`from`", change: .applied) {
+      "The file's text."
+    },
+    .optional("mode", \.mode, mode, absent: "`0644`, or `0600` for a secret", change: .applied) {
       "The file's permissions, in quotes."
     },
-    .defaulted("secret", \.isSecret, .bool) {
+    .defaulted("secret", \.isSecret, .bool, change: .applied) {
       "Whether plans hide the contents. They always hide a file with a private key."
     },
-    .conditional("decrypt", \.decrypts, .bool, none: true, absent: "`true`") {
+    .conditional("decrypt", \.decrypts, .bool, none: true, absent: "`true`", change: .applied) {
       "Whether the host gets the clear text, as a secret, if `from` is encrypted with SOPS."
     },
   ]

@@ -20,6 +20,13 @@ package enum SpecReference {
 
       The keys `flags`, `config` and `featureGates` take the programs' own names: see \
       [settings](settings.md). `kubewright explain HOST FLAG` names the key that sets a flag.
+
+      The last column says what happens to a running cluster if you set, change or remove a key:
+
+      - `up`: the change is in effect when `up` ends. The plan names its restarts and drains.
+      - next run: the key only tells commands how to work.
+      - **Later**: something keeps the former value. The plan says so, and how to finish the change.
+      - **Refused**: `plan` and `up` refuse, and name the way out.
       """
     )
     page.section("The file", path: "", ClusterModel.shapes)
@@ -60,12 +67,13 @@ private struct Page {
     add("## \(title)")
     let rows = fields.map { field in
       "| `\(field.key)` | \(value(of: field.shape, at: path.isEmpty ? field.key : "\(path).\(field.key)")) "
-        + "| \(presence(of: field)) | \(field.doc) |"
+        + "| \(presence(of: field)) | \(field.doc) | \(text(of: field.change)) |"
     }
     add(
-      (["| key | value | if left out | meaning |", "|---|---|---|---|"] + rows).joined(
-        separator: "\n"
-      )
+      (["| key | value | if left out | meaning | a change |", "|---|---|---|---|---|"] + rows)
+        .joined(
+          separator: "\n"
+        )
     )
     for field in fields {
       for (shape, name) in choices(in: field.shape, key: field.key) {
@@ -131,6 +139,19 @@ private struct Page {
     case .defaulted(let value): "`\(value.flow)`"
     case .optional(let absent): absent
     case .group: "its defaults"
+    }
+  }
+
+  private func text(of change: KeyChange) -> String {
+    switch change {
+    case .applied: "`up`"
+    case .nextRun: "next run"
+    case .deferred(let how, .every): "**Later.** \(how)"
+    case .deferred(let how, _): "`up`, or **later**: \(how)"
+    case .refused(let wayOut): "**Refused.** \(wayOut)"
+    case .limited(let edits, .applied): "`up`, or **refused**: \(edits)"
+    case .limited(let edits, let otherwise): "\(text(of: otherwise)) Or **refused**: \(edits)"
+    case .ofKeys: ""
     }
   }
 

@@ -5,7 +5,7 @@ import Values
 
 /// Rules for the virtual IP, OIDC and the metrics of components.
 enum AccessRules {
-  static let all = [endpoint, address, issuer, issuers, metrics]
+  static let all = [endpoint, address, issuer, issuers, tokenIssuers, metrics]
 
   static let virtualIP = SpecPath("spec", "controlPlane", "virtualIP")
 
@@ -62,7 +62,7 @@ enum AccessRules {
         overlap($0.usernamePrefix, provider.usernamePrefix)
           || overlap($0.groupsPrefix, provider.groupsPrefix)
       }
-      if provider.issuerURL == spec.tokenIssuer {
+      if spec.tokenIssuers.contains(provider.issuerURL) {
         reading.error(url, "is the issuer of service accounts' tokens: the two must differ")
       } else if earlier.contains(where: { $0.issuerURL == provider.issuerURL }) {
         reading.error(url, "is named twice: the API server accepts each issuer once")
@@ -90,6 +90,21 @@ enum AccessRules {
     } else if count > 64 {
       reading.error(oidc, "has \(count) issuers: the API server accepts 64 at most")
     }
+  }
+
+  private static let firstWithTokenIssuers: String =
+    Catalog.standard.record(of: .severalTokenIssuers)?.first?.description ?? "none"
+
+  private static let tokenIssuers = Rule(
+    "A list in `tokenIssuer` needs Kubernetes \(firstWithTokenIssuers) or newer."
+  ) { spec, reading in
+    guard !spec.isEKS, spec.tokenIssuers.count > 1, let minor = reading.minor(of: spec),
+      !Catalog.standard.has(.severalTokenIssuers, at: minor)
+    else { return }
+    reading.error(
+      SpecPath("spec", "controlPlane", "tokenIssuer"),
+      "several issuers need Kubernetes \(firstWithTokenIssuers), not \(minor)"
+    )
   }
 
   private static let firstWithSlices =

@@ -67,6 +67,9 @@ package struct ClusterSpec: Sendable, Equatable {
     controlPlane.tokenIssuer ?? "https://kubernetes.default.svc.\(network.dnsDomain)"
   }
 
+  /// The issuers whose tokens are valid; the first one is that of new tokens.
+  package var tokenIssuers: [String] { ([tokenIssuer] + controlPlane.formerTokenIssuers).distinct }
+
   /// Whether the hosts are machines outside AWS that join an EKS cluster.
   package var isHybrid: Bool { controlPlane.eks?.hybrid != nil }
 
@@ -131,6 +134,8 @@ package struct ControlPlaneSpec: Sendable, Equatable {
   package var staticPodPath: String?
   /// The issuer of service accounts' tokens; nil: the name of the API's service.
   package var tokenIssuer: String?
+  /// Other issuers whose tokens stay valid.
+  package var formerTokenIssuers: [String] = []
   package var apiServerFlags: FlagValues = [:]
   package var controllerManagerFlags: FlagValues = [:]
   package var scheduler = ProgramSettings()
@@ -157,6 +162,12 @@ package struct ControlPlaneSpec: Sendable, Equatable {
     self.podSecurity = podSecurity
     self.staticPodPath = staticPodPath
     self.tokenIssuer = tokenIssuer
+  }
+
+  /// Both, as the file has them.
+  var tokenIssuers: [String] {
+    get { (tokenIssuer.map { [$0] } ?? []) + formerTokenIssuers }
+    set { (tokenIssuer, formerTokenIssuers) = (newValue.first, Array(newValue.dropFirst())) }
   }
 
   /// The port that API servers listen on.

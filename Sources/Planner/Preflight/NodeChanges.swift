@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Resources
+import Spec
+import Values
+
+/// Rejects changes after which a node would lose track of its containers, or they their network.
+struct NodeChanges {
+  let host: HostState
+  let former: EstablishedHost
+  let wanted: EstablishedHost
+  let cluster: ClusterSpec
+
+  var faults: [Failure] {
+    guard former.engine != nil, former.engine == wanted.engine else { return [] }
+    return [profile, crio, calicoPool].compactMap(\.self)
+  }
+
+  private func needsReset(_ what: String, why: String) -> Failure {
+    Failure(
+      .preflight,
+      host: host.host,
+      "\(what) while it is a node",
+      why: why,
+      remedy: "restore the former value, or run `kubewright reset --host \(host.host)` first"
+        + cluster.caution(beforeResetOf: host.host)
+    )
+  }
+
+  /// A member of etcd is refused for its data.
+  private var profile: Failure? {
+    guard former.etcdFolder == nil, let old = former.kubeletConfig, let new = wanted.kubeletConfig,
+      old != new
+    else { return nil }
+    return needsReset("its profile cannot change", why: "the files of its services would move")
+  }
+
+  private var crio: Failure? {
+    guard wanted.engine == .crio, let spec = cluster.hosts.first(where: { $0.name == host.host })
+    else { return nil }
+    let settings: CRIOSpec = spec.runtime.crio ?? CRIOSpec()
+    if let old = former.storageDriver, old != settings.storageDriver.rawValue {
+      return needsReset(
+        "runtime.crio.storageDriver cannot change",
+        why: "CRI-O would lose track of the containers in \(TerminalText.escape(old)), and they "
+          + "would keep running"
+      )
+    }
+    let package = ResourceID(kind: Package.kind, name: CRIO.packageName)
+    guard settings.source == .host,
+      host.changes.contains(where: { $0.id == package && $0.action == .remove })
+    else { return nil }
+    return needsReset(
+      "runtime.crio.source cannot become host",
+      why: "Kubewright has installed its CRI-O, and would remove it"
+    )
+  }
+
+  /// Calico takes addresses from anywhere in its pool, not from the nodes' subnets.
+  private var calicoPool: Failure? {
+    guard cluster.network.cni == .calico, let old = former.podCIDRs, old != cluster.network.podCIDRs
+    else { return nil }
+    return Failure(
+      .preflight,
+      "network.podCIDR \(cluster.network.podCIDRs) is not the cluster's pod network",
+      why: "running pods have their addresses from Calico's pool \(old), which cannot change",
+      remedy: "set network.podCIDR to \(old); another network needs a new cluster"
+    )
+  }
+}

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+import Components
+import Resources
+import Spec
+package import Values
+
+/// Rejects settings of the API servers that do not fit the services and tokens that exist.
+package struct ServerChanges {
+  /// The addresses and node ports of a service in the API.
+  package struct Service: Sendable, Equatable {
+    let title: String
+    let addresses: [IPAddress]
+    let ports: [Int]
+
+    package init(_ object: JSONValue) {
+      let names: [String] = ["namespace", "name"].compactMap { object["metadata"]?[$0]?.string }
+      let spec: JSONValue = object["spec"] ?? [:]
+      title = names.joined(separator: "/")
+      let written: [JSONValue?] = [spec["clusterIP"]] + (spec["clusterIPs"]?.array ?? [])
+      addresses = written.compactMap { $0?.string }.compactMap { IPAddress($0) }
+      let held: [JSONValue?] = (spec["ports"]?.array ?? []).map { $0["nodePort"] }
+      ports = (held + [spec["healthCheckNodePort"]]).compactMap { $0?.integer }
+    }
+  }
+
+  private let survey: Survey
+  /// The flags of the API servers that have run.
+  private let former: [UnitFlags]
+
+  package init(_ survey: Survey) {
+    self.survey = survey
+    let unit = ResourceID(kind: Unit.kind, name: "\(APIServer.name).service")
+    former = survey.hosts.compactMap { host in
+      guard host.observed[unit]?.attributes["stamp"] != nil || host.mayRunAPIServer else {
+        return nil
+      }
+      return host.contents(of: "/system/\(unit.name)").flatMap { UnitFlags($0.old) }
+    }
+  }
+
+  private var network: NetworkSpec { survey.cluster.network }
+
+  /// Whether services may have addresses or node ports that the spec no longer has.
+  package var shrinksRanges: Bool { !lostNetworks.isEmpty || !lostPorts.isEmpty }
+
+  var faults: [Failure] {
+    [defaultNetwork ?? strayAddresses, strayPorts, otherIssuer].compactMap(\.self)
+  }
+
+  private var lostNetworks: [CIDR] {
+    former.flatMap { $0["service-cluster-ip-range"] }
+      .flatMap { PerFamily<CIDR>(text: $0)?.all ?? [] }.filter { !network.hasServices(in: $0) }
+  }
+
+  private var lostPorts: [ClosedRange<Int>] {
+    former.flatMap { $0["service-node-port-range"] }.compactMap { text -> ClosedRange<Int>? in
+      let ends: [Int] = text.split(separator: "-").compactMap { Int($0) }
+      guard ends.count == 2, ends[0] <= ends[1], !ends.allSatisfy(network.nodePorts.contains) else {
+        return nil
+      }
+      return ends[0]...ends[1]
+    }
+  }
+
+  /// New services would get addresses that the hosts' rules do not know.
+  private var defaultNetwork: Failure? {
+    let first: [CIDR] = survey.running?.serviceNetworks ?? []
+    guard !first.allSatisfy(network.hasServices) else { return nil }
+    let text: String = first.map(\.description).joined(separator: ",")
+    return Failure(
+      .preflight,
+      "network.serviceCIDR \(network.serviceCIDRs) does not contain the cluster's service network",
+      why: "services get their addresses from the ServiceCIDR kubernetes, which cannot change",
+      remedy: "set network.serviceCIDR to \(text); a smaller network needs a new cluster"
+    )
+  }
+
+  private var strayAddresses: Failure? {
+    let lost: [CIDR] = lostNetworks
+    return stray("network.serviceCIDR \(network.serviceCIDRs) lacks the addresses of services") {
+      $0.addresses.first { address in
+        lost.contains { $0.contains(address) } && !network.hasServices(in: CIDR(only: address))
+      }?.description
+    }
+  }
+
+  /// Firewalls would close them.
+  private var strayPorts: Failure? {
+    let lost: [ClosedRange<Int>] = lostPorts
+    return stray("network.nodePorts lacks the ports of services") { service in
+      guard service.title != "kube-system/\(ReservedNodePorts.name)" else { return nil }
+      return service.ports.first { port in
+        lost.contains { $0.contains(port) } && !network.nodePorts.contains(port)
+      }?.description
+    }
+  }
+
+  private func stray(_ what: String, _ value: (Service) -> String?) -> Failure? {
+    let found: [String] = survey.services.compactMap { service in
+      value(service).map { "\(TerminalText.escape(service.title)) has \($0)" }
+    }
+    guard !found.isEmpty else { return nil }
+    let rest: [String] = found.count > 10 ? ["and \(found.count - 10) more"] : []
+    return Failure(
+      .preflight,
+      what,
+      why: (found.prefix(10) + rest).joined(separator: "\n"),
+      remedy:
+        "restore the former value; or delete these services, or make them again inside the new range"
+    )
+  }
+
+  private var otherIssuer: Failure? {
+    let (cluster, catalog) = (survey.cluster, Catalog.standard)
+    let minor: Minor = (survey.release ?? cluster.kubernetes.version).minor
+    let issuers: [String] = former.compactMap { $0["service-account-issuer"].first }
+    guard catalog.has(.boundTokens, at: minor),
+      let lost = issuers.first(where: { !cluster.tokenIssuers.contains($0) })
+    else { return nil }
+    let both: String =
+      "[\(cluster.tokenIssuer.jsonQuoted), \(TerminalText.escape(lost).jsonQuoted)]"
+    let before: String =
+      catalog.has(.severalTokenIssuers, at: minor)
+      ? "" : "restore it, and upgrade Kubernetes; then "
+    return Failure(
+      .preflight,
+      "controlPlane.tokenIssuer lacks the cluster's issuer \(TerminalText.escape(lost))",
+      why: "pods would lose the API until they get new tokens, which takes up to an hour",
+      remedy: "\(before)set it to \(both) and run `kubewright up`; take the second one out an "
+        + "hour later"
+    )
+  }
+}

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// What happens to a running cluster if a key is set, changed or removed.
+///
+/// Texts are sentences for the reference and for plans.
+indirect enum KeyChange: Sendable, Equatable {
+  /// The edits that are deferred.
+  enum Scope: Sendable, Equatable {
+    case every
+    /// The key, or an item of its list, is taken out.
+    case removal
+    /// These settings in the key's mapping change.
+    case settings([String])
+  }
+
+  /// It is in effect when `up` ends.
+  case applied
+  /// It only tells commands how to work, and the cluster does not have it.
+  case nextRun
+  /// `up` applies it, but something keeps the former value. The plan warns with this text, which
+  /// says how to finish the change.
+  case deferred(String, Scope = .every)
+  /// `plan` refuses it. The text is the way out.
+  case refused(String)
+  /// `plan` refuses the edits that the text names.
+  case limited(String, otherwise: Self = .applied)
+  /// A mapping whose keys have the answers, or a constant.
+  case ofKeys
+
+  static let needsNewCluster: Self = .refused("Make a new cluster.")
+  static let needsReset: Self = .refused("Run `kubewright reset --host` first.")
+  static let keptByPods: Self = .deferred(
+    "Running pods keep the former value until they are created again, as by `kubewright reboot`."
+  )
+  static let keptByPackages: Self = .deferred(
+    "Installed packages stay until `kubewright reboot --update`."
+  )
+  static let keptByKubeconfigs: Self = .deferred(
+    "Users' kubeconfigs keep the former address until `kubewright kubeconfig --merge`."
+  )
+
+  var deferral: (text: String, scope: Scope)? {
+    switch self {
+    case .deferred(let text, let scope): (text, scope)
+    case .limited(_, let otherwise): otherwise.deferral
+    case .applied, .nextRun, .refused, .ofKeys: nil
+    }
+  }
+}

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// The keys `spec.pki` and `spec.secretsEncryption`.
+enum PKIModel {
+  static let pki: Field<ClusterSpec> = .group(
+    "pki",
+    "Keys and certificates.",
+    .defaulted(
+      "algorithm",
+      \.pki.algorithm,
+      Choices.keyAlgorithm,
+      change: .deferred(
+        "Existing keys stay until `kubewright certs rotate-ca` and `kubewright tokens "
+          + "rotate-key`."
+      )
+    ) { "The algorithm of new keys." },
+    .defaulted(
+      "authorityHours",
+      \.pki.authorityHours,
+      .integer(24...876_000),
+      change: .deferred("Existing CAs stay until `kubewright certs rotate-ca`.")
+    ) {
+      "How long certificate authorities are valid, in hours."
+    },
+    .defaulted("leafHours", \.pki.leafHours, .integer(1...876_000), change: .applied) {
+      "How long other certificates are valid, in hours. `up` renews them when a third of that "
+        + "is left."
+    },
+    .optional(
+      "hostHours",
+      \.pki.hostHours,
+      .integer(1...876_000),
+      absent: "leafHours counts",
+      change: .applied
+    ) {
+      SpecExample.hostHoursNote
+    },
+    // Clients of Kubernetes read a new certificate within five minutes, which must fit into a third.
+    .optional(
+      "leafMinutes",
+      \.pki.leafMinutes,
+      .integer(20...60),
+      absent: "leafHours counts",
+      change: .applied
+    ) {
+      "How long both kinds are valid in minutes instead, to try unattended renewal."
+    },
+    .optional(
+      "userAuthorities",
+      \.pki.userAuthorities,
+      .path("a folder", example: "authorities"),
+      absent: "Kubewright makes them",
+      change: .limited(
+        "Another CA; run `kubewright certs rotate-ca`.",
+        otherwise: .deferred(
+          "Without the folder, Kubewright cannot sign with your CAs: replace them with "
+            + "`kubewright certs rotate-ca`.",
+          .removal
+        )
+      )
+    ) {
+      "A folder with your own certificate authorities (`ca.crt`, `ca.key`, …), relative to "
+        + "this file."
+    },
+    AccessModel.requestSigner
+  )
+
+  static let secretsEncryption: Field<ClusterSpec> = .group(
+    "secretsEncryption",
+    "Encryption of secrets in etcd.",
+    .defaulted(
+      "provider",
+      \.secretsEncryption.provider,
+      Choices.encryptionProvider,
+      change: .deferred("Existing secrets stay as they are until `kubewright secrets rotate-key`.")
+    ) {
+      "How new secrets are encrypted."
+    }
+  )
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// Finds the edits of a spec that `up` alone does not bring into effect everywhere.
+package enum DeferredChanges {
+  /// Returns a warning for each such key, which says how to finish its change.
+  package static func warnings(from former: ClusterSpec, to wanted: ClusterSpec) -> [String] {
+    let (old, new) = (ClusterModel.form.write(former), ClusterModel.form.write(wanted))
+    return warnings(ClusterModel.shapes, at: "", old, new).distinct
+  }
+
+  private static func warnings(
+    _ fields: [FieldShape],
+    at path: String,
+    _ before: JSONValue?,
+    _ after: JSONValue?
+  ) -> [String] {
+    fields.flatMap { field -> [String] in
+      let (old, new) = (field.value(in: before), field.value(in: after))
+      guard old != new else { return [] }
+      let key: String = path + field.key
+      var found: [String] = []
+      if let (text, scope) = field.change.deferral, scope.covers(old, new) {
+        found.append("the change of \(key) is not complete after `up`. \(text)")
+      }
+      switch field.shape {
+      case .record(let inner): found += warnings(inner, at: "\(key).", old, new)
+      case .list(.record(let inner), _):
+        // An item that is new or gone has nothing that could keep a former value.
+        let former = Dictionary(grouping: old?.array ?? []) { $0["name"]?.string }
+        for item in new?.array ?? [] {
+          guard let name = item["name"]?.string, let twin = former[name]?.first else { continue }
+          found += warnings(inner, at: "\(key)[].", twin, item)
+        }
+      default: break
+      }
+      return found
+    }
+  }
+}
+
+extension FieldShape {
+  /// A mapping that is left out has the defaults of its keys.
+  fileprivate func value(in mapping: JSONValue?) -> JSONValue? {
+    if mapping == nil, case .defaulted(let usual) = presence { return usual }
+    return mapping?[key]
+  }
+}
+
+extension KeyChange.Scope {
+  fileprivate func covers(_ old: JSONValue?, _ new: JSONValue?) -> Bool {
+    switch self {
+    case .every: true
+    case .removal: new == nil || (old?.array ?? []).contains { new?.array.contains($0) == false }
+    case .settings(let names): names.contains { old?[$0] != new?[$0] }
+    }
+  }
+}
