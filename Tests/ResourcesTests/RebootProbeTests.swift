@@ -101,9 +101,9 @@ struct RebootProbeTests {
       userland,
       sinceBoot: """
         mkdir -p /var/lib/dpkg/info; cd /var/lib/dpkg/info
-        touch libc6:amd64.list libc6:i386.list libssl1.1:amd64.list intel-microcode.list
-        touch libc6-dev:amd64.list libssl-dev:amd64.list systemd-sysv.list
-        touch -t 202001010000 systemd.list; cd /
+        for name in libc6:amd64 libc6:i386 libssl1.1:amd64 intel-microcode libc6-dev:amd64 \\
+          libssl-dev:amd64 systemd-sysv; do touch $name.list; touch -t 202001010000 $name.md5sums; done
+        touch systemd.list; cd /
         """
     )
     #expect(facts.rebootReasons == [.packages(names: ["libc6", "libssl1.1", "intel-microcode"])])

@@ -27,9 +27,10 @@ reboot_reasons() {
   if [ ! -e /run/systemd/container ]; then
     stat -c '%Z %n' /boot/vmlinuz-* | sed 's, /boot/vmlinuz-, ,' | since_boot reboot-kernel
   fi
-  # On Debian, these packages leave no marker. dpkg writes the list of files at each installation.
-  (cd /var/lib/dpkg/info && stat -c '%Y %n' libc6:*.list libssl[0-9]*.list systemd.list ./*-microcode.list) \
-    | sed 's,\./,,; s/\.list$//; s/:.*//' | since_boot reboot-package
+  # On Debian, these packages leave no marker. dpkg replaces their digests at each installation; it also
+  # writes their lists of files when another package takes one over.
+  (cd /var/lib/dpkg/info && stat -c '%Z %n' libc6:*.md5sums libssl[0-9]*.md5sums systemd.md5sums ./*-microcode.md5sums) \
+    | sed 's,\./,,; s/\.md5sums$//; s/:.*//' | since_boot reboot-package
   # This is the test of `needs-restarting -r`, which is often not installed, and which starts dnf.
   # Source: NEED_REBOOT in needs_restarting.py of dnf-plugins-core.
   if command -v dnf >/dev/null || command -v yum >/dev/null; then
