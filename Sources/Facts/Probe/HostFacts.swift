@@ -141,6 +141,8 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var keepalived: KeepalivedFacts?
   /// nil if the host has no snapshot of etcd.
   package var newestSnapshot: HostSnapshot?
+  /// The releases for which it keeps the snapshot from before the upgrade; nil if there are none.
+  package var upgradeSnapshots: [KubernetesVersion]?
 
   package init(
     hostname: String,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Values
+package import Values
 
 /// A snapshot of etcd on a host.
 package struct HostSnapshot: Sendable, Equatable, Codable {
@@ -35,6 +35,16 @@ package struct HostSnapshot: Sendable, Equatable, Codable {
     return newest.map { host, snapshot in
       "restore the newest snapshot, which is \(age(snapshot.ageSeconds)) old: "
         + "`kubewright restore --from \(host) --snapshot \(Shell.quote(snapshot.path))`"
+    }
+  }
+
+  /// Returns the command that restores the data from before the first upgrade beyond `minor`.
+  package static func wayBack(to minor: Minor, _ facts: [String: HostFacts]) -> String? {
+    let all: [(release: KubernetesVersion, host: String)] = facts.flatMap { host, found in
+      (found.upgradeSnapshots ?? []).filter { $0.minor > minor }.map { ($0, host) }
+    }
+    return all.min { $0 < $1 }.map {
+      "`kubewright restore --from \($0.host) --snapshot \(folder)/before-\($0.release).db`"
     }
   }
 

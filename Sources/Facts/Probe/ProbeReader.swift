@@ -193,6 +193,9 @@ struct ProbeReader {
       keepalived.read(key, value)
       found.keepalived = keepalived
     case "etcd-snapshot": found.newestSnapshot = HostSnapshot(words)
+    case "upgrade-snapshot":
+      guard let release = KubernetesVersion(String(value.dropLast(".db".count))) else { return }
+      found.upgradeSnapshots = (found.upgradeSnapshots ?? []).prefix(20) + [release]
     case "etcd-data": found.etcdData = value
     case "managed-instance":
       guard words.count == 2 else { return }

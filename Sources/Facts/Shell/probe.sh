@@ -187,6 +187,9 @@ main() {
   identity $manifests
   other_etcd
   newest_snapshot
+  for path in "$snapshot_folder"/before-v*.db; do
+    [ ! -f "$path" ] || printf 'upgrade-snapshot %s\n' "${path##*/before-}"
+  done
   if [ -f /etc/kubernetes/encryption-config.yaml ]; then
     printf 'secrets-key %s\n' "$(sed -n 's/^.*secret: *//p' /etc/kubernetes/encryption-config.yaml \
       | head -n 1 | tr -d '"\n' | sha256sum 2>/dev/null)"

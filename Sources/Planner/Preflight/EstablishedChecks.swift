@@ -181,7 +181,12 @@ package enum EstablishedChecks {
     let holders = survey.facts.filter {
       $1.manifestCluster == survey.cluster.name && $1.identity?.host != $0
     }
-    return survey.running?.faults(
+    var running: RunningCluster? = survey.running
+    running?.wayBack = HostSnapshot.wayBack(
+      to: survey.cluster.kubernetes.version.minor,
+      survey.facts
+    )
+    return running?.faults(
       of: survey.cluster,
       holders: Set(holders.keys),
       new: Set(new.keys)

@@ -59,6 +59,8 @@ package struct RunningCluster: Sendable, Equatable {
   package var dnsServer: IPAddress?
   /// Whether all API servers are on hosts that lose the role.
   package var movesControlPlane = false
+  /// The command that restores a host's snapshot from before the upgrade.
+  var wayBack: String?
 
   package init(
     releases: [String: KubernetesVersion] = [:],
@@ -99,6 +101,9 @@ package struct RunningCluster: Sendable, Equatable {
   /// An older minor does not read what a newer one wrote to etcd.
   private func releaseFaults(_ cluster: ClusterSpec) -> [Failure] {
     let wanted = cluster.kubernetes.version
+    let restore: String =
+      wayBack.map { "go back, and lose all changes since the upgrade began: \($0)" }
+      ?? "run `kubewright restore` with a backup from before the upgrade"
     func fault(_ host: String?, _ running: KubernetesVersion) -> Failure? {
       guard wanted.minor < running.minor else { return nil }
       return Failure(
@@ -108,12 +113,7 @@ package struct RunningCluster: Sendable, Equatable {
           + " Kubernetes \(running), which cannot go back to \(wanted)",
         why: "an older minor does not read what a newer one wrote to etcd"
           + (host == nil ? "; the release is from state.json in the state folder" : ""),
-        remedy: Remedy(
-          """
-          \(.setRelease(running.minor)) or later, or run `kubewright restore` with a backup from \
-          before the upgrade
-          """
-        )
+        remedy: Remedy("\(.setRelease(running.minor)) or later, or \(restore)")
       )
     }
     let faults = releases.sorted { $0.key < $1.key }.compactMap { fault($0, $1) }
