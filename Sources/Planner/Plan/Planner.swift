@@ -12,7 +12,7 @@ package enum Planner {
   /// Hosts that are `joining` a running etcd cluster change one at a time, before its members do, or
   /// after them with `joinLast`. Of the members, `unhealthy` ones change first, and the `leader` last.
   /// With `restartsTogether`, control planes and members do not wait for each other. `workersAtOnce` is
-  /// nil for a tenth of the workers.
+  /// nil for a tenth of the workers; the nodes of those that are `notReady` do not work now.
   package static func stages(
     hosts: [HostState],
     objects: [Stage: [ObjectChange]],
@@ -21,7 +21,8 @@ package enum Planner {
     unhealthy: [String] = [],
     leader: String? = nil,
     restartsTogether: Bool = false,
-    workersAtOnce: Int? = nil
+    workersAtOnce: Int? = nil,
+    notReady: Set<String> = []
   ) -> [PlannedStage] {
     let unregistered = Set((objects[.nodes] ?? []).compactMap(\.unregisteredHost))
     let hosts = hosts.map { unregistered.contains($0.host) ? $0.registeringAgain() : $0 }
@@ -40,14 +41,15 @@ package enum Planner {
       }
       return PlannedStage(
         stage: stage,
-        batches: batches(
-          of: pending,
-          in: stage,
-          joining: joining,
-          joinLast: joinLast,
-          restartsTogether: restartsTogether,
-          workersAtOnce: workersAtOnce
-        ),
+        batches: stage >= .workers
+          ? WorkerBatches(size: workersAtOnce, notReady: notReady).batches(of: pending)
+          : batches(
+            of: pending,
+            in: stage,
+            joining: joining,
+            joinLast: joinLast,
+            restartsTogether: restartsTogether
+          ),
         objects: objects[stage] ?? []
       )
     }.filter { $0.changeCount > 0 }
@@ -73,10 +75,8 @@ package enum Planner {
     in stage: Stage,
     joining: [String],
     joinLast: Bool,
-    restartsTogether: Bool,
-    workersAtOnce: Int?
+    restartsTogether: Bool
   ) -> [[HostPlan]] {
-    if stage >= .workers { return workerBatches(of: hosts, size: workersAtOnce) }
     let guarded = guardedUnits(of: stage).map { ResourceID(kind: Unit.kind, name: $0) }
     var together: [HostPlan] = []
     var oneByOne: [HostPlan] = []
@@ -108,35 +108,6 @@ package enum Planner {
     }
     if joinLast { oneByOne += new }
     return (together.isEmpty ? [] : [together]) + (oneByOne + retiring).map { [$0] }
-  }
-
-  /// Returns workers in batches.
-  ///
-  /// Nodes whose services restart, or that get other AWS credentials, follow one another: one first,
-  /// to see whether the change works, then `size` of them at a time, by default a tenth. New nodes have
-  /// no pods yet. Nodes that leave come last, when the others can take their pods.
-  private static func workerBatches(
-    of hosts: [(state: HostState, plan: HostPlan)],
-    size: Int?
-  ) -> [[HostPlan]] {
-    func mayFail(_ host: (state: HostState, plan: HostPlan)) -> Bool {
-      (host.plan.restartsServices || host.plan.renewsCredentials)
-        && host.state.observed[kubeletUnit]?.exists == true
-    }
-    let staying = hosts.filter { !$0.plan.removesKubelet }
-    let others = staying.filter { !mayFail($0) }.map(\.plan)
-    return (others.isEmpty ? [] : [others])
-      + groups(of: staying.filter(mayFail).map(\.plan), size: size)
-      + groups(of: hosts.map(\.plan).filter(\.removesKubelet), size: size)
-  }
-
-  /// The first host alone, then `size` at a time, by default a tenth.
-  private static func groups(of plans: [HostPlan], size: Int?) -> [[HostPlan]] {
-    let size = size ?? max(1, plans.count / 10)
-    return (plans.first.map { [[$0]] } ?? [])
-      + stride(from: 1, to: plans.count, by: size).map { start in
-        Array(plans[start..<min(start + size, plans.count)])
-      }
   }
 
   private static func changesByStage(of host: HostState) -> [Stage: [Change]] {

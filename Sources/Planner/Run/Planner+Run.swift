@@ -84,7 +84,8 @@ extension Planner {
         leader: etcd?.leader,
         // As long as etcd works, one host at a time does too.
         restartsTogether: survey.hasExpiredCA && etcd?.isUnknown == true,
-        workersAtOnce: cluster.upgrade.maxUnavailable
+        workersAtOnce: cluster.upgrade.maxUnavailable,
+        notReady: Set((survey.running?.nodes ?? []).filter { !$0.isReady }.map(\.name))
       )
     )
     // Hosts keep a service as long as the workload that replaces it may be left out.

@@ -61,7 +61,10 @@ struct RunParts {
 
   /// If a change has broken the first worker, the next run must not break another.
   func awaitLastRun(before stage: PlannedStage) -> [Step] {
-    guard stage.hosts.contains(where: \.restartsNode) else { return [] }
+    let bringsNews: Bool = stage.hosts.contains { plan in
+      plan.restartsNode && survey.hosts.first { $0.host == plan.host }?.isRestored(by: plan) != true
+    }
+    guard bringsNews else { return [] }
     // Those that are patched may wait for their pod subnets.
     let changed = Set(survey.changedWorkers).subtracting(stage.hosts.map(\.host)).subtracting(
       patched

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Resources
+import Spec
+import Values
+
+/// Puts workers into batches.
+///
+/// Nodes whose services restart, or that get other AWS credentials, follow one another: one first,
+/// to see whether the change works, then `size` of them at a time, by default a tenth. New nodes
+/// have no pods yet. Nodes that leave come last, when the others can take their pods.
+///
+/// Nodes that are down change together, so that none waits for another whose repair fails. They
+/// come before any new setting reaches a working node, because that setting may have broken them.
+struct WorkerBatches {
+  typealias Host = (state: HostState, plan: HostPlan)
+
+  let size: Int?
+  let notReady: Set<String>
+
+  private static let vitalUnits: [ResourceID] =
+    RuntimeEngine.allCases.map { ResourceID(kind: Unit.kind, name: $0.unit) } + [
+      Planner.kubeletUnit
+    ]
+
+  func batches(of hosts: [Host]) -> [[HostPlan]] {
+    let staying: [Host] = hosts.filter { !$0.plan.removesKubelet }
+    let together: [HostPlan] = staying.filter { !mayFail($0) || isDown($0) }.map(\.plan)
+    let rolling: [Host] = staying.filter { mayFail($0) && !isDown($0) }
+    let hasDown: Bool = staying.contains(where: isDown)
+    func isEarly(_ host: Host) -> Bool { hasDown && host.state.isRestored(by: host.plan) }
+    return groups(of: rolling.filter(isEarly).map(\.plan)) + (together.isEmpty ? [] : [together])
+      + groups(of: rolling.filter { !isEarly($0) }.map(\.plan))
+      + groups(of: hosts.map(\.plan).filter(\.removesKubelet))
+  }
+
+  private func mayFail(_ host: Host) -> Bool {
+    (host.plan.restartsServices || host.plan.renewsCredentials)
+      && host.state.observed[Planner.kubeletUnit]?.exists == true
+  }
+
+  /// Pods may still run there, so a change that needs a drain waits for its turn.
+  private func isDown(_ host: Host) -> Bool {
+    guard host.state.observed[Planner.kubeletUnit]?.exists == true, host.plan.disruptions.isEmpty
+    else { return false }
+    return host.plan.changes.contains { change in
+      change.action == .start && Self.vitalUnits.contains(change.id)
+        && host.state.observed[change.id]?.exists == true
+    } || notReady.contains(host.plan.host) && host.state.isRestored(by: host.plan)
+  }
+
+  /// The first host alone, then `size` at a time, by default a tenth.
+  private func groups(of plans: [HostPlan]) -> [[HostPlan]] {
+    let size = size ?? max(1, plans.count / 10)
+    return (plans.first.map { [[$0]] } ?? [])
+      + stride(from: 1, to: plans.count, by: size).map { start in
+        Array(plans[start..<min(start + size, plans.count)])
+      }
+  }
+}
+
+extension HostState {
+  /// Whether `plan` restarts services only with the files with which they have last started.
+  func isRestored(by plan: HostPlan) -> Bool {
+    guard plan.disruptions.isEmpty, !plan.renewsCredentials,
+      !plan.changes.contains(where: { $0.action == .remove })
+    else { return false }
+    let resources: [Resource] = desired.map(\.resource)
+    let fingerprints: [ResourceID: Digest] = HostScript.fingerprints(of: resources)
+    let changed: Set<ResourceID> = Set(changes.map(\.id))
+    // A stamp does not cover the credentials that a renewal has replaced.
+    for case .file(let file) in resources where file.isCredential && changed.contains(file.id) {
+      return false
+    }
+    return plan.changes.filter { $0.action == .restart }.allSatisfy { change in
+      guard case .unit(let unit)? = resources.first(where: { $0.id == change.id }) else {
+        return false
+      }
+      return unit.hasRead(fingerprints, by: UnitStamp(observed[unit.id]?.attributes["stamp"]))
+        && !unit.otherFiles.contains { changed.contains($0) && !unit.dependsOn.contains($0) }
+    }
+  }
+}
