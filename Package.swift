@@ -254,7 +254,10 @@ let package = Package(
       name: "ReportTests",
       dependencies: ["Values", "Catalog", "Operations", "Report", "Health"]
     ),
-    .testTarget(name: "HealthTests", dependencies: ["Values", "Spec", "Health", "TestSupport"]),
+    .testTarget(
+      name: "HealthTests",
+      dependencies: ["Values", "Spec", "Facts", "Health", "TestSupport"]
+    ),
     .testTarget(
       name: "DiagnosisTests",
       dependencies: ["Values", "Planner", "Engine", "Diagnosis", "TestSupport"]

@@ -58,7 +58,7 @@ extension Evidence {
 
   /// The rules for work that `up` has not reached yet.
   private static let undone: Set<String> = [
-    ServiceMissing.name, AddonMissing.name, EtcdMembers.name,
+    ServiceMissing.name, AddonMissing.name, EtcdMembers.name, HostDrift.name,
   ]
   /// The rules for services and members that a restore has not started yet.
   private static let unstarted: Set<String> = [

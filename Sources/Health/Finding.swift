@@ -28,6 +28,10 @@ package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible 
   var explains: [Part] = []
   /// The unit on its host whose log is evidence.
   package internal(set) var log: String?
+  /// The one of its remedies that is nothing but another `up`.
+  let repair: String?
+  /// Whether it hides its consequences although it is advice.
+  var isPassing: Bool = false
 
   private enum CodingKeys: CodingKey { case rule, severity, host, what, evidence, remedies }
 
@@ -38,20 +42,22 @@ package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible 
     evidence: [String] = [],
     log: String? = nil,
     explains: [Part] = [],
+    repair: String? = nil,
     remedies: [String?]
   ) {
     (self.severity, self.subject, host) = (severity, subject, subject.host)
     self.what = TerminalText.escape(what)
     self.evidence = evidence.flatMap { $0.split(separator: "\n") }.map(Self.line)
-    self.remedies = remedies.compactMap(\.self).flatMap { $0.split(separator: "\n  ") }
+    self.repair = repair.map { TerminalText.escape($0) }
+    self.remedies = ([repair] + remedies).compactMap(\.self).flatMap { $0.split(separator: "\n  ") }
       .map { TerminalText.escape(String($0)) }
     (self.log, self.explains) = (log, explains)
   }
 
   /// A finding in the words of an error.
-  init(_ failure: Failure, about subject: Part) {
+  init(_ failure: Failure, about subject: Part, _ severity: Severity = .broken) {
     let why = failure.why.map { [$0] } ?? []
-    self.init(.broken, subject, failure.what, evidence: why, remedies: [failure.remedy])
+    self.init(severity, subject, failure.what, evidence: why, remedies: [failure.remedy])
   }
 
   /// Programs put the subject first and the cause last, so both ends stay.
@@ -79,7 +85,7 @@ extension [Finding] {
   /// A run that stops halfway leaves things undone, which are no cause. Advice counts only if
   /// nothing is broken.
   package func explaining(_ error: String) -> Self {
-    let undone = [ServiceMissing.name, AddonMissing.name, StateMissing.name]
+    let undone = [ServiceMissing.name, AddonMissing.name, StateMissing.name, HostDrift.name]
     let causes = filter { !undone.contains($0.rule) }
     return causes.filter { $0.severity == .broken || !causes.isBroken }.compactMap { finding in
       var finding = finding

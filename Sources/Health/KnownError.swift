@@ -12,7 +12,8 @@ struct KnownError {
   /// What bbolt, the database of etcd and containerd, says about a damaged file.
   static let ofDatabase = [
     "freepages: failed", "invalid database", "invalid freelist", "invalid page type",
-    "checksum error", "file size too small", "Page expected to be",
+    "checksum error", "file size too small", "Page expected to be", "(in go.etcd.io/bbolt.",
+    "(in go.etcd.io/bbolt/",
   ]
 
   private static let all = [
@@ -34,12 +35,17 @@ struct KnownError {
     Self(
       unit: "containerd.service",
       texts: ofDatabase,
-      remedy: "its database is damaged: move /var/lib/containerd aside, which has its images and "
-        + "containers, reboot the host, and \(Remedies.up)"
+      remedy: "its database is damaged, which has only images and containers: reboot the host if "
+        + "pods still run there; then run `systemctl stop kubelet containerd && mv "
+        + "/var/lib/containerd /var/lib/containerd.damaged-$(date +%s) && rm -rf "
+        + "/var/lib/cni/networks` there, and \(Remedies.up)"
     ),
     Self(
       texts: ["no IP addresses available in range"],
-      remedy: "in /var/lib/cni/networks on the host, delete the addresses that no pod has"
+      remedy: "free the addresses that no pod has: on the host, run `systemctl stop kubelet; "
+        + "pods=$(cat /proc/mounts /proc/[0-9]*/cgroup | grep -Eo '[0-9a-f]{64}'); "
+        + "for file in /var/lib/cni/networks/*/[0-9a-f]*; do [ -s $file ] && echo $pods "
+        + "| grep -qF $(head -c 64 $file) || rm $file; done; systemctl start kubelet`"
     ),
     Self(
       texts: ["plugin/loop"],

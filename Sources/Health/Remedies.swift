@@ -7,6 +7,14 @@ import Spec
 enum Remedies {
   static let up = "run `kubewright up`"
   static let rejoin = "\(up), which copies the data from the other members"
+  static let bundle: String =
+    "look for the cause in the logs that `kubewright support-bundle` collects"
+
+  static func rebuild(_ host: String) -> String {
+    "as a last resort, rebuild the node with `kubewright reset --host \(host)` and "
+      + "`kubewright up`: its pods move or end, and it loses its images and emptyDir volumes; "
+      + "the reset lists other losses, and asks"
+  }
 
   static func restart(_ unit: String) -> String { "on the host, run `systemctl restart \(unit)`" }
 

@@ -25,22 +25,28 @@ extension Evidence {
   static var rules: [any Rule.Type] {
     [
       StateMissing.self, CertificatesDue.self, HostUnreachable.self, AddressLost.self,
-      ClockWrong.self, DiskReadOnly.self, DiskFull.self, MemoryLow.self, ServiceMissing.self,
-      CertificateExpired.self, EtcdStray.self, EtcdDataMissing.self, EtcdDamaged.self,
-      EtcdDown.self, EtcdQuorum.self, EtcdIsolated.self, EtcdAlarm.self, EtcdFull.self,
-      EtcdMembers.self,
-      EtcdSlow.self, SnapshotFailed.self, ServerDown.self, APIUnreachable.self, ServiceDown.self,
-      NodeCutOff.self, TokenKeyChanged.self, LeaderMissing.self, KernelSetting.self,
-      ConntrackFull.self,
-      NodeNotJoined.self, NodeMissing.self, NodeNotReady.self, NodePressure.self, RulesMissing.self,
-      ProxyUnsynced.self, KubeletUnreachable.self, SandboxFails.self, NodeCordoned.self,
-      WebhookDown.self,
-      AddonMissing.self, AddonDown.self, ExtensionDown.self, NamespaceStuck.self,
+      ClockWrong.self, DiskReadOnly.self, DiskFull.self, MemoryLow.self, HostConflicts.self,
+      ServiceMissing.self, CertificateExpired.self, EtcdStray.self, EtcdDataMissing.self,
+      EtcdDamaged.self, EtcdDown.self, EtcdQuorum.self, EtcdIsolated.self, EtcdAlarm.self,
+      EtcdFull.self, EtcdMembers.self, EtcdSlow.self, SnapshotFailed.self, ServiceStarting.self,
+      ServerDown.self, APIUnreachable.self, ServiceDown.self, NodeCutOff.self, TokenKeyChanged.self,
+      LeaderMissing.self, KernelSetting.self, ConntrackFull.self, NodeNotJoined.self,
+      NodeMissing.self, AgentDown.self, NodeNotReady.self, NodePressure.self,
+      NetworkUnavailable.self, RulesMissing.self, ProxyUnsynced.self, KubeletUnreachable.self,
+      SandboxFails.self, SystemPodDown.self, PodsStuck.self, NodeCordoned.self, WebhookDown.self,
+      PodsRejected.self, AddonMissing.self, AddonDown.self, ExtensionDown.self, TrafficFails.self,
+      NamespaceStuck.self, InputChanged.self, HostDrift.self,
     ]
   }
 
-  /// What is broken and then the advice, without the consequences of earlier findings.
+  /// This machine's clock, what is broken, and then the advice.
   var faults: [Finding] {
+    guard let (clock, rest) = ClockWrong.ofOperator(in: self) else { return completing(causes) }
+    return [clock] + rest.completing(rest.causes)
+  }
+
+  /// What is broken and then the advice, without the consequences of earlier findings.
+  private var causes: [Finding] {
     var (shown, broken) = ([Finding](), Set<Part>())
     func mark(_ part: Part) {
       guard broken.insert(part).inserted else { return }
@@ -50,7 +56,7 @@ extension Evidence {
       for var finding in rule.findings(in: self) {
         let isExplained =
           broken.contains(finding.subject) || finding.cause.map(broken.contains) == true
-        if finding.severity == .broken {
+        if finding.severity == .broken || finding.isPassing {
           for part in [finding.subject] + finding.explains { mark(part) }
         }
         guard !isExplained else { continue }

@@ -77,7 +77,10 @@ package struct ApplyOperation: Sendable {
       if let files { try history.record(files) }
     }
     let applier = Applier(found, session.surveyor, timeout: timeout)
-    try await applier.run(steps)
+    do { try await applier.run(steps) } catch {
+      if intent == .up { try? recordFailures(in: error) }
+      throw error
+    }
     try history.record()
     if let note = plan.announcement {
       await session.events(.note(note))
@@ -105,6 +108,15 @@ package struct ApplyOperation: Sendable {
         plan.former != nil || !plan.later.isEmpty || record.unfinishedRun?.upgrade == release
       record.unfinishedRun = UnfinishedRun(upgrade: isUpgrade ? release : nil)
     }
+  }
+
+  /// `status` then does not advise another `up` for these hosts.
+  private func recordFailures(in error: any Error) throws {
+    let failures: [Failure] = Failures(in: error).failures.filter {
+      $0.kind == .step || $0.kind == .deadline
+    }
+    guard !failures.isEmpty, try session.state.read().unfinishedRun != nil else { return }
+    try session.state.update { $0.unfinishedRun?.failedHosts = failures.compactMap(\.host) }
   }
 
   /// Runs the checks, unless they have passed since the last change.

@@ -46,15 +46,23 @@ package struct StatusOperation: Sendable {
   private var limit: Duration { session.minimumTimeout.limit(.seconds(180)) / 36 }
 
   /// Returns the findings that explain a failed run or check; none if they cannot be read.
-  package func findings(explaining error: String) async -> [Finding] {
+  package func findings(explaining error: String, ofUp: Bool = false) async -> [Finding] {
     guard var evidence = try? await read().evidence else { return [] }
+    // An `up` that has left nothing to do has repaired all that it can.
+    if ofUp, (try? session.state.read())?.unfinishedRun == nil {
+      evidence.unrepaired = Set(evidence.hosts.map(\.name) + [nil])
+    }
     // Other operations are unfinished because of the error, and do not change the remedies.
     evidence.unfinished = ((try? session.unfinishedOperations()) ?? []).filter(\.isRestore)
     return evidence.findings.explaining(error)
   }
 
   private func read() async throws -> (evidence: Evidence, nodes: [String: NodeStatus]) {
-    var found = try await EvidenceReader(session.surveyor, limit: limit).read()
+    var found = try await EvidenceReader(session.surveyor, limit: limit).read(withTrials: true)
+    if let record = try? session.state.read(), let hosts = record.unfinishedRun?.failedHosts {
+      // A wait for all nodes names none of them.
+      found.evidence.unrepaired = hosts.isEmpty ? Set(record.changedWorkers + [nil]) : Set(hosts)
+    }
     found.evidence.missingState = missingState(found.evidence.hosts)
     if found.nodes.isEmpty {
       found.evidence.outdatedKeys = try await outdatedKeys(found.evidence.hosts)

@@ -11,13 +11,14 @@ struct Patient {
   var api: APIEvidence? = APIEvidence()
   private var lines: [String: String] = [:]
 
-  init() {
+  /// `workers` have no etcd.
+  init(workers: [String] = []) {
     let hosts = ["a", "b", "c"].enumerated().map { index, name in
       HostSpec(
         name: name,
         ssh: nil,
         nodeIP: IPAddress(raw: 0x0A00_0001 + UInt32(index)),
-        roles: [.etcd, name == "a" ? .controlPlane : .worker]
+        roles: workers.contains(name) ? [.worker] : [.etcd, name == "a" ? .controlPlane : .worker]
       )
     }
     let cluster = ClusterSpec(
@@ -89,10 +90,52 @@ struct Patient {
     for host in ["b", "c"] { self[host].node = nil }
   }
 
+  mutating func restartMembers(as reply: String) {
+    for host in ["a", "b", "c"] {
+      say(host, "unit etcd.service activating \(reply)")
+      self[host].member = .unasked
+    }
+    loseAPI()
+  }
+
   mutating func loseDNS(on node: String?) {
     var addon = APIEvidence.Addon(["metadata": ["name": "coredns"]])
     addon.problem = Failure(.step, host: node, "crashes")
     api?.addons = [addon]
+  }
+
+  mutating func conflict(_ kind: HostConflict.Kind, on host: String = "b") {
+    self[host].conflicts.append(
+      HostConflict(kind, Failure(.preflight, "it collides", remedy: "mend it"))
+    )
+  }
+
+  /// Adds a pod on b that does not start.
+  mutating func stick(
+    _ namespace: String,
+    _ spec: JSONValue = [:],
+    reason: String = "FailedCreatePodSandBox"
+  ) {
+    let pod: JSONValue = ["metadata": ["namespace": .string(namespace)], "spec": spec]
+    self["b"].node?.stuckPods.append(StuckPod(pod, reason: reason, message: "no"))
+  }
+
+  /// Adds a pod of a DaemonSet on b, which has not been ready for some `seconds`.
+  mutating func harm(agent: Bool, _ state: SystemPod.State, for seconds: Int64 = 0) {
+    let time = JSONValue.string(Timestamp(seconds: 1000 - seconds).description)
+    let pod: JSONValue = [
+      "spec": ["hostNetwork": .bool(agent)],
+      "status": ["conditions": [["type": "Ready", "lastTransitionTime": time]]],
+    ]
+    let problem = Failure(.step, "it crashes", remedy: "read its log")
+    self["b"].node?.systemPods.append(SystemPod(pod, of: "kube-system/net", state, problem))
+  }
+
+  /// Lets b, c and d try a pod on a host, or a service.
+  mutating func attempt(_ host: String?, failingFrom failing: String) {
+    evidence.trials += ["b", "c", "d"].map {
+      Trial(from: $0, to: "\(host ?? "dns")", on: host, works: !failing.contains($0))
+    }
   }
 
   var findings: [Finding] {

@@ -47,7 +47,10 @@ struct RuleTests {
       b:
         "unit kubelet.service active refused\ndisk /x 1 rw 9223372036854775807 -1 9223372036854775807 0 0"
     ),
-    Case("address-lost b", b: "address 10.0.0.9\nunit etcd.service activating unknown"),
+    Case("address-lost b") {
+      $0.conflict(.address)
+      $0.say("b", "unit etcd.service activating unknown")
+    },
     Case("clock-wrong b", b: "time 1062"), Case("", b: "time 1061"),
     Case("clock-wrong?") { for host in ["a", "b", "c"] { $0.say(host, "time 2000") } },
     Case(
@@ -178,8 +181,8 @@ struct RuleTests {
     Case("network-rules-missing b", b: "network FORWARD lacks a rule"),
     Case("proxy-unsynced b") { $0["b"].lacksServiceRules = true },
     Case("kubelet-unreachable b") { $0["b"].node?.proxyError = "timeout" },
-    Case("sandbox-fails b") { $0["b"].node?.sandboxErrors = ["a": "no plugin", "b": "no plugin"] },
-    Case("sandbox-fails b?") { $0["b"].node?.sandboxErrors = ["shop": "the name is too long"] },
+    Case("sandbox-fails b") { for name in ["a", "b"] { $0.stick(name, ["hostUsers": false]) } },
+    Case("sandbox-fails b?") { $0.stick("shop", ["setHostnameAsFQDN": true]) },
     Case("") { $0["b"].node = NodeEvidence(object("FDPressure", "True")) },
     Case("node-cordoned b?") { $0["b"].node?.cordon = .byRun },
     Case("") { $0["b"].node?.cordon = .byUser },
@@ -195,6 +198,88 @@ struct RuleTests {
       $0.api?.stuckNamespaces = stuck
     },
     Case("namespace-stuck?") { $0.api?.stuckNamespaces = stuck },
+  ]
+
+  static let general: [Case] = [
+    Case("host-conflict b") { $0.conflict(.breaking) },
+    Case("host-conflict b?") { $0.conflict(.doubt) },
+    Case("disk-full b?") { $0.conflict(.space) },
+    Case("sandbox-fails b") { $0.stick("shop") },
+    Case("") { $0.stick("shop", reason: "FailedMount") },
+    Case("pods-stuck b?") { for name in ["a", "b"] { $0.stick(name, reason: "FailedMount") } },
+    Case("node-agent-down b, node-not-ready b") {
+      $0.harm(agent: true, .failing)
+      $0["b"].node?.isReady = false
+      $0["b"].node?.lacksNetwork = true
+    },
+    Case("node-not-ready b") {
+      $0.harm(agent: true, .unready, for: 500)
+      $0["b"].node?.isReady = false
+    },
+    Case("") { $0.harm(agent: true, .unready, for: 100) },
+    Case("node-agent-down b") { $0.harm(agent: true, .unready, for: 130) },
+    Case("system-pod-down b") { $0.harm(agent: false, .failing) },
+    Case("system-pod-down b?") { $0.harm(agent: false, .creating, for: 130) },
+    Case("sandbox-fails b") {
+      $0.harm(agent: false, .creating, for: 130)
+      $0.stick("kube-system")
+    },
+    Case("network-unavailable b") {
+      $0["b"].node = NodeEvidence(object("NetworkUnavailable", "True"))
+    },
+    Case("") { $0["b"].node = NodeEvidence(object("NetworkUnavailable", "False")) },
+    Case("addon-down?") {
+      $0.loseDNS(on: nil)
+      $0.api?.addons[0].isOurs = false
+    },
+    Case("pods-rejected") { $0.api?.podError = "failed calling webhook" },
+    Case("traffic-fails c") {
+      $0.attempt("b", failingFrom: "c")
+      $0.attempt("c", failingFrom: "bd")
+      $0.attempt(nil, failingFrom: "bcd")
+    },
+    Case("traffic-fails b") { $0.attempt(nil, failingFrom: "b") },
+    Case("traffic-fails") { $0.attempt(nil, failingFrom: "bcd") },
+    Case("input-changed b?", b: "edited kubelet.service /var/lib/kubelet/config.yaml"),
+    Case("input-changed b?", b: "replaced containerd.service /usr/bin/containerd"),
+    Case("host-drift b?", b: "gone /opt/cni/bin/portmap"),
+    Case("host-drift b?", b: "stopped chrony.service"),
+    Case("service-down b", b: "gone /a\nunit kubelet.service failed unknown"),
+    Case("service-starting b?") {
+      $0.say(
+        "b",
+        "unit containerd.service activating starting\nunit kubelet.service inactive starting"
+      )
+      $0["b"].node?.isReady = false
+    },
+    Case("service-starting b?") {
+      $0.say("b", "young kubelet.service")
+      $0["b"].node?.isReady = false
+    },
+    Case("", b: "young kubelet.service"),
+    Case("service-down b", b: "unit containerd.service activating waiting"),
+    Case("etcd-down b", b: "unit etcd.service activating waiting"),
+    Case("service-starting a?") {
+      $0.restartMembers(as: "starting")
+      $0.say("a", "unit kube-apiserver.service activating unknown")
+    },
+    Case("etcd-quorum") { $0.restartMembers(as: "waiting") },
+    Case("host-unreachable b, host-unreachable c, etcd-quorum") {
+      $0.restartMembers(as: "starting")
+      for host in ["b", "c"] { $0.kill(host) }
+    },
+    Case("clock-wrong") {
+      for host in ["a", "b", "c"] {
+        $0.say(host, "time 200000")
+        $0[host].member = .failed(Failure(.unreachable, "the certificate is not valid yet"))
+      }
+      $0["a"].server = .failed(Failure(.unreachable, "the certificate is not valid yet"))
+      $0.api = nil
+    },
+    Case("clock-wrong?, service-down b") {
+      for host in ["a", "b", "c"] { $0.say(host, "time 2000") }
+      $0.say("b", "unit kubelet.service failed unknown")
+    },
   ]
 
   private static let reboot = UnfinishedOperation.reboot(
@@ -239,8 +324,9 @@ struct RuleTests {
     Case("state-outdated?") { $0.evidence.activity = .outdated },
   ]
 
-  @Test(arguments: cases + operations) func theCauseIsNamedAndHidesItsConsequences(_ sickness: Case)
-  {
+  @Test(arguments: cases + general + operations) func theCauseIsNamedAndHidesItsConsequences(
+    _ sickness: Case
+  ) {
     var patient = Patient()
     sickness.harm(&patient)
     let found = patient.findings.map {
@@ -281,6 +367,7 @@ struct RuleTests {
     ("kubelet", "could not restore state from checkpoint", "manager_state"),
     ("etcd", "open /var/lib/etcd/member/snap/db: permission denied", "chown"),
     ("containerd", "panic: invalid freelist page: 0", "is damaged"),
+    ("containerd", "panic: runtime error (in go.etcd.io/bbolt.(*Cursor).search)", "is damaged"),
     ("kubelet", "checksum error", "restores its files"),
   ])
   func theErrorBeforeTheExitChoosesTheRemedy(program: String, error: String, remedy: String) {
@@ -349,7 +436,9 @@ struct RuleTests {
     #expect(patient.findings.explaining("got 403").map(\.evidence) == [[]])
   }
 
-  @Test(arguments: cases) func onlyTheRestoreMayStartAClusterThatItHasStopped(_ sickness: Case) {
+  @Test(arguments: cases + general) func onlyTheRestoreMayStartAClusterThatItHasStopped(
+    _ sickness: Case
+  ) {
     var patient = Patient()
     sickness.harm(&patient)
     patient.evidence.unfinished = [.restore(command: "go on", .stopped)]
@@ -369,6 +458,11 @@ struct RuleTests {
   @Test(arguments: [
     ("hello\nit is too large", ["hello", "it is too large"]),
     ("panic: bad\n  frame\n  frame", ["panic: bad"]),
+    (
+      "panic: bad\ngoroutine 1 [running]:\nruntime.gopanic({0x1})\n\t/go/panic.go:1\n"
+        + "a.org/b/vendor/go.etcd.io/bbolt.(*DB).page(0xc0, {0x1})\nb.org/c.main()",
+      ["panic: bad (in go.etcd.io/bbolt.(*DB).page)"]
+    ),
   ])
   func theScriptFindsWhyAUnitExits(log: String, wanted: [String]) async throws {
     let text = Shell.quote("\(log)\nu: Main process exited, status=1\nu: Scheduled restart")

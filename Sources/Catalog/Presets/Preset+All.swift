@@ -42,7 +42,14 @@ extension Preset {
     ),
     outages: [Outage(kind: "DaemonSet", name: "cilium", effect: "pods lose their network")],
     // cilium/cilium#35559
-    redirectsToProxies: true
+    redirectsToProxies: true,
+    // Source: hubble.tls.auto and certgen in the chart's values.yaml.
+    signer: Signer(
+      job: "hubble-generate-certs",
+      secret: "cilium-ca",
+      leafDays: 365,
+      renewalDays: 123
+    )
   )
 
   /// Sources: Calico's "System requirements for Kubernetes", and tigera/operator, pkg/render.

@@ -38,6 +38,18 @@ package struct Preset: Sendable {
   /// Whether the host's firewall sees the packets that it redirects to its proxies.
   package var redirectsToProxies: Bool = false
 
+  package var signer: Signer?
+
+  /// A CronJob that renews certificates with a CA, and never the CA.
+  package struct Signer: Sendable {
+    package let job: String
+    package let secret: String
+    /// How long its certificates last; it refuses a CA that ends earlier.
+    package let leafDays: Int
+    /// The days between its runs, so that the last certificates may end this long before the CA.
+    package let renewalDays: Int
+  }
+
   /// Returns the evidence for one of its charts; nil if there is none.
   package func publication(ofChart chart: String, version: String) -> Publication? {
     Catalog.standard.publication(of: "\(repository)/\(chart)-\(version).tgz")

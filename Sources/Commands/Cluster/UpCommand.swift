@@ -47,7 +47,7 @@ struct UpCommand: ConsoleCommand {
 
   func run(_ console: Console) async throws {
     let saved = try planFile.map { (file: $0, plan: try SavedPlan(file: $0)) }
-    try await arguments.spec.session(console, showsWarnings: true) { session in
+    try await arguments.spec.session(console, showsWarnings: true, isUp: true) { session in
       let approval =
         if let (file, plan) = saved {
           Approval(

@@ -19,7 +19,10 @@ struct Diagnosed: Error {
 
 extension ClusterSession {
   /// Runs `body`, and adds the findings to an error that a sick cluster may have caused.
-  func diagnosing<Result: Sendable>(_ body: (ClusterSession) async throws -> Result) async throws
+  func diagnosing<Result: Sendable>(
+    isUp: Bool = false,
+    _ body: (ClusterSession) async throws -> Result
+  ) async throws
     -> Result
   {
     do { return try await body(self) } catch {
@@ -30,7 +33,7 @@ extension ClusterSession {
       await events(.phase("look for the cause"))
       throw Diagnosed(
         error: error,
-        findings: await StatusOperation(self).findings(explaining: "\(error)")
+        findings: await StatusOperation(self).findings(explaining: "\(error)", ofUp: isUp)
       )
     }
   }

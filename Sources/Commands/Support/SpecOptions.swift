@@ -126,6 +126,7 @@ struct SpecOptions: ParsableArguments {
   /// `needsRelease`: whether to choose a Kubernetes release if the spec names none. `showsWarnings`:
   /// whether to print warnings about the spec. `diagnoses`: whether errors end with the findings.
   /// `onlyReads`: whether the spec that was applied last will do if the hosts cannot be decrypted.
+  /// `isUp`: whether the findings after an error must not advise `up`.
   func session<Result: Sendable>(
     _ console: Console,
     needsRelease: Bool = true,
@@ -133,6 +134,7 @@ struct SpecOptions: ParsableArguments {
     showsWarnings: Bool = false,
     diagnoses: Bool = true,
     onlyReads: Bool = false,
+    isUp: Bool = false,
     _ body: (ClusterSession) async throws -> Result
   ) async throws -> Result {
     let written = try self.text()
@@ -146,7 +148,7 @@ struct SpecOptions: ParsableArguments {
     }
     let (spec, text) = found
     return try await session(spec, text: text, console, needsRelease: needsRelease, addresses) {
-      diagnoses ? try await $0.diagnosing(body) : try await body($0)
+      diagnoses ? try await $0.diagnosing(isUp: isUp, body) : try await body($0)
     }
   }
 

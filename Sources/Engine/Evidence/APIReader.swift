@@ -24,7 +24,12 @@ struct APIReader: Sendable {
   /// Reads the named nodes, and everything else; the kubelets of some nodes are `running`.
   func read(_ names: [String], running: Set<String>) async throws -> Reading {
     async let nodes = nodes(names, running: running)
-    async let sandboxes = optional { try await self.sandboxErrors() }
+    let (cluster, pods): (ClusterSpec, PodReader) = (
+      clients.cluster, PodReader(api: api, cluster: clients.cluster, limit: limit)
+    )
+    async let warnings = optional { [try await pods.warnings()] }
+    async let systemPods = optional { try await pods.systemPods(on: Set(names)) }
+    async let deployments = optional { try await pods.systemDeployments() }
     async let webhooks = optional { try await self.deadWebhooks() }
     async let leases = optional { try await self.leases() }
     async let extensions = optional {
@@ -37,19 +42,23 @@ struct APIReader: Sendable {
         .compactMap { APIEvidence.StuckNamespace($0, at: .now()) }
     }
     async let expiries = optional { () async throws -> [Expiry] in
-      guard clients.cluster.manages(.addons) else { return [] }
-      return try await ChartCertificates(api: api).expiries()
+      guard cluster.manages(.addons) else { return [] }
+      let certificates: ChartCertificates = ChartCertificates(api: api)
+      return try await certificates.expiries() + certificates.expiries(of: cluster.presets)
     }
-    var reading = Reading(api: try await addons())
+    var reading = Reading(api: try await addons(pods))
+    let known: Set<String> = Set(reading.api.addons.map(\.name))
+    reading.api.addons += try await deployments.filter { !known.contains($0.name) }
     reading.api.expiries = try await expiries
     reading.api.leases = Dictionary(try await leases) { $1 }
     reading.api.deadWebhooks = try await webhooks
     reading.api.deadExtensions = try await extensions
     reading.api.stuckNamespaces = try await namespaces
     for node in try await nodes { reading.nodes[node.status.name] = node }
-    for (node, namespace, error) in try await sandboxes {
-      reading.nodes[node]?.evidence.sandboxErrors[namespace] = error
-    }
+    let reported: PodReader.Warnings = try await warnings.first ?? PodReader.Warnings()
+    for (node, pod) in reported.pods { reading.nodes[node]?.evidence.stuckPods.append(pod) }
+    for (node, text) in reported.nodes { reading.nodes[node]?.evidence.warnings.append(text) }
+    for (node, pod) in try await systemPods { reading.nodes[node]?.evidence.systemPods.append(pod) }
     return reading
   }
 
@@ -57,14 +66,15 @@ struct APIReader: Sendable {
   func read(only names: [String]) async throws -> Reading {
     var reading: Reading = Reading()
     guard !names.isEmpty else { return reading }
-    async let sandboxes = optional { try await self.sandboxErrors() }
+    let pods: PodReader = PodReader(api: api, cluster: clients.cluster, limit: limit)
+    async let warnings = optional { [try await pods.warnings()] }
     let nodes: [Node] = try await pinging(
       named(names),
       clients.cluster.manages(.allNodes) ? Set(names) : []
     )
     for node in nodes { reading.nodes[node.status.name] = node }
-    for (node, namespace, error) in try await sandboxes {
-      reading.nodes[node]?.evidence.sandboxErrors[namespace] = error
+    for (node, pod) in try await warnings.flatMap(\.pods) {
+      reading.nodes[node]?.evidence.stuckPods.append(pod)
     }
     return reading
   }
@@ -116,28 +126,6 @@ struct APIReader: Sendable {
     }
   }
 
-  /// Returns node, namespace and error of the pods that have failed to get a sandbox for over 20 s.
-  private func sandboxErrors() async throws -> [(String, String, String)] {
-    let before = Timestamp.now().advanced(bySeconds: -20).description
-    func time(_ event: JSONValue) -> String { event["firstTimestamp"]?.string ?? "" }
-    var pods: Set<String?> = []
-    let events = try await api.list("/api/v1/events?fieldSelector=reason%3DFailedCreatePodSandBox")
-      .filter { time($0) < before }.sorted { time($0) > time($1) }
-      .filter { pods.insert($0["involvedObject"]?["uid"]?.string).inserted }
-    return try await Array(events.prefix(20)).concurrentMap(limit: 20) {
-      event -> (String, String, String)? in
-      let target = event["involvedObject"]
-      // A pod with its own runtime class says nothing about the others.
-      guard
-        let pod = try await get("pods", target?["name"]?.string, in: target?["namespace"]?.string),
-        pod["metadata"]?["uid"] == target?["uid"], pod["status"]?["podIP"] == nil,
-        pod["spec"]?["runtimeClassName"] == nil,
-        let problem = PodProblem(pod), problem.kind == .creating, let node = problem.node
-      else { return nil }
-      return (node, problem.namespace, clients.cluster.redacting(event["message"]?.string ?? ""))
-    }.compactMap(\.self)
-  }
-
   private func deadWebhooks() async throws -> [APIEvidence.Webhook] {
     var hooks: [APIEvidence.Webhook] = []
     for kind in ["mutatingwebhookconfiguration", "validatingwebhookconfiguration"] {
@@ -157,7 +145,7 @@ struct APIReader: Sendable {
     }.compactMap(\.self)
   }
 
-  private func addons() async throws -> APIEvidence {
+  private func addons(_ pods: PodReader) async throws -> APIEvidence {
     var found = APIEvidence()
     guard clients.cluster.manages(.addons), !clients.cluster.hosts(with: .worker).isEmpty else {
       return found
@@ -178,24 +166,8 @@ struct APIReader: Sendable {
     }
     for (object, live) in zip(objects, live) {
       if live == nil { found.missingObjects.append(object.title) }
-      guard let live, let rollout = Rollout(live) else { continue }
-      var addon = APIEvidence.Addon(live)
-      if addon.ready < addon.wanted {
-        let pods = try await api.pods(in: object.namespace ?? "", labels: rollout.podLabels)
-        let problems = pods.compactMap(PodProblem.init)
-        if let worst = problems.first(where: \.isLasting) ?? problems.first {
-          let log = try await optional { try await api.details(of: worst) }
-          addon.problem = Failure(
-            .step,
-            host: worst.node,
-            clients.cluster.redacting(
-              ([worst.description] + log.suffix(3)).joined(separator: "\n")
-            ),
-            remedy: worst.remedy
-          )
-        }
-      }
-      found.addons.append(addon)
+      guard let live, object.kind == "Deployment" else { continue }
+      found.addons.append(try await pods.addon(live).addon)
     }
     return found
   }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import ClusterAPI
 import FoundationEssentials
 import Health
@@ -42,6 +43,47 @@ struct ChartCertificates: Sendable {
       )
     }
     return found
+  }
+
+  /// Returns the CAs of presets that are too close to their end for a CronJob to sign with them.
+  func expiries(of presets: [Preset]) async throws -> [Expiry] {
+    var found: [Expiry] = []
+    for preset in presets {
+      guard let signer = preset.signer,
+        try await api.get("/apis/batch/v1/namespaces/\(preset.namespace)/cronjobs/\(signer.job)")
+          != nil,
+        let secret = try await api.get(
+          "/api/v1/namespaces/\(preset.namespace)/secrets/\(signer.secret)"
+        ),
+        let expiry = Self.expiry(of: signer, in: preset.namespace, secret, at: now)
+      else { continue }
+      found.append(expiry)
+    }
+    return found
+  }
+
+  static func expiry(
+    of signer: Preset.Signer,
+    in namespace: String,
+    _ secret: JSONValue,
+    at now: Timestamp
+  )
+    -> Expiry?
+  {
+    guard let pem = secret["data"]?["ca.crt"]?.string.flatMap({ Data(base64Encoded: $0) }),
+      let end = CertificateFacts(pem: Array(pem))?.notAfter.timeIntervalSince1970
+    else { return nil }
+    let days: Int = Int(((end - Double(now.seconds)) / 86_400).rounded(.down))
+    guard days < signer.leafDays + 30 else { return nil }
+    return Expiry(
+      name: "ca.crt of secret/\(signer.secret) -n \(namespace)",
+      daysLeft: days,
+      isLate: days < signer.renewalDays,
+      others: 0,
+      remedy: "its CronJob needs \(signer.leafDays) days; unless other clusters share this CA, run "
+        + "`kubectl delete secret -n \(namespace) \(signer.secret)` and "
+        + "`kubectl create job -n \(namespace) new-ca-\(now.seconds) --from cronjob/\(signer.job)`"
+    )
   }
 
   private func due(in secret: APIObject) -> [(name: String, daysLeft: Int)] {

@@ -12,10 +12,10 @@ import Values
 
 /// Collects the evidence for a diagnosis; it only reads, and goes on without what does not answer.
 package struct EvidenceReader: Sendable {
-  private let surveyor: Surveyor
-  private let limit: Duration
-  private let facts: [String: HostFacts]
-  private let cluster: ClusterSpec
+  let surveyor: Surveyor
+  let limit: Duration
+  let facts: [String: HostFacts]
+  let cluster: ClusterSpec
 
   /// A service that takes longer than `limit` counts as silent.
   package init(_ surveyor: Surveyor, limit: Duration) throws {
@@ -25,13 +25,18 @@ package struct EvidenceReader: Sendable {
   }
 
   /// Returns the evidence, and the nodes by host name.
-  package func read() async throws -> (evidence: Evidence, nodes: [String: NodeStatus]) {
+  ///
+  /// `withTrials`: whether to try a new pod and connections to pods, if nothing else is broken.
+  package func read(withTrials: Bool = false) async throws -> (
+    evidence: Evidence, nodes: [String: NodeStatus]
+  ) {
     var login = Answer<ClusterClients>.unasked
     if surveyor.state.exists {
       login = try await Answer(within: limit * 12) {
         try await surveyor.recordedControlPlane().clients
       }
     }
+    async let probed: [String: HostFacts] = probe()
     var evidence = Evidence(cluster, hosts: try await hosts(login.value))
     // A member may have answered before it noticed the loss of the hosts that have timed out since.
     for (index, first) in evidence.hosts.enumerated()
@@ -40,6 +45,7 @@ package struct EvidenceReader: Sendable {
       evidence.hosts[index] = (try? await host(first.spec, member, login.value)) ?? first
       evidence.hosts[index].strayData = first.strayData
     }
+    addConflicts(to: &evidence, try await probed)
     evidence.tokenKeys = ((try? PKIStore(directory: surveyor.state.pki).tokenKeys()) ?? []).map {
       Digest(of: $0)
     }
@@ -48,6 +54,7 @@ package struct EvidenceReader: Sendable {
     if let clients = login.value {
       nodes = try await addAPI(to: &evidence, clients)
       try await addJoinFaults(to: &evidence, clients)
+      if withTrials { try await addTrials(to: &evidence, clients) }
     }
     try await addLogs(to: &evidence)
     return (evidence, nodes)
@@ -73,6 +80,7 @@ package struct EvidenceReader: Sendable {
           .read(only: specs.filter { $0.roles.contains(.worker) }.map { nodeName($0.name) })
       }
     }
+    async let probed: [String: HostFacts] = probe(names)
     let found = try await surveyor.fleet.each(of: names) { member in
       try await host(specs.first { $0.name == member.spec.name } ?? member.spec, member, clients)
     }
@@ -84,6 +92,7 @@ package struct EvidenceReader: Sendable {
       return host
     }
     var evidence: Evidence = Evidence(cluster, hosts: hosts)
+    addConflicts(to: &evidence, try await probed)
     if let reading { evidence.api = .given(reading.api) }
     return evidence.faultsByHost
   }
@@ -180,23 +189,6 @@ package struct EvidenceReader: Sendable {
     }
     for (index, host) in evidence.hosts.enumerated() {
       evidence.hosts[index].joinFaults = (try? found[host.name]?.get()) ?? []
-    }
-  }
-
-  /// Reads only the logs that the findings so far ask for.
-  private func addLogs(to evidence: inout Evidence) async throws {
-    let wanted = Dictionary(grouping: evidence.findings.filter { $0.log != nil }) { $0.host ?? "" }
-    let found = try await surveyor.fleet.each(of: Array(wanted.keys)) { member in
-      let units = (wanted[member.spec.name] ?? []).compactMap(\.log).distinct
-      return Redactor(ClusterSecrets(of: cluster, state: surveyor.state).values).redact(
-        try await member.output(of: HostSample.script(forLogsOf: units))
-      )
-    }
-    for (index, host) in evidence.hosts.enumerated() {
-      for line in ((try? found[host.name]?.get()) ?? "").split(separator: "\n").prefix(400) {
-        let parts = line.split(separator: " ", maxSplits: 1).map(String.init)
-        if parts.count == 2 { evidence.hosts[index].logs[parts[0], default: []].append(parts[1]) }
-      }
     }
   }
 }

@@ -84,6 +84,8 @@ package struct StateRecord: Sendable, Equatable, Codable {
 package struct UnfinishedRun: Sendable, Equatable, Codable {
   /// The release of the spec, if the run is an upgrade.
   package let upgrade: KubernetesVersion?
+  /// The hosts on which a step or a wait has failed; empty if it has named none.
+  package var failedHosts: [String]?
 
   package init(upgrade: KubernetesVersion?) { self.upgrade = upgrade }
 }

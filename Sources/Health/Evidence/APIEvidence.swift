@@ -14,6 +14,10 @@ package struct APIEvidence: Sendable {
   package var missingObjects: [String] = []
   /// The certificates of charts that are due.
   package var expiries: [Expiry] = []
+  /// The error of the API server at the dry run of a new pod.
+  package var podError: String?
+  /// The names of the NetworkPolicy objects that close kube-system.
+  package var closingPolicies: [String] = []
 
   package init() {}
 
@@ -91,7 +95,11 @@ package struct APIEvidence: Sendable {
   }
 
   package struct Addon: Sendable {
-    let name: String
+    package let name: String
+    /// Whether `up` applies it.
+    package var isOurs: Bool = true
+    /// Whether its priority class says that the cluster needs it.
+    let isCritical: Bool
     package let wanted: Int
     package let ready: Int
     /// Why one of its pods does not run, with that pod's node.
@@ -100,6 +108,8 @@ package struct APIEvidence: Sendable {
     /// Reads a Deployment.
     package init(_ object: JSONValue) {
       name = object.objectName
+      let priority: String? = object["spec"]?["template"]?["spec"]?["priorityClassName"]?.string
+      isCritical = priority?.hasPrefix("system-") == true
       wanted = object["spec"]?["replicas"]?.integer ?? 1
       ready = object["status"]?["readyReplicas"]?.integer ?? 0
       let refusal = object.conditions(with: "True").first { $0["type"] == "ReplicaFailure" }

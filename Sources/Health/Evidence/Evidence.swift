@@ -19,6 +19,10 @@ package struct Evidence: Sendable {
   /// In the order in which they should be finished.
   package var unfinished: [UnfinishedOperation] = []
   package var activity: Activity = .idle
+  /// The hosts on which the last `up` has failed; nil stands for the cluster as a whole.
+  package var unrepaired: Set<String?> = []
+  /// Made only if nothing else is broken.
+  package var trials: [Trial] = []
 
   package init(_ cluster: ClusterSpec, hosts: [HostEvidence]) {
     (self.cluster, self.hosts) = (cluster, hosts)

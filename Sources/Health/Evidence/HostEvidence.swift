@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Facts
 package import Spec
 package import Values
 
@@ -19,6 +20,13 @@ package struct HostEvidence: Sendable {
   package var joinFaults: [Failure] = []
   /// The last errors of those units whose logs a finding has asked for.
   package var logs: [String: [String]] = [:]
+  /// What the probe has found now, and at the last `up`.
+  package var facts: HostFacts?
+  package var recordedFacts: HostFacts?
+  /// What the checks before `up` say about it.
+  package var conflicts: [HostConflict] = []
+  /// Read only if something is broken there.
+  package var changes: HostChanges = HostChanges()
 
   package init(_ spec: HostSpec) { self.spec = spec }
 
@@ -34,6 +42,23 @@ package struct HostEvidence: Sendable {
 
   /// Whether any service of Kubernetes or etcd runs; a container runtime may serve others.
   package var runsKubernetes: Bool { HostService.all().contains { runs($0.program) == true } }
+}
+
+/// The result of a check that `up` makes before it changes a host.
+package struct HostConflict: Sendable {
+  package enum Kind: Sendable {
+    /// The host lacks an address of its node.
+    case address
+    case space
+    /// The host or its pods do not work with it.
+    case breaking
+    case doubt
+  }
+
+  let kind: Kind
+  let failure: Failure
+
+  package init(_ kind: Kind, _ failure: Failure) { (self.kind, self.failure) = (kind, failure) }
 }
 
 /// What a member of etcd says.
@@ -88,11 +113,20 @@ package struct NodeEvidence: Sendable {
   var pressures: [String: String] = [:]
   /// Why the API server gets no answer from the kubelet.
   package var proxyError: String?
-  /// Why pods have no sandbox, by their namespaces.
-  package var sandboxErrors: [String: String] = [:]
+  /// The pod network's message in the condition NetworkUnavailable.
+  let networkError: String?
+  /// When its readiness last changed, in seconds since 1970.
+  let since: Int
+  package var stuckPods: [StuckPod] = []
+  package var systemPods: [SystemPod] = []
+  /// The recent warnings about the node itself, the newest first.
+  package var warnings: [String] = []
 
-  /// Reads the pressures of a Node object.
+  /// Reads the conditions of a Node object.
   package init(_ node: JSONValue) {
+    since = node.readinessChange
+    networkError = node.conditions(with: "True").first { $0["type"] == "NetworkUnavailable" }
+      .map { $0["message"]?.string ?? "" }
     for condition in node.conditions(with: "True") {
       guard let type = condition["type"]?.string, NodePressure.remedies[type] != nil else {
         continue

@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Components
 package import Facts
 import FoundationEssentials
 import PKI
-package import Spec
 import Values
 
 /// What one short script reads on a host.
 package struct HostSample: Sendable {
   enum Reply: String, Sendable {
     case ok, unknown, missing, refused, silent, failing, crashing
+    /// It has begun to start a moment ago, or waits for its turn.
+    case starting
+    /// Its process runs, and has not reported for long that it is ready.
+    case waiting
   }
 
   package struct Unit: Sendable {
@@ -44,7 +46,9 @@ package struct HostSample: Sendable {
   private(set) var disks: [Disk] = []
   private(set) var freeMemoryMiB: Int?
   private(set) var sysctls: [String: Int] = [:]
-  private(set) var addresses: [IPAddress] = []
+  /// The active units that have started a moment ago, and not after repeated failures.
+  private(set) var youngUnits: Set<String> = []
+  private(set) var drift: Drift = Drift()
   private(set) var link: (server: String, reply: Reply)?
   /// A route or a rule that is missing.
   private(set) var networkGap: String?
@@ -79,7 +83,7 @@ package struct HostSample: Sendable {
     case ("time", 1): time = numbers.first ?? time
     case ("memory", 1): freeMemoryMiB = numbers.first.map { $0 >> 10 }
     case ("sysctl", 2): sysctls[words[0].replacing("/", with: ".")] = numbers.first
-    case ("address", 1): addresses += words.compactMap(IPAddress.init)
+    case ("young", 1): youngUnits.insert(words[0])
     case ("link", 2): link = (words[0], Reply(rawValue: words[1]) ?? .unknown)
     case ("network", _): networkGap = words.joined(separator: " ")
     case ("token-key", 2): tokenKey = Digest(hex: words[0])
@@ -113,58 +117,7 @@ package struct HostSample: Sendable {
       if !disks.contains(where: { $0.device == disk.device && $0.isWritable == disk.isWritable }) {
         disks.append(disk)
       }
-    default: return
+    default: drift.read(key, words)
     }
-  }
-}
-
-extension HostSample {
-  private static let functions = Shell.library(PackageResources.sample_sh)
-
-  /// Returns the script; a service that takes longer than `limit` counts as silent.
-  package static func script(for host: HostSpec, in cluster: ClusterSpec, limit: Duration) -> String
-  {
-    var units = cluster.services(on: host).map(\.unit)
-    var (folders, certificates, others) = ([String](), [String](), ["network"])
-    if host.roles.contains(.etcd) {
-      units.append(EtcdSnapshots.service)
-      folders += ["/var/lib/etcd", HostSnapshot.folder]
-      certificates += ["peer", "server"].map { "/etc/etcd/pki/\($0).crt" }
-      others.append("etcd_files \(HostSnapshot.folder)")
-    }
-    if host.roles.contains(.controlPlane) {
-      certificates += [
-        "apiserver", "apiserver-etcd-client", "apiserver-kubelet-client", "front-proxy-client",
-      ].map { "/etc/kubernetes/pki/\($0).crt" }
-      others.append("token_key")
-    }
-    if host.roles.contains(.worker) {
-      folders += [
-        "kubelet", host.runtime.engine == .crio ? "containers" : host.runtime.engine.rawValue,
-      ].map { "/var/lib/\($0)" }
-      // The kubelets of EKS renew their own certificates, and may reach the API through a proxy.
-      if cluster.manages(.keys) {
-        certificates.append("/var/lib/kubelet/pki/kubelet.crt")
-        others.append("api_link")
-      }
-    }
-    let jobs =
-      units.map { Shell.command(["service", $0]) } + others + [
-        Shell.command(["disks"] + folders + ["/var/log", "/run"])
-      ]
-    // Each job writes short, whole lines, so that they do not mix.
-    return """
-      \(functions)
-      limit=\(limit.components.seconds)
-      machine
-      \(Shell.command(["certificates"] + certificates))
-      \(jobs.map { "\($0) &\n" }.joined())wait
-      \(RebootReason.script)
-      """
-  }
-
-  /// Returns a script that prints the last errors of units, each line after its unit's name.
-  package static func script(forLogsOf units: [String]) -> String {
-    functions + "\n" + units.map { Shell.command(["errors", $0]) + "\n" }.joined()
   }
 }

@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154 # the caller sets $limit, the seconds that an answer may take
+# shellcheck shell=sh disable=SC2154 # the caller sets $limit, the seconds that an answer may take, and $home, Kubewright's folder
 # SPDX-License-Identifier: Apache-2.0
 # Prints the state of a host, a line for each fact. It only reads, and works with a full disk.
 
@@ -27,17 +27,32 @@ process() { sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | cut -d ' ' -f 1,20; }
 
 # service UNIT: prints its state, and whether it answers.
 service() {
-  state=$(systemctl is-active "$1" 2>/dev/null) pid=0 restarts='' reply=unknown
-  for field in $(systemctl show -p LoadState -p MainPID -p NRestarts "$1" 2>/dev/null); do
+  state=$(systemctl is-active "$1" 2>/dev/null) pid=0 control=0 restarts='' step='' job='' files='' reply=unknown
+  for field in $(systemctl show -p LoadState,SubState,Job,MainPID,ControlPID,NRestarts,FragmentPath,DropInPaths "$1" 2>/dev/null); do
     case $field in
       LoadState=not-found) reply=missing ;;
+      SubState=*) step=${field#*=} ;;
+      Job=[1-9]*) job=queued ;;
       MainPID=*) pid=${field#*=} ;;
+      ControlPID=*) control=${field#*=} ;;
       NRestarts=*) restarts=${field#*=} ;;
+      FragmentPath=* | DropInPaths=* | /*) files="$files ${field#*=}" ;;
     esac
   done
   # Before systemd 235, only the journal tells of restarts.
   : "${restarts:=$(timeout "$limit" journalctl -u "$1" --since=-2min -q -o cat 2>/dev/null | grep -c 'scheduling restart')}"
-  main=$(process "$pid") own=$(process $$)
+  [ "$pid" != 0 ] || pid=$control
+  main=$(process "$pid") own=$(process $$) age=0
+  [ -z "$main" ] || age=$(((${own#* } - ${main#* }) / 100))
+  # One failure is normal at a boot, when a service comes before the one that it needs.
+  case $state:$step:$restarts:$job in
+    inactive:*:queued) reply=starting ;;
+    activating:start*:[01]:*) if [ "$age" -lt 60 ]; then reply=starting; else reply=waiting; fi ;;
+    activating:start*) [ "$age" -lt 5 ] || reply=waiting ;;
+    active:*:[01]:*) [ "$age" -ge 30 ] || printf 'young %s\n' "$1" ;;
+  esac
+  # shellcheck disable=SC2086 # one word for each file
+  [ "$state" != active ] || inputs "$1" "$pid" "$age" $files
   case $state:${main%% *}:${1%.service} in
     active:[Tt]:*) reply=silent ;;
     active:?:kubelet) reply=$(health 10248) ;;
@@ -50,10 +65,49 @@ service() {
   # A closed port alone proves nothing: the spec may have moved it. A kubelet may answer before each crash.
   case $reply:$restarts:$1 in
     refused:0:* | ok:[01]:*) ;;
-    refused:* | ok:*:kubelet.service) [ $((${own#* } - ${main#* })) -ge 1500 ] || reply=crashing ;;
+    refused:* | ok:*:kubelet.service) [ "$age" -ge 15 ] || reply=crashing ;;
   esac
   printf 'unit %s %s %s\n' "$1" "${state:-unknown}" "$reply"
 }
+
+# inputs UNIT PID AGE FILE...: prints what others have changed since the process read it. Kubewright's own
+# changes come with a restart if they need one, and each of its scripts changes the time of its folder.
+inputs() (
+  unit=$1 program=$(readlink "/proc/$2/exe") since=$(($(date +%s) - $3 + 2))
+  case $program in *' (deleted)') printf 'replaced %s %s\n' "$unit" "${program% *}" ;; esac
+  settings=$(tr '\0' '\n' <"/proc/$2/cmdline" | sed -n 's/^--\(kube\)\{0,1\}config=//p')
+  [ "$unit" != containerd.service ] || settings=/etc/containerd/config.toml
+  shift 3
+  # shellcheck disable=SC2086 # one word for each file
+  stat -L -c '%Y %n' "$home" "$@" $settings | while read -r time file; do
+    [ "$time" -gt "$since" ] || continue
+    if [ "$file" = "$home" ]; then since=$time; else printf 'edited %s %s\n' "$unit" "$file"; fi
+  done
+) 2>/dev/null
+
+# installed: prints the files of the manifest that are gone, and its units that are stopped.
+installed() {
+  set --
+  while read -r id _; do
+    case $id in
+      *%*) ;;
+      file:* | binary:*) [ -e "${id#*:}" ] || printf 'gone %s\n' "${id#*:}" ;;
+      unit:*) set -- "$@" "${id#*:}" ;;
+    esac
+  done <"$home/manifest"
+  [ $# -gt 0 ] || return 0
+  systemctl is-active "$@" | while read -r state; do
+    case $state in inactive | failed) printf 'stopped %s\n' "$1" ;; esac
+    shift
+  done
+} 2>/dev/null
+
+# dns_pods: prints the name servers that CoreDNS got from its node when its pod started.
+dns_pods() {
+  grep -lx coredns /proc/[0-9]*/comm | while read -r name; do
+    sed -n 's/^nameserver[[:space:]]*/dns-upstream /p' "${name%comm}root/etc/resolv.conf"
+  done
+} 2>/dev/null
 
 disks() {
   for path; do
@@ -88,12 +142,8 @@ machine() {
     net/bridge/bridge-nf-call-ip6tables net/netfilter/nf_conntrack_count net/netfilter/nf_conntrack_max; do
     [ ! -r /proc/sys/$name ] || printf 'sysctl %s %s\n' $name "$(cat /proc/sys/$name)"
   done
-  ip -o address 2>/dev/null | while read -r _ name _ address _; do
-    case $name:$address in
-      kube-ipvs0:* | *:fe80:*) ;;
-      *) printf 'address %s\n' "${address%/*}" ;;
-    esac
-  done
+  # Without the module br_netfilter, bridges pass no packet to iptables either.
+  [ -d /proc/sys/net/bridge ] || printf 'sysctl net/bridge/bridge-nf-call-%s 0\n' iptables ip6tables
 }
 
 certificates() {
@@ -119,9 +169,21 @@ etcd_files() {
   [ ! -f "$1/.copied" ] || printf 'copied %s %s\n' "$(stat -c %Y "$1/.copied")" "$(head -n 1 "$1/.copied")"
 }
 
+# with_origin: adds to each panic of Go the first function of its trace that is not Go's own.
+with_origin() {
+  awk '/^(panic:|fatal error:)/ && !panic { panic = NR }
+    panic && /^[a-z0-9.-]+\.[a-z]+\/[^ ]*\(.*\)$/ {
+      origin = $0; sub(/\([^(]*$/, "", origin); sub(/.*\/vendor\//, "", origin)
+      line[panic] = line[panic] " (in " origin ")"; panic = 0
+    }
+    /ain process exited/ { panic = 0 }
+    { line[NR] = $0 }
+    END { for (i = 1; i <= NR; i++) print line[i] }'
+}
+
 # errors UNIT: prints its last errors and exits of two minutes, or else its last lines.
 errors() {
-  log=$(journalctl -u "$1" --since=-2min --no-pager -q -o cat 2>/dev/null | tail -n 5000)
+  log=$(journalctl -u "$1" --since=-2min --no-pager -q -o cat 2>/dev/null | tail -n 5000 | with_origin)
   error='^[EF][0-9]{4} |^(panic:|fatal error:|[Ee]rror[: ]|containerd:|.ALERT)| [CE] \| '
   error=$error'|level"?[=:]"?(error|fatal|panic)|Failed at step'
   if printf '%s\n' "$log" | grep -Eq "$error"; then

@@ -45,6 +45,8 @@ struct ProbedHost {
 struct HostConflicts {
   private(set) var faults: [Failure] = []
   private(set) var warnings: [String] = []
+  /// The conflicts on hosts that are part of the cluster.
+  private(set) var standing: [HostObstacle] = []
 
   init(cluster: ClusterSpec, facts: [String: HostFacts]) {
     let hosts = cluster.hosts.compactMap { host in
@@ -66,8 +68,20 @@ struct HostConflicts {
         + system + Self.sharedUUID(of: host, with: uuids[host.setup.productUUID] ?? [])
       for conflict in conflicts {
         let (name, what, why) = (host.spec.name, conflict.what, conflict.why)
+        let failure: Failure = Failure(
+          .preflight,
+          host: name,
+          what,
+          why: why,
+          remedy: conflict.remedy
+        )
+        if !host.isNew {
+          standing.append(
+            HostObstacle(kind: conflict.severity == .fatal ? .breaking : .doubt, failure: failure)
+          )
+        }
         if conflict.severity == .fatal, host.isNew {
-          faults.append(Failure(.preflight, host: name, what, why: why, remedy: conflict.remedy))
+          faults.append(failure)
         } else {
           doubts.append((name, "\(what): \(why); \(conflict.remedy)"))
         }
@@ -89,7 +103,8 @@ struct HostConflicts {
 
   private static func closedPorts(of host: ProbedHost) -> [Conflict] {
     guard let ports = ClosedPorts(host.facts) else { return [] }
-    return [Conflict(.doubtful, ports.what, why: ClosedPorts.why, remedy: ports.remedy)]
+    let severity: Conflict.Severity = host.isNew ? .doubtful : .fatal
+    return [Conflict(severity, ports.what, why: ClosedPorts.why, remedy: ports.remedy)]
   }
 
   private static func sharedUUID(of host: ProbedHost, with same: [ProbedHost]) -> [Conflict] {

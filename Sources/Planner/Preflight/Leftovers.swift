@@ -76,7 +76,8 @@ struct Leftovers {
     }
     guard !paths.isEmpty else { return nil }
     return Conflict(
-      .fatal,
+      // The owner of a running node may have repeated the cluster's settings there.
+      host.isNew ? .fatal : .doubtful,
       "has drop-ins that replace the command of a service",
       why: "it would not start with the cluster's settings",
       remedy: "run `\(Shell.command(["rm"] + paths))`"

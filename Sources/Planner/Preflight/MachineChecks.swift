@@ -71,15 +71,7 @@ package enum MachineChecks {
           + "with its own tool first, and delete these paths if they stay"
       )
     }
-    for address in host.nodeIPs.all
-    where address != .unspecified && !facts.addresses.isEmpty && !facts.addresses.contains(address)
-    {
-      fault(
-        "does not have its nodeIP \(address)",
-        why: "its addresses are " + facts.addresses.map(\.description).joined(separator: ", "),
-        remedy: "set nodeIP in the spec to one of these, or give the host that address"
-      )
-    }
+    faults += addressFaults(of: host, facts: facts)
     if cluster.network.hasIPv6, case .advertised(let interface)? = facts.ipv6Route {
       fault(
         "would lose its default route for IPv6",
@@ -104,6 +96,19 @@ package enum MachineChecks {
       faults.append(lack)
     }
     return faults
+  }
+
+  static func addressFaults(of host: HostSpec, facts: HostFacts) -> [Failure] {
+    guard !facts.addresses.isEmpty else { return [] }
+    return host.nodeIPs.all.filter { $0 != .unspecified && !facts.addresses.contains($0) }.map {
+      Failure(
+        .preflight,
+        host: host.name,
+        "does not have its nodeIP \($0)",
+        why: "its addresses are " + facts.addresses.map(\.description).joined(separator: ", "),
+        remedy: "set nodeIP in the spec to one of these, or give the host that address"
+      )
+    }
   }
 
   /// Returns an error if Kubernetes has stopped publishing binaries for the host.

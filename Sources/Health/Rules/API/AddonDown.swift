@@ -2,7 +2,7 @@
 
 import Values
 
-/// One of Kubewright's add-ons lacks pods.
+/// An add-on, a preset or another Deployment in kube-system lacks pods.
 enum AddonDown: Rule {
   static let name = "addon-down"
 
@@ -10,11 +10,14 @@ enum AddonDown: Rule {
     (evidence.api.value?.addons ?? []).filter { $0.ready < max(1, $0.wanted) }.map { addon in
       let own = Part.object(title: addon.name)
       var finding = Finding(
-        addon.ready == 0 ? .broken : .advice,
+        addon.ready == 0 && (addon.isOurs || addon.isCritical) ? .broken : .advice,
         own,
         "the add-on \(addon.name) has \(addon.ready) of \(addon.wanted) pods ready",
         evidence: addon.problem.map { [$0.what] } ?? [],
-        remedies: [Remedies.up + ", which restores its objects", addon.problem?.remedy]
+        repair: addon.isOurs ? Remedies.up + ", which restores its objects" : nil,
+        remedies: [
+          addon.problem?.remedy ?? (addon.isOurs ? nil : "`kubectl get events -A` tells why")
+        ]
       )
       if addon.wanted > 0 { finding.cause = addon.problem?.host.map(Part.pods) ?? .scheduling }
       return finding

@@ -19,8 +19,9 @@ enum LeaderMissing: Rule {
         .leader(program: program),
         "no \(program) is the leader",
         evidence: ["its lease was renewed \(now - renewal) s ago"],
+        repair: Remedies.up + ", which restores its credentials",
         remedies: [
-          Remedies.up + ", which restores its credentials", Remedies.log(of: program, on: "HOST"),
+          Remedies.log(of: program, on: "HOST")
         ]
       )
     }

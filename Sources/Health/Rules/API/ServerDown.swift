@@ -16,8 +16,9 @@ enum ServerDown: HostRule {
       "the API server is not ready",
       evidence: [why],
       log: unit,
+      repair: Remedies.up + ", which restores its files",
       remedies: [
-        Remedies.up + ", which restores its files", Remedies.log(of: unit, on: host.name),
+        Remedies.log(of: unit, on: host.name)
       ]
     )
     // The name of a check of /readyz.

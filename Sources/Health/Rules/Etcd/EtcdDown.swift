@@ -7,6 +7,10 @@ enum EtcdDown: HostRule {
   static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
     -> [Finding]
   {
+    // A member reports that it is ready only when it has a leader.
+    if sample.units["etcd.service"]?.reply == .waiting, !EtcdQuorum.findings(in: evidence).isEmpty {
+      return []
+    }
     let faults = host.serviceFaults(in: evidence.cluster) { $0 == "etcd" }
     guard faults.isEmpty, let why = host.member.error else { return faults }
     return [

@@ -17,6 +17,10 @@ enum EtcdQuorum: Rule {
     guard isLeaderless || isMinority, !evidence.hasQuorum(), evidence.api.value == nil else {
       return []
     }
+    let starting: Int = members.count { $0.sample?.units["etcd.service"]?.reply == .starting }
+    if starting > 0, (starting + members.count { $0.runs("etcd") == true }) * 2 > members.count {
+      return []
+    }
     let running = members.count { $0.member.value != nil }
     return [
       Finding(

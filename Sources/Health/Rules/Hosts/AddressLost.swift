@@ -10,18 +10,18 @@ enum AddressLost: HostRule {
   static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
     -> [Finding]
   {
+    guard let lost = host.conflicts.first(where: { $0.kind == .address })?.failure else {
+      return []
+    }
     let address = host.spec.nodeIP
-    guard evidence.cluster.manages(.servers), address != .unspecified, !sample.addresses.isEmpty,
-      !sample.addresses.contains(address)
-    else { return [] }
     let isEndpoint = evidence.cluster.controlPlane.endpoint?.host == address.description
     let keys = isEndpoint ? "nodeIP and controlPlane.endpoint" : "nodeIP"
     return [
       Finding(
         .broken,
         .host(host.name),
-        "does not have its address \(address)",
-        evidence: ["it has " + sample.addresses.map(\.description).joined(separator: ", ")],
+        lost.what,
+        evidence: [lost.why ?? ""],
         remedies: [
           "give the host its address back",
           "write the new one into \(keys), and run `kubewright up`",

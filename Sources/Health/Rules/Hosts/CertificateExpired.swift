@@ -14,7 +14,8 @@ enum CertificateExpired: HostRule {
         .host(host.name),
         "its certificates have expired",
         evidence: sample.expiredCertificates,
-        remedies: [Remedies.up]
+        repair: Remedies.up,
+        remedies: []
       )
     ]
   }

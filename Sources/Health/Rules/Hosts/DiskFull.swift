@@ -9,7 +9,7 @@ enum DiskFull: HostRule {
   {
     let pressure = Part.pressure(host.name, condition: "DiskPressure")
     let evicts = host.node?.pressures["DiskPressure"] != nil
-    return sample.disks.compactMap { disk in
+    let full: [Finding] = sample.disks.compactMap { disk in
       let free = min(disk.freePercent, disk.freeInodePercent)
       // Kubelets evict below 5 to 15 %, depending on their settings.
       guard free < (evicts ? 15 : 10) else { return nil }
@@ -25,6 +25,10 @@ enum DiskFull: HostRule {
         explains: [pressure] + (isFull ? [.host(host.name)] : []),
         remedies: ["enlarge it, or delete files that you do not need; begin with `\(search)`"]
       )
+    }
+    guard full.isEmpty else { return full }
+    return host.conflicts.filter { $0.kind == .space }.map {
+      Finding($0.failure, about: .machine(host.name, what: "space"), .advice)
     }
   }
 }

@@ -23,9 +23,8 @@ enum KernelSetting: HostRule {
         .machine(host.name, what: $0),
         "\($0) is 0, so pods lose traffic",
         explains: [.pods(host.name)],
-        remedies: [
-          Remedies.up + "; if it returns, look for it in /etc/sysctl.conf and /etc/sysctl.d"
-        ]
+        repair: Remedies.up,
+        remedies: ["if it returns, look for it in /etc/sysctl.conf and /etc/sysctl.d"]
       )
     }
   }

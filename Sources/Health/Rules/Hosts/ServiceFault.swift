@@ -13,6 +13,7 @@ extension HostEvidence {
       )
       let repair = Remedies.up + ", which restores its files and starts it"
       switch (unit.state, unit.reply) {
+      case (_, .starting): return nil
       case ("active", .silent):
         return Finding(
           .broken,
@@ -32,12 +33,14 @@ extension HostEvidence {
         return Finding(
           .broken,
           subject,
-          "\(program) does not start",
+          unit.reply == .waiting ? "\(program) hangs in its start" : "\(program) does not start",
           log: service.unit,
-          remedies: ["if it rejects a setting of the spec, correct that; then \(repair)", logs]
+          repair: repair,
+          remedies: ["if it rejects a setting of the spec, correct that", logs]
         )
       case ("active", _): return nil
-      default: return Finding(.broken, subject, "\(program) is stopped", remedies: [repair])
+      default:
+        return Finding(.broken, subject, "\(program) is stopped", repair: repair, remedies: [logs])
       }
     }
   }

@@ -18,7 +18,8 @@ enum NodeMissing: HostRule {
         .node(host.name),
         "has no node in the cluster",
         log: "kubelet.service",
-        remedies: [Remedies.up + ", which registers it again"]
+        repair: Remedies.up + ", which registers it again",
+        remedies: [Remedies.log(of: "kubelet", on: host.name)]
       )
     ]
   }

@@ -18,11 +18,12 @@ enum NodeNotReady: HostRule {
         node.lacksNetwork ? "its node has no pod network" : "its node is not Ready",
         evidence: [node.reason],
         log: node.lacksNetwork ? nil : "kubelet.service",
-        remedies: needsNetwork
-          ? ["install a pod network, or repair its pod on this node"]
-          : [
-            Remedies.up + ", which restores its files", Remedies.log(of: "kubelet", on: host.name),
-          ]
+        repair: needsNetwork ? nil : Remedies.up + ", which restores its files",
+        remedies: [
+          needsNetwork
+            ? "install a pod network, or repair its pod on this node"
+            : Remedies.log(of: "kubelet", on: host.name)
+        ]
       )
     ]
   }

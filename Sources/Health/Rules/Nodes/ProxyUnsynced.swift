@@ -14,8 +14,9 @@ enum ProxyUnsynced: HostRule {
         .pods(host.name),
         "kube-proxy has not written the rules for services",
         log: "kube-proxy.service",
+        repair: Remedies.up + ", which restores its files",
         remedies: [
-          Remedies.up + ", which restores its files", Remedies.log(of: "kube-proxy", on: host.name),
+          Remedies.log(of: "kube-proxy", on: host.name)
         ]
       )
     ]

@@ -14,7 +14,8 @@ enum RulesMissing: HostRule {
         .pods(host.name),
         "lacks routes or firewall rules of the cluster",
         evidence: [gap],
-        remedies: [Remedies.up + ", or wait two minutes until the host restores them"]
+        repair: Remedies.up + ", or wait two minutes until the host restores them",
+        remedies: [Remedies.log(of: "kubewright-routes", on: host.name)]
       )
     ]
   }

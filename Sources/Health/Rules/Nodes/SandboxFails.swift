@@ -9,20 +9,22 @@ enum SandboxFails: HostRule {
   static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
     -> [Finding]
   {
-    let errors = host.node?.sandboxErrors ?? [:]
-    guard let (namespace, why) = errors.min(by: { $0.key < $1.key }) else { return [] }
+    let pods: [StuckPod] = (host.node?.stuckPods ?? []).filter(\.lacksSandbox)
+    guard let pod = pods.first(where: \.isPlain) ?? pods.first else { return [] }
+    let (namespace, why): (String, String) = (pod.namespace, pod.message)
     // The pods of one application may ask for something impossible.
-    let isNode =
-      errors.count > 1 || namespace == "kube-system" || namespace.hasPrefix("kubewright-verify-")
+    let isNode: Bool =
+      pod.isPlain || pods.contains { $0.namespace != namespace } || namespace == "kube-system"
+      || namespace.hasPrefix("kubewright-verify-")
     return [
       Finding(
         isNode ? .broken : .advice,
         .pods(host.name),
         isNode ? "cannot start new pods" : "cannot start a pod of the namespace \(namespace)",
         evidence: [why],
+        repair: isNode ? Remedies.up + ", which restores plugins, images and settings" : nil,
         remedies: [
           isNode ? nil : "`kubewright verify` shows whether other pods start there",
-          Remedies.up + ", which restores plugins and images",
           Remedies.log(of: host.spec.runtime.engine.unit, on: host.name),
         ]
       )

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// What the first script finds changed on a host, without reading any file's contents.
+struct Drift: Sendable {
+  /// The installed files that no longer exist.
+  private(set) var goneFiles: [String] = []
+  /// The installed units that do not run.
+  private(set) var stoppedUnits: [String] = []
+  /// The settings that were written after a service had started, by unit.
+  private(set) var editedInputs: [String: [String]] = [:]
+  /// The programs that were replaced after a service had started, by unit.
+  private(set) var replacedPrograms: [String: String] = [:]
+  /// The name servers with which the DNS pods on the host have started.
+  private(set) var dnsUpstreams: [IPAddress] = []
+
+  mutating func read(_ key: String, _ words: [String]) {
+    switch (key, words.count) {
+    case ("gone", 1): goneFiles += words
+    case ("stopped", 1): stoppedUnits += words
+    case ("edited", 2): editedInputs[words[0], default: []].append(words[1])
+    case ("replaced", 2): replacedPrograms[words[0]] = words[1]
+    case ("dns-upstream", 1): dnsUpstreams += words.compactMap(IPAddress.init)
+    default: return
+    }
+  }
+}
+
+extension [String] {
+  /// `a, b, c and 7 more`.
+  var brief: String {
+    prefix(3).joined(separator: ", ") + (count > 3 ? " and \(count - 3) more" : "")
+  }
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Facts
+package import Spec
+import Values
+
+extension HostSample {
+  private static let home: String = "home=/var/lib/kubewright\n"
+  private static let functions = home + Shell.library(PackageResources.sample_sh)
+
+  /// Returns the script; a service that takes longer than `limit` counts as silent.
+  package static func script(for host: HostSpec, in cluster: ClusterSpec, limit: Duration) -> String
+  {
+    var units = cluster.services(on: host).map(\.unit)
+    var (folders, certificates, others) = ([String](), [String](), ["network", "installed"])
+    if host.roles.contains(.etcd) {
+      units.append(EtcdSnapshots.service)
+      folders += ["/var/lib/etcd", HostSnapshot.folder]
+      certificates += ["peer", "server"].map { "/etc/etcd/pki/\($0).crt" }
+      others.append("etcd_files \(HostSnapshot.folder)")
+    }
+    if host.roles.contains(.controlPlane) {
+      certificates += [
+        "apiserver", "apiserver-etcd-client", "apiserver-kubelet-client", "front-proxy-client",
+      ].map { "/etc/kubernetes/pki/\($0).crt" }
+      others.append("token_key")
+    }
+    if host.roles.contains(.worker) {
+      folders += [
+        "kubelet", host.runtime.engine == .crio ? "containers" : host.runtime.engine.rawValue,
+      ].map { "/var/lib/\($0)" }
+      // The kubelets of EKS renew their own certificates, and may reach the API through a proxy.
+      if cluster.manages(.keys) {
+        certificates.append("/var/lib/kubelet/pki/kubelet.crt")
+        others += ["api_link", "dns_pods"]
+      }
+    }
+    let jobs =
+      units.map { Shell.command(["service", $0]) } + others + [
+        Shell.command(["disks"] + folders + ["/var/log", "/run"])
+      ]
+    // Each job writes short, whole lines, so that they do not mix.
+    return """
+      \(functions)
+      limit=\(limit.components.seconds)
+      machine
+      \(Shell.command(["certificates"] + certificates))
+      \(jobs.map { "\($0) &\n" }.joined())wait
+      \(RebootReason.script)
+      """
+  }
+
+  /// Returns a script that prints the last errors of units, each line after its unit's name.
+  package static func script(forLogsOf units: [String]) -> String {
+    functions + "\n" + units.map { Shell.command(["errors", $0]) + "\n" }.joined()
+  }
+
+  /// Returns a script whose lines `HostChanges` reads, each after the word `changed`.
+  package static func script(forChangesOn host: HostSpec, in cluster: ClusterSpec) -> String {
+    let units: [String] = cluster.services(on: host).map(\.unit)
+    return home + Shell.library(PackageResources.changes_sh)
+      + "\n\(Shell.command(["changes"] + units))\n"
+  }
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+/// A pod that its kubelet has failed to start for some time.
+package struct StuckPod: Sendable {
+  /// The reasons of the events about a pod's cgroup and its sandbox.
+  package static let sandboxReasons: [String] = [
+    "FailedCreatePodSandBox", "FailedCreatePodContainer",
+  ]
+
+  let namespace: String
+  /// The name of its controller, or its own.
+  let owner: String
+  let reason: String
+  let message: String
+  /// Whether it asks nothing of its sandbox that one node could give and another refuse.
+  let isPlain: Bool
+
+  var lacksSandbox: Bool { Self.sandboxReasons.contains(reason) }
+
+  /// `reason` and `message` are those of the kubelet's event.
+  package init(_ pod: JSONValue, reason: String, message: String) {
+    let (metadata, spec): (JSONValue?, JSONValue?) = (pod["metadata"], pod["spec"])
+    namespace = metadata?["namespace"]?.string ?? ""
+    owner = metadata?["ownerReferences"]?[0]?["name"]?.string ?? metadata?["name"]?.string ?? ""
+    (self.reason, self.message) = (reason, message)
+    let security: JSONValue? = spec?["securityContext"]
+    let wishes: [JSONValue?] = [
+      spec?["runtimeClassName"], spec?["hostUsers"], spec?["setHostnameAsFQDN"],
+      spec?["hostnameOverride"], spec?["resources"], spec?["dnsConfig"], security?["sysctls"],
+      security?["seLinuxOptions"], security?["seccompProfile"]?["localhostProfile"],
+    ]
+    // CNI plugins take their options from annotations.
+    let asksNetwork: Bool = (metadata?["annotations"]?.object ?? [:]).keys.contains { key in
+      ["cni", "network", "bandwidth", "vpc.", "ipam"].contains { key.contains($0) }
+    }
+    isPlain =
+      wishes.allSatisfy { $0 == nil } && !asksNetwork
+      && (spec?["containers"]?.array ?? []).allSatisfy(Self.isPlain)
+  }
+
+  /// A runtime needs some MiB inside the pod's limit, and `100m` is a common slip for `100Mi`.
+  private static func isPlain(_ container: JSONValue) -> Bool {
+    let limit: String = container["resources"]?["limits"]?["memory"]?.string ?? "1G"
+    let digits: Substring = limit.prefix(while: \.isNumber)
+    let least: [Character?: Int] = [nil: 16 << 20, "k": 16000, "K": 16384, "M": 16, "G": 1, "T": 1]
+    let hasRoom: Bool =
+      least[limit.dropFirst(digits.count).first].map { Int(digits) ?? 0 >= $0 } ?? false
+    return hasRoom && (container["ports"]?.array ?? []).allSatisfy { $0["hostPort"] == nil }
+  }
+}
+
+/// A pod of one of the cluster's own DaemonSets that is not ready.
+package struct SystemPod: Sendable {
+  package enum State: Sendable {
+    /// It crashes, or lacks its image or its settings.
+    case failing
+    case unready
+    case creating
+  }
+
+  /// `NAMESPACE/NAME` of its DaemonSet.
+  let workload: String
+  /// Whether it uses the host's network, and so works without the pod network.
+  let isAgent: Bool
+  /// When its readiness last changed, in seconds since 1970.
+  let since: Int
+  let state: State
+  let problem: Failure
+
+  package init(_ pod: JSONValue, of workload: String, _ state: State, _ problem: Failure) {
+    (self.workload, self.state, self.problem) = (workload, state, problem)
+    isAgent = pod["spec"]?["hostNetwork"] == true
+    since = pod.readinessChange
+  }
+}
+
+/// A connection that a worker has tried into the pod network.
+package struct Trial: Sendable {
+  package let source: String
+  /// Such as `the DNS pod at 10.244.1.2:53`.
+  let target: String
+  /// The host of a pod; nil for a service.
+  let host: String?
+  let works: Bool
+
+  package init(from source: String, to target: String, on host: String?, works: Bool) {
+    (self.source, self.target, self.host, self.works) = (source, target, host, works)
+  }
+}
+
+extension JSONValue {
+  /// When the condition Ready of a node or a pod last changed, in seconds since 1970.
+  var readinessChange: Int {
+    let ready: JSONValue? = self["status"]?["conditions"]?.array.first { $0["type"] == "Ready" }
+    return Int(ready?["lastTransitionTime"]?.string.flatMap(Timestamp.init(rfc3339:))?.seconds ?? 0)
+  }
+}

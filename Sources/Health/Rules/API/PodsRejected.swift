@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// The API fails to admit a new pod, usually because it cannot call a webhook.
+enum PodsRejected: Rule {
+  static let name: String = "pods-rejected"
+
+  static func findings(in evidence: Evidence) -> [Finding] {
+    guard let why = evidence.api.value?.podError else { return [] }
+    return [
+      Finding(
+        .broken,
+        .scheduling,
+        "the API cannot create pods",
+        evidence: [why],
+        remedies: [
+          "if the error names a webhook, repair its pods or its certificate, or delete it: "
+            + "`kubectl get mutatingwebhookconfigurations,validatingwebhookconfigurations`",
+          Remedies.log(of: "kube-apiserver", on: "HOST"),
+        ]
+      )
+    ]
+  }
+}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Facts
+import Spec
+import Values
+
+/// A part runs with something that has changed since its start.
+enum InputChanged: HostRule {
+  static let name: String = "input-changed"
+
+  static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
+    -> [Finding]
+  {
+    let services: [Finding] = evidence.cluster.services(on: host.spec).compactMap { service in
+      let edited: [String] = sample.drift.editedInputs[service.unit] ?? []
+      let program: String? = sample.drift.replacedPrograms[service.unit]
+      guard !edited.isEmpty || program != nil else { return nil }
+      return Finding(
+        .advice,
+        .service(program: service.program, host.name),
+        "\(service.program) runs with files that have changed since its start",
+        evidence: edited + [program].compactMap(\.self),
+        repair: edited.isEmpty ? nil : Remedies.up + ", which restores those that it has written",
+        remedies: ["to use them now, \(Remedies.restart(service.unit))"]
+      )
+    }
+    return services + staleDNS(on: host, sample.drift.dnsUpstreams, in: evidence.cluster)
+  }
+
+  private static func staleDNS(on host: HostEvidence, _ used: [IPAddress], in cluster: ClusterSpec)
+    -> [Finding]
+  {
+    // Other pods with CoreDNS ask the cluster's DNS.
+    let former: [IPAddress] = used.filter {
+      !$0.isLoopback && !cluster.network.serviceCIDR.contains($0)
+    }.distinct
+    let present: [IPAddress] = host.facts?.setup?.podResolvers ?? []
+    guard cluster.addons.dns.type != DNSType.none, cluster.addons.dns.upstreams.isEmpty,
+      !former.isEmpty, !present.isEmpty, !present.contains(where: former.contains)
+    else { return [] }
+    return [
+      Finding(
+        .advice,
+        .machine(host.name, what: "name servers"),
+        "its DNS pod asks name servers that the host no longer has",
+        evidence: [
+          "it asks \(former.map(\.description).brief)",
+          "the host has \(present.map(\.description).brief)",
+        ],
+        remedies: ["run `kubectl rollout restart deployment/coredns -n kube-system`"]
+      )
+    ]
+  }
+}

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// The pod network says that it does not work on a node, which stays Ready.
+enum NetworkUnavailable: HostRule {
+  static let name: String = "network-unavailable"
+
+  static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
+    -> [Finding]
+  {
+    guard let why = host.node?.networkError else { return [] }
+    return [
+      Finding(
+        .broken,
+        .pods(host.name),
+        "its node has the condition NetworkUnavailable, and gets no pods",
+        evidence: [why],
+        remedies: [
+          "repair the pod network's pod there: "
+            + "`kubectl get pods -A --field-selector spec.nodeName=\(host.name)`",
+          "if a former pod network has left the condition, remove it with "
+            + "`kubectl edit node \(host.name) --subresource status`",
+        ]
+      )
+    ]
+  }
+}

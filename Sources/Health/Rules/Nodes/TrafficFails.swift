@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// Workers do not reach the DNS pods, or the services of DNS and the API.
+enum TrafficFails: Rule {
+  static let name: String = "traffic-fails"
+
+  static func findings(in evidence: Evidence) -> [Finding] {
+    let failed: [Trial] = evidence.trials.filter { !$0.works }
+    // Services lead to the pods.
+    let toPods: [Trial] = failed.filter { $0.host != nil }
+    let chosen: [Trial] = toPods.isEmpty ? failed : toPods
+    let policies: [String] = evidence.api.value?.closingPolicies ?? []
+    let notes: [String] =
+      policies.isEmpty ? [] : ["kube-system has the NetworkPolicy \(policies.brief)"]
+    var (ofTargets, ofSources): ([Finding], [Finding]) = ([], [])
+    for target in chosen.map(\.target).distinct {
+      let same: [Trial] = chosen.filter { $0.target == target }
+      let host: String? = same.first?.host
+      func finding(_ subject: Part, _ what: String) -> Finding {
+        Finding(
+          .broken,
+          subject,
+          what,
+          evidence: notes,
+          repair: host == nil ? Remedies.up + ", which restores services and their rules" : nil,
+          remedies: [
+            "check the routes, and the firewalls on and between the hosts",
+            "`kubewright verify` tries more connections",
+          ]
+        )
+      }
+      if same.count * 2 > evidence.trials.count(where: { $0.target == target }) {
+        let subject: Part = host.map(Part.pods) ?? .object(title: target)
+        ofTargets.append(finding(subject, "\(target) does not answer \(same.map(\.source).brief)"))
+      } else {
+        let place: String = host.map { " on \($0)" } ?? ""
+        ofSources += same.map { finding(.pods($0.source), "does not reach \(target)\(place)") }
+      }
+    }
+    return ofTargets + ofSources
+  }
+}

@@ -1,0 +1,64 @@
+# shellcheck shell=sh disable=SC2154 # the caller sets $home, Kubewright's folder
+# SPDX-License-Identifier: Apache-2.0
+# Prints what others have changed on a host, and what fails there beside the cluster. It only reads.
+
+# listed KIND: prints the paths of a kind in the manifest, except those with unusual characters.
+listed() { sed -n "s/^$1:\\([^ %]*\\)\\( .*\\)\\{0,1\\}\$/\\1/p" "$home/manifest"; }
+
+# is_newer PATH: each script of Kubewright changes the time of its folder when it ends.
+is_newer() { [ -n "$(find -L "$1" -newer "$home")" ]; }
+
+# edited_files: a text has a seal with its digest, and a binary one with its size. Secrets have none.
+edited_files() {
+  seals=$(cat "$home"/seals/*)
+  listed file | xargs sha256sum | while read -r sum path; do
+    case $seals in *"$sum"*) continue ;; esac
+    seal=$(printf 'file:%s' "$path" | sha256sum | cut -c 1-12)
+    if [ -e "$home/seals/text-$seal" ] || is_newer "$path"; then printf 'edited %s\n' "$path"; fi
+  done
+  listed binary | xargs stat -L -c '%s %n' | while read -r size path; do
+    case $seals in *" $size "*) is_newer "$path" || continue ;; esac
+    printf 'edited %s\n' "$path"
+  done
+}
+
+# drop_ins UNIT...: prints those that neither Kubewright nor a package has written.
+drop_ins() {
+  for unit; do
+    for file in "/etc/systemd/system/$unit.d"/*.conf "/run/systemd/system/$unit.d"/*.conf; do
+      [ ! -e "$file" ] || grep -qF "file:$file " "$home/manifest" || printf 'drop-in %s\n' "$file"
+    done
+  done
+}
+
+# sysctls: prints the numbers that are not those in Kubewright's files.
+sysctls() {
+  sed -n 's/^\([a-z0-9_.-]*\) = \([0-9]*\)$/\1 \2/p' /etc/sysctl.d/*kubewright* | while read -r key wanted; do
+    value=$(cat "/proc/sys/$(echo "$key" | tr . /)") || continue
+    [ "$value" = "$wanted" ] || printf 'sysctl %s %s %s\n' "$key" "$value" "$wanted"
+  done
+}
+
+# packages: prints those that have changed since the installation, the newest first, with their ages.
+packages() {
+  since=$(stat -c %Y "$home/manifest") && now=$(date +%s) || return 0
+  {
+    (cd /var/lib/dpkg/info && stat -c '%Z %n' -- *.md5sums) | sed 's/\.md5sums$//; s/:.*//'
+    timeout 5 rpm -qa --qf '%{INSTALLTIME} %{NAME}\n'
+  } | sort -rn | head -n 100 | while read -r time name; do
+    [ "$time" -le "$since" ] || printf 'package %s %s\n' $((now - time)) "$name"
+  done
+}
+
+# changes UNIT...
+changes() {
+  {
+    edited_files | head -n 20
+    drop_ins "$@"
+    sysctls
+    packages
+    systemctl list-units --state=failed --no-legend --plain | head -n 20 | sed 's/ .*//; s/^/failed /'
+    # A container would show the messages of its host.
+    [ -e /run/systemd/container ] || timeout 5 journalctl -k -p err --since=-10min -n 2 -q -o cat | sed 's/^/kernel /'
+  } 2>/dev/null </dev/null | sed 's/^/changed /'
+}

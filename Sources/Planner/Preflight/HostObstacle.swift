@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Facts
+import Spec
+package import Values
+
+/// What the checks before `up` find on a host of a running cluster, for a diagnosis.
+///
+/// It comes from `Refusal.all` and `HostConflicts`, so a new check there is a finding too.
+package struct HostObstacle: Sendable {
+  package enum Kind: Sendable {
+    case address
+    case space
+    case breaking
+    /// The cluster works, but `up` warns or refuses.
+    case doubt
+  }
+
+  package let kind: Kind
+  package let failure: Failure
+
+  /// Returns the obstacles in the facts of `survey`; the last `up` has `recorded` others.
+  ///
+  /// That run has passed the checks. So a refusal that also holds for its facts is about an edit of
+  /// the spec, and has broken nothing.
+  package static func all(in survey: Survey, recorded: [String: HostFacts]) throws -> [Self] {
+    var (now, before): (Survey, Survey) = (survey, survey)
+    for (name, var facts) in survey.facts {
+      // The diagnosis compares the clocks of all hosts with each other.
+      facts.clockSkewSeconds = 0
+      // The probe alone does not ask AWS.
+      (facts.instance, facts.managedInstance) = (
+        recorded[name]?.instance, recorded[name]?.managedInstance
+      )
+      var former: HostFacts = recorded[name] ?? facts
+      // A run needs more free space than a cluster does.
+      former.flash = facts.flash
+      let isKnown: Bool = recorded[name] != nil || !survey.cluster.isEKS
+      (now.facts[name], before.facts[name]) = isKnown ? (facts, former) : (nil, nil)
+    }
+    let earlier: Set<[String?]> = Set(try refusals(of: before).map { [$0.host, $0.what] })
+    let hosts: [String: HostSpec] = Dictionary(survey.cluster.hosts.map { ($0.name, $0) }) { $1 }
+    let refused: [Self] = try refusals(of: now).compactMap { failure -> Self? in
+      guard let host = hosts[failure.host ?? ""], let facts = now.facts[host.name] else {
+        return nil
+      }
+      if MachineChecks.addressFaults(of: host, facts: facts).contains(failure) {
+        return Self(kind: .address, failure: failure)
+      }
+      guard facts.manifestCluster != nil else { return nil }
+      if failure == MachineChecks.spaceFault(of: host, facts: facts) {
+        return Self(kind: .space, failure: failure)
+      }
+      let isNew: Bool = !earlier.contains([failure.host, failure.what])
+      return Self(kind: isNew ? .breaking : .doubt, failure: failure)
+    }
+    return refused + HostConflicts(cluster: now.cluster, facts: now.facts).standing
+  }
+
+  /// The others are about the state folder, which has findings of its own.
+  private static func refusals(of survey: Survey) throws -> [Failure] {
+    try [Refusal.Phase.answers, .hosts].flatMap { try Refusal.failures($0, of: survey, for: .up) }
+      .filter { $0.kind == .preflight }
+  }
+}

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Facts
+import TestSupport
+import Testing
+import Values
+
+@testable import Health
+
+/// What stands beside a finding, whatever rule has made it.
+struct ContextTests {
+  @Test func aBrokenPartHasWhatDiffersOnItsHost() {
+    var patient = Patient()
+    patient.say("b", "unit kubelet.service inactive unknown\ngone /etc/a")
+    patient["b"].recordedFacts = HostFacts(hostname: "b", kernel: "6.1", swaps: [])
+    patient["b"].facts = HostFacts(hostname: "b", kernel: "7.2", swaps: ["/swap"])
+    patient["b"].changes = HostChanges([
+      "edited /etc/b", "package 300 runc", "failed kubelet.service", "failed data.mount",
+    ])
+    #expect(patient.evidence.suspects == ["b"])
+    #expect(
+      patient.findings.map(\.evidence) == [
+        [
+          "gone since the last `up`: /etc/a", "its swap is on, and was off at the last `up`",
+          "changed since the last `up`: /etc/b", "changed packages: runc (5 minutes ago)",
+          "other failed units: data.mount", "its kernel is 7.2, and was 6.1 at the last `up`",
+        ]
+      ]
+    )
+  }
+
+  @Test func aFindingWithoutAHostHasWhatDiffersOnTheServers() {
+    var patient = Patient()
+    patient.api?.leases = ["kube-scheduler": 900]
+    for host in ["a", "b"] { patient[host].changes = HostChanges(["edited /etc/\(host)"]) }
+    #expect(
+      patient.findings.first?.evidence.dropFirst() == ["a: changed since the last `up`: /etc/a"]
+    )
+  }
+
+  @Test(arguments: RuleTests.cases + RuleTests.general)
+  func afterAFailedUpNoRemedyIsOnlyAnotherUp(_ sickness: RuleTests.Case) {
+    var patient = Patient()
+    sickness.harm(&patient)
+    patient.evidence.unrepaired = ["a", "b", "c", nil]
+    let undone = [ServiceMissing.name, AddonMissing.name, EtcdAlarm.name]
+    for finding in patient.findings
+    where finding.severity == .broken && !undone.contains(finding.rule) {
+      #expect(finding.remedies.first?.hasPrefix("run `kubewright up`") == false)
+    }
+  }
+
+  @Test func onlyAWorkerIsRebuiltAndOnlyItsOwnFailureCounts() {
+    var patient = Patient(workers: ["b"])
+    for host in ["b", "c"] { patient.say(host, "unit kubelet.service failed unknown") }
+    patient.evidence.unrepaired = ["b"]
+    let remedies = patient.findings.map(\.remedies)
+    #expect(remedies.map { $0.last?.contains("reset --host") } == [true, false])
+    #expect(remedies.map { $0.first?.contains("kubewright up") } == [false, true])
+  }
+
+  @Test(arguments: [("10.9.0.1", 1), ("10.0.0.53", 0), ("127.0.0.1", 0), ("10.96.0.10", 0)])
+  func dnsPodsKeepTheNameServersOfTheirStart(used: String, count: Int) {
+    var (patient, facts) = (Patient(), HostFacts(hostname: "b"))
+    facts.setup = HostSetup()
+    facts.setup?.podResolvers = [IPAddress(raw: 0x0A00_0035)]
+    patient["b"].facts = facts
+    patient.say("b", "dns-upstream \(used)")
+    #expect(patient.findings.count == count)
+  }
+
+  @Test(arguments: [("64Mi", true), ("1G", true), ("100m", false), ("4Mi", false), ("1000", false)])
+  func aTinyLimitMayBeWhyAPodHasNoSandbox(limit: String, isPlain: Bool) {
+    let pod: JSONValue = [
+      "spec": ["containers": [["resources": ["limits": ["memory": .string(limit)]]]]]
+    ]
+    #expect(StuckPod(pod, reason: "", message: "").isPlain == isPlain)
+  }
+
+  @Test(arguments: [["dash"], ["bash"], ["busybox", "sh"]])
+  func theScriptsFindChangedFiles(shell: [String]) async throws {
+    let scratch = try Scratch()
+    defer { scratch.remove() }
+    let evidence = Patient().evidence
+    let seal = Digest(of: "file:\(scratch.path)/edited").short
+    let script =
+      HostSample.script(forLogsOf: [])
+      + HostSample.script(forChangesOn: evidence.hosts[0].spec, in: evidence.cluster)
+      .replacing(/\nchanges [^\n]*\n$/, with: "\n") + """
+        cd \(Shell.quote(scratch.path)); home=$PWD/home; mkdir -p home/seals
+        for name in same edited old.key new.key; do echo $name >$name; echo "file:$PWD/$name a=b"; done >home/manifest
+        for name in whole cut; do echo binary:$PWD/$name; done >>home/manifest
+        echo "file:$PWD/lost" >>home/manifest
+        echo 1234 >whole; : >cut; echo 'abc 5 7' >home/seals/x
+        sha256sum <same >home/seals/text-1; echo 00 >home/seals/text-\(seal)
+        touch -t 202001010000 edited old.key whole cut; touch -t 202101010000 home
+        installed; edited_files 2>/dev/null
+        """
+    let output = try await Command.run(shell + ["-c", script]).output
+    #expect(
+      output.replacing("\(scratch.path)/", with: "")
+        == "gone lost\nedited edited\nedited new.key\nedited cut\n"
+    )
+  }
+
+  @Test(arguments: [
+    ("activating", "SubState=start NRestarts=0", HostSample.Reply.starting),
+    ("activating", "SubState=auto-restart NRestarts=0", .unknown),
+    ("activating", "SubState=start NRestarts=7", .unknown),
+    ("inactive", "SubState=dead NRestarts=0 Job=12", .starting),
+    ("inactive", "SubState=dead NRestarts=0 Job=", .unknown),
+  ])
+  func aUnitStartsUntilItHasFailed(state: String, fields: String, reply: HostSample.Reply)
+    async throws
+  {
+    let script =
+      HostSample.script(forLogsOf: [])
+      + "systemctl() { if [ $1 = show ]; then echo MainPID=$$ \(fields); else echo \(state); fi; }; service u"
+    let output = try await Command.run(["dash", "-c", script]).output
+    #expect(HostSample(output, during: 0...0).units["u"]?.reply == reply)
+  }
+}
