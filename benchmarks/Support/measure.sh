@@ -44,6 +44,11 @@ calculate() { awk "BEGIN { printf \"%.$1f\", $2 }"; }
 
 ratio() { calculate 2 "$1 / $2"; }
 
+# median COLUMN FILE
+median() {
+  cut -d ' ' -f "$1" "$2" | sort -g | awk '{all[NR] = $1} END {print (all[int((NR + 1) / 2)] + all[int(NR / 2) + 1]) / 2}'
+}
+
 now() { date +%s.%N; }
 
 # spent GROUP...: the CPU seconds of control groups.
