@@ -117,6 +117,7 @@ package enum Probe {
     return """
       #!/bin/sh
       # kubewright: collects facts about this host, and changes nothing.
+      # shellcheck disable=SC2317,SC2329 # each_row calls functions by name
       \(settings.joined(separator: "\n"))
       \(Shell.library(PackageResources.host_sh))
       \(Shell.library(PackageResources.filters_sh))

@@ -5,18 +5,15 @@
 # kube-proxy, which can have tens of thousands of lines.
 
 filters() {
-  if command -v iptables >/dev/null 2>&1; then
-    input_rules iptables | while read -r line; do printf 'rule %s\n' "$line"; done
-  fi
-  if command -v ip6tables >/dev/null 2>&1; then
-    input_rules ip6tables | while read -r line; do printf 'rule6 %s\n' "$line"; done
-  fi
+  input_rules rule iptables
+  input_rules rule6 ip6tables
   if command -v firewall-cmd >/dev/null 2>&1; then
     ask_systemd is-active firewalld.service
     case $answer in active | reloading) printf 'firewalld %s\n' "$(firewalld_version)" ;; esac
   fi
   command -v nft >/dev/null 2>&1 || return 0
-  nft list tables 2>/dev/null | while read -r _ family table; do
+  tables=$(nft list tables 2>/dev/null) || echo 'lacks nftables'
+  echo "$tables" | while read -r _ family table; do
     case "$family $table" in
       'ip filter' | 'ip6 filter') nft list chain "$family" filter INPUT 2>/dev/null ;;
       ip*' nat' | ip*' mangle' | ip*' raw' | ip*' security' | *' firewalld' | *' kube-proxy') ;;
@@ -26,11 +23,15 @@ filters() {
   return 0
 }
 
-# input_rules PROGRAM: it fails while another one holds its lock, and the host would seem to have no
+# input_rules KEY PROGRAM: it fails while another one holds its lock, and the host would seem to have no
 # firewall. Old releases lack -w.
 input_rules() {
-  "$1" -S INPUT || "$1" -w -S INPUT
+  command -v "$2" >/dev/null || return 0
+  rules=$("$2" -S INPUT) || rules=$("$2" -w -S INPUT)
+  each_row "$rules" input_rule "$1"
 } 2>/dev/null
+
+input_rule() { printf '%s %s\n' "$1" "$row"; }
 
 # D-Bus is faster: firewall-cmd takes a third of a second to start.
 firewalld_version() {

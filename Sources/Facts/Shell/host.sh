@@ -9,6 +9,22 @@ first_line() {
   printf '%s %s\n' "$1" "$line"
 }
 
+# each_row TEXT COMMAND...: calls COMMAND with the words of each line, which is also in $row. A pipe into
+# `read` would cost a process, and a system call for each byte. COMMAND cannot match names of files.
+each_row() {
+  rows=$1
+  shift
+  set -f
+  IFS=$newline
+  for row in $rows; do
+    unset IFS
+    # shellcheck disable=SC2086 # words
+    "$@" $row
+  done
+  unset IFS
+  set +f
+}
+
 os_release() {
   for file in /etc/os-release /usr/lib/os-release; do
     [ -r "$file" ] || continue
@@ -121,19 +137,23 @@ hidden() {
   esac
 }
 
+# address FAMILY WORD...: prints a line of `ip -o addr` if it has that family.
+address() {
+  # Each pod's interface has an IPv6 address that is valid on its link only.
+  case $1:$4:$row in inet:inet:* | inet6:inet6:*' scope global'*) ;; *) return 0 ;; esac
+  printf 'address %s\n' "$5"
+  case $3 in docker0 | kube-ipvs0) ;; *) printf 'subnet %s\n' "$5" ;; esac
+  # An interface of kube-proxy may have thousands of addresses.
+  [ "$3" = "$last" ] || small_mtu "$3"
+  last=$3
+  [ -z "$mtu" ] || printf 'small-mtu %s %s\n' "${5%/*}" "$mtu"
+  ! hidden "$3" "$5" || printf 'hidden-address %s\n' "${5%/*}"
+}
+
 addresses() {
   if command -v ip >/dev/null 2>&1; then
-    last='' mtu=''
-    # Each pod's interface has an IPv6 address that is valid on its link only.
-    { ip -4 -o addr show; ip -6 -o addr show scope global; } 2>/dev/null | while read -r _ name _ address _; do
-      printf 'address %s\n' "$address"
-      case $name in docker0 | kube-ipvs0) ;; *) printf 'subnet %s\n' "$address" ;; esac
-      # An interface of kube-proxy may have thousands of addresses.
-      [ "$name" = "$last" ] || small_mtu "$name"
-      last=$name
-      [ -z "$mtu" ] || printf 'small-mtu %s %s\n' "${address%/*}" "$mtu"
-      ! hidden "$name" "$address" || printf 'hidden-address %s\n' "${address%/*}"
-    done
+    last='' mtu='' all_addresses=$(ip -o addr show 2>/dev/null)
+    for family in inet inet6; do each_row "$all_addresses" address $family; done
     [ -z "$(ip -4 route show default 2>/dev/null)" ] || echo 'default-route yes'
     ipv6_route
     return 0
@@ -153,11 +173,16 @@ addresses() {
   done </proc/net/route
 }
 
+listener() {
+  [ "$1" = LISTEN ] && [ $# -ge 5 ] || return 0
+  port=${4##*:}
+  shift 5
+  printf 'listen %s %s\n' "$port" "$*"
+}
+
 listening() {
   if command -v ss >/dev/null 2>&1; then
-    ss -ltnp 2>/dev/null | while read -r state _ _ local _ users; do
-      [ "$state" != LISTEN ] || printf 'listen %s %s\n' "${local##*:}" "$users"
-    done
+    each_row "$(ss -ltnp 2>/dev/null)" listener
     return 0
   fi
   for table in /proc/net/tcp /proc/net/tcp6; do
@@ -172,11 +197,11 @@ listening() {
 # there at another address than 127.0.0.1.
 guarded_ports() {
   [ -f "$network_script" ] || return 0
-  ports=$(sed -n 's/^-A KUBEWRIGHT-INPUT -p ... --dport \([0-9]*\) -j DROP$/\1/p' "$network_script" | sort -u)
+  ports=$(sed -n 's/^-A KUBEWRIGHT-INPUT -p ... --dport \([0-9]*\) -j DROP$/\1/p' "$network_script")
   [ -n "$ports" ] || return 0
   sockets=$(grep -hs ':0000 0[A7] ' /proc/net/tcp /proc/net/tcp6 /proc/net/udp /proc/net/udp6 | grep -v ' 0100007F:')
   printf guarded
-  for port in $ports; do
+  for port in $(echo "$ports" | sort -u); do
     case $sockets in *":$(printf %04X "$port") "*) printf ' %s' "$port" ;; esac
   done
   echo
@@ -248,9 +273,6 @@ flash() {
 proxy_modes() {
   if command -v iptables >/dev/null 2>&1 && ! iptables -t nat -S OUTPUT >/dev/null 2>&1; then
     echo 'lacks iptables'
-  fi
-  if command -v nft >/dev/null 2>&1 && ! nft list tables >/dev/null 2>&1; then
-    echo 'lacks nftables'
   fi
   if [ ! -e /proc/net/ip_vs ] && ! modprobe -n -q ip_vs 2>/dev/null; then
     echo 'lacks ipvs'

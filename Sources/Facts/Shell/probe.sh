@@ -104,13 +104,15 @@ main() {
   first_line boot-id /proc/sys/kernel/random/boot_id
   first_line init /proc/1/comm
   os_release
-  printf 'elf %s\n' "$(od -An -v -tx1 -N 20 <"/proc/$$/exe" | tr -d ' \n')"
+  # shellcheck disable=SC2046 # one word for each byte
+  printf %s 'elf ' $(od -An -v -tx1 -N 20 <"/proc/$$/exe") "$newline"
   cgroup
   oom_score
   memory
   printf 'cpus %s\n' "$(nproc 2>/dev/null)"
   virtualization
-  df -Pk /var/lib 2>/dev/null | { read -r _; read -r _ _ _ free _; printf 'free-kib %s\n' "$free"; }
+  ! mounted_at / || printf 'root-fs %s\n' "$mount_type"
+  file_systems
   read_only
   swaps
   for name in $tools; do
@@ -134,6 +136,7 @@ main() {
   done
   addresses
   setup
+  filters
   system_settings
   reboot_reasons
   keepalived_settings
@@ -145,9 +148,9 @@ main() {
     printf 'systemd %s\n' "${line%%"$newline"*}"
     # shellcheck disable=SC2086 # one word for each unit
     set -- $services
-    systemctl is-active "$@" 2>/dev/null | while read -r state; do
+    for state in $(systemctl is-active "$@" 2>/dev/null); do
       printf 'service %s %s\n' "$state" "$1"
-      shift
+      [ $# = 0 ] || shift
     done
   fi
   time_services
@@ -158,15 +161,12 @@ main() {
   else
     firmware
   fi
-  filters
   printf 'machine %s\n' "$(uname -m)"
-  ! mounted_at / || printf 'root-fs %s\n' "$mount_type"
   flash
   proxy_modes
   docker_driver
   kubelet_driver
   managed_instance
-  file_types
   if command -v containerd >/dev/null 2>&1; then
     # Its start is faster without garbage collection.
     printf 'containerd %s\n' "$(GOGC=off containerd --version 2>/dev/null)"

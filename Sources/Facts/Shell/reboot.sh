@@ -6,6 +6,11 @@
 # What was installed earlier has had its reboot: a host that is pinned to an old kernel needs none.
 since_boot() {
   while read -r time name; do
+    # Of a file, only the release of the kernel or the name of the package counts.
+    name=${name#/boot/vmlinuz-}
+    name=${name##*/}
+    name=${name%.md5sums}
+    name=${name%%:*}
     [ "$time" -gt "$booted" ] && [ "$time" -le "$(date +%s)" ] && printf '%s %s\n' "$1" "$name"
   done
 }
@@ -25,12 +30,13 @@ reboot_reasons() {
   fi
   # A container runs the kernel of its host.
   if [ ! -e /run/systemd/container ]; then
-    stat -c '%Z %n' /boot/vmlinuz-* | sed 's, /boot/vmlinuz-, ,' | since_boot reboot-kernel
+    stat -c '%Z %n' /boot/vmlinuz-* | since_boot reboot-kernel
   fi
   # On Debian, these packages leave no marker. dpkg replaces their digests at each installation; it also
   # writes their lists of files when another package takes one over.
-  (cd /var/lib/dpkg/info && stat -c '%Z %n' libc6:*.md5sums libssl[0-9]*.md5sums systemd.md5sums ./*-microcode.md5sums) \
-    | sed 's,\./,,; s/\.md5sums$//; s/:.*//' | since_boot reboot-package
+  info=/var/lib/dpkg/info
+  stat -c '%Z %n' $info/libc6:*.md5sums $info/libssl[0-9]*.md5sums $info/systemd.md5sums $info/*-microcode.md5sums \
+    | since_boot reboot-package
   # This is the test of `needs-restarting -r`, which is often not installed, and which starts dnf.
   # Source: NEED_REBOOT in needs_restarting.py of dnf-plugins-core.
   if command -v dnf >/dev/null || command -v yum >/dev/null; then

@@ -11,10 +11,14 @@ holds_files() {
   return 1
 }
 
-# used_networks: nodes have a route for each other node, and routers up to a million.
+used_address() {
+  case $row in *' kube-ipvs0 '* | *' scope link'* | *' scope host'*) ;; *) printf 'uses address %s\n' "$row" ;; esac
+}
+
+# used_networks: follows `addresses`. Nodes have a route for each other node, and routers up to a million.
 used_networks() {
   command -v ip >/dev/null 2>&1 || return 0
-  ip -o addr show | sed -e '/ kube-ipvs0 /d; / scope link/d; / scope host/d' -e 's/^/uses address /'
+  each_row "$all_addresses" used_address
   [ ! -e /var/lib/kubewright/manifest ] || return 0
   for family in 4 6; do
     ip "-$family" -o route show table all | grep -v -e ' table local' -e '^fe80:' \
@@ -88,9 +92,8 @@ containerd_settings() {
   case $newline$text in *"$newline# Written by kubewright"*) ours=yes ;; *) ours=no ;; esac
   case $ours:$text in no:* | *imports*) settings=$(toml_settings <"$file") ;; esac
   case $settings in *imports=*) text=$(containerd config dump 2>/dev/null || cat "$file") ;; esac
-  printf '%s\n' "$text" 2>/dev/null | sed -n -e '/^[[:space:]]*\[/q' \
-    -e "s/^[[:space:]]*\([a-z]*\)[[:space:]]*=[[:space:]]*[\"']\([^\"'\\]*\)[\"'].*/containerd-\1 \2/p" \
-    | grep -e '^containerd-root ' -e '^containerd-state '
+  printf '%s\n' "$text" 2>/dev/null | sed -En -e '/^[[:space:]]*\[/q' \
+    -e "s/^[[:space:]]*(root|state)[[:space:]]*=[[:space:]]*[\"']([^\"'\\]*)[\"'].*/containerd-\1 \2/p"
   [ "$ours" = no ] || return 0
   # Tables have other names in other versions of the format, so only keys and values count.
   defaults=" $(containerd config default 2>/dev/null | toml_settings | tr '\n' ' ')"
@@ -111,6 +114,10 @@ containerd_settings() {
 settings_in() {
   pattern=$1
   shift
+  while [ ! -e "$1" ]; do
+    [ $# -gt 1 ] || return 0
+    shift
+  done
   files=$(grep -Els "^[[:space:]]*($pattern)[[:space:]]*=" "$@")$newline
   while [ -n "$files" ]; do
     file=${files%%"$newline"*} files=${files#*"$newline"}
@@ -127,8 +134,8 @@ overridden_settings() {
     /etc/sysctl.conf /etc/sysctl.d/*.conf
   # Only the distribution's choice is overridden, not that of the host's owner.
   pattern='kernel\.apparmor_restrict_unprivileged_unconfined'
-  [ -n "$(settings_in "$pattern" /etc/sysctl.conf /etc/sysctl.d/*.conf)" ] \
-    || settings_in "$pattern" /usr/lib/sysctl.d/*.conf
+  theirs=$(settings_in "$pattern" /usr/lib/sysctl.d/*.conf)
+  [ -z "$theirs" ] || [ -n "$(settings_in "$pattern" /etc/sysctl.conf /etc/sysctl.d/*.conf)" ] || printf '%s\n' "$theirs"
   settings_in 'storage_driver|driver|listen|cgroup_manager|pids_limit|pause_image|signature_policy|network_dir' \
     /etc/crio/crio.conf /etc/crio/crio.conf.d/[0-4]* /etc/containers/storage.conf
   file=/etc/containers/policy.json

@@ -1,33 +1,43 @@
 # shellcheck shell=sh disable=SC2154 # other files set these variables
 # SPDX-License-Identifier: Apache-2.0
-# Checks whether overlays work in the folders where runtimes store images.
+# Checks file systems: their space, and whether programs start and overlays work there.
 # XFS needs file types in directories. The superblock has this bit: in version 5 the first bit at 216
 # (fs/xfs/libxfs/xfs_format.h: XFS_SB_FEAT_INCOMPAT_FTYPE), in version 4 a bit of the word at 200
 # (XFS_SB_VERSION2_FTYPE). A test mount would write to the host, and proves nothing: kernels allow it,
 # but deleted files reappear.
 
-file_types() {
-  places=''
-  for folder in $storage_folders; do
-    place=$folder
-    while [ ! -e "$place" ]; do place=${place%/*}; done
-    places="$places ${place:-/}"
+# file_systems: asks about the file systems of all folders at once. The folders need not exist.
+file_systems() {
+  folders="/var/lib /usr/local/bin /opt/cni/bin $storage_folders" places=''
+  for place in $folders; do
+    while [ ! -e "$place/" ]; do place=${place%/*}; done
+    places="$places $place/"
   done
+  folders="heading $folders " harmless=''
   # shellcheck disable=SC2086 # one word for each path
-  df -P $places 2>/dev/null | {
-    read -r _
-    harmless=''
-    for folder in $storage_folders; do
-      read -r device _ _ _ _ point || return 0
-      [ "$point" != "$harmless" ] || continue
-      if ! lacks_file_types "$device" "$point"; then
-        harmless=$point
-      # Docker checks this itself, and selects another storage driver.
-      elif [ "$folder" != /var/lib/docker ] || docker_overlays; then
-        printf 'no-file-types %s\n' "$folder"
-      fi
-    done
-  }
+  each_row "$(df -Pk $places 2>/dev/null)" file_system
+}
+
+# file_system DEVICE SIZE USED FREE...: a line of df, for the first of $folders.
+file_system() {
+  folder=${folders%% *} point=${row##*% }
+  folders=${folders#* }
+  case $folder in
+    heading) ;;
+    /var/lib) printf 'free-kib %s\n' "$4" ;;
+    */bin) noexec "$folder" "$point" ;;
+    *) [ "$point" = "$harmless" ] || file_types "$folder" "$1" "$point" ;;
+  esac
+}
+
+# file_types FOLDER DEVICE MOUNT-POINT
+file_types() {
+  if ! lacks_file_types "$2" "$3"; then
+    harmless=$3
+  # Docker checks this itself, and selects another storage driver.
+  elif [ "$1" != /var/lib/docker ] || docker_overlays; then
+    printf 'no-file-types %s\n' "$1"
+  fi
 }
 
 # docker_overlays: fails if a running Docker uses another storage driver.

@@ -15,30 +15,20 @@ default_proxy() {
   printf '%s\n' "$list" | tr , '\n' | sed 's/^/no-proxy /'
 } 2>/dev/null
 
-# noexec FOLDER...: prints the folders where no program can start, with their mount points.
+# noexec FOLDER MOUNT-POINT: prints them if no program can start there.
 noexec() {
-  for folder; do
-    place=$folder
-    while [ ! -e "$place/" ]; do place=${place%/*}; done
-    point=$(df -P "$place/")
-    point=${point##*% }
-    mounted_at "$point"
-    case $mount_options in
-      *,noexec[,\ ]*) printf 'noexec %s %s\n' "$folder" "$point" ;;
-    esac
-  done
+  mounted_at "$2"
+  case $mount_options in *,noexec[,\ ]*) printf 'noexec %s %s\n' "$1" "$2" ;; esac
 } 2>/dev/null
 
 # other_backend: prints the policies and the accepting rules of the iptables backend that the command
 # `iptables` does not use. The kernel applies the rules of both.
 other_backend() {
   for tool in iptables ip6tables; do
+    # To list a legacy table would create it. If the command uses that backend, `filters` has done so.
+    has_filter_table "/proc/net/${tool%tables}_tables_names" || continue
     case $("$tool" -V) in
-      *nf_tables*)
-        # To list a table would create it.
-        grep -qx filter "/proc/net/${tool%tables}_tables_names" || continue
-        other=$tool-legacy
-        ;;
+      *nf_tables*) other=$tool-legacy ;;
       *legacy*) other=$tool-nft ;;
       *) continue ;;
     esac
@@ -46,6 +36,11 @@ other_backend() {
       -e "s/^-A .*-s \([^ ]*\) .*-j ACCEPT$/other-accepts \1/p"
   done
 } 2>/dev/null
+
+has_filter_table() {
+  [ ! -r "$1" ] || while read -r name; do [ "$name" != filter ] || return 0; done <"$1"
+  return 1
+}
 
 # memory_cgroup: /proc/cgroups may lack a controller of version 2, and the kernel's command line may both
 # disable and enable it. So only the mounts count.
@@ -60,7 +55,11 @@ memory_cgroup() {
 
 # page_size: not all hosts have getconf.
 page_size() {
-  sed -n '/^KernelPageSize:/{s/[^0-9]//g;s/^/page-kib /p;q;}' /proc/self/smaps
+  while read -r key value _; do
+    [ "$key" = KernelPageSize: ] || continue
+    printf 'page-kib %s\n' "$value"
+    return
+  done </proc/self/smaps
 } 2>/dev/null
 
 # project_containerd: a release that does not start may be taken back, so only a running one counts.
@@ -78,6 +77,5 @@ system_settings() {
   [ -e /sys/kernel/btf/vmlinux ] || echo 'lacks-btf yes'
   first_line dnf-release /etc/dnf/vars/releasever
   default_proxy
-  noexec /usr/local/bin /opt/cni/bin
   other_backend
 }

@@ -4,7 +4,8 @@
 
 # digest_paths LABEL DIGEST-OR-DASH PATH...: prints contents that differ from DIGEST.
 digest_paths() {
-  labels='' count=$#
+  labels='' count=$# newline='
+'
   while [ "$count" -gt 0 ]; do
     if [ -f "$3" ] && [ ! -L "$3" ]; then
       labels="$labels $1=$2"
@@ -15,10 +16,10 @@ digest_paths() {
   done
   [ $# -gt 0 ] || return 0
   found=$(sha256 "$@") || return 1
-  printf '%s\n' "$found" | while read -r sum _; do
-    labels=${labels# }
-    show_digest "${labels%% *}" "$sum" "$1"
-    labels=${labels#"${labels%% *}"}
+  # `read` would ask the kernel for every single byte.
+  for label in $labels; do
+    show_digest "$label" "${found%% *}" "$1"
+    found=${found#*"$newline"}
     shift
   done
 }

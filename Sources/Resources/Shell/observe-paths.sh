@@ -4,7 +4,8 @@
 
 # stat_paths LABEL PATH...
 stat_paths() {
-  labels='' count=$#
+  labels='' count=$# newline='
+'
   while [ "$count" -gt 0 ]; do
     if [ -e "$2" ] || [ -L "$2" ]; then
       labels="$labels $1"
@@ -15,9 +16,10 @@ stat_paths() {
   done
   [ $# -gt 0 ] || return 0
   found=$(stat -c '%f %s %u %g %U/%G' "$@") || return 1
-  printf '%s\n' "$found" | while IFS= read -r line; do
-    labels=${labels# }
-    printf 'stat %s %s\n' "${labels%% *}" "$line"
-    labels=${labels#"${labels%% *}"}
+  # `read` would ask the kernel for every single byte.
+  for label in $labels; do
+    line=${found%%"$newline"*}
+    found=${found#*"$newline"}
+    printf 'stat %s %s\n' "$label" "$line"
   done
 }

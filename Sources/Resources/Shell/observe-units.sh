@@ -13,10 +13,14 @@ units() {
     count=$((count - 3))
   done
   command -v systemctl >/dev/null 2>&1 || return 0
-  # What nobody edits is changed only if systemd says it of all units, because another was enabled.
-  edited=NeedDaemonReload
-  [ "$(systemctl show -p NeedDaemonReload basic.target 2>/dev/null)" != NeedDaemonReload=yes ] || edited=Id
-  printf 'units%s\n' "$labels"
-  systemctl show -p Id -p LoadState -p ActiveState -p SubState -p UnitFileState -p "$edited" "$@" 2>/dev/null
-  printf 'units-end\n'
+  set -- -p Id -p LoadState -p ActiveState -p SubState -p UnitFileState "$@"
+  found=$(systemctl show -p NeedDaemonReload "$@" 2>/dev/null)
+  case $found in
+    *NeedDaemonReload=yes*)
+      # What nobody edits is changed only if systemd says it of all units, because another was enabled.
+      [ "$(systemctl show -p NeedDaemonReload basic.target 2>/dev/null)" != NeedDaemonReload=yes ] \
+        || found=$(systemctl show "$@" 2>/dev/null)
+      ;;
+  esac
+  printf 'units%s\n%s\nunits-end\n' "$labels" "$found"
 }

@@ -13,9 +13,9 @@ has_group() {
 
 users() {
   while [ $# -gt 0 ]; do
-    if has_user "$2"; then
+    if found=$(id -u "$2" 2>/dev/null); then
       printf 'exists %s\n' "$1"
-      printf 'value %s %s\n' "$1" "$(id -u "$2")"
+      printf 'value %s %s\n' "$1" "$found"
     fi
     shift 2
   done
