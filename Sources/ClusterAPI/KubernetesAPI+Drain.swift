@@ -6,7 +6,7 @@ import Values
 extension KubernetesAPI {
   /// Returns the pods of a node.
   package func pods(on node: String) async throws -> [NodePod] {
-    try await list("/api/v1/pods?fieldSelector=spec.nodeName%3D\(node)") { NodePod($0) }
+    try await skim("/api/v1/pods?fieldSelector=spec.nodeName%3D\(node)") { NodePod($0) }
   }
 
   /// Asks a pod to leave; returns why it may not leave now, for example because of its disruption

@@ -26,12 +26,20 @@ extension KubernetesAPI {
     _ path: String,
     _ read: (JSONValue) -> Item
   ) async throws -> [Item] {
-    try await versionedList(path, read).items
+    try await versionedList(path, without: [], read).items
   }
+
+  /// Like `list`, but the objects lack their managed fields, which are nearly half of a pod's text.
+  package func skim<Item>(_ path: String, _ read: (JSONValue) -> Item) async throws -> [Item] {
+    try await versionedList(path, without: Self.managedFields, read).items
+  }
+
+  static let managedFields: [String] = ["items", "metadata", "managedFields"]
 
   /// Like `list`, and also returns the resourceVersion at which a watch continues.
   func versionedList<Item>(
     _ path: String,
+    without keys: [String],
     _ read: (JSONValue) -> Item
   ) async throws -> (items: [Item], version: String?) {
     var items: [Item] = []
@@ -50,7 +58,7 @@ extension KubernetesAPI {
         restarts += 1
         continue
       }
-      guard reply.succeeded, let answer = JSONValue.parse(reply.body) else {
+      guard reply.succeeded, let answer = JSONValue.parse(reply.body, without: keys) else {
         throw refused("GET", path, reply)
       }
       items += (answer["items"]?.array ?? []).map(read)
@@ -61,7 +69,7 @@ extension KubernetesAPI {
 
   /// Returns all nodes, sorted by name.
   package func nodes() async throws -> [NodeStatus] {
-    try await list("/api/v1/nodes") { NodeStatus($0) }.sorted { $0.name < $1.name }
+    try await skim("/api/v1/nodes") { NodeStatus($0) }.sorted { $0.name < $1.name }
   }
 
   /// Returns the addresses of all API servers that run for the cluster.

@@ -20,6 +20,16 @@ import Values
     }
   }
 
+  @Test func onlySkimmingDropsManagedFields() async throws {
+    let metadata: JSONValue = ["name": "a", "managedFields": [["manager": "kubelet"]]]
+    let answer: JSONValue = ["items": [["metadata": metadata]]]
+    let api = KubernetesAPI(
+      client: SecureClient(base: "") { _, _, _ in .init(status: 200, body: answer.encoded) }
+    )
+    #expect(try await api.list("/api/v1/pods") { $0["metadata"] } == [metadata])
+    #expect(try await api.skim("/api/v1/pods") { $0["metadata"] } == [["name": "a"]])
+  }
+
   @Test("an expired list starts again", arguments: [1, 100])
   func expired(times: Int) async throws {
     try await TLSServer.with(program: Self.program(count: 600, expiring: times)) { server in

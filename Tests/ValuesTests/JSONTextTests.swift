@@ -116,6 +116,19 @@ import Values
     #expect(value.recordedForm == Array(recorded.utf8))
   }
 
+  @Test(arguments: [
+    (#"{"a": [{"b": [1, [2]], "c": 3}, {"c": 4, "b": []}]}"#, #"{"a": [{"c": 3}, {"c": 4}]}"#),
+    (#"{"a": {"b": [{"k:[\"]\\": "]"}], "c": 1}}"#, #"{"a": {"c": 1}}"#),
+    (#"{"b": [1], "a": {"c": {"b": [2]}}}"#, #"{"b": [1], "a": {"c": {"b": [2]}}}"#),
+    (#"{"a": {"b": {"b": [1]}}}"#, #"{"a": {"b": {"b": [1]}}}"#),
+    (#"{"a": {"b": [[1]}}"#, ""), (#"{"a": {"b": ["\"#, ""), (#"{"a": {"b": []]}}"#, ""),
+  ])
+  func onlyArraysAtThePathAreLeftOut(text: String, rest: String) {
+    #expect(
+      JSONValue.parse(Array(text.utf8), without: ["a", "b"]) == Reference.parse(Array(rest.utf8))
+    )
+  }
+
   @Test func deepNestingIsRefused() {
     func nested(_ depth: Int) -> [UInt8] {
       Array((String(repeating: "[", count: depth) + String(repeating: "]", count: depth)).utf8)

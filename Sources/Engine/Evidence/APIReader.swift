@@ -98,7 +98,7 @@ struct APIReader: Sendable {
 
   private func nodes(_ names: [String], running: Set<String>) async throws -> [Node] {
     guard clients.cluster.manages(.allNodes) else { return try await named(names) }
-    return try await pinging(api.list("/api/v1/nodes", Self.node), running)
+    return try await pinging(api.skim("/api/v1/nodes", Self.node), running)
   }
 
   private func named(_ names: [String]) async throws -> [Node] {

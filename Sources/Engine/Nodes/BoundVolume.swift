@@ -72,7 +72,7 @@ extension ClusterClients {
     return try await withAnyAPI { api in
       let volumes = try await api.list("/api/v1/persistentvolumes") { BoundVolume($0) }
       guard volumes.contains(where: { $0 != nil }) else { return [] }
-      let nodes = try await api.list("/api/v1/nodes") { $0["metadata"] ?? .null }
+      let nodes = try await api.skim("/api/v1/nodes") { $0["metadata"] ?? .null }
       return volumes.compactMap { $0?.loss(without: leaving, among: nodes) }
     }
   }

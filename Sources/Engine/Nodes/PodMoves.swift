@@ -80,8 +80,10 @@ extension ClusterClients {
   ) async throws -> PodMoves {
     guard !nodes.isEmpty else { return PodMoves(of: [], pods: [], room: [:], blocked: [:]) }
     return try await withAnyAPI { api in
-      let pods = try await api.list("/api/v1/pods") { NodePod($0) }
-      let room = try await api.list("/api/v1/nodes") { node in
+      // Finished pods neither move nor take room, and Jobs leave thousands of them.
+      let unfinished: String = "status.phase!=Succeeded,status.phase!=Failed".percentEncoded
+      let pods = try await api.skim("/api/v1/pods?fieldSelector=\(unfinished)") { NodePod($0) }
+      let room = try await api.skim("/api/v1/nodes") { node in
         let status = NodeStatus(node)
         return (status, NodeRoom(node["status"]?["allocatable"]))
       }

@@ -93,7 +93,7 @@ struct NodePlanner: Sendable {
       for host in hosts { found[host.name] = try await api.get(host.patch.path) }
       return found
     }
-    let nodes = try await api.list("/api/v1/nodes")
+    let nodes = try await api.skim("/api/v1/nodes") { $0 }
     return Dictionary(
       nodes.compactMap { node in node["metadata"]?["name"]?.string.map { ($0, node) } },
       uniquingKeysWith: { first, _ in first }

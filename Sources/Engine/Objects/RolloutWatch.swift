@@ -101,7 +101,7 @@ extension KubernetesAPI {
   func pods(in namespace: String, labels: [String: String]) async throws -> [JSONValue] {
     let selector = labels.sorted { $0.key < $1.key }
       .map { "\($0.key.replacing("/", with: "%2F"))%3D\($0.value)" }.joined(separator: "%2C")
-    return try await list("/api/v1/namespaces/\(namespace)/pods?labelSelector=\(selector)")
+    return try await skim("/api/v1/namespaces/\(namespace)/pods?labelSelector=\(selector)") { $0 }
   }
 
   /// Returns the latest event that says why an image is not pulled or a pod is not created.

@@ -24,7 +24,7 @@ struct OldPods {
   func strandedSets() async throws -> Set<String> {
     guard !absentNodes.isEmpty else { return [] }
     let owners: [String?] = try await clients.withAnyAPI { api in
-      try await api.list("/api/v1/pods") { pod -> String? in
+      try await api.skim("/api/v1/pods") { pod -> String? in
         let owner: JSONValue? = pod["metadata"]?["ownerReferences"]?[0]
         let isAbsent: Bool = absentNodes.contains(pod["spec"]?["nodeName"]?.string ?? "")
         return isAbsent && owner?["kind"]?.string == "StatefulSet" ? owner?["uid"]?.string : nil
@@ -37,7 +37,7 @@ struct OldPods {
   /// - Throws: `Failure` (`step`) if there are others.
   func requireNone(before mark: String, stranded: Set<String>) async throws {
     let old: [(title: String, fate: Fate)] = try await clients.withAnyAPI { api in
-      try await api.list("/api/v1/pods") { pod in
+      try await api.skim("/api/v1/pods") { pod in
         fate(of: pod, mark, stranded).map { (title: NodePod(pod).title, fate: $0) }
       }.compactMap(\.self)
     }

@@ -3,7 +3,14 @@
 extension JSONValue {
   /// Parses JSON; returns nil if it is invalid, or nested more than 256 levels deep.
   package static func parse(_ bytes: [UInt8]) -> JSONValue? {
-    var reader = JSONReader(bytes)
+    parse(bytes, without: [])
+  }
+
+  /// Like `parse`, but leaves out the arrays at the path of `keys`, which passes through arrays.
+  ///
+  /// It only counts their brackets, which is much faster than reading them.
+  package static func parse(_ bytes: [UInt8], without keys: [String]) -> JSONValue? {
+    var reader = JSONReader(bytes, unwanted: keys)
     return reader.whole()
   }
 }
@@ -15,15 +22,17 @@ extension JSONValue {
 private struct JSONReader {
   private let bytes: [UInt8]
   private var position = 0
+  private let unwanted: [String]
 
-  init(_ bytes: [UInt8]) {
+  init(_ bytes: [UInt8], unwanted: [String]) {
     self.bytes = bytes
+    self.unwanted = unwanted
   }
 
   private static let deepest = 256
 
   mutating func whole() -> JSONValue? {
-    guard let value = value(depth: 0) else { return nil }
+    guard let value = value(depth: 0, step: unwanted.isEmpty ? nil : 0) else { return nil }
     skipSpace()
     return position == bytes.count ? value : nil
   }
@@ -43,12 +52,13 @@ private struct JSONReader {
     return true
   }
 
-  private mutating func value(depth: Int) -> JSONValue? {
+  /// `step` is the index of the next key in `unwanted`, or nil beside that path.
+  private mutating func value(depth: Int, step: Int?) -> JSONValue? {
     guard depth <= Self.deepest else { return nil }
     skipSpace()
     switch next {
-    case UInt8(ascii: "{"): return object(depth: depth)
-    case UInt8(ascii: "["): return array(depth: depth)
+    case UInt8(ascii: "{"): return object(depth: depth, step: step)
+    case UInt8(ascii: "["): return array(depth: depth, step: step)
     case UInt8(ascii: "\""): return string().map(JSONValue.string)
     case UInt8(ascii: "t"): return word("true", .bool(true))
     case UInt8(ascii: "f"): return word("false", .bool(false))
@@ -66,29 +76,61 @@ private struct JSONReader {
     return value
   }
 
-  private mutating func object(depth: Int) -> JSONValue? {
+  private mutating func object(depth: Int, step: Int?) -> JSONValue? {
     position += 1
     var members: [String: JSONValue] = [:]
     if skip(UInt8(ascii: "}")) { return .object(members) }
     repeat {
       skipSpace()
-      guard next == UInt8(ascii: "\""), let key = string(), skip(UInt8(ascii: ":")),
-        let value = value(depth: depth + 1)
-      else { return nil }
+      guard next == UInt8(ascii: "\""), let key = string(), skip(UInt8(ascii: ":")) else {
+        return nil
+      }
+      var inner: Int?
+      if let step, unwanted[step] == key {
+        if step + 1 < unwanted.count {
+          inner = step + 1
+        } else if skip(UInt8(ascii: "[")) {
+          guard skipArray() else { return nil }
+          continue
+        }
+      }
+      guard let value = value(depth: depth + 1, step: inner) else { return nil }
       members[key] = value
     } while skip(UInt8(ascii: ","))
     return skip(UInt8(ascii: "}")) ? .object(members) : nil
   }
 
-  private mutating func array(depth: Int) -> JSONValue? {
+  private mutating func array(depth: Int, step: Int?) -> JSONValue? {
     position += 1
     var items: [JSONValue] = []
     if skip(UInt8(ascii: "]")) { return .array(items) }
     repeat {
-      guard let value = value(depth: depth + 1) else { return nil }
+      guard let value = value(depth: depth + 1, step: step) else { return nil }
       items.append(value)
     } while skip(UInt8(ascii: ","))
     return skip(UInt8(ascii: "]")) ? .array(items) : nil
+  }
+
+  /// Skips the rest of an array; returns false if it has no end.
+  private mutating func skipArray() -> Bool {
+    let (quote, escape): (UInt8, UInt8) = (UInt8(ascii: "\""), UInt8(ascii: "\\"))
+    let (opening, closing): (UInt8, UInt8) = (UInt8(ascii: "["), UInt8(ascii: "]"))
+    let end: Int = bytes.count
+    var (open, isInString): (Int, Bool) = (1, false)
+    while open > 0, position < end {
+      let byte: UInt8 = bytes[position]
+      position += 1
+      if byte == quote {
+        isInString = !isInString
+      } else if isInString {
+        if byte == escape { position += 1 }
+      } else if byte == opening {
+        open += 1
+      } else if byte == closing {
+        open -= 1
+      }
+    }
+    return open == 0
   }
 
   // MARK: Numbers
