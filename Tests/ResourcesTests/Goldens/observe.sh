@@ -16,7 +16,8 @@ else
 fi
 # stat_paths LABEL PATH...
 stat_paths() {
-  labels='' count=$#
+  labels='' count=$# newline='
+'
   while [ "$count" -gt 0 ]; do
     if [ -e "$2" ] || [ -L "$2" ]; then
       labels="$labels $1"
@@ -27,15 +28,17 @@ stat_paths() {
   done
   [ $# -gt 0 ] || return 0
   found=$(stat -c '%f %s %u %g %U/%G' "$@") || return 1
-  printf '%s\n' "$found" | while IFS= read -r line; do
-    labels=${labels# }
-    printf 'stat %s %s\n' "${labels%% *}" "$line"
-    labels=${labels#"${labels%% *}"}
+  # `read` would ask the kernel for every single byte.
+  for label in $labels; do
+    line=${found%%"$newline"*}
+    found=${found#*"$newline"}
+    printf 'stat %s %s\n' "$label" "$line"
   done
 }
 # digest_paths LABEL DIGEST-OR-DASH PATH...: prints contents that differ from DIGEST.
 digest_paths() {
-  labels='' count=$#
+  labels='' count=$# newline='
+'
   while [ "$count" -gt 0 ]; do
     if [ -f "$3" ] && [ ! -L "$3" ]; then
       labels="$labels $1=$2"
@@ -46,10 +49,10 @@ digest_paths() {
   done
   [ $# -gt 0 ] || return 0
   found=$(sha256 "$@") || return 1
-  printf '%s\n' "$found" | while read -r sum _; do
-    labels=${labels# }
-    show_digest "${labels%% *}" "$sum" "$1"
-    labels=${labels#"${labels%% *}"}
+  # `read` would ask the kernel for every single byte.
+  for label in $labels; do
+    show_digest "$label" "${found%% *}" "$1"
+    found=${found#*"$newline"}
     shift
   done
 }
@@ -91,12 +94,16 @@ units() {
     count=$((count - 3))
   done
   command -v systemctl >/dev/null 2>&1 || return 0
-  # What nobody edits is changed only if systemd says it of all units, because another was enabled.
-  edited=NeedDaemonReload
-  [ "$(systemctl show -p NeedDaemonReload basic.target 2>/dev/null)" != NeedDaemonReload=yes ] || edited=Id
-  printf 'units%s\n' "$labels"
-  systemctl show -p Id -p LoadState -p ActiveState -p SubState -p UnitFileState -p "$edited" "$@" 2>/dev/null
-  printf 'units-end\n'
+  set -- -p Id -p LoadState -p ActiveState -p SubState -p UnitFileState "$@"
+  found=$(systemctl show -p NeedDaemonReload "$@" 2>/dev/null)
+  case $found in
+    *NeedDaemonReload=yes*)
+      # What nobody edits is changed only if systemd says it of all units, because another was enabled.
+      [ "$(systemctl show -p NeedDaemonReload basic.target 2>/dev/null)" != NeedDaemonReload=yes ] \
+        || found=$(systemctl show "$@" 2>/dev/null)
+      ;;
+  esac
+  printf 'units%s\n%s\nunits-end\n' "$labels" "$found"
 }
 main() {
   state=/var/lib/kubewright
