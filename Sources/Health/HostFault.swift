@@ -8,6 +8,8 @@ package struct HostFault: Sendable, Equatable {
   package let part: String
   /// That part, and all that may fail because of it.
   package let parts: [String]
+  /// Whether the part only starts: it does not work yet, but nothing shows that it is broken.
+  package var isPassing: Bool = false
 
   package init(rule: String, what: String, part: String, parts: [String]) {
     (self.rule, self.what, self.part, self.parts) = (rule, what, part, parts)
@@ -21,10 +23,13 @@ extension Evidence {
   package var faultsByHost: [String: [HostFault]] {
     var found: [String: [HostFault]] = [:]
     for rule in Self.rules {
-      for finding in rule.findings(in: self) where finding.severity == .broken {
+      for finding in rule.findings(in: self) where finding.severity == .broken || finding.isPassing
+      {
         guard let host = finding.host else { continue }
         let parts: [Part] = [finding.subject] + finding.explains
-        found[host, default: []].append(fault(rule.name, finding.what, parts, on: host))
+        var own: HostFault = fault(rule.name, finding.what, parts, on: host)
+        own.isPassing = finding.isPassing
+        found[host, default: []].append(own)
       }
     }
     // Without the API, nobody knows how a node is.

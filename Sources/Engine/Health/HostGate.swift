@@ -38,7 +38,8 @@ struct HostGate {
     let faults: [String: [HostFault]] = try await found
     try state.update { record in
       for (host, var baseline) in zip(new, baselines) {
-        baseline.brokenParts = Set((faults[host] ?? []).flatMap(\.parts)).sorted()
+        let broken: [HostFault] = (faults[host] ?? []).filter { !$0.isPassing }
+        baseline.brokenParts = Set(broken.flatMap(\.parts)).sorted()
         record.set(baseline: baseline, of: host)
       }
     }
