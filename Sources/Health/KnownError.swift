@@ -53,11 +53,16 @@ struct KnownError {
     ),
   ]
 
+  private func matches(_ text: String, of source: String?) -> Bool {
+    (unit == nil || unit == source) && texts.contains { text.contains($0) }
+  }
+
+  static func isKnown(_ line: String, of unit: String?) -> Bool {
+    all.contains { $0.matches(line, of: unit) }
+  }
+
   static func remedies(for finding: Finding) -> [String] {
     let evidence = finding.evidence.joined(separator: "\n")
-    return all.filter { known in
-      (known.unit == nil || known.unit == finding.log)
-        && known.texts.contains { evidence.contains($0) }
-    }.map(\.remedy)
+    return all.filter { $0.matches(evidence, of: finding.log) }.map(\.remedy)
   }
 }

@@ -10,10 +10,11 @@ enum Remedies {
   static let bundle: String =
     "look for the cause in the logs that `kubewright support-bundle` collects"
 
+  /// A reset keeps the programs and data that the host had before, and so may keep the fault.
   static func rebuild(_ host: String) -> String {
-    "as a last resort, rebuild the node with `kubewright reset --host \(host)` and "
-      + "`kubewright up`: its pods move or end, and it loses its images and emptyDir volumes; "
-      + "the reset lists other losses, and asks"
+    "as a last resort, run `kubewright reset --host \(host)`, install the host's system again if "
+      + "that is not enough, and run `kubewright up`: its pods move or end, and its images and "
+      + "local volumes are lost"
   }
 
   static func restart(_ unit: String) -> String { "on the host, run `systemctl restart \(unit)`" }

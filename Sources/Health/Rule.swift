@@ -64,6 +64,12 @@ extension Evidence {
         }
         finding.rule = rule.name
         finding.evidence += UnitLog.essence(of: log ?? []).map(Finding.line)
+        if KnownError.remedies(for: finding).isEmpty {
+          let known: [String] = UnitLog.recentErrors(in: log ?? []).filter {
+            KnownError.isKnown($0, of: finding.log)
+          }
+          finding.evidence += known.suffix(1).map(Finding.line)
+        }
         finding.remedies = KnownError.remedies(for: finding) + finding.remedies
         shown.append(finding)
       }

@@ -50,6 +50,16 @@ struct ContextTests {
     }
   }
 
+  @Test(arguments: [(1, true), (4, false)])
+  func aKnownErrorOfARecentRunCounts(laterRuns: Int, counts: Bool) {
+    var patient = Patient()
+    patient.say("b", "unit containerd.service activating unknown")
+    patient["b"].logs["containerd.service"] =
+      ["panic: invalid freelist page", "(exit)"]
+      + (0..<laterRuns).flatMap { _ in ["panic: nil", "(exit)"] }
+    #expect(patient.findings.text.contains("is damaged") == counts)
+  }
+
   @Test func onlyAWorkerIsRebuiltAndOnlyItsOwnFailureCounts() {
     var patient = Patient(workers: ["b"])
     for host in ["b", "c"] { patient.say(host, "unit kubelet.service failed unknown") }

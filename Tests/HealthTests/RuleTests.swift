@@ -257,6 +257,10 @@ struct RuleTests {
       $0["b"].node?.isReady = false
     },
     Case("", b: "young kubelet.service"),
+    Case(
+      "service-down b",
+      b: "unit containerd.service failed unknown\nunit kubelet.service inactive starting"
+    ),
     Case("service-down b", b: "unit containerd.service activating waiting"),
     Case("etcd-down b", b: "unit etcd.service activating waiting"),
     Case("service-starting a?") {

@@ -4,6 +4,13 @@ import Values
 
 /// Picks the lines that matter from the errors of a unit.
 enum UnitLog {
+  /// Returns the errors of the last four runs.
+  ///
+  /// A program with several threads may end with another error each time.
+  static func recentErrors(in lines: [String]) -> [String] {
+    lines.split { $0.hasPrefix("(exit)") }.suffix(4).flatMap(\.self)
+  }
+
   /// Returns the last errors before its last exit, and those after it, each once.
   static func essence(of lines: [String]) -> [String] {
     func isExit(_ line: String) -> Bool { line.hasPrefix("(exit)") }

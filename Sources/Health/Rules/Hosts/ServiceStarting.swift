@@ -9,12 +9,16 @@ enum ServiceStarting: HostRule {
   static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
     -> [Finding]
   {
-    evidence.cluster.services(on: host.spec).compactMap { service -> Finding? in
+    let blocked: [Part] = host.serviceFaults(in: evidence.cluster) { _ in true }
+      .flatMap { $0.subject.dependents(in: evidence.cluster) }
+    return evidence.cluster.services(on: host.spec).compactMap { service -> Finding? in
       let (program, isYoung): (String, Bool) = (
         service.program, sample.youngUnits.contains(service.unit)
       )
       let reply: HostSample.Reply? = sample.units[service.unit]?.reply
-      guard reply == .starting || isYoung && isAwaited(program, on: host, in: evidence) else {
+      guard reply == .starting || isYoung && isAwaited(program, on: host, in: evidence),
+        !blocked.contains(.service(program: program, host.name))
+      else {
         return nil
       }
       var finding: Finding = Finding(
