@@ -157,8 +157,11 @@ import Values
     #expect(await notes.entries.last?.contains("when the node that is down is back") == true)
   }
 
-  @Test func aWorkloadThatBreaksByTheRestartStopsEveryRun() async throws {
-    let server = Server(["a": .init(breaks: true), "b": .init()])
+  @Test(arguments: [1, 2])
+  func aWorkloadThatBreaksByTheRestartStopsEveryRun(replicas: Int) async throws {
+    let server = Server([
+      "a": .init(spec: ["replicas": .integer(replicas)], breaks: true), "b": .init(),
+    ])
     for _ in 1...2 {
       let failure = await #expect(throws: Failure.self) { try await restart(server) }
       #expect(failure?.remedy?.hasSuffix("--tolerate shop/a") == true)

@@ -10,6 +10,8 @@ struct RestartedWorkload: Sendable {
   ///
   /// On the workload itself, it says that the run cannot expect a complete rollout.
   static let annotation: String = "kubewright/restarted"
+  /// Beside that one: how many pods were ready before the restart.
+  static let readyAnnotation: String = "kubewright/ready-before"
 
   let path: String
   let uid: String
@@ -28,6 +30,7 @@ struct RestartedWorkload: Sendable {
   /// How many pods have its newest version, and how many are ready.
   let updated: Int
   let available: Int
+  private let readyBefore: Int?
   let podLabels: [String: String]
   /// Whether its rollout may stop a pod before the successor is ready.
   let losesPods: Bool
@@ -35,6 +38,10 @@ struct RestartedWorkload: Sendable {
   private let installsNetwork: Bool
 
   var marks: [String] { [mark, podMark].compactMap(\.self) }
+  /// How many pods must be ready after a restart that began with an incomplete rollout.
+  func due(after restart: String) -> Int {
+    podMark == restart ? readyBefore ?? available : available
+  }
   var description: String { "\(title) (\(missing ?? "complete"))" }
 
   /// Reads an item of a list, which does not name its kind.
@@ -49,6 +56,7 @@ struct RestartedWorkload: Sendable {
     title = TerminalText.escape(APIObject.title(kind: kind, name: own, namespace: namespace))
     uid = metadata?["uid"]?.string ?? ""
     mark = metadata?["annotations"]?[Self.annotation]?.string
+    readyBefore = metadata?["annotations"]?[Self.readyAnnotation]?.string.flatMap { Int($0) }
     podMark = template?["metadata"]?["annotations"]?[Self.annotation]?.string
     podLabels = (template?["metadata"]?["labels"]?.object ?? [:]).compactMapValues(\.string)
     let rollout: Rollout? = Rollout(object.merging(["kind": .string(kind)]))

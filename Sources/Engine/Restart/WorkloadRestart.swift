@@ -27,7 +27,8 @@ package struct WorkloadRestart: Sendable {
   package var absentNodes: Set<String> = []
   /// The workloads that need neither room in their budget nor a complete rollout.
   var tolerated: Set<String> = []
-  /// nil if `upgrade.between` does not apply.
+  /// Whether workloads may lack pods just because they have not restarted.
+  var isRepair: Bool = false
   var between: BetweenHosts?
 
   /// `timeout` is how long the rollouts may make no progress.
@@ -49,7 +50,7 @@ package struct WorkloadRestart: Sendable {
     isRepair: Bool
   ) {
     self.init(clients, so: purpose, timeout: timeout, events: surveyor.events)
-    tolerated = surveyor.tolerated
+    (tolerated, self.isRepair) = (surveyor.tolerated, isRepair)
     guard !isRepair else { return }
     between = BetweenHosts(
       clients: clients,
@@ -95,23 +96,25 @@ package struct WorkloadRestart: Sendable {
       if workload.mark != mark { _ = try await patch(workload, own: mark, pods: nil) }
     }
     found.removeAll { $0.obstacle != nil }
-    let earlier: [Workload] = found.filter { $0.podMark == mark }
-    _ = try await awaitRollouts(of: earlier.filter { !excused.contains($0.path) }, excused: [])
+    let earlier: [Workload] = found.filter { $0.podMark == mark && !tolerated.contains($0.name) }
     // Those without a ready pod have none to lose, so they need no turn.
-    let due: [Workload] = found.filter { $0.podMark != mark }
-    let idle: [Workload] = due.filter { $0.available == 0 }
-    var unawaited: [Workload] = earlier.filter {
-      excused.contains($0.path) && !tolerated.contains($0.name)
+    func isIdle(_ workload: Workload) -> Bool {
+      workload.due(after: mark) == 0
+        && (workload.podMark != mark || excused.contains(workload.path))
     }
+    left += try await awaitRollouts(of: earlier.filter { !isIdle($0) }, mark, excused)
+    let due: [Workload] = found.filter { $0.podMark != mark }
+    let idle: [Workload] = due.filter(isIdle)
+    var unawaited: [Workload] = earlier.filter(isIdle)
     left += try await restart(idle, mark, excused, into: &unawaited)
-    for round in Workload.rounds(of: due.filter { $0.available > 0 }) {
+    for round in Workload.rounds(of: due.filter { !isIdle($0) }) {
       try await between?.wait(beforeWorkloads: round.map(\.name))
-      try await awaitBudgets(of: round)
+      try await awaitBudgets(of: round.filter { !isRepair || $0.missing == nil })
       var restarted: [Workload] = []
       left += try await restart(round, mark, excused, into: &restarted)
-      left += try await awaitRollouts(of: restarted, excused: excused)
+      left += try await awaitRollouts(of: restarted, mark, excused)
     }
-    left += try await awaitRollouts(of: unawaited, excused: excused)
+    left += try await awaitRollouts(of: unawaited, mark, excused)
     if !left.isEmpty {
       await events(.note("warning: these workloads did not restart: " + Self.list(left, by: "; ")))
     }
@@ -139,11 +142,16 @@ package struct WorkloadRestart: Sendable {
 
   /// Sets the annotation of a workload and that of its pods; returns why the API refuses.
   private func patch(_ workload: Workload, own: String?, pods: String?) async throws -> String? {
-    func annotated(_ mark: String) -> JSONValue {
-      ["metadata": ["annotations": .object([Workload.annotation: .string(mark)])]]
+    func annotated(_ annotations: [String: String]) -> JSONValue {
+      ["metadata": ["annotations": .object(annotations.mapValues(JSONValue.string))]]
     }
-    let template: JSONValue = pods.map { ["spec": ["template": annotated($0)]] } ?? [:]
-    let patch: JSONValue = own.map { annotated($0).merging(template) } ?? template
+    let template: JSONValue =
+      pods.map { ["spec": ["template": annotated([Workload.annotation: $0])]] } ?? [:]
+    let ready: String = "\(workload.available)"
+    let patch: JSONValue =
+      own.map {
+        annotated([Workload.annotation: $0, Workload.readyAnnotation: ready]).merging(template)
+      } ?? template
     return try await clients.withAnyAPI { api -> String? in
       do {
         _ = try await api.merge(patch, into: workload.path)
@@ -185,7 +193,8 @@ package struct WorkloadRestart: Sendable {
   }
 
   /// Returns those that are not complete, if they are `excused` and have lost no pod.
-  private func awaitRollouts(of restarted: [Workload], excused: Set<String>) async throws
+  private func awaitRollouts(of restarted: [Workload], _ mark: String, _ excused: Set<String>)
+    async throws
     -> [String]
   {
     let before: [String: Workload] = Dictionary(restarted.map { ($0.path, $0) }) { $1 }
@@ -205,7 +214,7 @@ package struct WorkloadRestart: Sendable {
       if try await poll.again(first.description) { continue }
       let stuck: [Workload] = waiting.filter {
         !tolerated.contains($0.name)
-          && (!excused.contains($0.path) || $0.available < before[$0.path]?.available ?? 0)
+          && (!excused.contains($0.path) || $0.available < before[$0.path]?.due(after: mark) ?? 0)
       }
       guard !stuck.isEmpty else { return waiting.map(\.description) }
       throw Failure(

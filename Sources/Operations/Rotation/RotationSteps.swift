@@ -182,7 +182,13 @@ package struct RotationSteps: Sendable {
 
   /// Restarts all pods, which use the CA and the tokens that they have read at their start.
   /// - Throws: the errors of `WorkloadRestart`.
-  func restartWorkloads(so purpose: WorkloadRestart.Purpose, isRepair: Bool = false) async throws {
+  func restartWorkloads(
+    so purpose: WorkloadRestart.Purpose,
+    isRepair: Bool = false,
+    without skipped: Set<String> = []
+  )
+    async throws
+  {
     let clients = try await clients()
     var restart = WorkloadRestart(
       clients,
@@ -191,7 +197,8 @@ package struct RotationSteps: Sendable {
       timeout: timeout,
       isRepair: isRepair
     )
-    restart.absentNodes = absent
+    let down: [NodeStatus] = skipped.isEmpty ? [] : try await clients.nodes(Array(skipped))
+    restart.absentNodes = absent.union(down.filter { !$0.ready }.map(\.name))
     try await restart.run()
   }
 

@@ -43,9 +43,9 @@ package struct TokenKeyReplacement: Sendable {
       try await steps.apply()
       try await steps.change("the new key signs all tokens") { try store.signWithNewTokenKey() }
     }
-    try await steps.apply()
+    let skipped: Set<String> = try await steps.apply()
     try await StoredTokens(session, timeout: steps.timeout).renew()
-    try await steps.restartWorkloads(so: .newTokens)
+    try await steps.restartWorkloads(so: .newTokens, without: skipped)
     try await steps.change("tokens of the old key are no longer valid") {
       try store.removeOldTokenKey()
     }
