@@ -48,6 +48,10 @@ extension Evidence {
     while let part = open.popLast() {
       if all.insert(part).inserted { open += part.dependents(in: cluster) }
     }
+    // A node that is not Ready does not tell its pressures.
+    if all.contains(.node(host)) {
+      all.formUnion(NodePressure.remedies.keys.map { Part.pressure(host, condition: $0) })
+    }
     let own: [String] = all.filter { $0.host == host }.map(\.nameOnHost).sorted()
     return HostFault(rule: rule, what: what, part: parts.first?.nameOnHost ?? "", parts: own)
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
+import Facts
 import Spec
 import Testing
 import Values
@@ -93,6 +94,37 @@ import Values
     stop(&survey, at: 1)
     #expect(try order(survey) == expected)
     #expect(try Planner.plan(survey, for: .up).warnings.contains { $0.hasSuffix("it burns") })
+  }
+
+  @Test func serversThatStillHaveTheirBaselinesWaitToo() throws {
+    var survey = survey(["b": "k", "c": "k"])
+    survey.baselines = ["b": Baseline(.spec), "c": Baseline(.spec)]
+    stop(&survey, at: 0)
+    #expect(try order(survey) == "gate a, uncordon a, change b, gate b, change c, gate c")
+  }
+
+  @Test func noUpgradeBeginsBeforeAnEarlierHarmIsOver() throws {
+    var survey = survey(["a": "sk", "b": "sk"])
+    stop(&survey, at: 1)
+    survey.running?.nodes?[0].kubelet = KubernetesVersion(1, 29, 1)
+    #expect(try order(survey).hasPrefix("gate b, uncordon b, note b, change b"))
+  }
+
+  @Test(arguments: [true, false]) func theUsersSysctlsReachOneHostFirst(_ isUsers: Bool) throws {
+    var survey = survey([:])
+    for index in survey.hosts.indices {
+      let name = survey.hosts[index].host
+      survey.cluster.hosts[index].system.sysctls = ["vm.swappiness": "1"]
+      survey.facts[name] = HostFacts(hostname: name, manifestCluster: "test")
+      let reason = isUsers ? "The spec asks for it." : "Kubelets need it."
+      let setting = Resource.sysctl(Sysctl(key: "vm.swappiness", value: "1", reason: reason))
+      survey.hosts[index].desired = [StagedResource(.prepare, setting)]
+      survey.hosts[index].changes = [
+        Change(id: setting.id, action: .create, summary: "", reason: "")
+      ]
+    }
+    let rolling = ["a", "b", "c"].map { "note \($0), change \($0), gate \($0)" }
+    #expect(try order(survey) == (isUsers ? rolling.joined(separator: ", ") : "change abc"))
   }
 
   @Test func aRepairDoesNotWaitForAnotherHost() throws {

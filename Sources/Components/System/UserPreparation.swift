@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Facts
-import Resources
-import Spec
+package import Resources
+package import Spec
 import Values
 
 /// Adds the packages, kernel modules, sysctls and files of a host's `system` to its resources.
@@ -167,5 +167,12 @@ struct UserPreparation {
 
   private mutating func append(_ resource: Resource) {
     wanted.append(StagedResource(.prepare, resource))
+  }
+}
+
+extension HostSpec {
+  /// Whether the resource is there because the host's `system` names it.
+  package func asks(for resource: Resource) -> Bool {
+    UserPreparation.keys(of: resource, on: self) != nil
   }
 }

@@ -16,24 +16,14 @@ struct HostGate {
 
   /// Records how hosts are, unless an earlier run has.
   ///
-  /// What cannot be read counts as broken, and so holds up nothing.
+  /// What cannot be read holds up nothing, because this run may be what repairs the API.
   func note(_ hosts: [String], before change: Baseline.Change) async throws {
     let known: [String: Baseline] = try state.read().baselines ?? [:]
     let new: [String] = hosts.filter { known[$0] == nil }
     guard !new.isEmpty else { return }
     async let found: [String: [HostFault]] = faults(of: new)
     let baselines: [Baseline] = try await new.concurrentMap(limit: KubernetesAPI.requestLimit) {
-      [gate] host in
-      let node: String = gate.nodeName(of: host)
-      return try await unlessDown {
-        try await gate.clients.withAnyAPI { api in
-          var baseline: Baseline = Baseline(change)
-          baseline.daemonSets = try await api.daemonPods(on: node)
-            .compactMapValues { $0.problem == nil ? $0.start : nil }
-          if !baseline.daemonSets.isEmpty { baseline.bootID = try await api.bootID(of: node) }
-          return baseline
-        }
-      } ?? Baseline(change)
+      [gate] in try await Self.daemonSets(of: $0, before: change, gate)
     }
     let faults: [String: [HostFault]] = try await found
     try state.update { record in
@@ -44,6 +34,35 @@ struct HostGate {
       }
     }
     try await state.share()
+  }
+
+  private static func daemonSets(of host: String, before change: Baseline.Change, _ gate: Gate)
+    async throws -> Baseline
+  {
+    let isNode: Bool = gate.clients.cluster.hosts(with: .worker).contains { $0.name == host }
+    guard isNode else { return Baseline(change) }
+    let node: String = gate.nodeName(of: host)
+    func read() async throws -> Baseline {
+      try await gate.clients.withAnyAPI { api in
+        var baseline: Baseline = Baseline(change)
+        baseline.daemonSets = try await api.daemonPods(on: node)
+          .compactMapValues { $0.problem == nil ? $0.start : nil }
+        if !baseline.daemonSets.isEmpty { baseline.bootID = try await api.bootID(of: node) }
+        return baseline
+      }
+    }
+    if let baseline = try await unlessDown(read) { return baseline }
+    // The last host's server may have closed the connection.
+    try await Time.sleep(for: min(.seconds(1), gate.timeout))
+    do { return try await read() } catch let failure as Failure {
+      let why: String = failure.why ?? failure.what
+      await gate.events(
+        .note(
+          "warning: \(host): cannot read its pods, so a harm to them does not stop this run: \(why)"
+        )
+      )
+      return Baseline(change)
+    }
   }
 
   /// Waits until hosts are no worse than their baselines, and then forgets these.
@@ -144,7 +163,7 @@ struct HostGate {
       case .reboot: "undo the update on the host, or boot its former kernel"
       case .upgrade:
         "set the former release in the spec, and run `kubewright plan`, which names the snapshot to restore"
-      case .spec: "take your last edit of the spec back, and run `kubewright up`"
+      case .spec: "take back any edit of the spec, and run `kubewright up`"
       }
     var failure: Failure = Failure(
       .deadline,

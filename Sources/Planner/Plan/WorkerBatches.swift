@@ -51,7 +51,7 @@ struct WorkerBatches {
   }
 
   /// The first host alone, then `size` at a time, by default a tenth.
-  private func groups(of plans: [HostPlan]) -> [[HostPlan]] {
+  func groups(of plans: [HostPlan]) -> [[HostPlan]] {
     let size = size ?? max(1, plans.count / 10)
     return (plans.first.map { [[$0]] } ?? [])
       + stride(from: 1, to: plans.count, by: size).map { start in

@@ -29,7 +29,9 @@ struct RebootOrder {
     // An unfinished run ends even if none of its hosts is left, or it would hold up all later ones.
     if !hosts.isEmpty || survey.rebootRecord != nil {
       Step.Action.recordReboots(request, pending: hosts)
-      on(survey.uncomparedHosts.filter { !hosts.contains($0) }, .wait(.noWorse))
+      if hosts.isEmpty || !hosts.allSatisfy({ survey.repairs([$0]) }) {
+        on(survey.uncomparedHosts.filter { !hosts.contains($0) }, .wait(.noWorse))
+      }
       on(survey.leftDrained.filter { !hosts.contains($0) }, .uncordon)
     }
     for (index, batch) in batches.enumerated() {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
+import Facts
+import Resources
 import Spec
 import Values
 
@@ -24,13 +26,16 @@ struct HostGates {
   init() {}
 
   init(_ survey: Survey, _ stages: [PlannedStage]) {
-    let turns: [(turn: Turn, batch: [HostPlan])] = stages.filter {
-      $0.stage.role != nil || $0.stage == .addons
-    }
-    .flatMap { planned in
-      // These come out of turn, to heal etcd.
-      planned.batches.filter { planned.stage != .etcd || survey.etcd?.precedesHealing($0) != true }
-        .map { (Turn(stage: planned.stage, hosts: $0.map(\.host)), $0) }
+    let altered: Set<String> = survey.alteredSystems(in: stages)
+    let turns: [(turn: Turn, batch: [HostPlan])] = stages.flatMap { planned in
+      planned.batches.filter { batch in
+        switch planned.stage {
+        case .prepare: batch.contains { altered.contains($0.host) }
+        // Those that heal etcd come out of turn.
+        case .etcd: survey.etcd?.precedesHealing(batch) != true
+        default: true
+        }
+      }.map { (Turn(stage: planned.stage, hosts: $0.map(\.host)), $0) }
     }
     var lastTurn: [String: Turn] = [:]
     for (turn, _) in turns {
@@ -41,30 +46,58 @@ struct HostGates {
     let unregistered: Set<String> = Set(
       (survey.objects[.nodes] ?? []).compactMap(\.unregisteredHost)
     )
-    let isUpgrade: Bool =
-      survey.release.map { $0.minor != survey.cluster.kubernetes.version.minor } == true
-      || turns.flatMap(\.batch).contains { $0.disruptions.contains(.kubeletRelease) }
+    let change: Baseline.Change = survey.changesMinor ? .upgrade : .spec
     var open: [String] = survey.uncomparedHosts
-    var unchanged: [String] = open.filter { lastTurn[$0] == nil }
+    // A host's own changes may repair it, but only a restore would undo an upgrade.
+    var first: [String] = open.filter {
+      lastTurn[$0] == nil || change == .upgrade && survey.baselines[$0]?.change != .upgrade
+    }
     for (turn, batch) in turns {
-      let restarting: [String] = batch.hosts { $0.restartsServices && !leaving.contains($0.host) }
-      let new: [String] = restarting.filter { !open.contains($0) }
-      let disrupts: Bool = batch.contains { $0.restartsServices && !open.contains($0.host) }
-      if disrupts, !survey.repairs(turn.hosts) {
-        earlier[turn] = Self.compare(unchanged, in: survey)
-        open.removeAll(where: unchanged.contains)
-        unchanged = []
+      let risky: [String] = batch.hosts { $0.restartsServices || turn.stage == .prepare }
+      if risky.contains(where: { !survey.isHeld($0) || first.contains($0) }),
+        !survey.repairs(turn.hosts)
+      {
+        earlier[turn] = Self.compare(first, in: survey)
+        open.removeAll(where: first.contains)
+        first = []
       }
-      notes[turn] = on(new, .noteBaseline(isUpgrade ? .upgrade : .spec))
+      let new: [String] = risky.filter { !open.contains($0) && !leaving.contains($0) }
+      notes[turn] = on(new, .noteBaseline(change))
       open += new
-      let due: [String] = turn.hosts.filter {
-        open.contains($0) && !unregistered.contains($0)
-          && (turn.stage >= .workers || lastTurn[$0] == turn)
+      let due: [String] = batch.hosts { plan in
+        let isWhole: Bool =
+          turn.stage >= .workers || lastTurn[plan.host] == turn
+          || turn.stage == .prepare && !plan.changes.contains { $0.action == .remove }
+        return isWhole && open.contains(plan.host) && !unregistered.contains(plan.host)
       }
       waits[turn] = on(due, .wait(.noWorse))
       open.removeAll(where: due.contains)
+      first.removeAll(where: due.contains)
     }
     last = Self.compare(open, in: survey)
+  }
+
+  /// Returns the stages, with the hosts whose `system` changes in batches of their own.
+  static func rolling(_ stages: [PlannedStage], _ survey: Survey) -> [PlannedStage] {
+    let altered: Set<String> = survey.alteredSystems(in: stages)
+    guard let index = stages.firstIndex(where: { $0.stage == .prepare }), !altered.isEmpty else {
+      return stages
+    }
+    var stages: [PlannedStage] = stages
+    let plans: [HostPlan] = stages[index].hosts.filter { altered.contains($0.host) }
+    let servers: Set<String> = Set(survey.names(with: .etcd) + survey.names(with: .controlPlane))
+    let held: [HostPlan] = plans.filter { survey.isHeld($0.host) }
+    let rest: [HostPlan] = plans.filter { !survey.isHeld($0.host) }
+    let others: [HostPlan] = stages[index].hosts.filter { !altered.contains($0.host) }
+    let workers: [[HostPlan]] = WorkerBatches(
+      size: survey.cluster.upgrade.maxUnavailable,
+      notReady: []
+    )
+    .groups(of: rest.filter { !servers.contains($0.host) })
+    stages[index].batches =
+      ([others, held] + workers + rest.filter { servers.contains($0.host) }.map { [$0] })
+      .filter { !$0.isEmpty }
+    return stages
   }
 
   /// Compares hosts with their baselines, and ends the drains that earlier runs have left there.
@@ -93,10 +126,36 @@ extension Survey {
   }
 
   /// Whether a change of these hosts may be what brings a service or the API back.
-  fileprivate func repairs(_ hosts: [String]) -> Bool {
-    guard let nodes = running?.nodes else { return eks == nil }
+  func repairs(_ hosts: [String]) -> Bool {
+    guard let nodes = running?.nodes ?? nodes else { return eks == nil }
     let broken: [String] = nodes.filter { !$0.isReady }.map(\.name) + (etcd?.unhealthy ?? [])
-    return hosts.contains(where: broken.contains)
+    return hosts.contains { broken.contains(nodeName(of: $0)) }
+  }
+
+  fileprivate var changesMinor: Bool {
+    let own: Set<String> = Set(workers.map(nodeName))
+    let kubelets: [KubernetesVersion] = (running?.nodes ?? nodes ?? [])
+      .filter { own.contains($0.name) }.compactMap(\.kubelet)
+    return (kubelets + [release].compactMap(\.self)).contains {
+      $0.minor != cluster.kubernetes.version.minor
+    }
+  }
+
+  /// Returns the running hosts that get a package, module, sysctl or file of `system`.
+  fileprivate func alteredSystems(in stages: [PlannedStage]) -> Set<String> {
+    let specs: [String: HostSpec] = Dictionary(cluster.hosts.map { ($0.name, $0) }) { $1 }
+    let plans: [HostPlan] = stages.first { $0.stage == .prepare }?.hosts ?? []
+    return Set(
+      plans.hosts { plan in
+        guard let host = specs[plan.host], host.system != SystemSpec(),
+          facts[plan.host]?.manifestCluster != nil
+        else { return false }
+        let changed: Set<ResourceID> = Set(plan.changes.map(\.id))
+        return desired(on: plan.host).contains {
+          changed.contains($0.resource.id) && host.asks(for: $0.resource)
+        }
+      }
+    )
   }
 
   var gateWarnings: [String] {
@@ -107,7 +166,7 @@ extension Survey {
           "\(host) has failed since a run began to change it; that change may harm the next host too"
       }
       return baseline.harms.map {
-        "the last run has stopped at \(host), and no other host follows until this is over: "
+        "the last run has stopped at \(host), where this must be over before the change goes on: "
           + TerminalText.escape($0.joined(separator: "; "))
       }
     }

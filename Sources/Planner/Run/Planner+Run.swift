@@ -19,9 +19,11 @@ extension Planner {
     if isRestored { survey.drainObstacle = .restore }
     if intent == .startRestored { survey.postponeRemovals() }
     var plan = differences(survey)
-    var order = RunOrder(survey, plan.stages, isRestored: isRestored, after: earlier.last)
     // After a CA has expired or was lost, pods may work only when they have restarted.
-    if intent == .up, !survey.hasExpiredCA, survey.recovery == nil {
+    let hasGates: Bool = intent == .up && !survey.hasExpiredCA && survey.recovery == nil
+    if hasGates { plan.stages = HostGates.rolling(plan.stages, survey) }
+    var order = RunOrder(survey, plan.stages, isRestored: isRestored, after: earlier.last)
+    if hasGates {
       order.gates = HostGates(survey, plan.stages)
       plan.warnings += survey.gateWarnings
     }
