@@ -103,7 +103,9 @@ struct RuleTests {
       for host in ["a", "b", "c"] { $0.kill(host) }
       $0.api = nil
     },
-    Case("state-missing") { $0.evidence.missingState = Failure(.state, "no keys") },
+    Case("state-missing") {
+      $0.evidence.missingState = Failure(.state, "no keys", remedy: "get them")
+    },
     Case("certificates-due") {
       $0.api?.expiries = [Expiry(name: "a", daysLeft: -1, isLate: true, others: 0, remedy: "renew")]
     },
@@ -245,7 +247,7 @@ struct RuleTests {
     Case("host-drift b?", b: "gone /opt/cni/bin/portmap"),
     Case("host-drift b?", b: "stopped chrony.service"),
     Case("service-down b", b: "gone /a\nunit kubelet.service failed unknown"),
-    Case("service-starting b?") {
+    Case("service-starting b?, service-starting b?") {
       $0.say(
         "b",
         "unit containerd.service activating starting\nunit kubelet.service inactive starting"
