@@ -26,14 +26,14 @@ import Testing
       registries: [{name: registry.example.com, login: {username: me, passwordFile: word}}]
       charts:
         - {name: a, repository: "https://charts.example", chart: a, version: 1.0.0,
-           login: {username: me, passwordFile: token}}
+           login: {username: me, passwordFile: phrase}}
       hosts: [{name: a, nodeIP: 192.0.2.1, roles: [etcd, control-plane, worker]}]
     """
 
   @Test func missingFilesComeBackOnlyIntoTheSpecsFolder() throws {
     let (backup, old, new) = (try Scratch(), try Scratch(), try Scratch())
     try backup.write(Self.spec, to: "cluster.yaml")
-    for name in ["my/lost", "my/deep/lost", "my/edited", "outside", "my/word", "my/token"] {
+    for name in ["my/lost", "my/deep/lost", "my/edited", "outside", "my/word", "my/phrase"] {
       try old.write(name, to: name)
     }
     let warnings = try SavedFiles(in: backup.path, besideSpec: old.path + "/my/c.yaml").save()
@@ -45,7 +45,7 @@ import Testing
       lines == [
         "lost is back, from the backup", "deep/lost is back, from the backup",
         "../outside is missing; the backup has it in its folder files",
-        "word is back, from the backup", "token is back, from the backup",
+        "word is back, from the backup", "phrase is back, from the backup",
       ]
     )
     let texts = ["my/lost", "my/deep/lost", "my/edited", "outside"].map { name in
@@ -54,6 +54,6 @@ import Testing
     }
     #expect(texts == ["my/lost", "my/deep/lost", "newer", nil])
     let ignored = try String(contentsOfFile: "\(new.path)/my/.gitignore", encoding: .utf8)
-    #expect(ignored.hasSuffix("\n/lost\n/deep/lost\n/word\n/token\n"))
+    #expect(ignored.hasSuffix("\n/lost\n/deep/lost\n/word\n/phrase\n"))
   }
 }
