@@ -36,6 +36,15 @@ struct KeyChangeTests {
     Edit("network.serviceCIDR", "has the address 10.96.0.1") { $0.services = "10.97.0.0/16" },
     Edit("network.serviceCIDR", nil) { $0.services = "10.96.0.0/12" },
     Edit("network.serviceCIDR", nil) { $0.services = "10.96.0.0/20" },
+    Edit("network.serviceCIDR", "DisableAllocatorDualWrite") {
+      $0.cluster.kubernetes.version = KubernetesVersion(1, 33, 4)
+      $0.services = "10.96.0.0/12"
+    },
+    Edit("network.serviceCIDR", nil) {
+      $0.cluster.kubernetes.version = KubernetesVersion(1, 33, 4)
+      $0.cluster.kubernetes.featureGates["DisableAllocatorDualWrite"] = true
+      $0.services = "10.96.0.0/12"
+    },
     Edit("network.serviceCIDR", "shop/web has 10.96.5.5") { $0.services = "10.96.0.0/24" },
     Edit("network.serviceCIDR", "set network.serviceCIDR to 10.96.0.0/16") {
       $0.running.serviceNetworks = $0.cluster.network.serviceCIDRs.all

@@ -10,6 +10,8 @@ package enum Feature: String, Sendable, CaseIterable {
   case severalIssuers
   /// The API server accepts the tokens of service accounts from several issuers.
   case severalTokenIssuers
+  /// The API server also keeps the addresses of services in a bitmap, which it never resizes.
+  case allocatorDualWrite
   /// PodSecurityPolicy objects are served.
   case podSecurityPolicy
   /// RuntimeClass objects are served without a CRD.

@@ -46,13 +46,16 @@ package struct ServerChanges {
   package var shrinksRanges: Bool { !lostNetworks.isEmpty || !lostPorts.isEmpty }
 
   var faults: [Failure] {
-    [defaultNetwork ?? strayAddresses, strayPorts, otherIssuer].compactMap(\.self)
+    [defaultNetwork ?? strayAddresses ?? fixedBitmap, strayPorts, otherIssuer].compactMap(\.self)
   }
 
-  private var lostNetworks: [CIDR] {
-    former.flatMap { $0["service-cluster-ip-range"] }
-      .flatMap { PerFamily<CIDR>(text: $0)?.all ?? [] }.filter { !network.hasServices(in: $0) }
+  private var formerNetworks: [CIDR] {
+    former.flatMap { $0["service-cluster-ip-range"] }.flatMap {
+      PerFamily<CIDR>(text: $0)?.all ?? []
+    }
   }
+
+  private var lostNetworks: [CIDR] { formerNetworks.filter { !network.hasServices(in: $0) } }
 
   private var lostPorts: [ClosedRange<Int>] {
     former.flatMap { $0["service-node-port-range"] }.compactMap { text -> ClosedRange<Int>? in
@@ -74,6 +77,23 @@ package struct ServerChanges {
       "network.serviceCIDR \(network.serviceCIDRs) does not contain the cluster's service network",
       why: "services get their addresses from the ServiceCIDR kubernetes, which cannot change",
       remedy: "set network.serviceCIDR to \(text); a smaller network needs a new cluster"
+    )
+  }
+
+  private var fixedBitmap: Failure? {
+    let (kubernetes, gate) = (survey.cluster.kubernetes, "DisableAllocatorDualWrite")
+    let first: [CIDR] = survey.running?.serviceNetworks ?? []
+    guard Catalog.standard.has(.allocatorDualWrite, at: kubernetes.version.minor),
+      kubernetes.featureGates[gate] != true,
+      kubernetes.featureGates["MultiCIDRServiceAllocator"] != false,
+      let old = (first.isEmpty ? formerNetworks : first)
+        .first(where: { !network.serviceCIDRs.all.contains($0) })
+    else { return nil }
+    return Failure(
+      .preflight,
+      "Kubernetes \(kubernetes.version.minor) needs a feature gate for another network.serviceCIDR",
+      why: "its API server keeps a table for \(old), and would refuse addresses of new services",
+      remedy: "add `\(gate): true` to kubernetes.featureGates, or restore \(old)"
     )
   }
 
