@@ -46,7 +46,7 @@ struct PodReader: Sendable {
     func ago(_ seconds: Int64) -> String {
       Timestamp.now().advanced(bySeconds: -seconds).description
     }
-    let (recent, settled): (String, String) = (ago(600), ago(20))
+    let (recent, settled): (String, String) = (ago(120), ago(20))
     let events: [JSONValue] = (list?["items"]?.array ?? [])
       .sorted { time($0, "lastTimestamp") > time($1, "lastTimestamp") }
     var found: Warnings = Warnings()
