@@ -153,7 +153,9 @@ extension ClusterClients {
       name: "test",
       kubernetes: KubernetesSpec(version: KubernetesVersion(1, 30, 1)),
       controlPlane: ControlPlaneSpec(),
-      hosts: [HostSpec(name: "a", ssh: nil, nodeIP: IPAddress(raw: 1), roles: [.controlPlane])]
+      hosts: [
+        HostSpec(name: "a", ssh: nil, nodeIP: IPAddress(raw: 1), roles: [.controlPlane, .worker])
+      ]
     )
     let admin = Credential(certificate: "", key: Sensitive(""))
     let members = cluster.hosts.map {
