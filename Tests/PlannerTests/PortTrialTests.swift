@@ -52,7 +52,7 @@ import Values
   @Test(arguments: [
     (Connection.open, true, "passes"), (.closed, false, "passes"), (.closed, true, "warns"),
     (.unknown, false, "warns"), (.silent, false, "stops"), (.rejected, false, "stops"),
-    (.unrouted, false, "stops"),
+    (.unrouted, false, "warns"),
   ])
   func noResultPassesWithoutAWord(_ result: Connection, _ isServed: Bool, _ expected: String) {
     var server = HostFacts(hostname: "a", manifestCluster: "demo")

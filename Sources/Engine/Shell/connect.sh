@@ -25,6 +25,7 @@ connection() {
   fi
   # Neither program shows errno. These are the C library's names of EHOSTUNREACH, ENETUNREACH, EACCES and EPERM.
   case $error in
+    *Network*unreachable*) echo unrouted ;;
     *'No route to host'* | *unreachable* | *'Permission denied'* | *'not permitted'*) echo rejected ;;
     *) echo closed ;;
   esac

@@ -9,7 +9,7 @@ package enum Connection: String, Sendable {
   case silent
   /// A firewall or a router has answered that the target cannot be reached.
   case rejected
-  /// The host has no route to the address.
+  /// The host, or a router, has no route to the address.
   case unrouted
   /// The host lacks a program to try it.
   case unknown

@@ -82,11 +82,11 @@ package struct PortTrial: Sendable {
   /// - Throws: `Failures` (`preflight`) if a host cannot join.
   package static func judge(_ outcomes: [Outcome], in cluster: ClusterSpec) throws -> [String] {
     let allow: String = "allow \(portList(of: cluster)) between the hosts, or correct their nodeIP"
-    // A server that is about to get another address refuses too, so that is no proof.
+    // Routing protocols may still converge, and a server that is about to move refuses too.
     let kinds: [(result: Connection, isProof: Bool, what: String, remedy: String)] = [
       (.silent, true, "time out, so a firewall or a security group drops them", allow),
       (.rejected, true, "are rejected by a firewall or a router", allow),
-      (.unrouted, true, "have no route", "add routes between the hosts, or correct their nodeIP"),
+      (.unrouted, false, "have no route", "add routes between the hosts, or correct their nodeIP"),
       (
         .closed, false, "are refused although the port is in use, so a firewall may reject them",
         allow
