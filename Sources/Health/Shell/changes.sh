@@ -26,7 +26,7 @@ edited_files() {
 drop_ins() {
   for unit; do
     for file in "/etc/systemd/system/$unit.d"/*.conf "/run/systemd/system/$unit.d"/*.conf; do
-      [ ! -e "$file" ] || grep -qF "file:$file " "$home/manifest" || printf 'drop-in %s\n' "$file"
+      [ ! -e "$file" ] || grep -qF -e "file:$file " -e "link:$file" "$home/manifest" || printf 'drop-in %s\n' "$file"
     done
   done
 }
