@@ -127,6 +127,25 @@ import Values
     #expect(try order(survey) == (isUsers ? rolling.joined(separator: ", ") : "change abc"))
   }
 
+  @Test(
+    arguments: [
+      ([:], "note a, change a, gate a, note b, change b, gate b"),
+      (["c": "s"], "change ab, note c, change c, gate c"),
+    ] as [([String: String], String)]
+  )
+  func firewallRulesReachOneHostFirst(_ restarts: [String: String], _ expected: String) throws {
+    var survey = survey(restarts)
+    let script = Resource.file(File(path: PodRoutes.scriptPath, text: "", mode: 0o755, reason: ""))
+    for (index, name) in ["a", "b"].enumerated() {
+      survey.facts[name] = HostFacts(hostname: name, manifestCluster: "test")
+      survey.hosts[index].desired = [StagedResource(.prepare, script)]
+      survey.hosts[index].changes = [
+        Change(id: script.id, action: .update, summary: "", reason: "")
+      ]
+    }
+    #expect(try order(survey) == expected)
+  }
+
   @Test func aNewHostHasNothingToLose() throws {
     var survey = survey(["a": "k", "b": "k"])
     survey.facts["a"] = HostFacts(hostname: "a")

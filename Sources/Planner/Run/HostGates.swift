@@ -79,7 +79,7 @@ struct HostGates {
     last = Self.compare(open, in: survey)
   }
 
-  /// Returns the stages, with the hosts whose `system` changes in batches of their own.
+  /// Returns the stages, with the hosts whose `system` or firewall changes in batches of their own.
   static func rolling(_ stages: [PlannedStage], _ survey: Survey) -> [PlannedStage] {
     let altered: Set<String> = survey.alteredSystems(in: stages)
     guard let index = stages.firstIndex(where: { $0.stage == .prepare }), !altered.isEmpty else {
@@ -148,19 +148,24 @@ extension Survey {
     }
   }
 
-  /// Returns the running hosts that get a package, module, sysctl or file of `system`.
+  /// Returns the running hosts that get other firewall rules, or anything of `system`.
   fileprivate func alteredSystems(in stages: [PlannedStage]) -> Set<String> {
     let specs: [String: HostSpec] = Dictionary(cluster.hosts.map { ($0.name, $0) }) { $1 }
     let plans: [HostPlan] = stages.first { $0.stage == .prepare }?.hosts ?? []
+    // Rules name the servers' addresses and ports, and fit only when the servers have changed too.
+    let keepsServers: Bool = !stages.contains { [.etcd, .controlPlane].contains($0.stage) }
+    let rules: ResourceID = ResourceID(kind: File.kind, name: PodRoutes.scriptPath)
     return Set(
       plans.hosts { plan in
-        guard let host = specs[plan.host], host.system != SystemSpec(),
-          facts[plan.host]?.manifestCluster != nil
-        else { return false }
-        let changed: Set<ResourceID> = Set(plan.changes.map(\.id))
-        return desired(on: plan.host).contains {
-          changed.contains($0.resource.id) && host.asks(for: $0.resource)
+        guard let host = specs[plan.host], facts[plan.host]?.manifestCluster != nil else {
+          return false
         }
+        let changed: Set<ResourceID> = Set(plan.changes.map(\.id))
+        if keepsServers, changed.contains(rules) { return true }
+        return host.system != SystemSpec()
+          && desired(on: plan.host).contains {
+            changed.contains($0.resource.id) && host.asks(for: $0.resource)
+          }
       }
     )
   }
