@@ -37,10 +37,12 @@ extension Evidence {
         }
         finding.evidence += lines.map { Finding.line(name == finding.host ? $0 : "\(name): \($0)") }
       }
-      if let name = finding.host, byName[name]?.spec.roles == [.worker], finding.repair != nil,
-        rebuilt.insert(name).inserted
-      {
-        finding.remedies.append(Remedies.rebuild(name))
+      guard let repair = finding.repair else { return finding }
+      if let name = finding.host, byName[name]?.spec.roles == [.worker] {
+        if rebuilt.insert(name).inserted { finding.remedies.append(Remedies.rebuild(name)) }
+      } else if finding.remedies == [repair] {
+        // An `up` that finds nothing to change succeeds, so no record says that it has been tried.
+        finding.remedies.append(Remedies.bundle)
       }
       return finding
     }

@@ -50,6 +50,14 @@ struct ContextTests {
     }
   }
 
+  @Test(arguments: RuleTests.cases + RuleTests.general)
+  func aWayLeadsOnFromAnUpWithoutChanges(_ sickness: RuleTests.Case) {
+    var patient = Patient()
+    sickness.harm(&patient)
+    guard let first = patient.findings.first, first.severity == .broken else { return }
+    #expect(first.remedies.contains { $0 != first.repair })
+  }
+
   @Test(arguments: [(1, true), (4, false)])
   func aKnownErrorOfARecentRunCounts(laterRuns: Int, counts: Bool) {
     var patient = Patient()
