@@ -54,6 +54,33 @@ import Values
     #expect(try await Self.save("2", on: sandbox) == ["etcd-5.db", "etcd-6.db"])
   }
 
+  @Test func onlyATakeoverThatBeginsAgainGetsANewSnapshot() async throws {
+    let sandbox = try await Self.host()
+    let tool = """
+      #!/bin/sh
+      for file; do :; done
+      if [ $file = status ]; then echo '{"dbSize":'$SIZE}; else date >$file; fi
+      exit $CODE
+      """
+    try sandbox.write(tool, to: "/local/bin/etcdctl", mode: 0o755)
+    let script = Shell.library(PackageResources.adoption_snapshot_sh)
+    for (how, fault, texts) in [
+      ("new", nil, ["1\n", nil]), ("resumed", nil, ["1\n", nil]), ("new", "CODE=1", ["1\n", nil]),
+      ("new", "SIZE=999999999999999", ["1\n", nil]), ("new", nil, ["2\n", "1\n"]),
+      ("new", nil, ["3\n", "1\n"]),
+    ] as [(String, String?, [String?])] {
+      let result = try await sandbox.run(
+        "\(script)\nsave_adopted a \(how)\n",
+        environment: [fault ?? "SIZE=9"]
+      )
+      let found: [String?] = ["", "-first"].map {
+        sandbox.text(of: "/var/lib/etcd-snapshots/before-adoption\($0).db")
+      }
+      #expect((result.exitCode == 0) == (fault == nil), "\(result.error)")
+      #expect(found == texts)
+    }
+  }
+
   @Test func aMemberThatDoesNotAnswerIsNamed() async throws {
     let sandbox = try await Self.host()
     try sandbox.write("#!/bin/sh\nexit 1\n", to: "/local/bin/etcdctl", mode: 0o755)

@@ -41,9 +41,11 @@ package enum EtcdSnapshots: Component {
   }
 
   /// Returns the script that saves an adopted cluster's data from its member on `host`.
-  package static func script(beforeTakeoverOf host: HostSpec) -> String {
+  ///
+  /// A takeover that `isResumed` keeps the snapshot from its beginning.
+  package static func script(beforeTakeoverOf host: HostSpec, isResumed: Bool) -> String {
     Shell.library(PackageResources.adoption_snapshot_sh)
-      + "\nsave_adopted \(Shell.quote(host.nodeIP.host)) </dev/null\n"
+      + "\nsave_adopted \(Shell.quote(host.nodeIP.host)) \(isResumed ? "resumed" : "new") </dev/null\n"
   }
 
   /// The programs for snapshots that come with the cluster's etcd.

@@ -55,7 +55,10 @@ struct HostChanger: Sendable {
     for member in hosts.compactMap({ fleet[$0] }) {
       let output = try await member.run(
         release.map { Shell.command([EtcdSnapshots.script, "\(keep)", "", "\($0)"]) + "\n" }
-          ?? EtcdSnapshots.script(beforeTakeoverOf: member.spec),
+          ?? EtcdSnapshots.script(
+            beforeTakeoverOf: member.spec,
+            isResumed: TakeoverSnapshot(survey).isResumed
+          ),
         or: release == nil
           ? "cannot save etcd before the takeover, so nothing was taken over"
           : "cannot save etcd before the upgrade, so nothing was upgraded",

@@ -107,6 +107,7 @@ package struct Refusal: Sendable {
     Self(.resources, changing, ContainerdChecks.sourceFaults),
     Self(.resources, changing) { $0.hosts.flatMap(EstablishedChecks.folderFaults) },
     Self(.resources, changing) { HandlerFiles($0.hosts).faults },
+    Self(.resources, [.up]) { list(TakeoverSnapshot($0).fault) },
     Self(.resources, [.restore]) { $0.staticPodFaults },
     Self(.laterUpgrade, changing) { PackageChecks.expiredKeyFaults(of: $0.hosts) },
     Self(.laterUpgrade, changing, PackageChecks.deadRepositoryFaults),

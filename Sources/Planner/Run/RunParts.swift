@@ -36,17 +36,12 @@ struct RunParts {
   /// Only a restore can undo an upgrade to another minor, or a takeover that has damaged the data.
   var saveEtcd: [Step] {
     let wanted = survey.cluster.kubernetes.version
-    let script = ResourceID(kind: File.kind, name: EtcdSnapshots.script)
-    func canSave(_ host: String) -> Bool {
-      survey.desired(on: host).contains { $0.resource.id == script }
-    }
-    let adopted: [String] = hosts(in: .etcd).hosts { plan in
-      plan.changes.contains { [StaticPod.kind, EtcdData.kind].contains($0.id.kind) }
-    }
-    // The former members run until their turn, unless a run has been interrupted at one.
-    let former: String? = adopted.last { canSave($0) && survey.facts[$0]?.runsEtcd == true }
+    let former: String? = hosts(in: .etcd).map(\.host).last(
+      where: TakeoverSnapshot(survey).sources.contains
+    )
     let takeover: [Step] = on([former].compactMap(\.self), .saveEtcd(before: nil))
-    guard let host = survey.etcd?.present.first(where: canSave), let release = survey.release,
+    guard let host = survey.etcd?.present.first(where: survey.canSaveEtcd),
+      let release = survey.release,
       release.minor != wanted.minor
     else { return takeover }
     return takeover + on([host], .saveEtcd(before: survey.later.last?.kubernetes ?? wanted))
@@ -115,11 +110,5 @@ struct RunParts {
         || [EtcdRestore.aside, EtcdRestore.beside].contains(where: $1.paths.contains)
     }
     return on(hosts.keys.sorted(), .endRestore)
-  }
-}
-
-extension HostFacts {
-  fileprivate var runsEtcd: Bool {
-    listening.contains { $0.port == OpenPort.etcd.ports.lowerBound }
   }
 }

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Facts
+import Resources
+import Spec
+import Values
+
+/// The snapshot of etcd that `up` saves before it replaces the members of an adopted cluster.
+package struct TakeoverSnapshot {
+  private let survey: Survey
+  /// The hosts that still have their former members.
+  private let former: [String]
+
+  package init(_ survey: Survey) {
+    self.survey = survey
+    let pod = ResourceID(kind: StaticPod.kind, name: "etcd")
+    former = survey.hosts.filter { host in
+      host.changes.contains { $0.id == pod || $0.id.kind == EtcdData.kind }
+    }.map(\.host)
+  }
+
+  /// Whether an earlier run has replaced a member.
+  package var isResumed: Bool {
+    survey.names(with: .etcd).contains {
+      !former.contains($0) && wasChanged($0) && survey.facts[$0]?.holdsEtcdData == true
+    }
+  }
+
+  /// The hosts that can save it.
+  var sources: [String] {
+    former.filter { host in
+      survey.canSaveEtcd(on: host)
+        && survey.facts[host]?.listening.contains { $0.port == OpenPort.etcd.ports.lowerBound }
+          == true
+    }
+  }
+
+  /// Why the takeover would begin without it; switches have no room for one.
+  var fault: Failure? {
+    let hosts: [String] = survey.cluster.hosts.filter { host in
+      former.contains(host.name) && survey.facts[host.name].map { host.profile(by: $0) } != .eos
+    }.map(\.name)
+    guard !hosts.isEmpty, sources.isEmpty, !isResumed else { return nil }
+    let hasTool: Bool = hosts.contains(where: survey.canSaveEtcd)
+    // An interrupted run may have ended the only member, which only this one can start.
+    if hasTool, hosts.contains(where: wasChanged) { return nil }
+    return Failure(
+      .preflight,
+      "cannot save etcd before the takeover",
+      why: hasTool
+        ? "etcd does not run on \(hosts.joined(separator: ", "))" : "no source has etcdctl",
+      remedy: hasTool ? "start it first" : "add a source that has it to spec.artifacts.sources"
+    )
+  }
+
+  private func wasChanged(_ host: String) -> Bool { survey.manifests[host]?.isEmpty == false }
+}
+
+extension Survey {
+  func canSaveEtcd(on host: String) -> Bool {
+    let script = ResourceID(kind: File.kind, name: EtcdSnapshots.script)
+    return desired(on: host).contains { $0.resource.id == script }
+  }
+}
