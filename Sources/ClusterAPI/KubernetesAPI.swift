@@ -214,6 +214,8 @@ package struct NodeStatus: Sendable, Equatable, Codable {
   package var taints: Set<String>
   /// Whether Kubewright cordoned it, and has to uncordon it.
   package var isDrained: Bool
+  /// How many pods its kubelet accepts.
+  package var maxPods: Int?
 
   /// Whether only its pod network is missing.
   package var lacksNetwork: Bool { !ready && reason.contains("NetworkReady=false") }
@@ -234,6 +236,7 @@ package struct NodeStatus: Sendable, Equatable, Codable {
     runtime = info?["containerRuntimeVersion"]?.string ?? ""
     architecture = info?["architecture"]?.string ?? ""
     kernel = info?["kernelVersion"]?.string ?? ""
+    maxPods = status?["capacity"]?["pods"]?.string.flatMap { Int($0.replacing("k", with: "000")) }
     let subnets = node["spec"]?["podCIDRs"]?.array.compactMap(\.string) ?? []
     let isDualStack = subnets.count > 1
     podCIDR = isDualStack ? subnets.joined(separator: ",") : node["spec"]?["podCIDR"]?.string

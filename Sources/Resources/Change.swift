@@ -34,6 +34,8 @@ package struct Change: Sendable, Equatable, Encodable {
   package var reason: String
   /// The state with which a service would not start after this change.
   package var staleState: StaleState?
+  /// Whether a kubelet restarts with a lower limit of pods than it runs with.
+  package var lowersPodLimit: Bool = false
 
   /// A unified diff of the contents, if they are text without secrets.
   package var diff: String? { contents?.diff }

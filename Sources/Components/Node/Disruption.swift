@@ -38,7 +38,8 @@ package enum Disruption: Sendable {
 
 extension Change {
   package var disruptions: [Disruption] {
-    (staleState == nil ? [] : [.resourceManagers]) + ofResource
+    (staleState == nil ? [] : [.resourceManagers]) + (lowersPodLimit ? [.podLimit] : [])
+      + ofResource
   }
 
   private var ofResource: [Disruption] {
@@ -69,7 +70,7 @@ extension ContentChange {
       let value = line?.dropFirst(start.count).filter { $0 != 0x22 }
       return value.map { String(decoding: $0, as: UTF8.self) } ?? standard
     }
-    // `adopt` has taken the limit from the running kubelet, whose flags win over kubeadm's file.
+    // Flags win over kubeadm's file, so only `lowersPodLimit` can tell.
     if standard != nil, old?.firstRange(of: "apiVersion: kubelet".utf8) != nil { return false }
     return old.flatMap(value).map { $0 != value(in: new) } ?? false
   }

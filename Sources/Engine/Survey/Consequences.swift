@@ -137,6 +137,10 @@ extension RunningCluster.Node {
       isReady: node.ready
     )
     (taints, isSchedulable, isCordonedByRun) = (node.taints, node.isSchedulable, node.isDrained)
+    maxPods = node.maxPods
+    engine = RuntimeEngine(
+      rawValue: String(node.runtime.prefix { $0 != ":" }).replacing("-", with: "")
+    )
   }
 }
 

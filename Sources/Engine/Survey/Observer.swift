@@ -275,8 +275,12 @@ package struct Observer: Sendable {
       with: seen.mapValues { $0.found },
       progress: surveyor.artifactEvents
     )
+    // The nodes in restored data are out of date.
+    let nodes: [RunningCluster.Node] = intent == .up ? survey.running?.nodes ?? [] : []
+    let limits: [String: Int?] = Dictionary(nodes.map { ($0.name, $0.maxPods) }) { $1 }
     return try await hosts.concurrentMap { host in
       HostState(host, wanted[host] ?? [], seen[host]?.found ?? [:], survey.manifests[host] ?? [])
+        .comparing(podLimit: limits[host, default: nil])
     }
   }
 

@@ -107,6 +107,28 @@ extension HostState {
     changes[first].summary += "; the kubelet forgets which CPUs and memory its pods have"
   }
 
+  /// Returns the state for a node that accepts `limit` pods now.
+  ///
+  /// The files of an adopted kubelet do not tell its limit.
+  package func comparing(podLimit limit: Int?) -> HostState {
+    guard let limit,
+      let restart = changes.firstIndex(where: {
+        $0.id == Planner.kubeletUnit && $0.action == .restart
+      })
+    else { return self }
+    var state = self
+    let key: String = "maxPods: "
+    for case .file(let file) in desired.map(\.resource)
+    where file.path.hasSuffix(ResourceManagers.configuration) {
+      let line = String(decoding: file.bytes, as: UTF8.self).split(separator: "\n").first {
+        $0.hasPrefix(key)
+      }
+      let wanted: Int = line.flatMap { Int($0.dropFirst(key.count)) } ?? limit
+      state.changes[restart].lowersPodLimit = wanted < limit
+    }
+    return state
+  }
+
   /// Whether an API server runs on the host, as a service or still as a static pod of kubeadm.
   package var mayRunAPIServer: Bool {
     observed[ResourceID(kind: Unit.kind, name: "\(APIServer.name).service")]?.attributes["active"]

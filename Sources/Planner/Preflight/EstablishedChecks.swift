@@ -167,7 +167,17 @@ package enum EstablishedChecks {
   }
 
   private static func established(_ host: HostState, in survey: Survey) -> EstablishedHost {
-    EstablishedHost((survey.manifests[host.host] ?? []).map(\.id), observed: host.observed)
+    let listed: [ResourceID] = (survey.manifests[host.host] ?? []).map(\.id)
+    guard listed.isEmpty, survey.facts[host.host]?.manifestCluster == survey.cluster.name,
+      let node = survey.running?.nodes?.first(where: { $0.name == host.host })
+    else { return EstablishedHost(listed, observed: host.observed) }
+    // An adopted node has no manifest yet. The type `bridge` may continue a network made by hand.
+    let found = EstablishedHost(host.desired.map(\.resource.id), observed: host.observed)
+    var adopted = EstablishedHost([])
+    guard found.engine != nil else { return adopted }
+    (adopted.engine, adopted.domain) = (node.engine, found.domain)
+    if found.podNetwork == .bridge { adopted.podNetwork = .bridge }
+    return adopted
   }
 
   /// Returns the changes in the spec that would break the running cluster.

@@ -21,6 +21,9 @@ package struct RunningCluster: Sendable, Equatable {
     package var isSchedulable = true
     /// Whether Kubewright has cordoned it.
     package var isCordonedByRun = false
+    /// How many pods its kubelet accepts.
+    package var maxPods: Int?
+    package var engine: RuntimeEngine?
 
     package init(
       name: String,

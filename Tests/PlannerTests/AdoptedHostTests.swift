@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Facts
+import Resources
+import Spec
+import Testing
+import Values
+
+@testable import Planner
+
+/// The first `up` after `adopt`, when hosts have no manifest.
+@Suite struct AdoptedHostTests {
+  private static func survey(_ others: [Resource] = []) -> Survey {
+    let config = File(path: RunningNode.config, text: "maxPods: 150\n", reason: "")
+    let units: [Resource] = ["kubelet", "containerd"].map {
+      .unit(Unit(name: "\($0).service", dependsOn: [config.id], reason: ""))
+    }
+    let pod: Resource = .staticPod(StaticPod(program: "etcd", reason: ""))
+    let former: String = "apiVersion: kubelet.config.k8s.io/v1beta1\nclusterDomain: cluster.local\n"
+    let observed: [ResourceID: Observation] = [
+      config.id: Observation(
+        exists: true,
+        attributes: ["type": "file"],
+        content: Array(former.utf8)
+      ),
+      Planner.kubeletUnit: Observation(exists: true, attributes: ["active": "active"]),
+    ]
+    let desired: [Resource] = [.file(config), pod] + units + others
+    var survey = Survey(RunningNode().cluster)
+    survey.facts["a"] = RunningNode().facts
+    survey.hosts = [HostState("a", desired.map { StagedResource(.workers, $0) }, observed, [])]
+    survey.running = RunningCluster(nodes: [.init(name: "a")])
+    survey.running?.nodes?[0].engine = .containerd
+    return survey
+  }
+
+  @Test(arguments: [(222, true), (150, false), (110, false)])
+  func onlyALowerLimitOfPodsDrains(running: Int, drains: Bool) {
+    let host = Self.survey().hosts[0].comparing(podLimit: running)
+    #expect(host.changes.flatMap(\.disruptions) == (drains ? [.podLimit] : []))
+  }
+
+  @Test func editsThatCutPodsOffAreRefused() {
+    #expect(EstablishedChecks.hostFaults(Self.survey()).isEmpty)
+    var survey = Self.survey([.unit(Unit(name: "flanneld.service", reason: ""))])
+    survey.cluster.network.dnsDomain = "other.example"
+    survey.running?.nodes?[0].engine = .docker
+    let faults: String = EstablishedChecks.hostFaults(survey).map(\.description).joined()
+    for text in ["pods run in docker", "cni.type flannel", "dnsDomain other.example"] {
+      #expect(faults.contains(text))
+    }
+  }
+
+  @Test func noTakeoverBeginsWithoutASnapshot() {
+    #expect(TakeoverSnapshot(Self.survey()).fault?.why == "no source has etcdctl")
+    var survey = Self.survey([.file(File(path: EtcdSnapshots.script, text: "", reason: ""))])
+    #expect(TakeoverSnapshot(survey).fault?.why == "etcd does not run on a")
+    survey.facts["a"]?.listening = [.init(port: 2379, program: "etcd")]
+    #expect(TakeoverSnapshot(survey).fault == nil && TakeoverSnapshot(survey).sources == ["a"])
+    // A run has ended the pod.
+    survey.facts["a"]?.listening = []
+    survey.facts["a"]?.paths = ["/var/lib/etcd/member"]
+    survey.manifests["a"] = [ManifestEntry(id: Planner.kubeletUnit)]
+    #expect(TakeoverSnapshot(survey).fault == nil && !TakeoverSnapshot(survey).isResumed)
+    survey.hosts[0].changes = []
+    #expect(TakeoverSnapshot(survey).isResumed)
+  }
+}
