@@ -21,10 +21,16 @@ tell() {
   [ -z "$2" ] || printf '%s %s\n' "$1" "$(printf '%s' "$2" | digits)"
 }
 
-# ask NAME PATH: the API's answer; $access has flags of kubectl.
+# ask NAME PATH: the API's answer, which is empty for an absent object; $access has flags of kubectl.
 ask() {
+  printf '%s ' "$1"
   # shellcheck disable=SC2086 # a list of words
-  printf '%s %s\n' "$1" "$(kubectl $access get --raw "$2" | digits)"
+  { error=$({ { kubectl $access get --raw "$2" || echo "cannot get $2" >&2; } | digits >&3; } 2>&1); } 3>&1
+  echo
+  case $error in
+    *'(NotFound)'*) ;;
+    *"cannot get $2") tell "failed:$1" "$error" ;;
+  esac
 }
 
 # service NAME: the number of a service's process.
@@ -47,6 +53,9 @@ pod() {
 }
 
 process() { service "$1" || pod "$1"; }
+
+# stopped NAME: reports a service without a process that should have one.
+stopped() { [ "$(systemctl is-enabled "$1.service" 2>/dev/null)" != enabled ] || tell "stopped:$1" yes; }
 
 # words NAME: its flags as FLAG=VALUE, one in each line. etcd also reads them from its environment.
 words() {
@@ -107,7 +116,7 @@ named_files() {
 
 # runtime: the settings of containerd with its imports, its defaults, and the files that they name.
 runtime() {
-  number=$(service containerd) || return 0
+  number=$(service containerd) || { stopped containerd; return 0; }
   config=$(flag containerd config)
   config=${config:-$(tr '\0' '\n' <"/proc/$number/environ" | sed -n 's/^CONTAINERD_CONFIG=//p')}
   # The containerd of an old Docker cannot tell, and Kubewright leaves it alone.
@@ -115,7 +124,7 @@ runtime() {
   tell containerd "$dump"
   tell containerd-defaults "$(containerd config default)"
   {
-    printf '%s\n' "$dump" | sed -n "s/^ *base_runtime_spec = [\"']\(\/.*\)[\"']$/\1/p"
+    printf '%s\n' "$dump" | sed -En "s/^ *(base_runtime_spec|ca_file) = [\"'](\/.*)[\"']$/\2/p"
     # Spegel writes this folder itself, and keeps the former files in it.
     [ -d /etc/containerd/certs.d/_backup ] || find /etc/containerd/certs.d/ -type f 2>/dev/null
   } | while read -r path; do named containerd '' "$path" 0; done
@@ -160,7 +169,7 @@ subnets() {
 # programs: how each runs, as a service or in a pod.
 programs() {
   for name in etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy; do
-    number=$(process "$name") || continue
+    number=$(process "$name") || { stopped "$name"; continue; }
     kind=process
     if service "$name" >/dev/null; then
       kind=service
@@ -215,6 +224,7 @@ control_plane() {
   authority etcd/ca "$(file kube-apiserver etcd-cafile)"
   authority front-proxy-ca "$(file kube-apiserver requestheader-client-ca-file)"
   show sa.key "$(file kube-controller-manager service-account-private-key-file)"
+  show sa.pub "$(file kube-apiserver service-account-key-file)"
   for name in encryption-provider-config experimental-encryption-provider-config; do
     show encryption "$(file kube-apiserver $name)"
   done

@@ -3,10 +3,8 @@
 package import Conversion
 package import Engine
 import Facts
-import FoundationEssentials
 import PKI
 import Planner
-import Platform
 package import Spec
 import Transport
 import Values
@@ -59,15 +57,8 @@ package struct AdoptOperation: Sendable {
     }
     let cluster = try ExistingCluster(name: name, hosts: hosts)
     let (spec, settings) = try cluster.takeover()
-    for file in settings.files.keys.sorted() {
-      // An interrupted `adopt` may have written it.
-      let present: Data? = FileManager.default.contents(atPath: folder + file)
-      guard present != settings.files[file].map({ Data($0.utf8) }) else { continue }
-      try InitOperation.requireFree(
-        folder + file,
-        remedy: "name a file in another folder with --file"
-      )
-    }
+    let copies = AdoptedFiles(of: settings, in: folder)
+    try copies.requireFree()
     let keys = try cluster.keys()
     try state.create()
     try PKIStore(directory: state.pki).takeOver(
@@ -79,17 +70,7 @@ package struct AdoptOperation: Sendable {
     try state.record(etcd: EtcdRecord().after(.adopt(folders: cluster.etcdData(spec))))
     try state.record(podSubnets: cluster.podSubnets(spec))
     try Checkout(ofSpec: folder + "cluster.yaml").ignoreSecrets(and: settings.secrets)
-    if !settings.files.isEmpty {
-      try FileManager.default.createDirectory(
-        atPath: folder + Takeover.folder,
-        withIntermediateDirectories: true
-      )
-    }
-    try AtomicFile.write(
-      settings.files.map {
-        (folder + $0, Array($1.utf8), settings.secrets.contains($0) ? 0o600 : 0o644)
-      }
-    )
+    try copies.write()
     for note in cluster.losses(spec) + settings.warnings {
       await events(.note("warning: after `up`, \(note)"))
     }

@@ -58,6 +58,27 @@ extension ExistingCluster {
     if apiServer["insecure-port"] != "0", controllers["master"]?.hasPrefix("http:") == true {
       losses.append("clients need credentials: port 8080 closes")
     }
+    if first.files["sa.pub"]?.revealText().matches(of: /BEGIN [A-Z ]*(KEY|CERTIFICATE)/).count ?? 0
+      > 1
+    {
+      losses.append(
+        "API servers accept only tokens of the signing key, and not of the other keys in --service-account-key-file"
+      )
+    }
+    let members: [IPAddress] = hosts.filter { $0.flags(of: "etcd") != nil }.flatMap(
+      \.facts.addresses
+    )
+    let unnamed: [String] = apiServer.list("etcd-servers")
+      .compactMap { $0.split(separator: "/").last.flatMap { HostAndPort(String($0))?.host } }
+      .filter {
+        !["127.0.0.1", "::1"].contains($0) && IPAddress($0).map(members.contains) == false
+      }
+    if !unnamed.isEmpty {
+      losses.append(
+        "the cluster no longer uses etcd on \(Self.shown(unnamed)); to keep these members, delete the "
+          + "spec, and name their hosts too"
+      )
+    }
     return losses
   }
 
@@ -125,6 +146,18 @@ extension ExistingCluster {
   }
 
   var encryptionFaults: [Failure] {
+    let flag: String = "encryption-provider-config"
+    if let path = apiServer[flag] ?? apiServer["experimental-\(flag)"], !path.isEmpty,
+      first.files["encryption"] == nil
+    {
+      return [
+        fault(
+          first,
+          "its API server has its keys for Secrets from \(Self.shown([path])), which is missing or empty",
+          "restore the file before the API server restarts: nothing else can decrypt the Secrets"
+        )
+      ]
+    }
     guard !encryption.faults.isEmpty else { return [] }
     return [
       fault(

@@ -102,6 +102,9 @@ package struct ExistingCluster: Sendable {
   /// Describes the cluster as it is.
   /// - Throws: `Failures` (`preflight`) with everything that a spec cannot express.
   package func takeover() throws -> (spec: ClusterSpec, settings: Takeover) {
+    let stopped: [Failure] = hosts.flatMap(\.stoppedServices)
+    guard stopped.isEmpty else { throw Failures(stopped) }
+    guard first.failedRequest == nil else { throw silent() }
     let outline: ClusterSpec = try outline()
     let settings: Takeover = Takeover(of: running(in: outline), outline: outline)
     let faults: [Failure] = faults(outline) + settings.faults
@@ -181,10 +184,12 @@ package struct ExistingCluster: Sendable {
       .preflight,
       host: first.facts.hostname,
       "the cluster's API does not answer",
+      why: first.failedRequest,
       remedy: isByHand
         ? "check that kubectl is there, in the API server's folder or in PATH, and that "
           + "kube-controller-manager reaches the API, for which its certificate must be valid"
-        : "check that `kubectl --kubeconfig /etc/kubernetes/admin.conf get nodes` works there"
+        : "check that `kubectl --kubeconfig /etc/kubernetes/admin.conf get nodes` works there, and run this "
+          + "command again; `kubeadm certs renew all` renews expired certificates"
     )
   }
 

@@ -25,6 +25,26 @@ package struct ExistingHost: Sendable {
 
   func isService(_ program: String) -> Bool { files["service:\(program)"] != nil }
 
+  /// An error for each service whose settings, or whose role, the spec would lack.
+  var stoppedServices: [Failure] {
+    (Self.all + ["containerd"]).filter { files["stopped:\($0)"] != nil }.map {
+      Failure(
+        .preflight,
+        host: facts.hostname,
+        "its \($0).service does not run, so its settings are unknown",
+        remedy: "start it; if the host does not need it, run `systemctl disable --now \($0)`"
+      )
+    }
+  }
+
+  /// The error of a request to the API; a kubelet that does not answer only gets a warning.
+  var failedRequest: String? {
+    let name: String? = files.names(after: "failed:").first { !$0.hasPrefix("kubelet:") }
+    return name.flatMap { files["failed:\($0)"] }.map {
+      TerminalText.escape($0.revealText().replacing("\n", with: "; "))
+    }
+  }
+
   /// A static pod that is between two starts has only its manifest.
   private func read(_ name: String) -> RunningProgram? {
     func parts(_ file: String) -> [String]? {

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Conversion
+import FoundationEssentials
+import Platform
+import Values
+
+/// The files that `adopt` puts beside the spec.
+package struct AdoptedFiles {
+  private let settings: Takeover
+  private let folder: String
+
+  /// `folder` is empty, or has a final slash.
+  package init(of settings: Takeover, in folder: String) {
+    (self.settings, self.folder) = (settings, folder)
+  }
+
+  func requireFree() throws {
+    for (file, text) in settings.files.sorted(by: { $0.key < $1.key })
+    where FileManager.default.contents(atPath: folder + file) != Data(text.utf8) {
+      try InitOperation.requireFree(
+        folder + file,
+        remedy: "name a file in another folder with --file"
+      )
+    }
+  }
+
+  /// - Throws: `Failure` (`state`).
+  package func write() throws {
+    guard !settings.files.isEmpty else { return }
+    let path: String = folder + Takeover.folder
+    do {
+      try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: true)
+    } catch {
+      throw Failure(
+        .state,
+        "cannot create the folder \(path)",
+        why: Failure.reason(of: error),
+        remedy: "move a file of that name away, or correct the permissions of its parent folder"
+      )
+    }
+    try AtomicFile.write(
+      settings.files.map {
+        (folder + $0, Array($1.utf8), settings.secrets.contains($0) ? 0o600 : 0o644)
+      }
+    )
+  }
+}
