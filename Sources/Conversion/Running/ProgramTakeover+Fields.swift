@@ -159,8 +159,12 @@ extension ProgramTakeover {
     -> Bool
   {
     guard let ours = Self.value(in: ownKubeletFields, at: levels) else {
-      // A default may have changed with the release, so what the file itself says stays.
-      let isWritten: Bool = Self.value(in: program.config, at: levels) == value
+      // A default may have changed with the release, so what the file or a flag says stays.
+      let isWritten: Bool =
+        Self.value(in: program.config, at: levels) == value
+        || program.flags.keys.contains { Self.field($0) == levels[0].lowercased() }
+        // In a file, the frequency of updates becomes the default for that of reports.
+        || levels == ["nodeStatusReportFrequency"] && program["node-status-update-frequency"] != nil
       let isUsual: Bool = Self.value(in: Catalog.standard.kubeletDefaults, at: levels) == value
       return isUsual && !isWritten && levels[0] != "evictionHard"
     }

@@ -48,7 +48,10 @@ struct ProgramTakeover {
     """
 
   func convert(_ account: inout Account) {
-    guard program.name != "containerd" else { return convertContainerd(&account) }
+    guard program.name != "containerd" else {
+      return ContainerdTakeover(program: program, host: host, hostPath: hostPath, minor: minor)
+        .convert(&account)
+    }
     let words: [String] = program.flags.sorted { $0.key < $1.key }.flatMap { name, values in
       values.map { "\(name)=\($0)" }
     }
@@ -186,7 +189,12 @@ struct ProgramTakeover {
       guard let file = program.onHost(value) else { return settled(source, &account) }
       account.draft.set(own, .string(file), from: source)
       account.replace("--\(name)", of: program.name)
-    case _ where program.files[value] != nil: copyFile(of: flag, to: own, &account)
+    case _ where program.files[value] != nil:
+      FileTakeover(program: program, host: host, hostPath: hostPath).copyFile(
+        of: flag,
+        to: own,
+        &account
+      )
     case (_, "bind-address") where !Draft.opensMetrics(flag, of: path):
       account.change("\(program.name) serves its metrics only on 127.0.0.1 (--\(name))")
     case _ where Fate.matches(name, Self.keyed) && !value.hasPrefix("/"): return false

@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Spec
 import Values
 import YAML
 
 /// The files that a program reads, of which the spec gets copies, so that new hosts have them too.
-extension ProgramTakeover {
+struct FileTakeover {
+  let program: RunningProgram
+  let host: HostSpec
+  let hostPath: SpecPath
+
   /// Kubewright renews these in their place.
   private static let renewed: String =
     "/etc/kubernetes/pki/ca.crt /etc/kubernetes/pki/apiserver* /etc/kubernetes/pki/front-proxy-c*"
@@ -25,7 +30,10 @@ extension ProgramTakeover {
       let name: JSONValue = .string(account.copy("oidc-ca.crt", text))
       account.draft.set(Draft.controlPlane["oidc"]["caFile"], name, from: flag.source, .kept)
     case "authentication-config": convertAuthentication(text, &account)
-    case "authorization-config": refuse("--\(flag.name)=\(flag.value)", &account)
+    case "authorization-config":
+      let advice: String? = OwnedSettings.advice(for: flag.name, among: .flags(.apiServer))
+      let shown: String = "--\(flag.name)=\(flag.value)" + (advice.map { " (\($0))" } ?? "")
+      account.refuse(shown, of: program.name, on: host.name)
     default:
       let copy: String = relocate(flag.value, depth: 0, &account)
       account.draft.set(path, .string(copy), from: flag.source, .kept)

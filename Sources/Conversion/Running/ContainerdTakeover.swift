@@ -6,7 +6,13 @@ import Values
 import YAML
 
 /// The settings of containerd, with other runtimes such as NVIDIA's, and its registries.
-extension ProgramTakeover {
+struct ContainerdTakeover {
+  let program: RunningProgram
+  let host: HostSpec
+  let hostPath: SpecPath
+  let minor: Minor
+
+  fileprivate static let images: String = "io.containerd.cri.v1.images"
   private static let cri: String = "io.containerd.grpc.v1.cri"
 
   /// The last keys of what Kubewright takes from the host itself, or sets for all hosts.
@@ -15,12 +21,9 @@ extension ProgramTakeover {
     runc.options.SystemdCgroup io.containerd.internal.v1.opt.path
     """
 
-  /// Source: containerd, docs/cri/config.md.
-  private static let newerKeys: String =
-    "use_local_image_pull runtime_platforms pinned_images io_type sandboxer cgroup_writable"
-
-  func convertContainerd(_ account: inout Account) {
-    guard let config = program.config else { return }
+  func convert(_ account: inout Account) {
+    guard var config = program.config else { return }
+    let authorities: [String: JSONValue] = takeAuthorities(from: &config, &account)
     let root: Source = account.document(program.name, ["config": config], on: host.name)
     let path: SpecPath = hostPath["runtime"]["containerd"]["config"]
     func walk(_ source: Source, _ keys: [String]) {
@@ -43,7 +46,7 @@ extension ProgramTakeover {
     let tables: [String: JSONValue] = (registry?.node.value.object ?? [:]).filter {
       $0.key != "config_path"
     }
-    account.share(tables, of: program.name, on: host.name)
+    account.share(tables.merging(authorities) { $1 }, of: program.name, on: host.name)
     if let registry, RancherRegistries.recognizes(registry.node) {
       // k3s has taken the form of its file from these tables.
       RancherRegistries.convert(registry, into: &account.draft)
@@ -56,8 +59,53 @@ extension ProgramTakeover {
     for (file, text) in program.files.sorted(by: { $0.key < $1.key })
     where file.hasPrefix("/etc/containerd/certs.d/") || named.contains(file) {
       let wish: String = file.split(separator: "/").suffix(2).joined(separator: "-")
-      add(account.copy(wish, text), text, as: file, &account)
+      FileTakeover(program: program, host: host, hostPath: hostPath).add(
+        account.copy(wish, text),
+        text,
+        as: file,
+        &account
+      )
     }
+  }
+
+  /// Moves the registries' CAs into the spec, and returns their texts.
+  private func takeAuthorities(from config: inout JSONValue, _ account: inout Account) -> [String:
+    JSONValue]
+  {
+    var texts: [String: JSONValue] = [:]
+    for (name, entry) in config["plugins"]?[Self.cri]?["registry"]?["configs"]?.entries ?? [] {
+      guard let file = entry["tls"]?["ca_file"]?.string else { continue }
+      guard let text = program.files[file] else {
+        refuse("ca_file: \(file) (the file is missing)", &account)
+        continue
+      }
+      let copy: String = account.copy("\(name)-ca.crt", text)
+      if text.contains("PRIVATE KEY") { account.secrets.insert(copy) }
+      let path: SpecPath = account.draft.registry(name)
+      account.draft.set(path["caFile"], .string(copy), .kept)
+      account.replace("ca_file", of: program.name)
+      texts["\(name).tls.ca_file"] = .string(text)
+      config = Self.removing(
+        ["plugins", Self.cri, "registry", "configs", name, "tls", "ca_file"],
+        from: config
+      )
+    }
+    return texts
+  }
+
+  /// Returns the tree without a setting, and without the tables that had nothing else.
+  private static func removing(_ keys: ArraySlice<String>, from tree: JSONValue) -> JSONValue {
+    .ordered(
+      tree.entries.compactMap { key, value -> JSONValue.Entry? in
+        guard key == keys.first else { return (key, value) }
+        let rest: JSONValue = removing(keys.dropFirst(), from: value)
+        return rest.entries.isEmpty ? nil : (key, rest)
+      }
+    )
+  }
+
+  private func refuse(_ shown: String, _ account: inout Account) {
+    account.refuse(shown, of: program.name, on: host.name)
   }
 
   private func convert(
@@ -75,7 +123,7 @@ extension ProgramTakeover {
     let pause: String = Catalog.standard.fact(.pauseImage, at: minor)
     if isOwn || keys.last == "sandbox_image" && value == .string(pause) {
       account.replace(tails[max(0, tails.count - 1)], of: program.name)
-    } else if keys.contains(where: { Fate.matches($0, Self.newerKeys) }) {
+    } else if keys.starts(with: ["plugins", Self.images]) {
       return account.draft.leaveOut(
         source,
         "version 2 of containerd's file, which Kubewright writes, lacks it"
@@ -134,7 +182,9 @@ extension RunningProgram {
     }
   }
 
-  /// Source: containerd, docs/cri/config.md.
+  /// A setting of images that containerd would not migrate back keeps its name.
+  ///
+  /// Source: containerd, `migrateConfig` in plugins/cri/images and plugins/cri/runtime.
   private static func ofVersion2(_ keys: [String]) -> [String] {
     guard keys.count > 2, keys[0] == "plugins", keys[1].hasPrefix("io.containerd.cri.v1.") else {
       return keys
@@ -146,6 +196,11 @@ extension RunningProgram {
       "snapshotter", "disable_snapshot_annotations", "discard_unpacked_layers",
     ]
     if rest == ["pinned_images", "sandbox"] { return cri + ["sandbox_image"] }
-    return cri + (moved.contains(rest[0]) ? ["containerd"] : []) + rest
+    if moved.contains(rest[0]) { return cri + ["containerd"] + rest }
+    let migrated: [String] = [
+      "registry", "image_decryption", "max_concurrent_downloads", "image_pull_progress_timeout",
+      "image_pull_with_sync_fs", "stats_collect_period",
+    ]
+    return keys[1] != ContainerdTakeover.images || migrated.contains(rest[0]) ? cri + rest : keys
   }
 }

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Conversion
+import Operations
+import Spec
+import TestSupport
+import Testing
+import Values
+
+/// What `adopt` must not lose without a word.
+@Suite struct TakeoverGapTests {
+  private typealias Old = ExistingClusterTests
+
+  private static let registry: [String: String] = [
+    "containerd": """
+    [plugins."io.containerd.grpc.v1.cri".registry.configs."r.example".tls]
+      ca_file = "/etc/r.pem"
+    """, "file:containerd:/etc/r.pem": "BEGIN CERTIFICATE",
+  ]
+
+  @Test(
+    arguments: [
+      ([], ["failed:services": "leader changed"], "leader changed"),
+      ([], ["stopped:kubelet": "yes"], "kubelet.service does not run"),
+      (["--encryption-provider-config=/keys"], [:], "/keys, which is missing"),
+      ([], registry.filter { $0.key == "containerd" }, "/etc/r.pem (the file is missing)"),
+    ] as [([String], [String: String], String)]
+  )
+  func anIncompleteReadingIsRefused(flags: [String], files: [String: String], text: String) {
+    let error = #expect(throws: (any Error).self) {
+      try Old.cluster(apiServer: Old.apiFlags + flags, others: files).takeover()
+    }
+    #expect(error.map { "\($0)" }?.contains(text) == true)
+  }
+
+  @Test func otherTokenKeysAndUnnamedMembersGetWarnings() throws {
+    let cluster = try Old.cluster(
+      apiServer: Old.apiFlags + ["--etcd-servers=https://10.0.0.1:2379,https://10.0.0.9:2379"],
+      others: ["sa.pub": "BEGIN PUBLIC KEY\nBEGIN PUBLIC KEY", "failed:kubelet:two": "timeout"]
+    )
+    let losses = cluster.losses(try cluster.takeover().spec).joined()
+    #expect(losses.contains("--service-account-key-file") && losses.contains("etcd on 10.0.0.9;"))
+  }
+
+  @Test func theCAOfARegistryIsCopied() throws {
+    let (spec, settings) = try Old.cluster(others: Self.registry).takeover()
+    #expect(spec.registries.map(\.caFile) == ["adopted/r.example-ca.crt"])
+    #expect(settings.files == ["adopted/r.example-ca.crt": "BEGIN CERTIFICATE"])
+    #expect(!settings.warnings.contains { $0.hasPrefix("containerd") })
+  }
+
+  @Test func aFolderThatCannotBeMadeIsNamed() throws {
+    let scratch = try Scratch()
+    defer { scratch.remove() }
+    try scratch.write("", to: "adopted")
+    let settings = try Old.cluster(others: Self.registry).takeover().settings
+    let error = #expect(throws: Failure.self) {
+      try AdoptedFiles(of: settings, in: scratch.path + "/").write()
+    }
+    #expect(error?.description.contains("cannot create the folder \(scratch.path)/adopted") == true)
+  }
+
+  @Test func containerdKeepsWhatItMigrates() throws {
+    let dump = """
+      [plugins.'io.containerd.cri.v1.images']
+        max_concurrent_downloads = 9
+        concurrent_layer_fetch_buffer = 8
+      [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc]
+        cgroup_writable = true
+      """
+    let (spec, settings) = try Old.cluster(others: ["containerd": dump]).takeover()
+    let kept: JSONValue = [
+      "max_concurrent_downloads": 9,
+      "containerd": ["runtimes": ["runc": ["cgroup_writable": true]]],
+    ]
+    #expect(
+      spec.hosts[0].runtime.containerd.config["plugins"]?["io.containerd.grpc.v1.cri"] == kept
+    )
+    #expect(settings.warnings.contains { $0.contains("concurrent_layer_fetch_buffer") })
+  }
+
+  @Test func aFlagStaysThatEqualsTheDefaultOfALaterRelease() throws {
+    let config = try Old.cluster(others: [
+      "service:kubelet": "kubelet\0--kube-api-qps=50\0--node-status-update-frequency=4s",
+      "kubelet:one": """
+      {"kubeletconfig": {"kubeAPIQPS": 50, "nodeStatusUpdateFrequency": "4s",
+        "nodeStatusReportFrequency": "5m0s"}}
+      """,
+    ]).takeover().spec.hosts[0].kubelet.config
+    #expect(config["kubeAPIQPS"] == 50)
+    #expect(config["nodeStatusReportFrequency"] == "5m0s")
+    #expect(config["evictionHard"]?["imagefs.inodesFree"] == "5%")
+  }
+}
