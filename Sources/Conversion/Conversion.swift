@@ -72,6 +72,7 @@ package struct Conversion: Sendable {
     try Task.checkCancellation()
     try tool.convert(into: &draft, choices: choices)
     draft.withdrawFormerDNS()
+    draft.warnOfCalicosDataPlane(at: root)
     let pki = SpecPath("pki")
     let hasLifetimes: Bool = draft.has(pki["leafHours"]) || draft.has(pki["authorityHours"])
     if !hasLifetimes { draft.set(pki["hostHours"], .integer(SpecExample.hostHours)) }
@@ -107,7 +108,7 @@ package struct Conversion: Sendable {
     files = draft.files
     privateFiles = draft.files.keys.filter { !draft.publicFiles.contains($0) }.sorted()
     let sorted = NoteSummary(notes, topics: draft.ledger.topics)
-    summary = sorted.important + sorted.overview(at: root.position)
+    summary = sorted.condensed + sorted.overview(at: root.position)
     let lifetime: [String] = hasLifetimes ? [] : ["pki.hostHours: \(SpecExample.hostHoursNote)"]
     let comments: [String] =
       ["Converted from \(kind.title) by `kubewright init`."] + lifetime

@@ -10,12 +10,7 @@ extension Draft {
     "the files install no pod network: add yours to spec.charts or spec.manifests, or remove "
     + "spec.network.cni to get Kubewright's (docs/pod-networks.md)"
 
-  /// Calico's chart for the minors of Kubernetes that precede the preset.
-  ///
-  /// Source: the tested versions in each release's page "System requirements" at docs.tigera.io.
-  private static let formerCalico: [(minors: ClosedRange<Int>, chart: String)] = [
-    (24...26, "v3.26.5"), (27...30, "v3.28.5"), (31...32, "v3.29.6"),
-  ]
+  private static let calicoValues: String = "calico-values.yaml"
 
   /// The path of the first entry of `charts` that is free.
   var nextChart: SpecPath {
@@ -37,10 +32,11 @@ extension Draft {
     let place: Source = sources.compactMap { $0 }.first ?? root
     let why: String =
       "Kubewright installs \(preset.title) only from Kubernetes \(main.firstMinor) on"
-    if name == "calico", let former = Self.formerCalico.first(where: { $0.minors ~= minor.minor }) {
-      add(calico: former.chart, preset, main)
+    let former: String = Catalog.standard.fact(.formerCalicoChart, at: minor)
+    if name == "calico", !former.isEmpty {
+      add(calico: former, preset, main)
       let message: String = """
-        \(why), so spec.charts has the chart \(main.chart) \(former.chart), which its makers test \
+        \(why), so spec.charts has the chart \(main.chart) \(former), which its makers test \
         with \(minor), and Kubewright does not: check its values, and upgrade it yourself
         """
       return warn(place, message)
@@ -52,6 +48,19 @@ extension Draft {
       (docs/pod-networks.md)
       """
     warn(place, message)
+  }
+
+  /// The values that `set(podNetwork:)` writes need a kube-proxy with iptables or IPVS.
+  mutating func warnOfCalicosDataPlane(at root: Source) {
+    guard publicFiles.contains(where: { $0.hasSuffix(Self.calicoValues) }),
+      let mode = value(at: Self.network["proxy"]["mode"])?.string,
+      ["nftables", "none"].contains(mode)
+    else { return }
+    let message: String = """
+      Calico's default data plane does not fit network.proxy.mode \(mode): choose iptables, or \
+      configure another data plane in \(Self.calicoValues)
+      """
+    warn(root, message)
   }
 
   /// Adds the chart with the preset's network: VXLAN between the nodes' addresses.
@@ -67,7 +76,7 @@ extension Draft {
       ]
       pools.append("      - \(pool.flow)")
     }
-    let values: JSONValue = file("calico-values.yaml", (lines + pools).map { $0 + "\n" }.joined())
+    let values: JSONValue = file(Self.calicoValues, (lines + pools).map { $0 + "\n" }.joined())
     if let name = values.string { publicFiles.insert(name) }
     let chart: JSONValue = [
       "name": .string(release.name), "namespace": .string(preset.namespace),

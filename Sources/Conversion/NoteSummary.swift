@@ -5,7 +5,7 @@ import Values
 /// The notes of a conversion in the order of their weight, with one for all keys of one message.
 struct NoteSummary {
   /// What the files say and the spec lacks, then the other warnings, then the notes.
-  let important: [Diagnostic]
+  private let important: [Diagnostic]
   /// What holds for most files of the tool, and needs a decision only in few clusters.
   private let routine: [Diagnostic]
   private let topics: [String]
@@ -25,6 +25,19 @@ struct NoteSummary {
     important = (0...2).flatMap { wanted in others.filter { rank($0) == wanted } }
     routine = Self.grouped(notes.filter { topic($0) != nil })
     self.topics = notes.compactMap(topic).distinct
+  }
+
+  /// The important notes for a terminal, with one line for a note that many files have.
+  var condensed: [Diagnostic] {
+    var same: [String: [Diagnostic]] = Dictionary(grouping: important, by: \.explanation)
+    return important.compactMap { note -> Diagnostic? in
+      guard let count = same[note.explanation]?.count else { return nil }
+      guard count > Self.mostRepeats else { return note }
+      same[note.explanation] = nil
+      var first: Diagnostic = note
+      first.message += " (also in \(count - 1) more files)"
+      return first
+    }
   }
 
   /// Returns the one note for all that is routine.

@@ -90,6 +90,8 @@ package enum FactKey: String, Sendable, CaseIterable {
   case metalLBChart
   case traefikChart
   case gatewayAPIChart
+  /// The chart that `init --from` writes where `calicoChart` is empty; empty if none is known.
+  case formerCalicoChart
 }
 
 /// A value that holds from one minor of Kubernetes 1 until the next step.
