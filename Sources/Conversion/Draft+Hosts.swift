@@ -50,17 +50,16 @@ extension Draft {
 
   /// Returns for each host the login with one of its addresses, or else the next free one.
   static func pair(_ logins: [SSHSpec], with addresses: [[String]]) -> [SSHSpec?] {
-    var free = logins
-    var paired = addresses.map { own -> SSHSpec? in
-      guard let found = free.firstIndex(where: { own.contains($0.address.lowercased()) }) else {
-        return nil
-      }
-      return free.remove(at: found)
+    let numbers: [String: [Int]] = Dictionary(grouping: logins.indices) {
+      logins[$0].address.lowercased()
     }
-    for index in paired.indices where paired[index] == nil && !free.isEmpty {
-      paired[index] = free.removeFirst()
+    var free: Set<Int> = Set(logins.indices)
+    let named: [Int?] = addresses.map { own in
+      let candidates: [Int] = own.flatMap { numbers[$0] ?? [] }
+      return candidates.filter { free.contains($0) }.min().flatMap { free.remove($0) }
     }
-    return paired
+    var rest: ArraySlice<Int> = free.sorted()[...]
+    return named.map { number in (number ?? rest.popFirst()).map { logins[$0] } }
   }
 }
 

@@ -44,7 +44,7 @@ struct Rancher: Tool {
       && node.entries.contains { $0.value.entries.isEmpty && RancherKeys.isKnown($0.key) }
   }
 
-  func convert(into draft: inout Draft, choices: Conversion.Choices) {
+  func convert(into draft: inout Draft, choices: Conversion.Choices) throws {
     let filled = documents.filter { !$0.members.isEmpty }
     let lists = filled.filter { RancherRegistries.recognizes($0.node) }
     let nodes = RancherNode.all(
@@ -53,7 +53,10 @@ struct Rancher: Tool {
     )
     guard let root = nodes.first(where: \.isServer)?.root ?? filled.first else { return }
     for document in filled { draft.emptyIsUnset(in: document) }
-    for node in nodes { RancherKeys.explain(node, &draft) }
+    for node in nodes {
+      try Task.checkCancellation()
+      RancherKeys.explain(node, &draft)
+    }
     let tool = choices.tool ?? guess(nodes, root, &draft)
     if !nodes.contains(where: \.isServer) {
       draft.warn(root, "no file is a server's, so the spec has the defaults of \(tool.title)")
@@ -66,7 +69,7 @@ struct Rancher: Tool {
     )
     let cluster = RancherCluster(tool: tool, nodes: nodes, root: root)
     cluster.convert(into: &draft)
-    RancherHosts(cluster: cluster, logins: choices.logins).convert(into: &draft)
+    try RancherHosts(cluster: cluster, logins: choices.logins).convert(into: &draft)
     for list in lists { RancherRegistries.convert(list, into: &draft) }
   }
 

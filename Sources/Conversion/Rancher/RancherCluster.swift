@@ -9,8 +9,26 @@ struct RancherCluster {
   let nodes: [RancherNode]
   /// The place for notes about defaults.
   let root: Source
+  let servers: [RancherNode]
+  /// For a key, a flag and its value: the index of the first node without them, if that is not 0.
+  private var firstWithout: [[String]: Int] = [:]
 
-  var servers: [RancherNode] { nodes.filter(\.isServer) }
+  init(tool: RancherTool, nodes: [RancherNode], root: Source) {
+    self.tool = tool
+    self.nodes = nodes
+    self.root = root
+    servers = nodes.filter(\.isServer)
+    // Reading a flag enters it in the ledger, which is the task of the code that converts it.
+    var scratch = Draft()
+    for (index, node) in nodes.enumerated() {
+      for key in ["kubelet-arg", "kube-proxy-arg"] {
+        for flag in node.flags(key, &scratch) {
+          let setting: [String] = [key, flag.name, flag.value]
+          if firstWithout[setting, default: 0] == index { firstWithout[setting] = index + 1 }
+        }
+      }
+    }
+  }
 
   /// The values of a key on all servers.
   subscript(_ key: String) -> [Source] { servers.flatMap { $0[key] } }
@@ -34,9 +52,7 @@ struct RancherCluster {
 
   /// Whether a node's flag may become a setting of all nodes; if not, it is left out.
   func isShared(_ flag: Flag, in key: String, _ draft: inout Draft) -> Bool {
-    for node in nodes {
-      let flags = node.flags(key, &draft)
-      if flags.contains(where: { $0.name == flag.name && $0.value == flag.value }) { continue }
+    if let node = nodes.dropFirst(firstWithout[[key, flag.name, flag.value]] ?? 0).first {
       draft.leaveOut(flag.source, "\(Draft.oneValue), and \(node.file) differs")
       return false
     }

@@ -33,13 +33,15 @@ struct RancherHosts {
     self.hosts = hosts
   }
 
-  func convert(into draft: inout Draft) {
+  func convert(into draft: inout Draft) throws {
     draft.keepSwap()
     var taken = Set(cluster.nodes.flatMap(\.addresses))
+    var number: Int = 0
     for (index, host) in hosts.enumerated() {
+      try Task.checkCancellation()
       let path = Draft.hosts[index]
       let source = host.node?["node-name"].last
-      var number = index + 1
+      number = max(number, index + 1)
       while taken.contains("node-\(number)") { number += 1 }
       let name = source?.text?.lowercased() ?? "node-\(number)"
       taken.insert(name)
@@ -103,7 +105,7 @@ struct RancherHosts {
     -> SpecPath?
   {
     let keys = Self.settings.filter { !node[$0].isEmpty }
-    guard !keys.isEmpty, hosts.contains(where: { $0.node == nil }) else { return nil }
+    guard !keys.isEmpty, hosts.count > cluster.nodes.count else { return nil }
     draft.set(SpecPath("groups", name), [:], .kept)
     draft.set(host["group"], .string(name), .kept)
     draft.warn(

@@ -7,6 +7,7 @@ import YAML
 struct RancherNode {
   let file: String
   let root: Source
+  private(set) var isServer: Bool = false
   private var values: [String: [Source]] = [:]
 
   /// A later file replaces the value of `key`, and appends that of `key+`.
@@ -14,9 +15,9 @@ struct RancherNode {
   /// Source: k3s pkg/configfilearg/parser.go, readConfigFile.
   static func all(in documents: [Source], _ draft: inout Draft) -> [Self] {
     var nodes: [Self] = []
-    let files: [String: [Source]] = Dictionary(grouping: documents, by: mainFile)
-    for file in documents.map(mainFile).distinct {
-      let parts = (files[file] ?? []).sorted { $0.position < $1.position }
+    var files: [String: [Source]] = Dictionary(grouping: documents, by: mainFile)
+    for file in documents.map(mainFile) {
+      let parts = (files.removeValue(forKey: file) ?? []).sorted { $0.position < $1.position }
       guard let root = parts.first else { continue }
       var node = Self(file: file, root: root)
       for (written, value) in parts.flatMap(\.members) {
@@ -28,6 +29,7 @@ struct RancherNode {
         }
         node.values[key, default: []].append(value)
       }
+      node.isServer = node.looksLikeServer
       nodes.append(node)
     }
     return nodes
@@ -56,15 +58,15 @@ struct RancherNode {
   func on(_ key: String) -> Source? { self[key].last { $0.isTrue || $0.text == "true" } }
 
   /// The command line decides the role, so the file only suggests it.
-  var isServer: Bool {
+  private var looksLikeServer: Bool {
     let joins = !self["server"].isEmpty
     let hasServerKeys = keys.contains(where: RancherKeys.isOfServers)
     if hasServerKeys, !joins { return true }
     let usual: [Substring] = ["etc", "rancher", "k3s", "rke2"]
     let parts: [Substring] = file.lowercased().split(separator: "/").filter { !usual.contains($0) }
     for part in parts.suffix(2).reversed() {
-      if part.contains(/agent|worker/) { return false }
-      if part.contains(/server|master|control/) { return true }
+      if ["agent", "worker"].contains(where: { part.contains($0) }) { return false }
+      if ["server", "master", "control"].contains(where: { part.contains($0) }) { return true }
     }
     return hasServerKeys || !joins
   }
