@@ -130,6 +130,23 @@ struct KubesprayTests {
     try Conversion([input]).expect(["hosts/2/roles": ["etcd", "worker"], "hosts/2/taints": .null])
   }
 
+  @Test func aRouteReflectorKeepsItsTaint() throws {
+    var input = Self.listing("")
+    input.text.replace("children: [", with: "children: [calico_rr, ")
+    input.text += "\ncalico_rr: {hosts: [b, c]}"
+    try Conversion([input]).expect([
+      "hosts/1/taints": .null, "hosts/2/taints": ["node-role.kubernetes.io/calico-rr:NoSchedule"],
+    ])
+  }
+
+  @Test(arguments: ["ipvs", "nftables"], ["1.32.3", "1.34.3"])
+  func warnsIfCalicosChartDoesNotFitTheProxy(mode: String, release: String) throws {
+    var input = Self.listing("kube_proxy_mode: \(mode)")
+    input.text.replace("1.34.3", with: release)
+    let warns: Bool = try Conversion([input]).text.contains("default data plane")
+    #expect(warns == (mode == "nftables" && release == "1.32.3"))
+  }
+
   @Test func warnsOfAListingWithoutTheClustersGroup() throws {
     var input = Self.listing("")
     input.text.replace("k8s_cluster", with: "other")

@@ -70,6 +70,32 @@ struct NoteTests {
     #expect(conversion.summary.first?.message.hasSuffix("and 113 more of these keys)") == true)
   }
 
+  @Test func aNewNameAvoidsAnEarlierHostname() throws {
+    let hosts = [
+      Self.single, "{role: worker, hostname: worker-2, ssh: {address: 192.0.2.2}}",
+      "{role: worker, ssh: {address: 192.0.2.3}}",
+    ]
+    try Conversion(Self.k0sctl(hosts: hosts), file: "c").expect(["hosts/2/name": "worker-3"])
+  }
+
+  @Test(arguments: 0...3)
+  func aFlagIsSharedOnlyIfEveryNodeHasIt(odd: Int) throws {
+    let files = (0..<3).map { (index: Int) -> InputFile in
+      let flags: String = index == odd ? "" : "proxy-mode=ipvs, proxy-mode=ipvs"
+      return InputFile(path: "n\(index)", text: "cluster-init: true\nkube-proxy-arg: [\(flags)]")
+    }
+    let conversion = try Conversion(files)
+    try conversion.expect(["network/proxy/mode": odd == 3 ? "ipvs" : .null])
+    #expect(conversion.text.contains("and n\(odd) differs") == (odd < 3))
+  }
+
+  @Test func theTerminalShowsALossOfManyFilesOnce() throws {
+    let conversion = try Conversion((1...7).map { InputFile(path: "n\($0)", text: "data-dir: /a") })
+    let lines: [Diagnostic] = conversion.summary.filter { $0.keyPath == "data-dir" }
+    #expect(lines.map { $0.message.hasSuffix("(also in 6 more files)") } == [true])
+    #expect(conversion.text.contains("n7:1:1: warning: data-dir"))
+  }
+
   @Test func aCancelledConversionEnds() async {
     let task = Task {
       withUnsafeCurrentTask { $0?.cancel() }

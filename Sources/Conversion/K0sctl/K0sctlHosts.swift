@@ -66,7 +66,9 @@ struct K0sctlHosts {
       if !names.contains(name) { return name }
     }
     let kind = role == "worker" ? "worker" : "controller"
-    return "\(kind)-\(countsOfKinds[kind[...], default: 0] + 1)"
+    var number: Int = countsOfKinds[kind[...], default: 0] + 1
+    while names.contains("\(kind)-\(number)") { number += 1 }
+    return "\(kind)-\(number)"
   }
 
   private func local(_ path: String) -> JSONValue {

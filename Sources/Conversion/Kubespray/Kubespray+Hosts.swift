@@ -30,7 +30,7 @@ extension Kubespray {
 
   /// Returns the roles of a host's groups, which have had two names.
   ///
-  /// kubespray joins every host of `k8s_cluster`, and taints only the control planes.
+  /// kubespray joins every host of `k8s_cluster`.
   static func roles(of host: AnsibleInventory.Host) -> [Role] {
     let groups: [(role: Role, names: [String])] = [
       (.etcd, ["etcd"]), (.controlPlane, ["kube_control_plane", "kube-master"]),
@@ -136,6 +136,11 @@ extension Kubespray {
     }
     if roles.contains(.worker), host.groups.isDisjoint(with: Self.nodeGroups) {
       draft.remark(place(of: host), "is a worker, because kubespray joins all hosts of k8s_cluster")
+      // Source: kubespray, roles/kubernetes/kubeadm/templates/kubeadm-client.conf.j2.
+      if !host.groups.isDisjoint(with: ["calico_rr", "calico-rr"]) {
+        draft.add(path["taints"], "node-role.kubernetes.io/calico-rr:NoSchedule")
+        draft.warn(place(of: host), "is a tainted node, but no longer a route reflector of Calico")
+      }
     }
     // With `etcd_deployment_type: kubeadm`, the group may be empty.
     if roles.contains(.controlPlane), !hasEtcd {
