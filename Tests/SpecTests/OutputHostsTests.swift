@@ -40,6 +40,7 @@ struct OutputHostsTests {
     (#"["192.0.2.1"]"#, "ip-192-0-2-1 192.0.2.1:0 3"),
     (#"[["u@192.0.2.1:2222"]]"#, "ip-192-0-2-1-2222 192.0.2.1:2222 3"),
     (#"["2001:db8::"]"#, "ip-2001-db8--0 2001:db8:::0 3"),
+    (#"{"name": "c1", "address": "192.0.2.1", "user": "u"}"#, "c1 192.0.2.1:0 3"),
     (#"{"c1": "192.0.2.1"}"#, "c1 192.0.2.1:0 3"),
     (#"{"c1": {"ssh": {"address": "a", "port": "22"}}}"#, "c1 a:22 3"),
     (#"{"c1": {"address": "a", "port": "22"}}"#, "c1 a:22 3"),
@@ -78,7 +79,48 @@ struct OutputHostsTests {
     (["control": #"["192.0.2.1"]"#, "workers": #"[""]"#], "", "is neither an address"),
     (["hosts": #"{"balancers": ["192.0.2.1"]}"#], "", "'balancers' is not in spec.groups"),
     (["kubeone_hosts": #"{"control_plane": {"private_address": [""]}}"#], "", "has no address"),
+    (["control": #"["192.0.2.1"]"#], "", "no output for the group 'workers'"),
+    (["control": #"["192.0.2.1"]"#, "workers": #""swordfish""#], "", "workers: is a single value"),
   ]
+
+  @Test(arguments: [
+    "null", #"["192.0.2.2"]"#, #"{"p": null}"#, #"{"p": {"private_address": "192.0.2.2"}}"#,
+    #"{"p": {"private_address": ["192.0.2.2", "192.0.2.3"], "hostnames": ["b"]}}"#,
+  ])
+  func aDamagedPoolRemovesNoHost(workers: String) {
+    var outputs = [
+      "kubeone_hosts":
+        #"{"control_plane": {"private_address": ["192.0.2.1"], "bastion": "2001:db8::1"}}"#,
+      "kubeone_static_workers": #"{"p": {"private_address": []}}"#,
+    ]
+    #expect(Self.read(outputs).spec?.hosts.first?.ssh?.jump == "[2001:db8::1]")
+    outputs["kubeone_static_workers"] = workers
+    #expect(Self.read(outputs).spec == nil)
+  }
+
+  @Test(arguments: [
+    #"{"error": "unauthorized"}"#, #""forbidden""#,
+    #"{"control": ["192.0.2.1"], "workers": [], "w": "192.0.2.2"}"#,
+  ])
+  func refusesAFileThatWouldLoseHosts(file: String) {
+    #expect(Self.read(file: file).spec == nil)
+  }
+
+  @Test(arguments: ["[]", #"["192.0.2.2"]"#])
+  func aNameDoesNotDependOnOtherHosts(workers: String) {
+    let result = Self.read(file: #"{"control": "192.0.2.1", "workers": \#(workers)}"#)
+    #expect(result.spec?.hosts.first?.name == "ip-192-0-2-1")
+  }
+
+  @Test(arguments: [
+    ("dns", "", true), ("dns", "output: dns", false), ("control", "output: control", false),
+    ("hosts", "", false),
+  ])
+  func warnsOfAGuessedOutput(name: String, keys: String, warns: Bool) {
+    let result = Self.read([name: #"["192.0.2.1"]"#], keys: keys)
+    #expect(result.spec != nil)
+    #expect(result.diagnostics.contains { $0.message.contains("come from the output") } == warns)
+  }
 
   @Test(arguments: refusals)
   func guessesNothing(outputs: [String: String], keys: String, expected: String) {

@@ -25,12 +25,13 @@ struct KubeOneHosts {
   }
 
   func of(_ output: YAMLEntry, _ reading: inout Reading) -> [YAMLNode] {
+    guard case .mapping = output.value.content else {
+      reading.error(SpecPath(output.key), at: output.value.position, "must be a map of pools")
+      return []
+    }
     var hosts: [YAMLNode] = []
     for pool in output.value.entries {
       let path = SpecPath(output.key, pool.key)
-      let count: Int =
-        ["public_address", "private_address", "hostnames"]
-        .compactMap { pool.value[$0]?.items.count }.max() ?? 0
       let isServer: Bool = output.key == "kubeone_hosts"
       // Other pools of kubeone_hosts, such as a gateway, are no nodes.
       guard !isServer || pool.key == "control_plane" else {
@@ -43,6 +44,13 @@ struct KubeOneHosts {
           "\(path[key]) is not used: set it in the spec or ssh_config"
         )
       }
+      guard let count = Self.count(of: pool.value) else {
+        let message: String =
+          "needs a list in private_address or public_address; these and hostnames must be empty "
+          + "or have one item for each host: apply first"
+        reading.error(path, at: pool.keyPosition, message)
+        continue
+      }
       for index in 0..<count {
         guard let host = host(index, of: pool, isServer: isServer) else {
           let message: String = "has no address for its host \(index + 1): apply first"
@@ -53,6 +61,19 @@ struct KubeOneHosts {
       }
     }
     return hosts
+  }
+
+  /// Returns the number of a pool's hosts; nil if its lists would lose hosts or mix them up.
+  private static func count(of pool: YAMLNode) -> Int? {
+    var counts: Set<Int> = []
+    for key in ["public_address", "private_address", "hostnames"] {
+      if case .sequence(let items)? = pool[key]?.content {
+        counts.insert(items.count)
+      } else if given(pool[key]) != nil {
+        return nil
+      }
+    }
+    return counts.subtracting([0]).count > 1 ? nil : counts.max()
   }
 
   /// The examples have empty texts and nulls for what is not set.
@@ -68,7 +89,9 @@ struct KubeOneHosts {
     let jump: YAMLNode? = shared("bastion").map { bastion in
       let user: String? = (shared("bastion_user") ?? shared("ssh_user"))?.text
       let port: String? = shared("bastion_port")?.text
-      let parts: [String?] = [user.map { "\($0)@" }, bastion.text, port.map { ":\($0)" }]
+      let text: String = bastion.text ?? ""
+      let place: String = IPAddress(text) != nil && text.contains(":") ? "[\(text)]" : text
+      let parts: [String?] = [user.map { "\($0)@" }, place, port.map { ":\($0)" }]
       return bastion.holding(parts.compactMap { $0 }.joined())
     }
     let name: String =

@@ -21,20 +21,25 @@ struct OutputHosts {
       YAMLEntry(entry.key, Self.decoded(entry.value["value"] ?? entry.value))
     }
     // `terraform output -json NAME` prints only the value.
-    let hasOutputs: Bool = root.entries.contains {
-      $0.key == "hosts" || $0.value["value"] != nil || !$0.value.items.isEmpty
+    let hasOutputs: Bool = root.entries.contains { entry -> Bool in
+      if case .sequence = entry.value.content { return true }
+      return entry.key == "hosts" || entry.value["value"] != nil
     }
     var found: [YAMLNode] = []
     if hasOutputs || !named.isEmpty {
-      for output in choose(among: outputs, at: root.position, &reading) {
+      let chosen: [YAMLEntry] = choose(among: outputs, of: root, &reading)
+      for output in chosen {
         if KubeOneHosts.outputs.contains(output.key) {
           found += KubeOneHosts(spec: spec).of(output, &reading)
         } else {
           found += hosts(in: output.value, group: isGroup(output.key) ? output.key : nil, &reading)
         }
       }
+      if named.isEmpty { checkChoice(of: chosen, with: found, at: root.position, &reading) }
       KubeOneHosts.warnOfMachines(in: outputs, &reading)
-    } else {
+    } else if Self.looksLikeHosts(root) || !root.entries.contains(where: { Self.isWord($0.value) })
+    {
+      // The condition keeps out the answer of a failed request: {"error": "unauthorized"}.
       found = hosts(in: root, group: nil, &reading)
     }
     if found.isEmpty, !reading.hasErrors {
@@ -53,7 +58,7 @@ struct OutputHosts {
   // MARK: The outputs
 
   /// Returns the outputs with the hosts; none after an error.
-  private func choose(among all: [YAMLEntry], at start: SourcePosition, _ reading: inout Reading)
+  private func choose(among all: [YAMLEntry], of root: YAMLNode, _ reading: inout Reading)
     -> [YAMLEntry]
   {
     let names: [String] = all.map(\.key)
@@ -71,7 +76,11 @@ struct OutputHosts {
       if !chosen.isEmpty || !named.isEmpty { return chosen }
     }
     // A group's output counts even if it is damaged, or its hosts would leave the cluster.
-    let fitting: [YAMLEntry] = all.filter { isGroup($0.key) || Self.looksLikeHosts($0.value) }
+    var fitting: [YAMLEntry] = all.filter { isGroup($0.key) || Self.looksLikeHosts($0.value) }
+    if !fitting.isEmpty {
+      // In a map without Terraform's `value`, an address beside a list can be a host too.
+      fitting += root.entries.filter { !isGroup($0.key) && Self.isIPAddress($0.value.text ?? "") }
+    }
     if fitting.count == 1 || !fitting.isEmpty && fitting.allSatisfy({ isGroup($0.key) }) {
       return fitting
     }
@@ -81,8 +90,37 @@ struct OutputHosts {
         + Self.example
       : "the outputs \(Self.list(fitting.map(\.key))) may all be hosts: name the cluster's in "
         + "spec.hostsFrom.output"
-    reading.error(SpecPath(), at: start, message)
+    reading.error(SpecPath(), at: root.position, message)
     return []
+  }
+
+  /// Reports a choice that a missing output may have caused, because its hosts would leave.
+  private func checkChoice(
+    of chosen: [YAMLEntry],
+    with found: [YAMLNode],
+    at start: SourcePosition,
+    _ reading: inout Reading
+  ) {
+    guard !reading.hasErrors, let first = chosen.first?.key, first != "hosts",
+      !KubeOneHosts.outputs.contains(first)
+    else { return }
+    guard isGroup(first) else {
+      let message: String = """
+        the hosts come from the output \(Excerpt.quoted(first)), because no other looks like \
+        hosts: if that is right, name it in spec.hostsFrom.output
+        """
+      reading.warning(HostsFrom.path, message)
+      return
+    }
+    let hosts: [YAMLNode] = found + (spec["hosts"]?.items ?? [])
+    let known: Set<String> = Set(hosts.compactMap { $0["group"]?.text }).union(chosen.map(\.key))
+    for group in spec["groups"]?.entries ?? [] where !known.contains(group.key) {
+      let message: String = """
+        the file has no output for the group \(Excerpt.quoted(group.key)): with Terraform, apply \
+        first; if the group has no hosts, list the other outputs in spec.hostsFrom.output
+        """
+      reading.error(SpecPath(), at: start, message)
+    }
   }
 
   private static func list(_ names: [String]) -> String {
@@ -94,10 +132,19 @@ struct OutputHosts {
   private static func looksLikeHosts(_ value: YAMLNode) -> Bool {
     let members: [YAMLNode] = value.items + value.entries.map(\.value)
     return members.contains { member -> Bool in
-      if let text = member.text { return IPAddress(SSHSpec(argument: text)?.address ?? "") != nil }
+      if let text = member.text { return isIPAddress(text) }
       if !member.items.isEmpty { return looksLikeHosts(member) }
       return ["ssh", "address", "nodeIP", "group", "roles"].contains { member[$0] != nil }
     }
+  }
+
+  private static func isIPAddress(_ login: String) -> Bool {
+    IPAddress(SSHSpec(argument: login)?.address ?? "") != nil
+  }
+
+  /// Whether it is a single value with no sign of an address.
+  private static func isWord(_ node: YAMLNode) -> Bool {
+    node.text?.contains(where: { ".:@".contains($0) }) == false
   }
 
   /// Returns the value in a text of `jsonencode`, or else the node itself.
@@ -112,7 +159,16 @@ struct OutputHosts {
 
   /// Returns the hosts of a list, of a map by their names, or of a map of lists by their groups.
   private func hosts(in value: YAMLNode, group: String?, _ reading: inout Reading) -> [YAMLNode] {
-    if value.text != nil { return host(value, name: nil, group: group, &reading) }
+    // Such as a count, or a bucket's name in an output that has the name of a group.
+    if Self.isWord(value) {
+      let message: String = "is a single value, and no list or map of hosts: \(Self.example)"
+      reading.error(group.map { SpecPath($0) } ?? SpecPath(), at: value.position, message)
+      return []
+    }
+    // The keys of one host are not the names of several.
+    if value.text != nil || ["name", "ssh", "address"].contains(where: { value[$0]?.text != nil }) {
+      return host(value, name: nil, group: group, &reading)
+    }
     var found: [YAMLNode] = []
     for item in value.items {
       if case .sequence = item.content {

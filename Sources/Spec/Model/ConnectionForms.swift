@@ -149,12 +149,15 @@ enum SSHSyntax {
     return text.utf8.allSatisfy { $0.isLetter || $0.isDigit || "_.@\\-".utf8.contains($0) }
   }
 
-  /// `[user@]host[:port]`.
+  /// `[user@]host[:port]`, with an IPv6 address in brackets.
   static func isJump(_ text: String) -> Bool {
     var rest = text[...]
     if let at = rest.lastIndex(of: "@") {
       guard isUser(String(rest[..<at])) else { return false }
       rest = rest[rest.index(after: at)...]
+    }
+    if rest.hasPrefix("[") {
+      return SSHSpec(argument: String(rest)).flatMap { IPAddress($0.address) } != nil
     }
     if let colon = rest.firstIndex(of: ":") {
       guard Ports.number(rest[rest.index(after: colon)...]) != nil else { return false }
