@@ -47,7 +47,8 @@ name = pod["metadata"]["name"]
 def add_node(number: int) -> None:
     copy = json.loads(json.dumps(node).replace("node-2", f"n-{number:04}"))
     copy["metadata"]["resourceVersion"], copy["spec"] = "", {}
-    copy["status"]["addresses"] = [{"type": "InternalIP", "address": f"198.18.{number // 250}.{number % 250 + 1}"}]
+    # A free address of the lab's network, so that no request for this node leaves the lab.
+    copy["status"]["addresses"] = [{"type": "InternalIP", "address": f"{address.rpartition('.')[0]}.{100 + number}"}]
     ask(api, "/api/v1/nodes", copy)
 
 
