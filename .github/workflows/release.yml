@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# Makes the packages of a release when somebody pushes its tag, attests them, and adds them to a draft of it.
+# Makes the packages of a release when somebody pushes its tag, and runs the core scenarios with their program.
+# Then it attests them, and adds them to a draft of the release.
 # When somebody publishes the draft, its Homebrew formula goes to Formula/, which makes this repository a tap.
 name: Release
 on:
@@ -39,8 +40,29 @@ jobs:
           name: packages-${{ matrix.runner }}
           path: packages
 
-  release:
+  # The scenarios' hosts are amd64 and i386, so the program for arm64 gets only the test of its packages.
+  scenarios:
     needs: packages
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/swift
+      - uses: mamba-org/setup-micromamba@v2
+      - run: sudo env "PATH=$PATH" scripts/test --prepare
+      - uses: actions/download-artifact@v5
+        with:
+          name: packages-ubuntu-24.04
+          path: packages
+      - name: Run the core scenarios with the packaged program
+        run: |
+          name=kubewright-${GITHUB_REF_NAME#v}-linux-amd64
+          tar -xzf "packages/$name.tar.gz" -C packages
+          program=$PWD/packages/$name/bin/kubewright
+          sudo env "PATH=$PATH" "KUBEWRIGHT_PROGRAM=$program" "KUBEWRIGHT_STATIC=$program" scripts/end-to-end --core
+
+  release:
+    needs: [packages, scenarios]
     permissions:
       contents: write
       id-token: write
