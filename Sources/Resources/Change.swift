@@ -36,6 +36,8 @@ package struct Change: Sendable, Equatable, Encodable {
   package var staleState: StaleState?
   /// Whether a kubelet restarts with a lower limit of pods than it runs with.
   package var lowersPodLimit: Bool = false
+  /// Whether the host's manifest lacks the resource, so that somebody else has made what is there.
+  package var isForeign: Bool = false
 
   /// A unified diff of the contents, if they are text without secrets.
   package var diff: String? { contents?.diff }

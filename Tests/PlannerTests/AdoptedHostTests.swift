@@ -41,6 +41,13 @@ import Values
     #expect(host.changes.flatMap(\.disruptions) == (drains ? [.podLimit] : []))
   }
 
+  @Test func ourOwnFileTellsTheLimitWithoutTheAPI() {
+    let found = Self.survey().hosts[0]
+    let manifest = found.desired.map { ManifestEntry(id: $0.resource.id) }
+    let host = HostState("a", found.desired, found.observed, manifest)
+    #expect(host.changes.flatMap(\.disruptions) == [.podLimit])
+  }
+
   @Test func editsThatCutPodsOffAreRefused() {
     #expect(EstablishedChecks.hostFaults(Self.survey()).isEmpty)
     var survey = Self.survey([.unit(Unit(name: "flanneld.service", reason: ""))])

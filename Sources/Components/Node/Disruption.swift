@@ -50,8 +50,9 @@ extension Change {
     case (UnpackedArchive.kind, .update), (UnpackedArchive.kind, .remove): [.sandbox]
     case (Unit.kind, .remove) where id.name == "\(Kubelet.name).service": [.lostRole]
     case (File.kind, .update) where id.name.hasSuffix("/kubelet/config.yaml"):
+      // Flags may win over an adopted kubelet's file, so only `lowersPodLimit` can tell.
       Disruption.kubeletFields.filter { contents?.changes($0.name, default: $0.default) == true }
-        .map(\.effect)
+        .map(\.effect).filter { $0 != .podLimit || !isForeign }
     default: []
     }
   }
@@ -70,8 +71,6 @@ extension ContentChange {
       let value = line?.dropFirst(start.count).filter { $0 != 0x22 }
       return value.map { String(decoding: $0, as: UTF8.self) } ?? standard
     }
-    // Flags win over kubeadm's file, so only `lowersPodLimit` can tell.
-    if standard != nil, old?.firstRange(of: "apiVersion: kubelet".utf8) != nil { return false }
     return old.flatMap(value).map { $0 != value(in: new) } ?? false
   }
 }

@@ -73,11 +73,15 @@ extension HostState {
     let wanted = files.desired.map {
       StagedResource($0.stage, $0.resource.keeping(observed[$0.resource.id]))
     }
-    let changes = HostScript.changes(
+    var changes = HostScript.changes(
       desired: wanted.map(\.resource),
       observed: observed,
       manifest: manifest
     )
+    let listed: Set<ResourceID> = Set(manifest.map(\.id))
+    for index in changes.indices where changes[index].action == .update {
+      changes[index].isForeign = !listed.contains(changes[index].id)
+    }
     self.init(host: host, desired: wanted, observed: observed, changes: changes)
     removals = files.removals
     markStaleKubeletState()
