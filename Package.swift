@@ -69,7 +69,7 @@ let package = Package(
     .target(name: "Facts", dependencies: ["Values"], plugins: ["Embed"]),
     // Why a host does not become a node of an EKS cluster: asked on the host, told with the remedy.
     .target(
-      name: "EKSJoin",
+      name: "EKSDiagnosis",
       dependencies: ["Values"],
       plugins: ["Embed"]
     ),
@@ -99,7 +99,7 @@ let package = Package(
     ),
     // What is wrong with a cluster: rules that turn evidence into findings.
     .target(
-      name: "Health",
+      name: "Findings",
       dependencies: ["Values", "Spec", "Facts", "PKI", "Components"],
       plugins: ["Embed"]
     ),
@@ -126,7 +126,7 @@ let package = Package(
     ),
     // A file that is encrypted with a passphrase, and a snapshot of etcd.
     .target(
-      name: "Backup",
+      name: "BackupFiles",
       dependencies: ["Values", "Platform", crypto, cryptoExtras, system]
     ),
     // Helm charts: fetched, rendered by Helm, and turned into objects and hooks.
@@ -134,7 +134,7 @@ let package = Package(
       name: "Charts",
       dependencies: [
         "Values", "Platform", "Catalog", "YAML", "Manifests", "Spec", "Artifacts", "ClusterAPI",
-        "Backup",
+        "BackupFiles",
       ]
     ),
     // AWS as far as a node needs it: instance metadata, credentials, signatures, EKS, EC2, STS.
@@ -151,8 +151,8 @@ let package = Package(
       name: "Engine",
       dependencies: [
         "Values", "Manifests", "Spec", "Facts", "PKI", "Resources", "Components", "Addons",
-        "Planner", "Artifacts", "Transport", "TLS", "ClusterAPI", "AWS", "Catalog", "EKSJoin",
-        "Platform", "Charts", "Health",
+        "Planner", "Artifacts", "Transport", "TLS", "ClusterAPI", "AWS", "Catalog", "EKSDiagnosis",
+        "Platform", "Charts", "Findings",
       ],
       plugins: ["Embed"]
     ),
@@ -169,23 +169,24 @@ let package = Package(
       name: "Operations",
       dependencies: [
         "Values", "Catalog", "Manifests", "Spec", "PKI", "Facts", "Resources", "Components",
-        "Planner", "Artifacts", "Transport", "ClusterAPI", "Engine", "Platform", "Verify", "Backup",
-        "YAML", "Addons", "Charts", "Conversion", "Health", system,
+        "Planner", "Artifacts", "Transport", "ClusterAPI", "Engine", "Platform", "Verify",
+        "BackupFiles",
+        "YAML", "Addons", "Charts", "Conversion", "Findings", system,
       ]
     ),
     // Logs of hosts, and a bundle of all that helps to find a fault, without secrets.
     .target(
-      name: "Diagnosis",
+      name: "SupportBundle",
       dependencies: [
         "Values", "Platform", "YAML", "Spec", "Facts", "Planner", "Transport", "ClusterAPI",
-        "Engine", "Verify", "Operations", "Health",
+        "Engine", "Verify", "Operations", "Findings",
       ],
       plugins: ["Embed"]
     ),
     // The state of a cluster as a web page, and as metrics.
     .target(
       name: "Report",
-      dependencies: ["Values", "Catalog", "ClusterAPI", "Operations", "Health"],
+      dependencies: ["Values", "Catalog", "ClusterAPI", "Operations", "Findings"],
       plugins: ["Embed"]
     ),
     // Machines to try it all on, from a topology file, on one computer.
@@ -207,7 +208,7 @@ let package = Package(
       dependencies: [
         "Values", "Spec", "Catalog", "Facts", "PKI", "Components", "Planner", "Artifacts",
         "ClusterAPI", "AWS", "Transport", "Engine", "Verify", "Operations", "Lab", "Report",
-        "Revision", "Platform", "Conversion", "Diagnosis", "Health", argumentParser, system,
+        "Revision", "Platform", "Conversion", "SupportBundle", "Findings", argumentParser, system,
       ]
     ),
     .executableTarget(
@@ -252,15 +253,15 @@ let package = Package(
 
     .testTarget(
       name: "ReportTests",
-      dependencies: ["Values", "Catalog", "Operations", "Report", "Health"]
+      dependencies: ["Values", "Catalog", "Operations", "Report", "Findings"]
     ),
     .testTarget(
-      name: "HealthTests",
-      dependencies: ["Values", "Spec", "Facts", "Health", "TestSupport"]
+      name: "FindingsTests",
+      dependencies: ["Values", "Spec", "Facts", "Findings", "TestSupport"]
     ),
     .testTarget(
-      name: "DiagnosisTests",
-      dependencies: ["Values", "Planner", "Engine", "Diagnosis", "TestSupport"]
+      name: "SupportBundleTests",
+      dependencies: ["Values", "Planner", "Engine", "SupportBundle", "TestSupport"]
     ),
     .testTarget(name: "ValuesTests", dependencies: ["Values", "TestSupport"]),
     .testTarget(name: "PlatformTests", dependencies: ["Values", "Platform", "TestSupport"]),
@@ -281,8 +282,8 @@ let package = Package(
     ),
     .testTarget(name: "FactsTests", dependencies: ["Values", "Facts", "TestSupport"]),
     .testTarget(
-      name: "EKSJoinTests",
-      dependencies: ["Values", "Facts", "EKSJoin", "TestSupport"]
+      name: "EKSDiagnosisTests",
+      dependencies: ["Values", "Facts", "EKSDiagnosis", "TestSupport"]
     ),
     .testTarget(
       name: "PKITests",
@@ -328,18 +329,19 @@ let package = Package(
     ),
     .testTarget(
       name: "AWSTests",
-      dependencies: ["Values", "Platform", "Facts", "EKSJoin", "TLS", "AWS", "TestSupport"],
+      dependencies: ["Values", "Platform", "Facts", "EKSDiagnosis", "TLS", "AWS", "TestSupport"],
       exclude: ["aws_commands.py"]
     ),
     .testTarget(
-      name: "BackupTests",
-      dependencies: ["Values", "Platform", "Backup", "TestSupport"]
+      name: "BackupFilesTests",
+      dependencies: ["Values", "Platform", "BackupFiles", "TestSupport"]
     ),
     .testTarget(
       name: "FuzzTests",
       dependencies: [
-        "Values", "Platform", "YAML", "Manifests", "Facts", "EKSJoin", "Resources", "Artifacts",
-        "AWS", "Backup", "TestSupport",
+        "Values", "Platform", "YAML", "Manifests", "Facts", "EKSDiagnosis", "Resources",
+        "Artifacts",
+        "AWS", "BackupFiles", "TestSupport",
       ],
       resources: [.embedInCode("references.py")]
     ),
@@ -348,7 +350,7 @@ let package = Package(
       dependencies: [
         "Values", "Platform", "Spec", "Facts", "PKI", "Resources", "Components", "Planner",
         "Artifacts", "Transport", "ClusterAPI", "AWS", "Engine", "Manifests", "Catalog", "Charts",
-        "Health", "TestSupport",
+        "Findings", "TestSupport",
       ]
     ),
     .testTarget(
@@ -361,8 +363,8 @@ let package = Package(
     .testTarget(
       name: "OperationsTests",
       dependencies: [
-        "Values", "Spec", "Facts", "PKI", "Artifacts", "Backup", "Transport", "Engine",
-        "Operations", "Components", "Planner", "TestSupport", "Conversion", "Platform", "Health",
+        "Values", "Spec", "Facts", "PKI", "Artifacts", "BackupFiles", "Transport", "Engine",
+        "Operations", "Components", "Planner", "TestSupport", "Conversion", "Platform", "Findings",
       ]
     ),
     .testTarget(

@@ -15,8 +15,8 @@ from typing import Any
 
 IMPORT = re.compile(r"^\s*(?:@\w+ )*(?:(?:public|package|internal) )?import (\w+)$", re.MULTILINE)
 PURE = {
-    "Values", "Catalog", "YAML", "Manifests", "Spec", "Facts", "EKSJoin", "Resources", "Components", "Addons",
-    "Planner", "Conversion", "Health",
+    "Values", "Catalog", "YAML", "Manifests", "Spec", "Facts", "EKSDiagnosis", "Resources", "Components", "Addons",
+    "Planner", "Conversion", "Findings",
 }  # fmt: skip
 # PKI reads and writes the state folder, but the pure layers use only its values.
 FOR_PURE = PURE | {"PKI", "Crypto", "CYaml", "FoundationEssentials", "Synchronization"}

@@ -24,7 +24,7 @@ jobs:
       # Left out: tests that run scripts for hosts, or that make hosts, users or packages.
       - run: >
           swift test --build-system native --skip-build
-          --skip ArtifactsTests --skip ComponentsTests --skip EKSJoinTests --skip EKSSurveyTests
+          --skip ArtifactsTests --skip ComponentsTests --skip EKSDiagnosisTests --skip EKSSurveyTests
           --skip KernelRuntimeTests --skip LabTests
           --skip ResourcesTests --skip ShellQuotingTests --skip ShellTextTests --skip TransportTests
           --skip ClientScriptTests --skip InitCommandTests --skip ProxySyncTests

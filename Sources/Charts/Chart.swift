@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Artifacts
-import Backup
+import BackupFiles
 package import Spec
 package import Values
 

@@ -2,8 +2,8 @@
 
 import Components
 import Engine
+import Findings
 import FoundationEssentials
-import Health
 import PKI
 import Planner
 import Spec

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import Health
+package import Findings
 
 /// The state of a cluster at one time, for `kubewright report`.
 package struct ClusterReport: Sendable {

@@ -2,7 +2,7 @@
 
 import Components
 import Engine
-import Health
+import Findings
 import PKI
 import Planner
 import Spec

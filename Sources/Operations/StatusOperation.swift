@@ -4,7 +4,7 @@ import Artifacts
 package import Catalog
 import ClusterAPI
 import Engine
-package import Health
+package import Findings
 import PKI
 import Planner
 import Spec

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Catalog
-package import Health
+package import Findings
 package import Operations
 package import Values
 

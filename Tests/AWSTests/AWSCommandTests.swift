@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import EKSJoin
+import EKSDiagnosis
 import FoundationEssentials
 import TestSupport
 import Testing

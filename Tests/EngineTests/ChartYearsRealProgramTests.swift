@@ -12,7 +12,7 @@ import Testing
 import Values
 
 @testable import Engine
-@testable import Health
+@testable import Findings
 
 /// What happens to an installed chart over the years, with the real Helm and a real API server.
 @Suite(

@@ -2,7 +2,7 @@
 
 import Artifacts
 import ClusterAPI
-import Health
+import Findings
 import PKI
 import Planner
 import Synchronization

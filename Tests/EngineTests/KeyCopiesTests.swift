@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
+import Findings
 import FoundationEssentials
-import Health
 import TestSupport
 import Testing
 import Values

@@ -7,7 +7,7 @@ import Testing
 import Values
 
 @testable import Engine
-@testable import Health
+@testable import Findings
 
 struct PresetAuthorityTests {
   @Test(arguments: [(600, nil), (720, false), (1000, true)] as [(Int64, Bool?)])

@@ -5,7 +5,7 @@ import Testing
 import Values
 
 @testable import Artifacts
-@testable import Backup
+@testable import BackupFiles
 
 struct BinaryFormatTests {
   /// The header for the passphrase `passphrase`.

@@ -2,8 +2,8 @@
 
 import Artifacts
 import Engine
+import Findings
 import FoundationEssentials
-import Health
 import PKI
 import Planner
 import Spec

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Artifacts
-import Backup
+import BackupFiles
 import Engine
 import FoundationEssentials
 import PKI

@@ -5,7 +5,7 @@ import Report
 import Testing
 import Values
 
-@testable import Health
+@testable import Findings
 @testable import Operations
 
 struct ClusterMetricsTests {

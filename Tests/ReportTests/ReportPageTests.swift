@@ -3,7 +3,7 @@
 import Report
 import Testing
 
-@testable import Health
+@testable import Findings
 @testable import Operations
 
 @Suite("The report's page") struct ReportPageTests {

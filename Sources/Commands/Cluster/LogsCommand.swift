@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
-import Diagnosis
 import Operations
+import SupportBundle
 
 struct LogsCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(

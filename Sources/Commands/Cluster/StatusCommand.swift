@@ -4,7 +4,7 @@ import ArgumentParser
 import Catalog
 import ClusterAPI
 import Engine
-import Health
+import Findings
 import Operations
 import Planner
 import Report

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
-import Diagnosis
 import FoundationEssentials
 import Operations
+import SupportBundle
 import Values
 
 struct SupportBundleCommand: ConsoleCommand {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
-import Health
+import Findings
 import Operations
 import Values
 

@@ -2,7 +2,7 @@
 
 import ArgumentParser
 import Engine
-import Health
+import Findings
 import Values
 
 /// A command that writes to the console, and stops on Ctrl-C.

@@ -2,7 +2,7 @@
 
 import AWS
 package import Components
-import EKSJoin
+import EKSDiagnosis
 import Facts
 import FoundationEssentials
 package import Spec

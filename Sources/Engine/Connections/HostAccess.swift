@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import EKSJoin
+import EKSDiagnosis
 package import Facts
 package import Planner
 package import Resources

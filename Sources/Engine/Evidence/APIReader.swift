@@ -2,7 +2,7 @@
 
 import ClusterAPI
 import Components
-import Health
+import Findings
 import Manifests
 import Spec
 import Values

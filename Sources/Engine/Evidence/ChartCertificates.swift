@@ -2,8 +2,8 @@
 
 import Catalog
 import ClusterAPI
+import Findings
 import FoundationEssentials
-import Health
 import Manifests
 import PKI
 import Values

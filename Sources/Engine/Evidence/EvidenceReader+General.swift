@@ -2,7 +2,7 @@
 
 import ClusterAPI
 import Facts
-import Health
+import Findings
 import Planner
 import Spec
 import Values

@@ -3,7 +3,7 @@
 package import ClusterAPI
 import Components
 import Facts
-package import Health
+package import Findings
 import PKI
 import Planner
 import Platform

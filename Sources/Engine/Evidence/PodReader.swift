@@ -2,7 +2,7 @@
 
 import Catalog
 import ClusterAPI
-import Health
+import Findings
 import Manifests
 import Spec
 import Values

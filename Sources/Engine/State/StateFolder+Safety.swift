@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import Health
+package import Findings
 import Planner
 package import Spec
 import Values

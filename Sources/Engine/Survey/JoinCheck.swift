@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
-import EKSJoin
+import EKSDiagnosis
 import Facts
 import FoundationEssentials
 import Spec

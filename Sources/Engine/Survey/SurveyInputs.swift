@@ -2,7 +2,7 @@
 
 package import Charts
 package import Components
-package import Health
+package import Findings
 package import PKI
 package import Spec
 package import Values

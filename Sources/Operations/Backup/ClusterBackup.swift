@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import Backup
+package import BackupFiles
 package import Engine
 import FoundationEssentials
 import Platform

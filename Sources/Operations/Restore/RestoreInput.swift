@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Backup
+import BackupFiles
 import Engine
 import FoundationEssentials
 import PKI

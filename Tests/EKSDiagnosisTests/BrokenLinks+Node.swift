@@ -2,7 +2,7 @@
 
 import Values
 
-@testable import EKSJoin
+@testable import EKSDiagnosis
 @testable import Facts
 
 extension JoinDiagnosisTests {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
-import Health
+import Findings
 import Planner
 import Spec
 import Transport

@@ -3,7 +3,7 @@
 import TestSupport
 import Testing
 
-@testable import Diagnosis
+@testable import SupportBundle
 
 struct HostFilesTests {
   @Test(arguments: Userland.allCases) func logsAreCollected(_ userland: Userland) async throws {

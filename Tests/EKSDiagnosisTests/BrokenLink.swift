@@ -3,7 +3,7 @@
 import Testing
 import Values
 
-@testable import EKSJoin
+@testable import EKSDiagnosis
 @testable import Facts
 
 /// A change to a host that joined, and the expected error.

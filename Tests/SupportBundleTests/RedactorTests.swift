@@ -6,8 +6,8 @@ import TestSupport
 import Testing
 import Values
 
-@testable import Diagnosis
 @testable import Planner
+@testable import SupportBundle
 
 struct RedactorTests {
   private let unaware = Redactor([])

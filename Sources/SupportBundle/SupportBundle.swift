@@ -3,8 +3,8 @@
 import ClusterAPI
 import Engine
 import Facts
+import Findings
 import FoundationEssentials
-import Health
 package import Operations
 import Planner
 import Platform

@@ -3,7 +3,7 @@
 import Testing
 import Values
 
-@testable import EKSJoin
+@testable import EKSDiagnosis
 @testable import Facts
 
 struct JoinDiagnosisTests {

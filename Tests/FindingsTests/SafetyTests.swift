@@ -4,7 +4,7 @@ import FoundationEssentials
 import Testing
 import Values
 
-@testable import Health
+@testable import Findings
 
 struct SafetyTests {
   /// `a` and `b` are what two members print; `b` is nil if it does not answer.

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 import Values
 
-@testable import Health
+@testable import Findings
 
 /// What stands beside a finding, whatever rule has made it.
 struct ContextTests {

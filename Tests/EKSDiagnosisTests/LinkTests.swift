@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 import Values
 
-@testable import EKSJoin
+@testable import EKSDiagnosis
 @testable import Facts
 
 /// The connection to a cluster, checked before the host has any files.

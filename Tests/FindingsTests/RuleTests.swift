@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 import Values
 
-@testable import Health
+@testable import Findings
 
 struct RuleTests {
   /// `found` has the rule and the host of each finding, and `?` after advice.

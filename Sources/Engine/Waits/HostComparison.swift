@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Health
+import Findings
 import Planner
 import Values
 

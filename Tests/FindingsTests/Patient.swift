@@ -3,7 +3,7 @@
 import Spec
 import Values
 
-@testable import Health
+@testable import Findings
 
 /// A healthy cluster that a test makes sick: a, b and c have etcd, a the API, and b and c nodes.
 struct Patient {
