@@ -3,7 +3,7 @@
 
 import PackageDescription
 
-// Targets are layers, listed bottom-up. Each declares what it imports and no more, which
+// Targets are listed bottom-up. Each declares what it imports and no more, which
 // scripts/check-imports.py checks. CONTRIBUTING.md says which layers are pure.
 
 let argumentParser = Target.Dependency.product(
@@ -380,6 +380,23 @@ let package = Package(
     ),
   ]
 )
+
+// The folders of Sources and of Tests, bottom-up.
+let layers: KeyValuePairs<String, [String]> = [
+  "Base": ["Values", "Platform", "YAML"],
+  "Model": ["Catalog", "Manifests", "Spec", "Conversion", "Facts", "PKI"],
+  "Plan": ["Resources", "Components", "Addons", "Planner", "Findings", "EKSDiagnosis"],
+  "Clients": ["TLS", "Artifacts", "Transport", "ClusterAPI", "BackupFiles", "Charts", "AWS"],
+  "Run": ["Engine", "Verify", "Operations", "SupportBundle", "Report", "Lab"],
+  "CLI": ["Revision", "CNameService", "Commands", "kubewright"],
+]
+
+for (folder, names) in layers {
+  for target in package.targets
+  where names.contains(where: { target.name == $0 || target.name == "\($0)Tests" }) {
+    target.path = "\(target.isTest ? "Tests" : "Sources")/\(folder)/\(target.name)"
+  }
+}
 
 for target in package.targets where target.type != .system && target.type != .plugin {
   target.swiftSettings = [

@@ -15,9 +15,9 @@ import urllib.request
 from dataclasses import dataclass
 from pathlib import Path
 
-FACTS = Path("Sources/Catalog/Tables/facts.txt")
-PUBLICATIONS = Path("Sources/Catalog/Tables/publications.txt")
-MINORS = Path("Sources/Catalog/Tables/end-of-life.txt")
+FACTS = Path("Sources/Model/Catalog/Tables/facts.txt")
+PUBLICATIONS = Path("Sources/Model/Catalog/Tables/publications.txt")
+MINORS = Path("Sources/Model/Catalog/Tables/end-of-life.txt")
 STAND_IN = Path("Tests/Internet/published.txt")
 MANUAL = Path("docs/support.md")
 REFERENCE = Path("docs/spec.md")

@@ -2,7 +2,7 @@
 """Checks that each target declares the targets that it imports, and no others, and that the pure layers stay pure.
 
 SwiftPM's own check accepts whatever a dependency depends on, and no check of it finds unused dependencies.
-It also refuses code that is known not to compile on macOS.
+It also refuses imports from a higher folder of Sources, and code that is known not to compile on macOS.
 Usage: swift package dump-package | python3 scripts/check-imports.py
 """
 
@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 IMPORT = re.compile(r"^\s*(?:@\w+ )*(?:(?:public|package|internal) )?import (\w+)$", re.MULTILINE)
+LAYERS = ["Base", "Model", "Plan", "Clients", "Run", "CLI"]
 PURE = {
     "Values", "Catalog", "YAML", "Manifests", "Spec", "Facts", "EKSDiagnosis", "Resources", "Components", "Addons",
     "Planner", "Conversion", "Findings",
@@ -52,12 +53,23 @@ def faults(target: dict[str, Any], libraries: set[str]) -> Iterator[str]:
         yield f"Package.swift: {name} declares {module}, but does not import it"
 
 
+def upward_imports(targets: list[dict[str, Any]]) -> Iterator[str]:
+    sources = [target for target in targets if (target.get("path") or "").startswith("Sources/")]
+    layer = {target["name"]: LAYERS.index(Path(target["path"]).parts[1]) for target in sources}
+    for target in sources:
+        for dependency in target["dependencies"]:
+            name = next(iter(dependency.values()))[0]
+            if layer.get(name, 0) > layer[target["name"]]:
+                yield f"Package.swift: {target['path']} depends on {name} in the higher layer {LAYERS[layer[name]]}"
+
+
 def main() -> None:
     targets = json.load(sys.stdin)["targets"]
     products = {entry["product"][0] for target in targets for entry in target["dependencies"] if "product" in entry}
     # Of the product Yams, only its module CYaml is imported.
     libraries = {target["name"] for target in targets if target["type"] != "executable"} | products - {"Yams"}
     found = [fault for target in targets for fault in faults(target, libraries)]
+    found += upward_imports(targets)
     if found:
         sys.exit("\n".join(found))
 

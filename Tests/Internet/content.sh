@@ -25,7 +25,7 @@ collect_programs() (
   done
   programs=$(network_plugins)
   ln -s "$programs" "$content/cni-plugins"
-  cp Sources/Artifacts/Images/pause.go Tests/Internet/pause-version.go "$content/images"
+  cp Sources/Clients/Artifacts/Images/pause.go Tests/Internet/pause-version.go "$content/images"
   CGO_ENABLED=0 go build -o "$content/images/pause" "$content"/images/*.go
 
   programs=$(etcd_programs)

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import FoundationEssentials
+import PKI
+import Spec
+import TestSupport
+import Testing
+import Values
+
+@testable import Planner
+
+@Suite struct RestoreProofTests {
+  /// What `restore_prove` has printed for a cluster on lab hosts.
+  private static let report = String(
+    decoding: FileManager.default.contents(
+      atPath: URL(filePath: #filePath).deletingLastPathComponent().path
+        + "/../../Fixtures/restore-report.txt"
+    ) ?? Data(),
+    as: UTF8.self
+  )
+
+  struct Case: CustomTestStringConvertible {
+    let testDescription: String
+    let change: @Sendable (inout ClusterSpec, inout HeldKeys) -> Void
+  }
+
+  private static func proof(_ change: (inout ClusterSpec, inout HeldKeys) -> Void) throws
+    -> (RestoreProof, ClusterSpec)
+  {
+    let data = try #require(DataReport(report))
+    var keys = HeldKeys(active: ["key9"], retired: data.keys, authorities: data.authorities)
+    var cluster = ClusterSpec(
+      name: "demo",
+      kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 1)),
+      controlPlane: ControlPlaneSpec(),
+      hosts: []
+    )
+    change(&cluster, &keys)
+    let proof = RestoreProof(
+      of: .snapshot(host: "a", path: "/s.db"),
+      data: data,
+      keys: keys,
+      recorded: nil,
+      installed: nil,
+      present: ["namespace/default", "namespace/new"]
+    )
+    return (proof, cluster)
+  }
+
+  @Test func thePlanSaysWhatComesBackAndWhatVanishes() throws {
+    let (proof, cluster) = try Self.proof { _, _ in }
+    try proof.check(for: cluster)
+    let now = try #require(Timestamp(rfc3339: "2027-01-02T12:00:00Z"))
+    #expect(
+      proof.lines(at: now) == [
+        "from      the snapshot /s.db", "written   2026-12-30T00:54:50Z, 3 days ago",
+        "release   Kubernetes v1.34.3", "content   401 objects in 2 MiB",
+        "Secrets   their keys are here: key1",
+      ]
+    )
+    #expect(proof.losses.map(\.name) == ["writes to the API", "namespace/new"])
+    #expect(proof.warnings(for: cluster).first?.contains("retired key") == true)
+  }
+
+  @Test(arguments: [
+    Case(testDescription: "from another cluster") { $1.authorities = [Digest(of: "other")] },
+    Case(testDescription: "lacks their key") { $1.retired = [] },
+    Case(testDescription: "an older minor") { spec, _ in
+      spec.kubernetes.version = KubernetesVersion(1, 33, 4)
+    },
+    Case(testDescription: "service network") { spec, _ in
+      spec.network.serviceCIDR = CIDR("10.200.0.0/16")!
+    },
+    Case(testDescription: "podCIDR") { spec, _ in spec.network.podCIDR = CIDR("10.201.0.0/16")! },
+  ]) func unfitDataIsRefused(_ item: Case) throws {
+    let (proof, cluster) = try Self.proof(item.change)
+    let error = #expect(throws: (any Error).self) { try proof.check(for: cluster) }
+    #expect(String(describing: error).contains(item.testDescription))
+  }
+
+  @Test func aSnapshotBesideTheStateOfAnotherClusterIsRefused() throws {
+    let data = try #require(DataReport(Self.report))
+    let proof = RestoreProof(
+      of: .backup(file: "a.db", data: Digest(of: "")),
+      data: data,
+      keys: HeldKeys(active: data.keys, authorities: [Digest(of: "other")]),
+      cameWithKeys: false,
+      recorded: nil,
+      installed: nil,
+      present: nil
+    )
+    let (_, cluster) = try Self.proof { _, _ in }
+    let failure = #expect(throws: Failure.self) { try proof.check(for: cluster) }
+    #expect(failure?.what.contains("from another cluster") == true)
+  }
+
+  @Test func aReportThatIsCutOffIsNone() {
+    #expect(DataReport(String(Self.report.prefix(Self.report.count / 2))) == nil)
+  }
+
+  @Test(arguments: [
+    [0x12], [0x12, 5, 1], [0x12] + [UInt8](repeating: 0xff, count: 12), [0x13, 1],
+  ])
+  func damagedValuesReadAsEmpty(_ bytes: [UInt8]) {
+    #expect(StoredMessage(value: Array("k8s\0".utf8) + bytes).text == "")
+  }
+}

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Conversion
+import FoundationEssentials
+import Spec
+import TestSupport
+import Testing
+
+@testable import Operations
+
+struct CheckoutTests {
+  private static let docs =
+    "/" + #filePath.split(separator: "/").dropLast(4).joined(separator: "/") + "/docs"
+
+  private static func page(_ name: String) throws -> String {
+    String(decoding: try Data(contentsOf: URL(filePath: "\(docs)/\(name)")), as: UTF8.self)
+  }
+
+  /// The files into which the manual writes kubeconfigs with credentials, and its passwords.
+  private static func secretsOfTheManual() throws -> [String] {
+    let pages = try FileManager.default.contentsOfDirectory(atPath: docs).filter {
+      $0.hasSuffix(".md")
+    }
+    let text: String = try pages.map(page).joined()
+    let patterns: [Regex<(Substring, Substring)>] = [
+      #/kubewright kubeconfig (?:--user .*)?> *([\w.-]+)/#, #/passwordFile: ([\w.-]+)/#,
+      #/from: ([\w.-]+), secret: true/#, #/ansible-inventory .*> *([\w.-]+)/#,
+    ]
+    return patterns.flatMap { pattern -> [String] in
+      let names: [String] = text.matches(of: pattern).map { String($0.output.1) }
+      #expect(!names.isEmpty)
+      return names
+    }
+  }
+
+  private static func staged(in folder: Scratch) async throws -> Set<String> {
+    let script = #"cd "$0" && git init -q && git -c core.excludesFile= add -A && git ls-files"#
+    let result = try await Command.run("sh", "-c", script, folder.path)
+    try #require(result.exitCode == 0, "\(result.error)")
+    return Set(result.output.split(separator: "\n").map(String.init))
+  }
+
+  @Test(arguments: [nil, "", "notes", "notes\r\n*.backup\r\n"] as [String?])
+  func gitStagesNoSecret(existing: String?) async throws {
+    let folder = try Scratch()
+    if let existing { try folder.write(existing, to: ".gitignore") }
+    let open: [String] = [
+      "cluster.yaml", "multipath.conf", "team.conf", "ca.crt", "apps/token/a.yaml",
+    ]
+    let secrets: [String] = [
+      ".kubewright/c/pki/encryption/key1", "c-20261218T155103Z.backup", "passphrase", "admin.conf",
+      "etcd-20261218T155103Z.db", "etcd-20261218T155103Z.state", "before-v1.34.3.db",
+      "kube-vip.conf", "ca.key", "certificates/rack-1.key", "id [1]",
+    ]
+    for name in try open + secrets + Self.secretsOfTheManual() { try folder.write("x", to: name) }
+    let checkout = Checkout(ofSpec: "\(folder.path)/cluster.yaml")
+    try checkout.ignoreSecrets(and: ["id [1]"])
+    #expect(try await Self.staged(in: folder) == Set(open + [".gitignore"]))
+    let text = try folder.text(of: ".gitignore")
+    #expect(text.hasPrefix(existing ?? "#") && !text.contains("notes#"))
+    try checkout.ignoreSecrets()
+    #expect(try folder.text(of: ".gitignore") == text)
+  }
+
+  @Test func aConversionStagesOnlyItsSpec() async throws {
+    let (source, folder) = (try Scratch(), try Scratch())
+    defer { source.remove() }
+    let file = try source.write(
+      "configs: {r.example: {auth: {username: u, password: p}}}",
+      to: "r.yaml"
+    )
+    var choices = Conversion.Choices()
+    choices.logins = [SSHSpec(address: "192.0.2.1", identityFile: try folder.write("x", to: "id"))]
+    let (conversion, _) = try await ConvertOperation(from: [file], to: "\(folder.path)/c.yaml").run(
+      choices
+    )
+    #expect(conversion.files.count == 1)
+    #expect(
+      conversion.text.contains("identityFile: id") && conversion.text.contains("hostHours: 43800")
+    )
+    #expect(try await Self.staged(in: folder) == [".gitignore", "c.yaml"])
+  }
+
+  @Test func theManualHasTheSameLines() throws {
+    let lines: String = Checkout.secrets.joined(separator: "\n")
+    #expect(try Self.page("secrets.md").contains("```gitignore\n\(lines)\n```"))
+  }
+
+  @Test(arguments: [
+    ("/home/ann/prod", "/home/ann/.ssh/id", "~/.ssh/id"),
+    ("/home/ann", "/home/ann/.ssh/id", "~/.ssh/id"),
+    ("/home/ann/prod", "/home/ann/prod/../.ssh/id", "~/.ssh/id"),
+    ("/home/ann/prod", "/home/ann/prod/./keys/id", "keys/id"),
+    ("/srv", "/home/anna/id", "/home/anna/id"), ("/srv", "~/id", "~/id"), ("/srv", "./id", "id"),
+    ("/home/ann/prod", "../id", "../id"),
+    ("", "/etc/id", "/etc/id"),
+  ])
+  func aKeyIsFoundInAClone(folder: String, key: String, wanted: String) {
+    #expect(Checkout(ofSpec: "\(folder)/cluster.yaml").portable(key, home: "/home/ann") == wanted)
+  }
+}

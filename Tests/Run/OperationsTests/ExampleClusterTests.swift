@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import FoundationEssentials
+import Operations
+import Spec
+import Testing
+import Values
+
+/// The specs in examples/clusters, checked as `kubewright validate --allow-missing` does.
+@Suite struct ExampleClusterTests {
+  private static let folder =
+    "/" + #filePath.split(separator: "/").dropLast(4).joined(separator: "/") + "/examples/clusters"
+
+  static func names() throws -> [String] {
+    try FileManager.default.contentsOfDirectory(atPath: folder).filter { $0 != "README.md" }
+      .sorted()
+  }
+
+  private static func text(_ path: String) throws -> String {
+    String(decoding: try Data(contentsOf: URL(filePath: "\(folder)/\(path)")), as: UTF8.self)
+  }
+
+  @Test(arguments: try names())
+  func isValidAndDescribed(name: String) async throws {
+    let result = SpecReader.read(text: try Self.text("\(name)/cluster.yaml"), file: name)
+    #expect(result.diagnostics.map(\.description) == [])
+    let spec = try #require(result.spec)
+      .resolvingPaths(besideSpec: "\(Self.folder)/\(name)/cluster.yaml", home: "/nonexistent")
+    let files = try await SpecFiles(of: spec, allowsMissing: true)
+    #expect(files.faults == [])
+    // Only what does not belong in a repository may be missing.
+    #expect(files.warnings.filter { !$0.contains(".password ") && !$0.contains(".tar ") } == [])
+    #expect(try Self.text("README.md").contains("](\(name)/cluster.yaml)"))
+  }
+}

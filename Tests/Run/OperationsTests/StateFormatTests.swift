@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Engine
+import Facts
+import FoundationEssentials
+import Operations
+import Planner
+import TestSupport
+import Testing
+import Values
+
+/// What programs of each format have stored, and what this one does with a newer format.
+@Suite struct StateFormatTests {
+  static let formats = Array(0...StateRecord.format)
+  static let passphrase = Sensitive("only a test")
+
+  static func fixture(_ name: String, of format: Int) -> String {
+    let tests = #filePath.split(separator: "/").dropLast(3).map { "/" + $0 }.joined()
+    return "\(tests)/Fixtures/State/format-\(format)/\(name)"
+  }
+
+  /// Checks the record of the cluster in the fixtures.
+  static func expectWhole(_ record: StateRecord, hosts: [String] = ["node-1", "node-2"]) {
+    #expect(
+      record.podSubnets.mapValues(\.description)
+        == ["node-1": "10.244.0.0/24", "node-2": "10.244.1.0/24"]
+    )
+    #expect(record.etcd.phase == .running && record.etcd.release == KubernetesVersion(1, 34, 3))
+    #expect(Array(record.etcd.initialClusters.keys) == ["node-1"])
+    #expect(record.managedNodeLabels["node-2"]?.labels.contains("tier") == true)
+    #expect(record.hosts.map(\.name) == hosts)
+    #expect(record.changedWorkers.isEmpty)
+  }
+
+  /// Runs `body` with a copy of a fixture's folder as `.kubewright/c`.
+  private func with(format: Int, _ body: (StateFolder, Scratch) throws -> Void) throws {
+    let scratch = try Scratch()
+    defer { scratch.remove() }
+    let state = StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "c")
+    try scratch.write("", to: ".kubewright/.gitignore")
+    try FileManager.default.copyItem(atPath: Self.fixture("folder", of: format), toPath: state.path)
+    try body(state, scratch)
+  }
+
+  private func files(of state: StateFolder) throws -> [String: Data] {
+    let names = try FileManager.default.contentsOfDirectory(atPath: state.path)
+    return names.filter { $0.hasSuffix(".json") }.reduce(into: [:]) {
+      $0[$1] = FileManager.default.contents(atPath: "\(state.path)/\($1)")
+    }
+  }
+
+  private func reopened(_ scratch: Scratch) -> StateFolder {
+    StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "c")
+  }
+
+  @Test(arguments: formats) func `a folder opens whole, and only a write changes it`(format: Int)
+    throws
+  {
+    try with(format: format) { state, scratch in
+      let before = try files(of: state)
+      let record = try state.read()
+      Self.expectWhole(record)
+      #expect(try state.facts().mapValues(\.hostname) == ["node-1": "node-1", "node-2": "node-2"])
+      #expect(try files(of: state) == before)
+      try state.update { _ in }
+      #expect(try reopened(scratch).read() == record)
+      #expect(try Set(files(of: state).keys) == ["state.json", "hosts.json", "pod-subnets.json"])
+    }
+  }
+
+  @Test(arguments: formats) func `a backup opens whole, without its hosts`(format: Int) async throws
+  {
+    let scratch = try Scratch()
+    defer { scratch.remove() }
+    let state = reopened(scratch)
+    try await SecretFolder.with(besideSpec: "\(scratch.path)/cluster.yaml") { folder in
+      try await ClusterBackup(Self.fixture("backup.age", of: format))
+        .unpack(into: folder, passphrase: Self.passphrase)
+      try ClusterBackup.bringKeys(from: folder, to: state)
+    }
+    #expect(state.hasAuthorities)
+    Self.expectWhole(try state.read(), hosts: [])
+  }
+
+  @Test func `pending checks, EKS and an unfinished run are migrated`() throws {
+    try with(format: 0) { state, scratch in
+      try state.write(Array(#"{"arePending": true}"#.utf8), to: "checks.json")
+      let eks = """
+        {"cluster": "c", "region": "r", "endpoint": "e", "authority": "a",
+         "authenticator": {"iam": {}}}
+        """
+      try state.write(Array(eks.utf8), to: "eks.json")
+      let lines = try scratch.text(of: ".kubewright/c/journal.jsonl").split(separator: "\n")
+      try state.write(Array(lines.dropLast().joined(separator: "\n").utf8), to: "journal.jsonl")
+      try state.update { _ in }
+      try scratch.remove(".kubewright/c/journal.jsonl")
+      let record = try reopened(scratch).read()
+      #expect(record.hasPendingChecks && record.eks?.region == "r")
+      #expect(record.changedWorkers == ["node-1", "node-2"])
+    }
+  }
+
+  /// The migration writes these files in this order, and then deletes the others.
+  @Test(arguments: 0...3) func `an interrupted migration loses nothing`(written: Int) throws {
+    try with(format: 0) { state, scratch in
+      let former = try files(of: state)
+      let record = try state.read()
+      try state.update { _ in }
+      let migrated = try files(of: state)
+      try scratch.remove(".kubewright/c/state.json")
+      for (name, bytes) in former { try state.write(Array(bytes), to: name) }
+      for name in ["state.json", "hosts.json", "pod-subnets.json"].prefix(written) {
+        try state.write(Array(try #require(migrated[name])), to: name)
+      }
+      #expect(try reopened(scratch).read() == record)
+      try reopened(scratch).update { _ in }
+      #expect(try files(of: state) == migrated)
+    }
+  }
+
+  @Test func `what a former program writes after an interrupted migration counts`() throws {
+    try with(format: 0) { state, scratch in
+      let newer = try Data(contentsOf: URL(filePath: Self.fixture("folder/state.json", of: 1)))
+      try state.write(Array(newer), to: "state.json")
+      try state.write(Array(#"{"a": "10.0.0.0/24"}"#.utf8), to: "pod-subnets.json")
+      #expect(try Array(state.read().podSubnets.keys) == ["a"])
+    }
+  }
+
+  @Test(arguments: [
+    (#""format" : 1"#, #""format" : 99"#, "has format 99"),
+    (#""format" : 1"#, #""format" : 1, "more" : 1"#, "unknown key .more"),
+    (#""isLeaving""#, #""more" : [], "isLeaving""#, "unknown key .hosts[0].more"),
+    (#""format" : 1"#, #""format" : "1""#, "is damaged"),
+  ])
+  func `a record that would lose a part is refused, and stays`(
+    old: String,
+    new: String,
+    error: String
+  ) throws {
+    try with(format: 1) { state, scratch in
+      let text = try scratch.text(of: ".kubewright/c/state.json").replacing(old, with: new)
+      try state.write(Array(text.utf8), to: "state.json")
+      let failure = try #require(throws: Failure.self) { try state.update { _ in } }
+      #expect(failure.kind == .state && failure.description.contains(error), "\(failure)")
+      #expect(try scratch.text(of: ".kubewright/c/state.json") == text)
+    }
+  }
+
+  @Test func `a lost record is no empty one`() throws {
+    try with(format: 1) { state, scratch in
+      try scratch.remove(".kubewright/c/state.json")
+      let failure = try #require(throws: Failure.self) { try state.read() }
+      #expect(failure.what.hasSuffix("state.json is missing"))
+    }
+  }
+}
