@@ -59,7 +59,7 @@ package struct ShownCertificate: Sendable, Equatable, CustomStringConvertible {
 /// Converts connection errors of libraries to readable reasons.
 package enum ConnectionReason {
   package static func text(of error: any Error) -> String {
-    switch Distrust(error) {
+    switch TrustError(error) {
     case .unsigned: return "its certificate is not signed by the cluster's CA, or not valid now"
     case .otherName: return "its certificate is for other names"
     case .unreadableAuthorities, nil: break

@@ -24,7 +24,7 @@ struct AddonChecks: Sendable {
   /// Checks that every API server reaches metrics-server, and metrics-server every kubelet.
   private func metrics() async throws -> Check {
     try await Check.run("metrics", "CPU and memory of each node", retries: retries) {
-      guard !ready.isEmpty else { throw Unmet.noPods }
+      guard !ready.isEmpty else { throw CheckFailure.noPods }
       for host in cluster.hosts(with: .controlPlane) {
         let reply = try await pods.clients.withAPI(of: host.name) {
           try await $0.client.send("GET", "/apis/metrics.k8s.io/v1beta1/nodes")
@@ -35,7 +35,7 @@ struct AddonChecks: Sendable {
     }
   }
 
-  /// - Throws: `Unmet` if an API server's answer lacks nodes in `ready`.
+  /// - Throws: `CheckFailure` if an API server's answer lacks nodes in `ready`.
   static func check(
     status: Int,
     _ body: [UInt8],
@@ -45,21 +45,24 @@ struct AddonChecks: Sendable {
     let answer = JSONValue.parse(body)
     guard status == 200 else {
       let message = answer?["message"]?.string.map { ": \(TerminalText.escape($0))" } ?? ""
-      throw Unmet("the API server on \(server) answers HTTP \(status)\(message)", isTransient: true)
+      throw CheckFailure(
+        "the API server on \(server) answers HTTP \(status)\(message)",
+        isTransient: true
+      )
     }
     let measured = (answer?["items"]?.array ?? [])
       .filter { $0["usage"]?["cpu"]?.string != nil && $0["usage"]?["memory"]?.string != nil }
       .compactMap { $0["metadata"]?["name"]?.string }
     let missing = ready.subtracting(measured).sorted()
     guard missing.isEmpty else {
-      throw Unmet("missing for \(missing.joined(separator: ", "))", isTransient: true)
+      throw CheckFailure("missing for \(missing.joined(separator: ", "))", isTransient: true)
     }
   }
 
   /// Checks the default storage class, which most claims use.
   private func volume() async throws -> Check {
     try await Check.run("storage", "a pod with a PersistentVolumeClaim") {
-      guard !ready.isEmpty else { throw Unmet.noPods }
+      guard !ready.isEmpty else { throw CheckFailure.noPods }
       let claim: JSONValue = [
         "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": ["name": "volume"],
         "spec": [
@@ -82,7 +85,9 @@ struct AddonChecks: Sendable {
       )
       let ended = try await pods.ended("volume")
       let log = try await pods.log(of: "volume")
-      guard log == "kept\n" else { throw Unmet("cannot write to its volume: \(log.suffix(200))") }
+      guard log == "kept\n" else {
+        throw CheckFailure("cannot write to its volume: \(log.suffix(200))")
+      }
       return "wrote to its volume on \(ended["spec"]?["nodeName"]?.string ?? "")"
     }
   }

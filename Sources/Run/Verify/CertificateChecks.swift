@@ -50,16 +50,16 @@ struct CertificateChecks: Sendable {
       checks.append(
         try await Check.run("certificate", row.name) {
           guard row.isSignedByItsAuthority != false else {
-            throw Unmet("is not signed by its CA")
+            throw CheckFailure("is not signed by its CA")
           }
           let missing = (wanted[row.name]?.names ?? []).map(\.description)
             .filter { !row.facts.names.contains($0) }
           guard missing.isEmpty else {
-            throw Unmet("lacks the names \(missing.joined(separator: ", "))")
+            throw CheckFailure("lacks the names \(missing.joined(separator: ", "))")
           }
-          guard row.facts.notBefore <= Date() else { throw Unmet("is not valid yet") }
+          guard row.facts.notBefore <= Date() else { throw CheckFailure("is not valid yet") }
           if Self.isEnding(from: row.facts.notBefore, to: row.facts.notAfter, at: Date()) {
-            throw Unmet("\(row.daysLeft) days left")
+            throw CheckFailure("\(row.daysLeft) days left")
           }
           return "\(row.daysLeft) days left, \(row.facts.names.count) names"
         }
@@ -80,7 +80,7 @@ struct CertificateChecks: Sendable {
       checks.append(
         try await Check.run("certificate", "served by \(host):\(port)", retries: retries) {
           guard try await clients.serves(leaf, on: host, port: port) else {
-            throw Unmet("is not the \(leaf) certificate of the state folder")
+            throw CheckFailure("is not the \(leaf) certificate of the state folder")
           }
           return "\(leaf)"
         }

@@ -40,7 +40,7 @@ package struct Check: Sendable, Equatable, Codable {
     do {
       let seen = if let retries { try await retries.run(body) } else { try await body() }
       return Check(area: area, subject: subject, passed: true, detail: seen)
-    } catch let failed as Unmet {
+    } catch let failed as CheckFailure {
       return Check(area: area, subject: subject, passed: false, detail: failed.reason)
     } catch let pull as PullFailure {
       return Check(area: area, subject: subject, passed: false, detail: pull.description)
@@ -52,7 +52,7 @@ package struct Check: Sendable, Equatable, Codable {
 }
 
 /// The reason why a check failed.
-struct Unmet: Error {
+struct CheckFailure: Error {
   let reason: String
   /// Whether a cluster that has just started may recover from it.
   let isTransient: Bool
@@ -62,5 +62,5 @@ struct Unmet: Error {
     self.isTransient = isTransient
   }
 
-  static let noPods = Unmet("not tried: no worker runs pods")
+  static let noPods = CheckFailure("not tried: no worker runs pods")
 }

@@ -29,7 +29,7 @@ struct ControlPlaneChecks: Sendable {
           let version = try await clients.withAPI(of: host.name) { try await $0.get("/version") }
           let found = version?["gitVersion"]?.string ?? "none"
           let wanted = cluster.kubernetes.version.description
-          guard found == wanted else { throw Unmet("\(found), the spec says \(wanted)") }
+          guard found == wanted else { throw CheckFailure("\(found), the spec says \(wanted)") }
           return "\(found) \(version?["platform"]?.string ?? "")"
         }
       )
@@ -44,7 +44,7 @@ struct ControlPlaneChecks: Sendable {
   ) async throws -> Check {
     try await Check.run("api", "\(name) \(path)", retries: retries) {
       let answer = try await answer()
-      guard answer.ready else { throw Unmet(answer.detail, isTransient: true) }
+      guard answer.ready else { throw CheckFailure(answer.detail, isTransient: true) }
       return answer.detail
     }
   }
@@ -61,10 +61,10 @@ struct ControlPlaneChecks: Sendable {
         let found = version?["gitVersion"]?.string ?? "none"
         let ours = cluster.kubernetes.version
         guard let theirs = KubernetesVersion.reported(found) else {
-          throw Unmet("reports the version \(found)")
+          throw CheckFailure("reports the version \(found)")
         }
         guard theirs.minor >= ours.minor else {
-          throw Unmet("\(found) is older than the kubelets' \(ours)")
+          throw CheckFailure("\(found) is older than the kubelets' \(ours)")
         }
         return "\(found), kubelets \(ours)"
       },
@@ -81,12 +81,12 @@ struct ControlPlaneChecks: Sendable {
         try await Check.run("etcd", host.name, retries: retries) {
           try await clients.withEtcd(of: host.name) { etcd in
             if let problem = try await etcd.problem() {
-              throw Unmet("reports that it is \(problem)", isTransient: true)
+              throw CheckFailure("reports that it is \(problem)", isTransient: true)
             }
             let members = try await etcd.members().map(\.name).filter { !others.contains($0) }
               .map { $0.isEmpty ? "(never started)" : $0 }.sorted()
             guard members == wanted else {
-              throw Unmet(
+              throw CheckFailure(
                 "its members are \(members.joined(separator: ", ")), the spec says "
                   + wanted.joined(separator: ", ")
               )
@@ -114,9 +114,9 @@ struct ControlPlaneChecks: Sendable {
         let isWaiting = hosts.contains { host in
           nodes.first { $0.name == host.name }.flatMap { problem(of: $0, host) } != nil
         }
-        guard !isWaiting else { throw Unmet("", isTransient: true) }
+        guard !isWaiting else { throw CheckFailure("", isTransient: true) }
       }
-    } catch is Unmet {
+    } catch is CheckFailure {
       // The checks below report each node.
     } catch let failure as Failure {
       return hosts.map {
@@ -133,9 +133,9 @@ struct ControlPlaneChecks: Sendable {
       checks.append(
         try await Check.run("node", host.name) {
           guard let node = nodes.first(where: { $0.name == host.name }) else {
-            throw Unmet("has not registered")
+            throw CheckFailure("has not registered")
           }
-          if let problem = problem(of: node, host) { throw Unmet(problem) }
+          if let problem = problem(of: node, host) { throw CheckFailure(problem) }
           return "Ready, \(node.kubeletVersion), \(node.runtime), pods \(node.podCIDR ?? "-")"
         }
       )
@@ -169,7 +169,9 @@ struct ControlPlaneChecks: Sendable {
     let provider = cluster.secretsEncryption.provider
     return try await Check.run("secrets", "encrypted at rest") {
       guard provider != .identity else { return "not enabled: provider identity" }
-      guard let member = cluster.hosts(with: .etcd).first else { throw Unmet("no etcd host") }
+      guard let member = cluster.hosts(with: .etcd).first else {
+        throw CheckFailure("no etcd host")
+      }
       let plain = "kubewright-verify-plaintext"
       let secret = JSONValue.object([
         "apiVersion": .string("v1"), "kind": .string("Secret"),
@@ -182,11 +184,11 @@ struct ControlPlaneChecks: Sendable {
       let raw = try await clients.withEtcd(of: member.name) {
         try await $0.value(of: "/registry/secrets/\(namespace)/at-rest")
       }
-      guard let raw else { throw Unmet("etcd does not have the secret that was written") }
+      guard let raw else { throw CheckFailure("etcd does not have the secret that was written") }
       let text = String(decoding: raw, as: UTF8.self)
       let prefix = "k8s:enc:\(provider.rawValue):"
       guard text.hasPrefix(prefix), !text.contains(plain) else {
-        throw Unmet(
+        throw CheckFailure(
           "etcd holds it \(text.hasPrefix("k8s:enc:") ? "with another provider" : "in plain text")"
         )
       }

@@ -33,12 +33,14 @@ struct HandlerChecks: Sendable {
         let name = Self.podName(handler, on: host)
         checks.append(
           try await Check.run("handler", "\(handler?.name ?? "trusted") pod on \(host.name)") {
-            guard ready.contains(host.name) else { throw Unmet("not tried: the node runs no pods") }
-            if let reason = refused[name] { throw Unmet(reason) }
+            guard ready.contains(host.name) else {
+              throw CheckFailure("not tried: the node runs no pods")
+            }
+            if let reason = refused[name] { throw CheckFailure(reason) }
             let ended = try await pods.ended(name)
             let log = try await pods.log(of: name)
             guard ended["status"]?["phase"]?.string == "Succeeded" else {
-              throw Unmet("the pod failed: \(log.suffix(200))")
+              throw CheckFailure("the pod failed: \(log.suffix(200))")
             }
             let kernel = Kernel(log: log)
             let detail = try KernelComparison(pod: kernel, host: usual).check(handler)
@@ -59,10 +61,10 @@ struct HandlerChecks: Sendable {
       checks.append(
         try await Check.run("handler", wanted.name) {
           let found = try await pods.clients.withAnyAPI { try await $0.get(wanted.path) }
-          guard let found else { throw Unmet("is missing: run `kubewright up`") }
+          guard let found else { throw CheckFailure("is missing: run `kubewright up`") }
           let handler = found["handler"]?.string ?? ""
           guard handler == wanted.content["handler"]?.string else {
-            throw Unmet("leads to the handler '\(handler)'")
+            throw CheckFailure("leads to the handler '\(handler)'")
           }
           return "leads to \(handler)"
         }

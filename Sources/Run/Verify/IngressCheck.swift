@@ -30,7 +30,7 @@ struct IngressCheck: Sendable {
 
   func run() async throws -> Check {
     try await Check.run("ingress", "a request through Traefik") {
-      guard let first = nodes.first else { throw Unmet.noPods }
+      guard let first = nodes.first else { throw CheckFailure.noPods }
       let found = try await RetryWindow(timeout: timeout).run { try await findEntrance() }
       guard let entrance = found else { return "not tried: Traefik does not expose its port `web`" }
       // From another node, the request also has to pass the hosts' firewalls.
@@ -71,13 +71,13 @@ struct IngressCheck: Sendable {
     let remedy = "run `kubewright up`, and see `kubectl get -n traefik pods,services`"
     guard let pod = running.first(where: Self.isReady),
       let host = IPAddress(pod["status"]?["hostIP"]?.string ?? "")
-    else { throw Unmet("no pod of Traefik is ready; \(remedy)", isTransient: true) }
+    else { throw CheckFailure("no pod of Traefik is ready; \(remedy)", isTransient: true) }
     let service = services.first { Self.webPort(of: $0["spec"]) != nil }
     let spec = service?["spec"]
     let port = Self.webPort(of: spec)
     let balanced = ExposedServer.addresses(of: service).first
     if hasLoadBalancer, spec?["type"]?.string == "LoadBalancer", balanced == nil {
-      throw Unmet(
+      throw CheckFailure(
         "Traefik's service has no address; add some to addons.loadBalancer.addresses if all are "
           + "in use, and see `kubectl describe -n traefik services`",
         isTransient: true
@@ -95,7 +95,7 @@ struct IngressCheck: Sendable {
       at(host, port?["nodePort"]), at(clusterIP, port?["port"]),
     ]
     let entrance = entrances.compactMap(\.self).first
-    if entrance == nil, services.isEmpty { throw Unmet("Traefik has no service; \(remedy)") }
+    if entrance == nil, services.isEmpty { throw CheckFailure("Traefik has no service; \(remedy)") }
     return entrance
   }
 
@@ -110,13 +110,13 @@ struct IngressCheck: Sendable {
   }
 
   /// Returns what the client has proved.
-  /// - Throws: `Unmet` with the cause that the status of the answer points to.
+  /// - Throws: `CheckFailure` with the cause that the status of the answer points to.
   private static func judge(_ report: PodReport, way: String) throws -> String {
     guard let answer = report.answer(to: .ingress) else {
-      throw Unmet("not tried: the pod ended too early: \(report.end)")
+      throw CheckFailure("not tried: the pod ended too early: \(report.end)")
     }
     guard let status = Int(answer.text) else {
-      throw Unmet(
+      throw CheckFailure(
         "no answer \(way): \(answer.text); open that port between the hosts, and see whether "
           + "`kubectl get -n traefik networkpolicies` has one that blocks Traefik"
       )
@@ -130,7 +130,7 @@ struct IngressCheck: Sendable {
       status >= 500
       ? "Traefik does not reach the pod; see `kubectl get -n traefik networkpolicies`"
       : "Traefik ignores a new Ingress; see `kubectl get ingressclass traefik`"
-    throw Unmet(
+    throw CheckFailure(
       "HTTP \(status) \(way): \(cause) and "
         + "`kubectl logs -n traefik -l app.kubernetes.io/name=traefik`"
     )

@@ -38,21 +38,22 @@ struct KernelComparison {
   /// Checks that the pod has the kernel that its handler provides.
   /// - Parameter handler: the pod's handler; nil for the default runtime.
   /// - Returns: what was found.
-  /// - Throws: `Unmet` if it is the wrong kernel.
+  /// - Throws: `CheckFailure` if it is the wrong kernel.
   func check(_ handler: HandlerSpec?) throws -> String {
-    guard !pod.release.isEmpty else { throw Unmet("the pod did not report its kernel") }
-    guard !host.release.isEmpty else { throw Unmet("the node does not report its kernel") }
+    guard !pod.release.isEmpty else { throw CheckFailure("the pod did not report its kernel") }
+    guard !host.release.isEmpty else { throw CheckFailure("the node does not report its kernel") }
     let other =
       pod.release == host.release
       ? "\(pod.release) with another boot ID than the host's"
       : "\(pod.release); the host's is \(host.release)"
     switch (handler?.kernel, isShared) {
     case (nil, true): return "on the host's kernel \(host.release)"
-    case (nil, false): throw Unmet("trusted pod on the kernel \(other)")
-    case (.own, true): throw Unmet("untrusted pod on the host's kernel \(host.release)")
+    case (nil, false): throw CheckFailure("trusted pod on the kernel \(other)")
+    case (.own, true): throw CheckFailure("untrusted pod on the host's kernel \(host.release)")
     case (.own, false): return "on a kernel of its own, \(other)"
     case (.host, true): return "on the host's kernel \(host.release), as the spec says"
-    case (.host, false): throw Unmet("the spec says kernel: host, but it is on the kernel \(other)")
+    case (.host, false):
+      throw CheckFailure("the spec says kernel: host, but it is on the kernel \(other)")
     }
   }
 }

@@ -21,9 +21,9 @@ package enum LabelSelection {
             "/api/v1/nodes?labelSelector=\(query("\(key)=\(value)"))"
           ).map(NodeStatus.init)
           guard let found = nodes.first(where: { $0.name == node }) else {
-            throw Unmet("is not among the \(nodes.count) nodes with that label")
+            throw CheckFailure("is not among the \(nodes.count) nodes with that label")
           }
-          guard found.ready else { throw Unmet("NotReady: \(found.reason)") }
+          guard found.ready else { throw CheckFailure("NotReady: \(found.reason)") }
           return "Ready, one of \(nodes.count)"
         }
       )

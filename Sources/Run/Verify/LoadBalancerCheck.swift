@@ -26,7 +26,7 @@ struct LoadBalancerCheck: Sendable {
 
   func run() async throws -> Check {
     try await Check.run("service", "LoadBalancer") {
-      guard let node = nodes.first?.name else { throw Unmet.noPods }
+      guard let node = nodes.first?.name else { throw CheckFailure.noPods }
       let taken = try await pods.clients.withAnyAPI { api in
         try await api.list("/api/v1/services") { ExposedServer.addresses(of: $0) }
       }
@@ -69,19 +69,19 @@ struct LoadBalancerCheck: Sendable {
       )
     }
     let warning = events.last { $0["type"]?.string == "Warning" }?["message"]?.string
-    func unmet(_ what: String, _ cause: String, see kinds: String) -> Unmet {
+    func failure(_ what: String, _ cause: String, see kinds: String) -> CheckFailure {
       let why = Check.brief(warning ?? cause)
       let remedy = "run `kubewright up`, and see `kubectl get -n metallb-system \(kinds)`"
-      return Unmet("\(what): \(why); \(remedy)", isTransient: true)
+      return CheckFailure("\(what): \(why); \(remedy)", isTransient: true)
     }
     guard ExposedServer.addresses(of: service).contains(address) else {
       let cause = "MetalLB's controller does not react"
-      throw unmet("a new service gets no address", cause, see: "pods,ipaddresspools")
+      throw failure("a new service gets no address", cause, see: "pods,ipaddresspools")
     }
     let reasons = events.compactMap { $0["reason"]?.string }
     guard reasons.contains("nodeAssigned"), !reasons.contains("announceFailed") else {
       let cause = "MetalLB has no working speaker, or no advertisement"
-      throw unmet("no node announces \(address)", cause, see: "pods,l2advertisements")
+      throw failure("no node announces \(address)", cause, see: "pods,l2advertisements")
     }
   }
 
@@ -109,7 +109,7 @@ struct LoadBalancerCheck: Sendable {
       let report = try await server.ask(script, from: node)
       let answer = report.answer(to: .service)
       guard answer?.succeeded == true else {
-        throw Unmet(
+        throw CheckFailure(
           "\(node) gets no answer from \(address): \(answer?.text ?? report.end); see the log of "
             + "the service proxy there, such as `journalctl -u kube-proxy`"
         )
@@ -122,7 +122,7 @@ struct LoadBalancerCheck: Sendable {
       if arp?.succeeded == true { return "\(address) answers ARP and a request from \(node)" }
       error = arp?.text ?? report.end
     }
-    throw Unmet(
+    throw CheckFailure(
       "MetalLB announces \(address), but ARP does not find it from \(ShortList.of(clients)): "
         + "\(error); the L2Advertisement must include that network's interface, and the network "
         + "must let hosts take addresses by themselves, which clouds and some Wi-Fi adapters do not"

@@ -88,7 +88,7 @@ package enum NodeContainers {
       let others = containers.filter { !$0.isRunning && $0.state != "Exited" }
       let waiting = others.map { "\($0.name) \($0.state)" }.joined(separator: ", ")
       guard !running.isEmpty else {
-        throw Unmet(waiting.isEmpty ? "none" : "none is running: \(waiting)")
+        throw CheckFailure(waiting.isEmpty ? "none" : "none is running: \(waiting)")
       }
       let names = Set(running.map(\.name)).sorted().joined(separator: ", ")
       return "\(running.count) running: \(names)" + (waiting.isEmpty ? "" : "; \(waiting)")

@@ -60,7 +60,7 @@ struct PolicyChecks: Sendable {
 
   /// Tries the servers of all nodes from one node, because each node enforces policies itself.
   private func tested(userPolicies: Int) async throws -> [Check] {
-    guard let node = servers.keys.min() else { throw Unmet.noPods }
+    guard let node = servers.keys.min() else { throw CheckFailure.noPods }
     let isRequired = userPolicies > 0 || engineCommand != nil
     let timeout = isRequired ? max(timeout, Self.leastTimeout) : Self.leastTimeout
     for role in ["admitted", "other"] {
@@ -71,7 +71,7 @@ struct PolicyChecks: Sendable {
     for role in ["admitted", "other"] { _ = try await pods.running("policy-\(role)") }
     let before = try await report(awaiting: .ignored, timeout: timeout)
     guard before.isEverywhere(.ignored) else {
-      throw Unmet(
+      throw CheckFailure(
         "not tried: test pods on \(node) get no answer, even without a policy"
           + (before.error.map { ": \($0)" } ?? "")
       )
@@ -140,9 +140,9 @@ struct PolicyChecks: Sendable {
           admitted: try await pods.log(of: "policy-admitted"),
           other: try await pods.log(of: "policy-other")
         )
-        guard report.isEverywhere(effect) else { throw Unmet("", isTransient: true) }
+        guard report.isEverywhere(effect) else { throw CheckFailure("", isTransient: true) }
       }
-    } catch is Unmet {
+    } catch is CheckFailure {
       // The caller judges the last report.
     }
     return report

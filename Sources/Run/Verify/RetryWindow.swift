@@ -17,13 +17,13 @@ struct RetryWindow: Sendable {
 
   /// Runs `body` at least once, and repeats it after transient errors until the time is over.
   ///
-  /// Transient errors are unreachable servers, and `Unmet` if it says so.
+  /// Transient errors are unreachable servers, and `CheckFailure` if it says so.
   /// - Throws: the last attempt's error.
   func run<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
     while true {
       do {
         return try await body()
-      } catch let unmet as Unmet where unmet.isTransient && ContinuousClock.now < end {
+      } catch let failure as CheckFailure where failure.isTransient && ContinuousClock.now < end {
         try await Task.sleep(for: Self.pause)
       } catch let failure as Failure
         where failure.kind == .unreachable && ContinuousClock.now < end

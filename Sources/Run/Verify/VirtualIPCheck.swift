@@ -19,10 +19,10 @@ struct VirtualIPCheck: Sendable {
       let holders = try await probe(servers).filter { $0.value.addresses.contains(address) }.keys
       guard let holder = holders.first else {
         let remedy = "see `journalctl -u kubewright-keepalived` on a control-plane host"
-        throw Unmet("no host has it: \(remedy)", isTransient: true)
+        throw CheckFailure("no host has it: \(remedy)", isTransient: true)
       }
       guard holders.count == 1 else {
-        throw Unmet(
+        throw CheckFailure(
           "\(holders.sorted().joined(separator: " and ")) have it at once: let VRRP (IP protocol "
             + "112) pass between them",
           isTransient: true
@@ -34,7 +34,7 @@ struct VirtualIPCheck: Sendable {
         let way = try await clients.forwards.address(cluster.clientAddress, from: client ?? holder)
         _ = try await clients.withAPI(at: way) { try await $0.readiness() }
       } catch is Failure {
-        throw Unmet(
+        throw CheckFailure(
           "\(holder) has it, but \(client ?? holder) does not reach the API there: the network "
             + "must let hosts take addresses by themselves, which clouds do not",
           isTransient: true

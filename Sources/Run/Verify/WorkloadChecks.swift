@@ -227,13 +227,13 @@ struct WorkloadChecks: Sendable {
   private func scheduling() async throws -> [Check] {
     var status: JSONValue?
     let placed = try await Check.run("scheduler", "places a pod") {
-      guard !workers.isEmpty else { throw Unmet.noPods }
+      guard !workers.isEmpty else { throw CheckFailure.noPods }
       let script = "cd / && [ \"$(/bin/busybox id -u)\" = 65534 ]"
       try await pods.create(
         TestPod(name: "scheduled", candidates: workers.map(\.name), script: script, user: 65534)
       )
       let ended = try await pods.ended("scheduled")
-      guard let node = ended["spec"]?["nodeName"]?.string else { throw Unmet("has no node") }
+      guard let node = ended["spec"]?["nodeName"]?.string else { throw CheckFailure("has no node") }
       status = ended["status"]
       return "on \(node)"
     }

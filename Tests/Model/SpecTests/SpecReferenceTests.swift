@@ -27,7 +27,7 @@ struct SpecReferenceTests {
       }
     }
     visit(ClusterModel.shapes)
-    for rule in Rule.all { #expect(page.contains("- \(rule.doc)")) }
+    for rule in SpecRule.all { #expect(page.contains("- \(rule.doc)")) }
   }
 
   @Test func everyLinkHasItsHeading() {
@@ -54,6 +54,6 @@ struct SpecReferenceTests {
   }
 
   @Test func sentencesEnd() {
-    for rule in Rule.all { #expect(rule.doc.hasSuffix(".")) }
+    for rule in SpecRule.all { #expect(rule.doc.hasSuffix(".")) }
   }
 }

@@ -10,7 +10,7 @@ import Testing
       try AddonChecks.check(status: status, Array(body.utf8), ready: ["a", "b"], server: "m")
       return nil
     } catch {
-      return (error as? Unmet)?.reason
+      return (error as? CheckFailure)?.reason
     }
   }
 

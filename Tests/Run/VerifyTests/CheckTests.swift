@@ -12,7 +12,7 @@ import Values
   }
 
   @Test func unmetIsAFailedCheckWithItsReason() async throws {
-    let check = try await Check.run("api", "a") { throw Unmet("is down") }
+    let check = try await Check.run("api", "a") { throw CheckFailure("is down") }
     #expect(check == Check(area: "api", subject: "a", passed: false, detail: "is down"))
   }
 

@@ -26,7 +26,7 @@ import Values
     do {
       let usual = Kernel(release: host, bootID: "boot")
       return (true, try KernelComparison(pod: Kernel(log: log), host: usual).check(handler))
-    } catch let unmet as Unmet {
+    } catch let unmet as CheckFailure {
       return (false, unmet.reason)
     }
   }

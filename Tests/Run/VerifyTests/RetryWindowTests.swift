@@ -13,8 +13,8 @@ import Values
     var error: any Error {
       switch self {
       case .refused: Failure(.unreachable, "no TLS at 10.0.0.1:10250", why: "refused")
-      case .notReady: Unmet("NotReady", isTransient: true)
-      case .wrongVersion: Unmet("v1.19.0, the spec says v1.20.2")
+      case .notReady: CheckFailure("NotReady", isTransient: true)
+      case .wrongVersion: CheckFailure("v1.19.0, the spec says v1.20.2")
       case .wrongCertificate: Failure(.state, "another certificate")
       }
     }

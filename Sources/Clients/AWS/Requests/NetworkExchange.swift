@@ -90,15 +90,15 @@ struct NetworkExchange: Exchange {
     } catch is CancellationError {
       throw CancellationError()
     } catch {
-      if let distrust = Distrust(error), case .success(let authorities) = trust {
-        throw ExchangeError.untrusted(await explained(distrust, request.endpoint, authorities))
+      if let trustError = TrustError(error), case .success(let authorities) = trust {
+        throw ExchangeError.untrusted(await explained(trustError, request.endpoint, authorities))
       }
       throw ExchangeError.other(String(String(describing: error).prefix(300)))
     }
   }
 
   private func explained(
-    _ distrust: Distrust,
+    _ trustError: TrustError,
     _ endpoint: Endpoint,
     _ authorities: Authorities
   ) async -> Failure {
@@ -106,7 +106,7 @@ struct NetworkExchange: Exchange {
     let shown =
       proxy == nil
       ? await ShownCertificate.of(host: endpoint.host, port: endpoint.port ?? 443) : nil
-    return distrust.failure(
+    return trustError.failure(
       host: endpoint.host,
       shown: shown,
       proxy: proxy.map { "the proxy \($0)" },

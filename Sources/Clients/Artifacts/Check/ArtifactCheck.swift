@@ -31,7 +31,7 @@ package struct ArtifactCheck: Sendable {
     let packages = try await Self.map(repositories) { url in
       try await outages.ask(url) {
         let outcome = try await download.probe(url)
-        return (outcome, outcome == .done ? Finding(.found, at: url) : nil)
+        return (outcome, outcome == .done ? SourceAnswer(.found, at: url) : nil)
       }.of("cri-o", nil)
     }
     return try await files + packages + images(Catalog.standard.images, for: architectures)
@@ -51,7 +51,7 @@ package struct ArtifactCheck: Sendable {
     }
     let local = store.ready(request, opened.filter { source in !sites.contains { $0.0 == source } })
       .filter { !sources.areDefault || $0.key.family != .image }
-    var findings = local.mapValues { [Finding(.found, at: $0.path)] }
+    var findings = local.mapValues { [SourceAnswer(.found, at: $0.path)] }
     for (_, site) in sites {
       let open = request.needed.filter { findings[$0]?.contains(where: \.exists) != true }
       let releases = site.releases(of: open, request)
@@ -60,11 +60,11 @@ package struct ArtifactCheck: Sendable {
       }
     }
     let nowhere = sources.map(\.label).joined(separator: ", ")
-    var groups: [(names: [ArtifactName], finding: Finding)] = []
+    var groups: [(names: [ArtifactName], finding: SourceAnswer)] = []
     for name in request.needed {
       let finding =
-        Finding.decisive(findings[name] ?? [])
-        ?? Finding(.missing, at: nowhere, "none of these sources has it")
+        SourceAnswer.decisive(findings[name] ?? [])
+        ?? SourceAnswer(.missing, at: nowhere, "none of these sources has it")
       // Nodes pull the image instead.
       if name.family == .image, !finding.exists { continue }
       if let index = groups.firstIndex(where: { $0.finding == finding }) {
@@ -87,28 +87,30 @@ package struct ArtifactCheck: Sendable {
   ) async throws -> [Availability] {
     try await Self.map(names) { name -> [Availability] in
       guard let image = ImageName(name) else { return [] }
-      var findings: [Architecture: [Finding]] = [:]
+      var findings: [Architecture: [SourceAnswer]] = [:]
       for endpoint in endpoints(image.registry) {
         for (architecture, finding) in try await ask(endpoint, image, for: architectures) {
           findings[architecture, default: []].append(finding)
         }
         if findings.values.allSatisfy({ $0.contains(where: \.exists) }) { break }
       }
-      return architectures.compactMap { Finding.decisive(findings[$0] ?? [])?.of(name, $0) }
+      return architectures.compactMap { SourceAnswer.decisive(findings[$0] ?? [])?.of(name, $0) }
     }.flatMap(\.self)
   }
 
-  private func ask(_ release: DownloadSite.Release) async throws -> Finding {
+  private func ask(_ release: DownloadSite.Release) async throws -> SourceAnswer {
     let url = release.url
     return try await outages.ask(url) {
       let outcome = try await download.probe(url)
       guard outcome == .done else { return (outcome, nil) }
       switch try await download.expectation(of: release) {
       case .published(let checksum) where checksum.algorithm == .sha256:
-        return (.done, Finding(digest: checksum.description, pinned: release.pinned, at: url))
-      case .published, .pinned: return (.done, Finding(.found, at: url))
+        return (.done, SourceAnswer(digest: checksum.description, pinned: release.pinned, at: url))
+      case .published, .pinned: return (.done, SourceAnswer(.found, at: url))
       case .none(.absent):
-        return (.done, Finding(.missing, at: url, "it exists, but no digest is published for it"))
+        return (
+          .done, SourceAnswer(.missing, at: url, "it exists, but no digest is published for it")
+        )
       case .none(let outcome): return (outcome, nil)
       }
     }
@@ -118,7 +120,7 @@ package struct ArtifactCheck: Sendable {
     _ endpoint: RegistryEndpoint,
     _ name: ImageName,
     for architectures: [Architecture]
-  ) async throws -> [(Architecture, Finding)] {
+  ) async throws -> [(Architecture, SourceAnswer)] {
     let url = "\(endpoint.url(of: name.repository))/manifests/\(name.reference)"
     var available: Set<String> = []
     let finding = try await outages.ask(url) {
@@ -127,7 +129,7 @@ package struct ArtifactCheck: Sendable {
         let image = try await registry.image(name.repository, name.reference)
         available = image.architectures
         let pinned = Catalog.standard.publication(of: name.text)?.digest
-        return (.done, Finding(digest: image.digest.hex, pinned: pinned, at: url))
+        return (.done, SourceAnswer(digest: image.digest.hex, pinned: pinned, at: url))
       } catch let refusal as Registry.Refusal {
         return (refusal.outcome, nil)
       }
@@ -135,7 +137,7 @@ package struct ArtifactCheck: Sendable {
     let others = "the image is only for \(available.sorted().joined(separator: ", "))"
     return architectures.map {
       let isLacking = finding.exists && !available.contains($0.rawValue)
-      return ($0, isLacking ? Finding(.missing, at: url, others) : finding)
+      return ($0, isLacking ? SourceAnswer(.missing, at: url, others) : finding)
     }
   }
 
@@ -167,12 +169,12 @@ private actor Outages {
   /// Returns the finding of `request`, or one for its outcome if it has none.
   nonisolated func ask(
     _ url: String,
-    _ request: () async throws -> (Download.Outcome, Finding?)
-  ) async throws -> Finding {
-    if let known = await outcomes[url.urlHost] { return Finding(failed: known, at: url) }
+    _ request: () async throws -> (Download.Outcome, SourceAnswer?)
+  ) async throws -> SourceAnswer {
+    if let known = await outcomes[url.urlHost] { return SourceAnswer(failed: known, at: url) }
     let (outcome, finding) = try await request()
     if case .unreachable = outcome { await record(outcome, of: url.urlHost) }
-    return finding ?? Finding(failed: outcome, at: url)
+    return finding ?? SourceAnswer(failed: outcome, at: url)
   }
 
   private func record(_ outcome: Download.Outcome, of host: Substring) { outcomes[host] = outcome }

@@ -46,7 +46,9 @@ struct Download: Sendable {
   }
 
   /// curl's exit codes for an untrusted certificate, and for unreadable certificate authorities.
-  private static let distrustCodes: [Int32: Distrust] = [60: .unsigned, 77: .unreadableAuthorities]
+  private static let distrustCodes: [Int32: TrustError] = [
+    60: .unsigned, 77: .unreadableAuthorities,
+  ]
   /// curl's exit code if the answer is larger than `--max-filesize`.
   private static let tooLarge: Int32 = 63
 
@@ -153,8 +155,8 @@ struct Download: Sendable {
         output: result.output,
         errors: result.error
       )
-      if let authorities, let distrust = Self.distrustCodes[result.exitCode] {
-        let failure = await explained(distrust, url, result.error, authorities)
+      if let authorities, let trustError = Self.distrustCodes[result.exitCode] {
+        let failure = await explained(trustError, url, result.error, authorities)
         return (.unreachable(failure.description), transfer)
       }
       guard attempt < transfer.attempts, attempt <= pauses.count else {
@@ -166,7 +168,7 @@ struct Download: Sendable {
   }
 
   private func explained(
-    _ distrust: Distrust,
+    _ trustError: TrustError,
     _ url: String,
     _ errors: String,
     _ authorities: Authorities
@@ -179,7 +181,7 @@ struct Download: Sendable {
     let port = parts.count == 2 ? Int(parts[1]) : 443
     let shown: ShownCertificate? =
       if proxy == nil, let port { await ShownCertificate.of(host: host, port: port) } else { nil }
-    return (errors.contains("subject name") ? .otherName : distrust).failure(
+    return (errors.contains("subject name") ? .otherName : trustError).failure(
       host: host,
       shown: shown,
       proxy: proxy.map { "the proxy that \($0) names" },

@@ -13,7 +13,7 @@ struct HostsFrom: Sendable {
 
   static let path = SpecPath("spec", "hostsFrom")
 
-  static let form = Form<HostsFrom>.record(start: HostsFrom(), fields)
+  static let codec = Codec<HostsFrom>.record(start: HostsFrom(), fields)
 
   private static let fields: [Field<HostsFrom>] = [
     .required("file", \.file, .path("a JSON file", example: "hosts.json"), change: .applied) {
@@ -40,13 +40,13 @@ struct HostsFrom: Sendable {
     },
   ]
 
-  private static let outputName = Form<String>.word(
+  private static let outputName = Codec<String>.word(
     "an output's name",
     example: "nodes",
     pattern: "^[A-Za-z_][A-Za-z0-9_-]*$"
   )
 
-  private static let inventoryGroup = Form<String>.word(
+  private static let inventoryGroup = Codec<String>.word(
     "a group's name",
     example: "workers",
     pattern: "^[A-Za-z0-9_][A-Za-z0-9_.-]*$"
@@ -56,30 +56,39 @@ struct HostsFrom: Sendable {
   ///
   /// Hosts and their keys are sorted. The order of servers shows in flags and files, so a generator
   /// that reorders its output would otherwise restart them.
-  func hosts(in text: String, named name: String, for spec: YAMLNode, _ reading: inout Reading)
+  func hosts(
+    in text: String,
+    named name: String,
+    for spec: YAMLNode,
+    _ context: inout DecodingContext
+  )
     -> YAMLNode?
   {
     let start = SourcePosition(file: name, line: 1, column: 1)
-    guard let root = Self.json(text, at: start, &reading) else { return nil }
+    guard let root = Self.json(text, at: start, &context) else { return nil }
     let hosts: [YAMLNode]
     if let inventory = AnsibleInventory(root) {
-      hosts = InventoryHosts(listed: groups, spec: spec).of(inventory, at: start, &reading)
+      hosts = InventoryHosts(listed: groups, spec: spec).of(inventory, at: start, &context)
       if !outputs.isEmpty {
-        reading.error(Self.path["output"], "is for Terraform, and \(name) is an Ansible inventory")
+        context.error(Self.path["output"], "is for Terraform, and \(name) is an Ansible inventory")
       }
     } else {
-      hosts = OutputHosts(named: outputs, spec: spec).of(root, &reading)
+      hosts = OutputHosts(named: outputs, spec: spec).of(root, &context)
       if groups != nil {
-        reading.error(Self.path["groups"], "is for an Ansible inventory, and \(name) is not one")
+        context.error(Self.path["groups"], "is for an Ansible inventory, and \(name) is not one")
       }
     }
-    guard !reading.hasErrors else { return nil }
+    guard !context.hasErrors else { return nil }
     let sorted = hosts.sorted { ($0["name"]?.text ?? "") < ($1["name"]?.text ?? "") }
     return YAMLNode(position: start, content: .sequence(sorted.map(Self.withSortedKeys)))
   }
 
   /// Accepts only JSON: a YAML list that is cut off is still valid, and would remove hosts.
-  private static func json(_ text: String, at start: SourcePosition, _ reading: inout Reading)
+  private static func json(
+    _ text: String,
+    at start: SourcePosition,
+    _ context: inout DecodingContext
+  )
     -> YAMLNode?
   {
     let isJSON = JSONValue.parse(Array(text.utf8)) != nil
@@ -96,7 +105,7 @@ struct HostsFrom: Sendable {
       if isJSON || error.diagnostic.isAboutALimit { message = error.diagnostic.message }
       if message.contains(Limit.values.text) { message += "; \(AnsibleInventory.exportAdvice)" }
     }
-    reading.error(SpecPath(), at: position, message)
+    context.error(SpecPath(), at: position, message)
     return nil
   }
 

@@ -15,13 +15,13 @@ struct InventoryHosts {
   /// The variable that holds any keys of a host.
   private static let ownVariable = "kubewright"
 
-  func of(_ inventory: AnsibleInventory, at start: SourcePosition, _ reading: inout Reading)
+  func of(_ inventory: AnsibleInventory, at start: SourcePosition, _ context: inout DecodingContext)
     -> [YAMLNode]
   {
     let known = (spec["groups"]?.entries ?? []).map(\.key)
     let chosen = listed ?? known
     if chosen.isEmpty {
-      reading.error(
+      context.error(
         HostsFrom.path,
         "an inventory can have other machines: list the cluster's groups in spec.hostsFrom.groups"
       )
@@ -29,7 +29,7 @@ struct InventoryHosts {
     // Ansible leaves out a source that it cannot read, and still exits with 0.
     let filled = Set(inventory.hosts.flatMap { $0.groups })
     for group in chosen where !filled.contains(group) {
-      reading.error(
+      context.error(
         SpecPath(),
         at: start,
         "the inventory has no host in the group \(Excerpt.quoted(group)): check Ansible's "
@@ -42,14 +42,14 @@ struct InventoryHosts {
     var bound: [String] = []
     for host in inventory.hosts where !host.groups.isDisjoint(with: chosen) {
       let groups = chosen.filter { host.groups.contains($0) && known.contains($0) }
-      let entry: YAMLNode = entry(host, groups: groups, &reading)
-      warnOfProxy(host, entry, hasBastion: hasBastion, &reading)
+      let entry: YAMLNode = entry(host, groups: groups, &context)
+      warnOfProxy(host, entry, hasBastion: hasBastion, &context)
       if Self.hasOtherAddress(host, entry) { bound.append(host.name) }
       hosts.append(entry)
     }
     if let first = bound.first {
       let others: String = bound.count > 1 ? " and \(bound.count - 1) more" : ""
-      reading.warning(
+      context.warning(
         HostsFrom.path,
         "the variables ip and ip6 of \(Excerpt.quoted(first))\(others) are not used: set nodeIP in "
           + "each host's variable \(Self.ownVariable), or check the addresses in the plan"
@@ -68,18 +68,18 @@ struct InventoryHosts {
       }
   }
 
-  private func entry(_ host: Host, groups: [String], _ reading: inout Reading) -> YAMLNode {
+  private func entry(_ host: Host, groups: [String], _ context: inout DecodingContext) -> YAMLNode {
     var entry = YAMLNode(position: host.node.position, content: .mapping([]))
-    if let own = Self.variable(Self.ownVariable, of: host, &reading) {
+    if let own = Self.variable(Self.ownVariable, of: host, &context) {
       entry.content = .mapping(
-        reading.entries(of: own, Self.path(host)[Self.ownVariable]) ?? []
+        context.entries(of: own, Self.path(host)[Self.ownVariable]) ?? []
       )
     }
     if entry["name"] == nil { entry["name"] = host.node }
     if entry["group"] == nil, let group = groups.first {
       entry["group"] = host.node.holding(group)
       if listed == nil, groups.count > 1 {
-        reading.error(
+        context.error(
           Self.path(host),
           at: host.node.position,
           "is in the groups \(groups.joined(separator: " and ")), but can get the keys of only "
@@ -87,7 +87,7 @@ struct InventoryHosts {
         )
       }
     }
-    let ssh = Self.ssh(of: host, own: ShortLogin.expanded(in: entry)["ssh"], &reading)
+    let ssh = Self.ssh(of: host, own: ShortLogin.expanded(in: entry)["ssh"], &context)
     entry["ssh"] = ssh
     return entry
   }
@@ -97,7 +97,7 @@ struct InventoryHosts {
     _ host: Host,
     _ entry: YAMLNode,
     hasBastion: Bool,
-    _ reading: inout Reading
+    _ context: inout DecodingContext
   ) {
     let group = entry["group"]?.text ?? ""
     let layers: [YAMLNode?] = [entry, spec["groups"]?[group], spec["hostDefaults"]]
@@ -108,25 +108,27 @@ struct InventoryHosts {
       if text.contains("-J") || text.lowercased().contains("proxy") {
         unused.append("the jump host in the inventory's \(name)")
       } else if text.split(separator: " ").contains(where: { $0.hasPrefix("-F") }) {
-        reading.warning(
+        context.warning(
           HostsFrom.path,
           "the file after -F in the inventory's \(name) is not used: name it with --ssh-config"
         )
       }
     }
     for what in unused {
-      reading.warning(HostsFrom.path, "\(what) is not used: set ssh.jump, or use ssh_config")
+      context.warning(HostsFrom.path, "\(what) is not used: set ssh.jump, or use ssh_config")
     }
   }
 
   /// Returns the host's `ssh`; the keys of `own` win over Ansible's variables.
-  private static func ssh(of host: Host, own: YAMLNode?, _ reading: inout Reading) -> YAMLNode {
+  private static func ssh(of host: Host, own: YAMLNode?, _ context: inout DecodingContext)
+    -> YAMLNode
+  {
     var ssh = own ?? YAMLNode(position: host.node.position, content: .mapping([]))
     guard case .mapping = ssh.content else { return ssh }
-    if ssh["address"] == nil, let connection = variable("ansible_connection", of: host, &reading) {
+    if ssh["address"] == nil, let connection = variable("ansible_connection", of: host, &context) {
       let plugin = String(connection.text?.split(separator: ".").last ?? "")
       if !["ssh", "smart", "paramiko", "paramiko_ssh", "libssh"].contains(plugin) {
-        reading.error(
+        context.error(
           path(host)["ansible_connection"],
           at: connection.position,
           "is not SSH: set ssh.address in the variable \(ownVariable), or put the host into "
@@ -136,7 +138,7 @@ struct InventoryHosts {
     }
     for key in AnsibleInventory.sshVariables.keys.sorted() where ssh[key] == nil {
       guard let name = host.variable(forSSH: key)?.name,
-        let value = variable(name, of: host, &reading)
+        let value = variable(name, of: host, &context)
       else { continue }
       // Ansible takes a port in quotes, too.
       let port: Int? = key == "port" ? Int(value.text ?? "") : nil
@@ -147,11 +149,12 @@ struct InventoryHosts {
   }
 
   /// Returns a variable's value; nil if the host has none, or if it is an error.
-  private static func variable(_ name: String, of host: Host, _ reading: inout Reading) -> YAMLNode?
+  private static func variable(_ name: String, of host: Host, _ context: inout DecodingContext)
+    -> YAMLNode?
   {
     guard let value = host.variables[name], !value.isNull else { return nil }
     guard AnsibleInventory.isUnresolved(value) else { return value }
-    reading.error(
+    context.error(
       path(host)[name],
       at: value.position,
       "has a template or a value from Ansible Vault, which ansible-inventory does not resolve: "

@@ -14,19 +14,19 @@ struct KubeOneHosts {
   private static let lost: [String] = ["kubelet", "taints", "annotations", "bastion_host_key"]
 
   /// Warns of the workers that KubeOne's machine-controller would create.
-  static func warnOfMachines(in outputs: [YAMLEntry], _ reading: inout Reading) {
+  static func warnOfMachines(in outputs: [YAMLEntry], _ context: inout DecodingContext) {
     guard outputs.contains(where: { $0.key == "kubeone_workers" && !$0.value.entries.isEmpty })
     else { return }
-    reading.warning(
+    context.warning(
       HostsFrom.path,
       "the output kubeone_workers is not used, because Kubewright creates no machines: let "
         + "Terraform create them, and list them in kubeone_static_workers"
     )
   }
 
-  func of(_ output: YAMLEntry, _ reading: inout Reading) -> [YAMLNode] {
+  func of(_ output: YAMLEntry, _ context: inout DecodingContext) -> [YAMLNode] {
     guard case .mapping = output.value.content else {
-      reading.error(SpecPath(output.key), at: output.value.position, "must be a map of pools")
+      context.error(SpecPath(output.key), at: output.value.position, "must be a map of pools")
       return []
     }
     var hosts: [YAMLNode] = []
@@ -35,11 +35,11 @@ struct KubeOneHosts {
       let isServer: Bool = output.key == "kubeone_hosts"
       // Other pools of kubeone_hosts, such as a gateway, are no nodes.
       guard !isServer || pool.key == "control_plane" else {
-        reading.warning(HostsFrom.path, "\(path) is not used: only control_plane has nodes")
+        context.warning(HostsFrom.path, "\(path) is not used: only control_plane has nodes")
         continue
       }
       for key in Self.lost where Self.given(pool.value[key]) != nil {
-        reading.warning(
+        context.warning(
           HostsFrom.path,
           "\(path[key]) is not used: set it in the spec or ssh_config"
         )
@@ -48,13 +48,13 @@ struct KubeOneHosts {
         let message: String =
           "needs a list in private_address or public_address; these and hostnames must be empty "
           + "or have one item for each host: apply first"
-        reading.error(path, at: pool.keyPosition, message)
+        context.error(path, at: pool.keyPosition, message)
         continue
       }
       for index in 0..<count {
         guard let host = host(index, of: pool, isServer: isServer) else {
           let message: String = "has no address for its host \(index + 1): apply first"
-          reading.error(path, at: pool.keyPosition, message)
+          context.error(path, at: pool.keyPosition, message)
           continue
         }
         hosts.append(host)

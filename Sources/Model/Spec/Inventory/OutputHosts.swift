@@ -15,7 +15,7 @@ struct OutputHosts {
   private static let example: String =
     #"a host is "192.0.2.11", or {name = "a", group = "workers", ssh = "ubuntu@192.0.2.11"}"#
 
-  func of(_ file: YAMLNode, _ reading: inout Reading) -> [YAMLNode] {
+  func of(_ file: YAMLNode, _ context: inout DecodingContext) -> [YAMLNode] {
     let root: YAMLNode = Self.decoded(file)
     let outputs: [YAMLEntry] = root.entries.map { entry in
       YAMLEntry(entry.key, Self.decoded(entry.value["value"] ?? entry.value))
@@ -27,23 +27,23 @@ struct OutputHosts {
     }
     var found: [YAMLNode] = []
     if hasOutputs || !named.isEmpty {
-      let chosen: [YAMLEntry] = choose(among: outputs, of: root, &reading)
+      let chosen: [YAMLEntry] = choose(among: outputs, of: root, &context)
       for output in chosen {
         if KubeOneHosts.outputs.contains(output.key) {
-          found += KubeOneHosts(spec: spec).of(output, &reading)
+          found += KubeOneHosts(spec: spec).of(output, &context)
         } else {
-          found += hosts(in: output.value, group: isGroup(output.key) ? output.key : nil, &reading)
+          found += hosts(in: output.value, group: isGroup(output.key) ? output.key : nil, &context)
         }
       }
-      if named.isEmpty { checkChoice(of: chosen, with: found, at: root.position, &reading) }
-      KubeOneHosts.warnOfMachines(in: outputs, &reading)
+      if named.isEmpty { checkChoice(of: chosen, with: found, at: root.position, &context) }
+      KubeOneHosts.warnOfMachines(in: outputs, &context)
     } else if Self.looksLikeHosts(root) || !root.entries.contains(where: { Self.isWord($0.value) })
     {
       // The condition keeps out the answer of a failed request: {"error": "unauthorized"}.
-      found = hosts(in: root, group: nil, &reading)
+      found = hosts(in: root, group: nil, &context)
     }
-    if found.isEmpty, !reading.hasErrors {
-      reading.error(
+    if found.isEmpty, !context.hasErrors {
+      context.error(
         SpecPath(),
         at: root.position,
         "the file has no hosts: with Terraform, apply first; with Ansible, use "
@@ -58,14 +58,14 @@ struct OutputHosts {
   // MARK: The outputs
 
   /// Returns the outputs with the hosts; none after an error.
-  private func choose(among all: [YAMLEntry], of root: YAMLNode, _ reading: inout Reading)
+  private func choose(among all: [YAMLEntry], of root: YAMLNode, _ context: inout DecodingContext)
     -> [YAMLEntry]
   {
     let names: [String] = all.map(\.key)
     let present: String =
       names.isEmpty ? "the file has no outputs" : "the file has the outputs \(Self.list(names))"
     for name in named where !names.contains(name) {
-      reading.error(
+      context.error(
         HostsFrom.path["output"],
         "there is no output \(Excerpt.quoted(name)): \(present)",
         suggestion: NearestSpelling.of(name, among: names)
@@ -90,7 +90,7 @@ struct OutputHosts {
         + Self.example
       : "the outputs \(Self.list(fitting.map(\.key))) may all be hosts: name the cluster's in "
         + "spec.hostsFrom.output"
-    reading.error(SpecPath(), at: root.position, message)
+    context.error(SpecPath(), at: root.position, message)
     return []
   }
 
@@ -99,9 +99,9 @@ struct OutputHosts {
     of chosen: [YAMLEntry],
     with found: [YAMLNode],
     at start: SourcePosition,
-    _ reading: inout Reading
+    _ context: inout DecodingContext
   ) {
-    guard !reading.hasErrors, let first = chosen.first?.key, first != "hosts",
+    guard !context.hasErrors, let first = chosen.first?.key, first != "hosts",
       !KubeOneHosts.outputs.contains(first)
     else { return }
     guard isGroup(first) else {
@@ -109,7 +109,7 @@ struct OutputHosts {
         the hosts come from the output \(Excerpt.quoted(first)), because no other looks like \
         hosts: if that is right, name it in spec.hostsFrom.output
         """
-      reading.warning(HostsFrom.path, message)
+      context.warning(HostsFrom.path, message)
       return
     }
     let hosts: [YAMLNode] = found + (spec["hosts"]?.items ?? [])
@@ -119,7 +119,7 @@ struct OutputHosts {
         the file has no output for the group \(Excerpt.quoted(group.key)): with Terraform, apply \
         first; if the group has no hosts, list the other outputs in spec.hostsFrom.output
         """
-      reading.error(SpecPath(), at: start, message)
+      context.error(SpecPath(), at: start, message)
     }
   }
 
@@ -158,44 +158,51 @@ struct OutputHosts {
   // MARK: The hosts
 
   /// Returns the hosts of a list, of a map by their names, or of a map of lists by their groups.
-  private func hosts(in value: YAMLNode, group: String?, _ reading: inout Reading) -> [YAMLNode] {
+  private func hosts(in value: YAMLNode, group: String?, _ context: inout DecodingContext)
+    -> [YAMLNode]
+  {
     // Such as a count, or a bucket's name in an output that has the name of a group.
     if Self.isWord(value) {
       let message: String = "is a single value, and no list or map of hosts: \(Self.example)"
-      reading.error(group.map { SpecPath($0) } ?? SpecPath(), at: value.position, message)
+      context.error(group.map { SpecPath($0) } ?? SpecPath(), at: value.position, message)
       return []
     }
     // The keys of one host are not the names of several.
     if value.text != nil || ["name", "ssh", "address"].contains(where: { value[$0]?.text != nil }) {
-      return host(value, name: nil, group: group, &reading)
+      return host(value, name: nil, group: group, &context)
     }
     var found: [YAMLNode] = []
     for item in value.items {
       if case .sequence = item.content {
-        found += hosts(in: item, group: group, &reading)
+        found += hosts(in: item, group: group, &context)
       } else {
-        found += host(item, name: nil, group: group, &reading)
+        found += host(item, name: nil, group: group, &context)
       }
     }
     for entry in value.entries {
       if case .sequence = entry.value.content {
-        found += hosts(in: entry.value, group: entry.key, &reading)
+        found += hosts(in: entry.value, group: entry.key, &context)
       } else {
-        found += host(entry.value, name: entry.key, group: group, &reading)
+        found += host(entry.value, name: entry.key, group: group, &context)
       }
     }
     return found
   }
 
   /// Returns the host of an address or a mapping; none after an error.
-  private func host(_ value: YAMLNode, name: String?, group: String?, _ reading: inout Reading)
+  private func host(
+    _ value: YAMLNode,
+    name: String?,
+    group: String?,
+    _ context: inout DecodingContext
+  )
     -> [YAMLNode]
   {
     var host: YAMLNode = value
     if case .scalar(let scalar) = value.content {
       // A null must not become `ssh: null`, which is the operator's own computer.
       guard scalar.kind == .text, let login = SSHSpec(argument: scalar.text) else {
-        reading.error(
+        context.error(
           name.map { SpecPath("hosts", $0) } ?? SpecPath(),
           at: value.position,
           "is neither an address nor a host: with Terraform, apply first; \(Self.example)"

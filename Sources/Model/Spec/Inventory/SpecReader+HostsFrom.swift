@@ -19,15 +19,15 @@ extension SpecReader {
     _ key: YAMLNode,
     in root: YAMLNode,
     hosts file: (text: String, file: String)?,
-    _ reading: inout Reading
+    _ context: inout DecodingContext
   ) -> SpecResult {
-    reading.note(HostsFrom.path, at: key.position)
-    guard let source = HostsFrom.form.read(key, HostsFrom.path, &reading), !reading.hasErrors,
+    context.note(HostsFrom.path, at: key.position)
+    guard let source = HostsFrom.codec.read(key, HostsFrom.path, &context), !context.hasErrors,
       let spec = root["spec"]
-    else { return SpecResult(diagnostics: ordered(reading.diagnostics)) }
-    guard let file else { return pending(root, source, &reading) }
-    guard var list = source.hosts(in: file.text, named: file.file, for: spec, &reading) else {
-      return SpecResult(diagnostics: ordered(reading.diagnostics))
+    else { return SpecResult(diagnostics: ordered(context.diagnostics)) }
+    guard let file else { return pending(root, source, &context) }
+    guard var list = source.hosts(in: file.text, named: file.file, for: spec, &context) else {
+      return SpecResult(diagnostics: ordered(context.diagnostics))
     }
     var root = root
     let added = list.items
@@ -36,7 +36,7 @@ extension SpecReader {
       list.content = .sequence(own + added)
       root["spec"]?["hosts"] = list
     }
-    let checked = decode(root, &reading)
+    let checked = decode(root, &context)
     let first = list.items.count - added.count
     let names = added.map { (host: YAMLNode) -> String? in
       guard let name = host["name"], !name.isNull, name.text != "" else { return nil }
@@ -61,17 +61,21 @@ extension SpecReader {
     let text = YAMLWriter.text(of: inBlocks(root)) ?? ""
     let stored = read(text: text, file: "\(root.position.file) with \(file.file)")
     guard var whole = stored.spec else { return stored }
-    whole.postponed = PostponedChecks(reading: written.postponed.reading, firstFromFile: first)
+    whole.postponed = PostponedChecks(context: written.postponed.context, firstFromFile: first)
     return SpecResult(spec: whole, unchecked: whole, diagnostics: diagnostics, resolvedText: text)
   }
 
-  private static func pending(_ root: YAMLNode, _ source: HostsFrom, _ reading: inout Reading)
+  private static func pending(
+    _ root: YAMLNode,
+    _ source: HostsFrom,
+    _ context: inout DecodingContext
+  )
     -> SpecResult
   {
     var root = root
     root["spec"]?["hosts"] = nil
-    let spec = ClusterModel.form.read(HostLayers.resolved(root, &reading), SpecPath(), &reading)
-    let found = ordered(reading.diagnostics.filter { $0.keyPath != hostsPath.description })
+    let spec = ClusterModel.codec.read(HostLayers.resolved(root, &context), SpecPath(), &context)
+    let found = ordered(context.diagnostics.filter { $0.keyPath != hostsPath.description })
     guard let spec, !found.contains(where: { $0.severity == .error }) else {
       return SpecResult(diagnostics: found)
     }

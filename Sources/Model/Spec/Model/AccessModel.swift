@@ -9,12 +9,12 @@ enum AccessModel {
     "virtualIP",
     \.controlPlane.virtualIP,
     .text("an IP address", example: "192.0.2.10", pattern: "^\(TextFormat.addressPattern)$") {
-      (text) throws(Misfit) in
+      (text) throws(ParseError) in
       if let address = IPAddress(text) { return address }
       let bare =
         IPAddress(String(text.prefix { $0 != "/" }))?.description ?? HostAndPort(text)?.host
       guard let bare, IPAddress(bare) != nil else { return nil }
-      throw Misfit("give only the address", suggestion: bare)
+      throw ParseError("give only the address", suggestion: bare)
     },
     absent: "kubeconfigs name the endpoint, or the first control-plane host",
     change: .keptByKubeconfigs
@@ -104,7 +104,7 @@ enum AccessModel {
   ]
 }
 
-extension Form where Value == String {
+extension Codec where Value == String {
   /// Source: validateURL in k8s.io/apiserver, pkg/apis/apiserver/validation.
   fileprivate static var issuerURL: Self {
     text(
@@ -112,16 +112,16 @@ extension Form where Value == String {
       example: "https://id.example.com",
       pattern: "^https://[^\\s/@?#]+(/[^\\s?#]*)?$",
       maximumLength: 2048
-    ) { (text) throws(Misfit) in
+    ) { (text) throws(ParseError) in
       guard text.hasPrefix("https://"), text.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }),
         let url = URL(string: text), url.host()?.isEmpty == false
       else { return nil }
       guard url.user() == nil, !text.contains("?"), !text.contains("#") else {
-        throw Misfit("the URL of an issuer has no user, query or fragment")
+        throw ParseError("the URL of an issuer has no user, query or fragment")
       }
       let document = "/.well-known/openid-configuration"
       guard text.hasSuffix(document) else { return text }
-      throw Misfit(
+      throw ParseError(
         "is the URL of the issuer's configuration",
         suggestion: String(text.dropLast(document.count))
       )
@@ -138,9 +138,9 @@ extension Form where Value == String {
 
   fileprivate static var prefix: Self {
     text("a prefix without spaces", example: "oidc:", pattern: "^[!-~]*$") {
-      (text) throws(Misfit) in
-      if text == "-" { throw Misfit("write \"\" for no prefix") }
-      if text.hasPrefix("system:") { throw Misfit("names with 'system:' belong to Kubernetes") }
+      (text) throws(ParseError) in
+      if text == "-" { throw ParseError("write \"\" for no prefix") }
+      if text.hasPrefix("system:") { throw ParseError("names with 'system:' belong to Kubernetes") }
       return text.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F } ? text : nil
     }
   }

@@ -66,11 +66,12 @@ enum AddonsModel {
   private static let addresses: Field<LoadBalancerSpec> = .required(
     "addresses",
     \.addresses,
-    .list(of: Form<ClosedRange<IPAddress>>.addressRange, minimum: 1),
+    .list(of: Codec<ClosedRange<IPAddress>>.addressRange, minimum: 1),
     change: .applied
   ) { "Addresses in the workers' subnet that nothing else uses." }
 
-  private static let ingressType = Form.choice(of: "an ingress controller") { (type: IngressType) in
+  private static let ingressType = Codec.choice(of: "an ingress controller") {
+    (type: IngressType) in
     switch type {
     case .none: "Ingress objects have no effect until you install a controller."
     case .traefik: "Traefik, from its chart."
@@ -87,21 +88,21 @@ enum AddonsModel {
       + "digest. Objects that you remove here are deleted from the cluster."
   }
 
-  private static let dnsType = Form.choice(of: "a kind of DNS") { (type: DNSType) in
+  private static let dnsType = Codec.choice(of: "a kind of DNS") { (type: DNSType) in
     switch type {
     case .coredns: "CoreDNS, at the tenth address of the service network."
     case .none: "You install a DNS server. Pods use the tenth address of the service network."
     }
   }
 
-  private static let metricsType = Form.choice(of: "a source of metrics") { (type: MetricsType) in
+  private static let metricsType = Codec.choice(of: "a source of metrics") { (type: MetricsType) in
     switch type {
     case .none: "`kubectl top` and autoscaling by CPU or memory do not work."
     case .metricsServer: "metrics-server, for `kubectl top` and autoscalers."
     }
   }
 
-  private static let storageType = Form.choice(of: "a kind of storage") { (type: StorageType) in
+  private static let storageType = Codec.choice(of: "a kind of storage") { (type: StorageType) in
     switch type {
     case .none: "Pods with such a claim wait until you install a default StorageClass."
     case .localPath: "A folder on the node where the claim's first pod runs."
@@ -116,7 +117,7 @@ enum AddonsModel {
   ]
 }
 
-extension Form where Value == DNSServer {
+extension Codec where Value == DNSServer {
   fileprivate static var dnsServer: Self {
     text(
       "the address of a name server",
@@ -130,30 +131,30 @@ extension Form where Value == DNSServer {
   }
 }
 
-extension Form where Value == String {
+extension Codec where Value == String {
   /// Text of a Corefile, whose braces match: it cannot end the block that it is put into.
   fileprivate static func corefile(example: String) -> Self {
     text("text of a Corefile", example: example, pattern: "\\S", maximumLength: 65536) {
-      (text) throws(Misfit) in
+      (text) throws(ParseError) in
       var depth = 0
       for character in text where character == "{" || character == "}" {
         depth += character == "{" ? 1 : -1
-        guard depth >= 0 else { throw Misfit("has a '}' that closes nothing") }
+        guard depth >= 0 else { throw ParseError("has a '}' that closes nothing") }
       }
-      guard depth == 0 else { throw Misfit("has a '{' that nothing closes") }
+      guard depth == 0 else { throw ParseError("has a '{' that nothing closes") }
       return text.contains { !$0.isWhitespace } ? text : nil
     }
   }
 }
 
-extension Form where Value == ManifestSource {
+extension Codec where Value == ManifestSource {
   fileprivate static var manifestSource: Self {
     text(
       "a file, a folder, or an https URL with its digest",
       example: "manifests/",
       pattern: "^[^-].*$",
       maximumLength: 4096
-    ) { (text) throws(Misfit) in
+    ) { (text) throws(ParseError) in
       guard text.contains("://") else {
         let isPath =
           !text.isEmpty && !text.hasPrefix("-")
@@ -162,12 +163,12 @@ extension Form where Value == ManifestSource {
       }
       let parts = text.split(separator: "@sha256:", omittingEmptySubsequences: false)
       guard parts[0].hasPrefix("https://") else {
-        throw Misfit(
+        throw ParseError(
           "must be an https URL: what is served over \(parts[0].prefix(7)) can be changed"
         )
       }
       guard parts.count == 2, let digest = Digest(hex: String(parts[1])) else {
-        throw Misfit(
+        throw ParseError(
           "needs the digest of what the URL serves behind it: URL@sha256:… (curl -L URL | sha256sum)"
         )
       }

@@ -70,7 +70,7 @@ enum ChartModel {
     .conditional(
       "values",
       \.values,
-      .oneOrList(of: Form<String>.path("a file", example: "values.yaml")),
+      .oneOrList(of: Codec<String>.path("a file", example: "values.yaml")),
       none: [],
       absent: "the chart's defaults",
       change: .limited("A field that the API server keeps immutable; delete that object first.")
@@ -124,13 +124,13 @@ enum ChartModel {
     .optional("name", \.name, .objectName, absent: "all of that kind", change: .applied) {
       "The object's name."
     },
-    .required("paths", \.paths, .distinct(Form<String>.fieldPointer, minimum: 1), change: .applied)
+    .required("paths", \.paths, .distinct(Codec<String>.fieldPointer, minimum: 1), change: .applied)
     {
       "JSON pointers to the fields. `*` stands for each item of a list, and `~1` for a slash."
     },
   ]
 
-  private static let manager = Form.choice(of: "a tool") { (tool: ChartSpec.Manager) in
+  private static let manager = Codec.choice(of: "a tool") { (tool: ChartSpec.Manager) in
     switch tool {
     case .kubewright: "`up` installs, upgrades and removes it."
     case .helm: "You run `helm upgrade --install`."
@@ -139,7 +139,7 @@ enum ChartModel {
     }
   }
 
-  private static let definitions = Form.choice(of: "a policy for definitions") {
+  private static let definitions = Codec.choice(of: "a policy for definitions") {
     (policy: ChartSpec.Definitions) in
     switch policy {
     case .upgrade: "They are created and upgraded, but never downgraded."
@@ -149,7 +149,7 @@ enum ChartModel {
   }
 }
 
-extension Form where Value == String {
+extension Codec where Value == String {
   /// Helm allows 53 characters, which leaves room for the suffixes of charts.
   fileprivate static var releaseName: Self {
     word(
@@ -170,12 +170,14 @@ extension Form where Value == String {
 
   fileprivate static var fieldPointer: Self {
     text("a JSON pointer", example: "/spec/replicas", pattern: "^(/[^/]+)+$", maximumLength: 1024) {
-      (text) throws(Misfit) in
+      (text) throws(ParseError) in
       let parts: [Substring] = text.split(separator: "/")
       guard !parts.isEmpty, text == parts.map({ "/\($0)" }).joined() else { return nil }
       let isOwn: Bool = parts.count == 3 && ["labels", "annotations"].contains(parts[1])
       guard parts[0] != "metadata" || isOwn else {
-        throw Misfit("of the metadata, name one label or annotation: /metadata/labels/a.example~1b")
+        throw ParseError(
+          "of the metadata, name one label or annotation: /metadata/labels/a.example~1b"
+        )
       }
       return text
     }
@@ -195,20 +197,20 @@ extension Form where Value == String {
       example: "https://helm.cilium.io",
       pattern: "^(https?|oci)://[^\\s/@]+(/[^\\s]*)?$",
       maximumLength: 2048
-    ) { (text) throws(Misfit) in
+    ) { (text) throws(ParseError) in
       guard let scheme = ["https://", "oci://", "http://"].first(where: text.hasPrefix) else {
         return nil
       }
       let authority = text.dropFirst(scheme.count).prefix { $0 != "/" }
       guard !authority.contains("@") else {
-        throw Misfit("a URL with a password in it would be shown in plans: leave it out")
+        throw ParseError("a URL with a password in it would be shown in plans: leave it out")
       }
       return !authority.isEmpty && text.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F } ? text : nil
     }
   }
 }
 
-extension Form where Value == Digest {
+extension Codec where Value == Digest {
   fileprivate static var archiveDigest: Self {
     text(
       "a digest",

@@ -4,13 +4,14 @@ import Catalog
 
 /// The words that keys with a choice accept, and what each means.
 enum Choices {
-  static let cni = Form.choice(of: "a kind of pod network") { (type: CNIType) in
+  static let cni = Codec.choice(of: "a kind of pod network") { (type: CNIType) in
     NetworkSpec(cni: type).podNetwork?.summary
       ?? type.preset.map { "\($0.title), from its chart. It also enforces NetworkPolicy." }
       ?? "You install a pod network. Nodes are NotReady until then."
   }
 
-  static let flannelBackend = Form.choice(of: "a backend of flannel") { (backend: FlannelBackend) in
+  static let flannelBackend = Codec.choice(of: "a backend of flannel") {
+    (backend: FlannelBackend) in
     switch backend {
     case .vxlan: "VXLAN packets, which any network between the nodes can carry."
     case .hostGateway: "Routes, without encapsulation. The nodes must be in one subnet."
@@ -18,14 +19,14 @@ enum Choices {
     }
   }
 
-  static let policyEngine = Form.choice(of: "a policy engine") { (engine: PolicyEngine) in
+  static let policyEngine = Codec.choice(of: "a policy engine") { (engine: PolicyEngine) in
     switch engine {
     case .none: "Policies have no effect, unless the pod network enforces them."
     case .kubeRouter: "kube-router runs on each worker, as a firewall only."
     }
   }
 
-  static let conntrackOwner = Form.choice(of: "who sizes the connection table") {
+  static let conntrackOwner = Codec.choice(of: "who sizes the connection table") {
     (owner: ConntrackOwner) in
     switch owner {
     case .kernel: "kube-proxy leaves the kernel's connection table alone."
@@ -35,7 +36,7 @@ enum Choices {
     }
   }
 
-  static let delivery = Form.choice(of: "a way to deliver binaries") {
+  static let delivery = Codec.choice(of: "a way to deliver binaries") {
     (delivery: ArtifactsSpec.Delivery) in
     switch delivery {
     case .download: "Hosts download them from their source."
@@ -44,7 +45,7 @@ enum Choices {
     }
   }
 
-  static let proxyMode = Form.choice(of: "a mode of kube-proxy") { (mode: ProxyMode) in
+  static let proxyMode = Codec.choice(of: "a mode of kube-proxy") { (mode: ProxyMode) in
     switch mode {
     case .userspace: "Every connection passes through kube-proxy; up to Kubernetes 1.25."
     case .iptables: "iptables rules; in every version."
@@ -54,7 +55,7 @@ enum Choices {
     }
   }
 
-  static let keyAlgorithm = Form.choice(of: "a key algorithm") { (algorithm: KeyAlgorithm) in
+  static let keyAlgorithm = Codec.choice(of: "a key algorithm") { (algorithm: KeyAlgorithm) in
     switch algorithm {
     case .rsa2048: "RSA with 2048 bits."
     case .rsa3072: "RSA with 3072 bits."
@@ -64,7 +65,7 @@ enum Choices {
     }
   }
 
-  static let podSecurity = Form.choice(of: "a level") { (level: PodSecurity) in
+  static let podSecurity = Codec.choice(of: "a level") { (level: PodSecurity) in
     switch level {
     case .restricted: "Like `baseline`, and containers run without root and drop all capabilities."
     case .baseline: "Ordinary containers, without privileges and without access to the node."
@@ -72,7 +73,7 @@ enum Choices {
     }
   }
 
-  static let encryptionProvider = Form.choice(of: "an encryption provider") {
+  static let encryptionProvider = Codec.choice(of: "an encryption provider") {
     (provider: EncryptionProvider) in
     switch provider {
     case .aescbc: "AES-CBC: weak against attackers who can write to etcd."
@@ -82,14 +83,14 @@ enum Choices {
     }
   }
 
-  static let podsDuringUpgrade = Form.choice(of: "a place for pods") { (pods: PodsDuringUpgrade) in
+  static let podsDuringUpgrade = Codec.choice(of: "a place for pods") { (pods: PodsDuringUpgrade) in
     switch pods {
     case .move: "On other nodes, as their disruption budgets allow. Patch releases move no pods."
     case .stay: "On their node. Some containers may restart."
     }
   }
 
-  static let role = Form.choice(of: "a role") { (role: Role) in
+  static let role = Codec.choice(of: "a role") { (role: Role) in
     switch role {
     case .etcd: "Runs a member of etcd."
     case .controlPlane: "Runs the API server, controller manager and scheduler."
@@ -97,7 +98,7 @@ enum Choices {
     }
   }
 
-  static let profile = Form.choice(of: "a profile") { (profile: Profile) in
+  static let profile = Codec.choice(of: "a profile") { (profile: Profile) in
     switch profile {
     case .generic: "Files in the usual places: /etc/kubernetes, /var/lib and /usr/local/bin."
     case .eos:
@@ -106,7 +107,7 @@ enum Choices {
     }
   }
 
-  static let runtimeEngine = Form.choice(of: "a container runtime") { (engine: RuntimeEngine) in
+  static let runtimeEngine = Codec.choice(of: "a container runtime") { (engine: RuntimeEngine) in
     switch engine {
     case .containerd: "containerd with runc."
     case .crio: "CRI-O, of the same minor as Kubernetes, with runc or crun."
@@ -115,7 +116,7 @@ enum Choices {
     }
   }
 
-  static let cloudProvider = Form.choice(of: "a cloud provider") {
+  static let cloudProvider = Codec.choice(of: "a cloud provider") {
     (provider: EKSSpec.CloudProvider) in
     switch provider {
     case .inTree: "The kubelet's own code, up to Kubernetes 1.26."
@@ -123,7 +124,7 @@ enum Choices {
     }
   }
 
-  static let podAddresses = Form.choice(of: "a way to give pods addresses") {
+  static let podAddresses = Codec.choice(of: "a way to give pods addresses") {
     (way: EKSSpec.PodAddresses) in
     switch way {
     case .secondary: "Secondary addresses of every interface."
@@ -135,7 +136,7 @@ enum Choices {
     }
   }
 
-  static let metadataVersions = Form.choice(of: "a choice of versions") {
+  static let metadataVersions = Codec.choice(of: "a choice of versions") {
     (versions: EKSSpec.MetadataVersions) in
     switch versions {
     case .any: "Version 2, or version 1 if an instance has no other."
@@ -143,7 +144,7 @@ enum Choices {
     }
   }
 
-  static let registryProtocol = Form.choice(of: "what a registry speaks") {
+  static let registryProtocol = Codec.choice(of: "what a registry speaks") {
     (word: RegistryProtocol) in
     switch word {
     case .https: "HTTPS."
@@ -152,7 +153,7 @@ enum Choices {
     }
   }
 
-  static let containerdSource = Form.choice(of: "a source of containerd") {
+  static let containerdSource = Codec.choice(of: "a source of containerd") {
     (source: ContainerdSpec.Source) in
     switch source {
     case .distribution: "The containerd that the host has, or else the distribution's package."
@@ -160,7 +161,7 @@ enum Choices {
     }
   }
 
-  static let crioSource = Form.choice(of: "a source of CRI-O") { (source: CRIOSource) in
+  static let crioSource = Codec.choice(of: "a source of CRI-O") { (source: CRIOSource) in
     switch source {
     case .repository: "Signed packages from the CRI-O project's repository, or the one named."
     case .distribution: "The distribution's own package."
@@ -168,7 +169,7 @@ enum Choices {
     }
   }
 
-  static let storageDriver = Form.choice(of: "a storage driver") { (driver: StorageDriver) in
+  static let storageDriver = Codec.choice(of: "a storage driver") { (driver: StorageDriver) in
     switch driver {
     case .overlay: "The kernel's overlay file system."
     case .btrfs: "Subvolumes, if /var/lib/containers is on btrfs."
@@ -176,7 +177,7 @@ enum Choices {
     }
   }
 
-  static let handlerType = Form.choice(of: "a kind of runtime") { (type: HandlerType) in
+  static let handlerType = Codec.choice(of: "a kind of runtime") { (type: HandlerType) in
     switch type {
     case .kata: "Kata Containers: each pod is a small virtual machine."
     case .gvisor: "gVisor: each pod has a kernel in user space. It needs no virtualization."
@@ -185,7 +186,7 @@ enum Choices {
     }
   }
 
-  static let handlerKernel = Form.choice(of: "whose kernel it is") { (kernel: HandlerKernel) in
+  static let handlerKernel = Codec.choice(of: "whose kernel it is") { (kernel: HandlerKernel) in
     switch kernel {
     case .own: "A kernel of their own: in a virtual machine, or in user space (gVisor)."
     case .host: "The host's kernel, as with runtimes for GPUs or WebAssembly."
@@ -193,7 +194,7 @@ enum Choices {
   }
 }
 
-extension Form where Value == ArtifactsSpec.Source {
+extension Codec where Value == ArtifactsSpec.Source {
   static var artifactSource: Self {
     wordOrPair(
       "a source of programs",
@@ -208,7 +209,7 @@ extension Form where Value == ArtifactsSpec.Source {
         Pair(
           key: "mirror",
           doc: "A mirror with the same paths as the projects' sites.",
-          form: .url(),
+          codec: .url(),
           make: { .mirror($0) },
           get: { if case .mirror(let base) = $0 { base } else { nil } }
         ),
@@ -217,7 +218,7 @@ extension Form where Value == ArtifactsSpec.Source {
           doc: "A folder of binaries, as `ARCH/NAME` or `NAME`, and of image archives, as "
             + "`ARCH/images/*.tar` or `images/*.tar`, relative to this file. Every worker loads "
             + "the images.",
-          form: .path("a folder", example: "programs"),
+          codec: .path("a folder", example: "programs"),
           make: { .folder($0) },
           get: { if case .folder(let path) = $0 { path } else { nil } }
         ),
@@ -225,7 +226,7 @@ extension Form where Value == ArtifactsSpec.Source {
           key: "bundle",
           doc: "A file that `kubewright artifacts bundle` wrote, relative to this file: all that "
             + "hosts need, for places without a network.",
-          form: .path("a file", example: "my-cluster.tar"),
+          codec: .path("a file", example: "my-cluster.tar"),
           make: { .bundle($0) },
           get: { if case .bundle(let path) = $0 { path } else { nil } }
         ),

@@ -17,7 +17,7 @@ enum ClusterModel {
     hosts: []
   )
 
-  static let form: Form<ClusterSpec> = .record(start: start, fields)
+  static let codec: Codec<ClusterSpec> = .record(start: start, fields)
 
   /// The keys of the whole file.
   static var shapes: [FieldShape] { fields.map { $0.shape(start) } }
@@ -55,7 +55,7 @@ enum ClusterModel {
     ),
   ]
 
-  static let version = Form<KubernetesVersion>.version(
+  static let version = Codec<KubernetesVersion>.version(
     of: "Kubernetes",
     example: Catalog.standard.proven.description
   )
@@ -158,7 +158,7 @@ enum ClusterModel {
     .conditional(
       "tokenIssuer",
       \.controlPlane.tokenIssuers,
-      .oneOrList(of: Form<String>.issuer),
+      .oneOrList(of: Codec<String>.issuer),
       none: [],
       absent: "`https://kubernetes.default.svc.` and `network.dnsDomain`",
       change: .limited(
@@ -213,7 +213,7 @@ enum ClusterModel {
   )
 
   @Sendable private static func identity(_ source: ArtifactsSpec.Source) -> String {
-    Form<ArtifactsSpec.Source>.artifactSource.write(source).flow
+    Codec<ArtifactsSpec.Source>.artifactSource.write(source).flow
   }
 
   /// Where a key belongs that stands elsewhere, if it has one home only.

@@ -109,7 +109,7 @@ enum EKSModel {
   ]
 }
 
-extension Form where Value == EKSSpec.Authenticator {
+extension Codec where Value == EKSSpec.Authenticator {
   static var authenticator: Self {
     wordOrPair(
       "an authenticator",
@@ -129,7 +129,7 @@ extension Form where Value == EKSSpec.Authenticator {
         Pair(
           key: "program",
           doc: "A program on the hosts. Its only argument is the cluster's name.",
-          form: .hostPath(example: "/usr/local/bin/eks-token"),
+          codec: .hostPath(example: "/usr/local/bin/eks-token"),
           make: { .program($0) },
           get: { if case .program(let path) = $0 { path } else { nil } }
         )
@@ -138,7 +138,7 @@ extension Form where Value == EKSSpec.Authenticator {
   }
 }
 
-extension Form where Value == String {
+extension Codec where Value == String {
   /// Source: EKS API Reference, CreateCluster, `name`.
   static var eksClusterName: Self {
     word(
@@ -156,9 +156,9 @@ extension Form where Value == String {
       example: "https://0123.eks.amazonaws.com",
       pattern: "^https://[^\\s/@]+/?$",
       maximumLength: 512
-    ) { (text) throws(Misfit) in
+    ) { (text) throws(ParseError) in
       if text.hasPrefix("http://") {
-        throw Misfit("is not encrypted, and tokens go there: give an https URL")
+        throw ParseError("is not encrypted, and tokens go there: give an https URL")
       }
       guard text.hasPrefix("https://") else { return nil }
       let authority =
@@ -177,7 +177,7 @@ extension Form where Value == String {
       example: "eu-west-1",
       pattern: "^[a-z]{2,}(-[a-z0-9]+)+-[0-9]+$",
       maximumLength: 64
-    ) { (text) throws(Misfit) in
+    ) { (text) throws(ParseError) in
       let parts = text.split(separator: "-", omittingEmptySubsequences: false)
       let isPlain = text.utf8.allSatisfy { $0.isDigit || (97...122).contains($0) || $0 == 45 }
       guard isPlain, parts.count >= 3, parts.allSatisfy({ !$0.isEmpty }),
@@ -186,7 +186,7 @@ extension Form where Value == String {
       if last.utf8.allSatisfy(\.isDigit) { return text }
       let digits = last.prefix { $0.isNumber }
       guard !digits.isEmpty, last.count == digits.count + 1 else { return nil }
-      throw Misfit("is an availability zone", suggestion: String(text.dropLast()))
+      throw ParseError("is an availability zone", suggestion: String(text.dropLast()))
     }
   }
 
@@ -198,8 +198,8 @@ extension Form where Value == String {
       example: "LS0tLS1CRUdJTiBDRVJUSUZJQ0FURS0tLS0tCg==",
       pattern: "^(\(begin)|LS0t)",
       maximumLength: 65536
-    ) { (text) throws(Misfit) in
-      if text.contains("PRIVATE KEY") { throw Misfit("is a private key: give the certificate") }
+    ) { (text) throws(ParseError) in
+      if text.contains("PRIVATE KEY") { throw ParseError("is a private key: give the certificate") }
       if text.hasPrefix(begin) { return text.hasSuffix("\n") ? text : text + "\n" }
       let packed = String(text.filter { !$0.isWhitespace })
       guard let bytes = Data(base64Encoded: packed),

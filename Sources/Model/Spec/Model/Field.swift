@@ -3,7 +3,7 @@
 import Values
 import YAML
 
-/// One key of a mapping: its name, meaning, target and form, and what a change of it does.
+/// One key of a mapping: its name, meaning, target and codec, and what a change of it does.
 ///
 /// The decoder, the JSON Schema, the reference and the examples all come from values of this type;
 /// defaults are those of the spec's own types.
@@ -11,7 +11,7 @@ struct Field<Root: Sendable>: Sendable {
   let key: String
   let isRequired: Bool
   let shape: @Sendable (_ start: Root) -> FieldShape
-  let read: @Sendable (YAMLNode, SpecPath, inout Root, inout Reading) -> Void
+  let read: @Sendable (YAMLNode, SpecPath, inout Root, inout DecodingContext) -> Void
   /// nil where the value is absent.
   let write: @Sendable (Root) -> JSONValue?
 
@@ -19,23 +19,23 @@ struct Field<Root: Sendable>: Sendable {
   static func required<Value: Sendable>(
     _ key: String,
     _ target: any WritableKeyPath<Root, Value> & Sendable,
-    _ form: Form<Value>,
+    _ codec: Codec<Value>,
     change: KeyChange,
     doc: () -> String
   ) -> Self {
-    value(key, target, form, isRequired: true, change, doc()) { _ in .required }
+    value(key, target, codec, isRequired: true, change, doc()) { _ in .required }
   }
 
   /// A key whose value is that of the start while it is left out.
   static func defaulted<Value: Sendable>(
     _ key: String,
     _ target: any WritableKeyPath<Root, Value> & Sendable,
-    _ form: Form<Value>,
+    _ codec: Codec<Value>,
     change: KeyChange,
     doc: () -> String
   ) -> Self {
-    value(key, target, form, change, doc()) { start in
-      .defaulted(form.write(start[keyPath: target]))
+    value(key, target, codec, change, doc()) { start in
+      .defaulted(codec.write(start[keyPath: target]))
     }
   }
 
@@ -43,7 +43,7 @@ struct Field<Root: Sendable>: Sendable {
   static func optional<Value: Sendable>(
     _ key: String,
     _ target: any WritableKeyPath<Root, Value?> & Sendable,
-    _ form: Form<Value>,
+    _ codec: Codec<Value>,
     absent: String,
     change: KeyChange,
     doc: () -> String
@@ -57,14 +57,14 @@ struct Field<Root: Sendable>: Sendable {
           key: key,
           doc: doc,
           presence: .optional(absent),
-          shape: form.shape,
+          shape: codec.shape,
           change: change
         )
       },
-      read: { node, path, root, reading in
-        if let value = form.read(node, path, &reading) { root[keyPath: target] = value }
+      read: { node, path, root, context in
+        if let value = codec.read(node, path, &context) { root[keyPath: target] = value }
       },
-      write: { $0[keyPath: target].map(form.write) }
+      write: { $0[keyPath: target].map(codec.write) }
     )
   }
 
@@ -74,13 +74,13 @@ struct Field<Root: Sendable>: Sendable {
   static func conditional<Value: Sendable & Equatable>(
     _ key: String,
     _ target: any WritableKeyPath<Root, Value> & Sendable,
-    _ form: Form<Value>,
+    _ codec: Codec<Value>,
     none: Value,
     absent: String,
     change: KeyChange,
     doc: () -> String
   ) -> Self {
-    value(key, target, form, change, doc()) { _ in
+    value(key, target, codec, change, doc()) { _ in
       .optional(absent)
     } isAbsent: {
       $0 == none
@@ -90,7 +90,7 @@ struct Field<Root: Sendable>: Sendable {
   private static func value<Value: Sendable>(
     _ key: String,
     _ target: any WritableKeyPath<Root, Value> & Sendable,
-    _ form: Form<Value>,
+    _ codec: Codec<Value>,
     isRequired: Bool = false,
     _ change: KeyChange,
     _ doc: String,
@@ -101,12 +101,12 @@ struct Field<Root: Sendable>: Sendable {
       key: key,
       isRequired: isRequired,
       shape: {
-        FieldShape(key: key, doc: doc, presence: presence($0), shape: form.shape, change: change)
+        FieldShape(key: key, doc: doc, presence: presence($0), shape: codec.shape, change: change)
       },
-      read: { node, path, root, reading in
-        if let value = form.read(node, path, &reading) { root[keyPath: target] = value }
+      read: { node, path, root, context in
+        if let value = codec.read(node, path, &context) { root[keyPath: target] = value }
       },
-      write: { isAbsent($0[keyPath: target]) ? nil : form.write($0[keyPath: target]) }
+      write: { isAbsent($0[keyPath: target]) ? nil : codec.write($0[keyPath: target]) }
     )
   }
 
@@ -138,11 +138,11 @@ struct Field<Root: Sendable>: Sendable {
       key: key,
       isRequired: true,
       shape: { _ in shape },
-      read: { node, path, _, reading in
-        guard let scalar = reading.scalar(node, path, expected: word), scalar.text != word else {
+      read: { node, path, _, context in
+        guard let scalar = context.scalar(node, path, expected: word), scalar.text != word else {
           return
         }
-        reading.reject(
+        context.reject(
           path,
           at: node.position,
           "must be \(word), not \(Excerpt.quoted(scalar.text))"
@@ -167,7 +167,7 @@ struct Field<Root: Sendable>: Sendable {
           change: .ofKeys
         )
       },
-      read: { node, path, root, reading in reading.read(node, path, fields, into: &root) },
+      read: { node, path, root, context in context.read(node, path, fields, into: &root) },
       write: { write(fields, $0) }
     )
   }
@@ -181,7 +181,7 @@ struct Field<Root: Sendable>: Sendable {
   }
 }
 
-extension Reading {
+extension DecodingContext {
   /// Reads the keys of a mapping into `root`; faults of one key do not hide those of another.
   mutating func read<Root>(
     _ node: YAMLNode,

@@ -17,7 +17,7 @@ enum HostModel {
 
   static let hostsFrom = Field<ClusterSpec>.layer(
     "hostsFrom",
-    HostsFrom.form.shape,
+    HostsFrom.codec.shape,
     "A file with hosts, in addition to those in `hosts`."
   )
 
@@ -34,7 +34,7 @@ enum HostModel {
       + "and `null` removes what a host would inherit."
   )
 
-  static let groupName = Form<String>.word(
+  static let groupName = Codec<String>.word(
     "a group's name",
     example: "storage",
     pattern: "^[A-Za-z0-9][A-Za-z0-9_-]*$",
@@ -75,7 +75,7 @@ enum HostModel {
     .conditional(
       "roles",
       \.roles,
-      Form.list(of: Choices.role, minimum: 1, identity: \.rawValue).converted(
+      Codec.list(of: Choices.role, minimum: 1, identity: \.rawValue).converted(
         to: { Set($0) },
         from: { roles in Role.allCases.filter(roles.contains) }
       ),
@@ -86,7 +86,7 @@ enum HostModel {
     .optional(
       "nodeInterface",
       \.nodeInterface,
-      Form<String>.word(
+      Codec<String>.word(
         "a network interface's name",
         example: "eth1",
         pattern: "^[A-Za-z0-9_][A-Za-z0-9_.-]*$",
@@ -168,7 +168,7 @@ extension Field {
     _ key: String,
     _ shape: Shape,
     _ doc: String,
-    check: @escaping @Sendable (YAMLNode, SpecPath, inout Reading) -> Void = { _, _, _ in }
+    check: @escaping @Sendable (YAMLNode, SpecPath, inout DecodingContext) -> Void = { _, _, _ in }
   ) -> Self {
     Self(
       key: key,
@@ -176,7 +176,7 @@ extension Field {
       shape: { _ in
         FieldShape(key: key, doc: doc, presence: .optional("none"), shape: shape, change: .ofKeys)
       },
-      read: { node, path, _, reading in check(node, path, &reading) },
+      read: { node, path, _, context in check(node, path, &context) },
       write: { _ in nil }
     )
   }

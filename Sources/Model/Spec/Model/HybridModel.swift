@@ -37,7 +37,7 @@ enum HybridModel {
   ]
 }
 
-extension Form where Value == String {
+extension Codec where Value == String {
   /// The ARN of a resource of IAM Roles Anywhere; `kind` is as in its ARNs.
   fileprivate static func rolesAnywhereARN(of kind: String) -> Self {
     word(

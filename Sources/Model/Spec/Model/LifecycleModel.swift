@@ -87,7 +87,7 @@ enum LifecycleModel {
   )
 }
 
-extension Form where Value == WorkloadName {
+extension Codec where Value == WorkloadName {
   fileprivate static var workload: Self {
     text(
       "NAMESPACE/KIND/NAME, with the kind deployment, statefulset or daemonset",
@@ -98,7 +98,7 @@ extension Form where Value == WorkloadName {
   }
 }
 
-extension Form where Value == String {
+extension Codec where Value == String {
   fileprivate static func command(example: String) -> Self {
     text("a shell command", example: example, pattern: "\\S", maximumLength: 4096) {
       $0.allSatisfy(\.isWhitespace) ? nil : $0

@@ -11,7 +11,7 @@ enum PinModel {
   static let versions: Field<ClusterSpec> = .conditional(
     "versions",
     \.artifacts.versions,
-    Form<[String: String]>.map(keys: program, values: release),
+    Codec<[String: String]>.map(keys: program, values: release),
     none: [:],
     absent: "the releases that come with Kubewright",
     change: .limited("An older minor of containerd.")
@@ -20,7 +20,7 @@ enum PinModel {
   static let digests: Field<ClusterSpec> = .conditional(
     "digests",
     \.artifacts.digests,
-    Form<[String: String]>.map(keys: download, values: digest),
+    Codec<[String: String]>.map(keys: download, values: digest),
     none: [:],
     absent: "the digests that Kubewright knows, or else the source's",
     change: .nextRun
@@ -29,38 +29,43 @@ enum PinModel {
   static let images: Field<ClusterSpec> = .conditional(
     "images",
     \.addons.images,
-    Form<[String: String]>.map(keys: addon, values: image),
+    Codec<[String: String]>.map(keys: addon, values: image),
     none: [:],
     absent: "the images that come with Kubewright",
     change: .applied
   ) { "The images of these add-ons: \(addons.joined(separator: ", "))." }
 
-  private static func require(_ word: String, among words: [String]) throws(Misfit) {
+  private static func require(_ word: String, among words: [String]) throws(ParseError) {
     guard !words.contains(word) else { return }
-    throw Misfit("is unknown", allowed: words, suggestion: NearestSpelling.of(word, among: words))
+    throw ParseError(
+      "is unknown",
+      allowed: words,
+      suggestion: NearestSpelling.of(word, among: words)
+    )
   }
 
-  private static var program: Form<String> {
-    Form<String>.text("a program", example: "runc", pattern: "^[a-z-]+$") { (text) throws(Misfit) in
+  private static var program: Codec<String> {
+    Codec<String>.text("a program", example: "runc", pattern: "^[a-z-]+$") {
+      (text) throws(ParseError) in
       if let software = Software(rawValue: text), software.hasOwnKey {
-        throw Misfit("is unknown here: use spec.\(software.key)")
+        throw ParseError("is unknown here: use spec.\(software.key)")
       }
       try require(text, among: programs)
       return text
     }
   }
 
-  private static var addon: Form<String> {
-    Form<String>.text("an add-on", example: "coredns", pattern: "^[a-z-]+$") {
-      (text) throws(Misfit) in
+  private static var addon: Codec<String> {
+    Codec<String>.text("an add-on", example: "coredns", pattern: "^[a-z-]+$") {
+      (text) throws(ParseError) in
       try require(text, among: addons)
       return text
     }
   }
 
-  private static var download: Form<String> {
-    Form<String>.text("PROGRAM or PROGRAM/ARCH", example: "runc", pattern: "^[a-z0-9/-]+$") {
-      (text) throws(Misfit) in
+  private static var download: Codec<String> {
+    Codec<String>.text("PROGRAM or PROGRAM/ARCH", example: "runc", pattern: "^[a-z0-9/-]+$") {
+      (text) throws(ParseError) in
       let name: String = String(text.prefix { $0 != "/" })
       try require(name, among: Software.allCases.map(\.rawValue))
       let platforms: [String] =
@@ -73,29 +78,29 @@ enum PinModel {
   }
 
   /// YAML takes a release of gVisor, which is a date and a number, for a number.
-  private static var release: Form<String> {
-    Form<String>.text(
+  private static var release: Codec<String> {
+    Codec<String>.text(
       "a release",
       example: "1.5.4",
       pattern: "^v?[0-9][0-9a-z.-]+$",
       mayBeNumber: true
     ) {
-      (text) throws(Misfit) in
+      (text) throws(ParseError) in
       let format = /v?([0-9]+\.[0-9]+\.[0-9]+(?:-[0-9a-z.]+)?|[0-9]{8}\.[0-9]+)/
       return text.wholeMatch(of: format).map { String($0.1) }
     }
   }
 
-  private static var digest: Form<String> {
-    Form<String>.word(
+  private static var digest: Codec<String> {
+    Codec<String>.word(
       "sha256:HEX or the word source",
       example: Pins.trustsSource,
       pattern: "^(\(Pins.trustsSource)|sha256:[0-9a-f]{64})$"
     )
   }
 
-  private static var image: Form<String> {
-    Form<String>.word(
+  private static var image: Codec<String> {
+    Codec<String>.word(
       "an image with its tag",
       example: "registry.example.com/coredns:v1.14.7",
       pattern:

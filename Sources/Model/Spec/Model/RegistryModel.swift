@@ -57,7 +57,7 @@ enum RegistryModel {
   ]
 }
 
-extension Form where Value == String {
+extension Codec where Value == String {
   /// A registry as the names of its images begin.
   static var registryName: Self {
     text(
@@ -65,10 +65,10 @@ extension Form where Value == String {
       example: "registry.example.com:5000",
       pattern: "^\(TextFormat.subdomainPattern)(:[0-9]{1,5})?$",
       maximumLength: 259
-    ) { (text) throws(Misfit) in
+    ) { (text) throws(ParseError) in
       let host = try RegistrySyntax.parts(of: text).host
       guard host == text else {
-        throw Misfit("has a path: an entry is for a whole registry", suggestion: host)
+        throw ParseError("has a path: an entry is for a whole registry", suggestion: host)
       }
       return RegistrySyntax.isRegistry(host) ? host : nil
     }
@@ -83,17 +83,17 @@ extension Form where Value == String {
   }
 }
 
-extension Form where Value == RegistryMirror {
+extension Codec where Value == RegistryMirror {
   static var registryMirror: Self {
     text(
       "a registry, perhaps with a path",
       example: "registry.example.com:5000/docker-hub",
       pattern: "^\(TextFormat.subdomainPattern)(:[0-9]{1,5})?(/[a-z0-9._/-]+)?$",
       maximumLength: 512
-    ) { (text) throws(Misfit) in
+    ) { (text) throws(ParseError) in
       let (host, path) = try RegistrySyntax.parts(of: text)
       if path == "v2" || path.hasPrefix("v2/") {
-        throw Misfit(
+        throw ParseError(
           "the API's own v2 is no part of the path",
           suggestion: RegistryMirror(registry: host, path: String(path.dropFirst(3))).description
         )
@@ -113,9 +113,9 @@ private enum RegistrySyntax {
   ]
 
   /// The host with its port, and what follows the first slash.
-  static func parts(of text: String) throws(Misfit) -> (host: String, path: String) {
+  static func parts(of text: String) throws(ParseError) -> (host: String, path: String) {
     if let end = text.firstRange(of: "://") {
-      throw Misfit(
+      throw ParseError(
         text.hasPrefix("http://")
           ? "is a URL: give only the host, and set `protocol: http` in the registry's own entry"
           : "is a URL: give only the host and the path",
@@ -125,7 +125,7 @@ private enum RegistrySyntax {
     let slash = text.firstIndex(of: "/") ?? text.endIndex
     let host = String(text[..<slash])
     if hubs.contains(host) {
-      throw Misfit("images of Docker Hub are called by docker.io", suggestion: "docker.io")
+      throw ParseError("images of Docker Hub are called by docker.io", suggestion: "docker.io")
     }
     return (host, String(text[slash...].dropFirst()))
   }

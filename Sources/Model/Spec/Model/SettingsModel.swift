@@ -221,15 +221,15 @@ enum SettingsModel {
   }
 }
 
-extension Form where Value == String {
+extension Codec where Value == String {
   private static let proxyPattern =
     "^https?://([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$"
 
   fileprivate static var proxyURL: Self {
     text("a proxy's URL", example: "http://proxy.example.com:3128", pattern: proxyPattern) {
-      (text) throws(Misfit) in
+      (text) throws(ParseError) in
       guard !text.contains("@") else {
-        throw Misfit("has a user or a password, and the spec is no secret: set httpProxy.login")
+        throw ParseError("has a user or a password, and the spec is no secret: set httpProxy.login")
       }
       return (try? Regex(proxyPattern).wholeMatch(in: text)) == nil ? nil : text
     }
@@ -249,8 +249,10 @@ extension Form where Value == String {
       example: "example.com/rack",
       pattern: "^(\(TextFormat.subdomainPattern)/)?\(TextFormat.qualifiedPattern)$",
       maximumLength: 317
-    ) { (text) throws(Misfit) in
-      guard !text.hasPrefix("kubewright/") else { throw Misfit("is Kubewright's own annotation") }
+    ) { (text) throws(ParseError) in
+      guard !text.hasPrefix("kubewright/") else {
+        throw ParseError("is Kubewright's own annotation")
+      }
       return NameSyntax.isKey(text) ? text : nil
     }
   }

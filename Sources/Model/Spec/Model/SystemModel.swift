@@ -61,7 +61,7 @@ enum SystemModel {
     },
   ]
 
-  private static let hostname = Form<String>.word(
+  private static let hostname = Codec<String>.word(
     "a host's name",
     example: "registry.example.com",
     pattern: "^[A-Za-z0-9][A-Za-z0-9._-]*$"
@@ -93,14 +93,14 @@ enum SystemModel {
   ]
 
   /// apt removes a package whose name ends with a dash.
-  private static let package = Form<String>.word(
+  private static let package = Codec<String>.word(
     "a package's name without a version",
     example: "nfs-common",
     pattern: "^[A-Za-z0-9]([A-Za-z0-9.+_-]*[A-Za-z0-9+])?$",
     maximumLength: 128
   )
 
-  private static let module = Form<String>.word(
+  private static let module = Codec<String>.word(
     "a kernel module's name",
     example: "nvme_tcp",
     pattern: "^[A-Za-z0-9][A-Za-z0-9_-]*$",
@@ -109,7 +109,7 @@ enum SystemModel {
 
   /// A slash stands for a dot in the name of an interface, and `*` for any part of that name, as
   /// in sysctl.d(5).
-  private static let sysctlName = Form<String>.word(
+  private static let sysctlName = Codec<String>.word(
     "a sysctl's name",
     example: "vm.max_map_count",
     pattern: "^([a-z]+\\.[A-Za-z0-9_-]+([./][A-Za-z0-9_-]+)*"
@@ -117,34 +117,34 @@ enum SystemModel {
     maximumLength: 128
   )
 
-  private static let sysctlValue = Form<String>.text(
+  private static let sysctlValue = Codec<String>.text(
     "a number or a line of text",
     example: "262144",
     pattern: "^[!-~]([ -~]*[!-~])?$",
     mayBeNumber: true
-  ) { (text) throws(Misfit) in
+  ) { (text) throws(ParseError) in
     if ["true", "false"].contains(text.lowercased()) {
-      throw Misfit("must be 1 or 0, not \(text)")
+      throw ParseError("must be 1 or 0, not \(text)")
     }
     let words = text.split { $0 == " " || $0 == "\t" }.joined(separator: " ")
     return !words.isEmpty && words.utf8.allSatisfy { $0 >= 0x20 && $0 < 0x7F } ? words : nil
   }
 
-  private static let filePath = Form<String>.word(
+  private static let filePath = Codec<String>.word(
     "the absolute path of a file, without `..`",
     example: "/etc/example.conf",
     pattern: "^(/\\.?[A-Za-z0-9_+@:=-][A-Za-z0-9._+@:=-]*)+$",
     maximumLength: 1024
   )
 
-  private static let content = Form<String>.text(
+  private static let content = Codec<String>.text(
     "a text",
     example: "enabled=1",
     pattern: "^[^\\u0000]*$",
     maximumLength: Limit.smallFile.most
   ) { $0.utf8.contains(0) ? nil : $0 }
 
-  private static let mode = Form<FileMode>.text(
+  private static let mode = Codec<FileMode>.text(
     "a mode of octal digits",
     example: "0755",
     pattern: "^0?[0-7]{3}$"

@@ -6,7 +6,7 @@ import Values
 package enum DeferredChanges {
   /// Returns a warning for each such key, which says how to finish its change.
   package static func warnings(from former: ClusterSpec, to wanted: ClusterSpec) -> [String] {
-    let (old, new) = (ClusterModel.form.write(former), ClusterModel.form.write(wanted))
+    let (old, new) = (ClusterModel.codec.write(former), ClusterModel.codec.write(wanted))
     return warnings(ClusterModel.shapes, at: "", old, new).distinct
   }
 

@@ -35,7 +35,7 @@ struct ExampleWriter {
       indent: ""
     )
     writer.lines.append("")
-    return writer.finish(ClusterModel.form.write(spec))
+    return writer.finish(ClusterModel.codec.write(spec))
   }
 
   private static func withoutEffect(on spec: ClusterSpec) -> [SpecPath] {
@@ -164,7 +164,7 @@ struct ExampleWriter {
 
 extension ClusterSpec {
   /// The shortest cluster.yaml for this spec.
-  package var text: String { ExampleWriter.plainText(of: ClusterModel.form.write(self)) }
+  package var text: String { ExampleWriter.plainText(of: ClusterModel.codec.write(self)) }
 
   /// The same with the key and the jump host of all hosts in `hostDefaults`, where new hosts get them.
   package var textWithCommonLogin: String {
@@ -182,6 +182,6 @@ extension ClusterSpec {
     }
     guard !common.isEmpty else { return text }
     let defaults: JSONValue = ["spec": ["hostDefaults": ["ssh": .object(common)]]]
-    return ExampleWriter.plainText(of: ClusterModel.form.write(spec).merging(defaults))
+    return ExampleWriter.plainText(of: ClusterModel.codec.write(spec).merging(defaults))
   }
 }

@@ -31,7 +31,7 @@ package enum SpecReference {
     )
     page.section("The file", path: "", ClusterModel.shapes)
     page.add("## Rules between keys")
-    page.add(Rule.all.map { "- \($0.doc)" }.joined(separator: "\n"))
+    page.add(SpecRule.all.map { "- \($0.doc)" }.joined(separator: "\n"))
     return page.text
   }
 }

@@ -11,53 +11,53 @@ enum AddonRules {
       !Catalog.standard.fact(.localPathProvisionerImage, at: $0).isEmpty
     }?.description ?? "none"
 
-  private static let storage = Rule(
+  private static let storage = SpecRule(
     "The storage local-path needs Kubernetes \(firstWithLocalPath) or newer."
-  ) { spec, reading in
+  ) { spec, context in
     let path = SpecPath("spec", "addons", "storage")
     let minor = spec.kubernetes.version.minor
-    guard spec.addons.storage == .localPath, reading.isSound(path),
-      reading.isSound(SpecPath("spec", "kubernetes", "version")),
+    guard spec.addons.storage == .localPath, context.isSound(path),
+      context.isSound(SpecPath("spec", "kubernetes", "version")),
       Catalog.standard.fact(.localPathProvisionerImage, at: minor).isEmpty
     else { return }
-    reading.error(
+    context.error(
       path,
       "local-path needs Kubernetes \(firstWithLocalPath) or newer, not \(minor)",
       allowed: [StorageType.none.rawValue]
     )
   }
 
-  private static let metrics = Rule(
+  private static let metrics = SpecRule(
     "With the pod network "
       + CNIType.withDaemon.map(\.rawValue).joined(separator: " or ")
       + ", metrics-server needs every control-plane host to be a worker too: the network runs on "
       + "workers only, and the API server has to reach a pod."
-  ) { spec, reading in
+  ) { spec, context in
     let path = SpecPath("spec", "addons", "metrics")
     guard spec.addons.metrics == .metricsServer, spec.network.podNetwork?.daemon != nil,
-      reading.isSound(path), reading.isSound(SpecPath("spec", "network", "cni", "type"))
+      context.isSound(path), context.isSound(SpecPath("spec", "network", "cni", "type"))
     else { return }
-    let apart = reading.hosts(of: spec, with: "roles").map(\.host)
+    let apart = context.hosts(of: spec, with: "roles").map(\.host)
       .filter { $0.roles.contains(.controlPlane) && !$0.roles.contains(.worker) }
     guard let host = apart.first else { return }
-    reading.error(
+    context.error(
       path,
       "the API server on \(host.name) cannot reach metrics-server: "
         + "\(spec.network.cni.rawValue) runs on workers only; give \(host.name) the role worker too, or use the pod network bridge"
     )
   }
 
-  private static let webhooks = Rule(
+  private static let webhooks = SpecRule(
     "Unless the pod network is `bridge`, an API server reaches webhooks only on a worker. A "
       + "control-plane host without that role is an error with Cilium, Calico or `loadBalancer`, "
       + "and otherwise causes a warning."
-  ) { spec, reading in
+  ) { spec, context in
     guard !spec.isEKS, !spec.network.routesPods, !spec.hosts(with: .worker).isEmpty else { return }
-    let apart = reading.hosts(of: spec, with: "roles").filter {
+    let apart = context.hosts(of: spec, with: "roles").filter {
       $0.host.roles.contains(.controlPlane) && !$0.host.roles.contains(.worker)
     }
     guard let first = apart.first else { return }
-    reading.error(
+    context.error(
       first.path,
       "the pod network runs on workers only, so the API server on \(first.host.name) reaches no "
         + "webhook and no aggregated API: give each control-plane host the role worker too",
@@ -66,19 +66,19 @@ enum AddonRules {
     )
   }
 
-  private static let nodes = Rule(
+  private static let nodes = SpecRule(
     "Taints that keep an add-on off all workers cause a warning. For `loadBalancer` and `ingress` "
       + "they are an error, unless you give the chart values."
-  ) { spec, reading in
+  ) { spec, context in
     guard !spec.isEKS, spec.workers(tolerating: []).isEmpty,
-      reading.hosts(of: spec, with: "roles").count == spec.hosts.count
+      context.hosts(of: spec, with: "roles").count == spec.hosts.count
     else { return }
     let remedy = "add a worker without taints"
     for (path, preset) in spec.chosenPresets where path != .cniType {
       // Values may have tolerations, also those that another tool has.
       let entries = preset.releases.compactMap { spec.entry(of: $0) }
       guard entries.allSatisfy({ $0.values.isEmpty && !$0.isHandedOver }) else { continue }
-      reading.error(
+      context.error(
         path,
         "no node can take \(preset.title): \(remedy), or give its chart values with tolerations"
       )
@@ -95,7 +95,7 @@ enum AddonRules {
     }
     // A cluster without workers has its own warning.
     guard !homeless.isEmpty, !spec.hosts(with: .worker).isEmpty else { return }
-    reading.warning(
+    context.warning(
       SpecPath("spec", "hosts"),
       "no node can take \(homeless.joined(separator: ", ")): \(remedy)"
     )

@@ -13,12 +13,12 @@ enum AdmissionRules {
 
   static let fileFlag = "admission-control-config-file"
 
-  private static let plugins = Rule(
+  private static let plugins = SpecRule(
     "The API server of that minor has each admission plugin, and a configuration file if one needs "
       + "it."
-  ) { spec, reading in
+  ) { spec, context in
     let path = SpecPath("spec", "controlPlane", "admissionPlugins")
-    guard reading.isSound(SpecPath("spec", "kubernetes", "version")), reading.isSound(path) else {
+    guard context.isSound(SpecPath("spec", "kubernetes", "version")), context.isSound(path) else {
       return
     }
     let minor = spec.kubernetes.version.minor
@@ -26,13 +26,13 @@ enum AdmissionRules {
     guard !known.isEmpty else { return }
     for (index, plugin) in spec.controlPlane.admissionPlugins.enumerated() {
       if !known.contains(plugin) {
-        reading.error(
+        context.error(
           path[index],
           absence(of: plugin, at: minor),
           suggestion: NearestSpelling.of(plugin, among: known.sorted())
         )
       } else if configured.contains(plugin), spec.controlPlane.apiServerFlags[fileFlag] == nil {
-        reading.error(
+        context.error(
           path[index],
           "\(plugin) needs a configuration file: name it in the API server's flag \(fileFlag)"
         )
@@ -41,14 +41,14 @@ enum AdmissionRules {
   }
 
   /// A plugin of another minor may stay in the list while the cluster is upgraded.
-  private static let disabled = Rule("Some minor has each disabled admission plugin.") {
+  private static let disabled = SpecRule("Some minor has each disabled admission plugin.") {
     spec,
-    reading in
+    context in
     let path = SpecPath("spec", "controlPlane", "disabledAdmissionPlugins")
-    guard reading.isSound(path) else { return }
+    guard context.isSound(path) else { return }
     for (index, plugin) in spec.controlPlane.disabledAdmissionPlugins.enumerated()
     where Catalog.standard.record(ofAdmissionPlugin: plugin) == nil {
-      reading.error(path[index], "no API server has an admission plugin '\(plugin)'")
+      context.error(path[index], "no API server has an admission plugin '\(plugin)'")
     }
   }
 

@@ -13,36 +13,37 @@ enum CRIORules {
       !Catalog.standard.fact(.crioRepository, at: $0).isEmpty
     }?.description ?? "none"
 
-  private static let foreignKeys = Rule("`version` and `crio` of a runtime are for CRI-O only.") {
+  private static let foreignKeys = SpecRule("`version` and `crio` of a runtime are for CRI-O only.")
+  {
     spec,
-    reading in
-    for (path, host) in reading.hosts(of: spec, with: "runtime")
-    where host.runtime.engine != .crio && reading.isSound(path["engine"]) {
-      for key in keys where reading.isWritten(path[key]) {
-        reading.error(path[key], "needs the engine crio, not \(host.runtime.engine.rawValue)")
+    context in
+    for (path, host) in context.hosts(of: spec, with: "runtime")
+    where host.runtime.engine != .crio && context.isSound(path["engine"]) {
+      for key in keys where context.isWritten(path[key]) {
+        context.error(path[key], "needs the engine crio, not \(host.runtime.engine.rawValue)")
       }
     }
   }
 
-  private static let version = Rule(
+  private static let version = SpecRule(
     "The CRI-O minor is supported. One that differs from the Kubernetes minor causes "
       + "a warning."
-  ) { spec, reading in
+  ) { spec, context in
     let supported = Catalog.standard.supported
-    for (path, host) in reading.hosts(of: spec, with: "runtime") {
+    for (path, host) in context.hosts(of: spec, with: "runtime") {
       let path = path["version"]
       guard let version = host.runtime.version, host.runtime.engine == .crio,
-        reading.isSound(path)
+        context.isSound(path)
       else { continue }
       if !supported.contains(version) {
-        reading.error(
+        context.error(
           path,
           "CRI-O \(version) is not supported: it is outside of \(supported.lowerBound) to \(supported.upperBound)"
         )
       } else if version != spec.kubernetes.version.minor,
-        reading.isSound(SpecPath("spec", "kubernetes", "version"))
+        context.isSound(SpecPath("spec", "kubernetes", "version"))
       {
-        reading.warning(
+        context.warning(
           path,
           "CRI-O \(version) is made for Kubernetes \(version), not "
             + "\(spec.kubernetes.version.minor)"
@@ -51,21 +52,21 @@ enum CRIORules {
     }
   }
 
-  private static let repository = Rule(
+  private static let repository = SpecRule(
     "Before CRI-O \(firstPublished), `source: repository` needs a repository in the spec, "
       + "because the project has none."
-  ) { spec, reading in
-    guard reading.isSound(SpecPath("spec", "kubernetes", "version")) else { return }
-    for (path, host) in reading.hosts(of: spec, with: "runtime")
-    where host.runtime.engine == .crio && reading.isSound(path["version"]) {
+  ) { spec, context in
+    guard context.isSound(SpecPath("spec", "kubernetes", "version")) else { return }
+    for (path, host) in context.hosts(of: spec, with: "runtime")
+    where host.runtime.engine == .crio && context.isSound(path["version"]) {
       let crio = host.runtime.crio ?? CRIOSpec()
       let url = path["crio"]["repository"]["url"]
       guard crio.source == .repository, crio.repository.url == nil,
-        reading.isSound(path["crio"]["source"]), reading.isSound(url)
+        context.isSound(path["crio"]["source"]), context.isSound(url)
       else { continue }
       let minor = host.runtime.version ?? spec.kubernetes.version.minor
       guard Catalog.standard.fact(.crioRepository, at: minor).isEmpty else { continue }
-      reading.error(
+      context.error(
         url,
         "is missing: the CRI-O project publishes no repository for CRI-O \(minor), only from "
           + "\(firstPublished) on; set one, or set crio.source to distribution or host"

@@ -36,82 +36,82 @@ enum ControlPlaneRules {
 
   /// Returns the spec with the defaults that EKS implies, and excludes missing keys from other
   /// rules.
-  static func completed(_ spec: ClusterSpec, _ reading: inout Reading) -> ClusterSpec {
+  static func completed(_ spec: ClusterSpec, _ context: inout DecodingContext) -> ClusterSpec {
     var spec = spec
     let isEKS = spec.controlPlane.eks != nil
     if isEKS {
       // EKS has its own, so those of the spec have no effect.
       for path in [NetworkRules.endpoint, NetworkRules.podCIDR, NetworkRules.serviceCIDR] {
-        reading.markBroken(path)
+        context.markBroken(path)
       }
     }
-    if !reading.isWritten(version) { reading.markBroken(version) }
+    if !context.isWritten(version) { context.markBroken(version) }
     for index in spec.hosts.indices {
       let path = SpecPath.host(index)
-      if !reading.isWritten(path["nodeIP"]) { reading.postponed.insert(path["nodeIP"]) }
-      guard !reading.isWritten(path["roles"]) else { continue }
-      if isEKS { spec.hosts[index].roles = [.worker] } else { reading.markBroken(path["roles"]) }
+      if !context.isWritten(path["nodeIP"]) { context.postponed.insert(path["nodeIP"]) }
+      guard !context.isWritten(path["roles"]) else { continue }
+      if isEKS { spec.hosts[index].roles = [.worker] } else { context.markBroken(path["roles"]) }
     }
-    if spec.lacksAddresses, NetworkRules.statedFamilies(spec, reading) == nil {
-      reading.postponed.formUnion([NetworkRules.podCIDR, NetworkRules.serviceCIDR])
+    if spec.lacksAddresses, NetworkRules.statedFamilies(spec, context) == nil {
+      context.postponed.formUnion([NetworkRules.podCIDR, NetworkRules.serviceCIDR])
     }
-    if isEKS, !reading.isWritten(cni) { spec.network.cni = .none }
+    if isEKS, !context.isWritten(cni) { spec.network.cni = .none }
     // EKS runs kube-proxy, so the mode of the spec has no effect. Charts are not even fetched.
     if isEKS { (spec.network.proxyMode, spec.charts) = (NetworkSpec().proxyMode, []) }
     if isEKS { (spec.addons.loadBalancer, spec.addons.ingress) = (nil, IngressType.none) }
     return spec
   }
 
-  private static let endpointOfEKS = Rule(
+  private static let endpointOfEKS = SpecRule(
     "`controlPlane.endpoint` and `controlPlane.eks` are not given together."
-  ) { spec, reading in
-    guard reading.isWritten(NetworkRules.endpoint), reading.isWritten(eks) else { return }
-    reading.error(eks, "cannot be combined with controlPlane.endpoint: EKS has its own endpoint")
+  ) { spec, context in
+    guard context.isWritten(NetworkRules.endpoint), context.isWritten(eks) else { return }
+    context.error(eks, "cannot be combined with controlPlane.endpoint: EKS has its own endpoint")
   }
 
-  private static let hosts = Rule(
+  private static let hosts = SpecRule(
     "The Kubernetes release and the `roles` of every host are required, unless "
       + "EKS is the control plane. Hybrid nodes need `nodeIP`. A host without `ssh` needs "
       + "`nodeIP` or `nodeInterface`, unless it is an EC2 instance that joins EKS."
-  ) { spec, reading in
-    guard !spec.isEKS || spec.isHybrid, reading.isSound(eks) else { return }
-    if !spec.isEKS, !reading.isWritten(version), reading.isSound(SpecPath("spec", "kubernetes")) {
-      reading.error(version, ClusterModel.version.shape.missing)
+  ) { spec, context in
+    guard !spec.isEKS || spec.isHybrid, context.isSound(eks) else { return }
+    if !spec.isEKS, !context.isWritten(version), context.isSound(SpecPath("spec", "kubernetes")) {
+      context.error(version, ClusterModel.version.shape.missing)
     }
     for index in spec.hosts.indices {
       let path = SpecPath.host(index)
-      guard reading.isSound(path) else { continue }
-      if spec.isHybrid, !reading.isWritten(path["nodeIP"]) {
-        reading.error(path["nodeIP"], Form<IPAddress>.address.shape.missing)
-      } else if spec.hosts[index].ssh == nil, reading.isSound(path["ssh"]),
-        !reading.isWritten(path["nodeIP"]), !reading.isWritten(path["nodeInterface"])
+      guard context.isSound(path) else { continue }
+      if spec.isHybrid, !context.isWritten(path["nodeIP"]) {
+        context.error(path["nodeIP"], Codec<IPAddress>.address.shape.missing)
+      } else if spec.hosts[index].ssh == nil, context.isSound(path["ssh"]),
+        !context.isWritten(path["nodeIP"]), !context.isWritten(path["nodeInterface"])
       {
         // A forgotten `ssh` must not make the operator's machine a node.
-        reading.error(
+        context.error(
           path["nodeIP"],
           "is missing: a host without ssh is this machine, and needs nodeIP or nodeInterface"
         )
       }
-      if !spec.isEKS, !reading.isWritten(path["roles"]) {
-        reading.error(path["roles"], "is missing")
+      if !spec.isEKS, !context.isWritten(path["roles"]) {
+        context.error(path["roles"], "is missing")
       }
     }
   }
 
-  private static let workers = Rule(
+  private static let workers = SpecRule(
     "With EKS, every host is a worker only, and `cni.type` is `none`, because the cluster "
       + "has its own pod network."
-  ) { spec, reading in
+  ) { spec, context in
     guard spec.controlPlane.eks != nil else { return }
-    for (path, host) in reading.hosts(of: spec, with: "roles") where host.roles != [.worker] {
-      reading.error(
+    for (path, host) in context.hosts(of: spec, with: "roles") where host.roles != [.worker] {
+      context.error(
         path,
         "EKS runs the control plane: hosts can only be workers",
         allowed: ["worker"]
       )
     }
-    if reading.isSound(cni), spec.network.cni != .none {
-      reading.error(
+    if context.isSound(cni), spec.network.cni != .none {
+      context.error(
         cni,
         spec.isHybrid
           ? "you install the pod network of hybrid nodes in the cluster, such as Cilium"
@@ -121,55 +121,55 @@ enum ControlPlaneRules {
     }
   }
 
-  private static let foreignKeys = Rule(
+  private static let foreignKeys = SpecRule(
     "With EKS, keys for a control plane of your own cause a warning."
-  ) { spec, reading in
+  ) { spec, context in
     guard spec.controlPlane.eks != nil else { return }
-    for path in ownKeys where reading.isWritten(path) {
-      reading.warning(path, "has no effect: EKS runs the control plane and its add-ons")
+    for path in ownKeys where context.isWritten(path) {
+      context.warning(path, "has no effect: EKS runs the control plane and its add-ons")
     }
-    for (path, _) in reading.hosts(of: spec, with: "nodeInterface") where reading.isWritten(path) {
-      reading.warning(path, "has no effect with EKS: use nodeIP")
+    for (path, _) in context.hosts(of: spec, with: "nodeInterface") where context.isWritten(path) {
+      context.warning(path, "has no effect with EKS: use nodeIP")
     }
   }
 
-  private static let cloudProvider = Rule(
+  private static let cloudProvider = SpecRule(
     "The cloud provider in-tree needs Kubernetes \(lastInTree) or older."
-  ) { spec, reading in
+  ) { spec, context in
     let path = eks["cloudProvider"]
     let minor = spec.kubernetes.version.minor
     guard spec.controlPlane.eks?.cloudProvider == .inTree,
       !Catalog.standard.has(.cloudProviderAWS, at: minor),
-      reading.isSound(path), reading.isSound(version)
+      context.isSound(path), context.isSound(version)
     else { return }
-    reading.error(
+    context.error(
       path,
       "the kubelet of Kubernetes \(minor) has no in-tree cloud provider: \(lastInTree) is the last with one",
       allowed: [EKSSpec.CloudProvider.external.rawValue]
     )
   }
 
-  private static let hybridNodes = Rule(
+  private static let hybridNodes = SpecRule(
     "Hybrid nodes need `eks.cluster`, because they have no tag that names it. Keys for EC2 "
       + "instances cause a warning."
-  ) { spec, reading in
+  ) { spec, context in
     guard spec.isHybrid else { return }
-    if !reading.isWritten(eks["cluster"]) {
-      reading.error(eks["cluster"], "is missing: hybrid nodes have no tag that names it")
+    if !context.isWritten(eks["cluster"]) {
+      context.error(eks["cluster"], "is missing: hybrid nodes have no tag that names it")
     }
-    for path in instanceKeys where reading.isWritten(path) {
-      reading.warning(path, "has no effect: hybrid nodes are not EC2 instances")
+    for path in instanceKeys where context.isWritten(path) {
+      context.warning(path, "has no effect: hybrid nodes are not EC2 instances")
     }
   }
 
-  private static let rolesAnywhere = Rule(
+  private static let rolesAnywhere = SpecRule(
     "`hybrid` has all three of `trustAnchorARN`, `profileARN` and `certificates`, or none."
-  ) { _, reading in
+  ) { _, context in
     let paths = ["trustAnchorARN", "profileARN", "certificates"].map { eks["hybrid"][$0] }
-    let missing = paths.filter { !reading.isWritten($0) }
+    let missing = paths.filter { !context.isWritten($0) }
     guard missing.count < paths.count else { return }
     for path in missing {
-      reading.error(
+      context.error(
         path,
         "is missing: IAM Roles Anywhere needs trustAnchorARN, profileARN and certificates; "
           + "AWS Systems Manager needs none of them"

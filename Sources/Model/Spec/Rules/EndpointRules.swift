@@ -6,33 +6,33 @@ enum EndpointRules {
   static let all = [singlePoint, elsewhere, otherPort, unreachable, staticPods]
 
   /// Returns the endpoint; nil if it or a host's roles are invalid.
-  private static func endpoint(_ spec: ClusterSpec, _ reading: Reading) -> Endpoint? {
-    guard reading.isSound(NetworkRules.endpoint), areRolesSound(spec, reading) else { return nil }
+  private static func endpoint(_ spec: ClusterSpec, _ context: DecodingContext) -> Endpoint? {
+    guard context.isSound(NetworkRules.endpoint), areRolesSound(spec, context) else { return nil }
     return spec.controlPlane.endpoint
   }
 
-  private static func host(of spec: ClusterSpec, _ reading: Reading) -> HostSpec? {
-    guard let endpoint = endpoint(spec, reading) else { return nil }
+  private static func host(of spec: ClusterSpec, _ context: DecodingContext) -> HostSpec? {
+    guard let endpoint = endpoint(spec, context) else { return nil }
     return spec.hosts.first { host in
       [host.name, host.nodeIP.description, host.ssh?.address].contains(endpoint.host)
     }
   }
 
-  private static func areRolesSound(_ spec: ClusterSpec, _ reading: Reading) -> Bool {
-    reading.hosts(of: spec, with: "roles").count == spec.hosts.count
+  private static func areRolesSound(_ spec: ClusterSpec, _ context: DecodingContext) -> Bool {
+    context.hosts(of: spec, with: "roles").count == spec.hosts.count
   }
 
   private static let without = "remove endpoint, and nodes use all control-plane hosts"
 
-  private static let singlePoint = Rule(
+  private static let singlePoint = SpecRule(
     "An endpoint that is one of several control-plane hosts causes a warning: if that host "
       + "fails, nodes lose the API."
-  ) { spec, reading in
+  ) { spec, context in
     let members = spec.hosts(with: .controlPlane)
-    guard members.count > 1, let host = host(of: spec, reading), members.contains(host) else {
+    guard members.count > 1, let host = host(of: spec, context), members.contains(host) else {
       return
     }
-    reading.warning(
+    context.warning(
       NetworkRules.endpoint,
       "is the host \(host.name), one of \(members.count) with the role control-plane: if it "
         + "fails, other nodes lose the API; \(without), or let switches use an address that all of "
@@ -40,36 +40,36 @@ enum EndpointRules {
     )
   }
 
-  private static let elsewhere = Rule(
+  private static let elsewhere = SpecRule(
     "An endpoint that is a host without the role control-plane causes a warning."
-  ) { spec, reading in
-    guard let host = host(of: spec, reading), !host.roles.contains(.controlPlane) else { return }
-    reading.warning(
+  ) { spec, context in
+    guard let host = host(of: spec, context), !host.roles.contains(.controlPlane) else { return }
+    context.warning(
       NetworkRules.endpoint,
       "is the host \(host.name), which lacks the role control-plane: no API server listens there"
     )
   }
 
-  private static let otherPort = Rule(
+  private static let otherPort = SpecRule(
     "An endpoint that is a control-plane host, with another port than `apiPort`, causes a warning."
-  ) { spec, reading in
-    guard let host = host(of: spec, reading), host.roles.contains(.controlPlane),
+  ) { spec, context in
+    guard let host = host(of: spec, context), host.roles.contains(.controlPlane),
       spec.apiAddress.port != spec.controlPlane.port
     else { return }
-    reading.warning(
+    context.warning(
       NetworkRules.endpoint,
       "is the host \(host.name), whose API server listens on port \(spec.controlPlane.port): use "
         + "that port, unless a load balancer runs there"
     )
   }
 
-  private static let unreachable = Rule(
+  private static let unreachable = SpecRule(
     "The endpoint is outside 0.0.0.0/8, 224.0.0.0/3 and ff00::/8, which no host can use. A loopback "
       + "address causes a warning if hosts lack the role control-plane."
-  ) { spec, reading in
-    guard let endpoint = endpoint(spec, reading) else { return }
+  ) { spec, context in
+    guard let endpoint = endpoint(spec, context) else { return }
     if let address = endpoint.address, !address.isLoopback, !NetworkRules.isUsable(address) {
-      reading.error(
+      context.error(
         NetworkRules.endpoint,
         "\(endpoint.host) is not an address that a host can have"
       )
@@ -77,21 +77,21 @@ enum EndpointRules {
     guard endpoint.address?.isLoopback == true || endpoint.host == "localhost",
       let host = spec.hosts.first(where: { !$0.roles.contains(.controlPlane) })
     else { return }
-    reading.warning(
+    context.warning(
       NetworkRules.endpoint,
       "is a loopback address, but \(host.name) runs no API server: run a load balancer there, or "
         + "\(without)"
     )
   }
 
-  private static let staticPods = Rule(
+  private static let staticPods = SpecRule(
     "`controlPlane.staticPodPath` causes a warning if no control-plane host has the role "
       + "worker."
-  ) { spec, reading in
+  ) { spec, context in
     let path = SpecPath("spec", "controlPlane", "staticPodPath")
-    guard spec.controlPlane.staticPodPath != nil, !spec.isEKS, areRolesSound(spec, reading),
+    guard spec.controlPlane.staticPodPath != nil, !spec.isEKS, areRolesSound(spec, context),
       !spec.hosts(with: .controlPlane).contains(where: { $0.roles.contains(.worker) })
     else { return }
-    reading.warning(path, "has no effect: a kubelet runs only on hosts with the role worker")
+    context.warning(path, "has no effect: a kubelet runs only on hosts with the role worker")
   }
 }

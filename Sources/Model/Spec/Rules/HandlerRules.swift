@@ -14,46 +14,46 @@ enum HandlerRules {
 
   private static func handlers(
     _ spec: ClusterSpec,
-    _ reading: Reading
+    _ context: DecodingContext
   ) -> [(path: SpecPath, host: HostSpec, handler: HandlerSpec)] {
-    reading.hosts(of: spec, with: "runtime").flatMap { path, host in
+    context.hosts(of: spec, with: "runtime").flatMap { path, host in
       host.runtime.handlers.enumerated().compactMap { index, handler in
         let path = path["handlers"][index]
-        return reading.isSound(path) ? (path, host, handler) : nil
+        return context.isSound(path) ? (path, host, handler) : nil
       }
     }
   }
 
-  private static let engine = Rule(
+  private static let engine = SpecRule(
     "Handlers need the engine containerd or crio, and cannot be named runc or crun."
-  ) { spec, reading in
-    for (path, host, handler) in handlers(spec, reading) {
-      if !engines.contains(host.runtime.engine), reading.isSound(path["engine"]) {
-        reading.error(path, "the engine \(host.runtime.engine.rawValue) does not support handlers")
+  ) { spec, context in
+    for (path, host, handler) in handlers(spec, context) {
+      if !engines.contains(host.runtime.engine), context.isSound(path["engine"]) {
+        context.error(path, "the engine \(host.runtime.engine.rawValue) does not support handlers")
       }
       if reserved.contains(handler.name) {
-        reading.error(path["name"], "\(handler.name) is reserved for the engine's own runtime")
+        context.error(path["name"], "\(handler.name) is reserved for the engine's own runtime")
       }
     }
   }
 
-  private static let type = Rule(
+  private static let type = SpecRule(
     "A handler of the type custom names its runtime, and the runtime of gvisor is a shim. One of "
       + "the type clear-containers needs CRI-O \(lastForClearContainers) or older."
-  ) { spec, reading in
-    for (path, host, handler) in handlers(spec, reading) where reading.isSound(path["type"]) {
+  ) { spec, context in
+    for (path, host, handler) in handlers(spec, context) where context.isSound(path["type"]) {
       switch handler.type {
-      case .custom where handler.runtime == nil && reading.isSound(path["runtime"]):
-        reading.error(path["runtime"], "is missing: a custom handler needs the path of its runtime")
+      case .custom where handler.runtime == nil && context.isSound(path["runtime"]):
+        context.error(path["runtime"], "is missing: a custom handler needs the path of its runtime")
       case .gvisor:
         guard let runtime = handler.runtime, ShimName(path: runtime) == nil else { continue }
-        reading.error(path["runtime"], "is not a shim: name containerd-shim-runsc-v1, not runsc")
+        context.error(path["runtime"], "is not a shim: name containerd-shim-runsc-v1, not runsc")
       case .clearContainers where host.runtime.engine != .crio:
-        reading.error(path["type"], "Clear Containers work with CRI-O only: use kata")
+        context.error(path["type"], "Clear Containers work with CRI-O only: use kata")
       case .clearContainers:
         let minor = crioMinor(host, spec)
         guard !Catalog.standard.has(.crioClearContainers, at: minor) else { continue }
-        reading.error(
+        context.error(
           path["type"],
           "Clear Containers work with CRI-O up to \(lastForClearContainers), not \(minor): use kata"
         )
@@ -62,25 +62,26 @@ enum HandlerRules {
     }
   }
 
-  private static let kernel = Rule("Only a handler of the type custom can share the host's kernel.")
-  { spec, reading in
-    for (path, _, handler) in handlers(spec, reading)
+  private static let kernel = SpecRule(
+    "Only a handler of the type custom can share the host's kernel."
+  ) { spec, context in
+    for (path, _, handler) in handlers(spec, context)
     where handler.kernel == .host && handler.type != .custom {
-      guard reading.isSound(path["type"]), reading.isSound(path["kernel"]) else { continue }
-      reading.error(
+      guard context.isSound(path["type"]), context.isSound(path["kernel"]) else { continue }
+      context.error(
         path["kernel"],
         "pods of \(handler.type.rawValue) have their own kernel: remove this key"
       )
     }
   }
 
-  private static let reach = Rule(
+  private static let reach = SpecRule(
     "Kubernetes before 1.14 has no RuntimeClass, and CRI-O 1.11 has one handler: there, a "
       + "handler must be named untrusted, the only name that annotations can select."
-  ) { spec, reading in
-    guard reading.isSound(SpecPath("spec", "kubernetes", "version")) else { return }
+  ) { spec, context in
+    guard context.isSound(SpecPath("spec", "kubernetes", "version")) else { return }
     let hasClasses = Catalog.standard.has(.runtimeClass, at: spec.kubernetes.version.minor)
-    for (path, host, handler) in handlers(spec, reading) where handler.name != "untrusted" {
+    for (path, host, handler) in handlers(spec, context) where handler.name != "untrusted" {
       let crio = crioMinor(host, spec)
       let hasTable =
         host.runtime.engine != .crio
@@ -90,26 +91,26 @@ enum HandlerRules {
         hasClasses
         ? "CRI-O \(crio) has one handler besides its own"
         : "Kubernetes \(spec.kubernetes.version.minor) has no RuntimeClass"
-      reading.error(
+      context.error(
         path["name"],
         "\(why), so pods can select the handler only by annotation: name it untrusted"
       )
     }
   }
 
-  private static let overhead = Rule(
+  private static let overhead = SpecRule(
     "Handlers with one name have the same type and overhead: they share a RuntimeClass."
-  ) { spec, reading in
+  ) { spec, context in
     var first: [String: (path: SpecPath, handler: HandlerSpec)] = [:]
-    for (path, _, handler) in handlers(spec, reading) {
+    for (path, _, handler) in handlers(spec, context) {
       guard let earlier = first[handler.name] else {
         first[handler.name] = (path, handler)
         continue
       }
       let isSame =
         earlier.handler.overhead == handler.overhead && earlier.handler.type == handler.type
-      guard !isSame, let position = reading.place(earlier.path) else { continue }
-      reading.error(
+      guard !isSame, let position = context.place(earlier.path) else { continue }
+      context.error(
         path,
         "\(handler.name) has a different type or overhead at \(position), but both share a "
           + "RuntimeClass"

@@ -23,30 +23,31 @@ enum NetworkRules {
   }
 
   /// Returns the IP families of the first address or network that the spec has.
-  static func statedFamilies(_ spec: ClusterSpec, _ reading: Reading) -> [IPAddress.Family]? {
+  static func statedFamilies(_ spec: ClusterSpec, _ context: DecodingContext) -> [IPAddress.Family]?
+  {
     if let host = spec.hosts.first(where: { $0.nodeIP != .unspecified }) {
       return host.nodeIPs.all.map(\.family)
     }
-    return pairs(spec, reading).first { reading.isWritten($0.path) }?.cidrs.all.map(\.family)
+    return pairs(spec, context).first { context.isWritten($0.path) }?.cidrs.all.map(\.family)
   }
 
   /// Returns the spec with the networks that follow from the IP families of the nodes.
-  static func completed(_ spec: ClusterSpec, _ reading: Reading) -> ClusterSpec {
+  static func completed(_ spec: ClusterSpec, _ context: DecodingContext) -> ClusterSpec {
     var spec = spec
     func usual(_ family: IPAddress.Family) -> NetworkSpec {
       family == .ipv6 ? .ipv6 : NetworkSpec()
     }
-    if let stated = statedFamilies(spec, reading), !spec.isEKS {
+    if let stated = statedFamilies(spec, context), !spec.isEKS {
       let (first, second) = (usual(stated[0]), stated.dropFirst().first.map(usual))
-      if !reading.isWritten(podCIDR) {
+      if !context.isWritten(podCIDR) {
         spec.network.podCIDRs = PerFamily(first.podCIDR, second?.podCIDR)
       }
-      if !reading.isWritten(serviceCIDR) {
+      if !context.isWritten(serviceCIDR) {
         spec.network.serviceCIDRs = PerFamily(first.serviceCIDR, second?.serviceCIDR)
       }
     }
     let prefixes = spec.network.podCIDRs.map { usual($0.family).nodePrefix }
-    if !reading.isWritten(nodePrefix) { spec.network.nodePrefix = prefixes.first }
+    if !context.isWritten(nodePrefix) { spec.network.nodePrefix = prefixes.first }
     if spec.network.nodePrefixes.second == nil {
       spec.network.nodePrefixes.second = prefixes.second
     }
@@ -56,60 +57,60 @@ enum NetworkRules {
   /// The pod and the service network of each IP family.
   static func networks(
     _ spec: ClusterSpec,
-    _ reading: Reading
+    _ context: DecodingContext
   ) -> [(path: SpecPath, cidr: CIDR)] {
-    pairs(spec, reading).flatMap { path, pair in pair.all.map { (path, $0) } }
+    pairs(spec, context).flatMap { path, pair in pair.all.map { (path, $0) } }
   }
 
   private static func pairs(
     _ spec: ClusterSpec,
-    _ reading: Reading
+    _ context: DecodingContext
   ) -> [(path: SpecPath, cidrs: PerFamily<CIDR>)] {
     [(podCIDR, spec.network.podCIDRs), (serviceCIDR, spec.network.serviceCIDRs)]
-      .filter { reading.isSound($0.0) }
+      .filter { context.isSound($0.0) }
   }
 
-  private static let families = Rule(
+  private static let families = SpecRule(
     "Nodes, pods and services have addresses of the same IP families, in the same order: IPv4, IPv6 "
       + "or both."
-  ) { spec, reading in
-    let hosts = reading.hosts(of: spec, with: "nodeIP")
+  ) { spec, context in
+    let hosts = context.hosts(of: spec, with: "nodeIP")
     for (path, host) in hosts where spec.isEKS {
       if host.nodeIPs.second != nil {
-        reading.error(path, "nodes of an EKS cluster have one address: give one")
+        context.error(path, "nodes of an EKS cluster have one address: give one")
       } else if spec.isHybrid, host.nodeIP.family == .ipv6 {
-        reading.error(path, "EKS accepts hybrid nodes with IPv4 addresses only")
+        context.error(path, "EKS accepts hybrid nodes with IPv4 addresses only")
       }
     }
     guard let first = hosts.first?.host.nodeIPs, !spec.isEKS else { return }
     let families = first.all.map(\.family)
     guard Set(families).count == families.count else {
-      reading.error(
+      context.error(
         hosts[0].path,
         "\(first) are of one IP family: give one IPv4 and one IPv6 address"
       )
       return
     }
-    for (path, networks) in pairs(spec, reading) where networks.all.map(\.family) != families {
-      reading.error(
+    for (path, networks) in pairs(spec, context) where networks.all.map(\.family) != families {
+      context.error(
         path,
         "\(networks) and the address \(first) of a host differ in their IP families or their order"
       )
-      reading.markBroken(path)
+      context.markBroken(path)
     }
     for (path, host) in hosts where host.nodeIPs.all.map(\.family) != families {
-      reading.error(path, "\(host.nodeIPs) and \(first) differ in their IP families or their order")
+      context.error(path, "\(host.nodeIPs) and \(first) differ in their IP families or their order")
     }
   }
 
-  private static let dualStack = Rule("Addresses of both IP families need Kubernetes 1.20.") {
+  private static let dualStack = SpecRule("Addresses of both IP families need Kubernetes 1.20.") {
     spec,
-    reading in
+    context in
     let minor = spec.kubernetes.version.minor
-    guard let host = reading.hosts(of: spec, with: "nodeIP").first, host.host.nodeIPs.second != nil,
-      reading.isSound(VersionRules.version), !Catalog.standard.has(.dualStack, at: minor)
+    guard let host = context.hosts(of: spec, with: "nodeIP").first, host.host.nodeIPs.second != nil,
+      context.isSound(VersionRules.version), !Catalog.standard.has(.dualStack, at: minor)
     else { return }
-    reading.error(
+    context.error(
       host.path,
       "Kubernetes \(minor) does not support IPv4 and IPv6 together: give one address, or use 1.20 or "
         + "later"
@@ -120,12 +121,12 @@ enum NetworkRules {
     [NetworkSpec().serviceCIDR, NetworkSpec.ipv6.serviceCIDR]
     + ["172.24.0.0/16", "fd6b:7562:6500::/112"].compactMap { CIDR($0) }
 
-  private static let overlaps = Rule(
+  private static let overlaps = SpecRule(
     "The pod and the service network do not overlap, and neither contains a host's address or "
       + "the endpoint."
-  ) { spec, reading in
+  ) { spec, context in
     for network in spec.network.byFamily
-    where reading.isSound(podCIDR) && reading.isSound(serviceCIDR)
+    where context.isSound(podCIDR) && context.isSound(serviceCIDR)
       && network.podCIDR.overlaps(network.serviceCIDR)
     {
       let free = spareServiceNetworks.first { spare in
@@ -133,37 +134,37 @@ enum NetworkRules {
           && !spec.hosts.flatMap(\.nodeIPs.all).contains { spare.contains($0) }
       }
       let advice = free.map { ": use a free network, such as \($0)" } ?? ""
-      reading.error(
+      context.error(
         serviceCIDR,
         "\(network.serviceCIDR) overlaps the pod network \(network.podCIDR)\(advice)"
       )
     }
-    for network in networks(spec, reading) {
-      for (path, host) in reading.hosts(of: spec, with: "nodeIP") {
+    for network in networks(spec, context) {
+      for (path, host) in context.hosts(of: spec, with: "nodeIP") {
         for address in host.nodeIPs.all where network.cidr.contains(address) {
-          reading.error(path, "\(address) is inside \(network.path) \(network.cidr)")
+          context.error(path, "\(address) is inside \(network.path) \(network.cidr)")
         }
       }
-      if reading.isSound(endpoint), let address = spec.controlPlane.endpoint?.address,
+      if context.isSound(endpoint), let address = spec.controlPlane.endpoint?.address,
         network.cidr.contains(address)
       {
-        reading.error(endpoint, "\(address) is inside \(network.path) \(network.cidr)")
+        context.error(endpoint, "\(address) is inside \(network.path) \(network.cidr)")
       }
     }
   }
 
-  private static let special = Rule(
+  private static let special = SpecRule(
     "Networks and hosts' addresses are outside of reserved ranges (0.0.0.0/8, 127.0.0.0/8, "
       + "169.254.0.0/16, 224.0.0.0/3, ::/8, fe80::/10, ff00::/8)."
-  ) { spec, reading in
-    for (path, cidr) in networks(spec, reading) {
+  ) { spec, context in
+    for (path, cidr) in networks(spec, context) {
       guard let range = reserved.first(where: { $0.overlaps(cidr) }) else { continue }
-      reading.error(path, "\(cidr) overlaps \(range), which is reserved")
+      context.error(path, "\(cidr) overlaps \(range), which is reserved")
     }
-    for (path, host) in reading.hosts(of: spec, with: "nodeIP") {
+    for (path, host) in context.hosts(of: spec, with: "nodeIP") {
       for address in host.nodeIPs.all {
         guard let range = reserved.first(where: { $0.contains(address) }) else { continue }
-        reading.error(
+        context.error(
           path,
           "other hosts cannot reach \(address): it is in the reserved range \(range)"
         )
@@ -171,14 +172,14 @@ enum NetworkRules {
     }
   }
 
-  private static let serviceSize = Rule(
+  private static let serviceSize = SpecRule(
     "The service network's prefix is 12 to 28, or 108 to 124 with IPv6: the API server accepts no "
       + "larger network, and a smaller one has no tenth address for the DNS server."
-  ) { spec, reading in
+  ) { spec, context in
     for network in spec.network.serviceCIDRs.all
-    where reading.isSound(serviceCIDR) && !(4...20).contains(network.hostBits) {
+    where context.isSound(serviceCIDR) && !(4...20).contains(network.hostBits) {
       let width = network.family.width
-      reading.error(
+      context.error(
         serviceCIDR,
         network.hostBits > 20
           ? "\(network) is too large: the API server supports a /\(width - 20) at most"
@@ -187,32 +188,36 @@ enum NetworkRules {
     }
   }
 
-  private static let podSubnets = Rule(
+  private static let podSubnets = SpecRule(
     "The pod network has a subnet of `nodePrefix` for every host, and at most 65536 "
       + "subnets, the limit of the controller manager."
-  ) { spec, reading in
-    guard reading.isSound(podCIDR), reading.isSound(nodePrefix) else { return }
+  ) { spec, context in
+    guard context.isSound(podCIDR), context.isSound(nodePrefix) else { return }
     if spec.network.nodePrefixes.second != nil, !spec.network.isDualStack {
-      reading.error(nodePrefix, "two lengths need two pod networks: give one, or a pair as podCIDR")
+      context.error(nodePrefix, "two lengths need two pod networks: give one, or a pair as podCIDR")
     }
-    for network in spec.network.byFamily { checkSubnets(network, spec.hosts.count, &reading) }
+    for network in spec.network.byFamily { checkSubnets(network, spec.hosts.count, &context) }
   }
 
-  private static let policy = Rule(
+  private static let policy = SpecRule(
     "`network.policy` needs Kubernetes 1.21, the pod network `bridge` or `flannel`, and another "
       + "mode of kube-proxy than `userspace`."
-  ) { spec, reading in
-    guard spec.network.policy != .none, reading.isSound(VersionRules.version),
+  ) { spec, context in
+    guard spec.network.policy != .none, context.isSound(VersionRules.version),
       let obstacle = spec.policyObstacle
     else { return }
-    reading.error(SpecPath("spec", "network", "policy"), obstacle, allowed: ["none"])
+    context.error(SpecPath("spec", "network", "policy"), obstacle, allowed: ["none"])
   }
 
-  private static func checkSubnets(_ network: NetworkSpec, _ hosts: Int, _ reading: inout Reading) {
+  private static func checkSubnets(
+    _ network: NetworkSpec,
+    _ hosts: Int,
+    _ context: inout DecodingContext
+  ) {
     let path = nodePrefix
     let bits = network.nodePrefix - network.podCIDR.prefix
     guard bits >= 0 else {
-      reading.error(
+      context.error(
         path,
         "a /\(network.nodePrefix) for each node is larger than the pod network "
           + "\(network.podCIDR)"
@@ -220,11 +225,11 @@ enum NetworkRules {
       return
     }
     guard network.podCIDR.family.width - network.nodePrefix >= 2 else {
-      reading.error(path, "a /\(network.nodePrefix) has no address for pods", allowed: ["8 to 30"])
+      context.error(path, "a /\(network.nodePrefix) has no address for pods", allowed: ["8 to 30"])
       return
     }
     guard bits <= 16 else {
-      reading.error(
+      context.error(
         path,
         "\(network.podCIDR) contains more than 65536 subnets of /\(network.nodePrefix)",
         allowed: [
@@ -234,7 +239,7 @@ enum NetworkRules {
       return
     }
     guard hosts > 1 << bits else { return }
-    reading.error(
+    context.error(
       podCIDR,
       "\(network.podCIDR) is too small for \(hosts) hosts, each with a subnet of "
         + "/\(network.nodePrefix)"

@@ -15,68 +15,68 @@ enum PortRules {
   private static let nodePortsPath = SpecPath("spec", "network", "nodePorts")
 
   /// Returns the key that sets the port of the API servers.
-  private static func portPath(_ reading: Reading) -> SpecPath {
+  private static func portPath(_ context: DecodingContext) -> SpecPath {
     let own = SpecPath("spec", "controlPlane", "apiPort")
-    return reading.isWritten(own) ? own : NetworkRules.endpoint
+    return context.isWritten(own) ? own : NetworkRules.endpoint
   }
 
-  private static let apiPort = Rule(
+  private static let apiPort = SpecRule(
     "The API servers do not use the port of another service on control-plane hosts "
       + "(\(used.map { String($0.port) }.joined(separator: ", ")))."
-  ) { spec, reading in
-    let path = portPath(reading)
-    guard reading.isSound(path),
+  ) { spec, context in
+    let path = portPath(context)
+    guard context.isSound(path),
       let other = used.first(where: { $0.port == spec.controlPlane.port })
     else { return }
-    reading.error(path, "port \(other.port) is used by \(other.program)")
+    context.error(path, "port \(other.port) is used by \(other.program)")
   }
 
-  private static let nodePorts = Rule(
+  private static let nodePorts = SpecRule(
     "Before Kubernetes 1.14, the node ports contain neither the API servers' port nor one of those. "
       + "Later, Kubewright keeps services from getting them."
-  ) { spec, reading in
-    guard reading.isSound(nodePortsPath) else { return }
+  ) { spec, context in
+    guard context.isSound(nodePortsPath) else { return }
     let range = spec.network.nodePorts
     let text = "\(range.lowerBound)-\(range.upperBound)"
-    if let minor = reading.minor(of: spec), !Catalog.standard.has(.serviceProxyName, at: minor) {
+    if let minor = context.minor(of: spec), !Catalog.standard.has(.serviceProxyName, at: minor) {
       let api = (port: spec.controlPlane.port, program: "the API server")
-      let taken = ((reading.isSound(portPath(reading)) ? [api] : []) + used)
+      let taken = ((context.isSound(portPath(context)) ? [api] : []) + used)
         .filter { range.contains($0.port) }.map { "\($0.port) (\($0.program))" }
       guard !taken.isEmpty else { return }
-      reading.error(
+      context.error(
         nodePortsPath,
         "\(text) contains ports in use: \(taken.joined(separator: ", "))"
       )
     } else if spec.freeNodePorts.isEmpty {
-      reading.error(nodePortsPath, "\(text) contains only ports that the hosts use themselves")
+      context.error(nodePortsPath, "\(text) contains only ports that the hosts use themselves")
     }
   }
 
   /// With firewalld, a port among them is closed to everybody else.
-  private static let clusterPorts = Rule(
+  private static let clusterPorts = SpecRule(
     "`clusterPorts` contain no port of SSH or etcd. Node ports among them cause a warning."
-  ) { spec, reading in
+  ) { spec, context in
     let path = SpecPath("spec", "network", "clusterPorts")
-    guard reading.isSound(path) else { return }
+    guard context.isSound(path) else { return }
     let ssh = [22] + spec.hosts.compactMap { $0.ssh?.port }
     for (index, port) in spec.network.clusterPorts.map(\.open).enumerated() {
       if !port.isUDP, ssh.contains(where: { port.ports.contains($0) }) {
-        reading.error(path[index], "contains the port of SSH, which you must reach from outside")
+        context.error(path[index], "contains the port of SSH, which you must reach from outside")
       } else if !port.isUDP, port.ports.overlaps(OpenPort.etcd.ports) {
-        reading.error(path[index], "contains a port of etcd, which pods must not reach")
+        context.error(path[index], "contains a port of etcd, which pods must not reach")
       } else if spec.freeNodePorts.contains(where: { $0.overlaps(port.ports) }) {
-        reading.warning(path[index], "contains node ports, which workers open for everybody")
+        context.warning(path[index], "contains node ports, which workers open for everybody")
       }
     }
   }
 
-  private static let ephemeral = Rule(
+  private static let ephemeral = SpecRule(
     "Node ports from 32768 to 60999 cause a warning: the kernel uses them for outgoing "
       + "connections."
-  ) { spec, reading in
+  ) { spec, context in
     let range = spec.network.nodePorts
-    guard reading.isSound(nodePortsPath), range.overlaps(32768...60999) else { return }
-    reading.warning(
+    guard context.isSound(nodePortsPath), range.overlaps(32768...60999) else { return }
+    context.warning(
       nodePortsPath,
       "\(range.lowerBound)-\(range.upperBound) contains ports that the kernel uses for outgoing "
         + "connections (32768-60999): services there can fail"

@@ -4,7 +4,7 @@ package import Values
 
 /// What the rules need to continue once the hosts' addresses are known.
 struct PostponedChecks: Sendable, Equatable {
-  var reading: Reading?
+  var context: DecodingContext?
   /// The index of the first host of `hostsFrom`.
   var firstFromFile: Int?
 
@@ -30,7 +30,7 @@ extension ClusterSpec {
 
   /// The cluster's IP families; nil if they depend on addresses that it lacks.
   package var ipFamilies: [IPAddress.Family]? {
-    if postponed.reading?.isSound(NetworkRules.podCIDR) == false { return nil }
+    if postponed.context?.isSound(NetworkRules.podCIDR) == false { return nil }
     return network.podCIDRs.all.map(\.family)
   }
 
@@ -39,29 +39,29 @@ extension ClusterSpec {
   package func completed(with addresses: [String: PerFamily<IPAddress>]) throws -> (
     spec: ClusterSpec, warnings: [String]
   ) {
-    guard var reading = postponed.reading else {
+    guard var context = postponed.context else {
       throw Failure(.internalError, "only a spec from a file can get its addresses later")
     }
     // The caller may have changed the spec. Only what the addresses cause counts.
-    for rule in Rule.all { rule.check(self, &reading) }
-    let earlier = reading.diagnostics.count
+    for rule in SpecRule.all { rule.check(self, &context) }
+    let earlier = context.diagnostics.count
     var spec = self
-    spec.postponed.reading = nil
+    spec.postponed.context = nil
     if !addresses.isEmpty {
-      reading.postponed.subtract([NetworkRules.podCIDR, NetworkRules.serviceCIDR])
+      context.postponed.subtract([NetworkRules.podCIDR, NetworkRules.serviceCIDR])
     }
     for (index, host) in hosts.enumerated() where host.nodeIP == .unspecified {
       guard let address = addresses[host.name] else { continue }
       spec.hosts[index].nodeIPs = address
-      reading.postponed.remove(SpecPath.host(index)["nodeIP"])
+      context.postponed.remove(SpecPath.host(index)["nodeIP"])
     }
-    spec = NetworkRules.completed(spec, reading)
-    for rule in Rule.all { rule.check(spec, &reading) }
+    spec = NetworkRules.completed(spec, context)
+    for rule in SpecRule.all { rule.check(spec, &context) }
     let first = postponed.firstFromFile ?? hosts.count
     let found = SpecReader.naming(
       hosts.dropFirst(first).map { $0.name },
       from: first,
-      in: Array(reading.diagnostics.dropFirst(earlier))
+      in: Array(context.diagnostics.dropFirst(earlier))
     )
     let errors = found.filter { $0.severity == .error }
     guard errors.isEmpty else {

@@ -7,20 +7,20 @@ enum PresetRules {
   static let all = [version, entries, addresses]
 
   /// Returns the spec in which the entries for presets have their namespaces.
-  static func completed(_ spec: ClusterSpec, _ reading: Reading) -> ClusterSpec {
+  static func completed(_ spec: ClusterSpec, _ context: DecodingContext) -> ClusterSpec {
     var completed = spec
     for (index, chart) in spec.charts.enumerated()
-    where !reading.isWritten(SpecPath("spec", "charts")[index]["namespace"]) {
+    where !context.isWritten(SpecPath("spec", "charts")[index]["namespace"]) {
       completed.charts[index].namespace =
         spec.preset(ofChart: chart.name)?.namespace ?? chart.namespace
     }
     return completed
   }
 
-  private static let version = Rule(
+  private static let version = SpecRule(
     "A preset needs a minor for which Kubewright knows its chart, or a `version` in `charts`."
-  ) { spec, reading in
-    guard let minor = reading.minor(of: spec) else { return }
+  ) { spec, context in
+    guard let minor = context.minor(of: spec) else { return }
     for (path, preset) in spec.chosenPresets {
       let unknown = preset.releases.last {
         minor < $0.firstMinor && !spec.choosesVersion(of: $0, in: preset)
@@ -32,7 +32,7 @@ enum PresetRules {
           preset.releases.contains { $0.existsSince != nil }
           ? ownChart
           : "add {name: \(unknown.name), version: VERSION} to spec.charts with a version for \(minor)"
-        reading.error(
+        context.error(
           path,
           "\(preset.title) needs Kubernetes \(unknown.firstMinor) or newer: upgrade first, or \(other)"
         )
@@ -43,7 +43,7 @@ enum PresetRules {
           chart.chart == release.chart,
           let chosen = chart.version.flatMap(KubernetesVersion.reported), chosen.minor < first
         else { continue }
-        reading.error(
+        context.error(
           path,
           "the chart \(release.chart) exists only from \(preset.title) \(first) on: "
             + "choose a newer version, or \(ownChart)"
@@ -52,48 +52,48 @@ enum PresetRules {
     }
   }
 
-  private static let entries = Rule(
+  private static let entries = SpecRule(
     "A preset's chart has at most one entry in `charts`, which names no other namespace, and no "
       + "`podSecurity` that refuses its pods."
-  ) { spec, reading in
+  ) { spec, context in
     for (index, chart) in spec.charts.enumerated() {
       let path = SpecPath("spec", "charts")[index]
-      guard let preset = spec.preset(ofChart: chart.name), reading.isSound(path["namespace"]) else {
+      guard let preset = spec.preset(ofChart: chart.name), context.isSound(path["namespace"]) else {
         continue
       }
       if chart.namespace != preset.namespace {
-        reading.error(
+        context.error(
           path["namespace"],
           "the preset installs \(preset.title) in \(preset.namespace): for another namespace, use "
             + "this chart without the preset"
         )
       } else if spec.charts[..<index].contains(where: { $0.name == chart.name }) {
-        reading.error(path["name"], "is the second entry for this chart of \(preset.title)")
+        context.error(path["name"], "is the second entry for this chart of \(preset.title)")
       } else if preset.isPrivileged, let level = chart.podSecurity, level != .privileged {
-        reading.error(path["podSecurity"], "refuses the pods of \(preset.title): remove this key")
+        context.error(path["podSecurity"], "refuses the pods of \(preset.title): remove this key")
       }
     }
   }
 
-  private static let addresses = Rule(
+  private static let addresses = SpecRule(
     "The addresses of `loadBalancer` have an IP family of the cluster, and do not overlap. They "
       + "contain no address of a host, of the API, of pods or of services."
-  ) { spec, reading in
+  ) { spec, context in
     let path = SpecPath.loadBalancer["addresses"]
-    guard let ranges = spec.addons.loadBalancer?.addresses, reading.isSound(path) else { return }
+    guard let ranges = spec.addons.loadBalancer?.addresses, context.isSound(path) else { return }
     for (index, range) in ranges.enumerated() {
-      if reading.isSound(NetworkRules.serviceCIDR),
+      if context.isSound(NetworkRules.serviceCIDR),
         !spec.network.serviceCIDRs.all.contains(where: { $0.family == range.lowerBound.family })
       {
-        reading.error(path[index], "the cluster's services have no addresses of this IP family")
+        context.error(path[index], "the cluster's services have no addresses of this IP family")
       } else if let used = spec.usedAddress(in: range) {
-        reading.error(path[index], "contains \(used): choose addresses that nothing else uses")
+        context.error(path[index], "contains \(used): choose addresses that nothing else uses")
       } else if let reserved = NetworkRules.reserved.first(where: {
         $0.family == range.lowerBound.family && range.overlaps($0.base...$0.last)
       }) {
-        reading.error(path[index], "overlaps \(reserved), which is reserved")
+        context.error(path[index], "overlaps \(reserved), which is reserved")
       } else if let other = ranges[..<index].first(where: { $0.overlaps(range) }) {
-        reading.error(path[index], "overlaps \(LoadBalancerSpec.text(of: other))")
+        context.error(path[index], "overlaps \(LoadBalancerSpec.text(of: other))")
       }
     }
   }

@@ -14,50 +14,51 @@ enum RegistryRules {
 
   private static func registries(
     _ spec: ClusterSpec,
-    _ reading: Reading
+    _ context: DecodingContext
   ) -> [(path: SpecPath, registry: RegistrySpec)] {
     spec.registries.enumerated().compactMap { index, registry in
-      reading.isSound(path[index]["name"]) ? (path[index], registry) : nil
+      context.isSound(path[index]["name"]) ? (path[index], registry) : nil
     }
   }
 
-  private static let ownMirror = Rule("A registry is not its own mirror.") { spec, reading in
-    for (path, registry) in registries(spec, reading) where reading.isSound(path["mirrors"]) {
+  private static let ownMirror = SpecRule("A registry is not its own mirror.") { spec, context in
+    for (path, registry) in registries(spec, context) where context.isSound(path["mirrors"]) {
       for (index, mirror) in registry.mirrors.enumerated()
       where mirror == RegistryMirror(registry: registry.name) {
-        reading.error(path["mirrors"][index], "is the registry itself: remove it")
+        context.error(path["mirrors"][index], "is the registry itself: remove it")
       }
     }
   }
 
-  private static let plain = Rule(
+  private static let plain = SpecRule(
     "A registry with plain HTTP has no caFile. docker.io needs HTTPS."
-  ) { spec, reading in
-    for (path, registry) in registries(spec, reading) where registry.protocol == .http {
+  ) { spec, context in
+    for (path, registry) in registries(spec, context) where registry.protocol == .http {
       if registry.caFile != nil {
-        reading.error(path["caFile"], "plain HTTP has no certificates: remove caFile")
+        context.error(path["caFile"], "plain HTTP has no certificates: remove caFile")
       }
       if registry.name == RegistrySpec.dockerHub {
-        reading.error(path["protocol"], "Docker Hub supports only HTTPS: remove protocol")
+        context.error(path["protocol"], "Docker Hub supports only HTTPS: remove protocol")
       }
     }
   }
 
-  private static let crio = Rule("Mirrors and plain HTTP need CRI-O \(firstWithMirrors) or newer.")
-  { spec, reading in
-    guard reading.isSound(SpecPath("spec", "kubernetes", "version")) else { return }
-    let old = reading.hosts(of: spec, with: "runtime").map(\.host).first { host in
+  private static let crio = SpecRule(
+    "Mirrors and plain HTTP need CRI-O \(firstWithMirrors) or newer."
+  ) { spec, context in
+    guard context.isSound(SpecPath("spec", "kubernetes", "version")) else { return }
+    let old = context.hosts(of: spec, with: "runtime").map(\.host).first { host in
       let minor = host.runtime.version ?? spec.kubernetes.version.minor
       return host.runtime.engine == .crio && host.roles.contains(.worker)
         && !Catalog.standard.has(.crioSearchRegistries, at: minor)
     }
     guard let old else { return }
-    for (path, registry) in registries(spec, reading) {
+    for (path, registry) in registries(spec, context) {
       let keys = [
         registry.mirrors.isEmpty ? nil : "mirrors", registry.protocol == .http ? "protocol" : nil,
       ]
-      for key in keys.compactMap(\.self) where reading.isSound(path[key]) {
-        reading.error(
+      for key in keys.compactMap(\.self) where context.isSound(path[key]) {
+        context.error(
           path[key],
           "the CRI-O on \(old.name) is older than \(firstWithMirrors) and does not support this: remove "
             + "it, or set runtime.version"
@@ -66,19 +67,19 @@ enum RegistryRules {
     }
   }
 
-  private static let docker = Rule(
+  private static let docker = SpecRule(
     "Mirrors that Docker ignores cause a warning: it supports only mirrors of docker.io, "
       + "without a path or a login."
-  ) { spec, reading in
-    let hosts = reading.hosts(of: spec, with: "runtime").map(\.host).filter {
+  ) { spec, context in
+    let hosts = context.hosts(of: spec, with: "runtime").map(\.host).filter {
       $0.runtime.engine == .docker && $0.roles.contains(.worker)
     }
     guard let first = hosts.first else { return }
     let more = hosts.count > 1 ? " and \(hosts.count - 1) more" : ""
-    for (path, registry) in registries(spec, reading) where reading.isSound(path["mirrors"]) {
+    for (path, registry) in registries(spec, context) where context.isSound(path["mirrors"]) {
       for (index, mirror) in registry.mirrors.enumerated() {
         guard let why = spec.reasonDockerIgnores(mirror, of: registry) else { continue }
-        reading.warning(
+        context.warning(
           path["mirrors"][index],
           "is not used by \(first.name)\(more): Docker \(why)"
         )

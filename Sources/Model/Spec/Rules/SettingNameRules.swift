@@ -7,11 +7,11 @@ import Values
 enum SettingNameRules {
   static let all = [names, gates]
 
-  private static let names = Rule(
+  private static let names = SpecRule(
     "The release has each flag and field, and one that has a key of its own or that the "
       + "cluster depends on has Kubewright's value: see [settings](settings.md)."
-  ) { spec, reading in
-    let minor = reading.minor(of: spec)
+  ) { spec, context in
+    let minor = context.minor(of: spec)
     func place(
       _ path: SpecPath,
       _ program: ServerProgram,
@@ -33,12 +33,12 @@ enum SettingNameRules {
       ("controllerManager", .controllerManager, spec.controlPlane.controllerManagerFlags),
       ("scheduler", .scheduler, scheduler.flags),
     ] {
-      place(plane[key]["flags"], program, .flags(program)).check(flags, &reading)
+      place(plane[key]["flags"], program, .flags(program)).check(flags, &context)
     }
     place(plane["scheduler"]["config"], .scheduler, .fields(.scheduler))
-      .check(scheduler.config, &reading)
+      .check(scheduler.config, &context)
     place(SpecPath("spec", "network", "proxy", "config"), .proxy, .fields(.kubeProxy))
-      .check(spec.network.proxyConfig, &reading)
+      .check(spec.network.proxyConfig, &context)
     let etcd = spec.etcd.version ?? minor.map { Catalog.standard.release(.etcdVersion, at: $0) }
     Place(
       path: SpecPath("spec", "etcd", "flags"),
@@ -46,12 +46,12 @@ enum SettingNameRules {
       minor: etcd?.minor,
       names: .etcdFlags,
       own: OwnValues(spec)
-    ).check(spec.etcd.flags, &reading)
-    for (path, host) in reading.hosts(of: spec, with: "kubelet") {
+    ).check(spec.etcd.flags, &context)
+    for (path, host) in context.hosts(of: spec, with: "kubelet") {
       place(path["flags"], .kubelet, .flags(.kubelet), on: host)
-        .check(host.kubelet.flags, &reading)
+        .check(host.kubelet.flags, &context)
       place(path["config"], .kubelet, .fields(.kubelet), on: host)
-        .check(host.kubelet.config, &reading)
+        .check(host.kubelet.config, &context)
     }
   }
 
@@ -60,10 +60,10 @@ enum SettingNameRules {
     "AnonymousAuthConfigurableEndpoints", "StructuredAuthenticationConfiguration", "AllBeta",
   ]
 
-  private static let gates = Rule(
+  private static let gates = SpecRule(
     "The release has each feature gate, and has not locked it to the other value."
-  ) { spec, reading in
-    let minor = reading.minor(of: spec)
+  ) { spec, context in
+    let minor = context.minor(of: spec)
     let place = Place(
       path: SpecPath("spec", "kubernetes", "featureGates"),
       program: "Kubernetes",
@@ -73,11 +73,11 @@ enum SettingNameRules {
     )
     for (gate, value) in spec.kubernetes.featureGates.sorted(by: { $0.key < $1.key }) {
       let path = place.path[gate]
-      guard place.accepts(gate, .bool(value), at: path, &reading), let minor else { continue }
+      guard place.accepts(gate, .bool(value), at: path, &context), let minor else { continue }
       if Catalog.standard.lockedValue(ofGate: gate, at: minor) == !value {
-        reading.error(path, "Kubernetes \(minor) has locked this gate to \(!value)")
+        context.error(path, "Kubernetes \(minor) has locked this gate to \(!value)")
       } else if !value, neededGates.contains(gate), spec.hasAuthenticationFile {
-        reading.error(path, "cannot be false: the API server's authentication depends on it")
+        context.error(path, "cannot be false: the API server's authentication depends on it")
       }
     }
   }
@@ -91,48 +91,53 @@ enum SettingNameRules {
     let names: SettingNames
     let own: OwnValues
 
-    func check(_ flags: FlagValues, _ reading: inout Reading) {
+    func check(_ flags: FlagValues, _ context: inout DecodingContext) {
       for (flag, values) in flags.sorted(by: { $0.key < $1.key }) {
-        _ = accepts(flag, .string(values.joined(separator: ",")), at: path[flag], &reading)
+        _ = accepts(flag, .string(values.joined(separator: ",")), at: path[flag], &context)
       }
     }
 
-    func check(_ fields: JSONValue, within keys: [String] = [], _ reading: inout Reading) {
+    func check(_ fields: JSONValue, within keys: [String] = [], _ context: inout DecodingContext) {
       for (key, value) in fields.entries {
         let name = (keys + [key]).joined(separator: ".")
         let path = (keys + [key]).reduce(path) { $0[$1] }
         guard !key.contains(".") else {
-          reading.error(path, "write each level as a mapping of its own, without dots")
+          context.error(path, "write each level as a mapping of its own, without dots")
           continue
         }
-        guard accepts(name, value, at: path, &reading), names.isStructure(name) else { continue }
+        guard accepts(name, value, at: path, &context), names.isStructure(name) else { continue }
         if case .object = value {
-          check(value, within: keys + [key], &reading)
+          check(value, within: keys + [key], &context)
         } else {
-          reading.error(path, "must be a mapping of its fields")
+          context.error(path, "must be a mapping of its fields")
         }
       }
     }
 
     /// Returns whether the program has the setting and the spec may set it, and reports it if not.
-    func accepts(_ name: String, _ value: JSONValue, at path: SpecPath, _ reading: inout Reading)
+    func accepts(
+      _ name: String,
+      _ value: JSONValue,
+      at path: SpecPath,
+      _ context: inout DecodingContext
+    )
       -> Bool
     {
       if own.owns(name, among: names), !own.has(value, for: name, among: names),
         let advice = OwnedSettings.advice(for: name, among: names)
       {
-        reading.error(path, "cannot be set here: \(advice)")
+        context.error(path, "cannot be set here: \(advice)")
         return false
       }
       guard let absence = names.absence(of: name, at: minor) else { return true }
       let release = program + (minor.map { " \($0)" } ?? "")
       let lacks = "\(release) has no \(noun) \(Excerpt.quoted(name))"
       switch absence {
-      case .removed(let minor): reading.error(path, "\(lacks): it was removed in \(minor)")
-      case .added(let minor): reading.error(path, "\(lacks): it was added in \(minor)")
+      case .removed(let minor): context.error(path, "\(lacks): it was removed in \(minor)")
+      case .added(let minor): context.error(path, "\(lacks): it was added in \(minor)")
       case .unknown(let nearest):
         let isCertain = minor.map(names.areComplete(at:)) ?? (names != .featureGates)
-        reading.error(
+        context.error(
           path,
           isCertain ? lacks : "Kubewright does not know whether \(release) has this \(noun)",
           suggestion: nearest?.split(separator: ".").last.map(String.init),
@@ -152,7 +157,7 @@ enum SettingNameRules {
   }
 }
 
-extension Reading {
+extension DecodingContext {
   /// Returns the spec's minor of Kubernetes; nil if it is invalid, or left to EKS.
   func minor(of spec: ClusterSpec) -> Minor? {
     isSound(VersionRules.version) ? spec.kubernetes.version.minor : nil

@@ -9,22 +9,22 @@ enum SettingValueRules {
     maxPods, softEviction, shutdown, auditLog, kubeProxy, podSecurity, cloudProvider, containerd,
   ]
 
-  private static let maxPods = Rule(
+  private static let maxPods = SpecRule(
     "A node's subnet (`nodePrefix`) has an address for each of the kubelet's `maxPods`."
-  ) { spec, reading in
+  ) { spec, context in
     let isKnown = ["podCIDR", "nodePrefix"].allSatisfy {
-      reading.isSound(SpecPath("spec", "network", $0))
+      context.isSound(SpecPath("spec", "network", $0))
     }
-    for (path, host) in reading.hosts(of: spec, with: "kubelet") {
+    for (path, host) in context.hosts(of: spec, with: "kubelet") {
       guard let value = host.kubelet.config["maxPods"] else { continue }
       let path = path["config"]["maxPods"]
-      guard reading.isSound(path) else { continue }
+      guard context.isSound(path) else { continue }
       guard let pods = value.integer, pods > 0 else {
-        reading.error(path, "must be a number above 0")
+        context.error(path, "must be a number above 0")
         continue
       }
       guard isKnown, pods > spec.network.podsPerNode else { continue }
-      reading.error(
+      context.error(
         path,
         "\(pods) pods do not fit into a node's subnet: with network.nodePrefix "
           + "\(spec.network.nodePrefixes), it has \(spec.network.podsPerNode) addresses for pods",
@@ -34,14 +34,14 @@ enum SettingValueRules {
     }
   }
 
-  private static let softEviction = Rule(
+  private static let softEviction = SpecRule(
     "Each threshold in `evictionSoft` has an `evictionSoftGracePeriod`."
-  ) { spec, reading in
-    for (path, host) in reading.hosts(of: spec, with: "kubelet") {
+  ) { spec, context in
+    for (path, host) in context.hosts(of: spec, with: "kubelet") {
       let config = host.kubelet.config
       for (signal, value) in config["evictionSoft"]?.entries ?? []
       where value != .null && config["evictionSoftGracePeriod"]?[signal] == nil {
-        reading.error(
+        context.error(
           path["config"]["evictionSoft"][signal],
           "has no grace period: add \(Excerpt.quoted(signal)) to evictionSoftGracePeriod"
         )
@@ -49,20 +49,20 @@ enum SettingValueRules {
     }
   }
 
-  private static let shutdown = Rule(
+  private static let shutdown = SpecRule(
     "The kubelet's `shutdownGracePeriodCriticalPods` is not longer than its `shutdownGracePeriod`. "
       + "Each is 0, or at least a second."
-  ) { spec, reading in
-    for (path, host) in reading.hosts(of: spec, with: "kubelet") {
+  ) { spec, context in
+    for (path, host) in context.hosts(of: spec, with: "kubelet") {
       let total = path["config"][ShutdownPeriods.totalField]
       let critical = path["config"][ShutdownPeriods.criticalField]
-      guard reading.isSound(total), reading.isSound(critical) else { continue }
+      guard context.isSound(total), context.isSound(critical) else { continue }
       let periods = ShutdownPeriods(of: host.kubelet)
       let both: [(SpecPath, Double)] = [(total, periods.total), (critical, periods.critical)]
       if let short = both.first(where: { $0.1 != 0 && $0.1 < 1 }) {
-        reading.error(short.0, "must be 0s, or at least 1s")
+        context.error(short.0, "must be 0s, or at least 1s")
       } else if periods.critical > periods.total {
-        reading.error(
+        context.error(
           critical,
           "is longer than the \(Int64(periods.total))s for all pods: raise shutdownGracePeriod"
         )
@@ -76,9 +76,9 @@ enum SettingValueRules {
     "/dev/stderr", "/dev/fd",
   ]
 
-  private static let auditLog = Rule(
+  private static let auditLog = SpecRule(
     "The flag `audit-log-path` names a file that the API server can write."
-  ) { spec, reading in
+  ) { spec, context in
     guard let file = spec.controlPlane.apiServerFlags["audit-log-path"]?.last, !file.isEmpty
     else { return }
     let path = SpecPath("spec", "controlPlane", "apiServer", "flags", "audit-log-path")
@@ -90,72 +90,72 @@ enum SettingValueRules {
     }
     let place = "/\(levels.joined(separator: "/"))/"
     if file.hasSuffix("/") || usual.hasPrefix(place) {
-      reading.error(path, "is a folder: \(remedy)")
+      context.error(path, "is a folder: \(remedy)")
     } else if let closed = unwritable.first(where: { place.hasPrefix("\($0)/") }) {
       // It may have ReadWritePaths.
       let hasDropIn = spec.hosts.flatMap(\.system.files).contains {
         $0.path.contains("/kube-apiserver.service.d/")
       }
-      reading.error(
+      context.error(
         path,
         "the API server's unit cannot write to \(closed): \(remedy)",
         severity: hasDropIn ? .warning : .error
       )
     } else if place.hasPrefix("/tmp/") || place.hasPrefix("/var/tmp/") {
-      reading.warning(path, "systemd deletes this file whenever the API server stops: \(remedy)")
+      context.warning(path, "systemd deletes this file whenever the API server stops: \(remedy)")
     }
   }
 
-  private static let kubeProxy = Rule(
+  private static let kubeProxy = SpecRule(
     "kube-proxy's `config` needs a kube-proxy, and sets the size of the connection table only with "
       + "`conntrack: proxy`."
-  ) { spec, reading in
+  ) { spec, context in
     let (path, config) = (SpecPath("spec", "network", "proxy", "config"), spec.network.proxyConfig)
     if spec.network.proxyMode == .none, !config.entries.isEmpty {
-      reading.warning(path, "has no effect: with the mode none, no kube-proxy runs")
+      context.warning(path, "has no effect: with the mode none, no kube-proxy runs")
     }
     for field in ["max", "maxPerCore", "min"]
     where config["conntrack"]?[field] != nil && spec.network.conntrack == .kernel {
-      reading.error(path["conntrack"][field], "needs network.proxy.conntrack: proxy")
+      context.error(path["conntrack"][field], "needs network.proxy.conntrack: proxy")
     }
   }
 
-  private static let podSecurity = Rule(
+  private static let podSecurity = SpecRule(
     "`podSecurity: restricted` needs Kubernetes 1.23. With the flag `admission-control-config-file`, "
       + "the level belongs into that file."
-  ) { spec, reading in
+  ) { spec, context in
     let path = SpecPath("spec", "controlPlane", "podSecurity")
     guard let level = spec.controlPlane.podSecurity, level != .privileged,
-      let minor = reading.minor(of: spec)
+      let minor = context.minor(of: spec)
     else { return }
     if Catalog.standard.fact(.podSecurityAPIVersion, at: minor).isEmpty {
-      if level == .restricted { reading.error(path, "Kubernetes \(minor) has no level restricted") }
+      if level == .restricted { context.error(path, "Kubernetes \(minor) has no level restricted") }
     } else if spec.controlPlane.apiServerFlags[AdmissionRules.fileFlag] != nil {
-      reading.error(
+      context.error(
         path,
         "cannot be combined with the flag \(AdmissionRules.fileFlag): set the level in that file"
       )
     }
   }
 
-  private static let cloudProvider = Rule(
+  private static let cloudProvider = SpecRule(
     "`kubernetes.cloudProvider` is not for EKS, which has `eks.cloudProvider`."
-  ) { spec, reading in
+  ) { spec, context in
     guard spec.controlPlane.eks != nil, spec.kubernetes.cloudProvider != .none else { return }
-    reading.error(
+    context.error(
       SpecPath("spec", "kubernetes", "cloudProvider"),
       "cannot be set with EKS: use controlPlane.eks.cloudProvider"
     )
   }
 
-  private static let containerd = Rule(
+  private static let containerd = SpecRule(
     "`runtime.containerd` is for that engine only, and its `config` changes nothing that has a key of "
       + "its own or that the cluster depends on."
-  ) { spec, reading in
-    for (path, host) in reading.hosts(of: spec, with: "runtime")
-    where host.runtime.containerd != ContainerdSpec() && reading.isSound(path["engine"]) {
+  ) { spec, context in
+    for (path, host) in context.hosts(of: spec, with: "runtime")
+    where host.runtime.containerd != ContainerdSpec() && context.isSound(path["engine"]) {
       guard host.runtime.engine == .containerd else {
-        reading.error(
+        context.error(
           path["containerd"],
           "has no effect with the engine \(host.runtime.engine.rawValue): remove it"
         )
@@ -165,11 +165,11 @@ enum SettingValueRules {
       where OwnValues.containerd[keys] != value {
         let path = keys.reduce(path["containerd"]["config"]) { $0[$1] }
         if let advice = OwnedSettings.advice(forContainerd: keys) {
-          reading.error(path, "cannot be set here: \(advice)")
+          context.error(path, "cannot be set here: \(advice)")
         } else if hasNull(value) {
-          reading.error(path, "is empty, and TOML has no null: give a value, or remove the key")
+          context.error(path, "is empty, and TOML has no null: give a value, or remove the key")
         } else if keys.count > 1, keys[0] == "plugins", !isPluginOfVersion2(keys[1]) {
-          reading.error(
+          context.error(
             path,
             "\(Excerpt.quoted(keys[1])) is not a plugin's name in version 2 of containerd's file, "
               + "such as io.containerd.grpc.v1.cri"

@@ -11,9 +11,9 @@ enum SuppliedBinaryRules {
     "copy the binaries to a folder as ARCH/NAME (amd64/cri-dockerd) and add "
     + "{folder: PATH} to spec.artifacts.sources"
 
-  private static func hasFolder(_ spec: ClusterSpec, _ reading: Reading) -> Bool {
+  private static func hasFolder(_ spec: ClusterSpec, _ context: DecodingContext) -> Bool {
     // An invalid entry may be meant as the folder.
-    guard reading.isSound(SpecPath("spec", "artifacts", "sources")) else { return true }
+    guard context.isSound(SpecPath("spec", "artifacts", "sources")) else { return true }
     return spec.artifacts.sources.contains { source in
       switch source {
       case .folder, .bundle: true
@@ -22,17 +22,17 @@ enum SuppliedBinaryRules {
     }
   }
 
-  private static let docker = Rule(
+  private static let docker = SpecRule(
     "From Kubernetes 1.24 on, the engine docker needs `cri-dockerd` in a folder among "
       + "`artifacts.sources`."
-  ) { spec, reading in
+  ) { spec, context in
     let minor = spec.kubernetes.version.minor
-    guard reading.isSound(SpecPath("spec", "kubernetes", "version")),
-      !Catalog.standard.has(.dockershim, at: minor), !hasFolder(spec, reading)
+    guard context.isSound(SpecPath("spec", "kubernetes", "version")),
+      !Catalog.standard.has(.dockershim, at: minor), !hasFolder(spec, context)
     else { return }
-    for (path, host) in reading.hosts(of: spec, with: "runtime")
+    for (path, host) in context.hosts(of: spec, with: "runtime")
     where host.runtime.engine == .docker {
-      reading.error(
+      context.error(
         path["engine"],
         "the kubelet of Kubernetes \(minor) can use Docker only through cri-dockerd, which Kubewright "
           + "cannot download: \(supply)"
@@ -40,14 +40,14 @@ enum SuppliedBinaryRules {
     }
   }
 
-  private static let signingHelper = Rule(
+  private static let signingHelper = SpecRule(
     "Hybrid nodes with certificates need `aws_signing_helper` in a folder among `artifacts.sources`."
-  ) { spec, reading in
+  ) { spec, context in
     let path = ControlPlaneRules.eks["hybrid"]
-    guard spec.controlPlane.eks?.hybrid?.usesSystemsManager == false, reading.isSound(path),
-      !hasFolder(spec, reading)
+    guard spec.controlPlane.eks?.hybrid?.usesSystemsManager == false, context.isSound(path),
+      !hasFolder(spec, context)
     else { return }
-    reading.error(
+    context.error(
       path,
       "hybrid nodes need aws_signing_helper, which Kubewright cannot download: \(supply)"
     )

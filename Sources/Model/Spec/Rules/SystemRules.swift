@@ -8,25 +8,25 @@ enum SystemRules {
 
   private static func files(
     _ spec: ClusterSpec,
-    _ reading: Reading
+    _ context: DecodingContext
   ) -> [(path: SpecPath, file: HostFileSpec)] {
-    reading.hosts(of: spec, with: "system").flatMap { path, host in
+    context.hosts(of: spec, with: "system").flatMap { path, host in
       host.system.files.enumerated().map { (path: path["files"][$0], file: $1) }
     }
-    .filter { reading.isSound($0.path) }
+    .filter { context.isSound($0.path) }
   }
 
-  private static let contents = Rule(
+  private static let contents = SpecRule(
     "A file of `system.files` has either `from` or `content`, and a secret has `from`."
-  ) { spec, reading in
-    for (path, file) in files(spec, reading)
-    where reading.isSound(path["from"]) && reading.isSound(path["content"]) {
+  ) { spec, context in
+    for (path, file) in files(spec, context)
+    where context.isSound(path["from"]) && context.isSound(path["content"]) {
       if file.from == nil, file.content == nil {
-        reading.error(path, "needs `from` with a file to copy, or `content` with its text")
+        context.error(path, "needs `from` with a file to copy, or `content` with its text")
       } else if file.from != nil, file.content != nil {
-        reading.error(path["content"], "cannot be combined with `from`")
+        context.error(path["content"], "cannot be combined with `from`")
       } else if file.isSecret, file.content != nil {
-        reading.error(path["content"], "is a secret: keep it in a file, and name that in `from`")
+        context.error(path["content"], "is a secret: keep it in a file, and name that in `from`")
       }
     }
   }
@@ -43,20 +43,20 @@ enum SystemRules {
     ),
   ]
 
-  private static let paths = Rule(
+  private static let paths = SpecRule(
     "`system.files` are not among the cluster's keys and data, and none is inside another. "
       + "`plan` refuses every other path that Kubewright writes on the host."
-  ) { spec, reading in
-    let all = files(spec, reading).filter { reading.isSound($0.path["path"]) }
+  ) { spec, context in
+    let all = files(spec, context).filter { context.isSound($0.path["path"]) }
     let byHost = Dictionary(grouping: all, by: \.path.parent)
     for (path, file) in all {
       func isIn(_ other: String) -> Bool { (file.path + "/").hasPrefix(other + "/") }
       if let found = reserved.first(where: { $0.paths.contains(where: isIn) }) {
-        reading.error(path["path"], "\(file.path) \(found.why)")
+        context.error(path["path"], "\(file.path) \(found.why)")
       } else if let outer = byHost[path.parent]?.map(\.file.path)
         .first(where: { $0 != file.path && isIn($0) })
       {
-        reading.error(path["path"], "\(file.path) is inside \(outer), which is a file")
+        context.error(path["path"], "\(file.path) is inside \(outer), which is a file")
       }
     }
   }
@@ -66,23 +66,23 @@ enum SystemRules {
     "max", "tcp_timeout_established", "tcp_timeout_close_wait",
   ].map { "net.netfilter.nf_conntrack_\($0)" }
 
-  private static let sysctls = Rule(
+  private static let sysctls = SpecRule(
     "`system.sysctls` do not change what a node needs, or what kube-proxy sets."
-  ) { spec, reading in
+  ) { spec, context in
     let needed = NodeSysctl.all(for: spec.network).filter(\.isNeeded)
     let proxySets = spec.network.conntrack == .proxy && spec.network.proxyMode != .none
-    for (path, host) in reading.hosts(of: spec, with: "system") where host.roles.contains(.worker) {
+    for (path, host) in context.hosts(of: spec, with: "system") where host.roles.contains(.worker) {
       for setting in needed
       where host.system.sysctls[setting.key, default: setting.value] != setting.value {
         let why = setting.reason.prefix(1).lowercased() + setting.reason.dropFirst().dropLast()
-        reading.error(path["sysctls"][setting.key], "must be \(setting.value) on a worker (\(why))")
+        context.error(path["sysctls"][setting.key], "must be \(setting.value) on a worker (\(why))")
       }
       for (key, value) in host.system.sysctls.sorted(by: <)
       where key.contains("*") && key.hasSuffix(".forwarding") && value != "1" {
-        reading.error(path["sysctls"][key], "could stop the traffic of pods: name each interface")
+        context.error(path["sysctls"][key], "could stop the traffic of pods: name each interface")
       }
       for key in ofProxy where proxySets && host.system.sysctls[key] != nil {
-        reading.error(
+        context.error(
           path["sysctls"][key],
           "kube-proxy sets it too: set spec.network.proxy.conntrack to kernel"
         )
@@ -90,14 +90,14 @@ enum SystemRules {
     }
   }
 
-  private static let packages = Rule("`system.packages` has neither kubelet nor kubeadm.") {
+  private static let packages = SpecRule("`system.packages` has neither kubelet nor kubeadm.") {
     spec,
-    reading in
-    for (path, host) in reading.hosts(of: spec, with: "system")
-    where reading.isSound(path["packages"]) {
+    context in
+    for (path, host) in context.hosts(of: spec, with: "system")
+    where context.isSound(path["packages"]) {
       for (index, name) in host.system.packages.enumerated()
       where ["kubelet", "kubeadm"].contains(name) {
-        reading.error(
+        context.error(
           path["packages"][index],
           "Kubewright installs Kubernetes itself: remove \(name), and set spec.kubernetes.version"
         )
@@ -105,11 +105,11 @@ enum SystemRules {
     }
   }
 
-  private static let swap = Rule(
+  private static let swap = SpecRule(
     "With `system.swap: keep`, the kubelet's `failSwapOn` is not true. Without it, `failSwapOn: "
       + "false` causes a warning."
-  ) { spec, reading in
-    for (path, host) in reading.hosts(of: spec, with: "kubelet") where host.roles.contains(.worker)
+  ) { spec, context in
+    for (path, host) in context.hosts(of: spec, with: "kubelet") where host.roles.contains(.worker)
     {
       let (field, flag) = (host.kubelet.config["failSwapOn"], host.kubelet.flags["fail-swap-on"])
       // The flag wins over the field.
@@ -117,9 +117,9 @@ enum SystemRules {
       guard let allowsSwap = byFlag ?? field.map({ $0 == .bool(false) }) else { continue }
       let key = flag == nil ? path["config"]["failSwapOn"] : path["flags"]["fail-swap-on"]
       if host.system.swap == .keep, !allowsSwap {
-        reading.error(key, "the kubelet would not start with system.swap: keep; remove this key")
+        context.error(key, "the kubelet would not start with system.swap: keep; remove this key")
       } else if host.system.swap == .disable, allowsSwap {
-        reading.warning(key, "Kubewright still turns swap off: set system.swap to keep instead")
+        context.warning(key, "Kubewright still turns swap off: set system.swap to keep instead")
       }
     }
   }

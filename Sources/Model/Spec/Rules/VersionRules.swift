@@ -8,17 +8,17 @@ enum VersionRules {
 
   static let version = SpecPath("spec", "kubernetes", "version")
 
-  private static let supported = Rule(
+  private static let supported = SpecRule(
     "The Kubernetes release is one of the minors \(Catalog.standard.supported.lowerBound) "
       + "to \(Catalog.standard.supported.upperBound). Newer ones cause a warning."
-  ) { spec, reading in
-    guard reading.isSound(version) else { return }
+  ) { spec, context in
+    guard context.isSound(version) else { return }
     let release = spec.kubernetes.version
     let installable = Catalog.standard.installable
     guard installable.contains(release.minor) else {
-      reading.reject(
+      context.reject(
         version,
-        at: reading.place(version),
+        at: context.place(version),
         "\(release) is not supported: it is outside of \(installable.lowerBound) to "
           + "\(installable.upperBound)"
       )
@@ -26,54 +26,54 @@ enum VersionRules {
     }
     let known = Catalog.standard.supported.upperBound
     guard release.minor > known else { return }
-    reading.warning(
+    context.warning(
       version,
       "this Kubewright does not know \(release.minor) yet: hosts get what \(known) needs, if the "
         + "programs of \(release) accept it"
     )
   }
 
-  private static let proxyMode = Rule("kube-proxy supports its mode in that minor.") {
+  private static let proxyMode = SpecRule("kube-proxy supports its mode in that minor.") {
     spec,
-    reading in
+    context in
     let path = SpecPath("spec", "network", "proxy", "mode")
-    guard reading.isSound(version), reading.isSound(path) else { return }
+    guard context.isSound(version), context.isSound(path) else { return }
     let minor = spec.kubernetes.version.minor
     let modes = Catalog.standard.proxyModes(at: minor)
     guard spec.network.proxyMode != .none, !modes.contains(spec.network.proxyMode.rawValue) else {
       return
     }
-    reading.error(
+    context.error(
       path,
       "kube-proxy of Kubernetes \(minor) has no mode '\(spec.network.proxyMode.rawValue)'",
       allowed: ProxyMode.allCases.map(\.rawValue).filter(modes.contains)
     )
   }
 
-  private static let etcd = Rule(
+  private static let etcd = SpecRule(
     "The etcd release is a 3.x that works with that minor: 3.4 or later from "
       + "Kubernetes 1.28 on, 3.2 or later before."
-  ) { spec, reading in
+  ) { spec, context in
     let path = SpecPath("spec", "etcd", "version")
-    guard let etcd = spec.etcd.version, reading.isSound(path) else { return }
+    guard let etcd = spec.etcd.version, context.isSound(path) else { return }
     guard etcd.minor.major == 3 else {
-      reading.error(path, "Kubernetes works with etcd 3 only, not \(etcd)")
+      context.error(path, "Kubernetes works with etcd 3 only, not \(etcd)")
       return
     }
     let minor = spec.kubernetes.version.minor
     let oldest = Catalog.standard.release(.etcdMinimum, at: minor)
-    guard reading.isSound(version), etcd < oldest else { return }
-    reading.error(
+    guard context.isSound(version), etcd < oldest else { return }
+    context.error(
       path,
       "etcd \(etcd) is too old for Kubernetes \(minor): set \(oldest) or later, or leave it out for "
         + "\(Catalog.standard.release(.etcdVersion, at: minor))"
     )
   }
 
-  private static let digests = Rule(
+  private static let digests = SpecRule(
     "A digest in `artifacts.digests` needs the program's release in the spec. `kubernetes` has "
       + "many files, and takes only `source`."
-  ) { spec, reading in
+  ) { spec, context in
     for key in spec.artifacts.digests.keys.sorted()
     where spec.artifacts.digests[key] != Pins.trustsSource {
       let name: String = String(key.prefix { $0 != "/" })
@@ -82,21 +82,21 @@ enum VersionRules {
       let isNamed: Bool =
         software == .etcd ? spec.etcd.version != nil : spec.artifacts.versions[name] != nil
       if software == .kubernetes {
-        reading.error(path, "must be `source`: one digest cannot fit all programs of Kubernetes")
+        context.error(path, "must be `source`: one digest cannot fit all programs of Kubernetes")
       } else if !isNamed {
-        reading.error(path, "a digest fits only one release: set spec.\(software.key) too")
+        context.error(path, "a digest fits only one release: set spec.\(software.key) too")
       }
     }
   }
 
-  private static let lifetimes = Rule("No certificate is valid longer than its CA.") {
+  private static let lifetimes = SpecRule("No certificate is valid longer than its CA.") {
     spec,
-    reading in
+    context in
     let pki = SpecPath("spec", "pki")
-    guard reading.isSound(pki["authorityHours"]) else { return }
+    guard context.isSound(pki["authorityHours"]) else { return }
     for (key, hours) in [("leafHours", spec.pki.leafHours), ("hostHours", spec.pki.hostHours ?? 0)]
-    where reading.isSound(pki[key]) && hours > spec.pki.authorityHours {
-      reading.error(
+    where context.isSound(pki[key]) && hours > spec.pki.authorityHours {
+      context.error(
         pki[key],
         "\(hours) hours are longer than the \(spec.pki.authorityHours) hours of the CA "
           + "(authorityHours)"

@@ -10,8 +10,8 @@ package struct HostSources: Sendable, Equatable {
 
 extension ClusterSpec {
   /// Records in each host where its values are written.
-  mutating func recordSources(_ reading: Reading) {
-    for (path, origin) in reading.origins {
+  mutating func recordSources(_ context: DecodingContext) {
+    for (path, origin) in context.origins {
       guard origin.host != nil, case .index(let index)? = path.steps.dropFirst(2).first else {
         continue
       }

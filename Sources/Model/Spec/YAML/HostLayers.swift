@@ -24,53 +24,53 @@ struct HostLayers {
   private var groups: [String: [Layer]] = [:]
 
   /// Returns the file with complete hosts, and checks the defaults and groups on their own.
-  static func resolved(_ root: YAMLNode, _ reading: inout Reading) -> YAMLNode {
+  static func resolved(_ root: YAMLNode, _ context: inout DecodingContext) -> YAMLNode {
     guard let spec = root["spec"] else { return root }
-    let layers = Self(spec, &reading)
+    let layers = Self(spec, &context)
     guard case .sequence(let hosts)? = spec["hosts"]?.content else { return root }
     var unused = Set(layers.groups.keys)
     var root = root
     root["spec"]?["hosts"]?.content = .sequence(
       hosts.enumerated().map { index, node in
-        let (host, group) = layers.host(Layer(path: .host(index), node: node), &reading)
+        let (host, group) = layers.host(Layer(path: .host(index), node: node), &context)
         // An unknown name may be meant for any group.
         if let group, unused.remove(group) == nil, layers.groups[group] == nil { unused = [] }
         return host
       }
     )
     for name in unused {
-      reading.warning(groupsPath[name], "has no effect: no host has `group: \(name)`")
+      context.warning(groupsPath[name], "has no effect: no host has `group: \(name)`")
     }
     return root
   }
 
-  private init(_ spec: YAMLNode, _ reading: inout Reading) {
+  private init(_ spec: YAMLNode, _ context: inout DecodingContext) {
     if let node = spec["hostDefaults"] {
-      defaults = checked(Layer(path: Self.defaultsPath, node: node), &reading)
+      defaults = checked(Layer(path: Self.defaultsPath, node: node), &context)
     }
     guard let node = spec["groups"] else { return }
-    for entry in reading.entries(of: node, Self.groupsPath) ?? [] {
+    for entry in context.entries(of: node, Self.groupsPath) ?? [] {
       let path = Self.groupsPath[entry.key]
-      reading.note(path, at: entry.keyPosition)
+      context.note(path, at: entry.keyPosition)
       let name = YAMLScalar(entry.key, .doubleQuoted)
       _ = HostModel.groupName.read(
         YAMLNode(position: entry.keyPosition, content: .scalar(name)),
         path,
-        &reading
+        &context
       )
-      groups[entry.key] = checked(Layer(path: path, node: entry.value), &reading)
+      groups[entry.key] = checked(Layer(path: path, node: entry.value), &context)
     }
   }
 
   /// Reports the errors of a layer, also if no host uses the values; returns what hosts can use.
-  private func checked(_ layer: Layer, _ reading: inout Reading) -> [Layer] {
+  private func checked(_ layer: Layer, _ context: inout DecodingContext) -> [Layer] {
     guard case .mapping = layer.node.content else {
-      _ = reading.entries(of: layer.node, layer.path)
+      _ = context.entries(of: layer.node, layer.path)
       return []
     }
     var node = layer.node
     func refuse(_ found: Layer?, _ message: String) -> Bool {
-      if let found { reading.error(found.path, at: found.node.position, message) }
+      if let found { context.error(found.path, at: found.node.position, message) }
       return found != nil
     }
     let own = "differs from host to host: set it in spec.hosts"
@@ -78,32 +78,32 @@ struct HostLayers {
     if refuse(layer["ssh"]?["address"], own) { node["ssh"]?["address"] = nil }
     if refuse(layer["group"], "is a key of a host only: groups do not nest") { node["group"] = nil }
     let usable = Layer(path: layer.path, node: node)
-    if let merged = Self.merged(defaults + [usable], at: layer.path, host: nil, &reading) {
+    if let merged = Self.merged(defaults + [usable], at: layer.path, host: nil, &context) {
       var host = HostModel.start
-      reading.read(merged, layer.path, HostModel.sharedFields, into: &host)
+      context.read(merged, layer.path, HostModel.sharedFields, into: &host)
     }
     return [usable]
   }
 
   /// Returns a host with all that it inherits, and the name of its group.
-  private func host(_ own: Layer, _ reading: inout Reading) -> (YAMLNode, group: String?) {
+  private func host(_ own: Layer, _ context: inout DecodingContext) -> (YAMLNode, group: String?) {
     let own = Layer(path: own.path, node: ShortLogin.expanded(in: own.node))
     guard case .mapping = own.node.content else { return (own.node, nil) }
     var inherited = defaults
     let group = own.node["group"].flatMap { $0.isNull ? nil : $0.text }
     if let group {
-      if groups[group] == nil { refuse(group, of: own, &reading) }
+      if groups[group] == nil { refuse(group, of: own, &context) }
       inherited += groups[group] ?? []
       // What the group would have given is not missed as well.
-      if groups[group]?.isEmpty != false { reading.markBroken(own.path) }
+      if groups[group]?.isEmpty != false { context.markBroken(own.path) }
     }
     guard !inherited.isEmpty else { return (own.node, group) }
     let name = own.node["name"]?.text ?? own.path.description
-    var host = Self.merged(inherited + [own], at: own.path, host: name, &reading) ?? own.node
+    var host = Self.merged(inherited + [own], at: own.path, host: name, &context) ?? own.node
     if own["ssh"] == nil, host["ssh"] != nil {
       host["ssh"] = nil
-      reading.markBroken(own.path["ssh"])
-      reading.error(
+      context.markBroken(own.path["ssh"])
+      context.error(
         own.path,
         at: own.node.position,
         "inherits ssh, but has no address: add `ssh: {address: ADDRESS}`, or `ssh: null` if it "
@@ -113,9 +113,9 @@ struct HostLayers {
     return (host, group)
   }
 
-  private func refuse(_ group: String, of host: Layer, _ reading: inout Reading) {
+  private func refuse(_ group: String, of host: Layer, _ context: inout DecodingContext) {
     let names = groups.keys.sorted()
-    reading.error(
+    context.error(
       host.path["group"],
       at: host.node["group"]?.position,
       "\(Excerpt.quoted(group)) is not in spec.groups",
@@ -132,13 +132,13 @@ struct HostLayers {
     _ layers: [Layer],
     at path: SpecPath,
     host: String?,
-    _ reading: inout Reading
+    _ context: inout DecodingContext
   ) -> YAMLNode? {
     guard let last = layers.last else { return nil }
     if last.node.isNull, last.node.text != "", layers.contains(where: { !$0.node.isNull }) {
       return nil
     }
-    reading.note(path, from: Origin(path: last.path, host: host))
+    context.note(path, from: Origin(path: last.path, host: host))
     let mappings = layers.reversed()
       .prefix { if case .mapping = $0.node.content { true } else { false } }.reversed()
     guard mappings.count > 1 else { return last.node }
@@ -147,7 +147,7 @@ struct HostLayers {
     for layer in mappings.reversed() {
       for (key, written) in Dictionary(grouping: layer.node.entries, by: \.key)
       where seen.insert(key).inserted {
-        let value = merged(mappings.compactMap { $0[key] }, at: path[key], host: host, &reading)
+        let value = merged(mappings.compactMap { $0[key] }, at: path[key], host: host, &context)
         // The decoder reports keys that are given twice.
         guard written.count == 1 else {
           entries += written

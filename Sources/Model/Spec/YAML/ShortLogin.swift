@@ -31,10 +31,10 @@ enum ShortLogin {
         shape.mayBeText = true
         return shape
       },
-      read: { node, path, host, reading in
-        guard Self.text(of: node) != nil else { return field.read(node, path, &host, &reading) }
+      read: { node, path, host, context in
+        guard Self.text(of: node) != nil else { return field.read(node, path, &host, &context) }
         // The text is not quoted, because people write `user:password@host`.
-        reading.reject(path, "is not [USER@]ADDRESS[:PORT], such as ubuntu@192.0.2.11")
+        context.reject(path, "is not [USER@]ADDRESS[:PORT], such as ubuntu@192.0.2.11")
       },
       write: field.write
     )

@@ -55,9 +55,9 @@ package enum SpecReader {
     } catch {
       return SpecResult(diagnostics: [error.diagnostic])
     }
-    var reading = Reading(start: start)
-    guard let key = root["spec"]?["hostsFrom"] else { return decode(root, &reading) }
-    return resolve(key, in: root, hosts: hosts, &reading)
+    var context = DecodingContext(start: start)
+    guard let key = root["spec"]?["hostsFrom"] else { return decode(root, &context) }
+    return resolve(key, in: root, hosts: hosts, &context)
   }
 
   /// Returns the errors of a spec without `hostsFrom`, however many there are.
@@ -65,21 +65,21 @@ package enum SpecReader {
     guard let root = try? YAMLDocument.parse(text, file: "") else {
       return read(text: text, file: "").diagnostics
     }
-    var reading = Reading(start: root.position)
-    _ = decode(root, &reading)
-    return reading.diagnostics.filter { $0.severity == .error }.sorted { $0.position < $1.position }
+    var context = DecodingContext(start: root.position)
+    _ = decode(root, &context)
+    return context.diagnostics.filter { $0.severity == .error }.sorted { $0.position < $1.position }
   }
 
-  static func decode(_ root: YAMLNode, _ reading: inout Reading) -> SpecResult {
-    var spec = ClusterModel.form.read(HostLayers.resolved(root, &reading), SpecPath(), &reading)
-      .map { NetworkRules.completed(ControlPlaneRules.completed($0, &reading), reading) }
-    spec = spec.map { PresetRules.completed($0, reading) }
-    spec?.recordSources(reading)
-    for rule in Rule.all {
-      if let spec { rule.check(spec, &reading) }
+  static func decode(_ root: YAMLNode, _ context: inout DecodingContext) -> SpecResult {
+    var spec = ClusterModel.codec.read(HostLayers.resolved(root, &context), SpecPath(), &context)
+      .map { NetworkRules.completed(ControlPlaneRules.completed($0, &context), context) }
+    spec = spec.map { PresetRules.completed($0, context) }
+    spec?.recordSources(context)
+    for rule in SpecRule.all {
+      if let spec { rule.check(spec, &context) }
     }
-    if spec?.lacksAddresses == true { spec?.postponed.reading = reading }
-    let diagnostics = ordered(reading.diagnostics)
+    if spec?.lacksAddresses == true { spec?.postponed.context = context }
+    let diagnostics = ordered(context.diagnostics)
     let hasErrors = diagnostics.contains { $0.severity == .error }
     return SpecResult(spec: hasErrors ? nil : spec, unchecked: spec, diagnostics: diagnostics)
   }

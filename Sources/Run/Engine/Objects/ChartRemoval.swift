@@ -35,12 +35,12 @@ struct ChartRemoval: Sendable {
     besides wanted: [APIObject],
     _ releases: [Release],
     record: ChartRecord,
-    succession: Succession
+    handover: Handover
   ) async throws {
     let leaving: [ChartSpec] = record.stale(besides: releases.map(\.spec))
-    var succession: Succession = succession
-    for chart in leaving { succession.begun[chart.release] = record.successor(of: chart) }
-    removals = try await succession.sparing(unwanted.removals)
+    var handover: Handover = handover
+    for chart in leaving { handover.begun[chart.release] = record.successor(of: chart) }
+    removals = try await handover.sparing(unwanted.removals)
     let spared: [ObjectRemoval] = removals.filter { $0.successor != nil }
     let inUse = Set((wanted + spared.compactMap(\.live)).map(\.identity))
     for release in releases { store(release, record) }
@@ -50,7 +50,7 @@ struct ChartRemoval: Sendable {
         by: ChartRecord.patch(forgetting: chart)
       )
       switch record.deleteHooks(of: chart) {
-      case .stored: try await addHooks(of: chart, inUse: inUse, succession)
+      case .stored: try await addHooks(of: chart, inUse: inUse, handover)
       case .unknown where deletesObjects(of: chart):
         forgetting.change.note =
           "an earlier Kubewright installed it: if it has delete hooks, they run only after one "
@@ -58,7 +58,7 @@ struct ChartRemoval: Sendable {
       case .unknown, .absent: break
       }
       let tool: ChartSpec.Manager? =
-        succession.namedSuccessor(of: chart.release)
+        handover.namedSuccessor(of: chart.release)
         ?? spared.first { $0.live?.release == chart.release }?.successor
       if let tool, tool != record.successor(of: chart) {
         removals.insert(ObjectRemoval(handing: chart, to: tool), at: 0)
@@ -102,12 +102,12 @@ struct ChartRemoval: Sendable {
   }
 
   /// `inUse` has the identities of the objects that the spec or another tool has.
-  private mutating func addHooks(of chart: ChartSpec, inUse: Set<String>, _ succession: Succession)
+  private mutating func addHooks(of chart: ChartSpec, inUse: Set<String>, _ handover: Handover)
     async throws
   {
-    guard let secret = try await succession.api.get(DeleteHooks.path(for: chart)) else { return }
+    guard let secret = try await handover.api.get(DeleteHooks.path(for: chart)) else { return }
     let stored = try DeleteHooks(of: chart, stored: secret)
-    let tools = try await succession.successors(
+    let tools = try await handover.successors(
       of: [APIObject(secret, reason: "")],
       in: chart.release
     )

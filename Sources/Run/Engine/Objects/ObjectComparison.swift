@@ -140,7 +140,7 @@ struct ObjectComparison: Sendable {
         besides: all,
         charts,
         record: ChartRecord(parent: present),
-        succession: Succession(handedOver: handedOver, api: api)
+        handover: Handover(handedOver: handedOver, api: api)
       )
       let jobs = runs.stale(besides: all).map { ObjectRemoval(forgetting: $0.title, by: $0.patch) }
       removals = chartRemoval.removals + jobs + chartRemoval.records

@@ -2,7 +2,7 @@
 
 import Values
 
-extension Form where Value == Minor {
+extension Codec where Value == Minor {
   /// A minor of a program.
   ///
   /// Without quotes YAML takes it for a number; as its text is what counts, it may be one.
@@ -21,7 +21,7 @@ extension Form where Value == Minor {
   }
 }
 
-extension Form where Value == String {
+extension Codec where Value == String {
   /// Where packages lie: a URL without credentials, in which yum may fill in its variables.
   static var repositoryURL: Self {
     text(
@@ -29,12 +29,12 @@ extension Form where Value == String {
       example: "https://mirror.example.com/cri-o/$basearch/",
       pattern: "^(https?://[^\\s/@]+|file://)(/[^\\s]*)?$",
       maximumLength: 2048
-    ) { (text) throws(Misfit) in
+    ) { (text) throws(ParseError) in
       let schemes = ["http://", "https://", "file://"]
       guard let scheme = schemes.first(where: text.hasPrefix) else { return nil }
       let rest = text.dropFirst(scheme.count)
       guard !rest.prefix(while: { $0 != "/" }).contains("@") else {
-        throw Misfit("a URL with a password in it would be shown in plans: leave it out")
+        throw ParseError("a URL with a password in it would be shown in plans: leave it out")
       }
       let isPlain = rest.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F && !"\"'\\".utf8.contains($0) }
       return !rest.isEmpty && isPlain ? text : nil
@@ -50,15 +50,15 @@ extension Form where Value == String {
       example: begin,
       pattern: "^\(begin)",
       maximumLength: 65536
-    ) { (text) throws(Misfit) in
+    ) { (text) throws(ParseError) in
       if text.hasPrefix("-----BEGIN PGP PRIVATE") {
-        throw Misfit("is a private key: give the public one")
+        throw ParseError("is a private key: give the public one")
       }
       let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
       let isPlain = text.utf8.allSatisfy { $0 == 0x0A || ($0 >= 0x20 && $0 < 0x7F) }
       guard lines.first == begin[...], isPlain else { return nil }
       guard lines.last(where: { !$0.isEmpty }) == end[...] else {
-        throw Misfit("is cut short: it does not end with \(end)")
+        throw ParseError("is cut short: it does not end with \(end)")
       }
       return text.hasSuffix("\n") ? text : text + "\n"
     }
@@ -85,8 +85,8 @@ extension Form where Value == String {
   /// A registry: a host, perhaps with a port and a folder.
   static var registry: Self {
     text("a registry", example: "docker.io", pattern: "^[A-Za-z0-9][A-Za-z0-9.:_/-]*$") {
-      (text) throws(Misfit) in
-      if text.contains("://") { throw Misfit("is a URL: give only the host") }
+      (text) throws(ParseError) in
+      if text.contains("://") { throw ParseError("is a URL: give only the host") }
       guard let first = text.utf8.first, first.isLetter || first.isDigit,
         !text.hasSuffix("/")
       else { return nil }

@@ -4,7 +4,7 @@ import NIOSSL
 package import Values
 
 /// Why a server's certificate was rejected.
-package enum Distrust: Sendable, Equatable {
+package enum TrustError: Sendable, Equatable {
   /// It is not signed by a trusted CA, or not valid now.
   case unsigned
   /// It is for other names.

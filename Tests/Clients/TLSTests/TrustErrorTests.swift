@@ -7,7 +7,7 @@ import Values
 @testable import TLS
 
 /// The errors for rejected certificates.
-@Suite struct DistrustTests {
+@Suite struct TrustErrorTests {
   static let shown = ShownCertificate(
     subject: "CN=eks.example",
     issuer: "CN=Proxy",
@@ -16,12 +16,12 @@ import Values
   )
 
   private static func failure(
-    _ distrust: Distrust,
+    _ trustError: TrustError,
     _ shown: ShownCertificate? = shown,
     proxy: String? = nil,
     at seconds: Int64 = 1_500
   ) -> Failure {
-    distrust.failure(
+    trustError.failure(
       host: "eks.example",
       shown: shown,
       proxy: proxy,
@@ -61,7 +61,7 @@ import Values
   @Test func tellsOtherReasonsApart() {
     #expect(Self.failure(.otherName).what.hasSuffix("is for other names"))
     #expect(Self.failure(.unreadableAuthorities).what.contains("/a.crt cannot be used"))
-    #expect(Distrust(ServerError("else")) == nil)
+    #expect(TrustError(ServerError("else")) == nil)
   }
 
   @Test func readsTheSubjectAndIssuer() async throws {

@@ -4,7 +4,7 @@ import Catalog
 import Values
 import YAML
 
-extension Form where Value == FlagValues {
+extension Codec where Value == FlagValues {
   /// Flags by name; a value that the program accepts stays as written, also `0755` and `1.10`.
   static func flags(of names: SettingNames, example: JSONValue) -> Self {
     let scalars: [JSONValue] = ["string", "number", "boolean"]
@@ -13,23 +13,23 @@ extension Form where Value == FlagValues {
     ]
     return Self(
       shape: .settings("flags, each with a value or a list", values: values, example: example),
-      read: { node, path, reading in
-        reading.members(of: node, path) { entry, path, reading in
+      read: { node, path, context in
+        context.members(of: node, path) { entry, path, context in
           guard !entry.key.hasPrefix("-"), !entry.key.contains("=") else {
             let name = String(entry.key.drop { $0 == "-" }.prefix { $0 != "=" })
-            reading.reject(path, "write a flag without dashes, as 'name: value'", suggestion: name)
+            context.reject(path, "write a flag without dashes, as 'name: value'", suggestion: name)
             return nil
           }
           let type = names.type(of: [entry.key])
           guard case .sequence(let items) = entry.value.content else {
-            return reading.flagValue(entry.value, path, type).map { [$0] }
+            return context.flagValue(entry.value, path, type).map { [$0] }
           }
-          if items.isEmpty { reading.reject(path, "is empty: give a value, or remove the key") }
+          if items.isEmpty { context.reject(path, "is empty: give a value, or remove the key") }
           // etcd would get them as one value with commas.
           if names == .etcdFlags, type != nil, items.count > 1 {
-            reading.reject(path, "must be one value, not a list")
+            context.reject(path, "must be one value, not a list")
           }
-          return items.compactMap { reading.flagValue($0, path, type) }
+          return items.compactMap { context.flagValue($0, path, type) }
         }
         .map { Dictionary($0) { first, _ in first } }
       },
@@ -38,7 +38,7 @@ extension Form where Value == FlagValues {
   }
 }
 
-extension Form where Value == [String: Bool] {
+extension Codec where Value == [String: Bool] {
   static var featureGates: Self {
     Self(
       shape: .settings(
@@ -46,11 +46,11 @@ extension Form where Value == [String: Bool] {
         values: ["type": "boolean"],
         example: ["RotateKubeletServerCertificate": true]
       ),
-      read: { node, path, reading in
-        reading.members(of: node, path) { entry, path, reading in
-          if let scalar = reading.scalar(entry.value, path, expected: "true or false") {
+      read: { node, path, context in
+        context.members(of: node, path) { entry, path, context in
+          if let scalar = context.scalar(entry.value, path, expected: "true or false") {
             if scalar.kind == .bool { return scalar.text.lowercased() == "true" }
-            reading.reject(path, at: entry.value.position, "must be true or false, without quotes")
+            context.reject(path, at: entry.value.position, "must be true or false, without quotes")
           }
           return nil
         }
@@ -61,24 +61,24 @@ extension Form where Value == [String: Bool] {
   }
 }
 
-extension Form where Value == JSONValue {
+extension Codec where Value == JSONValue {
   /// A part of a program's configuration file.
   static func configuration(_ noun: String, of kind: ConfigKind? = nil, example: JSONValue) -> Self
   {
     Self(
       shape: .settings(noun, values: [:], example: example),
-      read: { node, path, reading in reading.configuration(node, path, kind, within: []) },
+      read: { node, path, context in context.configuration(node, path, kind, within: []) },
       write: { $0 }
     )
   }
 }
 
-extension Reading {
+extension DecodingContext {
   /// Reads a mapping with keys of the user's own, and leaves out those that `value` rejects.
   fileprivate mutating func members<Value>(
     of node: YAMLNode,
     _ path: SpecPath,
-    value: (YAMLEntry, SpecPath, inout Reading) -> Value?
+    value: (YAMLEntry, SpecPath, inout DecodingContext) -> Value?
   ) -> [(String, Value)]? {
     entries(of: node, path)?.compactMap { entry in
       note(path[entry.key], at: entry.keyPosition)
@@ -106,8 +106,8 @@ extension Reading {
     _ kind: ConfigKind?,
     within levels: [String]
   ) -> JSONValue? {
-    members(of: node, path) { entry, path, reading -> JSONValue? in
-      reading.setting(entry.value, path, kind, levels + [entry.key])
+    members(of: node, path) { entry, path, context -> JSONValue? in
+      context.setting(entry.value, path, kind, levels + [entry.key])
     }
     .map { .ordered($0.map { (key: $0.0, value: $0.1) }) }
   }

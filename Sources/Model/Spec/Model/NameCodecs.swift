@@ -2,7 +2,7 @@
 
 import Values
 
-extension Form where Value == String {
+extension Codec where Value == String {
   /// A DNS label, such as the cluster's name: it becomes a folder and a context's name.
   static var label: Self {
     name(
@@ -80,21 +80,21 @@ extension Form where Value == String {
     isValid: @escaping @Sendable (String) -> Bool
   ) -> Self {
     text(noun, example: example, pattern: pattern, maximumLength: maximumLength) {
-      (text) throws(Misfit) in
+      (text) throws(ParseError) in
       if isValid(text) { return text }
       let lower = text.lowercased()
       guard lower != text, isValid(lower) else { return nil }
-      throw Misfit("\(Excerpt.quoted(text)) is not \(noun)", suggestion: lower)
+      throw ParseError("\(Excerpt.quoted(text)) is not \(noun)", suggestion: lower)
     }
   }
 }
 
-extension Form where Value == [String: String] {
+extension Codec where Value == [String: String] {
   /// Labels of a node.
   static var labels: Self { map(keys: .labelKey, values: .labelValue) }
 }
 
-extension Form where Value == Taint {
+extension Codec where Value == Taint {
   static var taint: Self {
     let effects = Taint.Effect.allCases.map(\.rawValue)
     return text(
@@ -102,11 +102,11 @@ extension Form where Value == Taint {
       example: "dedicated=storage:NoSchedule",
       pattern: "^[^=:]+(=[^=:]*)?:(\(effects.joined(separator: "|")))$",
       maximumLength: 400
-    ) { (text) throws(Misfit) in
+    ) { (text) throws(ParseError) in
       guard let colon = text.lastIndex(of: ":") else { return nil }
       let word = String(text[text.index(after: colon)...])
       guard let effect = Taint.Effect(rawValue: word) else {
-        throw Misfit(
+        throw ParseError(
           "\(Excerpt.quoted(word)) is not a taint's effect",
           allowed: effects,
           suggestion: NearestSpelling.of(word, among: effects)
@@ -120,10 +120,10 @@ extension Form where Value == Taint {
       let key = String(parts.first ?? "")
       let value = parts.count > 1 ? String(parts[1]) : ""
       guard NameSyntax.isKey(key) else {
-        throw Misfit("\(Excerpt.quoted(key)) is not a taint's key")
+        throw ParseError("\(Excerpt.quoted(key)) is not a taint's key")
       }
       guard NameSyntax.isLabelValue(value) else {
-        throw Misfit("\(Excerpt.quoted(value)) is not a taint's value")
+        throw ParseError("\(Excerpt.quoted(value)) is not a taint's value")
       }
       return Taint(key: key, value: value, effect: effect)
     }

@@ -2,7 +2,7 @@
 
 import Values
 
-extension Form where Value == IPAddress {
+extension Codec where Value == IPAddress {
   static var address: Self {
     text("an IP address", example: "192.0.2.11", pattern: "^\(TextFormat.addressPattern)$") {
       IPAddress($0)
@@ -10,19 +10,19 @@ extension Form where Value == IPAddress {
   }
 }
 
-extension Form where Value == CIDR {
+extension Codec where Value == CIDR {
   static func network(example: String) -> Self {
     text(
       "an IP network",
       example: example,
       pattern: "^\(TextFormat.addressPattern)/[0-9]{1,3}$"
-    ) { (text) throws(Misfit) in
+    ) { (text) throws(ParseError) in
       if let network = CIDR(text) { return network }
       let parts = text.split(separator: "/", omittingEmptySubsequences: false)
       guard parts.count == 2, let address = IPAddress(String(parts[0])),
         let prefix = Int(parts[1]), (0...address.family.width).contains(prefix)
       else { return nil }
-      throw Misfit(
+      throw ParseError(
         "\(Excerpt.quoted(text)) is not a network: bits are set past its prefix",
         suggestion: CIDR(base: address, prefix: prefix).description
       )
@@ -30,66 +30,66 @@ extension Form where Value == CIDR {
   }
 }
 
-extension Form where Value == KubernetesVersion {
+extension Codec where Value == KubernetesVersion {
   static func version(of product: String, example: String) -> Self {
     text(
       "a release of \(product)",
       example: example,
       pattern: "^v?[0-9]+\\.[0-9]+\\.[0-9]+$",
       maximumLength: 30
-    ) { (text) throws(Misfit) in
+    ) { (text) throws(ParseError) in
       if let version = KubernetesVersion(text) { return version }
       guard let minor = Minor(text.hasPrefix("v") ? String(text.dropFirst()) : text) else {
         return nil
       }
-      throw Misfit("\(Excerpt.quoted(text)) lacks the patch number, as in v\(minor).N")
+      throw ParseError("\(Excerpt.quoted(text)) lacks the patch number, as in v\(minor).N")
     }
   }
 }
 
-extension Form where Value == Endpoint {
+extension Codec where Value == Endpoint {
   static var endpoint: Self {
     text(
       "an address or DNS name with a port",
       example: "kubernetes.example.com:6443",
       pattern: "^(\(TextFormat.subdomainPattern)|\\[[0-9A-Fa-f:.]+\\])(:[0-9]{1,5})?$",
       maximumLength: 259
-    ) { (text) throws(Misfit) in
+    ) { (text) throws(ParseError) in
       if text.contains("://") {
-        throw Misfit("is a URL: give only host:port")
+        throw ParseError("is a URL: give only host:port")
       }
       if IPAddress(text)?.family == .ipv6 {
-        throw Misfit("an IPv6 address needs brackets", suggestion: "[\(text)]")
+        throw ParseError("an IPv6 address needs brackets", suggestion: "[\(text)]")
       }
       guard let parts = HostAndPort(text),
         IPAddress(parts.host) != nil || NameSyntax.isHostName(parts.host)
       else { return nil }
       guard let number = parts.port else { return Endpoint(host: parts.host) }
       guard let port = Ports.number(number) else {
-        throw Misfit("\(Excerpt.quoted(number)) is not a port: 1 to 65535")
+        throw ParseError("\(Excerpt.quoted(number)) is not a port: 1 to 65535")
       }
       return Endpoint(host: parts.host, port: port)
     }
   }
 }
 
-extension Form where Value == ClosedRange<Int> {
+extension Codec where Value == ClosedRange<Int> {
   static var portRange: Self {
     text(
       "a range of ports",
       example: "30000-32767",
       pattern: "^[0-9]{1,5}-[0-9]{1,5}$",
       maximumLength: 32
-    ) { (text) throws(Misfit) in
+    ) { (text) throws(ParseError) in
       let parts = text.split(separator: "-", omittingEmptySubsequences: false)
       if parts.count == 2, parts[0] == "0", let last = Ports.number(parts[1]) {
-        throw Misfit("the first port is 1", suggestion: "1-\(last)")
+        throw ParseError("the first port is 1", suggestion: "1-\(last)")
       }
       guard parts.count == 2, let first = Ports.number(parts[0]),
         let last = Ports.number(parts[1])
       else { return nil }
       guard first <= last else {
-        throw Misfit("the range ends before it begins", suggestion: "\(last)-\(first)")
+        throw ParseError("the range ends before it begins", suggestion: "\(last)-\(first)")
       }
       return first...last
     } write: {
@@ -98,7 +98,7 @@ extension Form where Value == ClosedRange<Int> {
   }
 }
 
-extension Form where Value == ClusterPort {
+extension Codec where Value == ClusterPort {
   static var clusterPort: Self {
     text(
       "a port or a range with its protocol",
@@ -115,7 +115,7 @@ extension Form where Value == ClusterPort {
   }
 }
 
-extension Form where Value == ClosedRange<IPAddress> {
+extension Codec where Value == ClosedRange<IPAddress> {
   static var addressRange: Self {
     text(
       "an address, a network or a range of addresses",

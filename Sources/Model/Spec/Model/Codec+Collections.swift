@@ -3,39 +3,39 @@
 import Values
 import YAML
 
-extension Form {
+extension Codec {
   /// A list of at least `minimum` items, of which no two may have the same `identity`.
   static func list<Item: Sendable>(
-    of item: Form<Item>,
+    of item: Codec<Item>,
     minimum: Int = 0,
     identity: (@Sendable (Item) -> String)? = nil
   ) -> Self where Value == [Item] {
     Self(
       shape: .list(item.shape, minimum: minimum),
-      read: { node, path, reading in
+      read: { node, path, context in
         guard case .sequence(let nodes) = node.content else {
           var message = "must be a list, not \(node.kindName)"
           if let text = node.text, !node.isNull, !item.shape.isRecord {
             message += ": write [\(Excerpt.quoted(text).dropFirst().dropLast())]"
           }
-          reading.reject(path, at: node.position, message)
+          context.reject(path, at: node.position, message)
           return nil
         }
         if nodes.count < minimum {
-          reading.reject(path, at: node.position, "is empty: at least \(minimum) must be named")
+          context.reject(path, at: node.position, "is empty: at least \(minimum) must be named")
         }
         var items: [Item] = []
         var first: [String: SourcePosition] = [:]
         for (index, node) in nodes.enumerated() {
-          reading.note(path[index], at: node.position)
-          guard let value = item.read(node, path[index], &reading) else {
-            reading.markBroken(path)
+          context.note(path[index], at: node.position)
+          guard let value = item.read(node, path[index], &context) else {
+            context.markBroken(path)
             continue
           }
           items.append(value)
           guard let key = identity?(value) else { continue }
           if let earlier = first[key] {
-            reading.error(
+            context.error(
               path[index],
               "\(Excerpt.quoted(key)) stands here twice, first at \(earlier)"
             )
@@ -50,25 +50,25 @@ extension Form {
   }
 
   /// One item, or a list of them.
-  static func oneOrList<Item: Sendable>(of item: Form<Item>) -> Self where Value == [Item] {
+  static func oneOrList<Item: Sendable>(of item: Codec<Item>) -> Self where Value == [Item] {
     let several = list(of: item)
     return Self(
       shape: .oneOrList(item.shape),
-      read: { node, path, reading in
-        if case .sequence = node.content { return several.read(node, path, &reading) }
-        return item.read(node, path, &reading).map { [$0] }
+      read: { node, path, context in
+        if case .sequence = node.content { return several.read(node, path, &context) }
+        return item.read(node, path, &context).map { [$0] }
       },
       write: { $0.count == 1 ? item.write($0[0]) : several.write($0) }
     )
   }
 
   /// One value, or two with a comma between them for two IP families.
-  static func perFamily<Item>(_ item: Form<Item>) -> Self where Value == PerFamily<Item> {
+  static func perFamily<Item>(_ item: Codec<Item>) -> Self where Value == PerFamily<Item> {
     Self(
       shape: .perFamily(item.shape),
-      read: { node, path, reading in
+      read: { node, path, context in
         guard case .scalar(let scalar) = node.content, scalar.text.contains(",") else {
-          return item.read(node, path, &reading).map { PerFamily($0) }
+          return item.read(node, path, &context).map { PerFamily($0) }
         }
         let parts = scalar.text.split(
           separator: ",",
@@ -81,7 +81,7 @@ extension Form {
           return item.read(
             YAMLNode(position: node.position, content: .scalar(scalar)),
             path,
-            &reading
+            &context
           )
         }
         return parts.count == 2 ? PerFamily(parts[0], parts[1]) : nil
@@ -92,7 +92,7 @@ extension Form {
 
   /// A list of different items.
   static func distinct<Item: Sendable & CustomStringConvertible>(
-    _ item: Form<Item>,
+    _ item: Codec<Item>,
     minimum: Int = 0
   ) -> Self where Value == [Item] {
     list(of: item, minimum: minimum, identity: \.description)
@@ -100,13 +100,13 @@ extension Form {
 
   /// A mapping with keys of the user's own.
   static func map(
-    keys: Form<String>,
-    values: Form<String>
+    keys: Codec<String>,
+    values: Codec<String>
   ) -> Self where Value == [String: String] {
     Self(
       shape: .map(keys: keys.shape, values: values.shape),
-      read: { node, path, reading in
-        guard let entries = reading.entries(of: node, path) else { return nil }
+      read: { node, path, context in
+        guard let entries = context.entries(of: node, path) else { return nil }
         var result: [String: String] = [:]
         for entry in entries {
           let keyNode = YAMLNode(
@@ -114,9 +114,9 @@ extension Form {
             content: .scalar(YAMLScalar(entry.key, .doubleQuoted))
           )
           let path = path[entry.key]
-          reading.note(path, at: entry.keyPosition)
-          guard let key = keys.read(keyNode, path, &reading),
-            let value = values.read(entry.value, path, &reading)
+          context.note(path, at: entry.keyPosition)
+          guard let key = keys.read(keyNode, path, &context),
+            let value = values.read(entry.value, path, &context)
           else { continue }
           result[key] = value
         }
@@ -138,9 +138,9 @@ extension Form {
   static func record(start: Value, _ fields: [Field<Value>]) -> Self {
     Self(
       shape: .record(fields.map { $0.shape(start) }),
-      read: { node, path, reading in
+      read: { node, path, context in
         var value = start
-        reading.read(node, path, fields, into: &value)
+        context.read(node, path, fields, into: &value)
         return value
       },
       write: { value in Field.write(fields, value) }
@@ -157,19 +157,19 @@ extension Form {
     let keys = pairs.map(\.key)
     return Self(
       shape: .wordOrPair(choices, pairs.map(\.field)),
-      read: { node, path, reading in
+      read: { node, path, context in
         if case .scalar = node.content {
-          guard let scalar = reading.scalar(node, path, expected: noun) else { return nil }
+          guard let scalar = context.scalar(node, path, expected: noun) else { return nil }
           if let match = words.first(where: { $0.word == scalar.text }) { return match.value }
           if let pair = pairs.first(where: { $0.key == scalar.text }) {
-            reading.reject(
+            context.reject(
               path,
               at: node.position,
-              "needs a value: {\(pair.key): \(pair.form.shape.example.flow)}"
+              "needs a value: {\(pair.key): \(pair.codec.shape.example.flow)}"
             )
             return nil
           }
-          reading.reject(
+          context.reject(
             path,
             at: node.position,
             "\(Excerpt.quoted(scalar.text)) is not \(noun)",
@@ -178,22 +178,22 @@ extension Form {
           )
           return nil
         }
-        guard let entries = reading.entries(of: node, path) else { return nil }
+        guard let entries = context.entries(of: node, path) else { return nil }
         guard let entry = entries.first, entries.count == 1 else {
-          reading.reject(path, at: node.position, "must have just one key", allowed: keys)
+          context.reject(path, at: node.position, "must have just one key", allowed: keys)
           return nil
         }
         guard let pair = pairs.first(where: { $0.key == entry.key }) else {
-          reading.unknown(entry, path, among: keys)
+          context.unknown(entry, path, among: keys)
           return nil
         }
-        reading.note(path[entry.key], at: entry.value.position)
-        return pair.form.read(entry.value, path[entry.key], &reading).map(pair.make)
+        context.note(path[entry.key], at: entry.value.position)
+        return pair.codec.read(entry.value, path[entry.key], &context).map(pair.make)
       },
       write: { value in
         for pair in pairs {
           if let text = pair.get(value) {
-            return .ordered([(key: pair.key, value: pair.form.write(text))])
+            return .ordered([(key: pair.key, value: pair.codec.write(text))])
           }
         }
         return .string(words.first { $0.value == value }?.word ?? "")
@@ -206,11 +206,11 @@ extension Form {
 struct Pair<Value: Sendable>: Sendable {
   let key: String
   let doc: String
-  let form: Form<String>
+  let codec: Codec<String>
   let make: @Sendable (String) -> Value
   let get: @Sendable (Value) -> String?
 
   var field: FieldShape {
-    FieldShape(key: key, doc: doc, presence: .required, shape: form.shape, change: .ofKeys)
+    FieldShape(key: key, doc: doc, presence: .required, shape: codec.shape, change: .ofKeys)
   }
 }

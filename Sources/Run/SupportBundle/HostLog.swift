@@ -7,7 +7,7 @@ import Transport
 import Values
 
 /// The log of a systemd unit on a host.
-package struct UnitLog: Sendable {
+package struct HostLog: Sendable {
   private let member: Fleet.Member
   private let unit: String
   /// The cluster's services on the host.

@@ -8,7 +8,7 @@ import Spec
 import Values
 
 /// Finds the objects that stay although the spec no longer has them, because another tool has them.
-struct Succession: Sendable {
+struct Handover: Sendable {
   /// The entries of the spec that name another tool.
   let handedOver: [ChartSpec]
   /// The tools of the handovers that earlier runs have not finished, by release.

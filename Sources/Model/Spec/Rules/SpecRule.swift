@@ -3,12 +3,12 @@
 package import Values
 
 /// A rule about several keys whose values are each valid on their own.
-struct Rule: Sendable {
+struct SpecRule: Sendable {
   /// A sentence for the reference.
   let doc: String
-  let check: @Sendable (ClusterSpec, inout Reading) -> Void
+  let check: @Sendable (ClusterSpec, inout DecodingContext) -> Void
 
-  init(_ doc: String, check: @escaping @Sendable (ClusterSpec, inout Reading) -> Void) {
+  init(_ doc: String, check: @escaping @Sendable (ClusterSpec, inout DecodingContext) -> Void) {
     self.doc = doc
     self.check = check
   }
@@ -28,7 +28,7 @@ extension ClusterSpec {
     var other = self
     other.kubernetes.version = release
     // Without a file, all keys count as missing, whatever the release is.
-    return other.broken(Rule.all).filter { !broken(Rule.all).contains($0) }
+    return other.broken(SpecRule.all).filter { !broken(SpecRule.all).contains($0) }
   }
 
   /// The flags, fields and gates that the release lacks, one sentence each.
@@ -36,15 +36,15 @@ extension ClusterSpec {
   /// For a release that the file does not name.
   package var unknownSettings: [String] { broken(SettingNameRules.all) }
 
-  private func broken(_ rules: [Rule]) -> [String] {
-    var reading = Reading(start: SourcePosition(file: "", line: 1, column: 1))
-    for rule in rules { rule.check(self, &reading) }
-    return reading.diagnostics.filter { $0.severity == .error }
+  private func broken(_ rules: [SpecRule]) -> [String] {
+    var context = DecodingContext(start: SourcePosition(file: "", line: 1, column: 1))
+    for rule in rules { rule.check(self, &context) }
+    return context.diagnostics.filter { $0.severity == .error }
       .map { "\($0.keyPath): \($0.message)" }
   }
 }
 
-extension Reading {
+extension DecodingContext {
   /// Returns the hosts whose value of `key` is valid, with its path.
   func hosts(
     of spec: ClusterSpec,

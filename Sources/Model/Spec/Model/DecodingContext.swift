@@ -3,7 +3,7 @@
 import Values
 
 /// What one pass over a file has found so far.
-struct Reading {
+struct DecodingContext {
   private(set) var diagnostics: [Diagnostic] = []
   private var places: [SpecPath: SourcePosition]
   private var broken: Set<SpecPath> = []
@@ -42,7 +42,7 @@ struct Reading {
     return Origin(path: SpecPath(steps: outer.path.steps + [step]), host: outer.host)
   }
 
-  /// Where the value of `path` stands, or what holds it where it was left out.
+  /// The position of the value at `path`, or its parent's if the value is omitted.
   func place(_ path: SpecPath) -> SourcePosition? {
     var path: SpecPath? = path
     while let current = path {

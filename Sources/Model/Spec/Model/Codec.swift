@@ -3,29 +3,28 @@
 import Values
 import YAML
 
-/// How values of one type stand in the file: what may be written, how that is read, and how a value is
-/// written back.
-struct Form<Value: Sendable>: Sendable {
+/// Reads and writes values of one type, and describes what the file may contain for them.
+struct Codec<Value: Sendable>: Sendable {
   let shape: Shape
   /// Reads a node; nil after a fault was noted.
-  let read: @Sendable (YAMLNode, SpecPath, inout Reading) -> Value?
+  let read: @Sendable (YAMLNode, SpecPath, inout DecodingContext) -> Value?
   let write: @Sendable (Value) -> JSONValue
 
   /// The same text for another type.
   func converted<Other: Sendable>(
     to: @escaping @Sendable (Value) -> Other,
     from: @escaping @Sendable (Other) -> Value
-  ) -> Form<Other> {
-    Form<Other>(
+  ) -> Codec<Other> {
+    Codec<Other>(
       shape: shape,
-      read: { node, path, reading in read(node, path, &reading).map(to) },
+      read: { node, path, context in read(node, path, &context).map(to) },
       write: { write(from($0)) }
     )
   }
 }
 
-/// Why a text is not what its place asks for, where more can be said than that.
-struct Misfit: Error {
+/// Why a text is not valid for its key.
+struct ParseError: Error {
   let message: String
   let allowed: [String]
   let suggestion: String?
@@ -37,7 +36,7 @@ struct Misfit: Error {
   }
 }
 
-extension Form where Value: CustomStringConvertible {
+extension Codec where Value: CustomStringConvertible {
   /// A text that `parse` understands; nil from it means just that the text is not of the format.
   ///
   /// `pattern` is for editors: the decoder judges more than an expression can.
@@ -47,7 +46,7 @@ extension Form where Value: CustomStringConvertible {
     pattern: String,
     maximumLength: Int = 253,
     mayBeNumber: Bool = false,
-    parse: @escaping @Sendable (String) throws(Misfit) -> Value?,
+    parse: @escaping @Sendable (String) throws(ParseError) -> Value?,
     write: @escaping @Sendable (Value) -> String = \.description
   ) -> Self {
     let format = TextFormat(
@@ -59,26 +58,26 @@ extension Form where Value: CustomStringConvertible {
     )
     return Self(
       shape: .text(format),
-      read: { node, path, reading in
-        guard let scalar = reading.scalar(node, path, expected: noun, example: example) else {
+      read: { node, path, context in
+        guard let scalar = context.scalar(node, path, expected: noun, example: example) else {
           return nil
         }
-        do throws(Misfit) {
+        do throws(ParseError) {
           guard scalar.text.utf8.count <= maximumLength else {
-            throw Misfit("is longer than \(maximumLength) characters")
+            throw ParseError("is longer than \(maximumLength) characters")
           }
           guard let value = try parse(scalar.text) else {
-            throw Misfit("\(Excerpt.quoted(scalar.text)) is not \(noun), such as \(example)")
+            throw ParseError("\(Excerpt.quoted(scalar.text)) is not \(noun), such as \(example)")
           }
           guard scalar.kind == .text || mayBeNumber else {
-            throw Misfit(
+            throw ParseError(
               "must be text, and YAML takes \(scalar.text) for \(scalar.kind.rawValue): "
                 + "write \"\(scalar.text)\""
             )
           }
           return value
         } catch {
-          reading.reject(
+          context.reject(
             path,
             at: node.position,
             error.message,
@@ -93,7 +92,7 @@ extension Form where Value: CustomStringConvertible {
   }
 }
 
-extension Form where Value == String {
+extension Codec where Value == String {
   /// A text that `pattern` describes completely.
   static func word(
     _ noun: String,
@@ -108,7 +107,7 @@ extension Form where Value == String {
   }
 }
 
-extension Form {
+extension Codec {
   /// One of the cases of a type, by its raw value.
   static func choice(
     of noun: String,
@@ -117,10 +116,10 @@ extension Form {
     let choices = Value.allCases.map { Choice(word: $0.rawValue, doc: doc($0)) }
     return Self(
       shape: .choice(choices),
-      read: { node, path, reading in
-        guard let scalar = reading.scalar(node, path, expected: noun) else { return nil }
+      read: { node, path, context in
+        guard let scalar = context.scalar(node, path, expected: noun) else { return nil }
         if let value = Value(rawValue: scalar.text) { return value }
-        reading.reject(path, at: node.position, word: scalar.text, noun: noun, choices)
+        context.reject(path, at: node.position, word: scalar.text, noun: noun, choices)
         return nil
       },
       write: { .string($0.rawValue) }
@@ -128,23 +127,23 @@ extension Form {
   }
 }
 
-extension Form where Value == Int {
+extension Codec where Value == Int {
   /// A whole number, in decimal.
   static func integer(_ range: ClosedRange<Int>, example: Int? = nil) -> Self {
     let noun = "a number from \(range.lowerBound) to \(range.upperBound)"
     return Self(
       shape: .integer(range, example: example ?? range.lowerBound),
-      read: { node, path, reading in
-        guard let scalar = reading.scalar(node, path, expected: noun) else { return nil }
+      read: { node, path, context in
+        guard let scalar = context.scalar(node, path, expected: noun) else { return nil }
         let digits = scalar.text.hasPrefix("-") ? scalar.text.dropFirst() : scalar.text[...]
         guard digits.utf8.allSatisfy(\.isDigit), digits == "0" || !digits.hasPrefix("0"),
           let value = Int(scalar.text), range.contains(value)
         else {
-          reading.reject(path, at: node.position, "\(Excerpt.quoted(scalar.text)) is not \(noun)")
+          context.reject(path, at: node.position, "\(Excerpt.quoted(scalar.text)) is not \(noun)")
           return nil
         }
         guard scalar.isPlain else {
-          reading.reject(path, at: node.position, "must be a number, not text: remove the quotes")
+          context.reject(path, at: node.position, "must be a number, not text: remove the quotes")
           return nil
         }
         return value
@@ -154,15 +153,15 @@ extension Form where Value == Int {
   }
 }
 
-extension Form where Value == Bool {
+extension Codec where Value == Bool {
   static var bool: Self {
     let noun = "true or false"
     return Self(
       shape: .bool,
-      read: { node, path, reading in
-        guard let scalar = reading.scalar(node, path, expected: noun) else { return nil }
+      read: { node, path, context in
+        guard let scalar = context.scalar(node, path, expected: noun) else { return nil }
         if scalar.kind == .bool { return scalar.text.lowercased() == "true" }
-        reading.reject(path, at: node.position, "must be \(noun), without quotes")
+        context.reject(path, at: node.position, "must be \(noun), without quotes")
         return nil
       },
       write: { .bool($0) }
@@ -170,7 +169,7 @@ extension Form where Value == Bool {
   }
 }
 
-extension Reading {
+extension DecodingContext {
   /// The single value of a node; nil, and a fault, for anything else or nothing.
   mutating func scalar(
     _ node: YAMLNode,

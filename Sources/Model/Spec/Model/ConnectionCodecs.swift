@@ -4,14 +4,14 @@ import FoundationEssentials
 import Values
 import YAML
 
-extension Form where Value == String {
+extension Codec where Value == String {
   /// What ssh may be told to connect to: an address, a name, or an alias of ssh_config.
   static var sshAddress: Self {
     text(
       "an address, a host name, or a name of ssh_config",
       example: "192.0.2.11",
       pattern: "^[A-Za-z0-9_:][A-Za-z0-9_.:-]*$"
-    ) { (text) throws(Misfit) in
+    ) { (text) throws(ParseError) in
       if SSHSyntax.isHost(text) { return text }
       var (host, advice) = (text, [String]())
       if let at = host.lastIndex(of: "@") {
@@ -23,7 +23,7 @@ extension Form where Value == String {
         advice.append("the port in ssh.port")
       }
       guard SSHSyntax.isHost(host) else { return nil }
-      throw Misfit("set " + advice.joined(separator: " and "), suggestion: host)
+      throw ParseError("set " + advice.joined(separator: " and "), suggestion: host)
     }
   }
 
@@ -43,13 +43,13 @@ extension Form where Value == String {
       example: SSHSyntax.exampleKey,
       pattern: "^[a-z0-9@.-]+ [A-Za-z0-9+/]+={0,2}( .*)?$",
       maximumLength: 4096
-    ) { (text) throws(Misfit) in
+    ) { (text) throws(ParseError) in
       if text.hasPrefix("SHA256:") || text.hasPrefix("MD5:") {
-        throw Misfit("is a fingerprint: give the whole key (ssh-keyscan -t ed25519 ADDRESS)")
+        throw ParseError("is a fingerprint: give the whole key (ssh-keyscan -t ed25519 ADDRESS)")
       }
       let words = text.split(separator: " ").map(String.init)
       if words.count >= 3, SSHSyntax.isKey(type: words[1], base64: words[2]) {
-        throw Misfit("begins with the host's name: give only the key's type and the key")
+        throw ParseError("begins with the host's name: give only the key's type and the key")
       }
       guard words.count >= 2, SSHSyntax.isKey(type: words[0], base64: words[1]) else {
         return nil
@@ -60,12 +60,12 @@ extension Form where Value == String {
 
   /// Jump hosts with commas between them, or as a list.
   static var jump: Self {
-    let several = Form<[String]>.list(of: jumpText, minimum: 1)
+    let several = Codec<[String]>.list(of: jumpText, minimum: 1)
     return Self(
       shape: .oneOrList(jumpText.shape),
-      read: { node, path, reading in
-        guard case .sequence = node.content else { return jumpText.read(node, path, &reading) }
-        return several.read(node, path, &reading)?.joined(separator: ",")
+      read: { node, path, context in
+        guard case .sequence = node.content else { return jumpText.read(node, path, &context) }
+        return several.read(node, path, &context)?.joined(separator: ",")
       },
       write: jumpText.write
     )
@@ -97,12 +97,12 @@ extension Form where Value == String {
       example: example,
       pattern: "^https?://[^\\s/@]+(/[^\\s]*)?$",
       maximumLength: 2048
-    ) { (text) throws(Misfit) in
+    ) { (text) throws(ParseError) in
       guard let scheme = ["http://", "https://"].first(where: text.hasPrefix) else { return nil }
       let rest = text.dropFirst(scheme.count)
       let authority = rest.prefix { $0 != "/" }
       guard !authority.contains("@") else {
-        throw Misfit("a URL with a password in it would be shown in plans: leave it out")
+        throw ParseError("a URL with a password in it would be shown in plans: leave it out")
       }
       let isPlain = rest.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F }
       return !authority.isEmpty && isPlain && URL(string: text)?.host() != nil ? text : nil
