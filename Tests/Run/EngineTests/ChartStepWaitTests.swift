@@ -137,7 +137,7 @@ import Values
       besides: [],
       [],
       record: ChartRecord(parent: parent),
-      succession: Handover(handedOver: [chart], api: KubernetesAPI(client: client))
+      handover: Handover(handedOver: [chart], api: KubernetesAPI(client: client))
     )
     #expect(removal.removals.first?.change.summary.contains("passes to Flux") == true)
     for step in removal.removals + removal.records { parent = parent.merging(step.patch ?? [:]) }
