@@ -121,7 +121,7 @@ struct ArtifactsPruneCommand: ConsoleCommand {
     }
     let size = "\(unused.map(\.size).reduce(0, +) / 1_048_576) MiB"
     await console.say(
-      try listing(unused, .text, "NAME VERSION ARCH MIB FROM") {
+      try listing(unused, .text, "NAME VERSION ARCH MIB FROM", columns: Terminal.errorColumns) {
         [
           $0.name.rawValue, $0.version, $0.architecture.rawValue, String($0.size / 1_048_576),
           $0.source,

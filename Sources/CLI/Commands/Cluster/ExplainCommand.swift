@@ -39,7 +39,7 @@ struct ExplainCommand: ConsoleCommand {
         on: host,
         facts: facts.read()
       )
-      await console.out(lines.joined(separator: "\n"))
+      await console.out(plan: lines.joined(separator: "\n"))
     }
   }
 }

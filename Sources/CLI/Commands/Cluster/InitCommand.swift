@@ -167,7 +167,12 @@ struct InitCommand: ConsoleCommand {
       let roles = Role.allCases.filter(host.roles.contains).map(\.rawValue)
       return [argument, host.name, host.nodeIP.description, roles.joined(separator: ", ")]
     }
-    await console.say(table([["HOST", "NAME", "NODE IP", "ROLES"]] + rows))
+    await console.say(
+      FittedTable.text(
+        [["HOST", "NAME", "NODE IP", "ROLES"]] + rows,
+        columns: Terminal.errorColumns
+      )
+    )
     for note in cluster.notes { await console.say("note: \(note)") }
     await console.say(Self.ignoreNote)
     let next = (["kubewright", "up"] + options).joined(separator: " ")

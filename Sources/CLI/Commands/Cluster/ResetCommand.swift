@@ -62,7 +62,7 @@ struct ResetCommand: ConsoleCommand {
         let file = KubeconfigFile(environment: environment, state: session.state.path)
         if forget { try session.state.remove() }
         await console.out(
-          hosts.isEmpty
+          message: hosts.isEmpty
             ? "Nothing to remove: \(name) is not on these hosts."
             : "Removed \(name) from \(hosts.joined(separator: ", "))."
         )

@@ -68,7 +68,8 @@ struct StatusCommand: ConsoleCommand {
         let containers = try await operation.containers()
         return await console.out(
           output == .json
-            ? try jsonText(containers) : table(NodeContainers.rows(containers))
+            ? try jsonText(containers)
+            : FittedTable.text(NodeContainers.rows(containers), columns: Terminal.outputColumns)
         )
       }
       var release: ReleaseStatus?
@@ -94,11 +95,13 @@ struct StatusCommand: ConsoleCommand {
 
   private func text(_ hosts: [HostStatus], _ findings: [Finding]) throws -> String {
     if output == .json { return onlyFindings ? try jsonText(findings) : try jsonText(hosts) }
+    let found: String = LineBreaks.message(findings.text, columns: Terminal.outputColumns)
     if onlyFindings {
-      return findings.isEmpty ? "No findings.\n" : String(findings.text.dropFirst())
+      return findings.isEmpty ? "No findings.\n" : String(found.dropFirst())
     }
     let heading = "HOST ADDRESS ROLES NODE VERSION RUNTIME UNITS"
-    return try listing(hosts, .text, heading, row: Self.row) + findings.text
+    return try listing(hosts, .text, heading, oftenEqual: ["RUNTIME", "VERSION"], row: Self.row)
+      + found
   }
 
   private func metrics(_ session: ClusterSession, _ console: Console) async throws -> String {

@@ -89,7 +89,11 @@ extension ApplyOperation.Outcome {
     case .declined: throw Declined()
     case .unchanged(let plan, let checks, let left):
       (report, leftOut) = (CheckReport(checks), left)
-      await console.out(output == .json ? try jsonText(plan) : PlanText.render(plan, .brief))
+      if output == .json {
+        await console.out(try jsonText(plan))
+      } else {
+        await console.out(plan: PlanText.render(plan, .brief))
+      }
       if !checks.isEmpty { try await report.show(console, output == .json ? nil : .text) }
     case .applied(let plan, let checks, let left):
       (report, leftOut) = (CheckReport(checks), left)

@@ -58,8 +58,13 @@ struct CheckReport {
     let failed = checks.filter { !$0.passed }
     switch format {
     case .json: await console.out(try jsonText(checks))
-    case .text: await console.out((isVerbose ? Self.table(of: checks) : areas) + summary)
-    case nil: if !failed.isEmpty { await console.say(Self.table(of: failed) + summary) }
+    case .text:
+      let text: String = isVerbose ? Self.table(of: checks, columns: Terminal.outputColumns) : areas
+      await console.out(text + summary)
+    case nil:
+      if !failed.isEmpty {
+        await console.say(Self.table(of: failed, columns: Terminal.errorColumns) + summary)
+      }
     }
   }
 
@@ -73,11 +78,12 @@ struct CheckReport {
       return [name, "\(all.count - failed) ok" + (failed > 0 ? ", \(failed) FAILED" : "")]
     }
     let failed = checks.filter { !$0.passed }
-    return Commands.table(rows) + (failed.isEmpty ? "" : "\n" + Self.table(of: failed))
+    return Commands.table(rows)
+      + (failed.isEmpty ? "" : "\n" + Self.table(of: failed, columns: Terminal.outputColumns))
   }
 
   /// Returns a row for each check; a long error appears only once.
-  static func table(of checks: [Check]) -> String {
+  static func table(of checks: [Check], columns: Int? = nil) -> String {
     var told: [String: String] = [:]
     let rows = checks.map { check in
       let first = told[check.detail]
@@ -85,7 +91,7 @@ struct CheckReport {
       let seen = first.map { "the same as for \"\($0)\"" } ?? check.detail
       return [check.passed ? "ok" : "FAILED", check.area, check.subject, seen]
     }
-    return Commands.table([["RESULT", "AREA", "CHECK", "SEEN"]] + rows)
+    return FittedTable.text([["RESULT", "AREA", "CHECK", "SEEN"]] + rows, columns: columns)
   }
 
   private var summary: String {

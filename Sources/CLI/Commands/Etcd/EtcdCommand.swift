@@ -101,7 +101,7 @@ private struct DefragmentCommand: ConsoleCommand {
     try await arguments.spec.session(console, needsRelease: false) { session in
       try await EtcdOperation(session).defragment(timeout: arguments.spec.healthLimit) { steps in
         for (index, step) in steps.enumerated() {
-          await console.out("\(index + 1). \(step.hosts.joined()): \(step.summary)")
+          await console.out(message: "\(index + 1). \(step.hosts.joined()): \(step.summary)")
         }
         try await console.require("Run these steps?", yes)
       }

@@ -111,9 +111,10 @@ struct LabUpCommand: ConsoleCommand {
     for warning in try await runner.makeImages() { await console.say("warning: \(warning)") }
     let hosts = try await runner.up()
     await console.out(
-      table(
+      FittedTable.text(
         [["HOST", "ADDRESS", "LOGIN"]]
-          + hosts.map { [$0.name, $0.address.description, "\($0.user), \($0.identityFile)"] }
+          + hosts.map { [$0.name, $0.address.description, "\($0.user), \($0.identityFile)"] },
+        columns: Terminal.outputColumns
       )
     )
   }

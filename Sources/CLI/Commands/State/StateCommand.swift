@@ -84,10 +84,10 @@ private struct RecoverCommand: ConsoleCommand {
         mayEndSharing: lostPassphrase
       )
       let advice: String = try await operation.run { plan in
-        await console.out(plan.text)
+        await console.out(plan: plan.text)
         try await console.require("Recover \(session.cluster.name)?", yes)
       }
-      await console.out(advice)
+      await console.out(message: advice)
     }
   }
 }

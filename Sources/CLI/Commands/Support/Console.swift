@@ -29,7 +29,13 @@ actor Console {
   /// Writes a permanent line with the time since the start: `[ 12.3s] host: step`.
   func log(_ text: String) {
     clear()
-    write("[\(elapsed)] \(text)\n", to: STDERR_FILENO)
+    let time: String = "[\(elapsed)] "
+    let columns: Int? = Terminal.errorColumns
+    let lines: [String] = LineBreaks.lines(of: text)
+    let indent: Int = time.count + LineBreaks.indent(of: text) + 2
+    let first: String = LineBreaks.hanging(time + lines[0], columns: columns, indent: indent)
+    let rest: [String] = lines.dropFirst().map { LineBreaks.message($0, columns: columns) }
+    write(([first] + rest).joined(separator: "\n") + "\n", to: STDERR_FILENO)
     lastLogged = .now
     activity = nil
     redraw()
@@ -58,8 +64,9 @@ actor Console {
   }
 
   /// Writes plain text to standard error.
-  func say(_ text: String) {
+  func say(_ message: String) {
     finish()
+    let text: String = LineBreaks.message(message, columns: Terminal.errorColumns)
     write(text.hasSuffix("\n") ? text : text + "\n", to: STDERR_FILENO)
   }
 
@@ -72,14 +79,25 @@ actor Console {
     write(text.hasSuffix("\n") ? text : text + "\n", to: STDOUT_FILENO)
   }
 
+  /// Writes a result that is made of sentences, whose lines may break.
+  func out(message: String) {
+    out(LineBreaks.message(message, columns: Terminal.outputColumns))
+  }
+
+  /// Writes a plan as a result, without colors.
+  func out(plan: String) {
+    out(LineBreaks.plan(plan, columns: Terminal.outputColumns).joined(separator: "\n"))
+  }
+
   /// Writes the text of a plan, in color on a terminal; `isResult`: to standard output.
   func show(plan text: String, isResult: Bool = false) {
     finish()
     let descriptor = isResult ? STDOUT_FILENO : STDERR_FILENO
+    let columns: Int? = Terminal.knownColumns(of: descriptor)
     guard isatty(descriptor) == 1, PlanColors.areWanted(ProcessInfo.processInfo.environment) else {
-      return write(text, to: descriptor)
+      return write(LineBreaks.plan(text, columns: columns).joined(separator: "\n"), to: descriptor)
     }
-    control(PlanColors.paint(text), descriptor)
+    control(PlanColors.paint(text, columns: columns), descriptor)
   }
 
   /// Shows a plan that the user is about to confirm: an overview of a new cluster unless `isVerbose`.
@@ -123,7 +141,10 @@ actor Console {
       )
     }
     clear()
-    write("\(question) [y/N] ", to: STDERR_FILENO)
+    write(
+      LineBreaks.message("\(question) [y/N] ", columns: Terminal.errorColumns),
+      to: STDERR_FILENO
+    )
     let answer = try Prompt.answer()?.lowercased() ?? ""
     return answer == "y" || answer == "yes"
   }
@@ -188,33 +209,4 @@ func jsonText(_ value: some Encodable) throws -> String {
   let encoder = JSONEncoder()
   encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
   return String(decoding: try encoder.encode(value), as: UTF8.self)
-}
-
-/// Returns the items as JSON, or as a table with this heading and a row for each item.
-func listing<Item: Encodable>(
-  _ items: [Item],
-  _ format: OutputFormat,
-  _ heading: String,
-  row: (Item) -> [String]
-) throws -> String {
-  if format == .json { return try jsonText(items) }
-  return table([heading.split(separator: " ").map(String.init)] + items.map(row))
-}
-
-/// Returns the rows as text with aligned columns.
-func table(_ rows: [[String]]) -> String {
-  var widths: [Int] = []
-  for row in rows {
-    for (index, cell) in row.enumerated() {
-      if index == widths.count { widths.append(0) }
-      widths[index] = max(widths[index], cell.count)
-    }
-  }
-  return rows.map { row in
-    let cells = row.enumerated().map { index, cell in
-      index == row.count - 1
-        ? cell : cell + String(repeating: " ", count: widths[index] - cell.count)
-    }
-    return cells.joined(separator: "  ")
-  }.joined(separator: "\n") + "\n"
 }

@@ -17,20 +17,20 @@ enum PlanColors {
   }
 
   /// Returns the text of a plan with colors, and without any control characters of its own.
-  static func paint(_ plan: String) -> String {
-    TerminalText.escape(plan, keepingLines: true)
-      .split(separator: "\n", omittingEmptySubsequences: false).map { line in
+  static func paint(_ plan: String, columns: Int? = nil) -> String {
+    LineBreaks.plan(TerminalText.escape(plan, keepingLines: true), columns: columns)
+      .map { (line: String) -> String in
         let indent = line.prefix { $0 == " " }
         let text = line.dropFirst(indent.count)
         if indent.isEmpty, !text.isEmpty {
           return styled(text, text.hasPrefix("warning:") ? 33 : 1)
         }
-        guard let code = text.first.flatMap({ codes[$0] }) else { return String(line) }
+        guard let code = text.first.flatMap({ codes[$0] }) else { return line }
         return switch indent.count {
         case 2, 4: indent + styled(text.prefix(1), code) + text.dropFirst()
         // A line of a diff; those that stay have one more space.
         case 8: indent + styled(text, code)
-        default: String(line)
+        default: line
         }
       }.joined(separator: "\n")
   }

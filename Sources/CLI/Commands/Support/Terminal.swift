@@ -22,10 +22,16 @@ enum Terminal {
   }
 
   /// The width of the terminal at this moment; 80 if it does not say.
-  static func columns(of descriptor: Int32) -> Int {
+  static func columns(of descriptor: Int32) -> Int { knownColumns(of: descriptor) ?? 80 }
+
+  static var outputColumns: Int? { knownColumns(of: STDOUT_FILENO) }
+  static var errorColumns: Int? { knownColumns(of: STDERR_FILENO) }
+
+  /// The width at this moment; nil for a file, a pipe, or a terminal that does not say.
+  static func knownColumns(of descriptor: Int32) -> Int? {
     var size = winsize()
     let isKnown = ioctl(descriptor, UInt(TIOCGWINSZ), &size) == 0 && size.ws_col > 0
-    return isKnown ? Int(size.ws_col) : 80
+    return isKnown ? Int(size.ws_col) : nil
   }
 }
 

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Fits a table into a terminal, without cutting or omitting a value.
+enum FittedTable {
+  /// A narrower column of text is hard to read.
+  private static let narrowestText: Int = 24
+
+  /// Returns the table, whose first row is the heading.
+  ///
+  /// If it is too wide, the columns named in `oftenEqual` that have one value move below it. Then
+  /// the last column breaks between words. If that fails, the last cells move below each row.
+  static func text(_ rows: [[String]], columns: Int?, oftenEqual: [String] = []) -> String {
+    let whole: String = table(rows)
+    guard let columns, width(of: whole) > columns, let heading = rows.first, heading.count > 1,
+      rows.allSatisfy({ $0.count == heading.count })
+    else { return whole }
+    for name in oftenEqual {
+      guard let index = heading.firstIndex(of: name) else { continue }
+      let values: Set<String> = Set(rows.dropFirst().map { $0[index] })
+      guard values.count == 1, let value = values.first else { continue }
+      var rest: [[String]] = rows
+      for row in rest.indices { rest[row].remove(at: index) }
+      return text(rest, columns: columns, oftenEqual: oftenEqual)
+        + LineBreaks.hanging("\(name.lowercased()) of all: \(value)", columns: columns) + "\n"
+    }
+    return breakingLastColumn(rows, columns) ?? movingCellsDown(rows, columns)
+  }
+
+  private static func breakingLastColumn(_ rows: [[String]], _ columns: Int) -> String? {
+    let starts: [String] = LineBreaks.lines(of: table(rows.map { Array($0.dropLast()) + [""] }))
+    let indent: Int = starts[0].count
+    guard columns - indent >= narrowestText, starts.count == rows.count + 1 else { return nil }
+    var text: String = ""
+    for (start, row) in zip(starts, rows) {
+      text += cell(row.last ?? "", after: start, indent: indent, columns)
+    }
+    return width(of: text) <= columns ? text : nil
+  }
+
+  private static func movingCellsDown(_ rows: [[String]], _ columns: Int) -> String {
+    func start(_ count: Int) -> String { table(rows.map { Array($0.prefix(count)) }) }
+    let heading: [String] = rows[0]
+    let kept: Int = (1..<heading.count).last { width(of: start($0)) <= columns } ?? 1
+    let starts: [String] = LineBreaks.lines(of: start(kept))
+    guard starts.count == rows.count + 1 else { return table(rows) }
+    var text: String = starts[0] + "\n"
+    for (line, row) in zip(starts, rows).dropFirst() {
+      text += line + "\n"
+      for (name, value) in zip(heading, row).dropFirst(kept) where !value.isEmpty {
+        text += cell(value, after: "  \(name.lowercased()): ", indent: 4, columns)
+      }
+    }
+    return text
+  }
+
+  private static func cell(_ value: String, after start: String, indent: Int, _ columns: Int)
+    -> String
+  {
+    var text: String = ""
+    for line in LineBreaks.lines(of: value) {
+      let margin: String = text.isEmpty ? start : String(repeating: " ", count: indent)
+      text += LineBreaks.hanging(margin + line, columns: columns, indent: indent) + "\n"
+    }
+    return text
+  }
+
+  private static func width(of text: String) -> Int {
+    LineBreaks.lines(of: text).map(\.count).max() ?? 0
+  }
+}

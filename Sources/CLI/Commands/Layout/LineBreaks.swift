@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Breaks lines between words.
+///
+/// Text for an unknown width (`columns` is nil) stays as it is.
+enum LineBreaks {
+  /// The programs that remedies name without backticks.
+  private static let programs: Set<String> = [
+    "kubewright", "kubectl", "journalctl", "systemctl", "ssh-keygen", "ssh-keyscan", "aws", "sudo",
+    "chmod",
+  ]
+
+  /// Breaks a message, except for the quoted logs and files in it, which are indented by four.
+  static func message(_ text: String, columns: Int?) -> String {
+    lines(of: text).map { indent(of: $0) >= 4 ? $0 : hanging($0, columns: columns) }
+      .joined(separator: "\n")
+  }
+
+  /// Returns the lines of a plan, each with its breaks.
+  ///
+  /// Diffs are indented by eight, and get none.
+  static func plan(_ text: String, columns: Int?) -> [String] {
+    guard let columns else { return lines(of: text) }
+    // The planner has already broken long lists of steps, for a wider page.
+    var groups: [[String]] = []
+    for line in lines(of: text) {
+      if indent(of: line) == 6, let last = groups.last?.last, last.hasSuffix(","),
+        indent(of: last) < 8
+      {
+        groups[groups.count - 1].append(line)
+      } else {
+        groups.append([line])
+      }
+    }
+    return groups.flatMap { (group: [String]) -> [String] in
+      guard indent(of: group[0]) < 8, group.contains(where: { $0.count > columns }) else {
+        return group
+      }
+      let rest: String = group.dropFirst().map { " \($0.dropFirst(6))" }.joined()
+      return [hanging(group[0] + rest, columns: columns)]
+    }
+  }
+
+  /// Breaks one line, and indents the rest by `indent`, or else by two more than its start.
+  ///
+  /// A word or a command stays whole even if it is too long, so that it can be copied.
+  static func hanging(_ line: String, columns: Int?, indent: Int? = nil) -> String {
+    guard let columns, line.count > columns else { return line }
+    let margin: String = String(repeating: " ", count: indent ?? Self.indent(of: line) + 2)
+    var done: [String] = []
+    var current: String = ""
+    for word in joiningCommands(words(of: line)) {
+      let bare: String = String(word.drop { $0 == " " })
+      if current.count + word.count <= columns || current.count <= margin.count || bare.isEmpty {
+        current += word
+      } else {
+        done.append(current)
+        current = margin + bare
+      }
+    }
+    return (done + [current]).joined(separator: "\n")
+  }
+
+  static func lines(of text: String) -> [String] {
+    text.split(separator: "\n", omittingEmptySubsequences: false).map { String($0) }
+  }
+
+  static func indent(of line: String) -> Int { line.prefix { $0 == " " }.count }
+
+  /// Joins a command in parentheses, or one that ends the line: half of it could do something else.
+  private static func joiningCommands(_ words: [String]) -> [String] {
+    var parts: [String] = []
+    var rest: ArraySlice<String> = words[...]
+    while var part = rest.popFirst() {
+      let isEnclosed: Bool = part.hasPrefix(" (")
+      let before: String = parts.last ?? ":"
+      let isAnnounced: Bool = before.hasSuffix(":") || [" run", " with"].contains(before)
+      let name: String = String(part.drop { $0 == " " || $0 == "(" })
+      if isEnclosed || isAnnounced, before != "Usage:", programs.contains(name) {
+        while !(isEnclosed && part.contains(")")), let next = rest.popFirst() { part += next }
+      }
+      parts.append(part)
+    }
+    return parts
+  }
+
+  /// Returns the parts that must stay whole, each with the spaces before it.
+  private static func words(of line: String) -> [String] {
+    var words: [String] = []
+    var word: String = ""
+    var backticks: Int = line.count { $0 == "`" }
+    var isQuoted: Bool = false
+    for character in line {
+      if character == "`" {
+        backticks -= 1
+        isQuoted = !isQuoted && backticks > 0
+      } else if character == " ", !isQuoted, let last = word.last, last != " " {
+        words.append(word)
+        word = ""
+      }
+      word.append(character)
+    }
+    return words + [word]
+  }
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Testing
+
+@testable import Commands
+
+@Suite struct LayoutTests {
+  static let messages: [(String, String)] = [
+    ("exactly twenty chars\n", "exactly twenty chars\n"),
+    ("3 to create, 11 API objects", "3 to create, 11 API\n  objects"),
+    (
+      "  fix: run `kubewright reset --host a`, then up",
+      "  fix: run\n    `kubewright reset --host a`,\n    then up"
+    ),
+    ("one ` alone does not quote", "one ` alone does not\n  quote"),
+    ("Apply this long plan? [y/N] ", "Apply this long\n  plan? [y/N] "),
+    ("log:\n    a line of a journal stays", "log:\n    a line of a journal stays"),
+    ("remove it: kubectl delete node node-1", "remove it:\n  kubectl delete node node-1"),
+    ("read (journalctl -u ssh) now", "read\n  (journalctl -u ssh)\n  now"),
+    ("", ""),
+  ]
+
+  @Test(arguments: messages)
+  func `messages break between words`(text: String, broken: String) {
+    #expect(LineBreaks.message(text, columns: 20) == broken)
+    #expect(LineBreaks.message(text, columns: nil) == text)
+  }
+
+  static let plans: [(String, String)] = [
+    ("        -a line of a diff stays whole", "        -a line of a diff stays whole"),
+    ("    a: drain, change, wait,\n      end", "    a: drain,\n      change, wait,\n      end"),
+    ("    a: drain, stop, wait,\n      end", "    a: drain, stop,\n      wait, end"),
+    ("    a: drain,\n      end", "    a: drain,\n      end"),
+  ]
+
+  @Test(arguments: plans)
+  func `plans break outside of diffs`(text: String, broken: String) {
+    #expect(LineBreaks.plan(text, columns: 20).joined(separator: "\n") == broken)
+    #expect(LineBreaks.plan(text, columns: nil).joined(separator: "\n") == text)
+  }
+
+  @Test func `a flag after a break is not painted as a removal`() {
+    let text: String = PlanColors.paint("warning: pass --all", columns: 15)
+    #expect(text == "\u{1B}[33mwarning: pass\n  --all\u{1B}[0m")
+  }
+
+  static let tables: [(Int?, String)] = [
+    (nil, "HOST  SEEN\na     the kubelet does not answer\n"),
+    (33, "HOST  SEEN\na     the kubelet does not answer\n"),
+    (32, "HOST  SEEN\na     the kubelet does not\n      answer\n"),
+    (20, "HOST\na\n  seen: the kubelet\n    does not answer\n"),
+  ]
+
+  @Test(arguments: tables)
+  func `tables fit`(columns: Int?, text: String) {
+    let rows: [[String]] = [["HOST", "SEEN"], ["a", "the kubelet does not answer"]]
+    #expect(FittedTable.text(rows, columns: columns) == text)
+  }
+
+  @Test func `only a value of all rows moves below the table`() {
+    var rows: [[String]] = [
+      ["HOST", "RUNTIME", "UNITS"], ["a", "containerd://2", "8 of 8 active"],
+      ["b", "containerd://2", "4 of 4 active"],
+    ]
+    #expect(
+      FittedTable.text(rows, columns: 30, oftenEqual: ["RUNTIME"])
+        == "HOST  UNITS\na     8 of 8 active\nb     4 of 4 active\nruntime of all: containerd://2\n"
+    )
+    rows[2][1] = "-"
+    #expect(
+      FittedTable.text(rows, columns: 30, oftenEqual: ["RUNTIME"])
+        == "HOST  RUNTIME\na     containerd://2\n  units: 8 of 8 active\n"
+        + "b     -\n  units: 4 of 4 active\n"
+    )
+  }
+}
