@@ -6,9 +6,14 @@ import Operations
 struct ExplainCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
     commandName: "explain",
-    abstract: "Show why something is on a host.",
+    abstract: "Describe a key of the spec, or show why something is on a host.",
     discussion: """
-      Shows its purpose, the Kubernetes versions that have it, and the key of the spec that sets it.
+      For a key, it shows the type, the default, the meaning and what a change does. It needs no spec.
+
+        kubewright explain spec.etcd.snapshots
+
+      For something on a host, it shows the purpose, the Kubernetes versions that have it, and the \
+      key of the spec that sets it.
 
         kubewright explain node-1 /etc/kubernetes/audit-policy.yaml
         kubewright explain node-1 audit-log-maxage
@@ -19,8 +24,8 @@ struct ExplainCommand: ConsoleCommand {
   @OptionGroup var spec: SpecOptions
   @OptionGroup var facts: FactsOption
 
-  @Argument(help: "The host's name in the spec.")
-  var host: String
+  @Argument(help: ArgumentHelp("A key of the spec, or a host's name.", valueName: "key|host"))
+  var name: String
 
   @Argument(
     parsing: .allUnrecognized,
@@ -30,13 +35,20 @@ struct ExplainCommand: ConsoleCommand {
       valueName: "path|flag"
     )
   )
-  var subject: [String]
+  var subject: [String] = []
+
+  func validate() throws {
+    if subject.isEmpty { _ = try SpecKey.file.key(at: name) }
+  }
 
   func run(_ console: Console) async throws {
+    if subject.isEmpty {
+      return await console.out(try SpecKey.file.key(at: name).text(columns: Terminal.outputColumns))
+    }
     try await spec.session(console, addresses: facts.addresses) { session in
       let lines = try await ExplainOperation(session).run(
         subject.joined(separator: " "),
-        on: host,
+        on: name,
         facts: facts.read()
       )
       await console.out(plan: lines.joined(separator: "\n"))
