@@ -15,7 +15,7 @@ package struct KubewrightCommand: AsyncParsableCommand {
       everything else to standard error.
       """,
     version: "0.1.0",
-    subcommands: [VersionCommand.self],
+    subcommands: [VersionCommand.self, CompletionCommand.self],
     groupedSubcommands: [
       CommandGroup(
         name: "Spec",
@@ -66,8 +66,7 @@ struct UnknownCommand: CustomStringConvertible {
 
   /// Commands of other tools that have no counterpart here.
   private static let advice = [
-    "upgrade": "set spec.kubernetes.version and run `kubewright up`",
-    "completion": "run `kubewright --generate-completion-script bash`, or zsh, or fish",
+    "upgrade": "set spec.kubernetes.version and run `kubewright up`"
   ]
 
   private static var names: [String] {

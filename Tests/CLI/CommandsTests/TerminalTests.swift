@@ -51,7 +51,6 @@ import Testing
 
   @Test(arguments: [
     ("up --dry-run", "use `kubewright plan`"), ("up --dry-run=client", "use `kubewright plan`"),
-    ("completion bash", "--generate-completion-script"),
   ])
   func habitsOfOtherToolsGetAHint(words: String, hint: String) async throws {
     let outcome = try await shell("\"$0\" \(words)")

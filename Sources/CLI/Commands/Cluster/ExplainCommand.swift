@@ -8,7 +8,7 @@ struct ExplainCommand: ConsoleCommand {
     commandName: "explain",
     abstract: "Describe a key of the spec, or show why something is on a host.",
     discussion: """
-      For a key, it shows the type, the default, the meaning and what a change does. It needs no spec.
+      For a key, it shows the type, the default, the meaning and what a change does.
 
         kubewright explain spec.etcd.snapshots
 
@@ -24,7 +24,10 @@ struct ExplainCommand: ConsoleCommand {
   @OptionGroup var spec: SpecOptions
   @OptionGroup var facts: FactsOption
 
-  @Argument(help: ArgumentHelp("A key of the spec, or a host's name.", valueName: "key|host"))
+  @Argument(
+    help: ArgumentHelp("A key of the spec, or a host's name.", valueName: "key|host"),
+    completion: Completions.hostsAndKeys
+  )
   var name: String
 
   @Argument(

@@ -16,10 +16,13 @@ struct LogsCommand: ConsoleCommand {
 
   @OptionGroup var spec: SpecOptions
 
-  @Argument(help: "The name of a host in the spec.")
+  @Argument(help: "The name of a host in the spec.", completion: Completions.hosts)
   var host: String
 
-  @Argument(help: "A service of the cluster, or any other systemd unit.")
+  @Argument(
+    help: "A service of the cluster, or any other systemd unit.",
+    completion: Completions.services
+  )
   var unit: String
 
   @OptionGroup var logs: LogOptions

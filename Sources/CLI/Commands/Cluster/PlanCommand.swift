@@ -44,7 +44,10 @@ struct PlanCommand: AsyncParsableCommand {
   @Flag(name: .shortAndLong, help: "Show each change, and the content of new files too.")
   var verbose = false
 
-  @Option(help: ArgumentHelp("Show only this host (repeat for more).", valueName: "name"))
+  @Option(
+    help: ArgumentHelp("Show only this host (repeat for more).", valueName: "name"),
+    completion: Completions.hosts
+  )
   var host: [String] = []
 
   @Flag(help: "Show the reason for each change.")

@@ -19,7 +19,10 @@ struct RebootCommand: ConsoleCommand {
 
   @OptionGroup var spec: SpecOptions
 
-  @Argument(help: ArgumentHelp("Hosts of the spec; without any, all.", valueName: "host"))
+  @Argument(
+    help: ArgumentHelp("Hosts of the spec; without any, all.", valueName: "host"),
+    completion: Completions.hosts
+  )
   var hosts: [String] = []
 
   @Flag(help: "Reboot only hosts whose updates need it.")

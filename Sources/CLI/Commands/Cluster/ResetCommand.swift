@@ -23,7 +23,10 @@ struct ResetCommand: ConsoleCommand {
 
   @OptionGroup var arguments: SpecArguments
 
-  @Option(help: ArgumentHelp("Reset only this host (repeat for more).", valueName: "name"))
+  @Option(
+    help: ArgumentHelp("Reset only this host (repeat for more).", valueName: "name"),
+    completion: Completions.hosts
+  )
   var host: [String] = []
 
   @Flag(name: .shortAndLong, help: "Remove without asking.")

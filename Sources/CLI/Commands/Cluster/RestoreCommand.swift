@@ -41,7 +41,8 @@ struct RestoreCommand: ConsoleCommand {
   var backup: String?
 
   @Option(
-    help: ArgumentHelp("Use the data of the etcd member on this host instead.", valueName: "name")
+    help: ArgumentHelp("Use the data of the etcd member on this host instead.", valueName: "name"),
+    completion: Completions.hosts
   )
   var from: String?
 

@@ -23,7 +23,11 @@ struct LabCommand: AsyncParsableCommand {
 }
 
 struct TopologyOptions: ParsableArguments {
-  @Option(name: [.customShort("f"), .customLong("file")], help: "The lab's topology file.")
+  @Option(
+    name: [.customShort("f"), .customLong("file")],
+    help: "The lab's topology file.",
+    completion: .file()
+  )
   var file: String = "topology.yaml"
 
   /// Reads and validates the topology.
@@ -166,7 +170,7 @@ struct LabExecCommand: ConsoleCommand {
 
   @OptionGroup var topology: TopologyOptions
 
-  @Argument(help: "The host.")
+  @Argument(help: "The host.", completion: Completions.labHosts)
   var host: String
 
   @Argument(parsing: .captureForPassthrough, help: "The command; by default a shell.")
@@ -190,7 +194,7 @@ struct LabRebootCommand: ConsoleCommand {
 
   @OptionGroup var topology: TopologyOptions
 
-  @Argument(help: "The host.")
+  @Argument(help: "The host.", completion: Completions.labHosts)
   var host: String
 
   func run(_ console: Console) async throws {
@@ -209,7 +213,7 @@ struct LabKillCommand: ConsoleCommand {
 
   @OptionGroup var topology: TopologyOptions
 
-  @Argument(help: "The host.")
+  @Argument(help: "The host.", completion: Completions.labHosts)
   var host: String
 
   func run(_ console: Console) async throws {

@@ -16,7 +16,8 @@ import Values
 struct SpecOptions: ParsableArguments {
   @Option(
     name: [.customShort("f"), .customLong("file")],
-    help: ArgumentHelp("Read the spec from this file (default: cluster.yaml).", valueName: "file")
+    help: ArgumentHelp("Read the spec from this file (default: cluster.yaml).", valueName: "file"),
+    completion: .file()
   )
   var file: String?
 
@@ -271,7 +272,7 @@ struct SpecOptions: ParsableArguments {
 struct SpecArguments: ParsableArguments {
   @OptionGroup private var options: SpecOptions
 
-  @Argument(help: ArgumentHelp("Same as -f.", valueName: "file"))
+  @Argument(help: ArgumentHelp("Same as -f.", valueName: "file"), completion: .file())
   private var argument: String?
 
   func validate() throws {

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import FoundationEssentials
+import Lab
+import Platform
+import Spec
+import Values
+
+/// Completes names from local files.
+///
+/// It connects nowhere, decrypts nothing and prints no errors.
+enum Completions {
+  static var hosts: CompletionKind {
+    offering { line, _ in hostNames(line).filter { !line.values.contains($0) } }
+  }
+
+  static var services: CompletionKind {
+    offering { line, _ in
+      guard let spec = spec(at: line.spec),
+        let host = spec.hosts.first(where: { line.values.contains($0.name) })
+      else { return [] }
+      return spec.services(on: host).map(\.program)
+    }
+  }
+
+  static var hostsAndKeys: CompletionKind {
+    offering { line, prefix in hostNames(line) + keys(startingWith: prefix) }
+  }
+
+  static var labHosts: CompletionKind {
+    offering { line, _ in
+      let path: String = line.file ?? "topology.yaml"
+      guard let text = text(at: path) else { return [] }
+      let (topology, _) = Topology.read(text: text, file: path)
+      return topology?.machines.map(\.name) ?? []
+    }
+  }
+
+  private static func offering(_ names: @escaping @Sendable (TypedLine, String) -> [String])
+    -> CompletionKind
+  {
+    .custom { (words: [String], index: Int, _: String) -> [String] in
+      // The parser's own prefix is that of the last word, even if the cursor is in another one.
+      names(TypedLine(words, at: index), words.indices.contains(index) ? words[index] : "")
+    }
+  }
+
+  /// Returns the keys of one level.
+  ///
+  /// A single match comes with its keys, so the shell adds no space.
+  private static func keys(startingWith prefix: String) -> [String] {
+    func depth(_ path: String) -> Int { path.count { $0 == "." } }
+    let all: [String] = SpecKey.file.paths.filter { $0.hasPrefix(prefix) }
+    let level: [String] = all.filter { depth($0) == depth(prefix) }
+    return level.count == 1 ? all.filter { depth($0) <= depth(prefix) + 1 } : level
+  }
+
+  private static func hostNames(_ line: TypedLine) -> [String] {
+    spec(at: line.spec)?.hosts.map(\.name) ?? []
+  }
+
+  private static func spec(at path: String) -> ClusterSpec? {
+    guard let written = text(at: path) else { return nil }
+    let result = SpecReader.read(text: written, file: path)
+    guard let pending = result.pending else { return result.forRenewal }
+    let file: String = ClusterSpec.resolved(
+      pending.hostsFile,
+      besideSpec: path.hasPrefix("/")
+        ? path : "\(FileManager.default.currentDirectoryPath)/\(path)",
+      home: ProcessInfo.processInfo.environment["HOME"] ?? "/root"
+    )
+    guard let hosts = text(at: file), !SpecFile.isEncrypted(at: file) else { return nil }
+    return SpecReader.read(text: written, file: path, hosts: (hosts, file)).forRenewal
+  }
+
+  /// Reads only a regular file: a pipe or a terminal would block the shell.
+  private static func text(at path: String) -> String? {
+    var status: stat = stat()
+    guard stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return nil }
+    return try? UserFile.text(path, limit: .spec, what: "file", remedy: "")
+  }
+}
