@@ -2,7 +2,6 @@
 
 package import ArgumentParser
 import Platform
-import Values
 
 /// The command line of Kubewright.
 package struct KubewrightCommand: AsyncParsableCommand {
@@ -52,53 +51,12 @@ package struct KubewrightCommand: AsyncParsableCommand {
   package init() {}
 }
 
-/// The error for an unknown command, with a suggestion.
-struct UnknownCommand: CustomStringConvertible {
-  private let name: String
-
-  /// Commands of other tools, with the command that does the same here.
-  private static let synonyms = [
-    "apply": "up", "create": "up", "deploy": "up", "install": "up", "join": "up", "start": "up",
-    "delete": "reset", "destroy": "reset", "down": "reset", "remove": "reset", "uninstall": "reset",
-    "check": "verify", "test": "verify", "diff": "plan", "preview": "plan", "config": "kubeconfig",
-    "get": "status", "ps": "status",
-  ]
-
-  /// Commands of other tools that have no counterpart here.
-  private static let advice = [
-    "upgrade": "set spec.kubernetes.version and run `kubewright up`"
-  ]
-
-  private static var names: [String] {
-    KubewrightCommand.configuration.subcommands.compactMap { $0.configuration.commandName }
-  }
-
-  /// Returns nil if `arguments` (without the program's name) start with an option or a known command.
-  init?(_ arguments: [String]) {
-    let first = arguments.first == "help" ? arguments.dropFirst().first : arguments.first
-    guard let first, !first.hasPrefix("-"), first != "help", !Self.names.contains(first) else {
-      return nil
-    }
-    name = first
-  }
-
-  var description: String {
-    if let advice = Self.advice[name] { return "no command '\(name)'; \(advice)" }
-    let meant = Self.synonyms[name] ?? NearestSpelling.of(name, among: Self.names)
-    return "no command '\(name)'"
-      + (meant.map { "; did you mean '\($0)'?" } ?? "; see `kubewright --help`")
-  }
-}
-
 extension KubewrightCommand {
   /// Runs the program with the arguments of this process.
   package static func run() async {
     let arguments = Array(CommandLine.arguments.dropFirst())
     if let unknown = UnknownCommand(arguments) {
-      exit(withError: ValidationError(unknown.description))
-    }
-    if arguments.first == "up", arguments.contains(where: { $0.hasPrefix("--dry-run") }) {
-      exit(withError: ValidationError("for a dry run, use `kubewright plan`"))
+      refuse(fullMessage(for: ValidationError(unknown.description)))
     }
     // Help and completion scripts do not pass the console.
     atexit {
@@ -106,6 +64,28 @@ extension KubewrightCommand {
       perror("error: cannot write to standard output")
       _exit(1)
     }
-    await main()
+    do {
+      var command: any ParsableCommand = try await asyncParseAsRoot(arguments)
+      if var waiting = command as? any AsyncParsableCommand {
+        try await waiting.run()
+      } else {
+        try command.run()
+      }
+    } catch {
+      guard exitCode(for: error) == .validationFailure, !(error is ExitCode) else {
+        exit(withError: error)
+      }
+      if let habit = OptionHints.habit(in: arguments) {
+        refuse(fullMessage(for: ValidationError(habit)))
+      }
+      refuse(OptionHints.corrected(fullMessage(for: error)))
+    }
+  }
+
+  /// Prints a usage error, and exits with its code.
+  private static func refuse(_ message: String) -> Never {
+    let text: String = LineBreaks.message(message, columns: Terminal.errorColumns)
+    try? Terminal.write(text + "\n", to: STDERR_FILENO)
+    exit(withError: ExitCode.validationFailure)
   }
 }
