@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import Operations
+import Spec
 
 struct ExplainCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(

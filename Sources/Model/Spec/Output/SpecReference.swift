@@ -65,9 +65,10 @@ private struct Page {
   /// Adds a table of keys, and then a section for each mapping among them.
   mutating func section(_ title: String, path: String, _ fields: [FieldShape]) {
     add("## \(title)")
-    let rows = fields.map { field in
-      "| `\(field.key)` | \(value(of: field.shape, at: path.isEmpty ? field.key : "\(path).\(field.key)")) "
-        + "| \(presence(of: field)) | \(field.doc) | \(text(of: field.change)) |"
+    let rows = fields.map { field -> String in
+      let inner: String = path.isEmpty ? field.key : "\(path).\(field.key)"
+      return "| `\(field.key)` | \(KeyWords.value(of: field.shape, at: inner)) "
+        + "| \(KeyWords.presence(of: field)) | \(field.doc) | \(text(of: field.change)) |"
     }
     add(
       (["| key | value | if left out | meaning | a change |", "|---|---|---|---|---|"] + rows)
@@ -76,7 +77,7 @@ private struct Page {
         )
     )
     for field in fields {
-      for (shape, name) in choices(in: field.shape, key: field.key) {
+      for (shape, name) in KeyWords.choices(in: field.shape, key: field.key) {
         add(
           "`\(name)` is one of:\n"
             + shape.map { "- `\($0.word)`: \($0.doc)" }.joined(separator: "\n")
@@ -94,7 +95,23 @@ private struct Page {
     }
   }
 
-  private func choices(in shape: Shape, key: String) -> [([Choice], String)] {
+  private func text(of change: KeyChange) -> String {
+    switch change {
+    case .applied: "`up`"
+    case .nextRun: "next run"
+    case .deferred(let how, .every): "**Later.** \(how)"
+    case .deferred(let how, _): "`up`, or **later**: \(how)"
+    case .refused(let wayOut): "**Refused.** \(wayOut)"
+    case .limited(let edits, .applied): "`up`, or **refused**: \(edits)"
+    case .limited(let edits, let otherwise): "\(text(of: otherwise)) Or **refused**: \(edits)"
+    case .ofKeys: ""
+    }
+  }
+}
+
+/// The words for a key's value and default, in Markdown.
+enum KeyWords {
+  static func choices(in shape: Shape, key: String) -> [([Choice], String)] {
     switch shape {
     case .choice(let choices) where choices.count > 1: return [(choices, key)]
     case .list(let item, _): return choices(in: item, key: "\(key)[]")
@@ -105,7 +122,7 @@ private struct Page {
     }
   }
 
-  private func value(of shape: Shape, at path: String) -> String {
+  static func value(of shape: Shape, at path: String) -> String {
     switch shape {
     case .text(let format): return "\(format.noun), such as `\(format.example)`"
     case .integer(let range, _): return "a number from \(range.lowerBound) to \(range.upperBound)"
@@ -132,7 +149,7 @@ private struct Page {
     }
   }
 
-  private func presence(of field: FieldShape) -> String {
+  static func presence(of field: FieldShape) -> String {
     switch field.presence {
     case .required: "required"
     case .defaulted([]), .defaulted([:]): "none"
@@ -142,21 +159,8 @@ private struct Page {
     }
   }
 
-  private func text(of change: KeyChange) -> String {
-    switch change {
-    case .applied: "`up`"
-    case .nextRun: "next run"
-    case .deferred(let how, .every): "**Later.** \(how)"
-    case .deferred(let how, _): "`up`, or **later**: \(how)"
-    case .refused(let wayOut): "**Refused.** \(wayOut)"
-    case .limited(let edits, .applied): "`up`, or **refused**: \(edits)"
-    case .limited(let edits, let otherwise): "\(text(of: otherwise)) Or **refused**: \(edits)"
-    case .ofKeys: ""
-    }
-  }
-
   /// Returns the anchor that GitHub creates for a heading.
-  private func anchor(_ heading: String) -> String {
+  private static func anchor(_ heading: String) -> String {
     heading.lowercased().filter { $0.isLetter || $0.isNumber || $0 == "-" || $0 == "_" }
   }
 }

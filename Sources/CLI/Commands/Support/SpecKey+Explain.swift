@@ -1,20 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Spec
 import Values
 
-/// A key of cluster.yaml, as the reference describes it.
-struct SpecKey: Sendable {
-  var name: String = ""
-  var path: String = ""
-  var type: String = ""
-  var ifLeftOut: String = ""
-  var meaning: String = ""
-  var change: String = ""
-  /// The allowed words, each with its meaning.
-  var choices: [String] = []
-  var keys: [SpecKey] = []
-
+extension SpecKey {
   /// The paths of all keys below this one, without brackets.
   var paths: [String] {
     keys.flatMap { (key: SpecKey) -> [String] in [key.name] + key.paths.map { "\(key.name).\($0)" }
@@ -69,10 +59,7 @@ struct SpecKey: Sendable {
     }
     add("KEY:      \(path)", indent: 10)
     add("TYPE:     \(type)", indent: 10)
-    add(
-      "DEFAULT:  \(ifLeftOut == "required" ? "none: the key is required" : ifLeftOut)",
-      indent: 10
-    )
+    add("DEFAULT:  \(ifLeftOut ?? "none: the key is required")", indent: 10)
     add("MEANING:  \(meaning)", indent: 10)
     if !change.isEmpty { add("CHANGE:   \(change)", indent: 10) }
     if !choices.isEmpty { lines += ["", "VALUES:"] }
@@ -80,8 +67,8 @@ struct SpecKey: Sendable {
     if !keys.isEmpty { lines += ["", "KEYS:"] }
     for key in keys {
       add("  \(key.name)  <\(key.type)>", indent: key.name.count + 5)
-      let note: String = key.ifLeftOut.hasPrefix("required") ? "It is" : "Default:"
-      add("    \(key.meaning) \(note) \(key.ifLeftOut).", indent: 4)
+      let note: String = key.ifLeftOut.map { "If left out: \($0)." } ?? "It is required."
+      add("    \(key.meaning) \(note)", indent: 4)
     }
     return lines.joined(separator: "\n")
   }
