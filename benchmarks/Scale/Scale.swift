@@ -57,8 +57,7 @@ enum Scale {
           )
         )
       }
-      var survey = Survey(cluster)
-      survey.hosts = states
+      let survey = Survey(cluster, record: Survey.Record(folder: "")).with(hosts: states)
       return try Planner.plan(survey, for: .up)
     }
     let text = PlanText.render(plan, .brief)

@@ -15,7 +15,7 @@ enum Preflight {
     instanceProblems: [String: String] = [:]
   ) -> [Failure] {
     var survey = Survey(cluster)
-    (survey.facts, survey.instanceProblems) = (facts, instanceProblems)
+    (survey.facts, survey.givenMachines.instanceProblems) = (facts, instanceProblems)
     do { return try Refusal.failures(.hosts, of: survey, for: .up) } catch {
       return [Failure(.internalError, "\(error)")]
     }

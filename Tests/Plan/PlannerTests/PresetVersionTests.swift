@@ -36,7 +36,7 @@ struct PresetVersionTests {
     let former = KubernetesVersion(3, 6, 14)
     survey.running = RunningCluster(etcd: ["a": former, "b": former])
     if isDown { survey.skipped["c"] = Failure(.unreachable, "no answer") }
-    survey.postponeDefaultEtcd()
+    survey = Planner.postponingDefaultEtcd(survey)
     #expect((survey.route[0].etcd.version == former) == waits)
   }
 }

@@ -38,7 +38,7 @@ import Values
         ManifestEntry(id: ResourceID(kind: Unit.kind, name: "\($0).service"))
       }
     }
-    survey.etcdLeader = "a"
+    survey.givenMembers.leader = "a"
     survey.nodes = ["x", "y", "z"].map { .init(name: $0, isReady: true) }
     return survey
   }()
@@ -146,7 +146,9 @@ import Values
   }
 
   @Test mutating func aMemberOutsideTheSpecMakesTheQuorumUnknown() throws {
-    survey.etcdMembers = ["a", "b", "c", "d"].map { EtcdMember(id: $0, name: $0, peerURLs: []) }
+    survey.givenMembers.members = ["a", "b", "c", "d"].map {
+      EtcdMember(id: $0, name: $0, peerURLs: [])
+    }
     #expect(try reboots(RebootRequest(hosts: ["x"])) == ["x"])
     let survey = survey
     #expect(throws: Failures.self) { try Planner.plan(RebootRequest(), survey) }

@@ -256,7 +256,7 @@ import Values
 
   @Test func thePrintedStepsAreThoseOfTheJSON() throws {
     var survey = survey([Self.binary, Self.restart], minor: 29)
-    survey.movingPods = ["a": 3]
+    survey.givenMoves.pods = ["a": 3]
     let plan = try Planner.plan(survey, for: .up)
     #expect(
       PlanText.render(plan, .brief).contains(
@@ -377,7 +377,7 @@ import Values
 
   @Test func aPlanSaysWhatFollowsIt() throws {
     var survey = survey([Self.restart])
-    survey.isPartial = true
+    survey.givenComparison.isPartial = true
     let repair = try Planner.plan(survey, for: .up)
     #expect(repair.next == .afterRepair)
     #expect(try Planner.plan(survey, for: .up, after: [repair]).next == .done)

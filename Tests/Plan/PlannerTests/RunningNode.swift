@@ -98,7 +98,7 @@ struct RunningNode {
     survey.hosts = [
       HostState(host: "a", desired: desired, observed: observed, changes: removals + changes)
     ]
-    if ServerChanges(survey).shrinksRanges { survey.services = Self.services }
+    if ServerChanges(survey).shrinksRanges { survey = survey.with(services: Self.services) }
     var found = MachineChecks.foreignHosts(survey)
     for phase in [Refusal.Phase.runningCluster, .resources, .plan] {
       found += try Refusal.failures(phase, of: survey, for: .up)

@@ -74,7 +74,7 @@ final class ChartCluster: Sendable {
     )
     var survey = Survey(cluster)
     survey.running = RunningCluster()
-    survey.warnings = releases.flatMap(\.warnings)
+    survey = survey.adding(warnings: releases.flatMap(\.warnings))
     survey.objects = try await desired.changes(api).lines
     return (survey, desired)
   }

@@ -136,7 +136,7 @@ import Values
     }
     host.observed[units[1]] = Observation(exists: true, attributes: hasRun ? ["stamp": "1"] : [:])
     survey.manifests = ["w": units.map { ManifestEntry(id: $0) }]
-    (survey.hosts, survey.eks) = ([host], workers.membership)
+    survey = survey.with(hosts: [host]).with(Survey.EKSCluster(membership: workers.membership))
     let faults = EstablishedChecks.hostFaults(survey)
     #expect(faults.count == (hasRun ? 1 : 0))
   }

@@ -19,9 +19,10 @@ import Values
       let state = try living.surveyor().state
       func known(_ living: LivingCluster) async throws -> [String] {
         var survey = try await living.survey()
-        try survey.addPodSubnets(state)
-        try state.record(otherNodes: survey.otherNodes)
-        return survey.otherNodes.map {
+        survey = try survey.withPodSubnets(state)
+        let others = try #require(survey.subnets).otherNodes
+        try state.record(otherNodes: others)
+        return others.map {
           "\($0.name) \($0.podSubnet?.description ?? "none") \($0.address)"
         }
       }
@@ -29,7 +30,7 @@ import Values
       let gone = ["gone 10.244.9.0/24 10.0.0.9"]
       #expect(try await known(living) == gone)
       var survey = try await living.survey()
-      try survey.addPodSubnets(state)
+      survey = try survey.withPodSubnets(state)
       #expect(survey.podSubnets["gone"] == PerFamily(text: "10.244.9.0/24"))
 
       // A stopped API lists nothing.
@@ -71,14 +72,14 @@ import Values
       )
       try state.record(knownHosts: [known].compactMap(KnownHost.init))
       var survey = try await living.survey()
-      try survey.addPodSubnets(state)
+      survey = try survey.withPodSubnets(state)
       let subnets = survey.podSubnets
       #expect(Set(subnets.keys) == ["a", "b", "node", "known"])
       #expect(subnets["b"]?.description == "10.244.0.0/24")
 
       // Without an answer, nobody knows which nodes there are.
       survey.running = nil
-      #expect(throws: Failure.self) { try survey.addPodSubnets(state) }
+      #expect(throws: Failure.self) { try survey.withPodSubnets(state) }
     }
   }
 
@@ -188,7 +189,7 @@ import Values
         forwards: PortForwards(fleet: surveyor.fleet),
         simulated: ClusterClients.answering(["/api/v1/pods": pods])
       )
-      try await Consequences(clients: clients).add(to: &survey)
+      survey = try await Consequences(clients: clients).added(to: survey)
       let named = survey.warnings.filter { $0.hasPrefix("these static pods end") }
         .compactMap { $0.split(separator: ": ").last.map(String.init) }
       #expect(named == ending)
@@ -230,7 +231,7 @@ import Values
         forwards: PortForwards(fleet: surveyor.fleet),
         simulated: ClusterClients.answering(["/api/v1/nodes": nodes, "/api/v1/pods": [pod]])
       )
-      try await Consequences(clients: clients).add(to: &survey)
+      survey = try await Consequences(clients: clients).added(to: survey)
       #expect(survey.warnings.contains { $0.contains("no controller") && $0.contains("x/alone") })
     }
   }

@@ -13,7 +13,12 @@ package enum EKSChecks {
   static func instanceFaults(_ survey: Survey) -> [Failure] {
     survey.cluster.hosts.flatMap { host in
       survey.facts[host.name].map {
-        faults(of: host, in: survey.cluster, facts: $0, problem: survey.instanceProblems[host.name])
+        faults(
+          of: host,
+          in: survey.cluster,
+          facts: $0,
+          problem: survey.machines?.instanceProblems[host.name]
+        )
       } ?? []
     }
   }
@@ -26,7 +31,7 @@ package enum EKSChecks {
       cluster: cluster,
       facts: facts,
       membership: membership,
-      unchecked: survey.undescribed
+      unchecked: survey.eksCluster?.undescribed
     ).faults
       + familyFaults(cluster: cluster, facts: facts, membership: membership)
       + HybridChecks.hybridFaults(cluster: cluster, membership: membership)
@@ -42,7 +47,7 @@ package enum EKSChecks {
         cluster: cluster,
         facts: facts,
         membership: membership,
-        unchecked: survey.undescribed
+        unchecked: survey.eksCluster?.undescribed
       ).warnings
       + [releaseWarning(membership)].compactMap(\.self)
   }

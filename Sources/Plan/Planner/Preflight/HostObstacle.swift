@@ -28,7 +28,7 @@ package struct HostObstacle: Sendable {
     recorded: [String: HostFacts],
     agreed: ClusterSpec? = nil
   ) throws -> [Self] {
-    var (now, before): (Survey, Survey) = (survey, survey)
+    var (present, past) = (survey.facts, survey.facts)
     for (name, var facts) in survey.facts {
       // The diagnosis compares the clocks of all hosts with each other.
       facts.clockSkewSeconds = 0
@@ -40,8 +40,9 @@ package struct HostObstacle: Sendable {
       // A run needs more free space than a cluster does.
       former.flash = facts.flash
       let isKnown: Bool = recorded[name] != nil || !survey.cluster.isEKS
-      (now.facts[name], before.facts[name]) = isKnown ? (facts, former) : (nil, nil)
+      (present[name], past[name]) = isKnown ? (facts, former) : (nil, nil)
     }
+    let (now, before) = (survey.with(facts: present), survey.with(facts: past))
     let earlier: Set<[String?]> = Set(try refusals(of: before).map { [$0.host, $0.what] })
     let hosts: [String: HostSpec] = Dictionary(survey.cluster.hosts.map { ($0.name, $0) }) { $1 }
     let refused: [Self] = try refusals(of: now).compactMap { failure -> Self? in

@@ -67,7 +67,7 @@ package enum IdentityChecks {
 
   private static func isClone(_ facts: HostFacts, in survey: Survey) -> Bool {
     guard let name = facts.identity?.host,
-      let original = survey.facts[name] ?? survey.originals[name]
+      let original = survey.facts[name] ?? survey.machines?.originals[name]
     else { return false }
     return original.identity == facts.identity && !original.isSameSystem(as: facts)
   }

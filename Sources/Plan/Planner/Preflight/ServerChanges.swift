@@ -118,7 +118,8 @@ package struct ServerChanges {
   }
 
   private func stray(_ what: String, _ value: (Service) -> String?) -> Failure? {
-    let found: [String] = survey.services.compactMap { service in
+    guard let services = survey.services else { return nil }
+    let found: [String] = services.compactMap { service in
       value(service).map { "\(TerminalText.escape(service.title)) has \($0)" }
     }
     guard !found.isEmpty else { return nil }

@@ -89,9 +89,7 @@ package enum UpgradeChecks {
           remedy: "set kubernetes.version to a release before it and run up, then change the spec"
         )
       }
-      var passing = survey
-      passing.cluster = step
-      faults += try Refusal.failures(.hosts, of: passing, for: .up)
+      faults += try Refusal.failures(.hosts, of: survey.with(step), for: .up)
     }
     return faults
   }

@@ -65,8 +65,8 @@ struct RebootChoice {
       guard !request.hosts.isEmpty, let (why, remedy) = obstacle(of: host) else { return nil }
       return Failure(.preflight, host: host.name, "cannot reboot", why: why, remedy: "\(remedy)")
     }
-    let voters = survey.etcdMembers.filter { !$0.isLearner }.count
-    if voters > 0, voters != members.count, hosts.contains(where: members.contains) {
+    let voters = survey.members?.members.count { !$0.isLearner }
+    if let voters, voters > 0, voters != members.count, hosts.contains(where: members.contains) {
       faults.append(
         Failure(
           .preflight,

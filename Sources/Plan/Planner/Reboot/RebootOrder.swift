@@ -50,7 +50,7 @@ struct RebootOrder {
     let workers = rest.filter { !single.contains($0) }
     let size = survey.cluster.upgrade.maxUnavailable ?? max(1, nodes.count / 10)
     func rank(_ host: String) -> Int {
-      choice.local.contains(host) ? 2 : host == survey.etcdLeader ? 1 : 0
+      choice.local.contains(host) ? 2 : host == survey.members?.leader ? 1 : 0
     }
     var batches = [begun.filter { !single.contains($0) }]
     batches += begun.filter(single.contains).map { [$0] }

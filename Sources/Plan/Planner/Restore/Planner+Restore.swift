@@ -16,9 +16,7 @@ extension Planner {
     at now: Timestamp
   ) throws -> ClusterPlan {
     try proof.check(for: survey.cluster)
-    var stopped: Survey = survey
-    stopped.drainObstacle = .restore
-    var plan: ClusterPlan = differences(stopped)
+    var plan: ClusterPlan = differences(survey.withKubeletsStopped)
     let order = RestoreOrder(survey, record)
     plan.steps = order.preparation + order.switching
     plan.restored = proof.lines(at: now)
@@ -29,10 +27,11 @@ extension Planner {
 
   /// `up` refuses an outdated state folder, but an old backup may be all that is left.
   private static func newerKeys(_ survey: Survey) -> [Loss] {
+    guard let keys = survey.keys else { return [] }
     let (cluster, facts) = (survey.cluster, survey.facts)
     let found: [(name: String, fault: Failure?)] = [
-      ("key of Secrets", KeyChecks.lostSecretsKey(cluster, facts: facts, keys: survey.secretsKeys)),
-      ("key of tokens", KeyChecks.lostTokenKey(cluster, facts: facts, keys: survey.tokenKeys)),
+      ("key of Secrets", KeyChecks.lostSecretsKey(cluster, facts: facts, keys: keys.secrets)),
+      ("key of tokens", KeyChecks.lostTokenKey(cluster, facts: facts, keys: keys.tokens)),
       ("CA", TrustedAuthority.fault(of: survey.hosts, survey.manifests)),
     ]
     return found.filter { $0.fault != nil }.map {
@@ -51,10 +50,22 @@ extension Survey {
   }
 
   /// Leaves out what the restored cluster can start without, and what may need another consent.
-  mutating func postponeRemovals() {
-    hosts = hosts.map { $0.losesRole ? $0.withoutRemovals : $0 }
-    objects[.nodes]?.removeAll { $0.action == .remove }
-    strandedVolumes = []
+  func postponingRemovals() -> Self {
+    var kept: Self = with(hosts: hosts.map { $0.losesRole ? $0.withoutRemovals : $0 })
+    if var comparison {
+      comparison.changes[.nodes]?.removeAll { $0.action == .remove }
+      kept = kept.with(comparison)
+    }
+    guard var moves else { return kept }
+    moves.strandedVolumes = []
+    return kept.with(moves)
+  }
+
+  /// No node can be drained during a restore, and the pods in the data are those of the past.
+  var withKubeletsStopped: Self {
+    var stopped: Moves = moves ?? Moves()
+    stopped.obstacle = .restore
+    return with(stopped)
   }
 
   /// Static pods would run on after the kubelet has stopped.

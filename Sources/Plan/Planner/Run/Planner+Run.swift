@@ -15,9 +15,8 @@ extension Planner {
   ) throws -> ClusterPlan {
     var survey = survey
     let isRestored = intent.followsRestore && earlier.isEmpty
-    // Kubelets are stopped, and the pods in the data are those of the past.
-    if isRestored { survey.drainObstacle = .restore }
-    if intent == .startRestored { survey.postponeRemovals() }
+    if isRestored { survey = survey.withKubeletsStopped }
+    if intent == .startRestored { survey = survey.postponingRemovals() }
     var plan = differences(survey)
     // After a CA has expired or was lost, pods may work only when they have restarted.
     let hasGates: Bool = intent == .up && !survey.hasExpiredCA && survey.recovery == nil
@@ -155,7 +154,7 @@ extension Planner {
         for (index, host) in hosts.enumerated()
         where step.hosts.contains(host.host) && !host.disruptions.isEmpty {
           plan.stages[stage].batches[batch][index].leavingPods =
-            survey.movingPods[survey.nodeName(of: host.host)] ?? 0
+            survey.moves?.pods?[survey.nodeName(of: host.host)] ?? 0
         }
       }
     }

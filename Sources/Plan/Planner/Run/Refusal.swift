@@ -78,14 +78,14 @@ package struct Refusal: Sendable {
         }
       )
     },
-    Self(.keys, unrestored.union([.backUp, .renew])) {
-      list(KeyChecks.lostSecretsKey($0.cluster, facts: $0.facts, keys: $0.secretsKeys))
+    keys(unrestored.union([.backUp, .renew])) {
+      KeyChecks.lostSecretsKey($0.cluster, facts: $0.facts, keys: $1.secrets)
     },
-    Self(.keys, unrestored.union([.backUp, .renew])) {
-      list(KeyChecks.lostTokenKey($0.cluster, facts: $0.facts, keys: $0.tokenKeys))
+    keys(unrestored.union([.backUp, .renew])) {
+      KeyChecks.lostTokenKey($0.cluster, facts: $0.facts, keys: $1.tokens)
     },
-    Self(.keys, unrestored.union([.renew])) {
-      list(KeyChecks.missingSecretsKey($0.cluster, facts: $0.facts, isKeyNew: $0.isSecretsKeyNew))
+    keys(unrestored.union([.renew])) {
+      KeyChecks.missingSecretsKey($0.cluster, facts: $0.facts, isKeyNew: $1.isSecretsKeyNew)
     },
     Self(.eks, changing, EKSChecks.clusterFaults),
     Self(.runningCluster, unrestored, EstablishedChecks.clusterFaults),
@@ -162,6 +162,13 @@ package struct Refusal: Sendable {
       if let plan { try require(survey, plan) }
       return []
     }
+  }
+
+  private static func keys(
+    _ intents: Set<Intent>,
+    _ find: @escaping @Sendable (Survey, Survey.Keys) -> Failure?
+  ) -> Self {
+    Self(.keys, intents) { survey in list(survey.keys.flatMap { find(survey, $0) }) }
   }
 
   private static func list(_ failure: Failure?) -> [Failure] { failure.map { [$0] } ?? [] }

@@ -126,7 +126,7 @@ package struct Removal {
     let former = survey.disrupted.hosts(where: \.removesKubelet)
     return hosts.map { Loss(.wipedHost, $0.host.name, detail: "all of the cluster's data there") }
       + former.map { Loss(nodeOf: $0) }
-      + survey.strandedVolumes
+      + (survey.moves?.strandedVolumes ?? [])
       + (survey.nodes == nil ? former : []).map {
         Loss(.strandedVolume, "local volumes of \($0)", detail: "if any: the API does not answer")
       }

@@ -12,8 +12,7 @@ import Values
 package enum Renewal {
   /// Returns the survey with only the changes of credentials, and without the user's waits.
   package static func narrowed(_ survey: Survey) -> Survey {
-    var survey = survey
-    survey.hosts = survey.hosts.map { host in
+    let hosts: [HostState] = survey.hosts.map { host in
       let isMember =
         survey.facts[host.host]?.manifestCluster == survey.cluster.name
         && !survey.manifests[host.host, default: []].isEmpty
@@ -22,8 +21,9 @@ package enum Renewal {
       if !isMember { host.changes = [] }
       return host
     }
-    survey.cluster.upgrade.between = BetweenSpec()
-    return survey
+    var cluster: ClusterSpec = survey.cluster
+    cluster.upgrade.between = BetweenSpec()
+    return survey.with(cluster).with(hosts: hosts)
   }
 
   /// Returns the host with changes of its credentials, and of the services that must read them.

@@ -74,22 +74,3 @@ extension RunningCluster {
     return first + steps
   }
 }
-
-extension Survey {
-  /// Keeps etcd at a former default during an outage, which forbids upgrades.
-  ///
-  /// Nobody has asked for the new default, so it must not block a repair.
-  package mutating func postponeDefaultEtcd() {
-    let releases: Set<KubernetesVersion> = Set((running?.etcd ?? [:]).values)
-    let former: [KubernetesVersion] = Catalog.standard
-      .formerValues(.etcdVersion, at: cluster.kubernetes.version.minor)
-      .compactMap { KubernetesVersion($0) }
-    guard !outage.isEmpty, cluster.etcd.version == nil, route.count == 1, releases.count == 1,
-      let kept = releases.first, former.contains(kept)
-    else { return }
-    route[0].etcd.version = kept
-    warnings.append(
-      "etcd stays at \(kept); `up` installs \(Etcd.version(for: cluster)) once all servers answer"
-    )
-  }
-}

@@ -55,7 +55,7 @@ package struct Applier: Sendable {
   package func run(_ steps: [Step]) async throws {
     var noted = NotedHealth()
     // Members of archives get their digests when they arrive, and the stamps of units need them.
-    var resolved = survey
+    var states: [HostState] = survey.hosts
     let lastWait = steps.lastIndex { $0.action == .wait(.nodesFollow) } ?? 0
     try await withThrowingTaskGroup(of: BinaryDelivery.Downloads.self) { downloads in
       for (index, step) in steps.enumerated() {
@@ -66,7 +66,7 @@ package struct Applier: Sendable {
         try await state.confirmLock(writes: !Self.reading.contains(step.action))
         if case .change = step.action { try SharedKeys.retire(in: state) }
         try await KubernetesAPI.outlastingRecovery {
-          try await run(step, &noted, &resolved, &downloads)
+          try await run(step, &noted, &states, &downloads)
         }
       }
       // Only `downloadAhead` is left, which comes after the last `sendBinaries`.
@@ -90,12 +90,13 @@ package struct Applier: Sendable {
   private func run(
     _ step: Step,
     _ noted: inout NotedHealth,
-    _ resolved: inout Survey,
+    _ states: inout [HostState],
     _ downloads: inout ThrowingTaskGroup<BinaryDelivery.Downloads, any Error>
   ) async throws {
     let (hosts, stage, clients, events) = (
       step.hosts, step.stage ?? .prepare, gate.clients, gate.events
     )
+    let resolved: Survey = survey.with(hosts: states)
     let changer = HostChanger(survey: resolved, fleet: fleet, journal: journal, events: events)
     let drainTimeout = Duration.seconds(survey.cluster.upgrade.drainTimeout)
     let drainer = NodeDrain(clients: clients, timeout: drainTimeout, events: events)
@@ -141,9 +142,9 @@ package struct Applier: Sendable {
       } else {
         sent = try await delivery.complete(delivery.download(delivery.missing(binaries)))
       }
-      for (index, host) in resolved.hosts.enumerated() {
+      for (index, host) in states.enumerated() {
         guard let own = sent[host.host] else { continue }
-        resolved.hosts[index].desired = host.desired.mappingBinaries { $0.resolved(by: own) }
+        states[index].desired = host.desired.mappingBinaries { $0.resolved(by: own) }
       }
     case .saveEtcd(let release): try await changer.saveEtcd(on: hosts, before: release)
     case .etcd(let step):

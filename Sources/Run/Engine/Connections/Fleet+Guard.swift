@@ -32,9 +32,7 @@ extension Fleet.Member {
 extension Surveyor {
   /// Returns the connections for a command that probes no host: they check the owner and the name.
   package func guardedFleet() -> Fleet {
-    var survey = Survey(cluster)
-    survey.authority = owner
-    return fleet.guarded(by: survey)
+    fleet.guarded(by: Survey(cluster, record: Survey.Record(folder: state.path, owner: owner)))
   }
 
   /// Returns a connection that checks only the owner.

@@ -9,9 +9,16 @@ package import Values
 
 /// The cluster's control plane, which runs on hosts of the spec or in Amazon EKS.
 package protocol ControlPlane: Sendable {
-  /// Finds the control plane, adds what it learns to `survey`, and writes nothing.
+  /// Reads only the state folder.
+  init(recordedBy surveyor: Surveyor) async throws
+
+  /// Finds the control plane, and returns it with a survey that has what was read.
   /// - Throws: `Failure` or `Failures`, also for a `Refusal`.
-  init(_ source: ControlPlaneSource, _ survey: inout Survey, _ surveyor: Surveyor) async throws
+  static func read(_ source: ControlPlaneSource, after hosts: Survey, _ surveyor: Surveyor)
+    async throws -> (Survey, any ControlPlane)
+
+  /// nil if the state folder does not keep them.
+  var keys: Survey.Keys? { get }
 
   var clients: ClusterClients { get }
 
@@ -35,8 +42,6 @@ package struct HostCredentials {
 
 /// What a control plane is read from.
 package enum ControlPlaneSource: Sendable, Equatable {
-  /// Only the state folder.
-  case recorded
   /// The state folder and the facts of hosts; missing credentials are drafted.
   case draft(Intent)
   /// The running cluster too.

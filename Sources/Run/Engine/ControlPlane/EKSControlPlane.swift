@@ -20,31 +20,46 @@ struct EKSControlPlane: ControlPlane {
   private var certificates: [String: Credential] = [:]
   private let isBoot: Bool
 
-  init(_ source: ControlPlaneSource, _ survey: inout Survey, _ surveyor: Surveyor) async throws {
+  var keys: Survey.Keys? { nil }
+
+  private init(_ membership: EKSMembership, _ surveyor: Surveyor) {
+    self.membership = membership
+    clients = ClusterClients(
+      cluster: surveyor.cluster,
+      eks: EKSCredentials(membership, spec: surveyor.cluster.controlPlane.eks ?? EKSSpec()),
+      forwards: PortForwards(fleet: surveyor.fleet)
+    )
+    isBoot = surveyor.state.path.hasPrefix(HostScript.bootFolder + "/")
+  }
+
+  init(recordedBy surveyor: Surveyor) async throws {
+    let state: StateFolder = surveyor.state
+    self.init(try await surveyor.discovery.membership(state.facts(), known: state.eks()), surveyor)
+  }
+
+  static func read(_ source: ControlPlaneSource, after hosts: Survey, _ surveyor: Surveyor)
+    async throws -> (Survey, any ControlPlane)
+  {
     let (cluster, state) = (surveyor.cluster, surveyor.state)
     let spec = cluster.controlPlane.eks ?? EKSSpec()
+    var facts: [String: HostFacts] = hosts.facts
     var identities: AWSIdentities?
     if case .live = source {
       identities = try await AWSIdentities(
         spec,
-        completing: &survey.facts,
+        completing: &facts,
         recorded: (try? state.facts()) ?? [:]
       )
     }
-    membership = try await surveyor.discovery.membership(
-      source == .recorded ? state.facts() : survey.facts,
+    let membership = try await surveyor.discovery.membership(
+      facts,
       known: identities == nil ? state.eks() : nil
     )
-    clients = ClusterClients(
-      cluster: cluster,
-      eks: EKSCredentials(membership, spec: spec),
-      forwards: PortForwards(fleet: surveyor.fleet)
-    )
-    isBoot = state.path.hasPrefix(HostScript.bootFolder + "/")
-    guard source != .recorded else { return }
-    survey.facts.takeNodeAddresses(in: membership)
-    (survey.eks, survey.undescribed) = (membership, identities?.unchecked)
-    maxPods = try await surveyor.discovery.maxPods(of: survey.facts, in: membership)
+    var found = Self(membership, surveyor)
+    facts.takeNodeAddresses(in: membership)
+    let survey: Survey = hosts.with(facts: facts)
+      .with(Survey.EKSCluster(membership: membership, undescribed: identities?.unchecked))
+    found.maxPods = try await surveyor.discovery.maxPods(of: facts, in: membership)
     if case .live(let intent) = source, let identities {
       if let summary = identities.summary(of: cluster, facts: survey.facts) {
         await surveyor.events(.note(summary))
@@ -54,18 +69,19 @@ struct EKSControlPlane: ControlPlane {
         await surveyor.events(.note("warning: \(warning)"))
       }
     }
-    guard let folder = spec.hybrid?.certificates else { return }
+    guard let folder = spec.hybrid?.certificates else { return (survey, found) }
     var faults: [Failure] = []
     for host in cluster.hosts.map(\.name) where survey.facts[host] != nil {
       do {
         let certificate = try HostCertificate(of: host, in: folder)
-        certificates[host] = certificate.credential
+        found.certificates[host] = certificate.credential
         if let warning = certificate.warning { await surveyor.events(.note("warning: \(warning)")) }
       } catch let failure as Failure {
         faults.append(failure)
       }
     }
     guard faults.isEmpty else { throw Failures(faults) }
+    return (survey, found)
   }
 
   func credentials(of host: String, _ facts: HostFacts) -> HostCredentials {

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Artifacts
 import Components
 import Facts
 import PKI
@@ -16,112 +15,63 @@ struct OwnControlPlane: ControlPlane {
 
   private var cluster: ClusterSpec { surveyor.cluster }
 
-  init(_ source: ControlPlaneSource, _ survey: inout Survey, _ surveyor: Surveyor) async throws {
-    let (cluster, state, store, events) = (
-      surveyor.cluster, surveyor.state, surveyor.store, surveyor.events
-    )
-    if case .live = source { await events(.phase("credentials")) }
-    self.surveyor = surveyor
-    credentials =
-      try await source == .recorded
-      ? store.loadForLogin(cluster: cluster) : store.draft(cluster: cluster)
-    // Each request would wait for a server that does not answer.
+  private init(_ credentials: PKIOutcome, asking working: ClusterSpec, _ surveyor: Surveyor) {
+    (self.credentials, self.surveyor) = (credentials, surveyor)
     clients = ClusterClients(
-      cluster: survey.working,
+      cluster: working,
       pki: credentials.bundle,
       forwards: PortForwards(fleet: surveyor.fleet),
       simulated: surveyor.inputs.servers
     )
-    survey.add(credentials)
-    guard source != .recorded else { return }
-    for warning in credentials.warnings { await events(.note("warning: \(warning)")) }
-    if case .live(let intent) = source {
-      try Refusal.check(.keys, of: survey, for: intent)
-      // A lost CA cannot renew an expired certificate either.
-      let servers: [LeafName] = survey.apiServers.map { .apiServer(host: $0) }
-      survey.hasExpiredCA =
-        try !store.expiredAuthorities(isReplaced: true).isEmpty
-        || survey.recovery == .trusting && cluster.pki.userAuthorities == nil
-          && credentials.bundle.borrowedLeaves.isDisjoint(with: servers)
-      try await addRunningCluster(to: &survey, for: intent)
-    } else if case .draft(let intent) = source {
-      try Refusal.check(.keys, of: survey, for: intent)
-    }
-    try survey.addPodSubnets(state)
   }
 
-  private func addRunningCluster(to survey: inout Survey, for intent: Intent) async throws {
-    let (state, fleet, events, facts) = (
-      surveyor.state, surveyor.fleet, surveyor.events, survey.facts
-    )
-    async let members = EtcdObserver(cluster: cluster, state: state, fleet: fleet)
-      .observe(facts, clients, events)
-    let reader = ClusterReader(cluster: cluster, facts: facts, fleet: fleet, clients: clients)
-    async let connections: Void = reader.connect()
-    survey.running = try await reader.read(
-      recorded: survey.etcdRecord.release,
-      isRestored: intent == .startRestored
-    )
-    try Refusal.check(.runningCluster, of: survey, for: intent)
-    // A restore has a step of its own for lost nodes.
-    if intent == .up || intent == .rotate { survey.lostNodes = survey.displacedNodes }
-    if !survey.formerAddresses.isEmpty {
-      survey.warnings += IdentityChecks.copyWarnings(survey, recorded: (try? state.facts()) ?? [:])
-    }
-    // Right after a restore, one API server runs, and it lists the nodes and servers of the past.
-    let isServed: Bool = survey.running?.nodes != nil && intent != .startRestored
-    let endpoint = try await EndpointCheck(cluster: survey.working, fleet: fleet)
-      .warning(isServed ? clients : nil, facts: facts)
-    // Control planes use their own API servers.
-    survey.isEndpointBroken = endpoint?.host.map { !survey.apiServers.contains($0) } ?? false
-    // The API lists a server's former address until its lease ends.
-    let former = Set(survey.formerAddresses.values)
-    survey.running?.apiServers.removeAll(where: former.contains)
-    // `FormerHosts` looks at those that have left the spec.
-    var known = cluster
-    known.hosts += surveyor.former.members.map(\.spec)
-    for warning in [endpoint?.description].compactMap(\.self)
-      + (isServed ? survey.running?.warnings(of: known) ?? [] : [])
-    {
-      await events(.note("warning: \(warning)"))
-    }
-    if let running = survey.running {
-      let workers = Set(survey.names(with: .worker).filter { facts[$0] != nil })
-      var releases: [KubernetesVersion] = []
-      for minor in running.minors(to: cluster.kubernetes.version.minor, workers: workers).dropLast()
-      {
-        releases.append(try await release(of: minor, running))
-      }
-      survey.route = running.steps(to: cluster, through: releases)
-      survey.postponeDefaultEtcd()
-      try Refusal.check(.route, of: survey, for: intent)
-    }
-    try await connections
-    var found = try await members
-    found.outage = survey.outage
-    let etcd = try EtcdPlan(survey.route[0], found)
-    (survey.etcd, survey.etcdRecord, survey.isPartial) = (etcd, etcd.record, etcd.isUnknown)
+  init(recordedBy surveyor: Surveyor) async throws {
+    let credentials = try await surveyor.store.loadForLogin(cluster: surveyor.cluster)
+    self.init(credentials, asking: surveyor.cluster, surveyor)
   }
 
-  /// Returns the release of a minor that an upgrade passes.
-  private func release(of minor: Minor, _ running: RunningCluster) async throws -> KubernetesVersion
+  static func read(_ source: ControlPlaneSource, after hosts: Survey, _ surveyor: Surveyor)
+    async throws -> (Survey, any ControlPlane)
   {
-    // An interrupted upgrade ends with the release that it began with.
-    if let begun = running.releases.values.filter({ $0.minor == minor }).max() { return begun }
-    if let newestPatch = surveyor.inputs.newestPatch { return newestPatch(minor) }
-    do {
-      return try await surveyor.artifacts.newestPatch(
-        of: minor,
-        sources: cluster.artifacts.sources.map(ArtifactSource.init),
-        progress: surveyor.artifactEvents
-      )
-    } catch var failure as Failure where failure.kind == .artifact {
-      failure.why = "Kubernetes is upgraded one minor at a time"
-      failure.recommend(
-        "add a source that has \(minor) to spec.artifacts.sources, or \(.setRelease(minor)) and run up first"
-      )
-      throw failure
+    if case .live = source { await surveyor.events(.phase("credentials")) }
+    let credentials = try await surveyor.store.draft(cluster: surveyor.cluster)
+    // Each request would wait for a server that does not answer.
+    let found = Self(credentials, asking: hosts.working, surveyor)
+    var survey: Survey = hosts.with(found.keys)
+    for warning in credentials.warnings { await surveyor.events(.note("warning: \(warning)")) }
+    switch source {
+    case .draft(let intent): try Refusal.check(.keys, of: survey, for: intent)
+    case .live(let intent):
+      try Refusal.check(.keys, of: survey, for: intent)
+      survey = try await ServerObserver(surveyor: surveyor, clients: found.clients, intent: intent)
+        .observe(after: survey, hasExpiredCA: found.hasExpiredCA(survey))
     }
+    return (try survey.withPodSubnets(surveyor.state), found)
+  }
+
+  var keys: Survey.Keys? {
+    var keys = Survey.Keys(
+      authority: credentials.bundle.owner,
+      secrets: credentials.bundle.encryptionKeys.map { Digest(of: $0.secret.reveal()) },
+      tokens: credentials.bundle.tokenKeys.map { Digest(of: $0) },
+      changes: credentials.changes.map(\.description)
+    )
+    for change in credentials.changes {
+      switch change {
+      case .newEncryptionKey: keys.isSecretsKeyNew = true
+      case .newLeaf(.admin, _), .reissuedLeaf(.admin, _): keys.renewsAdmin = true
+      default: continue
+      }
+    }
+    return keys
+  }
+
+  /// A lost CA cannot renew an expired certificate either.
+  private func hasExpiredCA(_ survey: Survey) throws -> Bool {
+    let servers: [LeafName] = survey.apiServers.map { .apiServer(host: $0) }
+    return try !surveyor.store.expiredAuthorities(isReplaced: true).isEmpty
+      || survey.recovery == .trusting && cluster.pki.userAuthorities == nil
+        && credentials.bundle.borrowedLeaves.isDisjoint(with: servers)
   }
 
   func credentials(of host: String, _ facts: HostFacts) -> HostCredentials {
@@ -131,9 +81,9 @@ struct OwnControlPlane: ControlPlane {
   func save(_ survey: Survey, in state: StateFolder) throws {
     try surveyor.store.save(credentials)
     try state.update {
-      ($0.podSubnets, $0.otherNodes, $0.etcd) = (
-        survey.podSubnets, survey.otherNodes, survey.etcdRecord
-      )
+      $0.etcd = survey.etcdRecord
+      guard let subnets = survey.subnets else { return }
+      ($0.podSubnets, $0.otherNodes) = (subnets.pods, subnets.otherNodes)
     }
     try state.write(try kubeconfig().reveal(), to: "admin.conf")
   }
@@ -157,25 +107,11 @@ struct OwnControlPlane: ControlPlane {
 }
 
 extension Survey {
-  fileprivate mutating func add(_ credentials: PKIOutcome) {
-    authority = credentials.bundle.owner
-    secretsKeys = credentials.bundle.encryptionKeys.map { Digest(of: $0.secret.reveal()) }
-    tokenKeys = credentials.bundle.tokenKeys.map { Digest(of: $0) }
-    newCredentials = credentials.changes.map(\.description)
-    for change in credentials.changes {
-      switch change {
-      case .newEncryptionKey: isSecretsKeyNew = true
-      case .newLeaf(.admin, _), .reissuedLeaf(.admin, _): renewsAdmin = true
-      default: continue
-      }
-    }
-  }
-
-  /// Adds the pod subnets of the hosts, and the other nodes.
+  /// Returns the survey with the pod subnets of the hosts, and the other nodes.
   ///
   /// Subnets stay the same while any host belongs to the cluster, or its data waits to be restored.
   /// After a reset, they are assigned again.
-  mutating func addPodSubnets(_ state: StateFolder) throws {
+  func withPodSubnets(_ state: StateFolder) throws -> Survey {
     let record = try state.read()
     let isInstalled = facts.values.contains { $0.manifestCluster == cluster.name }
     let recorded = isInstalled || record.etcd.isFormed ? record.podSubnets : [:]
@@ -183,7 +119,7 @@ extension Survey {
     let gone = running?.nodes == nil ? [] : recorded.keys.sorted().filter { !present.contains($0) }
     // Recorded hosts lose their subnets last, because their machines may come back.
     let known = Set(record.hosts.map(\.name))
-    podSubnets = try PodSubnets.allocate(
+    let pods = try PodSubnets.allocate(
       for: cluster,
       recorded: recorded.merging(running?.podSubnets ?? [:]) { $1 },
       gone: gone.filter { !known.contains($0) } + gone.filter(known.contains)
@@ -193,6 +129,7 @@ extension Survey {
       return OtherNode(name: node.name, address: address, podSubnet: node.podSubnet)
     }
     // While no API server answers, the recorded nodes keep their routes.
-    otherNodes = cluster.otherNodes(in: nodes ?? (isInstalled ? record.otherNodes : []))
+    let others = cluster.otherNodes(in: nodes ?? (isInstalled ? record.otherNodes : []))
+    return with(Subnets(pods: pods, otherNodes: others))
   }
 }

@@ -17,8 +17,9 @@ extension EvidenceReader {
   }
 
   func addConflicts(to evidence: inout Evidence, _ probed: [String: HostFacts]) {
-    var survey: Survey = (try? surveyor.observer(for: .up).records()) ?? Survey(surveyor.cluster)
-    survey.facts = probed
+    // A damaged record has a finding of its own.
+    let blank = Survey(surveyor.cluster, record: Survey.Record(folder: surveyor.state.path))
+    let survey: Survey = ((try? surveyor.observer(for: .up).records()) ?? blank).with(facts: probed)
     let agreed: ClusterSpec? = (try? surveyor.state.read())?.agreedSpec.flatMap {
       SpecReader.read(text: $0, file: "").unchecked
     }

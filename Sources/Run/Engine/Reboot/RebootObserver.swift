@@ -23,8 +23,9 @@ package struct RebootObserver: Sendable {
   package func observe(timeout: Duration) async throws -> Observed {
     let (cluster, state, fleet) = (surveyor.cluster, surveyor.state, surveyor.fleet)
     var survey = try surveyor.observer(for: .reboot).records()
-    survey.rebootRecord = try state.read().reboot
-    let clients = try await cluster.controlPlaneType.init(.recorded, &survey, surveyor).clients
+    let controlPlane: any ControlPlane = try await surveyor.recordedControlPlane()
+    let clients: ClusterClients = controlPlane.clients
+    survey = survey.with(controlPlane.keys)
     let booting = survey.rebootRecord?.continued(by: request)?.boots ?? [:]
     try await Rebooter(
       survey: survey,
@@ -33,37 +34,38 @@ package struct RebootObserver: Sendable {
       timeout: timeout,
       events: surveyor.events
     ).awaitAnswers(of: Array(booting.keys))
-    try await addHosts(to: &survey)
+    survey = survey.with(try await machines())
     try Refusal.check(.answers, of: survey, for: .reboot)
     try Refusal.check(.keys, of: survey, for: .reboot)
     let etcd = try await EtcdObserver(cluster: cluster, state: state, fleet: fleet)
       .observe(survey.facts, clients, surveyor.events)
-    (survey.etcdMembers, survey.etcdLeader) = (etcd.members, etcd.leader)
-    try await Consequences(clients: clients).addNodes(to: &survey)
+    survey = survey.with(etcd).with(try await Consequences(clients: clients).nodes(of: cluster))
     let drained = Planner.drainedNodes(request, survey)
     let moves = try await unlessDown {
       try await clients.podMoves(of: drained, ending: [], to: [], isReboot: true)
     }
-    survey.warnings = moves?.warnings ?? []
+    survey = survey.adding(warnings: moves?.warnings ?? [])
     return Observed(
       survey: survey,
       objects: ObjectPlanner(cluster: cluster, podSubnets: [:], clients: clients)
     )
   }
 
-  private func addHosts(to survey: inout Survey) async throws {
+  private func machines() async throws -> Survey.Machines {
+    var found = Survey.Machines(facts: [:])
     let recorded = try surveyor.state.facts()
     for (host, answer) in try await surveyor.probe.each() {
       switch answer {
-      case .failure(let failure): survey.skipped[host] = failure
+      case .failure(let failure): found.skipped[host] = failure
       case .success(var probe):
         // Only the recorded facts have the name that EC2 gives the instance's node.
         if let known = recorded[host]?.instance, known.id == probe.facts.instance?.id {
           probe.facts.instance = known
         }
-        survey.facts[host] = probe.facts
-        survey.manifests[host] = try Manifest.parse(probe.manifest).entries
+        found.facts[host] = probe.facts
+        found.manifests[host] = try Manifest.parse(probe.manifest).entries
       }
     }
+    return found
   }
 }

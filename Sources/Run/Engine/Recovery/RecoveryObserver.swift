@@ -21,28 +21,31 @@ package struct RecoveryObserver: Sendable {
 
   /// Returns the facts of the cluster's hosts, and their files in the order of the spec.
   package func hosts() async throws -> (Survey, [SurvivingFiles]) {
-    var survey: Survey = try observer.records()
-    (survey.lacksKeys, survey.recovery) = (false, nil)
+    var record: Survey.Record = try observer.records().record
+    (record.lacksKeys, record.recovery) = (false, nil)
     let answers = try await surveyor.probe.each()
     let probes = answers.compactMapValues { try? $0.get() }
       .filter { $1.facts.manifestCluster == cluster.name }
-    survey.skipped = answers.failures()
+    var machines = Survey.Machines(
+      facts: answers.compactMapValues { try? $0.get().facts },
+      skipped: answers.failures()
+    )
+    var survey: Survey = Survey(cluster, record: record).with(machines)
     let failures: [Failure] = cluster.hosts.compactMap { survey.skipped[$0.name] }
     guard failures.allSatisfy(\.isSilence), !survey.apiServers.isEmpty else {
       throw Failures(failures)
     }
-    survey.facts = answers.compactMapValues { try? $0.get().facts }
     let foreign: [Failure] = MachineChecks.foreignHosts(survey)
     guard foreign.isEmpty else { throw Failures(foreign) }
-    survey.facts = probes.mapValues(\.facts)
-    survey.manifests = try probes.mapValues { try Manifest.parse($0.manifest).entries }
-    survey.authority =
-      survey.authority ?? survey.apiServers.compactMap { survey.facts[$0]?.clusterCA }.first
+    machines.facts = probes.mapValues(\.facts)
+    machines.manifests = try probes.mapValues { try Manifest.parse($0.manifest).entries }
+    record.owner =
+      record.owner ?? survey.apiServers.compactMap { machines.facts[$0]?.clusterCA }.first
+    survey = survey.with(record).with(machines)
     // The operation decides about shared state.
-    var current: Survey = survey
-    current.sharedVersion = .max
+    record.sharedVersion = .max
     for phase in [Refusal.Phase.answers, .hosts] {
-      try Refusal.check(phase, of: current, for: .renew)
+      try Refusal.check(phase, of: survey.with(record), for: .renew)
     }
     await surveyor.events(.phase("read the keys"))
     let files = try await surveyor.fleet.guarded(by: survey).all(of: Array(probes.keys), read)
@@ -69,17 +72,21 @@ package struct RecoveryObserver: Sendable {
 
   /// Compares the servers with the keys that the state folder has by now.
   package func servers(of hosts: Survey) async throws -> (Observed, AccessOrder) {
-    var survey: Survey = hosts
-    survey.facts = hosts.facts.filter { hosts.hasServer($0.key) }
-    let controlPlane = try await OwnControlPlane(.draft(.renew), &survey, surveyor)
+    let servers: Survey = hosts.with(facts: hosts.facts.filter { hosts.hasServer($0.key) })
+    let (drafted, controlPlane) = try await OwnControlPlane.read(
+      .draft(.renew),
+      after: servers,
+      surveyor
+    )
     let clients: ClusterClients = controlPlane.clients
     let etcd = try await EtcdObserver(
       cluster: cluster,
       state: surveyor.state,
       fleet: surveyor.fleet
     )
-    .observe(survey.facts, clients, surveyor.events)
-    survey.hosts = try await observer.resources(in: .servers, survey, controlPlane)
+    .observe(drafted.facts, clients, surveyor.events)
+    let states: [HostState] = try await observer.resources(in: .servers, drafted, controlPlane)
+    let survey: Survey = drafted.with(hosts: states)
     let objects = ObjectPlanner(cluster: cluster, podSubnets: [:], clients: clients)
     return (Observed(survey: survey, objects: objects), try AccessOrder(survey, etcd))
   }

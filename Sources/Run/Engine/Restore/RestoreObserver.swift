@@ -65,10 +65,11 @@ package struct RestoreObserver: Sendable {
   }
 
   private func resources(of hosts: Survey, for record: RestoreRecord) async throws -> Observed {
-    var survey: Survey = hosts
-    survey.etcdRecord = record.etcd
+    var (restored, facts) = (hosts.record, hosts.facts)
+    restored.etcd = record.etcd
     // The data of an adopted cluster is not taken over any more.
-    for host in survey.facts.keys { survey.facts[host]?.etcdData = nil }
+    for host in facts.keys { facts[host]?.etcdData = nil }
+    let survey: Survey = hosts.with(restored).with(facts: facts)
     var found: Observed = try await observer.observeHosts(of: survey)
     let unknown: [Binary] = found.survey.newBinaries.values.joined().filter { !$0.isKnown }
     if !unknown.isEmpty {
@@ -78,18 +79,21 @@ package struct RestoreObserver: Sendable {
     }
     try Refusal.check(.resources, of: found.survey, for: .restore)
     // The state folder keeps this until the cluster stops.
-    found.survey.etcdRecord = hosts.etcdRecord
+    found.survey = found.survey.with(hosts.record)
     return found
   }
 
   /// Reads only whose the hosts are: no fault of the spec may block the way back.
   package func observeForUndo() async throws -> Observed {
-    var survey: Survey = try observer.records()
+    let recorded: Survey = try observer.records()
     let answers = try await surveyor.probe.each()
     let probes = answers.compactMapValues { try? $0.get() }
-    survey.facts = probes.mapValues(\.facts)
-    survey.manifests = try probes.mapValues { try Manifest.parse($0.manifest).entries }
-    survey.skipped = answers.failures()
+    let machines = Survey.Machines(
+      facts: probes.mapValues(\.facts),
+      manifests: try probes.mapValues { try Manifest.parse($0.manifest).entries },
+      skipped: answers.failures()
+    )
+    let survey: Survey = recorded.with(machines)
     let servers: [Failure] = survey.outage.hosts.compactMap { survey.skipped[$0] }
     guard servers.isEmpty else { throw Failures(servers) }
     try Refusal.check(.answers, of: survey, for: .restore)

@@ -14,72 +14,73 @@ import Values
 struct Consequences {
   let clients: ClusterClients
 
-  func add(to survey: inout Survey) async throws {
-    let disrupted = survey.disrupted
-    try await addEndingStaticPods(disrupted, to: &survey)
+  func added(to found: Survey) async throws -> Survey {
+    let disrupted = found.disrupted
+    var survey: Survey = found.adding(warnings: try await staticPodWarnings(disrupted))
     let deletesNodes = survey.objects[.nodes]?.contains { $0.action == .remove } == true
     if !disrupted.isEmpty || !survey.departures.isEmpty || !survey.lostNodes.isEmpty || deletesNodes
     {
-      try await addNodes(to: &survey)
-      try await addMoves(leaving: Drains(survey).leaving, to: &survey)
+      survey = survey.with(try await nodes(of: survey.cluster))
+      survey = try await addingMoves(leaving: Drains(survey).leaving, to: survey)
     }
-    try await addRemovedAPIs(to: &survey)
-    try await addPolicies(to: &survey)
-    guard ServerChanges(survey).shrinksRanges else { return }
+    survey = survey.adding(warnings: try await upgradeWarnings(survey))
+    survey = survey.adding(warnings: try await policyWarnings(survey))
+    guard ServerChanges(survey).shrinksRanges else { return survey }
     let services = try await unlessDown {
       try await clients.withAnyAPI {
         try await $0.list("/api/v1/services", ServerChanges.Service.init)
       }
     }
-    survey.services = services ?? []
+    return survey.with(services: services)
   }
 
-  /// Adds what `reset` does to pods and volumes; it also works without the API.
-  func addReset(to survey: inout Survey) async throws {
-    let nodes = Removal(survey).nodes
-    guard !nodes.isEmpty else { return }
-    try await addNodes(to: &survey)
-    if survey.nodes == nil, survey.drainObstacle == nil { survey.drainObstacle = .noAPI }
-    try await addMoves(leaving: nodes, to: &survey)
+  /// Returns the survey with what `reset` does to pods and volumes; it also works without the API.
+  func added(toReset survey: Survey) async throws -> Survey {
+    let leaving = Removal(survey).nodes
+    guard !leaving.isEmpty else { return survey }
+    var moves: Survey.Moves = try await nodes(of: survey.cluster)
+    if moves.nodes == nil, moves.obstacle == nil { moves.obstacle = .noAPI }
+    return try await addingMoves(leaving: leaving, to: survey.with(moves))
   }
 
   /// Reads the nodes, and whether an operator of EKS may drain them.
-  func addNodes(to survey: inout Survey) async throws {
-    let isAdmin = survey.cluster.manages(.allNodes)
+  func nodes(of cluster: ClusterSpec) async throws -> Survey.Moves {
+    let isAdmin = cluster.manages(.allNodes)
+    var moves = Survey.Moves()
     do {
-      survey.nodes = try await clients.withAnyAPI {
+      moves.nodes = try await clients.withAnyAPI {
         try await $0.nodes().map(RunningCluster.Node.init)
       }
       if !isAdmin, try await !clients.withAnyAPI({ try await $0.allowsDrains() }) {
-        survey.drainObstacle = .forbidden
+        moves.obstacle = .forbidden
       }
     } catch  where !(error is CancellationError) {
-      if !isAdmin, (error as? Failure)?.kind.isAccessDenied == true {
-        survey.drainObstacle = .forbidden
-      }
+      if !isAdmin, (error as? Failure)?.kind.isAccessDenied == true { moves.obstacle = .forbidden }
     }
+    return moves
   }
 
-  private func addMoves(leaving: [String], to survey: inout Survey) async throws {
-    guard survey.nodes != nil else { return }
+  private func addingMoves(leaving: [String], to survey: Survey) async throws -> Survey {
+    guard var moves = survey.moves, moves.nodes != nil else { return survey }
+    var warnings: [String] = []
     do {
-      survey.strandedVolumes = try await clients.volumes(strandedWithout: Set(leaving))
+      moves.strandedVolumes = try await clients.volumes(strandedWithout: Set(leaving))
     } catch let failure as Failure where failure.kind.isAccessDenied {
-      survey.warnings.append("you may not list volumes, so local ones may be stranded unnoticed")
+      warnings.append("you may not list volumes, so local ones may be stranded unnoticed")
     }
     let release = (survey.route.last ?? survey.cluster).kubernetes.version
     let steps = Drains(survey).forecast(survey.disrupted, at: release) + Removal(survey).drains
     let nodes = steps.drained.map(survey.nodeName).distinct
     let staying = survey.names(with: .worker).map(survey.nodeName)
-    let moves = try await unlessDown {
+    let pods = try await unlessDown {
       try await clients.podMoves(of: nodes, ending: Set(leaving), to: staying)
     }
-    survey.movingPods = moves?.leaving.mapValues(\.count) ?? [:]
-    survey.warnings += moves?.warnings ?? []
+    moves.pods = pods?.leaving.mapValues(\.count)
+    return survey.with(moves).adding(warnings: warnings + (pods?.warnings ?? []))
   }
 
   /// Those of kubeadm's control plane become services.
-  private func addEndingStaticPods(_ plans: [HostPlan], to survey: inout Survey) async throws {
+  private func staticPodWarnings(_ plans: [HostPlan]) async throws -> [String] {
     var pods: [String] = []
     for plan in plans where plan.disruptions.contains(.staticPods) {
       let services = plan.changes.filter { $0.id.kind == StaticPod.kind }.map {
@@ -88,32 +89,30 @@ struct Consequences {
       let found = try await unlessDown { try await clients.pods(on: [plan.host]) } ?? []
       pods += found.filter { $0.isStatic && !services.contains($0.name) }.map(\.title)
     }
-    guard !pods.isEmpty else { return }
-    survey.warnings.append(
+    guard !pods.isEmpty else { return [] }
+    return [
       "these static pods end, because their kubelets no longer read the folder of their manifests: "
         + ShortList.of(pods.sorted())
-    )
+    ]
   }
 
-  private func addPolicies(to survey: inout Survey) async throws {
-    if let warning = PolicyEnforcement.firewallWarning(survey.hosts, facts: survey.facts) {
-      survey.warnings.append(warning)
-    }
+  private func policyWarnings(_ survey: Survey) async throws -> [String] {
+    let firewall: String? = PolicyEnforcement.firewallWarning(survey.hosts, facts: survey.facts)
     guard let change = PolicyEnforcement(survey.hosts, engine: survey.cluster.network.policy) else {
-      return
+      return [firewall].compactMap(\.self)
     }
     let path = "/apis/networking.k8s.io/v1/networkpolicies"
     let policies = try await unlessDown { try await clients.withAnyAPI { try await $0.list(path) } }
     let names = policies?.map { policy in
       ["namespace", "name"].compactMap { policy["metadata"]?[$0]?.string }.joined(separator: "/")
     }
-    if let warning = change.warning(about: names) { survey.warnings.append(warning) }
+    return [firewall, change.warning(about: names)].compactMap(\.self)
   }
 
-  private func addRemovedAPIs(to survey: inout Survey) async throws {
+  private func upgradeWarnings(_ survey: Survey) async throws -> [String] {
     let cluster = survey.route.last ?? survey.cluster
     let wanted = cluster.kubernetes.version.minor
-    guard let former = survey.release?.minor, former < wanted else { return }
+    guard let former = survey.release?.minor, former < wanted else { return [] }
     var found: Set<RemovedAPI> = []
     for host in survey.names(with: .controlPlane) {
       let used = try await unlessDown {
@@ -121,9 +120,10 @@ struct Consequences {
       }
       found.formUnion(used ?? [])
     }
-    survey.warnings += UpgradeChecks.upgradeWarnings(cluster, from: former)
-    survey.warnings += found.filter { $0.removedIn > former && $0.removedIn <= wanted }.sorted()
+    let removed: [String] = found.filter { $0.removedIn > former && $0.removedIn <= wanted }
+      .sorted()
       .map { "clients use \($0.name), which Kubernetes \($0.removedIn) no longer has" }
+    return UpgradeChecks.upgradeWarnings(cluster, from: former) + removed
   }
 }
 

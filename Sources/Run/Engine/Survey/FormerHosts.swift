@@ -19,15 +19,17 @@ struct FormerHosts {
   let clients: ClusterClients
   let events: EventSink
 
-  func add(to survey: inout Survey) async throws {
+  /// Returns them with the nodes that the survey has found to be lost.
+  func leaving(_ survey: Survey) async throws -> Survey.Leaving {
+    var leaving: Survey.Leaving = survey.leaving ?? Survey.Leaving()
     let known = try state.formerHosts(in: survey).filter { fleet[$0.name] != nil }
-    guard survey.cluster.manages(.allNodes), !known.isEmpty else { return }
+    guard survey.cluster.manages(.allNodes), !known.isEmpty else { return leaving }
     let api = try await unlessDown {
       try await clients.withAnyAPI { (try await $0.nodes(), try await $0.serverAddresses()) }
     }
     guard let (nodes, servers) = api else {
-      survey.isPartial = true
-      return
+      leaving.isPartial = true
+      return leaving
     }
     let members = survey.etcd?.leaving.filter { !$0.hasLostData }.map(\.name) ?? []
     func node(of host: KnownHost) -> NodeStatus? { nodes.first { $0.name == host.name } }
@@ -37,7 +39,7 @@ struct FormerHosts {
     }
     let found = known.filter { serves($0) || node(of: $0) != nil }
     let answers = try await fleet.each(of: found.map(\.name)) { try await $0.access.probe() }
-    for host in found where !survey.lostNodes.contains(host.name) {
+    for host in found where !leaving.lostNodes.contains(host.name) {
       switch answers[host.name] {
       case .success(let probe) where host.isMachine(with: probe.facts, in: survey):
         let kubelet = ResourceID(kind: Unit.kind, name: "kubelet.service")
@@ -45,14 +47,14 @@ struct FormerHosts {
           var spec = host.spec
           // An interrupted run may have begun to take the role away.
           if node(of: host) != nil { spec.roles.insert(.worker) }
-          survey.departures += try state.departures(of: [spec], [host.name: probe])
+          leaving.departures += try state.departures(of: [spec], [host.name: probe])
         } else if try Manifest.parse(probe.manifest).entries.contains(where: { $0.id == kubelet }) {
           await warn(host, "its kubelet does not report to this cluster")
         } else {
           // A new machine that was never a node; the former one had this name.
-          survey.lostNodes.append(host.name)
+          leaving.lostNodes.append(host.name)
         }
-      case _ where node(of: host)?.ready == false: survey.lostNodes.append(host.name)
+      case _ where node(of: host)?.ready == false: leaving.lostNodes.append(host.name)
       case .success where !host.isLeaving:
         await warn(host, "\(host.ssh.address) is another machine now")
       case .failure(let failure) where node(of: host) != nil || servers.contains(host.nodeIP):
@@ -60,6 +62,7 @@ struct FormerHosts {
       default: continue
       }
     }
+    return leaving
   }
 
   private func warn(_ host: KnownHost, _ why: String) async {

@@ -46,7 +46,6 @@ package struct Observer: Sendable {
       guard survey.running?.nodes == nil, survey.release == cluster.kubernetes.version else {
         throw unfetched
       }
-      survey.isPartial = true
     }
     let clients = controlPlane.clients
     if intent == .up, let running = survey.release {
@@ -56,62 +55,68 @@ package struct Observer: Sendable {
     var objects: ObjectPlanner
     // A node may not have reported its new release yet, so that a finished upgrade is on the route.
     repeat {
-      survey.cluster = survey.route.removeFirst()
+      survey = survey.advanced()
       let members: MemberNaming = survey.route.isEmpty ? naming : .content
       let wanted = try await desired(survey, controlPlane, files, members)
       // Objects depend only on what the hosts should have, so both are read at the same time.
-      survey.hosts = wanted.map { HostState(host: $0, desired: $1, observed: [:], changes: []) }
+      survey = survey.with(
+        hosts: wanted.map { HostState(host: $0, desired: $1, observed: [:], changes: []) }
+      )
       let early = try objectPlanner(survey, manifests, charts, clients)
       let server = survey.running?.answeringServer
       async let known = early.differences(on: server)
-      survey.hosts = try await resources(wanted, survey)
+      survey = survey.with(hosts: try await resources(wanted, survey))
       try Refusal.check(.resources, of: survey, for: intent)
       objects = try objectPlanner(survey, manifests, charts, clients)
-      survey.objects = try await changes(&objects, survey, known: known)
+      let differences = try await changes(&objects, survey, known: known)
+      survey = survey.with(Survey.Comparison(changes: differences))
     } while !survey.hasDifferences && !survey.route.isEmpty
-    survey.skippedObjects =
-      objects.held.reasons + (unfetched.map { Failures(in: $0).failures } ?? [])
-    survey.warnings += try await objects.warnings()
-    survey.bringsNetwork = objects.bringsNetwork
-    survey.warnings += cluster.poolWarnings(among: manifests ?? [])
-    survey.warnings += PresetOutages.warnings(of: survey.objects[.addons] ?? [])
+    let comparison = Survey.Comparison(
+      changes: survey.objects,
+      skipped: objects.held.reasons + (unfetched.map { Failures(in: $0).failures } ?? []),
+      bringsNetwork: objects.bringsNetwork,
+      // A restore has a later plan of its own.
+      isPartial: unfetched != nil || objects.isBlind && survey.running != nil && intent == .up
+    )
+    var warnings: [String] = try await objects.warnings()
+    warnings += cluster.poolWarnings(among: manifests ?? [])
+    warnings += PresetOutages.warnings(of: survey.objects[.addons] ?? [])
     if intent == .up {
-      survey.warnings +=
-        UpgradeChecks.endOfLifeWarnings(survey, at: .now()) + cluster.idleVersionWarnings
+      warnings += UpgradeChecks.endOfLifeWarnings(survey, at: .now()) + cluster.idleVersionWarnings
     }
-    // A restore has a later plan of its own.
-    if objects.isBlind, survey.running != nil, intent == .up { survey.isPartial = true }
+    survey = survey.with(comparison).adding(warnings: warnings)
     var next = survey
     while !next.route.isEmpty {
-      next.cluster = next.route.removeFirst()
-      next.hosts = next.upgraded(to: try await desired(next, controlPlane, files, .content))
+      next = next.advanced()
+      next = next.with(
+        hosts: next.upgraded(to: try await desired(next, controlPlane, files, .content))
+      )
       try Refusal.check(.laterUpgrade, of: next, for: intent)
-      var upgrade = LaterUpgrade(next)
+      var changed: [ObjectChange] = []
       if next.route.isEmpty {
-        upgrade.objects = try await objectPlanner(next, manifests, charts, clients)
+        changed = try await objectPlanner(next, manifests, charts, clients)
           .laterChanges(from: survey.release ?? survey.cluster.kubernetes.version)
       }
-      if survey.later.isEmpty { survey.nextBinaries = next.newBinaries }
-      survey.later.append(upgrade)
+      survey = survey.followed(by: next, objects: changed)
     }
-    try await FormerHosts(state: state, fleet: surveyor.former, clients: clients, events: events)
-      .add(to: &survey)
-    try await Consequences(clients: clients).add(to: &survey)
+    let former = FormerHosts(state: state, fleet: surveyor.former, clients: clients, events: events)
+    survey = survey.with(try await former.leaving(survey))
+    survey = try await Consequences(clients: clients).added(to: survey)
     return Observed(survey: survey, objects: objects, controlPlane: controlPlane)
   }
 
   /// Reads only the credentials on the hosts, and the services that use them.
   private func observeCredentials() async throws -> Observed {
     let (found, controlPlane) = try await hostsAndControlPlane()
-    var survey = found
-    survey.cluster = survey.route.removeFirst()
-    survey.hosts = try await resources(in: .credentials, survey, controlPlane)
+    var survey: Survey = found.advanced()
+    survey = survey.with(hosts: try await resources(in: .credentials, survey, controlPlane))
     try Refusal.check(.resources, of: survey, for: intent)
     let objects = try objectPlanner(survey, [], [], controlPlane.clients)
     survey = Renewal.narrowed(survey)
     // A recovered folder does not tell which keys the lost one had.
     if objects.sharedKeys.wereIssued || survey.recovery != nil, survey.hasDifferences {
-      survey.objects[.objects] = try await objects.missingRights()
+      let rights: [ObjectChange] = try await objects.missingRights()
+      survey = survey.with(Survey.Comparison(changes: [.objects: rights]))
     }
     return Observed(survey: survey, objects: objects, controlPlane: controlPlane)
   }
@@ -128,10 +133,12 @@ package struct Observer: Sendable {
   package func observe(leaving hosts: [String]) async throws -> Observed {
     var survey = try records()
     let probes = try await surveyor.probe.all(hosts)
-    survey.facts = probes.mapValues(\.facts)
-    survey.originals = try await surveyor.probe.originals(of: survey.facts)
+    let facts: [String: HostFacts] = probes.mapValues(\.facts)
+    let originals: [String: HostFacts] = try await surveyor.probe.originals(of: facts)
+    survey = survey.with(Survey.Machines(facts: facts, originals: originals))
     try Refusal.check(.answers, of: survey, for: intent)
-    survey.departures = try state.departures(of: cluster.hosts, probes)
+    let departures: [Departure] = try state.departures(of: cluster.hosts, probes)
+    survey = survey.with(Survey.Leaving(departures: departures))
     let clients: ClusterClients
     do {
       clients = try await surveyor.recordedControlPlane().clients
@@ -139,7 +146,7 @@ package struct Observer: Sendable {
       let failure = error as? Failure ?? Failure(.step, "\(error)")
       clients = ClusterClients(cluster: cluster, unavailable: failure)
     }
-    try await Consequences(clients: clients).addReset(to: &survey)
+    survey = try await Consequences(clients: clients).added(toReset: survey)
     return Observed(
       survey: survey,
       objects: ObjectPlanner(cluster: cluster, podSubnets: [:], clients: clients)
@@ -148,35 +155,41 @@ package struct Observer: Sendable {
 
   /// Checks the keys of the state folder against the facts of hosts.
   package func checkKeys(with facts: [String: HostFacts]) async throws {
-    var survey = Survey(cluster)
-    _ = try await cluster.controlPlaneType.init(.recorded, &survey, surveyor)
-    survey.facts = facts
-    try Refusal.check(.keys, of: survey, for: intent)
+    let keys: Survey.Keys? = try await surveyor.recordedControlPlane().keys
+    let blank = Survey(cluster, record: Survey.Record(folder: state.path))
+    try Refusal.check(.keys, of: blank.with(facts: facts).with(keys), for: intent)
   }
 
   func records() throws -> Survey {
     if intent != .reset { try cluster.requireAddresses() }
-    var survey = Survey(cluster)
-    survey.stateFolder = state.path
-    survey.lacksKeys = cluster.manages(.keys) && !state.hasAuthorities
-    survey.sharedVersion = try state.sharedVersion()
-    survey.etcdRecord = try state.etcd()
-    let record = try state.read()
-    survey.authority = surveyor.owner
-    survey.recordedMachines = record.machines(at: cluster.hosts)
-    (survey.restore, survey.recovery) = (record.unfinishedRestore, record.recovery)
-    survey.changedWorkers = record.changedWorkers
-    survey.baselines = record.baselines ?? [:]
-    survey.uncheckedServices = record.uncheckedServices ?? []
-    return survey
+    let (sharedVersion, etcd, stored) = try (state.sharedVersion(), state.etcd(), state.read())
+    let record = Survey.Record(
+      folder: state.path,
+      lacksKeys: cluster.manages(.keys) && !state.hasAuthorities,
+      sharedVersion: sharedVersion,
+      etcd: etcd,
+      owner: surveyor.owner,
+      machines: stored.machines(at: cluster.hosts),
+      changedWorkers: stored.changedWorkers,
+      baselines: stored.baselines ?? [:],
+      uncheckedServices: stored.uncheckedServices ?? [],
+      reboot: stored.reboot,
+      restore: stored.unfinishedRestore,
+      recovery: stored.recovery
+    )
+    return Survey(cluster, record: record)
   }
 
   /// Adds the hosts' resources to their facts, and asks neither etcd nor the API.
   package func observeHosts(of preflight: Survey) async throws -> Observed {
-    var survey = preflight
-    let controlPlane = try await cluster.controlPlaneType.init(.draft(intent), &survey, surveyor)
+    let (drafted, controlPlane) = try await cluster.controlPlaneType.read(
+      .draft(intent),
+      after: preflight,
+      surveyor
+    )
     let files = try RegistryFiles(readFor: cluster.registries)
-    survey.hosts = try await resources(desired(survey, controlPlane, files, naming), survey)
+    let wanted = try await desired(drafted, controlPlane, files, naming)
+    let survey: Survey = drafted.with(hosts: try await resources(wanted, drafted))
     let objects = try objectPlanner(survey, [], [], controlPlane.clients)
     return Observed(survey: survey, objects: objects, controlPlane: controlPlane)
   }
@@ -199,39 +212,35 @@ package struct Observer: Sendable {
     let hosts = cluster.hosts.filter { recorded.contains($0.nodeIP) }
     return try await DirectPorts.trying(hosts, apiPort: cluster.controlPlane.port) {
       () async throws -> (Survey, any ControlPlane) in
-      var survey = try await self.hosts()
-      let controlPlane = try await cluster.controlPlaneType.init(.live(intent), &survey, surveyor)
-      return (survey, controlPlane)
+      try await cluster.controlPlaneType.read(.live(intent), after: self.hosts(), surveyor)
     }
   }
 
   /// Reads and checks only the records and the facts of the hosts.
   func hosts() async throws -> Survey {
     var survey = try records()
-    survey.formerAddresses = moved
+    var addresses: [String: IPAddress] = moved
     for known in try state.knownHosts()
     where cluster.hosts.contains(where: { $0.name == known.name && $0.nodeIP != known.nodeIP }) {
-      survey.formerAddresses[known.name] = known.nodeIP
+      addresses[known.name] = known.nodeIP
     }
     let answers = try await surveyor.probe.each()
     let probes = answers.compactMapValues { try? $0.get() }
-    survey.facts = probes.mapValues(\.facts)
-    try Refusal.check(.answers, of: survey, for: intent)
-    survey.skipped = try surveyor.probe.skipped(by: answers, for: intent).merging(failed) { $1 }
-    for host in survey.skipped.keys { survey.facts[host] = nil }
-    if !survey.skipped.isEmpty { survey.recordedFacts = try state.facts() }
-    survey.instanceProblems = probes.compactMapValues(\.instanceProblem)
+    var machines = Survey.Machines(facts: probes.mapValues(\.facts), formerAddresses: addresses)
+    try Refusal.check(.answers, of: survey.with(machines), for: intent)
+    machines.skipped = try surveyor.probe.skipped(by: answers, for: intent).merging(failed) { $1 }
+    for host in machines.skipped.keys { machines.facts[host] = nil }
+    if !machines.skipped.isEmpty { machines.recordedFacts = try state.facts() }
+    machines.instanceProblems = probes.compactMapValues(\.instanceProblem)
+    survey = survey.with(machines)
     try Refusal.check(.hosts, of: survey, for: intent)
     if intent != .renew {
       try await surveyor.fleet.requireFreeVirtualIP(of: cluster, facts: survey.facts)
     }
-    if intent == .up {
-      let warnings: [String] = try await surveyor.fleet.checkPorts(survey)
-      survey.warnings += warnings
-    }
-    survey.manifests = try probes.filter { survey.skipped[$0.key] == nil }
+    let warnings: [String] = intent == .up ? try await surveyor.fleet.checkPorts(survey) : []
+    machines.manifests = try probes.filter { survey.skipped[$0.key] == nil }
       .mapValues { try Manifest.parse($0.manifest).entries }
-    return survey
+    return survey.with(machines).adding(warnings: warnings)
   }
 
   /// Returns what each host should have.

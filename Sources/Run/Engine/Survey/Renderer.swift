@@ -39,7 +39,7 @@ package struct Renderer: Sendable {
     let shared = SharedFiles(
       cluster,
       podSubnets: survey.podSubnets,
-      otherNodes: survey.otherNodes,
+      otherNodes: survey.subnets?.otherNodes ?? [],
       formerHosts: formerHosts,
       facts: recorded.merging(facts) { $1 }
     )

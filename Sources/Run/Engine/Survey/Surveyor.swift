@@ -84,8 +84,7 @@ package struct Surveyor: Sendable {
   /// Returns the control plane from the state folder, without asking the hosts.
   /// - Throws: `Failure` (`state`) if the state folder has no such cluster.
   package func recordedControlPlane() async throws -> any ControlPlane {
-    var survey = Survey(cluster)
-    return try await cluster.controlPlaneType.init(.recorded, &survey, self)
+    try await cluster.controlPlaneType.init(recordedBy: self)
   }
 
   /// Returns what the hosts `names` (or all) would get, without reading their current state.
@@ -101,20 +100,25 @@ package struct Surveyor: Sendable {
   ) {
     let files = try RegistryFiles(readFor: cluster.registries)
     let hosts = cluster.hosts.map(\.name).filter { names?.contains($0) ?? true }
-    var survey = try observer(for: .up).records()
-    survey.facts = try state.facts().filter { hosts.contains($0.key) }
-    let unknown = hosts.filter { survey.facts[$0] == nil }
+    let recorded: Survey = try observer(for: .up).records()
+    var facts = try state.facts().filter { hosts.contains($0.key) }
+    let unknown = hosts.filter { facts[$0] == nil }
     if let given {
       for host in cluster.hosts where unknown.contains(host.name) {
-        survey.facts[host.name] = VirtualIP.sample(given, for: host, in: cluster)
+        facts[host.name] = VirtualIP.sample(given, for: host, in: cluster)
       }
     } else if !unknown.isEmpty {
-      survey.facts.merge(try await probe.all(unknown).mapValues(\.facts)) { $1 }
+      facts.merge(try await probe.all(unknown).mapValues(\.facts)) { $1 }
     }
-    try Refusal.check(.answers, of: survey, for: .up)
-    let controlPlane = try await cluster.controlPlaneType.init(.draft(.up), &survey, self)
+    let known: Survey = recorded.with(facts: facts)
+    try Refusal.check(.answers, of: known, for: .up)
+    let (survey, controlPlane) = try await cluster.controlPlaneType.read(
+      .draft(.up),
+      after: known,
+      self
+    )
     await events(.phase("binaries"))
     let contexts = try await renderer.contexts(survey, controlPlane, files, naming: naming)
-    return (contexts, { [survey] in try controlPlane.save(survey, in: state) })
+    return (contexts, { try controlPlane.save(survey, in: state) })
   }
 }

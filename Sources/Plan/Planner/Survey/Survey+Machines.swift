@@ -4,7 +4,53 @@ import Components
 package import Facts
 package import Resources
 import Spec
-import Values
+package import Values
+
+extension Survey {
+  /// What the probes of the hosts have found.
+  package struct Machines: Sendable {
+    package var facts: [String: HostFacts]
+    /// A host whose manifest was not read has no entry.
+    package var manifests: [String: [ManifestEntry]]
+    /// The hosts that this run leaves out, because they do not work.
+    package var skipped: [String: Failure]
+    /// What earlier runs have recorded of the hosts, if this one leaves out any.
+    package var recordedFacts: [String: HostFacts]
+    /// The facts of hosts that a reset leaves alone, and whose names it has found on other machines.
+    package var originals: [String: HostFacts]
+    /// The addresses that hosts had before this run, if the spec has others.
+    package var formerAddresses: [String: IPAddress]
+    /// Why the EC2 instance of a host is unknown.
+    package var instanceProblems: [String: String]
+
+    package init(
+      facts: [String: HostFacts],
+      manifests: [String: [ManifestEntry]] = [:],
+      skipped: [String: Failure] = [:],
+      recordedFacts: [String: HostFacts] = [:],
+      originals: [String: HostFacts] = [:],
+      formerAddresses: [String: IPAddress] = [:],
+      instanceProblems: [String: String] = [:]
+    ) {
+      (self.facts, self.manifests, self.skipped) = (facts, manifests, skipped)
+      (self.recordedFacts, self.originals) = (recordedFacts, originals)
+      (self.formerAddresses, self.instanceProblems) = (formerAddresses, instanceProblems)
+    }
+  }
+
+  package var facts: [String: HostFacts] { machines?.facts ?? [:] }
+  package var manifests: [String: [ManifestEntry]] { machines?.manifests ?? [:] }
+  package var skipped: [String: Failure] { machines?.skipped ?? [:] }
+  package var recordedFacts: [String: HostFacts] { machines?.recordedFacts ?? [:] }
+  package var formerAddresses: [String: IPAddress] { machines?.formerAddresses ?? [:] }
+
+  /// Returns the survey with these facts, and with the rest of what the probes have found.
+  package func with(facts: [String: HostFacts]) -> Self {
+    var found: Machines = machines ?? Machines(facts: facts)
+    found.facts = facts
+    return with(found)
+  }
+}
 
 /// Which machine each host is.
 extension Survey {

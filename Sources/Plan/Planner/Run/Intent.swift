@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Why a cluster is read and changed.
+package enum Intent: Sendable, CaseIterable {
+  case up
+  /// Credentials are about to be replaced, and nothing else may change with them.
+  case rotate
+  /// Certificates that are due are renewed, and nothing else changes.
+  case renew
+  case backUp
+  case reset
+  case reboot
+  /// Up to a serving API; the run asks neither etcd nor the API what they have.
+  case restore
+  /// The data is back, and the other services start. It needs no chart and no manifest.
+  case startRestored
+  /// The restored cluster runs. It keeps the objects that the spec no longer has.
+  case finishRestore
+  /// New CAs replace lost ones, also without some servers, and nothing else changes.
+  case recover
+
+  package var followsRestore: Bool { self == .startRestored || self == .finishRestore }
+}

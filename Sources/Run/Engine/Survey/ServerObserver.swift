@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Artifacts
+import Facts
+import Planner
+import Spec
+import Values
+
+/// Reads the API servers and etcd of the spec's own control plane, at the same time.
+struct ServerObserver: Sendable {
+  let surveyor: Surveyor
+  let clients: ClusterClients
+  let intent: Intent
+
+  private var cluster: ClusterSpec { surveyor.cluster }
+
+  /// Returns the survey with the servers, and with the course that the planner takes from there.
+  func observe(after hosts: Survey, hasExpiredCA: Bool) async throws -> Survey {
+    let (state, fleet, events, facts) = (
+      surveyor.state, surveyor.fleet, surveyor.events, hosts.facts
+    )
+    async let members = EtcdObserver(cluster: cluster, state: state, fleet: fleet)
+      .observe(facts, clients, events)
+    let reader = ClusterReader(cluster: cluster, facts: facts, fleet: fleet, clients: clients)
+    async let connections: Void = reader.connect()
+    let running: RunningCluster? = try await reader.read(
+      recorded: hosts.etcdRecord.release,
+      isRestored: intent == .startRestored
+    )
+    let servers = Survey.Servers(running: running, hasExpiredCA: hasExpiredCA)
+    var survey: Survey = hosts.with(servers)
+    try Refusal.check(.runningCluster, of: survey, for: intent)
+    // A restore has a step of its own for lost nodes.
+    if intent == .up || intent == .rotate {
+      survey = survey.with(Survey.Leaving(lostNodes: survey.displacedNodes))
+    }
+    if !survey.formerAddresses.isEmpty {
+      let recorded: [String: HostFacts] = (try? state.facts()) ?? [:]
+      survey = survey.adding(warnings: IdentityChecks.copyWarnings(survey, recorded: recorded))
+    }
+    survey = survey.with(try await checkingAddresses(of: servers, survey))
+    var patches: [KubernetesVersion] = []
+    for minor in Planner.missingMinors(survey) { patches.append(try await newestPatch(of: minor)) }
+    survey = try Planner.routed(survey, through: patches, for: intent)
+    try await connections
+    return try Planner.planningEtcd(survey, members: await members)
+  }
+
+  /// Tries the endpoint, and warns of servers and nodes that the spec does not have.
+  private func checkingAddresses(of found: Survey.Servers, _ survey: Survey) async throws
+    -> Survey.Servers
+  {
+    // Right after a restore, one API server runs, and it lists the nodes and servers of the past.
+    let isServed: Bool = found.running?.nodes != nil && intent != .startRestored
+    let endpoint = try await EndpointCheck(cluster: survey.working, fleet: surveyor.fleet)
+      .warning(isServed ? clients : nil, facts: survey.facts)
+    var servers: Survey.Servers = found
+    // Control planes use their own API servers.
+    servers.isEndpointBroken = endpoint?.host.map { !survey.apiServers.contains($0) } ?? false
+    // The API lists a server's former address until its lease ends.
+    let former = Set(survey.formerAddresses.values)
+    servers.running?.apiServers.removeAll(where: former.contains)
+    // `FormerHosts` looks at those that have left the spec.
+    var known = cluster
+    known.hosts += surveyor.former.members.map(\.spec)
+    for warning in [endpoint?.description].compactMap(\.self)
+      + (isServed ? servers.running?.warnings(of: known) ?? [] : [])
+    {
+      await surveyor.events(.note("warning: \(warning)"))
+    }
+    return servers
+  }
+
+  private func newestPatch(of minor: Minor) async throws -> KubernetesVersion {
+    if let newestPatch = surveyor.inputs.newestPatch { return newestPatch(minor) }
+    do {
+      return try await surveyor.artifacts.newestPatch(
+        of: minor,
+        sources: cluster.artifacts.sources.map(ArtifactSource.init),
+        progress: surveyor.artifactEvents
+      )
+    } catch var failure as Failure where failure.kind == .artifact {
+      failure.why = "Kubernetes is upgraded one minor at a time"
+      failure.recommend(
+        "add a source that has \(minor) to spec.artifacts.sources, or \(.setRelease(minor)) and run up first"
+      )
+      throw failure
+    }
+  }
+}

@@ -1,0 +1,1 @@
+../../Plan/PlannerTests/Survey+Varying.swift
