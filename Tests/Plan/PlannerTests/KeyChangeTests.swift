@@ -146,6 +146,14 @@ struct KeyChangeTests {
     #expect(found.contains { $0.contains(words) }, "\(found)")
   }
 
+  @Test(arguments: [(true, false, true), (true, true, false), (false, false, false)])
+  func unreadServicesDoNotCountAsNone(shrinks: Bool, areRead: Bool, warns: Bool) throws {
+    var node = RunningNode()
+    if shrinks { node.cluster.network.nodePorts = 31000...32000 }
+    let plan = try Planner.plan(node.survey.with(services: areRead ? [] : nil), for: .up)
+    #expect(plan.warnings.contains { $0.contains("did not list its services") } == warns)
+  }
+
   @Test func theModelAndTheRefusalsNameTheSameKeys() {
     func refused(_ fields: [FieldShape], in path: String) -> [String] {
       fields.flatMap { field -> [String] in

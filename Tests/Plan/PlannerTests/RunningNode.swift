@@ -82,7 +82,7 @@ struct RunningNode {
     return parts.count == 2 ? ResourceID(kind: parts[0], name: parts[1]) : resource(name).id
   }
 
-  func refusals() throws -> [String] {
+  var survey: Survey {
     var observed: [ResourceID: Observation] = [:]
     for (name, text) in former {
       observed[Self.id(name)] =
@@ -98,6 +98,11 @@ struct RunningNode {
     survey.hosts = [
       HostState(host: "a", desired: desired, observed: observed, changes: removals + changes)
     ]
+    return survey
+  }
+
+  func refusals() throws -> [String] {
+    var survey: Survey = self.survey
     if ServerChanges(survey).shrinksRanges { survey = survey.with(services: Self.services) }
     var found = MachineChecks.foreignHosts(survey)
     for phase in [Refusal.Phase.runningCluster, .resources, .plan] {

@@ -49,6 +49,15 @@ package struct ServerChanges {
     [defaultNetwork ?? strayAddresses ?? fixedBitmap, strayPorts, otherIssuer].compactMap(\.self)
   }
 
+  /// Unread services are no reason to refuse, because the new range may be what repairs the API.
+  var warnings: [String] {
+    guard survey.services == nil, shrinksRanges else { return [] }
+    return [
+      "the API did not list its services; any outside the new network.serviceCIDR or "
+        + "network.nodePorts may stop working, so keep the former range until the API answers"
+    ]
+  }
+
   private var formerNetworks: [CIDR] {
     former.flatMap { $0["service-cluster-ip-range"] }.flatMap {
       PerFamily<CIDR>(text: $0)?.all ?? []
