@@ -195,6 +195,36 @@ import Values
     for repair in [drained, broken, changed] { #expect(try !steps(repair).contains(wait)) }
   }
 
+  @Test func aCordonedNodeStillWaitsBeforeItLosesItsRole() {
+    var survey = survey([])
+    survey.cluster.upgrade.between.command = "healthy"
+    survey.nodes?[0].isCordonedByRun = true
+    survey.running = RunningCluster(nodes: survey.nodes)
+    let removal = Self.change(Resources.Unit.kind, "kubelet.service", .remove)
+    let waits = survey.between(before: [HostPlan(host: "a", changes: [removal])], in: .workers)
+    #expect(waits.map(\.action) == [.awaitCommand("healthy")])
+  }
+
+  @Test(arguments: [(true, "awaitCommand d,drain d"), (false, "podsStay d")])
+  func eachWorkingNodeWaitsBeforeItLeaves(isReady: Bool, second: String) {
+    var survey = survey([])
+    survey.cluster.upgrade.between.command = "healthy"
+    survey.etcdRecord = survey.etcdRecord.after(.serve)
+    survey.lostNodes = ["lost"]
+    let manifest = [ManifestEntry(id: Self.restart.id)]
+    for name in ["c", "d"] {
+      let host = HostSpec(name: name, ssh: nil, nodeIP: IPAddress(raw: 2), roles: [.worker])
+      survey.nodes?.append(.init(name: name, isReady: name == "c" || isReady))
+      survey.departures.append(
+        Departure(host, facts: HostFacts(hostname: name), recorded: nil, manifest: manifest)
+      )
+    }
+    let order = Removal(survey).departure.map { "\($0.description.name) \($0.hosts.joined())" }
+    let wanted = "deleteNode lost,awaitCommand c,drain c,\(second),reset cd"
+    #expect(order.joined(separator: ",").contains(wanted))
+    #expect(!Removal(survey).steps.contains { $0.action == .awaitCommand("healthy") })
+  }
+
   @Test(
     arguments: [
       (

@@ -23,7 +23,7 @@ enum LifecycleModel {
     ) { "How many workers restart at the same time, after a first one works." },
     .group(
       "between",
-      "What must hold before the next host restarts its services or reboots.",
+      "What must hold before the next host restarts its services, reboots or leaves.",
       .defaulted(
         "workloads",
         \.upgrade.between.workloads,

@@ -31,7 +31,16 @@ extension Survey {
     let hosts = batch.hosts { $0.restartsServices || !$0.disruptions.isEmpty }
     let broken = (running?.nodes ?? []).filter { !$0.isReady }.map(\.name)
     let begun = stage == .workers ? changedWorkers : []
-    let isRepair = !Set(broken + begun + leftDrained).isDisjoint(with: hosts)
+    // Nodes that leave are all cordoned before the first one is drained.
+    let drained = Set(leftDrained).subtracting(batch.hosts(where: \.removesKubelet))
+    let isRepair = !drained.union(broken + begun).isDisjoint(with: hosts)
     return isRepair ? [] : cluster.upgrade.between.steps(before: hosts)
+  }
+
+  /// The same before a host that has left the spec loses its pods.
+  func between(beforeRemovalOf host: String) -> [Step] {
+    let works: Bool = (nodes ?? []).contains { $0.name == host && $0.isReady }
+    guard works, drainObstacle != .restore, !hasExpiredCA else { return [] }
+    return cluster.upgrade.between.steps(before: [host])
   }
 }

@@ -71,10 +71,16 @@ package struct Removal {
     }
   }
 
-  @StepList var steps: [Step] {
+  /// The steps of `reset`, which may be a repair, and so waits for no workload.
+  var steps: [Step] { steps(after: { _ in [] }) }
+
+  @StepList private func steps(after waits: (String) -> [Step]) -> [Step] {
     let drains = drains
+    // Their pods would hold up budgets and waits.
+    for node in survey.lostNodes { on([node], .deleteNode(node, machine: nil)) }
     for departure in hosts {
       let name = [departure.host.name]
+      waits(departure.host.name)
       drains.filter { $0.hosts == name }
       if hasMember(departure) {
         on(name, .leaveEtcd(peerURL: Etcd.peerURL(of: departure.host), asking: staying(.etcd)))
@@ -86,7 +92,6 @@ package struct Removal {
         on([departure.host.name], .deleteNode(node.name, machine: node.machine))
       }
     }
-    for node in survey.lostNodes { on([node], .deleteNode(node, machine: nil)) }
   }
 
   /// The same for hosts that have left the spec.
@@ -94,7 +99,7 @@ package struct Removal {
   /// Those that are gone may come back, and stay on record.
   @StepList var departure: [Step] {
     on(leaving.map(\.host), .begin(changes: 0))
-    steps
+    steps(after: survey.between(beforeRemovalOf:))
     on(hosts.map(\.host.name), .record(.left))
   }
 
