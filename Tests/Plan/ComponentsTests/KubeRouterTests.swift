@@ -61,12 +61,13 @@ import Values
       iptables -t mangle -F KUBEWRIGHT-GUARD-INPUT
       $network mend >/dev/null
       { iptables -S INPUT; iptables -S FORWARD; } | sed -n 's/.* -j //p'
-      iptables -t mangle -S | sed -n 's/ -m ...//; s/ -j DROP//p' | sed 's/.*GUARD-//' | sort
+      iptables -t mangle -S | sed -n 's/ -m ...//; s/ -j DROP//p' | sed 's/.*GUARD-//' | LC_ALL=C sort
       """
     )
     #expect(
       result.lines == [
         "KUBE-ROUTER-INPUT", "KUBEWRIGHT-INPUT", "KUBE-ROUTER-FORWARD", "KUBEWRIGHT-FORWARD",
+        "FORWARD -s 10.244.0.0/16 ! -d 10.244.0.0/16 -p udp --dport 8472",
         "FORWARD -s 10.244.0.0/16 -d 10.0.0.11/32 -p tcp --dport 2379:2380",
         "FORWARD -s 10.244.0.0/16 -d 10.0.0.12/32 -p tcp --dport 2379:2380",
         "INPUT -s 10.244.0.0/16 -p tcp --dport 2379:2380",

@@ -68,6 +68,12 @@ import Values
     #expect(output == "tunnel:sent down:kept filter:kept route:kept stopped:sent")
   }
 
+  @Test(arguments: [("iptables", "10.244.0.0/16"), ("ip6tables", "fd00:10:244::/48")])
+  mutating func podsReachNoTunnelOfAnotherNode(tool: String, pods: String) async throws {
+    let first = try await run("/network start; /network check; \(tool) -S KUBEWRIGHT-FORWARD 1")
+    #expect(first.hasSuffix("-s \(pods) ! -d \(pods) -p udp -m udp --dport 8472 -j DROP"))
+  }
+
   @Test mutating func theHostAdmitsPeersThatItsListLacks() async throws {
     let output = try await run(
       """

@@ -21,6 +21,8 @@ struct FilterRule {
   /// The interface at which packets leave; likewise.
   var exit: String?
   var destination: CIDR?
+  /// The destinations that the rule is not for; no rule of firewalld has them.
+  var spared: CIDR?
   var port: OpenPort?
   /// Whether it is for the packets of keepalived, which have no port.
   var isVRRP = false
@@ -46,6 +48,7 @@ struct FilterRule {
     if let interface { words.append("-i \(interface)") }
     if let name = self.exit { words.append("-o \(name)") }
     if let destination { words.append("-d \(destination)") }
+    if let spared { words.append("! -d \(spared)") }
     if let port { words.append("-p \(port.transport) --dport \(port.range(":"))") }
     if isVRRP { words.append("-p 112") }
     if isReply { words.append("-m conntrack --ctstate ESTABLISHED --ctdir REPLY") }

@@ -88,7 +88,8 @@ struct NetworkScript {
   private static func functions(_ context: HostContext, isOnly: Bool) -> String {
     let filters = filters(context).map { filter in
       var filter = filter
-      filter.rules = filter.rules.flatMap { PortLimits.rules(for: $0, context) }
+      let first = filter.parent == "FORWARD" ? PortLimits.forwardingRules(context) : []
+      filter.rules = first + filter.rules.flatMap { PortLimits.rules(for: $0, context) }
       return filter
     }
     var filtering: [String] =

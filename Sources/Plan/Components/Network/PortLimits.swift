@@ -40,6 +40,15 @@ enum PortLimits {
     }
   }
 
+  /// Returns the rules that keep this node's pods from the tunnel ports of other nodes.
+  ///
+  /// Those cannot do it themselves: masquerading gives the packets this node's address.
+  static func forwardingRules(_ context: HostContext) -> [FilterRule] {
+    let pods: CIDR = context.cluster.network.podCIDR
+    return context.portsToOpen.filter { $0.clients == .tunnelEnds }
+      .map { FilterRule(source: pods, spared: pods, port: $0, verdict: .drop) }
+  }
+
   /// Returns the network script's functions for the IP family that the cluster does not use.
   static func otherFamilyFunctions(_ context: HostContext) -> String {
     let network: NetworkSpec = context.cluster.network
