@@ -51,6 +51,16 @@ struct ServiceFileTests {
   }
 
   @Test(arguments: [
+    "/etc/containerd/certs.d/m.example/ca.crt", "/etc/containers/certs.d/m.example/ca.crt",
+    "/etc/docker/certs.d/m.example/ca.crt", "/var/lib/kubelet/config.json",
+  ])
+  func aRegistrysFileStaysUntilItsNodeChanges(path: String) {
+    let old = Self.host("kubelet.service", .workers, flag: "1", [path: ""])
+    let new = Self.host("kubelet.service", .workers, flag: "2", [:])
+    #expect(Self.plan(from: old, to: new) == ["workers a -~!", "workers b -~!"])
+  }
+
+  @Test(arguments: [
     ("etcd.service", Stage.etcd), ("kube-apiserver.service", .controlPlane),
     ("kubelet.service", .workers),
   ])

@@ -16,6 +16,14 @@ package struct RegistryFiles: Sendable, Equatable {
     self.authorities = authorities
     self.passwords = passwords
   }
+
+  /// Whether a path on a host has settings of registries, which pulls read without a restart.
+  package static func includes(_ path: String) -> Bool {
+    [
+      Layout.containerdRegistries, Layout.crioAuthorities, Layout.crioRegistries,
+      Layout.dockerAuthorities, Layout.registryLogins,
+    ].contains { "\(path.trimmingPrefix(Layout.flash))/".hasPrefix($0 + "/") }
+  }
 }
 
 extension HostContext {

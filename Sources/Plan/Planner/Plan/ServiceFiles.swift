@@ -89,6 +89,10 @@ struct ServiceFiles {
     for (_, stage, unit) in services {
       for file in former.files(among: files, readBy: unit) { removals[file] = .notBefore(stage) }
     }
+    // Pulls need the former settings until the node has the new ones.
+    for file in files where RegistryFiles.includes(file.name) {
+      removals[file] = .notBefore(.workers)
+    }
     for (index, stage, var unit) in services.reversed() {
       let read = present.files(among: files, readBy: unit)
       for file in read { removals[file] = .withRestart(stage) }
