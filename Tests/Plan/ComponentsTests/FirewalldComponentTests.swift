@@ -79,6 +79,11 @@ import Values
     #expect(text.split(separator: "port=\"6443\"").count <= 2)
   }
 
+  @Test(arguments: [0, 1]) func aServiceFollowsReloadsWithEachBackend(_ index: Int) throws {
+    let resources = try PodRoutes.resources(Self.fixture(Self.hosts[index].facts).context("alpha"))
+    #expect(resources.contains { $0.resource.id.name == "kubewright-firewalld.service" })
+  }
+
   /// A reload of firewalld deletes other rules, so the units that created them must restore them.
   @Test func unitsWithRulesFollowAReload() throws {
     let id = ResourceID(kind: "firewalld", name: "policies")

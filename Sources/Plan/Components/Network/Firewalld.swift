@@ -54,7 +54,9 @@ package enum Firewalld: Component {
   ///
   /// Until then, etcd and the kubelet are open to all, and the node has no rules for services.
   static func follower(_ context: HostContext) -> [Resource] {
-    guard method(context.facts) == .policies else { return [] }
+    guard let method = method(context.facts) else { return [] }
+    // The busctl of hosts as old as CentOS 7 may keep its output in a buffer.
+    let prefix: [String] = method == .direct ? ["/usr/bin/stdbuf", "-oL"] : []
     let reason = "Puts back the filter rules that a reload of firewalld deletes."
     let path = "/usr/local/libexec/kubewright-firewalld"
     let script = Shell.library(PackageResources.firewalld_reloads_sh)
@@ -62,7 +64,7 @@ package enum Firewalld: Component {
       name: "kubewright-firewalld.service",
       description: "Filter rules after reloads of firewalld",
       after: ["dbus.service"],
-      command: [path, PodRoutes.unit],
+      command: prefix + [path, PodRoutes.unit],
       service: UnitFile.alwaysRestarted
     )
     let text = "#!/bin/sh\n# Written by kubewright.\n\(script)\n"
