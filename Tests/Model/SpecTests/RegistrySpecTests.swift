@@ -76,6 +76,16 @@ import Values
     #expect(errors.first?.description.contains(says) == true, "\(errors)")
   }
 
+  @Test(arguments: [("m.example", 1), ("r.example", 0), ("a.b/cache", 0)])
+  func warnsIfAMirrorMayGetAnotherLogin(mirror: String, warnings: Int) {
+    let login = "login: {username: u, passwordFile: p}"
+    let result = Self.read(
+      "[{name: a.b, mirrors: [\(mirror)], \(login)}, {name: r.example, \(login)}]"
+    )
+    #expect(result.spec != nil)
+    #expect(result.diagnostics.count { $0.description.contains("login of a.b") } == warnings)
+  }
+
   @Test func rejectsPasswordsWithoutPrintingThem() {
     let result = Self.read("[{name: a.b, login: {username: u, password: opensesame}}]")
     let said = result.diagnostics.map(\.description)

@@ -4,7 +4,7 @@ import Catalog
 import Values
 
 enum RegistryRules {
-  static let all = [ownMirror, plain, crio, docker]
+  static let all = [ownMirror, sharedLogin, plain, crio, docker]
 
   private static let path = SpecPath("spec", "registries")
 
@@ -26,6 +26,26 @@ enum RegistryRules {
       for (index, mirror) in registry.mirrors.enumerated()
       where mirror == RegistryMirror(registry: registry.name) {
         context.error(path["mirrors"][index], "is the registry itself: remove it")
+      }
+    }
+  }
+
+  /// The kubelet passes a login without its server, and no setting of containerd limits it to one.
+  private static let sharedLogin = SpecRule(
+    "With containerd, a mirror without a login causes a warning if its registry has one."
+  ) { spec, context in
+    let hosts = context.hosts(of: spec, with: "runtime").map(\.host)
+    guard hosts.contains(where: { $0.runtime.engine == .containerd && $0.roles.contains(.worker) })
+    else { return }
+    for (path, registry) in registries(spec, context)
+    where registry.login != nil && context.isSound(path["mirrors"]) {
+      for (index, mirror) in registry.mirrors.enumerated()
+      where spec.registry(named: mirror.registry)?.login == nil {
+        context.warning(
+          path["mirrors"][index],
+          "gets the login of \(registry.name) if it asks containerd for one: unless you trust "
+            + "the mirror with it, remove the mirror or that login"
+        )
       }
     }
   }
