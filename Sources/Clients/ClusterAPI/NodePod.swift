@@ -17,6 +17,8 @@ package struct NodePod: Sendable, Equatable {
   package let isBound: Bool
   /// Whether a controller replaces it elsewhere.
   package let hasController: Bool
+  /// The UID of its controller; nil for a pod that belongs to its node, or runs to completion.
+  package let replicaOf: String?
   /// Whether it is about to end.
   package let isLeaving: Bool
   /// Whether it is about to end, and none of its containers runs any more.
@@ -58,6 +60,8 @@ package struct NodePod: Sendable, Equatable {
     hasController = controller != nil
     isStatic = metadata?["annotations"]?["kubernetes.io/config.mirror"] != nil
     isBound = isStatic || controller?["kind"]?.string == "DaemonSet"
+    let completes: Bool = ["Never", "OnFailure"].contains(spec?["restartPolicy"]?.string)
+    replicaOf = isBound || completes ? nil : controller?["uid"]?.string
     isFinished = ["Succeeded", "Failed"].contains(pod["status"]?["phase"]?.string)
     isLeaving = metadata?["deletionTimestamp"] != nil
     // Sidecars are init containers that keep running.

@@ -92,6 +92,11 @@ import Values
     )
   }
 
+  @Test func replicasAreCountedBeforeTheDrain() throws {
+    let names = try Planner.plan(RebootRequest(hosts: ["x"]), survey).steps.map(\.description.name)
+    #expect(names.filter { ["noteReplicas", "drain"].contains($0) } == ["noteReplicas", "drain"])
+  }
+
   @Test mutating func anEditOfTheRolesDoesNotCount() throws {
     survey.cluster.hosts[1].roles = [.worker]
     #expect(

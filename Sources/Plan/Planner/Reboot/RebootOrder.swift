@@ -99,6 +99,7 @@ struct RebootOrder {
     if !batch.contains(where: hasBegun) { survey.cluster.upgrade.between.steps(before: batch) }
     awaitOthers(due)
     if !drained.isEmpty { on(servers, .wait(.nodesFollow)) }
+    on(returning, .noteReplicas)
     pods
     on(returning, .noteHealth)
     on(batch, .noteBaseline(.reboot))

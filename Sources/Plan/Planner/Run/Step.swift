@@ -33,6 +33,8 @@ package struct Step: Sendable, Equatable {
     case podsStay(Drain.Obstacle)
     /// Notes which nodes and pods are ready, for the conditions `readyAgain` and `podsReady`.
     case noteHealth
+    /// Counts the ready pods of the workloads on these nodes, for the condition `podsReady`.
+    case noteReplicas
     /// Writes to the state folder how the hosts are, for the condition `noWorse`.
     case noteBaseline(Baseline.Change)
     case change([HostPlan])
@@ -125,6 +127,7 @@ extension Step: Encodable {
     case .record, .recordReboots: ("record", nil)
     case .identify: ("identify", nil)
     case .noteHealth: ("noteHealth", nil)
+    case .noteReplicas: ("noteReplicas", nil)
     case .noteBaseline: ("noteBaseline", nil)
     case .sendBinaries: ("sendBinaries", "send the binaries")
     case .download: ("download", "begin to download the binaries")

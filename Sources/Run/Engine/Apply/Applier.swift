@@ -155,6 +155,8 @@ package struct Applier: Sendable {
     case .drain(let drain): noted.nodes.formUnion(try await drainer.run(drain))
     case .podsStay: break
     case .noteHealth: try await noted.add(hosts, gate)
+    case .noteReplicas:
+      noted.replicas = try await unlessDown { try await Replicas(on: hosts, gate) }
     case .noteBaseline(let change): try await hostGate.note(hosts, before: change)
     case .change(let batch):
       try await changer.change(batch, in: stage)
@@ -236,6 +238,7 @@ package struct Applier: Sendable {
     case .podsReady:
       let pods: [NodePod] = names.flatMap { noted.pods[$0] ?? [] }
       try await workloads.awaitReturn(of: pods, since: noted.beginWait())
+      try await noted.replicas?.awaitReturn(gate)
     case .rolledOut:
       try await workloads.awaitRollouts(of: found.objects)
       await found.objects.reportRefusedPods(to: gate.events)

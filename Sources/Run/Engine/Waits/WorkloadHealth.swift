@@ -10,6 +10,7 @@ import Values
 struct NotedHealth {
   var nodes: Set<String> = []
   var pods: [String: [NodePod]] = [:]
+  var replicas: Replicas?
   var watches = WatchBaseline.uncounted
   /// The nodes whose kubelets the last change has restarted.
   var restarted: Set<String> = []
@@ -71,25 +72,14 @@ struct WorkloadHealth {
     try await Time.sleep(for: max(.zero, start + min(.seconds(3), gate.timeout) - Time.now))
     let known = Dictionary(ready.map { ($0.uid, $0) }) { first, _ in first }
     var nodes = Set(ready.map(\.node))
-    do {
-      try await gate.until("the pods are ready again", host: nil) {
-        let waiting = try await gate.clients.pods(on: nodes.sorted()).filter { pod in
-          guard let former = known[pod.uid], !(pod.isLeaving || pod.isFinished || pod.isCrashing)
-          else { return false }
-          return isForReadiness && !pod.isReady || pod.awaitsProbe(since: former) && Time.now < end
-        }
-        nodes = Set(waiting.map(\.node))
-        let names = waiting.prefix(10).map { "\($0.title) on \(TerminalText.escape($0.node))" }
-        return waiting.isEmpty ? nil : "not ready: " + names.joined(separator: ", ")
+    try await gate.untilPodsAreReady {
+      let waiting = try await gate.clients.pods(on: nodes.sorted()).filter { pod in
+        guard let former = known[pod.uid], !(pod.isLeaving || pod.isFinished || pod.isCrashing)
+        else { return false }
+        return isForReadiness && !pod.isReady || pod.awaitsProbe(since: former) && Time.now < end
       }
-    } catch var failure as Failure where failure.kind == .deadline {
-      failure.recommend(
-        """
-        find the cause with `kubectl describe pod` before you \(.runAgain): it continues with the \
-        next nodes
-        """
-      )
-      throw failure
+      nodes = Set(waiting.map(\.node))
+      return waiting.map { "\($0.title) on \(TerminalText.escape($0.node))" }
     }
   }
 
@@ -127,6 +117,26 @@ struct WorkloadHealth {
       // Workloads may wait for a worker that does not work.
       guard !objects.skippedNodes.isEmpty else { throw explained }
       await gate.events(.note("warning: \(explained)"))
+    }
+  }
+}
+
+extension Gate {
+  /// Waits until `unready` names no pod.
+  func untilPodsAreReady(_ unready: () async throws -> [String]) async throws {
+    do {
+      try await until("the pods are ready again", host: nil) {
+        let names: [String] = try await unready()
+        return names.isEmpty ? nil : "not ready: " + names.prefix(10).joined(separator: ", ")
+      }
+    } catch var failure as Failure where failure.kind == .deadline {
+      failure.recommend(
+        """
+        find the cause with `kubectl describe pod` before you \(.runAgain): it continues with the \
+        next nodes
+        """
+      )
+      throw failure
     }
   }
 }
