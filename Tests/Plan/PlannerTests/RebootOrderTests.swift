@@ -97,6 +97,14 @@ import Values
     #expect(names.filter { ["noteReplicas", "drain"].contains($0) } == ["noteReplicas", "drain"])
   }
 
+  @Test(arguments: [(["x"], [String]()), (["y"], ["y"]), (["x", "y"], ["x", "y"])])
+  mutating func onlyARepairDoesNotWait(hosts: [String], waiting: [String]) throws {
+    survey.cluster.upgrade.between.command = "healthy"
+    survey.nodes?[0].isReady = false
+    let steps = try Planner.plan(RebootRequest(hosts: hosts), survey).steps
+    #expect(steps.filter { $0.action == .awaitCommand("healthy") }.flatMap(\.hosts) == waiting)
+  }
+
   @Test mutating func anEditOfTheRolesDoesNotCount() throws {
     survey.cluster.hosts[1].roles = [.worker]
     #expect(

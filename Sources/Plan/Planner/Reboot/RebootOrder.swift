@@ -95,8 +95,10 @@ struct RebootOrder {
       request.updates && choice.record?.boots[$0] == nil && survey.facts[$0]?.packageManager != nil
     }
     let returning = batch.filter(nodes.contains)
-    // Workloads may need the very node that an interrupted run has drained.
-    if !batch.contains(where: hasBegun) { survey.cluster.upgrade.between.steps(before: batch) }
+    // Workloads may need the very node that is broken, or that an interrupted run has drained.
+    // Among several hosts, a broken one may have recovered before its turn.
+    let isRepair = hosts.count == 1 && survey.repairs(hosts) || batch.contains(where: hasBegun)
+    if !isRepair { survey.cluster.upgrade.between.steps(before: batch) }
     awaitOthers(due)
     if !drained.isEmpty { on(servers, .wait(.nodesFollow)) }
     on(returning, .noteReplicas)
