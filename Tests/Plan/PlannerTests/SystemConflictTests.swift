@@ -17,6 +17,7 @@ extension HostConflictTests {
     (proxy("192.0.2.*", "192.0.2.0/33"), .refuses("NO_PROXY")),
     (proxy("192.0.2.1"), .nothing), (proxy("192.0.2.9/24"), .nothing), (proxy("*"), .nothing),
     ("lacks-memory-cgroup yes", .refuses("`cgroup_enable=memory`")), ("page-kib 16", .nothing),
+    ("reboots-itself yes", .warns("mask --now locksmithd")),
     ("noexec /opt/cni/bin /opt", .refuses("`mount -o remount,exec /opt`")),
     ("noexec /usr/local/bin /usr/local", .refuses("cannot run programs in /usr/local/bin")),
     (dropping, .refuses("`iptables-legacy -I FORWARD -s 10.244.0.0/16 -j ACCEPT`")),

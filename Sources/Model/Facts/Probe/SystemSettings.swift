@@ -23,6 +23,8 @@ package struct SystemSettings: Sendable, Equatable, Codable {
   package var pageKiB: Int?
   /// The release from which dnf takes packages; nil if that is the installed one.
   package var dnfRelease: String?
+  /// Whether locksmithd reboots it after updates, regardless of other hosts; nil if not.
+  package var rebootsItself: Bool?
 
   package init() {}
 
@@ -52,6 +54,7 @@ package struct SystemSettings: Sendable, Equatable, Codable {
     case "other-accepts":
       if let source = CIDR(value) { ProbeReader.append(source, to: &acceptedSources) }
     case "lacks-memory-cgroup": lacksMemoryCgroup = true
+    case "reboots-itself": rebootsItself = true
     case "lacks-btf": lacksBTF = true
     case "project-containerd": projectContainerd = KubernetesVersion.reported(value)
     case "page-kib": pageKiB = Int(value)

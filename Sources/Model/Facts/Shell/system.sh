@@ -70,7 +70,14 @@ project_containerd() {
   fi
 } 2>/dev/null
 
+# own_reboots: Flatcar's locksmithd exits if its strategy is off, and hosts take turns with etcd-lock.
+own_reboots() {
+  [ -e /usr/lib/locksmith/locksmithd ] && systemctl is-active --quiet locksmithd || return 0
+  grep -qs '^REBOOT_STRATEGY=.*etcd-lock' /etc/flatcar/update.conf || echo 'reboots-itself yes'
+} 2>/dev/null
+
 system_settings() {
+  own_reboots
   project_containerd
   memory_cgroup
   page_size

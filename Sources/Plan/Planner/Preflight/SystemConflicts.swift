@@ -12,7 +12,7 @@ struct SystemConflicts {
   let host: ProbedHost
 
   var conflicts: [Conflict] {
-    let single = [proxy, cgroupDriver, apiPort, sysctlPatterns].compactMap(\.self)
+    let single = [proxy, cgroupDriver, apiPort, sysctlPatterns, ownReboots].compactMap(\.self)
     return single + noexecMounts + otherBackends + laterSysctls
   }
 
@@ -52,6 +52,18 @@ struct SystemConflicts {
       "systemd \(host.facts.systemdVersion) does not set \(patterns.joined(separator: ", "))",
       why: "patterns need systemd 245, so new interfaces lack the value, and a reboot can lose it",
       remedy: "name each interface in system.sysctls, or `default` for new ones"
+    )
+  }
+
+  /// Source: flatcar/locksmith, locksmithctl/daemon.go.
+  private var ownReboots: Conflict? {
+    guard system.rebootsItself == true else { return nil }
+    return Conflict(
+      .doubtful,
+      "reboots by itself after each update of Flatcar",
+      why: "locksmithd drains no node, and does not wait for other hosts",
+      remedy: "run `sudo systemctl mask --now locksmithd` there, and use "
+        + "`kubewright reboot --if-needed`"
     )
   }
 
