@@ -52,7 +52,8 @@ package struct ResetOperation: Sendable {
       guard try await agrees(plan) else { return nil }
       try await Applier(found, session.surveyor, timeout: Gate.defaultTimeout).run(plan.steps)
     }
-    try forget(leaving, elsewhere: isElsewhere)
+    let gone: [String] = found.survey.departures.filter { !$0.isReplaced }.map(\.host.name)
+    try forget(gone, elsewhere: isElsewhere)
     return plan.leaving.map(\.host)
   }
 

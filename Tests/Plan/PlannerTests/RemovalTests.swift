@@ -15,7 +15,8 @@ import Values
     isFormed: Bool = true,
     eks: EKSSpec? = nil,
     facts: HostFacts = HostFacts(hostname: "h"),
-    recorded: HostFacts? = nil
+    recorded: HostFacts? = nil,
+    edit: (inout Survey) -> Void = { _ in }
   ) throws -> ClusterPlan {
     let hosts = ["a", "b", "c"].map { name in
       let roles: Set<Role> = name == "c" || eks != nil ? [.worker] : Set(Role.allCases)
@@ -33,7 +34,12 @@ import Values
     let manifest = [ManifestEntry(id: ResourceID(kind: File.kind, name: "/etc/x"))]
     survey.departures = hosts.filter { leaving.contains($0.name) }
       .map { Departure($0, facts: facts, recorded: recorded, manifest: manifest) }
+    edit(&survey)
     return try Planner.plan(survey, for: .reset)
+  }
+
+  private func names(_ plan: ClusterPlan) -> String {
+    plan.steps.map(\.description.name).joined(separator: " ")
   }
 
   @Test(arguments: [
@@ -48,8 +54,15 @@ import Values
     _ loses: Bool
   ) throws {
     let plan = try plan(hosts, isFormed: isFormed)
-    #expect(plan.steps.map(\.description.name).joined(separator: " ") == steps)
+    #expect(names(plan) == steps)
     #expect(plan.warnings.isEmpty != loses)
+  }
+
+  @Test(arguments: [("c", 2, "reset"), ("a", 1, "reset"), ("a", 2, "leaveEtcd reset")])
+  func aSuccessorKeepsItsNodeAndMember(_ host: String, _ number: Int, _ steps: String) throws {
+    let address = IPAddress(raw: UInt32(number))
+    let plan = try plan(host) { $0.departures[0].holder = .successor(address) }
+    #expect(names(plan) == steps)
   }
 
   @Test func recordedNodeNamesHavePrecedence() throws {

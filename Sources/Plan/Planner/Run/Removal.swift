@@ -4,21 +4,32 @@ import Components
 package import Facts
 package import Resources
 package import Spec
-import Values
+package import Values
 
 /// A host that is reset, and leaves the cluster.
 package struct Departure: Sendable {
+  /// Which machine the state folder has under the host's name, and its `nodeIP`.
+  package enum Holder: Sendable, Equatable {
+    case unknown
+    case same(IPAddress)
+    case successor(IPAddress)
+  }
+
   package let host: HostSpec
   let facts: HostFacts
   /// The facts of an earlier run, which have the instance's name from EC2.
   let recorded: HostFacts?
   /// Everything that the cluster put on the host.
   package let manifest: [ManifestEntry]
+  package var holder: Holder = .unknown
 
   package init(_ host: HostSpec, facts: HostFacts, recorded: HostFacts?, manifest: [ManifestEntry])
   {
     (self.host, self.facts, self.recorded, self.manifest) = (host, facts, recorded, manifest)
   }
+
+  /// Whether the node and the records with the host's name are those of another machine.
+  package var isReplaced: Bool { if case .successor = holder { true } else { false } }
 
   /// An interrupted upload leaves a cache without a manifest.
   ///
@@ -159,6 +170,9 @@ package struct Removal {
           : "the node \(node.name) in the cluster, if you have permission"
       )
     }
+    if case .successor(let address) = departure.holder {
+      lines.append("the machine at \(address) has taken its name, and stays in the cluster")
+    }
     if let own = survey.authority, let trusted = departure.facts.clusterCA, trusted != own {
       lines.append("warning: it has the CA of another cluster than \(survey.stateFolder)")
     }
@@ -176,13 +190,14 @@ package struct Removal {
   /// A host that has lost the role in the spec keeps its member until `up` runs.
   private func hasMember(_ departure: Departure) -> Bool {
     keepsData && (departure.host.roles.contains(.etcd) || departure.facts.holdsEtcdData)
+      && departure.holder != .successor(departure.host.nodeIP)
   }
 
   /// Returns the node to delete, and in EKS the last part of its provider ID.
   private func node(of departure: Departure) -> (name: String, machine: String?)? {
     let (name, now, known) = (departure.host.name, departure.facts, departure.recorded)
     guard let eks = survey.cluster.controlPlane.eks else {
-      let continues = keepsData && !staying(.controlPlane).isEmpty
+      let continues = keepsData && !staying(.controlPlane).isEmpty && !departure.isReplaced
       return continues && departure.host.roles.contains(.worker) ? (name, nil) : nil
     }
     guard eks.hybrid == nil else {

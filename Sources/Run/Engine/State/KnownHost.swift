@@ -45,6 +45,14 @@ package struct KnownHost: Sendable, Equatable, Codable {
       && !survey.facts.values.contains { $0.identity == identity }
   }
 
+  /// Compares its machine with the one that a spec has under its name.
+  func holder(for host: HostSpec, with facts: HostFacts) -> Departure.Holder {
+    guard let machine, let found = facts.identity?.id, found != machine, !hasLogin(of: host) else {
+      return .same(nodeIP)
+    }
+    return .successor(nodeIP)
+  }
+
   /// Whether `host` has both of its addresses; private networks often repeat a `nodeIP`.
   func isAt(_ host: HostSpec) -> Bool { hasLogin(of: host) && host.nodeIP == nodeIP }
 
@@ -99,8 +107,10 @@ extension StateFolder {
 
   /// Whether a reset reaches a host of etcd; an interrupted one may have wiped it already.
   package func reachesMember(in survey: Survey) throws -> Bool {
-    try survey.facts.values.contains { $0.holdsEtcdData && $0.manifestCluster != nil }
-      || knows(.etcd, among: survey.departures.map(\.host))
+    let hosts: [HostSpec] = survey.departures.filter { !$0.isReplaced }.map(\.host)
+    let facts: [HostFacts] = hosts.compactMap { survey.facts[$0.name] }
+    return try facts.contains { $0.holdsEtcdData && $0.manifestCluster != nil }
+      || knows(.etcd, among: hosts)
   }
 
   /// Whether one of `specs` is where the record has a host with this role.

@@ -81,15 +81,19 @@ extension StateFolder {
   func departures(of hosts: [HostSpec], _ probes: [String: ProbeResult]) throws -> [Departure] {
     // A damaged record must not keep a host from being reset.
     let recorded = (try? facts()) ?? [:]
+    let known: [KnownHost] = (try? knownHosts()) ?? []
     return try hosts.compactMap { host in
       try probes[host.name].map { probe in
         let manifest = try Manifest.parse(probe.manifest).entries
-        return Departure(
+        var departure = Departure(
           host,
           facts: probe.facts,
           recorded: recorded[host.name],
           manifest: manifest
         )
+        let namesake: KnownHost? = known.first { $0.name == host.name }
+        departure.holder = namesake?.holder(for: host, with: probe.facts) ?? .unknown
+        return departure
       }
     }
   }
