@@ -65,6 +65,25 @@ import Values
     #expect(names(plan) == steps)
   }
 
+  @Test(arguments: [true, false]) func aMemberLeavesAtItsFormerAddress(hasIt: Bool) throws {
+    let former = IPAddress(raw: 2)
+    let facts = HostFacts(hostname: "h", addresses: hasIt ? [former] : [])
+    let plan = try plan("a", facts: facts) { $0.departures[0].holder = .same(former) }
+    let step: Step.Action = .leaveEtcd(peerURL: "https://0.0.0.2:2380", asking: ["b"])
+    #expect(plan.steps.map(\.action).contains(step) == hasIt)
+  }
+
+  @Test func aNodeLeavesWithoutItsRoleInTheSpec() throws {
+    let (facts, kubelet) = (HostFacts(hostname: "h"), ManifestEntry(id: Planner.kubeletUnit))
+    let plan = try plan("a") {
+      $0.cluster.hosts[0].roles.remove(.worker)
+      $0.departures = [
+        Departure($0.cluster.hosts[0], facts: facts, recorded: nil, manifest: [kubelet])
+      ]
+    }
+    #expect(names(plan) == "drain leaveEtcd reset deleteNode")
+  }
+
   @Test func recordedNodeNamesHavePrecedence() throws {
     func facts(_ id: String, _ name: String) -> HostFacts {
       let instance = InstanceIdentity(

@@ -31,6 +31,20 @@ package struct Departure: Sendable {
   /// Whether the node and the records with the host's name are those of another machine.
   package var isReplaced: Bool { if case .successor = holder { true } else { false } }
 
+  /// A member keeps its recorded address until `up` has moved it to that of the spec.
+  fileprivate var peerURLs: [String] {
+    var former: HostSpec = host
+    if case .same(let address) = holder, facts.addresses.contains(address) {
+      former.nodeIP = address
+    }
+    return [Etcd.peerURL(of: former), Etcd.peerURL(of: host)].distinct
+  }
+
+  /// A host that has lost the role in the spec keeps its node until `up` runs.
+  fileprivate var isWorker: Bool {
+    host.roles.contains(.worker) || manifest.contains { $0.id == Planner.kubeletUnit }
+  }
+
   /// An interrupted upload leaves a cache without a manifest.
   ///
   /// Failed user data leaves its boot script.
@@ -93,8 +107,8 @@ package struct Removal {
       let name = [departure.host.name]
       waits(departure.host.name)
       drains.filter { $0.hosts == name }
-      if hasMember(departure) {
-        on(name, .leaveEtcd(peerURL: Etcd.peerURL(of: departure.host), asking: staying(.etcd)))
+      for url in departure.peerURLs where hasMember(departure) {
+        on(name, .leaveEtcd(peerURL: url, asking: staying(.etcd)))
       }
     }
     on(hosts.map(\.host.name), .reset)
@@ -198,7 +212,7 @@ package struct Removal {
     let (name, now, known) = (departure.host.name, departure.facts, departure.recorded)
     guard let eks = survey.cluster.controlPlane.eks else {
       let continues = keepsData && !staying(.controlPlane).isEmpty && !departure.isReplaced
-      return continues && departure.host.roles.contains(.worker) ? (name, nil) : nil
+      return continues && departure.isWorker ? (name, nil) : nil
     }
     guard eks.hybrid == nil else {
       // A host that was registered again since it joined still has the node of the earlier run.
