@@ -84,6 +84,18 @@ import Values
     #expect(names(plan) == "drain leaveEtcd reset deleteNode")
   }
 
+  @Test(arguments: [(false, false, "deleteNode"), (true, true, "deleteNode"), (true, false, "")])
+  func theNodeOfAnEmptyHostGoes(_ isReady: Bool, _ isDrained: Bool, _ steps: String) throws {
+    var node = RunningCluster.Node(name: "c", isReady: isReady)
+    node.isCordonedByRun = isDrained
+    let facts = HostFacts(hostname: "h")
+    let plan = try plan("c") {
+      $0.nodes = [node]
+      $0.departures = [Departure($0.cluster.hosts[2], facts: facts, recorded: nil, manifest: [])]
+    }
+    #expect(names(plan) == steps && plan.isEmpty == steps.isEmpty)
+  }
+
   @Test func recordedNodeNamesHavePrecedence() throws {
     func facts(_ id: String, _ name: String) -> HostFacts {
       let instance = InstanceIdentity(

@@ -102,7 +102,7 @@ package struct Removal {
   @StepList private func steps(after waits: (String) -> [Step]) -> [Step] {
     let drains = drains
     // Their pods would hold up budgets and waits.
-    for node in survey.lostNodes { on([node], .deleteNode(node, machine: nil)) }
+    for node in lostNodes { on([node], .deleteNode(node, machine: nil)) }
     for departure in hosts {
       let name = [departure.host.name]
       waits(departure.host.name)
@@ -146,7 +146,7 @@ package struct Removal {
       let rest = consequences($0, isDrained: drained.contains($0.host.name))
       return LeavingHost(host: $0.host.name, removals: $0.lines + rest)
     }
-      + survey.lostNodes.map {
+      + lostNodes.map {
         LeavingHost(host: $0, removals: ["its node in the cluster, which no kubelet serves"])
       }
   }
@@ -191,6 +191,16 @@ package struct Removal {
       lines.append("warning: it has the CA of another cluster than \(survey.stateFolder)")
     }
     return lines
+  }
+
+  /// Includes the nodes of hosts that are empty already, as after an interrupted reset.
+  private var lostNodes: [String] {
+    let idle: [String] = (survey.nodes ?? []).filter { !$0.isReady || $0.isCordonedByRun }.map(
+      \.name
+    )
+    let left: [String] = survey.departures.filter { !$0.holdsAnything }.compactMap(node(of:))
+      .filter { $0.machine == nil && idle.contains($0.name) }.map { $0.name }
+    return survey.lostNodes + left
   }
 
   private func staying(_ role: Role) -> [String] {
