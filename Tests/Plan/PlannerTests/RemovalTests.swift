@@ -96,6 +96,15 @@ import Values
     #expect(names(plan) == steps && plan.isEmpty == steps.isEmpty)
   }
 
+  @Test func thePlanWarnsIfNodesLoseTheAPI() throws {
+    let alone = try plan("a") { $0.cluster.hosts[1].roles.remove(.controlPlane) }
+    #expect(alone.warnings.first?.hasPrefix("no other host is a control plane") == true)
+    let named = try plan("a") {
+      $0.cluster.controlPlane.endpoint = Endpoint(host: "0.0.0.1", port: 6443)
+    }
+    #expect(named.warnings.first?.hasPrefix("controlPlane.endpoint leads only to a") == true)
+  }
+
   @Test func recordedNodeNamesHavePrecedence() throws {
     func facts(_ id: String, _ name: String) -> HostFacts {
       let instance = InstanceIdentity(

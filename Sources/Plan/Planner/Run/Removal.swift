@@ -162,9 +162,9 @@ package struct Removal {
       }
   }
 
-  /// A warning if the cluster loses its data.
+  /// A warning if the cluster loses its data or its API.
   var warnings: [String] {
-    guard !survey.names(with: .etcd).isEmpty, staying(.etcd).isEmpty else { return [] }
+    guard !survey.names(with: .etcd).isEmpty, staying(.etcd).isEmpty else { return apiWarnings }
     let isPart = survey.departures.count < survey.cluster.hosts.count
     let snapshots = HostSnapshot.advice(survey.facts).map {
       "this also deletes etcd's snapshots; to keep the data, \($0)"
@@ -173,6 +173,20 @@ package struct Removal {
       "no other host has etcd: the cluster loses everything in its API"
         + (isPart ? ", and stops on the other hosts too" : "")
     ] + [snapshots].compactMap(\.self)
+  }
+
+  private var apiWarnings: [String] {
+    guard keepsData else { return [] }
+    if staying(.controlPlane).isEmpty {
+      return [
+        "no other host is a control plane: no pod moves, and the API is down until `kubewright up`"
+      ]
+    }
+    let endpoint: String? = survey.cluster.controlPlane.endpoint?.host
+    return hosts.filter { $0.host.nodeIP.description == endpoint }.map {
+      "controlPlane.endpoint leads only to \($0.host.name), so workers lose the API, and services "
+        + "lose their pods: first change the endpoint, and run `kubewright up`"
+    }
   }
 
   private func consequences(_ departure: Departure, isDrained: Bool) -> [String] {
