@@ -105,6 +105,13 @@ import Values
     #expect(named.warnings.first?.hasPrefix("controlPlane.endpoint leads only to a") == true)
   }
 
+  @Test func onlyAResetOfAllHostsDeletesTheLastData() throws {
+    var facts = HostFacts(hostname: "h")
+    facts.etcdData = "/data/etcd"
+    #expect(throws: Failures.self) { try plan("ab", facts: facts) }
+    for hosts in ["a", "abc"] { #expect(try !plan(hosts, facts: facts).isEmpty) }
+  }
+
   @Test func recordedNodeNamesHavePrecedence() throws {
     func facts(_ id: String, _ name: String) -> HostFacts {
       let instance = InstanceIdentity(

@@ -112,6 +112,7 @@ package struct Refusal: Sendable {
     Self(.laterUpgrade, changing) { PackageChecks.expiredKeyFaults(of: $0.hosts) },
     Self(.laterUpgrade, changing, PackageChecks.deadRepositoryFaults),
     Self(.plan, [.up]) { ServerChanges($0).faults },
+    Self(.plan, [.reset]) { Removal($0).faults },
     Self(.plan, [.renew], Renewal.unfinishedRun),
     Self(changing) { survey, plan in try survey.etcd?.requireStart(in: plan) },
     Self([.recover], ofPlan: Recovery.requireOnlyCredentials),

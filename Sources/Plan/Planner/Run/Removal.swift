@@ -162,6 +162,28 @@ package struct Removal {
       }
   }
 
+  /// Refuses to end the whole cluster by a reset of only some hosts.
+  var faults: [Failure] {
+    let holders: [String] = hosts.filter { $0.facts.holdsEtcdData && !$0.isReplaced }.map(
+      \.host.name
+    )
+    let leaving = Set<String>(survey.departures.map(\.host.name))
+    guard survey.etcdRecord.isFormed, !holders.isEmpty, staying(.etcd).isEmpty,
+      leaving.isSuperset(of: survey.etcdRecord.initialClusters.keys),
+      leaving.count < survey.cluster.hosts.count
+    else { return [] }
+    return [
+      Failure(
+        .preflight,
+        "the cluster cannot continue without \(holders.joined(separator: ", "))",
+        why: "no other host has etcd's data and snapshots",
+        remedy:
+          "first give another host the role etcd, and run `kubewright up`; to remove the whole "
+          + "cluster, take lost hosts out of the spec, and run `kubewright reset` without --host"
+      )
+    ]
+  }
+
   /// A warning if the cluster loses its data or its API.
   var warnings: [String] {
     guard !survey.names(with: .etcd).isEmpty, staying(.etcd).isEmpty else { return apiWarnings }
