@@ -263,7 +263,7 @@ struct ClusterDiscoveryTests {
     let exchange = ScriptedExchange { request, _ in try world.answer(request) }
     var environment = CredentialChainTests.keys
     if !world.isInstance || world.metadataSwitchedOff { environment["AWS_REGION"] = "us-west-2" }
-    let context = try AWSContext(surroundings: .test(environment, exchange: exchange))
+    let context = try AWSContext(system: .test(environment, exchange: exchange))
     if let expected = world.failure {
       let failure = await #expect(throws: Failure.self) {
         try await ClusterDiscovery(world.known, context: context)
@@ -298,18 +298,18 @@ struct ClusterDiscoveryTests {
     ] as [(String?, [String: String], String)]
   )
   func region(_ option: String?, _ environment: [String: String], _ expected: String) async throws {
-    let surroundings = Surroundings.test(
+    let system = SystemAccess.test(
       environment,
       files: ["/h/.aws/config": "[default]\nregion = ap-south-1"],
       exchange: InstanceMetadataTests.exchange(.version2)
     )
-    let region = try await AWSContext(.init(region: option), surroundings: surroundings).region()
+    let region = try await AWSContext(.init(region: option), system: system).region()
     #expect("\(region.value) \(region.source)" == expected)
   }
 
   @Test("an availability zone is not a region")
   func zoneForRegion() async throws {
-    let context = try AWSContext(.init(region: "us-west-2a"), surroundings: .test())
+    let context = try AWSContext(.init(region: "us-west-2a"), system: .test())
     let failure = await #expect(throws: Failure.self) { try await context.region() }
     #expect(failure?.remedy?.contains("availability zone") == true)
   }

@@ -33,7 +33,7 @@ struct ConfigurationTests {
 
   @Test("the credentials file and the named profile take precedence")
   func merged() throws {
-    let surroundings = Surroundings.test(
+    let system = SystemAccess.test(
       ["HOME": "/home/u", "AWS_PROFILE": "dev"],
       files: [
         "/home/u/.aws/config": """
@@ -50,7 +50,7 @@ struct ConfigurationTests {
         "/home/u/.aws/credentials": "[dev]\naws_access_key_id = from-credentials",
       ]
     )
-    let configuration = try SharedConfiguration(surroundings: surroundings)
+    let configuration = try SharedConfiguration(system: system)
     #expect(configuration.profile == "dev" && configuration.choice == .variable)
     #expect(configuration.region == "eu-west-1")
     #expect(configuration.profiles["dev"]?["aws_access_key_id"] == "from-credentials")
@@ -110,7 +110,7 @@ struct ConfigurationTests {
     let environment = CredentialChainTests.keys.merging(setting.environment) { _, new in new }
       .merging(["HOME": "/h", "AWS_PROFILE": "p", "AWS_REGION": "us-west-2"]) { _, new in new }
     let context = try AWSContext(
-      surroundings: .test(
+      system: .test(
         environment,
         files: ["/h/.aws/config": "[profile p]\n\(setting.profile)\n\(setting.services)"],
         time: time,
@@ -133,11 +133,11 @@ struct ConfigurationTests {
 
   @Test("the profile's ca_bundle may start with ~")
   func authorities() throws {
-    let surroundings = Surroundings.test(
+    let system = SystemAccess.test(
       ["HOME": "/h"],
       files: ["/h/.aws/config": "[default]\nca_bundle = ~/corporate.pem"]
     )
-    let configuration = try SharedConfiguration(surroundings: surroundings)
+    let configuration = try SharedConfiguration(system: system)
     #expect(configuration.settings(over: [:])["AWS_CA_BUNDLE"] == "/h/corporate.pem")
     let given = ["AWS_CA_BUNDLE": "/own.pem"]
     #expect(configuration.settings(over: given)["AWS_CA_BUNDLE"] == "/own.pem")

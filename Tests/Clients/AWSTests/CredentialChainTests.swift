@@ -252,11 +252,11 @@ struct CredentialChainTests {
 
   @Test("if metadata is switched off, the error still lists the other places")
   func metadataSwitchedOff() async throws {
-    let surroundings = Surroundings.test(
+    let system = SystemAccess.test(
       ["HOME": "/h"],
       exchange: InstanceMetadataTests.exchange(.switchedOff)
     )
-    let context = try AWSContext(surroundings: surroundings)
+    let context = try AWSContext(system: system)
     let failure = await #expect(throws: Failure.self) { try await context.credentials.current() }
     #expect(failure?.what == "there are no AWS credentials")
     #expect(failure?.why?.contains("environment: AWS_ACCESS_KEY_ID is not set") == true)
@@ -272,7 +272,7 @@ struct CredentialChainTests {
   static func chain(_ example: Case, time: FakeTime = FakeTime()) throws -> CredentialChain {
     var environment = example.environment
     environment["HOME"] = "/h"
-    var surroundings = Surroundings.test(
+    var system = SystemAccess.test(
       environment,
       files: [
         "/h/.aws/config": example.config, "/h/.aws/credentials": example.credentials,
@@ -281,7 +281,7 @@ struct CredentialChainTests {
       time: time,
       exchange: ScriptedExchange { request, _ in try answer(request) }
     )
-    surroundings.run = { words in
+    system.run = { words in
       switch words {
       case ["/bin/give", "a b"],
         [
@@ -296,9 +296,9 @@ struct CredentialChainTests {
       }
     }
     return CredentialChain(
-      surroundings: surroundings,
-      configuration: try SharedConfiguration(surroundings: surroundings),
-      metadata: try InstanceMetadata(surroundings: surroundings),
+      system: system,
+      configuration: try SharedConfiguration(system: system),
+      metadata: try InstanceMetadata(system: system),
       region: { try #require(Region("us-east-1")) }
     )
   }

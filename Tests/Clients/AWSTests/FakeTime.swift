@@ -72,21 +72,21 @@ extension HTTPResponse {
   }
 }
 
-extension Surroundings {
-  /// Surroundings with files from a dictionary, and without processes or a network.
+extension SystemAccess {
+  /// A system with files from a dictionary, and without processes or a network.
   static func test(
     _ environment: [String: String] = [:],
     files: [String: String] = [:],
     time: FakeTime = FakeTime(),
     exchange: (any Exchange)? = nil
   ) -> Self {
-    var surroundings = Surroundings(
+    var system = SystemAccess(
       environment: environment,
       exchange: exchange ?? ScriptedExchange { _, _ in throw ExchangeError.refused },
       timing: time.timing
     )
-    surroundings.readFile = { files[$0].map { Array($0.utf8) } }
-    return surroundings
+    system.readFile = { files[$0].map { Array($0.utf8) } }
+    return system
   }
 }
 

@@ -108,7 +108,7 @@ struct IdentityTests {
     let environment = CredentialChainTests.keys.merging(["AWS_REGION": "us-west-2"]) { _, new in
       new
     }
-    let context = try AWSContext(surroundings: .test(environment, exchange: exchange))
+    let context = try AWSContext(system: .test(environment, exchange: exchange))
     let lines = try await context.identity().map { finding in
       finding.value.map { "\(finding.name)=\($0) from \(finding.source)" }
         ?? "\(finding.name): \(finding.problem ?? "") from \(finding.source)"
@@ -117,7 +117,7 @@ struct IdentityTests {
   }
 
   @Test func withoutCredentialsTheProblemListsAllPlaces() async throws {
-    let context = try AWSContext(surroundings: .test(["AWS_REGION": "us-west-2"]))
+    let context = try AWSContext(system: .test(["AWS_REGION": "us-west-2"]))
     let found = try await context.identity()
     #expect(found.map(\.name) == ["caller"] && found.first?.value == nil)
     let problem = try #require(found.first?.problem)

@@ -15,7 +15,7 @@ struct InstanceIdentityTests {
       let path = String(request.path.dropFirst("/latest/meta-data/".count))
       return values[path].map { .ok($0) } ?? .status(404)
     }
-    return try await InstanceIdentity(InstanceMetadata(surroundings: .test(exchange: exchange)))
+    return try await InstanceIdentity(InstanceMetadata(system: .test(exchange: exchange)))
   }
 
   @Test("names and networks are read")

@@ -132,7 +132,7 @@ struct InstanceMetadataTests {
     let time = FakeTime()
     let metadata = try InstanceMetadata(
       .init(allowsVersion1: example.allowsVersion1),
-      surroundings: .test(time: time, exchange: Self.exchange(example.mood))
+      system: .test(time: time, exchange: Self.exchange(example.mood))
     )
     if let kind = example.kind {
       let failure = await #expect(throws: Failure.self) {
@@ -171,7 +171,7 @@ struct InstanceMetadataTests {
     let time = FakeTime()
     let metadata = try InstanceMetadata(
       .init(totalTimeout: .seconds(totalTimeout)),
-      surroundings: .test(time: time, exchange: Slow(delay: .seconds(delay), time: time))
+      system: .test(time: time, exchange: Slow(delay: .seconds(delay), time: time))
     )
     if let waited {
       let failure = await #expect(throws: Failure.self) {
@@ -191,7 +191,7 @@ struct InstanceMetadataTests {
   func gaveUp() async throws {
     let time = FakeTime()
     let metadata = try InstanceMetadata(
-      surroundings: .test(time: time, exchange: Self.exchange(.absent))
+      system: .test(time: time, exchange: Self.exchange(.absent))
     )
     await #expect(throws: Failure.self) { try await metadata.text("/latest/a") }
     let before = time.sleeps.count
@@ -206,7 +206,7 @@ struct InstanceMetadataTests {
       if request.method == "PUT" { return .ok("tok\(count)") }
       return count == 3 ? .status(401) : .ok("x")
     }
-    let metadata = try InstanceMetadata(surroundings: .test(time: time, exchange: exchange))
+    let metadata = try InstanceMetadata(system: .test(time: time, exchange: exchange))
     for _ in 0..<3 { _ = try await metadata.text("/latest/a") }
     #expect(exchange.requests.map(\.method) == ["PUT", "GET", "GET", "GET", "PUT", "GET"])
     time.pass(.seconds(21_600))
@@ -224,7 +224,7 @@ struct InstanceMetadataTests {
   )
   func environment(_ variables: [String: String], _ host: String) async throws {
     let exchange = Self.exchange(.version2)
-    let metadata = try InstanceMetadata(surroundings: .test(variables, exchange: exchange))
+    let metadata = try InstanceMetadata(system: .test(variables, exchange: exchange))
     _ = try await metadata.text("/latest/meta-data/instance-id")
     #expect(exchange.requests.allSatisfy { $0.endpoint.host == host })
   }
@@ -232,7 +232,7 @@ struct InstanceMetadataTests {
   @Test("version 1 can be forbidden by the environment")
   func version1Disabled() async throws {
     let metadata = try InstanceMetadata(
-      surroundings: .test(
+      system: .test(
         ["AWS_EC2_METADATA_V1_DISABLED": "true"],
         exchange: Self.exchange(.version1)
       )
@@ -242,7 +242,7 @@ struct InstanceMetadataTests {
 
   @Test("all details of an instance")
   func facts() async throws {
-    let metadata = try InstanceMetadata(surroundings: .test(exchange: Self.exchange(.version2)))
+    let metadata = try InstanceMetadata(system: .test(exchange: Self.exchange(.version2)))
     let facts = try await InstanceFacts(metadata)
     #expect(facts.instanceID == "i-0abc" && facts.instanceType == "m5.large")
     #expect(facts.region?.name == "us-west-2")

@@ -132,7 +132,7 @@ struct MaxPodsTests {
 
   @Test("an unknown type has a remedy")
   func unknown() async throws {
-    let context = try AWSContext(surroundings: .test(["AWS_REGION": "us-east-1"]))
+    let context = try AWSContext(system: .test(["AWS_REGION": "us-east-1"]))
     let failure = await #expect(throws: Failure.self) {
       try await context.maxPods(instanceType: "m5.lagre", source: .table)
     }
@@ -151,7 +151,7 @@ struct MaxPodsTests {
       </DescribeInstanceTypesResponse>
       """
     let known = try AWSContext(
-      surroundings: .test(environment, exchange: ScriptedExchange { _, _ in .ok(answer) })
+      system: .test(environment, exchange: ScriptedExchange { _, _ in .ok(answer) })
     )
     let pods = try await known.maxPods(instanceType: "i3.metal")
     #expect(pods.value == 737)
@@ -160,14 +160,14 @@ struct MaxPodsTests {
     let error =
       "<Response><Errors><Error><Code>InvalidInstanceType</Code><Message>m</Message></Error></Errors></Response>"
     let unknown = try AWSContext(
-      surroundings: .test(environment, exchange: ScriptedExchange { _, _ in .status(400, error) })
+      system: .test(environment, exchange: ScriptedExchange { _, _ in .status(400, error) })
     )
     let failure = await #expect(throws: Failure.self) {
       try await unknown.maxPods(instanceType: "z9.big")
     }
     #expect(failure?.remedy?.contains("EC2 does not know it") == true)
 
-    let offline = try AWSContext(.init(retry: .init(attempts: 2)), surroundings: .test(environment))
+    let offline = try AWSContext(.init(retry: .init(attempts: 2)), system: .test(environment))
     let other = await #expect(throws: Failure.self) {
       try await offline.maxPods(instanceType: "z9.big")
     }

@@ -88,7 +88,7 @@ struct NetworkTests {
     var options = AWSContext.Options()
     options.socket = path
     let answer = try await AWSContext.with(options, environment: [:]) { context in
-      try await context.surroundings.exchange.send(
+      try await context.system.exchange.send(
         HTTPRequest("GET", #require(Endpoint("http://169.254.169.254")), path: "/latest/?a"),
         timeout: .seconds(60),
         limit: 1024

@@ -38,7 +38,7 @@ struct PrivateDNSNameTests {
       let found = "<reservationSet>\(earlier == 0 ? "" : instance)</reservationSet>"
       return .ok("<DescribeInstancesResponse>\(found)</DescribeInstancesResponse>")
     }
-    let context = try AWSContext(surroundings: .test(CredentialChainTests.keys, exchange: exchange))
+    let context = try AWSContext(system: .test(CredentialChainTests.keys, exchange: exchange))
     let ec2 = try context.ec2(try #require(Region("eu-west-1")))
     #expect(try await ec2.instances(["i-1"], naming: awaited).first?.privateDNSName == name)
     #expect(exchange.requests.count == requests)

@@ -25,7 +25,7 @@ struct ServiceClientTests {
         .eks,
         in: try #require(Region("us-west-2")),
         credentials: credentials ?? CredentialProvider(fixed: .example),
-        surroundings: .test(environment, time: time, exchange: exchange),
+        system: .test(environment, time: time, exchange: exchange),
         retry: retry
       )
     )
@@ -93,7 +93,7 @@ struct ServiceClientTests {
     let keys = [
       "AWS_ACCESS_KEY_ID": "AKIDEXAMPLE", "AWS_SECRET_ACCESS_KEY": "s", "AWS_REGION": "us-west-2",
     ]
-    let context = try AWSContext(surroundings: .test(keys, exchange: exchange))
+    let context = try AWSContext(system: .test(keys, exchange: exchange))
     let error = await #expect(throws: ServiceError.self) {
       try await context.eks(try await context.region().value).cluster("prod")
     }
@@ -126,13 +126,13 @@ struct ServiceClientTests {
       count == 0
         ? HTTPResponse(status: 503, headers: [.init("Retry-After", value)]) : .ok(Self.cluster)
     }
-    var surroundings = Surroundings.test(time: time, exchange: exchange)
-    surroundings.timing = timing
+    var system = SystemAccess.test(time: time, exchange: exchange)
+    system.timing = timing
     let client = try ServiceClient(
       .eks,
       in: try #require(Region("us-west-2")),
       credentials: nil,
-      surroundings: surroundings
+      system: system
     )
     _ = try await EKS(client: client).cluster("prod")
     #expect(time.sleeps == [.seconds(seconds)])
@@ -409,7 +409,7 @@ struct ServiceClientTests {
   @Test("a file with renewed keys is read again")
   func renewedFile() async throws {
     let reads = Mutex(0)
-    let surroundings = Surroundings.test(
+    let system = SystemAccess.test(
       exchange: ScriptedExchange { request, _ in
         let authorization = request.headers.first { $0.name == "Authorization" }?.value ?? ""
         guard authorization.contains("Credential=AKNEW/") else {
@@ -421,7 +421,7 @@ struct ServiceClientTests {
         return .ok(Self.cluster)
       }
     )
-    let provider = CredentialProvider(timing: surroundings.timing) {
+    let provider = CredentialProvider(timing: system.timing) {
       let count = reads.withLock {
         $0 += 1
         return $0
@@ -436,7 +436,7 @@ struct ServiceClientTests {
       .eks,
       in: try #require(Region("us-west-2")),
       credentials: provider,
-      surroundings: surroundings
+      system: system
     )
     #expect(try await EKS(client: client).cluster("prod").name == "prod")
     #expect(reads.withLock { $0 } == 2)
@@ -478,7 +478,7 @@ struct ServiceClientTests {
       .sts,
       in: try #require(Region("us-west-2")),
       credentials: CredentialProvider(fixed: .example),
-      surroundings: .test(exchange: exchange)
+      system: .test(exchange: exchange)
     )
     await #expect(throws: Failure.self) { try await STS(client: client).callerIdentity() }
     #expect(throws: Failure.self) { try XMLElement(reading: Array(body.utf8)) }

@@ -77,7 +77,7 @@ struct TokenTests {
     let date = try #require(Self.date(of: url))
 
     let time = FakeTime(date)
-    let context = try AWSContext(surroundings: .test(example.environment, time: time))
+    let context = try AWSContext(system: .test(example.environment, time: time))
     let (json, _) = try await context.execCredential(cluster: example.cluster)
     let ours = try JSONDecoder().decode(Document.self, from: Data(json.reveal()))
     #expect(Self.url(of: ours.status.token) == url)
@@ -101,7 +101,7 @@ struct TokenTests {
   func privateEndpoint() async throws {
     let endpoint = "https://vpce-0123456789abcdef0-abcdefgh.sts.us-west-2.vpce.amazonaws.com"
     let example = Case(cluster: "prod", region: "us-west-2", endpoint: endpoint)
-    let context = try AWSContext(surroundings: .test(example.environment))
+    let context = try AWSContext(system: .test(example.environment))
     let token = try await context.token(cluster: example.cluster).token
     let url = try #require(Self.url(of: token.revealText()))
     #expect(url.hasPrefix("https://sts.us-west-2.amazonaws.com/?"))
@@ -130,7 +130,7 @@ struct TokenTests {
     arguments: ["", "a b", "a\nb", "ü", String(repeating: "x", count: 101)]
   )
   func names(_ name: String) async throws {
-    let context = try AWSContext(surroundings: .test(["AWS_REGION": "us-east-1"]))
+    let context = try AWSContext(system: .test(["AWS_REGION": "us-east-1"]))
     let failure = await #expect(throws: Failure.self) { try await context.token(cluster: name) }
     #expect(failure?.kind == .invalidInput)
   }

@@ -12,7 +12,7 @@ import Testing
     var spec = EKSSpec()
     spec.region = "us-west-2"
     spec.endpoints.sts = "https://sts.example"
-    let environment = try await spec.withAWS(region: nil) { $0.surroundings.environment }
+    let environment = try await spec.withAWS(region: nil) { $0.system.environment }
     #expect(environment["AWS_ENDPOINT_URL_STS"] == "https://sts.example")
     #expect(environment["AWS_IGNORE_CONFIGURED_ENDPOINT_URLS"] == "false")
   }

@@ -22,7 +22,7 @@ extension AWSContext {
       .sts,
       in: region,
       credentials: credentials,
-      surroundings: surroundings
+      system: system
     )
     let signer =
       if let role {
@@ -35,13 +35,13 @@ extension AWSContext {
         try await credentials.current()
       }
     // The control plane sends the token's request itself, and accepts only STS's own names.
-    let own = Service.sts.ownEndpoint(in: region, surroundings.environment)
+    let own = Service.sts.ownEndpoint(in: region, system.environment)
     return EKSToken(
       cluster: cluster,
       region: region,
       endpoint: client.endpoint.host.contains(".vpce.") ? own : client.endpoint,
       credentials: signer,
-      at: surroundings.timing.now()
+      at: system.timing.now()
     )
   }
 
@@ -51,7 +51,7 @@ extension AWSContext {
     cluster: String,
     role: String? = nil
   ) async throws -> (json: Sensitive, warning: String?) {
-    let info = ExecInfo(surroundings.environment["KUBERNETES_EXEC_INFO"])
+    let info = ExecInfo(system.environment["KUBERNETES_EXEC_INFO"])
     let token = try await token(cluster: cluster, role: role)
     return (ExecCredential(token, apiVersion: info.apiVersion).json, info.warning)
   }

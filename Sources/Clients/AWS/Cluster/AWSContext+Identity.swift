@@ -14,7 +14,7 @@ extension AWSContext {
       .sts,
       in: try await region().value,
       credentials: credentials,
-      surroundings: surroundings,
+      system: system,
       retry: RetryPolicy(attempts: 1, timeout: .seconds(3))
     )
     let arn = try await STS(client: client).callerIdentity()

@@ -28,7 +28,7 @@ package struct AWSContext: Sendable {
     }
   }
 
-  package let surroundings: Surroundings
+  package let system: SystemAccess
   package let metadata: InstanceMetadata
   package let credentials: CredentialProvider
   private let options: Options
@@ -45,7 +45,7 @@ package struct AWSContext: Sendable {
     let settings = try ProxySettings(environment: environment)
     let configuration = try SharedConfiguration(
       profile: options.profile,
-      surroundings: Surroundings(environment: environment, exchange: NoExchange())
+      system: SystemAccess(environment: environment, exchange: NoExchange())
     )
     let trust = NetworkExchange.trust(environment: configuration.settings(over: environment))
     return try await NetworkExchange.with(
@@ -53,8 +53,8 @@ package struct AWSContext: Sendable {
       trust: trust,
       socket: options.socket
     ) { exchange in
-      let surroundings = Surroundings(environment: environment, exchange: exchange)
-      let context = try AWSContext(options, surroundings: surroundings)
+      let system = SystemAccess(environment: environment, exchange: exchange)
+      let context = try AWSContext(options, system: system)
       do {
         return try await body(context)
       } catch let error as ServiceError {
@@ -64,28 +64,28 @@ package struct AWSContext: Sendable {
   }
 
   /// - Throws: `Failure` (`invalidInput`) for an invalid environment or shared file.
-  package init(_ options: Options = Options(), surroundings given: Surroundings) throws {
+  package init(_ options: Options = Options(), system given: SystemAccess) throws {
     self.options = options
-    let configuration = try SharedConfiguration(profile: options.profile, surroundings: given)
-    let surroundings = given.with(environment: configuration.settings(over: given.environment))
-    self.surroundings = surroundings
-    let metadata = try InstanceMetadata(options.metadata, surroundings: surroundings)
+    let configuration = try SharedConfiguration(profile: options.profile, system: given)
+    let system = given.with(environment: configuration.settings(over: given.environment))
+    self.system = system
+    let metadata = try InstanceMetadata(options.metadata, system: system)
     self.configuration = configuration
     self.metadata = metadata
     let chain = CredentialChain(
-      surroundings: surroundings,
+      system: system,
       configuration: configuration,
       metadata: metadata,
       region: {
         try await Self.region(
           options.region,
-          surroundings: surroundings,
+          system: system,
           configuration: configuration,
           metadata: metadata
         ).value
       }
     )
-    credentials = CredentialProvider(timing: surroundings.timing) {
+    credentials = CredentialProvider(timing: system.timing) {
       try await chain.credentials()
     }
   }
@@ -95,7 +95,7 @@ package struct AWSContext: Sendable {
   package func region() async throws -> Found<Region> {
     try await Self.region(
       options.region,
-      surroundings: surroundings,
+      system: system,
       configuration: configuration,
       metadata: metadata
     )
@@ -103,14 +103,14 @@ package struct AWSContext: Sendable {
 
   private static func region(
     _ option: String?,
-    surroundings: Surroundings,
+    system: SystemAccess,
     configuration: SharedConfiguration,
     metadata: InstanceMetadata
   ) async throws -> Found<Region> {
     let said: [(String?, String)] = [
       (option, "given"),
-      (surroundings.variable("AWS_REGION"), "AWS_REGION"),
-      (surroundings.variable("AWS_DEFAULT_REGION"), "AWS_DEFAULT_REGION"),
+      (system.variable("AWS_REGION"), "AWS_REGION"),
+      (system.variable("AWS_DEFAULT_REGION"), "AWS_DEFAULT_REGION"),
       (configuration.region, "the profile \(configuration.profile)"),
     ]
     for case (let name?, let source) in said {
@@ -169,7 +169,7 @@ package struct AWSContext: Sendable {
       service,
       in: region,
       credentials: credentials,
-      surroundings: surroundings,
+      system: system,
       retry: options.retry
     )
   }

@@ -11,13 +11,13 @@ extension CredentialChain {
     }
     request.headers = try containerToken().map { [HTTPRequest.Field("Authorization", $0)] } ?? []
     let origin = "the container agent at \(request.endpoint.host)"
-    let start = surroundings.timing.elapsed()
+    let start = system.timing.elapsed()
     let policy = RetryPolicy(attempts: 4, cap: .seconds(2), totalTimeout: .seconds(10))
     var attempt = 1
     while true {
       var why: String
       do {
-        let reply = try await surroundings.exchange.send(
+        let reply = try await system.exchange.send(
           request,
           timeout: .seconds(5),
           limit: 64 << 10
@@ -34,22 +34,22 @@ extension CredentialChain {
           after: attempt,
           since: start,
           asked: nil,
-          timing: surroundings.timing
+          timing: system.timing
         )
       else { throw Failure(.unreachable, "\(origin) returned no credentials", why: why) }
-      try await surroundings.timing.sleep(wait)
+      try await system.timing.sleep(wait)
       attempt += 1
     }
   }
 
   private func containerRequest() throws -> HTTPRequest? {
-    let path = surroundings.variable("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI")
+    let path = system.variable("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI")
     guard path?.hasPrefix("/") != false else {
       throw Failure(.invalidInput, "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI is not a path")
     }
     guard
       let url = path.map({ "http://169.254.170.2\($0)" })
-        ?? surroundings.variable("AWS_CONTAINER_CREDENTIALS_FULL_URI")
+        ?? system.variable("AWS_CONTAINER_CREDENTIALS_FULL_URI")
     else { return nil }
     let base = String(url.prefix { $0 != "?" })
     guard let endpoint = Endpoint(base), Self.mayHoldCredentials(endpoint) else {
@@ -69,9 +69,9 @@ extension CredentialChain {
   }
 
   private func containerToken() throws -> String? {
-    var token = surroundings.variable("AWS_CONTAINER_AUTHORIZATION_TOKEN")
-    if let file = surroundings.variable("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE") {
-      guard let bytes = try surroundings.readFile(file) else {
+    var token = system.variable("AWS_CONTAINER_AUTHORIZATION_TOKEN")
+    if let file = system.variable("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE") {
+      guard let bytes = try system.readFile(file) else {
         throw Failure(.invalidInput, "the container token file \(file) does not exist")
       }
       token = String(decoding: bytes, as: UTF8.self)

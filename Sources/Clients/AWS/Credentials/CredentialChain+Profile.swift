@@ -18,7 +18,7 @@ extension CredentialChain {
       return try await role(arn, keys, profile: name, chain: through + [name])
     }
     let variables = through.isEmpty && configuration.choice != .option
-    if let found = try await webIdentity(keys, variables ? surroundings.environment : [:]) {
+    if let found = try await webIdentity(keys, variables ? system.environment : [:]) {
       return found
     }
     if keys["sso_account_id"] != nil || keys["sso_role_name"] != nil {
@@ -69,7 +69,7 @@ extension CredentialChain {
         remedy: "set AWS_ROLE_ARN, or role_arn in the profile"
       )
     }
-    guard let bytes = try surroundings.readFile(file) else {
+    guard let bytes = try system.readFile(file) else {
       throw Failure(.invalidInput, "the web identity token file \(file) does not exist")
     }
     let token = String(decoding: bytes, as: UTF8.self).filter { !$0.isWhitespace }
@@ -167,11 +167,11 @@ extension CredentialChain {
         .sts,
         in: try await region(),
         credentials: credentials.map { CredentialProvider(fixed: $0) },
-        surroundings: surroundings
+        system: system
       )
     )
   }
 
   /// The name of role sessions, which CloudTrail shows.
-  private var defaultSessionName: String { "kubewright-\(surroundings.timing.now().seconds)" }
+  private var defaultSessionName: String { "kubewright-\(system.timing.now().seconds)" }
 }

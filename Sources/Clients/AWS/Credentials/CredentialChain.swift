@@ -6,7 +6,7 @@ import Values
 ///
 /// Source: botocore 1.43.11, credentials.py, `create_credential_resolver`.
 package struct CredentialChain: Sendable {
-  let surroundings: Surroundings
+  let system: SystemAccess
   let configuration: SharedConfiguration
   let metadata: InstanceMetadata
   /// The region of the STS that assumes roles.
@@ -48,16 +48,16 @@ package struct CredentialChain: Sendable {
 
   func environment() throws -> Outcome {
     let names = ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY")
-    guard let id = surroundings.variable(names.0) else { return .absent("\(names.0) is not set") }
-    guard let secret = surroundings.variable(names.1) else {
+    guard let id = system.variable(names.0) else { return .absent("\(names.0) is not set") }
+    guard let secret = system.variable(names.1) else {
       throw Failure(.invalidInput, "\(names.0) is set, but \(names.1) is not")
     }
     let credentials = try Credentials(
       checking: id,
       secret: secret,
-      token: surroundings.variable("AWS_SECURITY_TOKEN")
-        ?? surroundings.variable("AWS_SESSION_TOKEN"),
-      expiration: surroundings.variable("AWS_CREDENTIAL_EXPIRATION"),
+      token: system.variable("AWS_SECURITY_TOKEN")
+        ?? system.variable("AWS_SESSION_TOKEN"),
+      expiration: system.variable("AWS_CREDENTIAL_EXPIRATION"),
       origin: "the environment (\(names.0))"
     )
     return .found(try unexpired(credentials))
@@ -81,16 +81,16 @@ package struct CredentialChain: Sendable {
 
   /// Reads the files of the EC2 API tools and of boto 2.
   private func olderFiles() throws -> Credentials? {
-    let path = surroundings.path(in: "AWS_CREDENTIAL_FILE", or: "")
-    if let bytes = try surroundings.readFile(path),
+    let path = system.path(in: "AWS_CREDENTIAL_FILE", or: "")
+    if let bytes = try system.readFile(path),
       let keys = try INIFile(Array("[keys]\n".utf8) + bytes, file: path).sections.first?.values,
       let id = keys["awsaccesskeyid"]
     {
       return try Credentials(checking: id, secret: keys["awssecretkey"] ?? "", origin: path)
     }
-    for path in ["/etc/boto.cfg", "~/.boto"].map({ surroundings.path(in: "BOTO_CONFIG", or: $0) }) {
+    for path in ["/etc/boto.cfg", "~/.boto"].map({ system.path(in: "BOTO_CONFIG", or: $0) }) {
       // Other programs own these files, so a damaged one must not hide the instance's role.
-      let keys = try? surroundings.sections(of: path).first { $0.name == "Credentials" }?.values
+      let keys = try? system.sections(of: path).first { $0.name == "Credentials" }?.values
       if let found = try Self.keys(in: keys, origin: path) { return found }
     }
     return nil
@@ -98,7 +98,7 @@ package struct CredentialChain: Sendable {
 
   /// Runs a command that prints credentials in the format of `credential_process`.
   func output(of words: [String], origin: String) async throws -> Credentials {
-    let bytes = try await surroundings.run(words)
+    let bytes = try await system.run(words)
     guard JSONValue.parse(bytes)?["Version"]?.integer == 1 else {
       throw Failure(.artifact, "the output of \(origin) is not JSON with Version 1")
     }
@@ -107,7 +107,7 @@ package struct CredentialChain: Sendable {
 
   /// A cluster would reject a token from expired credentials without a reason.
   private func unexpired(_ credentials: Credentials) throws -> Credentials {
-    guard let end = credentials.expiration, end <= surroundings.timing.now() else {
+    guard let end = credentials.expiration, end <= system.timing.now() else {
       return credentials
     }
     throw Failure(

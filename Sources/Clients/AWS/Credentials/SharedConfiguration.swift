@@ -29,22 +29,22 @@ package struct SharedConfiguration: Sendable, Equatable {
 
   /// Reads the files that exist.
   /// - Throws: `Failure` (`invalidInput`) with the position of an error.
-  package init(profile option: String? = nil, surroundings: Surroundings) throws {
+  package init(profile option: String? = nil, system: SystemAccess) throws {
     let variable =
-      surroundings.variable("AWS_PROFILE") ?? surroundings.variable("AWS_DEFAULT_PROFILE")
+      system.variable("AWS_PROFILE") ?? system.variable("AWS_DEFAULT_PROFILE")
     profile = option ?? variable ?? "default"
     choice = option != nil ? .option : variable != nil ? .variable : .unnamed
-    home = surroundings.variable("HOME") ?? ""
-    let config = surroundings.path(in: "AWS_CONFIG_FILE", or: "~/.aws/config")
-    let credentials = surroundings.path(in: "AWS_SHARED_CREDENTIALS_FILE", or: "~/.aws/credentials")
+    home = system.variable("HOME") ?? ""
+    let config = system.path(in: "AWS_CONFIG_FILE", or: "~/.aws/config")
+    let credentials = system.path(in: "AWS_SHARED_CREDENTIALS_FILE", or: "~/.aws/credentials")
     paths = [credentials, config]
-    for section in try surroundings.sections(of: config) {
+    for section in try system.sections(of: config) {
       if section.name == "default" { inConfigFile["default"] = Self.keys(of: section) }
       guard let words = CommandLineWords.split(section.name), words.count == 2 else { continue }
       if section.name.hasPrefix("profile") { inConfigFile[words[1]] = Self.keys(of: section) }
       if section.name.hasPrefix("services") { services[words[1]] = section.groups }
     }
-    for section in try surroundings.sections(of: credentials) {
+    for section in try system.sections(of: credentials) {
       inCredentialsFile[section.name] = Self.keys(of: section)
     }
     profiles = inConfigFile.merging(inCredentialsFile) { config, own in config.merging(own) { $1 } }
@@ -124,7 +124,7 @@ package struct SharedConfiguration: Sendable, Equatable {
   package var region: String? { profiles[profile]?["region"] }
 }
 
-extension Surroundings {
+extension SystemAccess {
   /// Returns the path in a variable or else `fallback`, with `~` and `$NAME` expanded.
   func path(in name: String, or fallback: String) -> String {
     let path = (environment[name] ?? fallback).replacing(/\$(?:(\w+)|\{([^}]*)\})/) { match in

@@ -56,23 +56,23 @@ package actor InstanceMetadata {
   /// Reads AWS_EC2_METADATA_SERVICE_ENDPOINT, …_ENDPOINT_MODE, AWS_EC2_METADATA_DISABLED and
   /// AWS_EC2_METADATA_V1_DISABLED.
   /// - Throws: `Failure` (`invalidInput`) if the endpoint is not a URL.
-  package init(_ options: Options = Options(), surroundings: Surroundings) throws {
+  package init(_ options: Options = Options(), system: SystemAccess) throws {
     let isIPv6 =
-      surroundings.variable("AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE")?.lowercased() == "ipv6"
+      system.variable("AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE")?.lowercased() == "ipv6"
     let text =
-      surroundings.variable("AWS_EC2_METADATA_SERVICE_ENDPOINT")
+      system.variable("AWS_EC2_METADATA_SERVICE_ENDPOINT")
       ?? (isIPv6 ? "http://[fd00:ec2::254]" : "http://169.254.169.254")
     guard let endpoint = Endpoint(text) else {
       throw Failure(.invalidInput, "AWS_EC2_METADATA_SERVICE_ENDPOINT is not a URL")
     }
     self.endpoint = endpoint
-    exchange = surroundings.exchange
-    timing = surroundings.timing
+    exchange = system.exchange
+    timing = system.timing
     var options = options
-    if surroundings.isOn("AWS_EC2_METADATA_V1_DISABLED") { options.allowsVersion1 = false }
+    if system.isOn("AWS_EC2_METADATA_V1_DISABLED") { options.allowsVersion1 = false }
     self.options = options
     disabled =
-      surroundings.isOn("AWS_EC2_METADATA_DISABLED") ? "AWS_EC2_METADATA_DISABLED is true" : nil
+      system.isOn("AWS_EC2_METADATA_DISABLED") ? "AWS_EC2_METADATA_DISABLED is true" : nil
   }
 
   /// Returns a value of printable characters on one line, or on several with `multiline`.

@@ -10,7 +10,7 @@ package struct ServiceClient: Sendable {
   let endpoint: Endpoint
   /// Nil for requests that need no signature.
   let credentials: CredentialProvider?
-  let surroundings: Surroundings
+  let system: SystemAccess
   let retry: RetryPolicy
 
   /// - Parameters:
@@ -18,17 +18,17 @@ package struct ServiceClient: Sendable {
   ///   - region: the region.
   ///   - credentials: sign the requests; nil for AssumeRoleWithWebIdentity, which needs no
   ///     signature.
-  ///   - surroundings: the network, the clock and the environment.
+  ///   - system: the network, the clock and the environment.
   ///   - retry: when to try again.
   /// - Throws: `Failure` (`invalidInput`) if the environment's endpoint is not a URL.
   package init(
     _ service: Service,
     in region: Region,
     credentials: CredentialProvider?,
-    surroundings: Surroundings,
+    system: SystemAccess,
     retry: RetryPolicy = RetryPolicy()
   ) throws {
-    guard let endpoint = service.endpoint(in: region, environment: surroundings.environment) else {
+    guard let endpoint = service.endpoint(in: region, environment: system.environment) else {
       throw Failure(
         .invalidInput,
         "\(service.endpointVariable) or AWS_ENDPOINT_URL (or the profile's endpoint_url) is not a URL",
@@ -39,7 +39,7 @@ package struct ServiceClient: Sendable {
     self.region = region
     self.endpoint = endpoint
     self.credentials = credentials
-    self.surroundings = surroundings
+    self.system = system
     self.retry = retry
   }
 
@@ -47,7 +47,7 @@ package struct ServiceClient: Sendable {
   ///
   /// - Throws: `ServiceError` if the service refuses; `Failure` without a response or credentials.
   func send(_ operation: String, _ request: HTTPRequest) async throws -> HTTPResponse {
-    let start = surroundings.timing.elapsed()
+    let start = system.timing.elapsed()
     var attempt = 1
     var renewed = false
     var lookups = 0
@@ -64,7 +64,7 @@ package struct ServiceClient: Sendable {
           operation: operation,
           region: region,
           credentials: signer?.origin,
-          now: surroundings.timing.now()
+          now: system.timing.now()
         )
         // The credentials may have expired since they were cached, or their file may have new ones.
         if error.reason == .expiredCredentials, !renewed, credentials != nil {
@@ -88,10 +88,10 @@ package struct ServiceClient: Sendable {
           after: attempt,
           since: start,
           asked: asked,
-          timing: surroundings.timing
+          timing: system.timing
         )
       else { throw problem }
-      try await surroundings.timing.sleep(wait)
+      try await system.timing.sleep(wait)
       attempt += 1
     }
   }
@@ -100,9 +100,9 @@ package struct ServiceClient: Sendable {
     let message =
       signer.map {
         Signer($0, region: region.name, service: service.rawValue)
-          .signed(request, at: surroundings.timing.now())
+          .signed(request, at: system.timing.now())
       } ?? request
-    return try await surroundings.exchange.send(message, timeout: retry.timeout, limit: 16 << 20)
+    return try await system.exchange.send(message, timeout: retry.timeout, limit: 16 << 20)
   }
 
   private func unreachable(_ operation: String, _ error: ExchangeError) -> Failure {

@@ -48,7 +48,7 @@ package struct EC2: Sendable {
       if awaited.isSubset(of: found.filter { !$0.privateDNSName.isEmpty }.map(\.id)) {
         return found
       }
-      try await client.surroundings.timing.sleep(.seconds(3))
+      try await client.system.timing.sleep(.seconds(3))
     }
     return try await instances(ids)
   }

@@ -4,7 +4,7 @@ import Platform
 package import Values
 
 /// The environment, network, clock, files and processes that this module uses; tests replace them.
-package struct Surroundings: Sendable {
+package struct SystemAccess: Sendable {
   package var environment: [String: String]
   package var exchange: any Exchange
   package var timing: Timing
