@@ -154,7 +154,7 @@ struct AnsibleVariables {
 }
 
 extension Source {
-  /// Its value as a switch of Ansible; the variables of an INI file are texts.
+  /// The value as an Ansible Boolean; in an INI file, all variables are strings.
   var ansibleBool: Bool? {
     let word = text?.lowercased() ?? ""
     if ["true", "yes", "on", "1"].contains(word) { return true }

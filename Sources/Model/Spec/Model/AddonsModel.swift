@@ -169,7 +169,7 @@ extension Codec where Value == ManifestSource {
       }
       guard parts.count == 2, let digest = Digest(hex: String(parts[1])) else {
         throw ParseError(
-          "needs the digest of what the URL serves behind it: URL@sha256:… (curl -L URL | sha256sum)"
+          "has no digest; append the file's digest to the URL: URL@sha256:… (curl -L URL | sha256sum)"
         )
       }
       return .url(String(parts[0]), digest)

@@ -55,7 +55,7 @@ struct DecodingContext {
   /// Whether the file has the key.
   func isWritten(_ path: SpecPath) -> Bool { places[path] != nil }
 
-  /// Whether the value at `path` can be judged further: neither it nor what holds it was at fault.
+  /// Whether the value at `path` can be checked further: neither it nor a parent has an error.
   func isSound(_ path: SpecPath) -> Bool {
     var path: SpecPath? = path
     while let current = path {
@@ -109,7 +109,7 @@ struct DecodingContext {
   }
 }
 
-/// The key of the file that gives a host a value.
+/// The key in the spec that sets one of a host's values.
 struct Origin {
   let path: SpecPath
   /// The host's name; nil while a group is checked by itself.

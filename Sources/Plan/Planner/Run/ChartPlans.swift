@@ -40,7 +40,8 @@ extension ClusterPlan {
     throw Failure(
       .step,
       "cannot apply \(first.name)",
-      why: "the API does not answer, or still lacks the release or the kinds that it needs",
+      why: "the API server does not answer, or the chart needs a Kubernetes version or resource "
+        + "types that the cluster does not have yet",
       remedy: Remedy("check the cluster with `kubewright status`, then \(.runAgain)")
     )
   }

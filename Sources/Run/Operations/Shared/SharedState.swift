@@ -278,8 +278,8 @@ package struct SharedState: Sendable {
     guard version != known?.version else {
       await session.events(
         .note(
-          "\(state.path) keeps its changes, because the hosts have nothing newer; its next run "
-            + "shares them. To discard them, move the folder away and pull again"
+          "kept the local changes in \(state.path), because the state on the hosts is not newer; "
+            + "the next run uploads them. To discard them, move the folder away and pull again"
         )
       )
       return false
