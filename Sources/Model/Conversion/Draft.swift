@@ -42,15 +42,8 @@ struct Draft {
     from sources: [Source?],
     _ refused: Refused = .leftOut
   ) {
-    assign(
-      Assignment(
-        path: path,
-        value: value,
-        isItem: false,
-        sources: sources.compactMap { $0 },
-        refused: refused
-      )
-    )
+    let sources = sources.compactMap { $0 }
+    assign(Assignment(path: path, value: value, isItem: false, sources: sources, refused: refused))
   }
 
   mutating func set(
@@ -74,15 +67,8 @@ struct Draft {
     from sources: [Source?],
     _ refused: Refused = .leftOut
   ) {
-    assign(
-      Assignment(
-        path: path,
-        value: value,
-        isItem: true,
-        sources: sources.compactMap { $0 },
-        refused: refused
-      )
-    )
+    let sources = sources.compactMap { $0 }
+    assign(Assignment(path: path, value: value, isItem: true, sources: sources, refused: refused))
   }
 
   mutating func add(
