@@ -123,6 +123,11 @@ import Values
       )
       try LocalFile.remove(file)
       #expect(try await store.packed(file, digest: digest, compressing: compressing) == packed)
+      store.discard(packed)
+      await #expect(throws: Failure.self) {
+        try await store.packed(file, digest: digest, compressing: compressing)
+      }
+      #expect(LocalFile.names(in: "\(folder)/cache/pieces").isEmpty)
     }
   }
 }

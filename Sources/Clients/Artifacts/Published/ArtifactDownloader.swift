@@ -189,7 +189,8 @@ struct ArtifactDownloader: Sendable {
           from: source,
           version: request.version(of: name),
           url: release.url,
-          published: published
+          published: published,
+          verified: published
         )
       }
       return stored

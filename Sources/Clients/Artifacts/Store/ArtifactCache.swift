@@ -65,7 +65,8 @@ struct ArtifactCache: Sendable {
     from source: ArtifactSource,
     version: String,
     url: String? = nil,
-    published: Digest? = nil
+    published: Digest? = nil,
+    verified: Digest? = nil
   ) throws -> StoredArtifact {
     let path = cachedPath(name, request, source)
     return try put(
@@ -80,15 +81,20 @@ struct ArtifactCache: Sendable {
         source: source.label,
         url: url,
         published: published
-      )
+      ),
+      verified: verified
     )
   }
 
   /// Moves the file at `temporary` to the path of `artifact`, which gets its digest and size.
-  func put(_ temporary: String, as artifact: StoredArtifact) throws -> StoredArtifact {
+  ///
+  /// `verified` is the digest that the caller has just computed from this file.
+  func put(_ temporary: String, as artifact: StoredArtifact, verified: Digest? = nil) throws
+    -> StoredArtifact
+  {
     var artifact = artifact
     let (name, path, remote) = (artifact.name, artifact.path, RemoteFile(at: artifact.path))
-    artifact.digest = try LocalFile.digest(of: temporary)
+    artifact.digest = try verified ?? LocalFile.digest(of: temporary)
     do {
       let archive: Digest? = artifact.member == nil ? nil : artifact.published
       try remote?.require(archive ?? artifact.digest)

@@ -59,10 +59,12 @@ extension ArtifactStore {
     try LocalFile.makeFolder(work)
     defer { try? LocalFile.remove(work) }
     // The fastest level keeps up with a line of some 100 Mbit/s, and its files are an eighth larger.
-    let packing = compressing ? #"gzip -1 -n -c <"$0" >all && set -- all &&"# : #"set -- "$0" &&"#
+    // A pipe hides gzip's exit code, so a file reports its failure.
+    let gzip = #"{ gzip -1 -n -c <"$0" || : >failed; }"#
+    let split = "split -b \(PackedFile.pieceSize) -a 4"
     _ = try await Tool.output(
       "sh",
-      ["-c", #"\#(packing) split -b \#(PackedFile.pieceSize) -a 4 "$1" && rm -f all"#, path],
+      ["-c", compressing ? "\(gzip) | \(split) && [ ! -e failed ]" : #"\#(split) "$0""#, path],
       folder: work,
       purpose: "packing \(path)"
     )
