@@ -19,11 +19,7 @@ package struct Timestamp: Sendable, Hashable, Comparable, CustomStringConvertibl
   package static func < (left: Self, right: Self) -> Bool { left.seconds < right.seconds }
 
   /// RFC 3339 in UTC: 2015-08-30T12:36:00Z.
-  package var description: String {
-    let (year, month, day, hour, minute, second) = fields
-    return "\(Self.padded(year, 4))-\(Self.padded(month, 2))-\(Self.padded(day, 2))T"
-      + "\(Self.padded(hour, 2)):\(Self.padded(minute, 2)):\(Self.padded(second, 2))Z"
-  }
+  package var description: String { Date(timeIntervalSince1970: Double(seconds)).ISO8601Format() }
 
   /// The basic format of ISO 8601, for signatures: 20150830T123600Z.
   package var basic: String {
@@ -31,6 +27,8 @@ package struct Timestamp: Sendable, Hashable, Comparable, CustomStringConvertibl
   }
 
   /// Parses RFC 3339 and drops a fraction of a second; returns nil for anything else.
+  ///
+  /// Foundation's parser ignores text after the time, and rejects a space in place of the `T`.
   package init?(rfc3339 text: String) {
     var scanner = Digits(text)
     guard let year = scanner.number(4), scanner.skip("-"), let month = scanner.number(2),
@@ -75,11 +73,6 @@ package struct Timestamp: Sendable, Hashable, Comparable, CustomStringConvertibl
     "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
   ]
 
-  private static func padded(_ number: Int64, _ width: Int) -> String {
-    let text = String(number)
-    return String(repeating: "0", count: max(0, width - text.count)) + text
-  }
-
   private init?(
     _ year: Int64,
     _ month: Int64,
@@ -98,22 +91,6 @@ package struct Timestamp: Sendable, Hashable, Comparable, CustomStringConvertibl
     let dayOfEra = yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear
     let days = era * 146_097 + dayOfEra - 719_468
     seconds = days * 86_400 + hour * 3600 + minute * 60 + second
-  }
-
-  private var fields: (Int64, Int64, Int64, Int64, Int64, Int64) {
-    let days = (Double(seconds) / 86_400).rounded(.down)
-    let rest = seconds - Int64(days) * 86_400
-    let shifted = Int64(days) + 719_468
-    let era = (shifted >= 0 ? shifted : shifted - 146_096) / 146_097
-    let dayOfEra = shifted - era * 146_097
-    let yearOfEra =
-      (dayOfEra - dayOfEra / 1460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365
-    let dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100)
-    let shiftedMonth = (5 * dayOfYear + 2) / 153
-    let month = shiftedMonth < 10 ? shiftedMonth + 3 : shiftedMonth - 9
-    let year = yearOfEra + era * 400 + (month <= 2 ? 1 : 0)
-    let day = dayOfYear - (153 * shiftedMonth + 2) / 5 + 1
-    return (year, month, day, rest / 3600, rest / 60 % 60, rest % 60)
   }
 }
 
