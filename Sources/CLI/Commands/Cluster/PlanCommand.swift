@@ -13,7 +13,7 @@ struct PlanCommand: AsyncParsableCommand {
     discussion: """
       Connects to every host and shows each file, unit, setting and package that would change, in \
       this order. Hosts with the same changes appear together. Secrets appear only by name. A new \
-      cluster gets an overview, unless you pass --verbose, --why or --host.
+      cluster or worker gets an overview, unless you pass --verbose, --why or --host.
 
         + created   ~ changed   - removed   > started   ! restarted   ^ reloaded
       """
@@ -96,7 +96,7 @@ struct PlanCommand: AsyncParsableCommand {
       switch output {
       case .json: await console.out(try jsonText(plan))
       case .markdown: await console.out(PlanMarkdown.render(plan, detail, reasons: why))
-      case .text where plan.isFirst && !plan.isEmpty && !verbose && !why && host.isEmpty:
+      case .text where PlanOverview.suits(plan) && !verbose && !why && host.isEmpty:
         await console.show(plan: PlanOverview.render(plan), isResult: true)
       case .text:
         await console.show(plan: PlanText.render(plan, detail, reasons: why), isResult: true)

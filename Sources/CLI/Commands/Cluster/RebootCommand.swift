@@ -54,7 +54,8 @@ struct RebootCommand: ConsoleCommand {
           await console.out("No host to reboot.")
           return !dryRun
         }
-        let lines = ["Plan for \(plan.cluster)"] + steps
+        let lines: [String] =
+          ["Plan for \(plan.cluster)"] + plan.meaning.map { "  \($0)" } + [""] + steps
         await console.show(plan: lines.joined(separator: "\n") + "\n", isResult: dryRun)
         if !dryRun { try await console.require("Apply this plan?", yes) }
         return !dryRun

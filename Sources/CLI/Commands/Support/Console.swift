@@ -100,10 +100,10 @@ actor Console {
     control(PlanColors.paint(text, columns: columns), descriptor)
   }
 
-  /// Shows a plan that the user is about to confirm: an overview of a new cluster unless `isVerbose`.
+  /// Shows a plan that the user is about to confirm: an overview of new hosts unless `isVerbose`.
   func propose(_ plan: ClusterPlan, isVerbose: Bool = false) {
     guard plan.restored == nil else { return show(plan: RestoreText.render(plan)) }
-    let isShort = plan.isFirst && !isVerbose
+    let isShort = PlanOverview.suits(plan) && !isVerbose
     show(
       plan: isShort
         ? PlanOverview.render(plan) : PlanText.render(plan, isVerbose ? .changes : .brief)

@@ -38,13 +38,18 @@ package struct HostSnapshot: Sendable, Equatable, Codable {
     }
   }
 
+  /// Returns the file that an upgrade to `release` saves first.
+  package static func path(before release: KubernetesVersion) -> String {
+    "\(folder)/before-\(release).db"
+  }
+
   /// Returns the command that restores the data from before the first upgrade beyond `minor`.
   package static func wayBack(to minor: Minor, _ facts: [String: HostFacts]) -> String? {
     let all: [(release: KubernetesVersion, host: String)] = facts.flatMap { host, found in
       (found.upgradeSnapshots ?? []).filter { $0.minor > minor }.map { ($0, host) }
     }
     return all.min { $0 < $1 }.map {
-      "`kubewright restore --from \($0.host) --snapshot \(folder)/before-\($0.release).db`"
+      "`kubewright restore --from \($0.host) --snapshot \(path(before: $0.release))`"
     }
   }
 

@@ -14,6 +14,16 @@ package enum NodeLists {
     paths.contains { id.name.hasSuffix($0) }
   }
 
+  /// Whether a change is one that every host has when another joins or leaves.
+  package static func isUpdated(by change: Change) -> Bool {
+    switch change.action {
+    case .update:
+      contains(change.id) || change.id == ResourceID(kind: ManagedBlock.kind, name: "/etc/hosts")
+    case .reload: change.id.name == PodRoutes.unit
+    default: false
+    }
+  }
+
   /// Returns a script that installs the lists among `desired`, the resources of other hosts.
   package static func script(from desired: [StagedResource]) -> String {
     var lines: [String] = ["set -e", Shell.library(PackageResources.share_list_sh)]

@@ -30,6 +30,10 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
   package var former: KubernetesVersion?
   /// Whether no host belongs to the cluster yet.
   package var isFirst = false
+  /// What the plan does to the cluster, in a few lines for people.
+  package var meaning: [String] = []
+  /// The new hosts that join a running cluster as workers.
+  package var newWorkers: [String] = []
   /// Keys and certificates that will be created or renewed on the operator's machine, one line
   /// each.
   package var credentials: [String]

@@ -54,9 +54,17 @@ package struct HostPlan: Sendable, Equatable, Encodable {
 
   var changesBinary: Bool { changes.contains { $0.id.kind == Binary.kind } }
 
-  private func action(of service: String) -> Change.Action? {
+  func action(of service: String) -> Change.Action? {
     let unit = ResourceID(kind: Unit.kind, name: "\(service).service")
     return changes.first { $0.id == unit }?.action
+  }
+}
+
+extension ResourceID {
+  /// `kubelet` for `unit:kubelet.service`; nil for anything but a service.
+  var service: String? {
+    let suffix: String = ".service"
+    return kind == Unit.kind && name.hasSuffix(suffix) ? String(name.dropLast(suffix.count)) : nil
   }
 }
 

@@ -4,13 +4,37 @@ import Components
 import Resources
 import Values
 
-/// The plan of a new cluster on one screen.
+/// The plan of a new cluster, or of new workers, on one screen.
 ///
 /// It names services and packages, and counts the other new things. Whatever changes something that
 /// the hosts have already keeps its own line.
 package enum PlanOverview {
+  /// Whether the plan adds hosts, and disturbs no others: an overview shows no steps.
+  package static func suits(_ plan: ClusterPlan) -> Bool {
+    guard !plan.newWorkers.isEmpty else { return plan.isFirst && !plan.isEmpty }
+    let isNew = newness(in: plan)
+    let others: [Change] = plan.stages.flatMap(\.hosts).filter { !isNew($0.host) }.flatMap(
+      \.changes
+    )
+    return plan.leaving.isEmpty && plan.later.isEmpty
+      && !others.contains { $0.id.kind == Unit.kind && $0.action != .reload }
+      && !plan.steps.contains { step in
+        switch step.action {
+        case .drain, .awaitCommand: true
+        default: false
+        }
+      }
+  }
+
+  /// Returns the test for the hosts whose new things are only counted; nil stands for the API.
+  private static func newness(in plan: ClusterPlan) -> (String?) -> Bool {
+    let workers: Set<String?> = Set(plan.newWorkers)
+    return { workers.isEmpty || workers.contains($0) }
+  }
+
   package static func render(_ plan: ClusterPlan) -> String {
-    let hosts = plan.stages.flatMap(\.hosts)
+    let isNew = newness(in: plan)
+    let hosts = plan.stages.flatMap(\.hosts).filter { isNew($0.host) }
     let count = objects(plan).count(where: \.isNew)
     let new = named(hosts) + counted(hosts, credentials: plan.credentials.count, objects: count)
     let lines =
@@ -21,8 +45,12 @@ package enum PlanOverview {
 
   /// The section about what the hosts have already; empty if none of it changes.
   static func existing(_ plan: ClusterPlan) -> [String] {
-    let touched = plan.stages.flatMap(\.hosts).map {
-      HostPlan(host: $0.host, changes: $0.changes.filter { !isOnlyNew($0) })
+    let isNew = newness(in: plan)
+    let touched = plan.stages.flatMap(\.hosts).map { part -> HostPlan in
+      let listed: [Change] = part.changes.filter {
+        isNew(part.host) ? !isOnlyNew($0) : !NodeLists.isUpdated(by: $0)
+      }
+      return HostPlan(host: part.host, changes: listed)
     }
     let changed = objects(plan).filter { !$0.isNew }.map(\.object)
     let lines =
@@ -31,8 +59,11 @@ package enum PlanOverview {
   }
 
   private static func objects(_ plan: ClusterPlan) -> [(object: ObjectChange, isNew: Bool)] {
-    plan.stages.flatMap { stage in
-      stage.objects.map { (object: $0, isNew: $0.action == .create || stage.stage == .nodes) }
+    let isNew = newness(in: plan)
+    return plan.stages.flatMap { stage in
+      stage.objects.map {
+        (object: $0, isNew: isNew($0.host) && ($0.action == .create || stage.stage == .nodes))
+      }
     }
   }
 
@@ -63,18 +94,14 @@ package enum PlanOverview {
     return groups.flatMap { group in
       let own = ids.filter { hosts[$0] == group }
       let packages = own.filter { $0.kind == Package.kind }.map(\.name)
-      let services = own.filter { $0.kind == Unit.kind }.map {
-        String($0.name.dropLast(service.count))
-      }
+      let services = own.compactMap(\.service)
       return ["  " + HostLines.names(group)] + PlanText.wrapped("    + packages: ", packages)
         + PlanText.wrapped("    + services: ", services)
     }
   }
 
-  private static let service = ".service"
-
   private static func isNamed(_ id: ResourceID) -> Bool {
-    id.kind == Package.kind || id.kind == Unit.kind && id.name.hasSuffix(service)
+    id.kind == Package.kind || id.service != nil
   }
 
   /// How many other things are new; one that several hosts get counts once.

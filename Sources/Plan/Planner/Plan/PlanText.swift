@@ -71,11 +71,12 @@ package enum PlanText {
     plan.losses.isEmpty ? [] : ["", Loss.heading] + plan.losses.map { "  - \($0)" }
   }
 
-  /// The title, the hosts that are left out, and the warnings.
+  /// The title with the meaning, the hosts that are left out, and the warnings.
   static func heading(_ plan: ClusterPlan) -> [String] {
     let former = plan.former.map { "\($0) -> " } ?? ""
     let title = "Plan for \(plan.cluster) (\(former)\(plan.version))"
-    return [[title], skipped(plan), warnings(plan)]
+    let meaning: [String] = plan.meaning.map { "  \($0)" }
+    return [[title] + meaning, skipped(plan), warnings(plan)]
       .filter { !$0.isEmpty }.flatMap { $0 + [""] }
   }
 

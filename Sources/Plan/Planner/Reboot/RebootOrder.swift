@@ -144,6 +144,7 @@ extension Planner {
       stages: []
     )
     plan.steps = RebootOrder(choice).steps
+    plan.meaning = PlanMeaning(plan, survey).lines
     plan.warnings =
       choice.warnings + plan.steps.staying.lines("stop with their host") + survey.warnings
       + survey.gateWarnings

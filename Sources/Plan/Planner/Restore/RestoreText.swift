@@ -12,7 +12,10 @@ package enum RestoreText {
       "5. Apply the spec's add-ons, manifests and charts.",
     ]
     let sections: [[String]] = [
-      ["Restore of \(plan.cluster) (\(plan.version))"],
+      [
+        "Restore of \(plan.cluster) (\(plan.version))",
+        "  the cluster stops, and starts again with the data below",
+      ],
       changes + [PlanText.summary(plan)],
       ["In this order"] + course.map { "  \($0)" },
       PlanText.skipped(plan),

@@ -5,16 +5,18 @@ package enum PlanMarkdown {
   /// GitHub takes comments of up to 65,536 characters.
   private static let longest = 60_000
 
-  /// Returns the summary, the warnings, the plan in a part that readers unfold, and the losses.
+  /// Returns the summary, meaning and warnings, the folded plan, and the losses.
   package static func render(_ plan: ClusterPlan, _ detail: PlanDetail, reasons: Bool) -> String {
     let former = plan.former.map { "\($0) → " } ?? ""
     var parts = ["### Plan for \(plan.cluster) (\(former)\(plan.version))"]
     parts.append(plan.isEmpty ? "No changes." : "**\(PlanText.summary(plan))**")
-    let notes = plan.leftOut.map { "skipped: \($0)" } + plan.warnings.map { "warning: \($0)" }
+    let notes: [String] =
+      plan.meaning + plan.leftOut.map { "skipped: \($0)" } + plan.warnings.map { "warning: \($0)" }
     if !notes.isEmpty { parts.append(fenced(notes.joined(separator: "\n"), as: "text")) }
     guard !plan.isEmpty else { return parts.joined(separator: "\n\n") + "\n" }
     var changes = plan
     (changes.skipped, changes.skippedObjects, changes.warnings, changes.losses) = ([], [], [], [])
+    changes.meaning = []
     let ending = ending(plan.losses)
     let longest = longest - (parts + ending).joined().utf8.count
     var text = PlanText.render(changes, detail, reasons: reasons)

@@ -123,7 +123,7 @@ extension Survey {
   }
 
   /// Whether nothing there can get worse; an adopted host counts as a member from the start.
-  fileprivate func isNew(_ host: String) -> Bool {
+  func isNew(_ host: String) -> Bool {
     facts[host].map { $0.manifestCluster == nil } == true
   }
 

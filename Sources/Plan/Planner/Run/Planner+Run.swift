@@ -50,6 +50,10 @@ extension Planner {
       )
     }
     countMovingPods(of: &plan, survey)
+    if intent != .reset, !plan.isEmpty {
+      let meaning = PlanMeaning(plan, survey)
+      (plan.meaning, plan.newWorkers) = (meaning.lines, meaning.newWorkers)
+    }
     try Refusal.check(.plan, of: survey, plan, for: intent)
     try plan.requireProgress(since: earlier.last)
     if let last = earlier.last, last.next == .upgrade, plan.later.count >= last.later.count {

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Facts
+import Resources
+import Spec
+import Values
+
+/// Says in a few lines what a plan does to the cluster.
+///
+/// The lines are for people: no agreement and no loss depends on them.
+struct PlanMeaning {
+  /// What a host does, as it is said of one host and of several.
+  private struct Deed: Hashable {
+    let one: String
+    let several: String
+
+    init(_ one: String, _ several: String, _ rest: String = "") {
+      (self.one, self.several) = (one + rest, several + rest)
+    }
+
+    func line(_ hosts: [String]) -> [String] {
+      hosts.isEmpty ? [] : ["\(HostLines.names(hosts)) \(hosts.count == 1 ? one : several)"]
+    }
+  }
+
+  private let plan: ClusterPlan
+  private let survey: Survey
+  /// The changes of each host in all stages.
+  private let hosts: [HostPlan]
+
+  init(_ plan: ClusterPlan, _ survey: Survey) {
+    (self.plan, self.survey) = (plan, survey)
+    let parts = Dictionary(grouping: plan.stages.flatMap(\.hosts), by: \.host)
+    hosts = survey.cluster.hosts.compactMap { host in
+      parts[host.name].map { HostPlan(host: host.name, changes: $0.flatMap(\.changes)) }
+    }
+  }
+
+  var lines: [String] {
+    guard !plan.isFirst || survey.cluster.isEKS else {
+      let servers: String = survey.apiServers.count.counting("control plane")
+      return ["a new cluster with \(servers) and \(survey.workers.count.counting("worker"))"]
+    }
+    let rebooted: [String] = plan.steps.flatMap { step -> [String] in
+      if case .reboot = step.action { step.hosts } else { [] }
+    }
+    let isIfNeeded: Bool = plan.steps.contains { $0.action == .reboot(isIfNeeded: true) }
+    let drained: [String] = plan.announcedSteps.drained + plan.later.flatMap(\.drained)
+    let sections: [[String]] = [
+      controlPlane,
+      Deed("leaves", "leave", " the cluster").line(plan.leaving.map(\.host)),
+      grouped(membership),
+      grouped(upkeep),
+      Deed("reboots", "reboot", isIfNeeded ? " if needed" : "").line(rebooted),
+      Deed("is", "are", " drained first").line(drained.distinct),
+      counts,
+    ]
+    return sections.flatMap(\.self)
+  }
+
+  /// The hosts that are new to a running cluster, and become nothing but workers.
+  var newWorkers: [String] {
+    plan.isFirst ? [] : hosts.hosts { isNew($0) && gainedRoles(of: $0) == [.worker] }
+  }
+
+  private var controlPlane: [String] {
+    let restarts: Bool = (hosts + plan.later.flatMap(\.hosts)).contains(where: \.restartsAPIServer)
+    var risks: [String] =
+      restarts && survey.apiServers.count == 1 ? ["the only API server restarts"] : []
+    let last: KubernetesVersion = plan.later.last?.kubernetes ?? survey.cluster.kubernetes.version
+    guard !plan.isEmpty, let first = survey.release, first != last else { return risks }
+    if first.minor < last.minor { risks.append("only a restore leads back") }
+    let way: String = "\(first) to \(last)"
+    let snapshots: [String] = plan.steps.flatMap { step -> [String] in
+      guard case .saveEtcd(let release?) = step.action else { return [] }
+      return Deed("saves", "save", " etcd in \(HostSnapshot.path(before: release))").line(
+        step.hosts
+      )
+    }
+    return [risks.isEmpty ? "Kubernetes \(way)" : "\(way): " + risks.joined(separator: ", and ")]
+      + snapshots
+  }
+
+  /// Returns one line for all hosts that do the same.
+  private func grouped(_ deeds: (HostPlan) -> [Deed]) -> [String] {
+    let all: [(deed: Deed, host: String)] = hosts.flatMap { host in
+      deeds(host).map { ($0, host.host) }
+    }
+    let groups = Dictionary(grouping: all, by: \.deed)
+    return all.map(\.deed).distinct.flatMap { $0.line((groups[$0] ?? []).map(\.host)) }
+  }
+
+  private func membership(of host: HostPlan) -> [Deed] {
+    guard !isAdopted(host) else { return [Deed("is", "are", " taken over")] }
+    func deed(_ one: String, _ several: String, _ roles: [Role]) -> [Deed] {
+      guard !roles.isEmpty else { return [] }
+      let singular: String = roles.map { "a \($0.nouns.one)" }.sentence
+      return [Deed("\(one) \(singular)", "\(several) \(roles.map(\.nouns.several).sentence)")]
+    }
+    let lost: [Role] = Role.allCases.filter { host.action(of: $0.service) == .remove }
+    return deed("joins as", "join as", gainedRoles(of: host))
+      + deed("stops being", "stop being", lost)
+  }
+
+  private func upkeep(of host: HostPlan) -> [Deed] {
+    guard !isNew(host) else { return [] }
+    func deed(_ verb: String, _ action: Change.Action) -> [Deed] {
+      let names: [String] = host.changes.filter { $0.action == action }.compactMap(\.id.service)
+      return names.isEmpty ? [] : [Deed("\(verb)s", verb, " \(names.sentence)")]
+    }
+    let restarts: [Deed] = deed("restart", .restart)
+    guard membership(of: host).isEmpty else { return restarts }
+    let deeds: [Deed] = restarts + deed("start", .start) + deed("stop", .remove)
+    guard deeds.isEmpty else { return deeds }
+    return host.changes.allSatisfy(NodeLists.isUpdated)
+      ? [Deed("updates", "update", " the addresses and routes of nodes")]
+      : [Deed("changes", "change", " without a restart")]
+  }
+
+  /// What happens in the API and in the state folder, besides what comes with a new host.
+  private var counts: [String] {
+    let new: Set<String> = Set(hosts.hosts(where: isNew))
+    let objects: [ObjectChange] =
+      plan.stages.filter { $0.stage != .etcd }.flatMap(\.objects) + plan.later.flatMap(\.objects)
+    let others: [ObjectChange] = objects.filter { $0.host.map(new.contains) != true }
+    let removed: Int = others.count { $0.action == .remove }
+    let parts: [(verb: String, count: Int, noun: String)] = [
+      ("applies", others.count - removed, "API object"), ("removes", removed, "API object"),
+      ("issues", new.isEmpty ? plan.credentials.count : 0, "credential"),
+    ]
+    let changesEtcd: Bool = plan.stages.contains { $0.stage == .etcd && !$0.objects.isEmpty }
+    let clauses: [String] =
+      (changesEtcd ? ["changes the etcd cluster"] : [])
+      + parts.filter { $0.count >= 1 }.map { "\($0.verb) \($0.count.counting($0.noun))" }
+    return clauses.isEmpty ? [] : ["the run \(clauses.sentence)"]
+  }
+
+  /// A service that the manifest lists has only stopped.
+  private func gainedRoles(of host: HostPlan) -> [Role] {
+    let installed: [String] = (survey.manifests[host.host] ?? []).compactMap(\.id.service)
+    return Role.allCases.filter { role in
+      [.start, .restart].contains(host.action(of: role.service)) && isNew(host)
+        || host.action(of: role.service) == .start && !installed.contains(role.service)
+    }
+  }
+
+  private func isNew(_ host: HostPlan) -> Bool { survey.isNew(host.host) }
+
+  private func isAdopted(_ host: HostPlan) -> Bool {
+    let isUntouched: Bool = !isNew(host) && (survey.manifests[host.host] ?? []).isEmpty
+    return isUntouched && survey.facts[host.host]?.foreign.isEmpty == false
+      || host.changes.contains { $0.id.kind == StaticPod.kind }
+  }
+}
+
+extension Role {
+  /// The service that a host runs if and only if it has the role.
+  fileprivate var service: String {
+    switch self {
+    case .etcd: "etcd"
+    case .controlPlane: APIServer.name
+    case .worker: Kubelet.name
+    }
+  }
+
+  fileprivate var nouns: (one: String, several: String) {
+    switch self {
+    case .etcd: ("member of etcd", "members of etcd")
+    case .controlPlane: ("control plane", "control planes")
+    case .worker: ("worker", "workers")
+    }
+  }
+}
+
+extension [String] {
+  /// `a, b and c`.
+  fileprivate var sentence: String {
+    count < 2 ? joined() : dropLast().joined(separator: ", ") + " and " + suffix(1).joined()
+  }
+}
