@@ -228,9 +228,20 @@ extension HostContext {
         member: file.member,
         mayBeReplaced: mayBeReplaced,
         isKept: file.isKept,
+        release: release(of: program, from: file.url),
         reason: reason
       )
     )
+  }
+
+  /// Returns nil if the file may have another release than the spec asks for.
+  ///
+  /// A site may have only a former default, and a folder may have any release of a plugin.
+  private func release(of program: String, from url: String?) -> String? {
+    guard let software = Software(ofFile: program) else { return nil }
+    let wanted: String = cluster.version(of: software)
+    let isChosen: Bool = software == .kubernetes || software == .etcd && cluster.etcd.version != nil
+    return isChosen || url?.contains(wanted) == true ? "v\(wanted)" : nil
   }
 
   /// The API server that the components on this host use.

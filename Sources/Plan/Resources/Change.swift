@@ -29,6 +29,8 @@ package struct Change: Sendable, Equatable, Encodable {
   package var action: Action
   /// A short line without secrets, such as `mode 0644 -> 0600`.
   package var summary: String
+  /// The summary with a release in place of digests; saved plans compare only `summary`.
+  package var releaseSummary: String?
   /// How the contents change, unless they are secret.
   package var contents: ContentChange?
   package var reason: String

@@ -116,4 +116,23 @@ import Values
     #expect(!PlanOverview.suits(try plan(Self.join + ["b restart \(Self.kubelet)"])))
     #expect(!PlanOverview.suits(try plan(Self.join, steps: [Step(action: .awaitCommand("true"))])))
   }
+
+  @Test func aProgramShowsItsReleaseAndIsAgreedByItsDigest() {
+    func plan(_ release: String?) -> ClusterPlan {
+      let binary = Binary(
+        path: "/k",
+        digest: Digest(of: ""),
+        size: 1,
+        source: "",
+        release: release,
+        reason: ""
+      )
+      let changes = HostScript.changes(desired: [.binary(binary)], observed: [:], manifest: [])
+      let stage = PlannedStage(stage: .workers, batches: [[HostPlan(host: "a", changes: changes)]])
+      return ClusterPlan(cluster: "test", version: "v1", credentials: [], stages: [stage])
+    }
+    #expect(PlanText.render(plan("v1.34.3"), .changes).contains("+ binary:/k  v1.34.3\n"))
+    #expect(PlanText.render(plan("v1.34.3"), .everything).contains("+ binary:/k  sha256:"))
+    #expect(plan("v1.34.3").effects == plan(nil).effects)
+  }
 }

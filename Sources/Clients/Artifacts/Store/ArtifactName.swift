@@ -97,42 +97,23 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   }
 
   /// nil for images, and for what only the user can supply.
-  var software: Software? {
-    switch family {
+  var software: Software? { Software(ofFile: rawValue) }
+
+  var family: Family {
+    switch software {
     case .kubernetes: .kubernetes
     case .etcd: .etcd
-    case .networkPlugins: .cniPlugins
+    case .cniPlugins: .networkPlugins
     case .containerd: .containerd
     case .runc: .runc
     case .flannel: .flannel
     case .flannelPlugin: .flannelPlugin
     case .kubeRouter: .kubeRouter
-    case .authenticator: .iamAuthenticator
-    case .cloudProvider: .ecrCredentialProvider
-    case .kata: .kata
-    case .gvisor: .gvisor
-    case .image, .supplied: nil
-    }
-  }
-
-  var family: Family {
-    switch self {
-    case .apiServer, .controllerManager, .scheduler, .kubelet, .proxy, .kubectl, .kubeadm,
-      .hyperkube:
-      .kubernetes
-    case .etcd, .etcdctl, .etcdutl: .etcd
-    case .bridge, .hostLocal, .loopback, .portmap: .networkPlugins
-    case .containerd, .runcShim, .ctr: .containerd
-    case .runc: .runc
-    case .flanneld: .flannel
-    case .flannelPlugin: .flannelPlugin
-    case .kubeRouter: .kubeRouter
-    case .pause, .busybox: .image
     case .iamAuthenticator: .authenticator
     case .ecrCredentialProvider: .cloudProvider
     case .kata: .kata
     case .gvisor: .gvisor
-    default: .supplied
+    case .helm, nil: self == .pause || self == .busybox ? .image : .supplied
     }
   }
 }

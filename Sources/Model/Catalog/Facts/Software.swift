@@ -18,6 +18,31 @@ package enum Software: String, Sendable, CaseIterable {
   case gvisor
   case helm
 
+  /// Returns the project that publishes a program or an archive for hosts.
+  package init?(ofFile name: String) {
+    guard let found = Self.allCases.first(where: { $0.files.contains(name) }) else { return nil }
+    self = found
+  }
+
+  private var files: [String] {
+    switch self {
+    case .kubernetes:
+      [
+        "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy",
+        "kubectl", "kubeadm", "hyperkube",
+      ]
+    case .etcd: ["etcd", "etcdctl", "etcdutl"]
+    case .cniPlugins: ["bridge", "host-local", "loopback", "portmap"]
+    case .containerd: ["containerd", "containerd-shim-runc-v2", "ctr"]
+    case .flannel: ["flanneld"]
+    case .flannelPlugin: ["flannel"]
+    case .runc, .kubeRouter, .iamAuthenticator, .ecrCredentialProvider: [rawValue]
+    case .kata: ["kata-static.tar.zst"]
+    case .gvisor: ["gvisor.tar.zstd"]
+    case .helm: []
+    }
+  }
+
   /// The fact with its default release; nil for Kubernetes, which has none.
   package var fact: FactKey? {
     switch self {

@@ -28,6 +28,8 @@ struct HostLines {
   }
 
   private mutating func add(_ change: Change, on host: String) {
+    var change = change
+    if detail != .everything, let summary = change.releaseSummary { change.summary = summary }
     let diff = detail.shows(change.action) ? change.diff : nil
     let key = "\(change.action.rawValue) \(change.id) \(diff ?? "")"
     guard let index = indices[key] else {

@@ -10,7 +10,7 @@ package enum PlanDetail: Sendable {
   case brief
   /// Also how the content of existing files and objects changes.
   case changes
-  /// Also the content of new ones.
+  /// Also the content of new ones, and the digests of programs.
   case everything
 
   func shows(_ action: Change.Action) -> Bool {

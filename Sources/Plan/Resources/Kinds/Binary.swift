@@ -21,6 +21,8 @@ package struct Binary: Sendable, Equatable {
   package var mayBeReplaced: Bool
   /// Whether no source has it now, so that the host's file stays as it is.
   package let isKept: Bool
+  /// `v1.34.3`; nil if it is not known.
+  let release: String?
   package var reason: String
 
   package init(
@@ -33,6 +35,7 @@ package struct Binary: Sendable, Equatable {
     member: ArchiveMember? = nil,
     mayBeReplaced: Bool = false,
     isKept: Bool = false,
+    release: String? = nil,
     reason: String
   ) {
     self.path = path
@@ -44,6 +47,7 @@ package struct Binary: Sendable, Equatable {
     self.member = member
     self.mayBeReplaced = mayBeReplaced
     self.isKept = isKept
+    self.release = release
     self.reason = reason
   }
 }
@@ -79,7 +83,7 @@ extension Binary: HostResource {
       // The text does not depend on whether the operator's cache has the archive.
       let origin: String? = member.map { "from the archive sha256:\($0.archive.short)" }
       let content = origin ?? "sha256:\(digest.short), \(size) bytes"
-      return change(.create, "\(content), mode \(mode)")
+      return installation(.create, "\(content), mode \(mode)")
     }
     guard !mayBeReplaced || observed["replaced"] != "yes" else { return nil }
     var differences = Differences()
@@ -88,7 +92,16 @@ extension Binary: HostResource {
       differences.compare("content", found.map { "sha256:\($0.short)" }, "sha256:\(digest.short)")
       differences.compare(observed, mode: mode, owner: "root", group: "root")
     }
-    return differences.isEmpty ? nil : change(.update, differences.summary)
+    guard !differences.isEmpty else { return nil }
+    return observed["type"] == "file" && observed["sha256"] != digest.hex
+      ? installation(.update, differences.summary) : change(.update, differences.summary)
+  }
+
+  /// Returns a change that gives a host these contents.
+  func installation(_ action: Change.Action, _ summary: String) -> Change {
+    var change: Change = change(action, summary)
+    change.releaseSummary = release.map { action == .create ? $0 : "replaced by \($0)" }
+    return change
   }
 
   package func converge(_ change: Change, in context: ApplyContext) -> String {

@@ -66,6 +66,8 @@ extension HostScript {
         switch (former[resource.id], resource) {
         case (_, .binary(let binary)) where binary.isKept: return nil
         case (nil, _): return resource.body.change(.create, "new")
+        case (.binary(let old), .binary(let new)) where old.fingerprint != new.fingerprint:
+          return new.installation(.update, "another release")
         case (.unit(let old), .unit(let new)):
           guard old.stamp(before) != new.stamp(after) else { return nil }
           return new.change(new.reloads ? .reload : .restart, "for its new files")
