@@ -12,6 +12,7 @@ package enum EngineEvent: Sendable {
   case follows(ClusterPlan)
   /// `steps` is how many `stepDone` follow on hosts.
   case stageBegan(Stage, hosts: [String], steps: Int)
+  case turnBegan(HostTurn)
   /// A removal begins on hosts, with this many steps.
   case removalBegan(steps: Int)
   case transferring(TransferProgress)

@@ -135,4 +135,16 @@ import Values
     #expect(PlanText.render(plan("v1.34.3"), .everything).contains("+ binary:/k  sha256:"))
     #expect(plan("v1.34.3").effects == plan(nil).effects)
   }
+
+  @Test func aRunCountsTheHostsOfEachStage() {
+    let steps: [Step] = [
+      Step(action: .change([]), hosts: ["a", "b"], stage: .prepare),
+      Step(action: .change([]), hosts: ["a"], stage: .workers),
+      Step(action: .updatePackages, hosts: ["b"], stage: .workers),
+      Step(action: .change([]), hosts: ["b", "c"], stage: .workers),
+      Step(action: .change([]), hosts: ["a"], stage: .workers),
+    ]
+    let turns: [Int: String] = HostTurn.all(in: steps).mapValues(\.description)
+    #expect(turns == [1: "a (1 of 3)", 2: "b, c (2 to 3 of 3)"])
+  }
 }

@@ -45,6 +45,7 @@ actor Progress {
       await console.log(
         "stage \(stage.rawValue)" + (hosts.isEmpty ? "" : ": \(ShortList.of(hosts))")
       )
+    case .turnBegan(let turn): await console.log("  \(turn)")
     case .removalBegan(let steps):
       self.steps = StepProgress(total: steps)
     case .transferring where steps.text != nil: return

@@ -57,9 +57,11 @@ package struct Applier: Sendable {
     // Members of archives get their digests when they arrive, and the stamps of units need them.
     var states: [HostState] = survey.hosts
     let lastWait = steps.lastIndex { $0.action == .wait(.nodesFollow) } ?? 0
+    let turns: [Int: HostTurn] = HostTurn.all(in: steps)
     try await withThrowingTaskGroup(of: BinaryDelivery.Downloads.self) { downloads in
       for (index, step) in steps.enumerated() {
         try Task.checkCancellation()
+        if let turn = turns[index] { await gate.events(.turnBegan(turn)) }
         if index < lastWait {
           noted.watches = try await followers.baseline(noted.watches, before: step)
         }
