@@ -112,6 +112,15 @@ import Values
     for hosts in ["a", "abc"] { #expect(try !plan(hosts, facts: facts).isEmpty) }
   }
 
+  @Test(arguments: [
+    (["contents=ours"], "the snapshots of etcd; all the rest of the cluster's data there"),
+    (["contents=ours", "@prior=D"], "all of the cluster's data there"),
+  ])
+  func aResetNamesTheDataThatItDeletes(_ fields: [String], _ detail: String) {
+    let folder = ResourceID(kind: Directory.kind, name: HostSnapshot.folder)
+    #expect(Loss(wiping: "a", by: [ManifestEntry(id: folder, fields: fields)]).detail == detail)
+  }
+
   @Test func recordedNodeNamesHavePrecedence() throws {
     func facts(_ id: String, _ name: String) -> HostFacts {
       let instance = InstanceIdentity(

@@ -56,17 +56,31 @@ extension Loss: CustomStringConvertible {
 
 extension Loss {
   init(_ folder: DataFolder, at path: String, on host: String) {
-    let name: String = "\(host):\(path)"
-    switch folder {
-    case .etcd: self.init(.deletedData, name, detail: "etcd's data, also from before restores")
-    case .snapshots: self.init(.deletedData, name, detail: "the snapshots of etcd")
-    case .auditLogs: self.init(.deletedData, name, detail: "the audit logs")
-    case .pods: self.init(nodeOf: host)
-    }
+    self =
+      folder == .pods
+      ? Self(nodeOf: host) : Self(.deletedData, "\(host):\(path)", detail: folder.contents)
+  }
+
+  init(wiping host: String, by manifest: [ManifestEntry]) {
+    let folders: [DataFolder] = manifest.compactMap { DataFolder(deletedWith: $0) }
+    let named: [String] = DataFolder.allCases.filter(folders.contains).map(\.contents)
+    let rest: String = "all \(named.isEmpty ? "" : "the rest ")of the cluster's data there"
+    self.init(.wipedHost, host, detail: (named + [rest]).joined(separator: "; "))
   }
 
   init(nodeOf host: String) {
     self.init(.wipedHost, host, detail: "its node, with the data of its pods")
+  }
+}
+
+extension DataFolder {
+  fileprivate var contents: String {
+    switch self {
+    case .etcd: "etcd's data, also from before restores"
+    case .snapshots: "the snapshots of etcd"
+    case .auditLogs: "the audit logs"
+    case .pods: "the data of its pods"
+    }
   }
 }
 

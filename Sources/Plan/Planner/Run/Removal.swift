@@ -154,7 +154,7 @@ package struct Removal {
   /// What goes for good with the hosts, and with the nodes of those that lose the role `worker`.
   var losses: [Loss] {
     let former = survey.disrupted.hosts(where: \.removesKubelet)
-    return hosts.map { Loss(.wipedHost, $0.host.name, detail: "all of the cluster's data there") }
+    return hosts.map { Loss(wiping: $0.host.name, by: $0.manifest) }
       + former.map { Loss(nodeOf: $0) }
       + (survey.moves?.strandedVolumes ?? [])
       + (survey.nodes == nil ? former : []).map {
