@@ -32,6 +32,16 @@ extension BadFile {
       ]
     ),
     Self(
+      "backups",
+      edits: [("  controlPlane:\n", "  backup: {}\n  controlPlane:\n")],
+      expected: ["c.yaml:8:3: error: spec.backup: is unknown here: use spec.etcd.snapshots"]
+    ),
+    Self(
+      "a type for its mapping",
+      edits: [("  controlPlane:\n", "  addons: {dns: none}\n  controlPlane:\n")],
+      expected: ["c.yaml:8:17: error: spec.addons.dns: must be a mapping: write {type: none}"]
+    ),
+    Self(
       "a key of k3s, in another place",
       edits: [("  controlPlane:\n", "  kubelet-arg: [v=2]\n  controlPlane:\n")],
       expected: [

@@ -192,6 +192,12 @@ extension DecodingContext {
     if let text = node.text, let key = OtherNames.gluedKey(text, among: fields.map(\.key)) {
       return reject(path, at: node.position, "put a space after the colon of '\(key):'")
     }
+    if let word = node.text, let first = fields.first,
+      case .choice(let choices) = first.shape(root).shape,
+      choices.contains(where: { $0.word == word })
+    {
+      return reject(path, at: node.position, "must be a mapping: write {\(first.key): \(word)}")
+    }
     guard let entries = entries(of: node, path) else { return }
     var missing = Set(fields.filter(\.isRequired).map(\.key))
     for entry in entries {

@@ -35,6 +35,7 @@ enum OtherNames {
     "controlPlane.controllerManager.flags": ["kubecontrollermanagerarg"],
     "controlPlane.scheduler.flags": ["kubeschedulerarg"],
     "etcd.flags": ["etcdarg"],
+    "etcd.snapshots": ["backup", "backups", "etcdbackup", "etcdsnapshots"],
     "network": ["networking", "clusternetwork"],
     "network.podCIDR": ["podsubnet", "clustercidr", "kubepodssubnet", "clusterpodnets"],
     "network.serviceCIDR": ["servicesubnet", "kubeserviceaddresses", "clustersvcnets"],
