@@ -79,15 +79,27 @@ struct SSHDiagnosis: Sendable {
     guard let end = lines.lastIndex(where: { $0.contains("Host key verification failed") }),
       lines[end...].contains(where: { $0.contains("_exchange_identification: ") })
     else { return nil }
+    return rejectedName ?? "of the connection"
+  }
+
+  /// The host whose key ssh rejected, as known_hosts names it: `NAME` or `[NAME]:PORT`.
+  private var rejectedName: String? {
     let phrases = [("key is known for ", " and you have"), ("Host key for ", " has changed")]
-    for line in lines[...end].reversed() {
+    for line in lines.reversed() {
       for (before, after) in phrases {
         guard let start = line.firstRange(of: before) else { continue }
         let rest = line[start.upperBound...]
         if let end = rest.firstRange(of: after) { return String(rest[..<end.lowerBound]) }
       }
     }
-    return "of the connection"
+    return nil
+  }
+
+  /// The arguments with which ssh-keyscan asks that host.
+  private var scanTarget: String {
+    guard let name = rejectedName else { return "ADDRESS" }
+    guard let match = name.wholeMatch(of: /\[(.+)\]:(\d+)/) else { return Shell.quote(name) }
+    return "-p \(match.output.2) \(Shell.quote(String(match.output.1)))"
   }
 
   private var keyFailure: Failure? {
@@ -115,7 +127,7 @@ struct SSHDiagnosis: Sendable {
         why: [shown, place].compactMap(\.self).joined(separator: "\n"),
         remedy: "if the host was reinstalled, compare the fingerprint on its console "
           + "(ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub), then remove the old key "
-          + "(ssh-keygen -R ADDRESS)"
+          + "(ssh-keygen -R \(Shell.quote(rejectedName ?? "ADDRESS")))"
           + (jumpHost == nil ? " or write the new one to ssh.hostKey; " : "; ")
           + "otherwise somebody may intercept the connection"
       )
@@ -129,8 +141,8 @@ struct SSHDiagnosis: Sendable {
         why: shown ?? messages,
         remedy: "compare the fingerprint on the host's console "
           + "(ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub), then"
-          + (jumpHost == nil ? " write its key to ssh.hostKey, or: " : ": ")
-          + "ssh-keyscan -H ADDRESS >>~/.ssh/known_hosts (-p PORT for another port than 22)"
+          + (jumpHost == nil ? " set ssh.hostKey if you have a spec, or: " : ": ")
+          + "ssh-keyscan -H \(scanTarget) >>~/.ssh/known_hosts"
       )
     }
     return nil

@@ -62,6 +62,13 @@ struct SSHDiagnosisTests {
     "ssh_exchange_identification: Connection closed by remote host",
   ]
 
+  @Test(arguments: [("192.0.2.1", "192.0.2.1"), ("[192.0.2.1]:2222", "-p 2222 192.0.2.1")])
+  func theCommandForAnUnknownKeyCanBeCopied(name: String, target: String) {
+    let log = "No ED25519 host key is known for \(name) and you have requested strict checking."
+    let failure = SSHDiagnosis(log: log, host: "h1", destination: "root@192.0.2.1").failure
+    #expect(failure.remedy?.contains("ssh-keyscan -H \(target) >>") == true)
+  }
+
   @Test("a rejected key belongs to the jump host if ssh did not come further", arguments: lost)
   func jumpHost(end: String) {
     func what(_ log: String) -> String {

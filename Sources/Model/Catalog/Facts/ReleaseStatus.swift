@@ -28,11 +28,11 @@ package struct ReleaseStatus: Sendable, Equatable {
     var notes: [String] = []
     if let end = endOfLife, end <= now.advanced(bySeconds: Self.noticeDays * 86_400) {
       let (name, day) = ("Kubernetes \(version.minor)", end.description.prefix(10))
-      notes.append(
+      let news: String =
         end <= now
-          ? "\(name) reached its end of life on \(day), and gets no security fixes. Upgrade it."
-          : "\(name) reaches its end of life on \(day). Plan an upgrade."
-      )
+        ? "\(name) reached its end of life on \(day), and gets no security fixes."
+        : "\(name) reaches its end of life on \(day)."
+      notes.append(news + " `kubewright versions` shows the releases to upgrade to.")
     }
     if let newerPatch {
       notes.append(
