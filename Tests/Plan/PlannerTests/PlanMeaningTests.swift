@@ -69,7 +69,9 @@ import Values
   }
 
   @Test func onlyAnotherMinorNeedsARestore() throws {
-    let changes: [String] = ["a restart \(Self.server)"]
+    let changes: [String] = ["a restart \(Self.server)", "a update binary:/kube-apiserver"]
+    let renewal = try plan([changes[0]], from: KubernetesVersion(1, 33, 4))
+    #expect(renewal.meaning.first == "the only API server restarts")
     let save = Step(action: .saveEtcd(before: KubernetesVersion(1, 34, 3)), hosts: ["a"])
     let minor = try plan(changes, from: KubernetesVersion(1, 33, 4), steps: [save])
     #expect(

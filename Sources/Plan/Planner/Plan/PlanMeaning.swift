@@ -69,7 +69,9 @@ struct PlanMeaning {
     var risks: [String] =
       restarts && survey.apiServers.count == 1 ? ["the only API server restarts"] : []
     let last: KubernetesVersion = plan.later.last?.kubernetes ?? survey.cluster.kubernetes.version
-    guard !plan.isEmpty, let first = survey.release, first != last else { return risks }
+    // A renewal or a reboot ignores another release in the spec.
+    let installs: Bool = hosts.contains(where: \.changesBinary) || !plan.later.isEmpty
+    guard installs, let first = survey.release, first != last else { return risks }
     if first.minor < last.minor { risks.append("only a restore leads back") }
     let way: String = "\(first) to \(last)"
     let snapshots: [String] = plan.steps.flatMap { step -> [String] in
