@@ -18,6 +18,8 @@ package struct ClusterReport: Sendable {
     package var start: String
     package var hosts: [String] = []
     package var changes = 0
+    /// The units that it has started, restarted, reloaded or removed.
+    package var units: Set<String> = []
     package var errors: [String] = []
     /// Whether it came to its end.
     package var isComplete = false

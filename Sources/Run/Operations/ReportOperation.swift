@@ -5,6 +5,7 @@ import Components
 import Engine
 import FoundationEssentials
 import Planner
+import Resources
 import Spec
 import Values
 
@@ -82,7 +83,11 @@ package struct ReportOperation: Sendable {
       let start = text(of: Date(timeIntervalSince1970: entry.time))
       var run = runs[entry.run] ?? ClusterReport.Run(start: start)
       switch entry.event {
-      case "ok": run.changes += 1
+      case "ok":
+        run.changes += 1
+        if let id = ResourceID(entry.subject ?? ""), id.kind == Unit.kind {
+          run.units.insert(id.name)
+        }
       case "fail":
         run.errors.append("\(entry.host ?? ""): \(entry.subject ?? "") \(entry.detail ?? "")")
       case "done": run.isComplete = true

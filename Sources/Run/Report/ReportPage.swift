@@ -153,10 +153,12 @@ package struct ReportPage {
   private var runs: [String] {
     section(
       "Last changes",
-      ["Started", "Changes", "Hosts", "Result"],
+      ["Started", "Changes", "Units", "Hosts", "Result"],
       report.runs.map { run in
         [
-          text(run.start), "\(run.changes)", text(run.hosts.sorted().joined(separator: ", ")),
+          text(run.start), "\(run.changes)",
+          text(run.units.sorted().joined(separator: ", ").replacing(".service", with: "")),
+          text(run.hosts.sorted().joined(separator: ", ")),
           mark(
             run.errors.first ?? (run.isComplete ? "complete" : "interrupted"),
             isGood: run.errors.isEmpty && run.isComplete

@@ -32,7 +32,15 @@ import Testing
         .init(name: "admin", signedBy: "cluster", daysLeft: 200, daysToRenewal: daysToRenewal)
       ],
       difference: difference,
-      runs: [.init(start: "2026-01-30 12:00 UTC", hosts: ["a"], changes: 3, isComplete: true)],
+      runs: [
+        .init(
+          start: "2026-01-30 12:00 UTC",
+          hosts: ["a"],
+          changes: 3,
+          units: ["containerd.service", "kubelet.service"],
+          isComplete: true
+        )
+      ],
       settings: [],
       findings: problem.map { [Finding(.broken, .host("a"), $0, evidence: [$0], remedies: [$0])] }
         ?? []
@@ -67,6 +75,7 @@ import Testing
     let page = ReportPage(broken).html
     #expect(!page.contains("Everything works"))
     #expect(page.contains("<li>a: no answer</li>"))
+    #expect(page.contains(">containerd, kubelet</td>"))
   }
 
   @Test("what hosts say cannot become part of the page")
