@@ -258,6 +258,10 @@ struct RuleTests {
       $0.say("b", "young kubelet.service")
       $0["b"].node?.isReady = false
     },
+    Case("service-starting a?") {
+      $0.say("a", "young kube-scheduler.service")
+      $0.api?.leases = ["kube-scheduler": 900, "kube-controller-manager": 990]
+    },
     Case("", b: "young kubelet.service"),
     Case(
       "service-down b",

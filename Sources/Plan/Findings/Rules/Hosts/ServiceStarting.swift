@@ -42,7 +42,8 @@ enum ServiceStarting: HostRule {
     case "kube-apiserver": host.server.error != nil
     case "kube-proxy": host.lacksServiceRules
     case "kubelet": evidence.api.value != nil && host.node?.isReady != true
-    default: false
+    default:
+      LeaderMissing.findings(in: evidence).contains { $0.subject == .leader(program: program) }
     }
   }
 }
