@@ -421,6 +421,32 @@ import Values
     #expect(try Planner.plan(survey, for: .up, after: [removal]).next == .upgrade)
   }
 
+  @Test(arguments: [(true, ["a b", "objects"]), (false, ["a", "objects", "b"])])
+  func stoppedKubeletsStartTogetherBeforeObjects(wasNode: Bool, order: [String]) {
+    let changes: [Change] = [
+      Self.binary, Self.change(Resources.Unit.kind, "containerd.service", .restart),
+      Self.change(Resources.Unit.kind, "kubelet.service", .start),
+    ]
+    var survey = survey(changes)
+    let observed = [Self.restart.id: Observation(exists: wasNode)]
+    survey.hosts.append(HostState(host: "b", desired: [], observed: observed, changes: changes))
+    survey.drainObstacle = .restore
+    let binding = ObjectChange(action: .update, name: "binding", summary: "", reason: "")
+    let batches: [[HostPlan]] = ["a", "b"].map { [HostPlan(host: $0, changes: changes)] }
+    let stages: [PlannedStage] = [
+      PlannedStage(stage: .objects, objects: [binding]),
+      PlannedStage(stage: .workers, batches: batches),
+    ]
+    let found: [String] = RunOrder(survey, stages, isRestored: true).start.compactMap { step in
+      switch step.action {
+      case .change: step.hosts.joined(separator: " ")
+      case .objects: "objects"
+      default: nil
+      }
+    }
+    #expect(found == order)
+  }
+
   @Test func theIntentChoosesStepsAndRefusals() throws {
     let changing = survey([Self.restart])
     #expect(try steps(changing, .startRestored).contains("delete the nodes that are lost"))

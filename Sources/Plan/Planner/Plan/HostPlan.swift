@@ -32,7 +32,7 @@ package struct HostPlan: Sendable, Equatable, Encodable {
   package var disruptions: Set<Disruption> {
     // A new node has no former runtime.
     Set(changes.flatMap(\.disruptions))
-      .subtracting(action(of: Kubelet.name) == .start ? [.runtimeSource] : [])
+      .subtracting(startsKubelet ? [.runtimeSource] : [])
   }
 
   static let proxyUnit = ResourceID(kind: Unit.kind, name: "\(KubeProxy.name).service")
@@ -40,6 +40,7 @@ package struct HostPlan: Sendable, Equatable, Encodable {
   var proxyAction: Change.Action? { action(of: KubeProxy.name) }
   var removesAPIServer: Bool { action(of: APIServer.name) == .remove }
   var restartsAPIServer: Bool { action(of: APIServer.name) == .restart }
+  var startsKubelet: Bool { action(of: Kubelet.name) == .start }
   var removesKubelet: Bool { action(of: Kubelet.name) == .remove }
   package var restartsKubelet: Bool { action(of: Kubelet.name) == .restart }
   /// Whether the host restarts a service, and stays a node.

@@ -68,6 +68,24 @@ extension Survey {
     return with(stopped)
   }
 
+  /// Moves the nodes whose kubelets are stopped into one batch, right after the control plane.
+  ///
+  /// Controllers soon take the pods of a silent node out of their services, and then evict them.
+  /// Objects come later, because their webhooks may need a kubelet.
+  func resumingNodes(in stages: [PlannedStage]) -> [PlannedStage] {
+    guard let index = stages.firstIndex(where: { $0.stage == .workers }) else { return stages }
+    let nodes = Set(hosts.filter { $0.observed[Planner.kubeletUnit]?.exists == true }.map(\.host))
+    func isStopped(_ plan: HostPlan) -> Bool { plan.startsKubelet && nodes.contains(plan.host) }
+    var order: [PlannedStage] = stages
+    order[index].batches = stages[index].batches.map { $0.filter { !isStopped($0) } }
+      .filter { !$0.isEmpty }
+    order.insert(
+      PlannedStage(stage: .workers, batches: [stages[index].hosts.filter(isStopped)]),
+      at: stages.count { $0.stage < .objects }
+    )
+    return order.filter { $0.changeCount > 0 }
+  }
+
   /// Static pods would run on after the kubelet has stopped.
   var staticPodFaults: [Failure] {
     hosts.filter { $0.changes.contains { $0.id.kind == StaticPod.kind } }.map {

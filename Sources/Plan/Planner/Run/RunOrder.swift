@@ -93,7 +93,7 @@ struct RunOrder {
     Step.Action.record(.agreed)
     survey.identification
     transfers.all
-    for stage in stages where stage.stage != .addons {
+    for stage in survey.resumingNodes(in: stages) where stage.stage != .addons {
       steps(of: stage).within(stage.stage)
     }
     // Add-ons would wait for their pods there.
@@ -116,7 +116,8 @@ struct RunOrder {
     if stage == .etcd { survey.etcd?.firstSteps(changing: planned.hosts.map(\.host)) }
     parts.awaitHealth(of: early.flatMap(\.self), in: stage)
     if stage == .objects, parts.hosts(in: .controlPlane).isEmpty { parts.awaitServers }
-    if stage == .workers { parts.awaitLastRun(before: planned) }
+    let resumes: Bool = isRestored && planned.hosts.allSatisfy(\.startsKubelet)
+    if stage == .workers, !resumes { parts.awaitLastRun(before: planned) }
     if stage == .nodes { on(parts.uncheckedNodes, .wait(.registered)) }
     if stage != .etcd {
       for step in ObjectStep.all(for: planned.objects) { Step.Action.objects(step) }
