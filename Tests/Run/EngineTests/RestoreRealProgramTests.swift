@@ -153,6 +153,23 @@ struct RestoreRealProgramTests {
     #expect(try await Self.withMember(sandbox, "c get /late") == "/late\nwrite\n")
   }
 
+  @Test func aLaterRestoreHasAHigherRevision() async throws {
+    let sandbox = try await Self.member(.dash)
+    let tool: String = EtcdSnapshots.restoringTool(of: try await Self.spec())
+    let snapshot: String = "ETCDCTL_API=3 /usr/local/bin/\(tool) snapshot"
+    let help: String = try await sandbox.run("\(snapshot) restore --help 2>&1").output
+    let made: String = "\(EtcdRestore.beside)/\(Self.id)/data/member/snap/db"
+    for (time, file) in [(1_800_000, "s.db"), (1_800_060, "snap/db"), (1_800_120, "s.db")] {
+      try sandbox.write("#!/bin/sh\necho \(time)\n", to: "/stub/date", mode: 0o755)
+      try await Self.run(.begin, "0", on: sandbox)
+      try await Self.run(.prove, "/root/\(file)", on: sandbox)
+      let status = try await sandbox.run(
+        "mkdir -p /root/snap; cp \(made) /root/snap; \(snapshot) status -w fields \(made)"
+      )
+      #expect(status.output.contains("\"Revision\" : \(time)") == help.contains("--bump-revision"))
+    }
+  }
+
   @Test func badFilesAreRefusedAndLeaveNothing() async throws {
     let sandbox = try await Self.member(.dash)
     let cases = [

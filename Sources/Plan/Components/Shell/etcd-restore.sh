@@ -95,14 +95,26 @@ make_data() {
   set -- "$1" --data-dir "$work/data"
   # The database of a member has no digest at its end.
   case $1 in */snap/db) set -- "$@" --skip-hash-check ;; esac
-  # A higher revision makes the clients' caches and watches invalid.
   if "./$tool" snapshot restore --help 2>&1 | grep -q -e --bump-revision; then
-    set -- "$@" --bump-revision 1000000000 --mark-compacted
+    set -- "$@" --bump-revision "$(cat "$work/bump" 2>/dev/null || echo 1000000000)" --mark-compacted
   fi
   rm -rf "$work/data" || exit 1
   quietly "./$tool" snapshot restore "$@" --name "$name" --initial-cluster "$name=$url" \
     --initial-advertise-peer-urls "$url" --initial-cluster-token "$token"
   echo "$stamp" >"$work/data/member/restored" || exit 1
+}
+
+# outrun_clients DATABASE: checks the data, and makes it again with a revision that no client has seen,
+# so that all of them read it anew. They may have seen that of an earlier restore, so it follows the
+# clock, with 10000 for each second. Shells may have only 32 bits.
+outrun_clients() {
+  quietly "./$tool" snapshot status -w fields "$work/data/member/snap/db"
+  seconds=$(sed -n 's/^"Revision" : \([0-9]*\)[0-9]\{4\}$/\1/p' log)
+  # The data has the default of make_data already.
+  seconds=$(($(date +%s) - ${seconds:-0} + 100000))
+  [ "$seconds" -gt 0 ] || return 0
+  echo "${seconds}0000" >"$work/bump" || exit 1
+  make_data "$1"
 }
 
 open_data() {

@@ -39,9 +39,10 @@ restore_prove() {
     && running --command-timeout 10m snapshot save "$work/source.db"; then
     file=$work/source.db
   fi
+  rm -f "$work/bump"
   make_data "$file"
+  outrun_clients "$file"
   rm -f "$work/source.db"
-  quietly "./$tool" snapshot status "$work/data/member/snap/db"
   open_data
   { heal_data && describe_data; } >"$work/report.new" || exit 1
   close_data
