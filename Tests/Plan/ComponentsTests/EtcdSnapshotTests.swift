@@ -54,6 +54,21 @@ import Values
     #expect(try await Self.save("2", on: sandbox) == ["etcd-5.db", "etcd-6.db"])
   }
 
+  @Test(arguments: ["v1.36.3", "v1.36.4"])
+  func anUpgradeAfterARestoreGetsItsOwnSnapshot(release: String) async throws {
+    let sandbox = try await Self.host()
+    _ = try await Self.save("1 '' v1.36.3", on: sandbox)
+    _ = try await sandbox.run(
+      "cd /var/lib/etcd-snapshots; touch -d '9 days ago' before-*; touch -d '8 days ago' .restored\n"
+    )
+    for number in 2...3 {
+      #expect(
+        try await Self.save("1 '' \(release)", on: sandbox).joined(separator: " ")
+          == "before-earlier-v1.36.3.db before-\(release).db etcd-\(number).db"
+      )
+    }
+  }
+
   @Test func onlyATakeoverThatBeginsAgainGetsANewSnapshot() async throws {
     let sandbox = try await Self.host()
     let tool = """

@@ -53,6 +53,14 @@ end=$(tail -c 32 "$new.part" | od -An -v -tx1 | tr -d ' \n')
 mv "$new.part" "$new"
 echo "$new"
 
+# After a restore, an upgrade begins anew: the way back of an earlier attempt lacks all writes since.
+if [ -n "$release" ]; then
+  for old in "$folder"/before-v*.db; do
+    [ -n "$(find "$folder/.restored" -newer "$old" 2>/dev/null)" ] || continue
+    mv -f "$old" "$folder/before-earlier-${old##*/before-}"
+  done
+fi
+
 # Each minor on the way makes a snapshot, but only the first leads back to the beginning.
 if [ -n "$release" ] && [ ! -e "$folder/before-$release.db" ]; then
   ln "$new" "$folder/before-$release.db"

@@ -97,6 +97,8 @@ restore_switch() {
   systemctl disable etcd.service 2>/dev/null
   if is_restored "$home"; then return 0; fi
   set_aside
+  # For kubewright-etcd-snapshot; a host may have no snapshots.
+  touch /var/lib/etcd-snapshots/.restored 2>/dev/null
   [ $# != 0 ] || return 0
   chown -R etcd:etcd "$beside/$id/data" && mv "$beside/$id/data/member" "$home/member"
 }
