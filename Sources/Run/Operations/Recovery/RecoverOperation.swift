@@ -49,6 +49,7 @@ package struct RecoverOperation: Sendable {
         _ = try await observer.servers(of: survey)
       }
       try await rotate(&steps)
+      try await steps.withdrawFormerAuthorities()
       try await steps.saveEtcd(survey.facts)
       try state.update { $0.recovery = nil }
       return plan.advice

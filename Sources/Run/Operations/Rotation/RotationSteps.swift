@@ -49,6 +49,7 @@ package struct RotationSteps: Sendable {
       let answers = try await session.surveyor.probe.each(servers)
       try requireNo(Outage(session.cluster, answers.failures().filter(\.value.isSilence)))
       let result = try await body()
+      try await withdrawFormerAuthorities()
       try await saveEtcd(answers.compactMapValues { try? $0.get().facts })
       return result
     }
@@ -63,6 +64,10 @@ package struct RotationSteps: Sendable {
         remedy: "see the documentation of EKS"
       )
     }
+  }
+
+  func withdrawFormerAuthorities() async throws {
+    try await PublishedAuthorities.removeFormer(clients())
   }
 
   /// With this snapshot, a restore brings back no retired key and no former token.

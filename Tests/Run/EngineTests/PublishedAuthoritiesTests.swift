@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import PKI
+import Testing
+import Values
+
+@testable import Engine
+
+@Suite struct PublishedAuthoritiesTests {
+  /// Each letter stands for a CA.
+  private func pem(_ letters: String) -> String {
+    letters.map { "-----BEGIN CERTIFICATE-----\n\($0)\n-----END CERTIFICATE-----\n" }.joined()
+  }
+
+  private func object(_ client: String, _ proxy: String, former: String) -> JSONValue {
+    let data: JSONValue = [
+      "client-ca-file": .string(pem(client)), "requestheader-client-ca-file": .string(pem(proxy)),
+    ]
+    let annotations: JSONValue = ["kubewright/former-authorities": .string(pem(former))]
+    return ["metadata": ["annotations": annotations], "data": data]
+  }
+
+  @Test(arguments: [("bcn", "p", "ab"), ("cn", "op", "ao"), ("bcn", "op", "abo")])
+  func formerCAsMoveToAnAnnotation(client: String, proxy: String, former: String) throws {
+    let pki = PKIBundle(
+      authorities: [
+        .cluster: Credential(certificate: pem("c"), key: nil),
+        .frontProxy: Credential(certificate: pem("p"), key: nil),
+      ],
+      otherAuthorities: [.cluster: [pem("n")]]
+    )
+    let before: JSONValue = object(client, proxy, former: "a")
+    let after: JSONValue = before.merging(
+      try #require(PublishedAuthorities.patch(for: before, pki))
+    )
+    #expect(after.encoded == object("cn", "p", former: former).encoded)
+    #expect(PublishedAuthorities.patch(for: after, pki) == nil)
+  }
+}
