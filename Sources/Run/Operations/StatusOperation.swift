@@ -112,7 +112,7 @@ package struct StatusOperation: Sendable {
     let files: [String: String] = try await session.fleet.each(of: servers.map(\.name)) {
       try await $0.output(of: TrustedAuthority.script)
     }.compactMapValues { try? $0.get() }
-    return TrustedAuthority.fault(ofFiles: files, wanted: keys.authority(.cluster))
+    return TrustedAuthority.fault(ofFiles: files, wanted: keys)
   }
 
   /// Says why nothing is known about the nodes, if this machine has no state of the cluster.

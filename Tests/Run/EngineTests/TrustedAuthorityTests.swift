@@ -11,8 +11,13 @@ import Values
 @testable import Planner
 
 @Suite("An old state folder after its CA was replaced") struct TrustedAuthorityTests {
-  private static func host(_ name: String, has present: String?, gets wanted: String) -> HostState {
-    let file = File(path: "/etc/kubernetes/pki/ca.crt", text: wanted, reason: "a test needs it")
+  private static func host(
+    _ name: String,
+    _ path: String,
+    has present: String?,
+    gets wanted: String
+  ) -> HostState {
+    let file = File(path: path, text: wanted, reason: "a test needs it")
     let content = present.map { Array($0.utf8) }
     return HostState(
       host: name,
@@ -22,24 +27,26 @@ import Values
     )
   }
 
-  @Test func isRefused() async throws {
+  @Test(arguments: ["ca", "etcd/ca", "front-proxy-ca"])
+  func isRefused(name: String) async throws {
+    let path: String = "/etc/kubernetes/pki/\(name).crt"
     try await TLSServer.with { server in
       let (old, new) = (try server.read("ca.crt"), try server.read("other-ca.crt"))
       func fault(_ hosts: HostState..., now: Date = Date()) -> String? {
-        let entry = ManifestEntry(id: ResourceID(kind: "file", name: "/etc/kubernetes/pki/ca.crt"))
+        let entry = ManifestEntry(id: ResourceID(kind: "file", name: path))
         let manifests = Dictionary(uniqueKeysWithValues: hosts.map { ($0.host, [entry]) })
         return TrustedAuthority.fault(of: hosts, manifests, now: now)?.host
       }
-      let replaced = Self.host("a", has: "our CA\n" + new, gets: old)
+      let replaced = Self.host("a", path, has: "our CA\n" + new, gets: old)
       #expect(fault(replaced) == "a")
       // Another host has the file of this state folder, so `a` was edited.
-      #expect(fault(replaced, Self.host("b", has: nil, gets: old)) == nil)
+      #expect(fault(replaced, Self.host("b", path, has: nil, gets: old)) == nil)
       // While a CA is replaced, hosts trust both.
-      #expect(fault(Self.host("a", has: old, gets: old + new)) == nil)
-      #expect(fault(Self.host("a", has: old + new, gets: new)) == nil)
+      #expect(fault(Self.host("a", path, has: old, gets: old + new)) == nil)
+      #expect(fault(Self.host("a", path, has: old + new, gets: new)) == nil)
       // A CA that has expired is replaced at once.
       #expect(fault(replaced, now: .distantFuture) == nil)
-      #expect(fault(Self.host("a", has: "no certificate", gets: old)) == nil)
+      #expect(fault(Self.host("a", path, has: "no certificate", gets: old)) == nil)
       #expect(TrustedAuthority.fault(of: [replaced], [:]) == nil)
     }
   }

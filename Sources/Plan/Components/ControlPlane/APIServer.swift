@@ -44,10 +44,11 @@ package enum APIServer: Component {
       ]).staged(.controlPlane)
   }
 
-  /// The CA is only read: it shows whether the state folder is out of date.
+  /// The CAs are only read: they show whether the state folder is out of date.
   package static func renewable(_ context: HostContext) throws -> [StagedResource] {
     guard context.isControlPlane else { return [] }
     return try [CertificateFiles.clusterCA(context)].staged(.prepare)
+      + CertificateFiles.otherAuthorities(context).staged(.controlPlane)
       + CertificateFiles.apiServer(context).renewable(for: name, in: .controlPlane)
   }
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import PKI
+package import PKI
 package import Resources
 
 /// The least that etcd and the API server need to accept certificates of new CAs.
 package enum ServerTrust {
-  static let authorityFiles: [AuthorityName: String] = [
+  package static let authorityFiles: [AuthorityName: String] = [
     .cluster: "\(Layout.pki)/ca.crt", .etcd: "\(Layout.pki)/etcd/ca.crt",
     .frontProxy: "\(Layout.pki)/front-proxy-ca.crt",
   ]

@@ -2,16 +2,18 @@
 
 import Components
 import FoundationEssentials
-import PKI
+package import PKI
 import Resources
 package import Values
 
-/// Checks that the hosts trust a CA of this state folder.
+/// Checks that the hosts trust the CAs of this state folder.
 ///
 /// An old copy of the folder, or an old backup, has only the CA from before `certs rotate-ca`. `up`
 /// would bring that back, and every host and pod would reject the others.
 package enum TrustedAuthority {
-  private static let file = ResourceID(kind: File.kind, name: "/etc/kubernetes/pki/ca.crt")
+  private static let authorities: [(key: AuthorityName, value: String)] =
+    ServerTrust.authorityFiles.sorted { $0.value < $1.value }
+  private static let separator: String = "end-of-file"
 
   /// Returns an error if no host of the cluster trusts what this folder would give it.
   ///
@@ -21,6 +23,18 @@ package enum TrustedAuthority {
     _ manifests: [String: [ManifestEntry]],
     now: Date = Date()
   ) -> Failure? {
+    authorities.compactMap { name, path -> Failure? in
+      let file = ResourceID(kind: File.kind, name: path)
+      return host(withNewer: file, hosts, manifests, now).map { outdated(name, on: $0) }
+    }.first
+  }
+
+  private static func host(
+    withNewer file: ResourceID,
+    _ hosts: [HostState],
+    _ manifests: [String: [ManifestEntry]],
+    _ now: Date
+  ) -> String? {
     var first: String?
     for host in hosts where manifests[host.host]?.contains(where: { $0.id == file }) == true {
       // A renewal reads it only on control planes.
@@ -28,7 +42,7 @@ package enum TrustedAuthority {
       // Contents are read only if they differ.
       guard let present = host.observed[file]?.content else { return nil }
       let wanted = host.desired.lazy.compactMap { item -> [UInt8]? in
-        if case .file(let file) = item.resource, file.id == Self.file { return file.bytes }
+        if case .file(let own) = item.resource, own.id == file { return own.bytes }
         return nil
       }.first
       guard let wanted, isNewer(certificates(present), than: certificates(wanted), now) else {
@@ -36,27 +50,36 @@ package enum TrustedAuthority {
       }
       first = first ?? host.host
     }
-    return first.map(outdated)
+    return first
   }
 
-  /// Prints the file for `fault(ofFiles:)`.
-  package static let script: String = "head -c 65536 \(file.name)\n"
+  /// Prints the files for `fault(ofFiles:)`.
+  package static let script: String =
+    authorities.map { "head -c 65536 \($0.value) || :\necho \(separator)\n" }.joined()
 
   /// The same for the files of the control planes, by host name.
-  package static func fault(ofFiles files: [String: String], wanted: String) -> Failure? {
-    let own: Set<String> = certificates(Array(wanted.utf8))
-    let areNewer: Bool = files.values.allSatisfy {
-      isNewer(certificates(Array($0.utf8)), than: own, Date())
+  package static func fault(ofFiles outputs: [String: String], wanted: PKIBundle) -> Failure? {
+    for (index, name) in authorities.map(\.key).enumerated() {
+      let own: Set<String> = certificates(Array(wanted.authority(name).utf8))
+      let areNewer: Bool = outputs.values.allSatisfy { output in
+        let files: [Substring] = output.split(
+          separator: separator,
+          omittingEmptySubsequences: false
+        )
+        return index < files.count
+          && isNewer(certificates(Array(files[index].utf8)), than: own, Date())
+      }
+      if areNewer { return outputs.keys.min().map { outdated(name, on: $0) } }
     }
-    return areNewer ? files.keys.min().map(outdated) : nil
+    return nil
   }
 
-  private static func outdated(_ host: String) -> Failure {
+  private static func outdated(_ name: AuthorityName, on host: String) -> Failure {
     Failure(
       .state,
       host: host,
       "trusts a newer CA than this state folder has",
-      why: "somebody has replaced the cluster's CA since",
+      why: "somebody has replaced the \(name.rawValue) CA since",
       remedy: "use the newest state folder, or move this one away first\n  "
         + MissingKeys.remedy
     )
