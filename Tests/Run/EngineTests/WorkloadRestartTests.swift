@@ -186,6 +186,17 @@ import Values
     #expect(try await restart(server, tolerating: ["shop/db"]) == [])
   }
 
+  @Test(arguments: [
+    ("/etc/kubernetes/admin.conf", true, true), ("/etc/kubernetes/kube-vip.conf", true, true),
+    ("/etc/haproxy/haproxy.cfg", true, false), ("/etc/kubernetes/admin.conf", false, false),
+  ])
+  func aStaticPodWithAKubeconfigMayHoldTheEndpoint(path: String, isStatic: Bool, holds: Bool) {
+    let annotations: JSONValue = isStatic ? ["kubernetes.io/config.mirror": "1"] : [:]
+    let spec: JSONValue = ["hostNetwork": true, "volumes": [["hostPath": ["path": .string(path)]]]]
+    let pod: JSONValue = ["metadata": ["annotations": annotations], "spec": spec]
+    #expect(EndpointPods.mayHoldEndpoint(pod) == holds)
+  }
+
   @Test func thePodNetworkComesFirstAndNamespacesTakeTurns() {
     func workload(_ namespace: String, _ name: String, _ kind: String, _ pod: JSONValue = [:])
       -> RestartedWorkload

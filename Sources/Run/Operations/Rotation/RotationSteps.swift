@@ -135,10 +135,16 @@ package struct RotationSteps: Sendable {
     }
   }
 
+  /// Checks that the API's endpoint outlives the former kubeconfigs.
+  func requireLastingEndpoint() async throws {
+    try await EndpointPods.requireNone(clients(), tolerated: session.surveyor.tolerated)
+  }
+
   /// Checks that new certificates would reach all nodes that work.
   func requireOwnNodes() async throws {
     let clients = try await clients()
     let own = Set(session.cluster.hosts.map(\.name))
+    try await requireLastingEndpoint()
     try await requireDown(clients)
     let others = try await clients.withAnyAPI { try await $0.nodes() }
       .filter { $0.ready && !own.contains($0.name) }.map { TerminalText.escape($0.name) }

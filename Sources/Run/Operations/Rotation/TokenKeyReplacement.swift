@@ -34,6 +34,7 @@ package struct TokenKeyReplacement: Sendable {
 
   private func replace() async throws {
     try await steps.begin(at: try store.tokenKeyRotation())
+    try await steps.requireLastingEndpoint()
     if try store.tokenKeyRotation() == .none {
       try await steps.change("all API servers accept tokens of a new key too") {
         try store.addTokenKey(in: session.cluster)

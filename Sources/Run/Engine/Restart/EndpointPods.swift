@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Spec
+import Values
+
+/// Static pods that may hold the API's endpoint, such as kube-vip.
+///
+/// Their kubeconfig is a file that no rotation changes. Without the API, they give up the address.
+package enum EndpointPods {
+  /// - Throws: `Failure` (`state`) if the spec has an endpoint, and such pods are not `tolerated`.
+  package static func requireNone(_ clients: ClusterClients, tolerated: Set<String>) async throws {
+    guard let endpoint = clients.cluster.controlPlane.endpoint else { return }
+    let found: [String?] = try await clients.withAnyAPI { api in
+      try await api.skim("/api/v1/pods") { mayHoldEndpoint($0) ? NodePod($0).title : nil }
+    }
+    let pods: [String] = found.compactMap(\.self).filter { !tolerated.contains($0) }
+    guard !pods.isEmpty else { return }
+    let options: String = WorkloadRestart.list(pods.map { "--tolerate \($0)" }, by: " ")
+    throw Failure(
+      .state,
+      "these static pods may lose the API: \(WorkloadRestart.list(pods, by: ", "))",
+      why:
+        "nothing renews their kubeconfigs; if they hold \(endpoint), all workers lose the API too",
+      remedy: "remove spec.controlPlane.endpoint, run `kubewright up`, and run the same command "
+        + "again; then give the pods new kubeconfigs, and put the endpoint back\n  "
+        + "if the endpoint does not depend on them, add \(options)"
+    )
+  }
+
+  static func mayHoldEndpoint(_ pod: JSONValue) -> Bool {
+    guard NodePod(pod).isStatic, pod["spec"]?["hostNetwork"]?.bool == true else { return false }
+    return (pod["spec"]?["volumes"]?.array ?? []).contains {
+      $0["hostPath"]?["path"]?.string?.hasPrefix("/etc/kubernetes") == true
+    }
+  }
+}
