@@ -130,6 +130,27 @@ import Values
     #expect(server.deployments.withLock { $0.mapValues(\.restarts) } == ["web": 1, "paused": 0])
   }
 
+  @Test(arguments: [("Cluster", true, true), ("Cluster", false, false), ("Job", true, false)])
+  func theOldCAStaysForPodsOfOperators(kind: String, hasToken: Bool, stops: Bool) async throws {
+    let folder: String = hasToken ? "/var/run/secrets/kubernetes.io/serviceaccount" : "/data"
+    let container: JSONValue = ["volumeMounts": [["mountPath": .string(folder)]]]
+    let owner: JSONValue = ["kind": .string(kind), "controller": true]
+    let pod: JSONValue = [
+      "metadata": ["name": "db-1", "namespace": "shop", "ownerReferences": [owner]],
+      "spec": ["containers": [container]], "status": ["phase": "Running"],
+    ]
+    let clients = ClusterClients.simulated { _, path, _ in
+      let list: JSONValue = ["items": .array(path.contains("pods") ? [pod] : [])]
+      return SecureClient.Reply(status: 200, body: list.encoded)
+    }
+    var restart = WorkloadRestart(clients, so: .newCA, timeout: .zero) { _ in }
+    var named: String?
+    do { try await restart.run() } catch let failure as Failure { named = failure.why }
+    #expect(named == (stops ? "shop/db-1" : nil))
+    restart.tolerated = ["shop/db-1"]
+    try await restart.run()
+  }
+
   @Test func aStatefulSetWithAPodOnADeadNodeRunsOn() async throws {
     let set: JSONValue = ["metadata": ["name": "db", "namespace": "shop", "uid": "1"]]
     let owner: JSONValue = ["kind": "StatefulSet", "controller": true, "uid": "1"]

@@ -6,7 +6,7 @@ import Values
 /// Finds the running pods that a restart of all workloads has not replaced.
 struct OldPods {
   private enum Fate {
-    /// Its workload starts another one if it is deleted.
+    /// Its workload or its operator starts another one if it is deleted.
     case replaceable
     /// Its StatefulSet has a pod on a node that is down.
     case stranded
@@ -16,6 +16,7 @@ struct OldPods {
   let clients: ClusterClients
   let purpose: WorkloadRestart.Purpose
   let absentNodes: Set<String>
+  let tolerated: Set<String>
   let events: EventSink
 
   /// Returns the UIDs of the StatefulSets with a pod on an absent node.
@@ -62,8 +63,9 @@ struct OldPods {
       .step,
       "\(replaced.count) pods do not \(purpose.rawValue) yet, and would lose the API with the next step",
       why: WorkloadRestart.list(replaced, by: "\n"),
-      remedy: "delete them with `kubectl delete pod`, and their workloads start new ones; then run "
-        + "the same command again: it continues, and restarts nothing twice"
+      remedy: "restart them one at a time, through their operator or with `kubectl delete pod`; "
+        + "then run the same command again: it continues, and restarts nothing twice\n  "
+        + "for a pod that does not use the API, add --tolerate NAMESPACE/POD"
     )
   }
 
@@ -78,7 +80,19 @@ struct OldPods {
     let owner: JSONValue? = (metadata?["ownerReferences"]?.array ?? [])
       .first { $0["controller"]?.bool == true }
     if stranded.contains(owner?["uid"]?.string ?? "") { return .stranded }
-    let isOwned: Bool = ["ReplicaSet", "DaemonSet", "StatefulSet"].contains(owner?["kind"]?.string)
-    return isOwned ? .replaceable : .unowned
+    if tolerated.contains(NodePod(pod).title) { return .unowned }
+    switch owner?["kind"]?.string {
+    case "ReplicaSet", "DaemonSet", "StatefulSet": return .replaceable
+    case nil, "Node", "Job": return .unowned
+    default: return Self.mountsToken(pod) ? .replaceable : .unowned
+    }
+  }
+
+  private static func mountsToken(_ pod: JSONValue) -> Bool {
+    let containers: [JSONValue] = pod["spec"]?["containers"]?.array ?? []
+    let mounts: [JSONValue] = containers.flatMap { $0["volumeMounts"]?.array ?? [] }
+    return mounts.contains {
+      $0["mountPath"]?.string == "/var/run/secrets/kubernetes.io/serviceaccount"
+    }
   }
 }

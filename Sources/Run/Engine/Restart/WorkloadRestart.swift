@@ -69,6 +69,7 @@ package struct WorkloadRestart: Sendable {
       clients: clients,
       purpose: purpose,
       absentNodes: absentNodes,
+      tolerated: tolerated,
       events: events
     )
     let stranded: Set<String> = try await old.strandedSets()
