@@ -308,7 +308,7 @@ import Values
     let json = try #require(JSONValue.parse(Array(try JSONEncoder().encode(plan))))
     #expect(
       json["steps"]?.array.compactMap { $0["step"]?.string }.joined(separator: " ")
-        == "record sendBinaries begin wait drain noteHealth noteBaseline record change wait wait wait uncordon wait wait wait record"
+        == "record sendBinaries begin wait noteReplicas drain noteHealth noteBaseline record change wait wait wait uncordon wait wait wait record"
     )
     #expect(json["next"]?.string == "done" && json["stages"]?.array.count == 1)
   }

@@ -91,8 +91,9 @@ package struct Drains {
     if isFirst({ !pods(of: $0).drained.isEmpty }) {
       before += on(leftCordoned.filter { !hosts.contains($0) }, .uncordon)
     }
-    before += between + on(survey.apiServers, .wait(.nodesFollow)) + steps
-    return (before, on(hosts.filter { !leaving.contains($0) }, .uncordon))
+    let returning: [String] = hosts.filter { !leaving.contains($0) }
+    before += between + on(survey.apiServers, .wait(.nodesFollow))
+    return (before + on(returning, .noteReplicas) + steps, on(returning, .uncordon))
   }
 
   /// Waits until the nodes that stay can take the pods of those that leave, which get no new ones.

@@ -136,11 +136,13 @@ struct RunOrder {
   @StepList private func steps(of batch: [HostPlan], in stage: Stage) -> [Step] {
     let hosts = batch.map(\.host)
     let nodes = stage == .workers ? batch.hosts(where: \.restartsNode) : []
-    // After a CA has expired, pods may work only when they have restarted, which comes later.
-    let pods = survey.hasExpiredCA ? [] : batch.hosts(where: \.restartsKubelet)
     let losingProxy: [String] = stage == .addons ? batch.hosts { $0.proxyAction == .remove } : []
     let between = isRestored ? [] : survey.between(before: batch, in: stage)
     let drain = drains.steps(for: batch, in: stages, between: between)
+    let drained: [String] = drain.after.flatMap(\.hosts)
+    let disturbed: [String] = batch.hosts { $0.restartsKubelet || drained.contains($0.host) }
+    // After a CA has expired, pods may work only when they have restarted, which comes later.
+    let pods: [String] = survey.hasExpiredCA ? [] : disturbed
     let gate = gates.steps(for: batch, in: stage)
     gate.earlier
     // An earlier run may have left the other servers broken.
