@@ -58,6 +58,16 @@ import Values
     #expect(Self.images(delivered) == [["kubewright.local/busybox:1"], ["k8s.gcr.io/pause:3.2"]])
   }
 
+  @Test(arguments: [
+    (["3.1"], false, "3.1"), (["3.1"], true, "3.2"), (["3.2", "3.5"], false, "3.2"),
+    (["3.1", "3.5"], false, "3.5"), (["other"], false, "3.2"),
+  ])
+  func nodesUseAPauseImageThatTheyGet(tags: [String], hasOurs: Bool, used: String) throws {
+    var context = try Self.context(tags.map { "k8s.gcr.io/pause:\($0)" })
+    if !hasOurs { context.binaries["pause.tar"] = nil }
+    #expect(context.pauseImage == "k8s.gcr.io/pause:\(used)")
+  }
+
   @Test func needAPackageOfSUSE() throws {
     for manager in PackageManager.allCases {
       var fixture = Fixture()

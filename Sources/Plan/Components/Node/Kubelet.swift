@@ -133,7 +133,7 @@ package enum Kubelet: Component {
       .ifKnown("container-runtime", runtime.socket == nil ? "docker" : "remote"),
       .ifKnown(
         "pod-infra-container-image",
-        Catalog.standard.fact(.pauseImage, at: context.minor)
+        context.pauseImage
       ),
     ]
     flags += runtime.shimFlags

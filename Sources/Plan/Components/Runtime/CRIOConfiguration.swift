@@ -90,7 +90,7 @@ struct CRIOConfiguration {
   private func image(_ keys: inout CRIOKeys) throws {
     try keys.set(
       "image.pause_image",
-      .text(Catalog.standard.fact(.pauseImage, at: context.minor)),
+      .text(context.pauseImage),
       "Holds each pod's namespaces; the one that the cluster delivers."
     )
     try keys.set("image.pause_command", .text("/pause"), "What runs in it.")

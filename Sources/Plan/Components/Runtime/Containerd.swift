@@ -209,7 +209,7 @@ package enum Containerd: Component {
   /// With one format for all versions, the file does not depend on the version that the first run
   /// installs.
   private static func configuration(_ context: HostContext) -> String {
-    let pause = Catalog.standard.fact(.pauseImage, at: context.minor)
+    let pause = context.pauseImage
     let restricted = !context.facts.mayLowerOOMScore
     let systemd = CgroupDriver(context.facts) == .systemd
     return """

@@ -172,7 +172,7 @@ enum CRIDockerd {
       "cri-dockerd",
       reason: "Connects the kubelet to Docker."
     )
-    let pause = Catalog.standard.fact(.pauseImage, at: context.minor)
+    let pause = context.pauseImage
     let file = UnitFile(
       name: unit,
       description: "Container runtime interface of Docker",

@@ -111,6 +111,19 @@ struct PreloadedImages: Component {
   }
 }
 
+extension HostContext {
+  /// The minor's pause image, unless the sources have only that of another minor.
+  ///
+  /// They all do the same, and a node that cannot pull its pause image starts no pod.
+  var pauseImage: String {
+    let usual: String = Catalog.standard.fact(.pauseImage, at: minor)
+    let supplied: Set<String> = Set(binaries.values.flatMap(\.images).map(\.description))
+    guard binaries["pause.tar"] == nil, !supplied.contains(usual) else { return usual }
+    let all: [String] = Catalog.standard.minors.map { Catalog.standard.fact(.pauseImage, at: $0) }
+    return all.last(where: supplied.contains) ?? usual
+  }
+}
+
 /// Images with busybox, for pods that need a shell.
 package enum ShellImage {
   /// The preloaded image, if a source of binaries has it.
