@@ -46,7 +46,9 @@ package struct HostSnapshot: Sendable, Equatable, Codable {
   /// Returns the command that restores the data from before the first upgrade beyond `minor`.
   package static func wayBack(to minor: Minor, _ facts: [String: HostFacts]) -> String? {
     let all: [(release: KubernetesVersion, host: String)] = facts.flatMap { host, found in
-      (found.upgradeSnapshots ?? []).filter { $0.minor > minor }.map { ($0, host) }
+      // Those of another major have preceded an upgrade of etcd alone.
+      (found.upgradeSnapshots ?? []).filter { $0.minor > minor && $0.minor.major == minor.major }
+        .map { ($0, host) }
     }
     return all.min { $0 < $1 }.map {
       "`kubewright restore --from \($0.host) --snapshot \(path(before: $0.release))`"

@@ -40,11 +40,18 @@ struct RunParts {
       where: TakeoverSnapshot(survey).sources.contains
     )
     let takeover: [Step] = on([former].compactMap(\.self), .saveEtcd(before: nil))
-    guard let host = survey.etcd?.present.first(where: survey.canSaveEtcd),
-      let release = survey.release,
-      release.minor != wanted.minor
-    else { return takeover }
-    return takeover + on([host], .saveEtcd(before: survey.later.last?.kubernetes ?? wanted))
+    // A member that an earlier run has left broken gets its repair only after this step.
+    let members: [String] = (survey.etcd?.present ?? []).filter(survey.canSaveEtcd)
+    let healthy: String? = members.first { survey.etcd?.unhealthy.contains($0) == false }
+    guard let host = healthy ?? members.first else { return takeover }
+    if let release = survey.release, release.minor != wanted.minor {
+      return takeover + on([host], .saveEtcd(before: survey.later.last?.kubernetes ?? wanted))
+    }
+    let etcd: KubernetesVersion = Etcd.version(for: survey.cluster)
+    guard takeover.isEmpty, let old = survey.replacedEtcd, old.minor < etcd.minor else {
+      return takeover
+    }
+    return on([host], .saveEtcd(before: etcd))
   }
 
   func begin(_ stage: PlannedStage) -> [Step] {

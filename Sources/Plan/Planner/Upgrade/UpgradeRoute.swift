@@ -2,6 +2,7 @@
 
 import Catalog
 import Components
+import Resources
 package import Spec
 package import Values
 
@@ -72,5 +73,17 @@ extension RunningCluster {
       oldest = stop
     }
     return first + steps
+  }
+}
+
+extension Survey {
+  /// The oldest release that a member runs whose program this plan replaces.
+  var replacedEtcd: KubernetesVersion? {
+    let changed: [HostState] = hosts.filter { host in
+      host.changes.contains {
+        $0.id.kind == Binary.kind && $0.action == .update && $0.id.name.hasSuffix("/etcd")
+      }
+    }
+    return changed.compactMap { running?.etcd[$0.host] }.min()
   }
 }

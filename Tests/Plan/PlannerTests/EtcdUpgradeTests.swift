@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Resources
+import Spec
+import Testing
+import Values
+
+@testable import Planner
+
+/// Three members that get the etcd of Kubernetes 1.34.
+struct EtcdUpgradeTests {
+  private func survey(etcd: String, minor: Int = 34, healthy: String = "abc") throws -> Survey {
+    let hosts: [HostSpec] = ["a", "b", "c"].enumerated().map {
+      HostSpec(name: $1, ssh: nil, nodeIP: IPAddress(raw: .init($0 + 1)), roles: [.etcd])
+    }
+    let kubernetes = KubernetesSpec(version: KubernetesVersion(1, 34, 0))
+    var survey = Survey(
+      ClusterSpec(
+        name: "test",
+        kubernetes: kubernetes,
+        controlPlane: ControlPlaneSpec(),
+        hosts: hosts
+      )
+    )
+    let script = Resource.file(File(path: EtcdSnapshots.script, text: "", reason: ""))
+    let program = ResourceID(kind: Binary.kind, name: "/usr/local/bin/etcd")
+    survey.hosts = hosts.map {
+      HostState(
+        host: $0.name,
+        desired: [StagedResource(.prepare, script)],
+        observed: [:],
+        changes: [Change(id: program, action: .update, summary: "", reason: "")]
+      )
+    }
+    survey.running = RunningCluster(
+      releases: ["b": KubernetesVersion(1, minor, 0)],
+      etcd: ["b": try #require(KubernetesVersion(etcd))]
+    )
+    survey.etcd = try EtcdPlan(survey.cluster, EtcdObservation())
+    survey.etcd?.present = hosts.map(\.name)
+    survey.etcd?.unhealthy = hosts.map(\.name).filter { !healthy.contains($0) }
+    return survey
+  }
+
+  @Test(arguments: [
+    ("3.5.35", 33, "abc", "a"), ("3.5.35", 33, "bc", "b"), ("3.5.35", 33, "", "a"),
+    ("3.5.35", 34, "abc", "a"), ("3.6.5", 34, "abc", ""),
+  ])
+  func aSnapshotPrecedesEachMinor(etcd: String, minor: Int, healthy: String, host: String) throws {
+    let parts = RunParts(survey: try survey(etcd: etcd, minor: minor, healthy: healthy), stages: [])
+    #expect(parts.saveEtcd.flatMap(\.hosts).joined() == host)
+  }
+}
