@@ -81,6 +81,22 @@ import Values
     #expect(StampedRelease.all(in: Array(text.utf8)).map(\.description) == releases)
   }
 
+  @Test(arguments: [("3.4.23", true), ("3.5.9", false), ("3.3.27", false), ("3.0.0", true)])
+  func etcdMustHaveTheMinor(release: String, isUsed: Bool) async throws {
+    var bytes: [UInt8] = Array(binary("").prefix(64)) + [UInt8](repeating: 0, count: 72)
+    // One writable segment has the whole file, and a variable at 120 with the text at 136.
+    let fields: [Int: Int] = [
+      32: 64, 54: 56, 56: 1, 64: 1, 68: 6, 96: 255, 120: 136, 128: release.count,
+    ]
+    for (place, value) in fields { bytes[place] = UInt8(value) }
+    let program: [UInt8] = bytes + release.utf8
+    try await withScratchFolder { folder in
+      try LocalFile.write(program, to: "\(folder)/etcd")
+      let found = ArtifactStore(cache: "\(folder)/cache").ready(request(.etcd), [.folder(folder)])
+      #expect((found[.etcd] != nil) == isUsed)
+    }
+  }
+
   @Test func aFolderThatCannotBeReadDiffersFromOneWithoutImages() async throws {
     try await withScratchFolder { scratch in
       let folder = "\(scratch)/source"
@@ -109,6 +125,14 @@ import Values
 
 @Suite(.enabled(if: getenv("KUBEWRIGHT_PROGRAMS") != nil, "KUBEWRIGHT_PROGRAMS names no folder"))
 struct StampedReleaseRealProgramTests {
+  @Test func readsWhatEtcdReports() async throws {
+    let path = String(cString: try #require(getenv("KUBEWRIGHT_PROGRAMS"))) + "/etcd"
+    let words = try await Tool.output(path, ["--version"], purpose: "asking etcd")
+      .split(whereSeparator: \.isWhitespace)
+    let reported = try #require(words.compactMap { KubernetesVersion(String($0)) }.first)
+    #expect(EtcdRelease(bytes: try LocalFile.read(path)).all == [reported])
+  }
+
   @Test(arguments: ["kubelet", "kube-apiserver", "kube-proxy"])
   func readsWhatTheProgramReports(name: String) async throws {
     let path = String(cString: try #require(getenv("KUBEWRIGHT_PROGRAMS"))) + "/\(name)"

@@ -43,6 +43,11 @@ struct EtcdUpgradeTests {
     return survey
   }
 
+  @Test(arguments: [("3.4.23", 1), ("3.5.16", 1), ("3.5.32", 0), ("3.6.5", 0)])
+  func noMemberSkipsARequiredRelease(etcd: String, faults: Int) throws {
+    #expect(UpgradeChecks.etcdFaults(try survey(etcd: etcd)).count == faults)
+  }
+
   @Test(arguments: [
     ("3.5.35", 33, "abc", "a"), ("3.5.35", 33, "bc", "b"), ("3.5.35", 33, "", "a"),
     ("3.5.35", 34, "abc", "a"), ("3.6.5", 34, "abc", ""),

@@ -20,7 +20,7 @@ extension ArtifactCache {
     }
   }
 
-  /// Returns the user's file, unless it is for another architecture or release of Kubernetes.
+  /// Returns the user's file, unless it is for another architecture or release.
   func inPlace(
     _ name: ArtifactName,
     _ request: ArtifactRequest,
@@ -39,16 +39,16 @@ extension ArtifactCache {
     return record(at: cachedPath(name, request, source))?.artifact.path != file.path
   }
 
-  /// Returns the path and release of the user's file, if it is of another release of Kubernetes.
+  /// Returns the path and release of the user's file, if it is of another release.
   func otherRelease(
     of name: ArtifactName,
     _ request: ArtifactRequest,
     in source: ArtifactSource
   ) -> String? {
-    guard name.family == .kubernetes, let record = described(name, request, source, records: true)
+    guard name.namesRelease, let record = described(name, request, source, records: true)
     else { return nil }
     return record.otherRelease(than: request).map {
-      "\(record.artifact.path) is \($0), not \(request.version)"
+      "\(record.artifact.path) is \($0), not \(request.version(of: name))"
     }
   }
 
@@ -98,7 +98,7 @@ extension ArtifactCache {
   ) -> Record? {
     guard let file = file(name, request, source) else { return nil }
     let cached = cachedPath(name, request, source)
-    let hasRelease = name.family == .kubernetes
+    let hasRelease = name.namesRelease
     if let record = record(at: cached), record.artifact.path == file.path,
       record.status == file.status, record.releases != nil || !hasRelease
     {
@@ -119,7 +119,9 @@ extension ArtifactCache {
         source: source.label
       ),
       status: file.status,
-      releases: bytes.map { StampedRelease.all(in: $0) }
+      releases: bytes.map {
+        name.family == .etcd ? EtcdRelease(bytes: $0).all : StampedRelease.all(in: $0)
+      }
     )
     if let other = record.otherRelease(than: request) { record.artifact.version = "\(other)" }
     guard records else { return record }
@@ -133,6 +135,15 @@ extension ArtifactCache {
 extension ArtifactCache.Record {
   /// A binary that names no release is trusted to be the requested one.
   fileprivate func otherRelease(than request: ArtifactRequest) -> KubernetesVersion? {
-    releases?.contains(request.version) == true ? nil : releases?.last
+    // The default patch of etcd changes with Kubewright, and all of a minor read the same data.
+    let etcd: Minor? = KubernetesVersion(request.version(of: .etcd))?.minor
+    let fits: Bool = (releases ?? []).contains {
+      artifact.name.family == .etcd ? $0.minor == etcd : $0 == request.version
+    }
+    return fits ? nil : releases?.last
   }
+}
+
+extension ArtifactName {
+  fileprivate var namesRelease: Bool { family == .kubernetes || family == .etcd }
 }

@@ -17,7 +17,7 @@ struct ArtifactCache: Sendable {
   struct Record: Codable {
     var artifact: StoredArtifact
     var status: FileStatus
-    /// The releases that the user's binary of Kubernetes names; nil if nobody has looked.
+    /// The releases that the user's binary names; nil if nobody has looked.
     var releases: [KubernetesVersion]?
   }
 

@@ -71,6 +71,22 @@ package enum UpgradeChecks {
     ]
   }
 
+  /// A folder may have given the members an older patch than the upgrade has asked for.
+  static func etcdFaults(_ survey: Survey) -> [Failure] {
+    let wanted: KubernetesVersion = Etcd.version(for: survey.cluster)
+    guard let old = survey.replacedEtcd, let stop = Catalog.standard.etcdStop(from: old, to: wanted)
+    else { return [] }
+    return [
+      Failure(
+        .preflight,
+        "etcd \(old) cannot be upgraded to \(wanted)",
+        why: "its members must run \(stop) first, but a source has an older program in its place",
+        remedy:
+          "put a source with etcd \(stop) first in spec.artifacts.sources, or set etcd.version to \(old)"
+      )
+    ]
+  }
+
   /// Returns why a release on the way would not work, before the first upgrade begins.
   static func routeFaults(_ survey: Survey) throws -> [Failure] {
     // Those that lose the role have no kubelet when the next release comes.

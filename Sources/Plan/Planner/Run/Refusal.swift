@@ -113,6 +113,7 @@ package struct Refusal: Sendable {
     Self(.laterUpgrade, changing, PackageChecks.deadRepositoryFaults),
     Self(.plan, [.up]) { ServerChanges($0).faults },
     Self(.plan, [.reset]) { Removal($0).faults },
+    Self(.plan, [.up], UpgradeChecks.etcdFaults),
     Self(.plan, [.renew], Renewal.unfinishedRun),
     Self(changing) { survey, plan in try survey.etcd?.requireStart(in: plan) },
     Self([.recover], ofPlan: Recovery.requireOnlyCredentials),
