@@ -122,6 +122,8 @@ package struct BinaryFile: Sendable, Equatable, Codable {
   package var isOCILayout: Bool
   /// Whether only the host has the file, so that its digest and size are not known.
   var isKept = false
+  /// Whether Kubewright has made this image archive, because no source has one.
+  package var isBuiltIn = false
 
   package init(
     digest: Digest,

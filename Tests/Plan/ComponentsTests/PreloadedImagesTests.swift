@@ -2,6 +2,7 @@
 
 import Facts
 import Resources
+import Spec
 import Testing
 import Values
 
@@ -66,6 +67,28 @@ import Values
     var context = try Self.context(tags.map { "k8s.gcr.io/pause:\($0)" })
     if !hasOurs { context.binaries["pause.tar"] = nil }
     #expect(context.pauseImage == "k8s.gcr.io/pause:\(used)")
+  }
+
+  @Test(arguments: [
+    (RuntimeEngine.containerd, "amzn", true), (.crio, "rhel", true), (.crio, "amzn", false),
+  ])
+  func eachHostThatCanLoadsTheBuiltInPause(engine: RuntimeEngine, system: String, loads: Bool)
+    throws
+  {
+    let base = try Self.context(["web:1"])
+    var (host, facts, binaries) = (base.host, base.facts, base.binaries)
+    (host.runtime.engine, facts.osID) = (engine, system)
+    binaries["pause.tar"]?.isBuiltIn = true
+    let context = HostContext(
+      cluster: base.cluster,
+      host: host,
+      facts: facts,
+      pki: base.pki,
+      podSubnets: base.podSubnets,
+      binaries: binaries
+    )
+    let images = Self.images(try PreloadedImages(context, engine: engine.rawValue))
+    #expect(images.contains(["k8s.gcr.io/pause:3.2"]) == loads)
   }
 
   @Test func needAPackageOfSUSE() throws {

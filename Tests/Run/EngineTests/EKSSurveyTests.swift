@@ -138,23 +138,6 @@ import Values
   }
 
   @Test(
-    "hosts get the built-in pause image if they can load it",
-    arguments: [
-      (RuntimeEngine.containerd, "amzn", true), (.crio, "rhel", true), (.crio, "amzn", false),
-    ]
-  )
-  func pauseImage(_ engine: RuntimeEngine, _ system: String, _ isTaken: Bool) {
-    var cluster = EKSWorkers().cluster
-    cluster.hosts = [HostSpec(name: "a", ssh: nil, nodeIP: .unspecified, roles: [.worker])]
-    cluster.hosts[0].runtime.engine = engine
-    var facts = HostFacts(hostname: "a")
-    facts.osID = system
-    #expect(cluster.takesBuiltInPauseImage(["a": facts]) == isTaken)
-    cluster.controlPlane.eks = nil
-    #expect(!cluster.takesBuiltInPauseImage(["a": facts]))
-  }
-
-  @Test(
     "a spec that describes the cluster keeps the service network that EKS told",
     arguments: [("prod", "10.9.0.0/16"), ("other", nil)] as [(String, String?)]
   )

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
+import Facts
 import Resources
 import Spec
 import Values
@@ -30,9 +31,7 @@ struct PreloadedImages: Component {
   /// Collects the images for `engine`, a value of `ContainerImage.engine`.
   /// - Throws: `Failure` (`artifact`) for an archive that the engine cannot load.
   init(_ context: HostContext, engine: String) throws {
-    let wanted = try Self.archives(context, engine: engine).filter {
-      context.binaries[$0.file] != nil
-    }
+    let wanted = try Self.archives(context, engine: engine).filter { context.loads($0.file) }
     guard !wanted.isEmpty else {
       archives = []
       images = []
@@ -112,13 +111,19 @@ struct PreloadedImages: Component {
 }
 
 extension HostContext {
+  /// Amazon Linux has no package of skopeo, which CRI-O needs for archives.
+  fileprivate func loads(_ archive: String) -> Bool {
+    guard let file = binaries[archive] else { return false }
+    return !(file.isBuiltIn && host.runtime.engine == .crio && facts.osID == "amzn")
+  }
+
   /// The minor's pause image, unless the sources have only that of another minor.
   ///
   /// They all do the same, and a node that cannot pull its pause image starts no pod.
   var pauseImage: String {
     let usual: String = Catalog.standard.fact(.pauseImage, at: minor)
     let supplied: Set<String> = Set(binaries.values.flatMap(\.images).map(\.description))
-    guard binaries["pause.tar"] == nil, !supplied.contains(usual) else { return usual }
+    guard !loads("pause.tar"), !supplied.contains(usual) else { return usual }
     let all: [String] = Catalog.standard.minors.map { Catalog.standard.fact(.pauseImage, at: $0) }
     return all.last(where: supplied.contains) ?? usual
   }

@@ -123,7 +123,9 @@ package struct Renderer: Sendable {
       if cluster.artifacts.delivery == .download, isKnown { request.needs = .digests }
       let sources = cluster.artifacts.sources.map(ArtifactSource.init)
       var stored = try await artifacts.ensure(request, sources: sources, progress: artifactEvents)
-      if stored[.pause] == nil, cluster.takesBuiltInPauseImage(facts) {
+      // EKS workers may reach no public registry, and runtimes pull this image without a password.
+      let lacksPause: Bool = stored[.pause] == nil && cluster.controlPlane.eks != nil
+      if lacksPause {
         stored[.pause] = try artifacts.builtInPauseImage(for: request)
       }
       let images = try await artifacts.images(
@@ -132,6 +134,7 @@ package struct Renderer: Sendable {
         sources: sources
       )
       var files = try await artifacts.binaryFiles(stored, naming: naming, progress: artifactEvents)
+      files[ArtifactName.pause.rawValue]?.isBuiltIn = lacksPause
       for image in images {
         files[image.references[0].fileName + ".tar"] = BinaryFile(
           digest: image.digest,
