@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import FoundationEssentials
-import Spec
+package import Spec
 import SwiftASN1
 package import Values
 import X509
@@ -87,6 +87,12 @@ extension PKIReading {
 }
 
 extension PKIBundle {
+  /// Whether pods that trust only the lost CAs accept one of these API servers.
+  package func servesOldPods(on servers: [String], of cluster: ClusterSpec) -> Bool {
+    cluster.pki.userAuthorities != nil
+      || servers.contains { borrowedLeaves.contains(.apiServer(host: $0)) }
+  }
+
   /// Lets hosts keep `borrowed` in place of the certificates of the new CAs.
   package mutating func borrow(_ borrowed: [LeafName: Credential]) {
     leaves.merge(borrowed) { $1 }

@@ -41,6 +41,7 @@ import Values
     let new = try #require(trusting.authorities[.cluster]).certificate
     #expect(trusting.authority(.cluster) == new + former && trusting.owner == lost.owner)
     #expect(trusting.leaves[server] == lost.leaves[server])
+    #expect(trusting.servesOldPods(on: ["one"], of: .sample()))
     #expect(trusting.encryptionKeys == lost.encryptionKeys && trusting.tokenKeys == lost.tokenKeys)
     #expect(try folder.mode("pki/keys/borrowed.apiserver@one.key") == 0o600)
     let store = try takeOver(lost.leaves[server])
@@ -81,6 +82,7 @@ import Values
     let days: Double = flaw == .expired ? 400 : flaw == .expiredAuthority ? 4000 : 1
     let bundle = try await takeOver(leaf, days: days).ensure(cluster: .sample()).bundle
     #expect(bundle.borrowedLeaves.isEmpty && bundle.leaves[server] != leaf)
+    #expect(!bundle.servesOldPods(on: ["one"], of: .sample()))
     #expect(bundle.otherAuthorities.isEmpty == (flaw == .expiredAuthority))
   }
 }

@@ -68,10 +68,9 @@ struct OwnControlPlane: ControlPlane {
 
   /// A lost CA cannot renew an expired certificate either.
   private func hasExpiredCA(_ survey: Survey) throws -> Bool {
-    let servers: [LeafName] = survey.apiServers.map { .apiServer(host: $0) }
-    return try !surveyor.store.expiredAuthorities(isReplaced: true).isEmpty
-      || survey.recovery == .trusting && cluster.pki.userAuthorities == nil
-        && credentials.bundle.borrowedLeaves.isDisjoint(with: servers)
+    try !surveyor.store.expiredAuthorities(isReplaced: true).isEmpty
+      || survey.recovery == .trusting
+        && !credentials.bundle.servesOldPods(on: survey.apiServers, of: cluster)
   }
 
   func credentials(of host: String, _ facts: HostFacts) -> HostCredentials {

@@ -146,7 +146,11 @@ package struct RecoverOperation: Sendable {
       try await rollOut("give all hosts the new CAs") {}
       // Only now do the controllers surely run, which notice the nodes that are down.
       try await steps.requireOwnNodes()
-      try await steps.restartWorkloads(so: .newCA, isRepair: true)
+      let cluster: ClusterSpec = session.cluster
+      let servers: [String] = cluster.hosts(with: .controlPlane).map(\.name)
+      let podsWork: Bool = try await store.draft(cluster: cluster).bundle
+        .servesOldPods(on: servers.filter { !steps.absent.contains($0) }, of: cluster)
+      try await steps.restartWorkloads(so: .newCA, isRepair: !podsWork)
       try state.update { $0.recovery = .signing }
     }
     if try state.read().recovery == .signing {
