@@ -151,15 +151,20 @@ import Values
     try await restart.run()
   }
 
-  @Test func aStatefulSetWithAPodOnADeadNodeRunsOn() async throws {
+  enum Stranded: CaseIterable { case usesAPI, hasNoToken, tolerated, hasLostAPI }
+
+  @Test(arguments: Stranded.allCases)
+  func aStatefulSetWithAPodOnADeadNodeRunsOn(_ kind: Stranded) async throws {
     let set: JSONValue = ["metadata": ["name": "db", "namespace": "shop", "uid": "1"]]
-    let owner: JSONValue = ["kind": "StatefulSet", "controller": true, "uid": "1"]
-    let pods = ["dead", "alive"].map { node -> JSONValue in
-      [
-        "metadata": ["name": .string(node), "namespace": "shop", "ownerReferences": [owner]],
-        "spec": ["nodeName": .string(node)], "status": ["phase": "Running"],
-      ]
-    }
+    let owner: JSONValue = ["kind": "StatefulSet", "name": "db", "controller": true, "uid": "1"]
+    let token: JSONValue = ["mountPath": "/var/run/secrets/kubernetes.io/serviceaccount"]
+    let container: JSONValue = kind == .hasNoToken ? [:] : ["volumeMounts": [token]]
+    let alive: JSONValue = [
+      "metadata": ["name": "alive", "namespace": "shop", "ownerReferences": [owner]],
+      "spec": ["nodeName": "alive", "containers": [container]], "status": ["phase": "Running"],
+    ]
+    let lost: JSONValue = ["spec": ["nodeName": "dead"], "status": ["phase": "Running"]]
+    let pods: [JSONValue] = [lost.merging(["metadata": ["ownerReferences": [owner]]]), alive]
     let clients = ClusterClients.simulated { _, path, body in
       #expect(body.flatMap(JSONValue.parse)?["spec"] == nil)
       let items = path.contains("statefulsets") ? [set] : path.contains("pods") ? pods : []
@@ -173,9 +178,17 @@ import Values
       if case .note(let text) = event { await notes.add(text) }
     }
     restart.absentNodes = ["dead"]
+    restart.tolerated = kind == .tolerated ? ["shop/db"] : []
+    restart.isRepair = kind == .hasLostAPI
+    guard kind != .usesAPI else {
+      var failure: Failure?
+      do { try await restart.run() } catch { failure = error as? Failure }
+      #expect(failure?.what.hasSuffix("next step: shop/alive") == true)
+      return
+    }
     try await restart.run()
     #expect(await notes.entries.last?.hasSuffix("yet: shop/alive") == true)
-    #expect(await notes.entries.last?.contains("when the node that is down is back") == true)
+    #expect(await notes.entries.last?.contains("have a working node") == true)
   }
 
   @Test(arguments: [1, 2])

@@ -8,8 +8,10 @@ struct OldPods {
   private enum Fate {
     /// Its workload or its operator starts another one if it is deleted.
     case replaceable
-    /// Its StatefulSet has a pod on a node that is down.
+    /// Its StatefulSet lacks a node for another pod.
     case stranded
+    /// The same, and it may depend on the API, which it still has.
+    case endangered
     case unowned
   }
 
@@ -17,6 +19,8 @@ struct OldPods {
   let purpose: WorkloadRestart.Purpose
   let absentNodes: Set<String>
   let tolerated: Set<String>
+  /// Whether old pods have lost the API already.
+  let isRepair: Bool
   let events: EventSink
 
   /// Returns the UIDs of the StatefulSets with a pod on an absent node.
@@ -44,7 +48,7 @@ struct OldPods {
     }
     let advice: [(Fate, String)] = [
       (.unowned, "restart them yourself"),
-      (.stranded, "restart their StatefulSets when the node that is down is back or removed"),
+      (.stranded, "restart their StatefulSets when all of their pods have a working node"),
     ]
     for (fate, what) in advice {
       let titles: [String] = old.filter { $0.fate == fate }.map(\.title)
@@ -55,6 +59,18 @@ struct OldPods {
             + "because they do not \(purpose.rawValue) yet: "
             + WorkloadRestart.list(titles, by: ", ")
         )
+      )
+    }
+    let endangered: [String] = old.filter { $0.fate == .endangered }.map(\.title)
+    guard endangered.isEmpty else {
+      throw Failure(
+        .step,
+        "these pods do not \(purpose.rawValue) yet, and would lose the API with the next step: "
+          + WorkloadRestart.list(endangered, by: ", "),
+        why: "their StatefulSets cannot restart while another of their pods has no working node",
+        remedy: "do not delete them: they may not come back. Repair or replace that node, then run "
+          + "the same command again; until then, the former credentials still work\n  "
+          + "for a StatefulSet that does not use the API, add --tolerate NAMESPACE/NAME"
       )
     }
     let replaced: [String] = old.filter { $0.fate == .replaceable }.map(\.title)
@@ -79,7 +95,11 @@ struct OldPods {
     else { return nil }
     let owner: JSONValue? = (metadata?["ownerReferences"]?.array ?? [])
       .first { $0["controller"]?.bool == true }
-    if stranded.contains(owner?["uid"]?.string ?? "") { return .stranded }
+    if stranded.contains(owner?["uid"]?.string ?? "") {
+      let set: String = "\(metadata?["namespace"]?.string ?? "")/\(owner?["name"]?.string ?? "")"
+      let isTolerated: Bool = !tolerated.isDisjoint(with: [set, NodePod(pod).title])
+      return isRepair || isTolerated || !Self.mountsToken(pod) ? .stranded : .endangered
+    }
     if tolerated.contains(NodePod(pod).title) { return .unowned }
     switch owner?["kind"]?.string {
     case "ReplicaSet", "DaemonSet", "StatefulSet": return .replaceable

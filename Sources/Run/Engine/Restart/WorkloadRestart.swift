@@ -70,6 +70,7 @@ package struct WorkloadRestart: Sendable {
       purpose: purpose,
       absentNodes: absentNodes,
       tolerated: tolerated,
+      isRepair: isRepair,
       events: events
     )
     let stranded: Set<String> = try await old.strandedSets()

@@ -78,8 +78,7 @@ package struct RecoveryPlan: Sendable {
       return []
     }
     return [
-      "StatefulSets with a pod there do not restart; if their pods use the API, they may lose it "
-        + "until you restart them."
+      "StatefulSets with a pod there cannot restart until that host is back or replaced."
     ]
   }
 
