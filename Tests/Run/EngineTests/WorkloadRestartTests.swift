@@ -153,8 +153,13 @@ import Values
 
   enum Stranded: CaseIterable { case usesAPI, hasNoToken, tolerated, hasLostAPI }
 
-  @Test(arguments: Stranded.allCases)
-  func aStatefulSetWithAPodOnADeadNodeRunsOn(_ kind: Stranded) async throws {
+  private static let lostPods: [JSONValue] = [
+    ["spec": ["nodeName": "dead"], "status": ["phase": "Running"]],
+    ["status": ["conditions": [["type": "PodScheduled", "reason": "Unschedulable"]]]],
+  ]
+
+  @Test(arguments: Stranded.allCases, lostPods)
+  func aStatefulSetThatLacksANodeRunsOn(_ kind: Stranded, _ lost: JSONValue) async throws {
     let set: JSONValue = ["metadata": ["name": "db", "namespace": "shop", "uid": "1"]]
     let owner: JSONValue = ["kind": "StatefulSet", "name": "db", "controller": true, "uid": "1"]
     let token: JSONValue = ["mountPath": "/var/run/secrets/kubernetes.io/serviceaccount"]
@@ -163,7 +168,6 @@ import Values
       "metadata": ["name": "alive", "namespace": "shop", "ownerReferences": [owner]],
       "spec": ["nodeName": "alive", "containers": [container]], "status": ["phase": "Running"],
     ]
-    let lost: JSONValue = ["spec": ["nodeName": "dead"], "status": ["phase": "Running"]]
     let pods: [JSONValue] = [lost.merging(["metadata": ["ownerReferences": [owner]]]), alive]
     let clients = ClusterClients.simulated { _, path, body in
       #expect(body.flatMap(JSONValue.parse)?["spec"] == nil)

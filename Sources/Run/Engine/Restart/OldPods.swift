@@ -23,15 +23,17 @@ struct OldPods {
   let isRepair: Bool
   let events: EventSink
 
-  /// Returns the UIDs of the StatefulSets with a pod on an absent node.
+  /// Returns the UIDs of the StatefulSets with a pod on an absent node, or for which no node fits.
   ///
   /// They may have no pod to spare, and their controller starts none behind the missing one.
   func strandedSets() async throws -> Set<String> {
-    guard !absentNodes.isEmpty else { return [] }
     let owners: [String?] = try await clients.withAnyAPI { api in
       try await api.skim("/api/v1/pods") { pod -> String? in
         let owner: JSONValue? = pod["metadata"]?["ownerReferences"]?[0]
-        let isAbsent: Bool = absentNodes.contains(pod["spec"]?["nodeName"]?.string ?? "")
+        let conditions: [JSONValue] = pod["status"]?["conditions"]?.array ?? []
+        let isAbsent: Bool =
+          absentNodes.contains(pod["spec"]?["nodeName"]?.string ?? "")
+          || conditions.contains { $0["reason"]?.string == "Unschedulable" }
         return isAbsent && owner?["kind"]?.string == "StatefulSet" ? owner?["uid"]?.string : nil
       }
     }

@@ -75,9 +75,6 @@ package struct WorkloadRestart: Sendable {
     )
     let stranded: Set<String> = try await old.strandedSets()
     var found: [Workload] = try await workloads()
-    for index in found.indices where stranded.contains(found[index].uid) {
-      found[index].obstacle = "it has a pod on a node that is down"
-    }
     let credential = clients.pki.map { pki in
       Digest(of: purpose == .newCA ? pki.authority(.cluster) : pki.serviceAccountPublicKey).short
     }
@@ -85,6 +82,10 @@ package struct WorkloadRestart: Sendable {
     // An interrupted run has restarted some already.
     let begun = found.flatMap(\.marks).filter { $0.hasSuffix(" \(key)") }.min()
     let mark = begun ?? "\(Timestamp.now()) \(key)"
+    for index in found.indices
+    where stranded.contains(found[index].uid) && found[index].podMark != mark {
+      found[index].obstacle = "one of its pods has no working node"
+    }
     // What was broken at the start holds up nothing; what breaks on the way does.
     let excused: Set<String> = Set(
       found.filter {

@@ -208,8 +208,11 @@ package struct RotationSteps: Sendable {
       timeout: timeout,
       isRepair: isRepair
     )
-    let down: [NodeStatus] = skipped.isEmpty ? [] : try await clients.nodes(Array(skipped))
-    restart.absentNodes = absent.union(down.filter { !$0.ready }.map(\.name))
+    // A dead host may have left the spec, and still have its node.
+    let changed: Set<String> = Set(reached.map(\.name)).subtracting(skipped)
+    let down: [NodeStatus] = try await clients.withAnyAPI { try await $0.nodes() }
+      .filter { !$0.ready && !changed.contains($0.name) }
+    restart.absentNodes = absent.union(down.map(\.name))
     try await restart.run()
   }
 
