@@ -169,6 +169,13 @@ import Values
     #expect(try Planner.plan(survey, for: .up).warnings.contains { $0.hasPrefix("b has failed") })
   }
 
+  @Test(arguments: [RecoveryPhase.trusting, .signing, .distrusting])
+  func upComparesHostsWhileARecoveryIsUnfinished(phase: RecoveryPhase) throws {
+    var survey = survey(["a": "k"])
+    survey.givenRecord.recovery = phase
+    #expect(try order(survey) == "note a, change a, gate a")
+  }
+
   @Test func nothingHoldsUpNewCAsAfterTheFormerOnesExpired() throws {
     var survey = survey(["a": "k"])
     survey.hasExpiredCA = true

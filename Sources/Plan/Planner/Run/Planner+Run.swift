@@ -18,8 +18,8 @@ extension Planner {
     if isRestored { survey = survey.withKubeletsStopped }
     if intent == .startRestored { survey = survey.postponingRemovals() }
     var plan = differences(survey)
-    // After a CA has expired or was lost, pods may work only when they have restarted.
-    let hasGates: Bool = intent == .up && !survey.hasExpiredCA && survey.recovery == nil
+    // After a CA has expired, pods may work only when they have restarted.
+    let hasGates: Bool = intent == .up && !survey.hasExpiredCA
     if hasGates { plan.stages = HostGates.rolling(plan.stages, survey) }
     var order = RunOrder(survey, plan.stages, isRestored: isRestored, after: earlier.last)
     if hasGates {
