@@ -34,6 +34,8 @@ package struct NodePod: Sendable, Equatable {
   package let isProbed: Bool
   /// Whether a container waits for its next start, because it has crashed several times.
   package let isCrashing: Bool
+  /// Whether the scheduler has found no node for it.
+  package let isUnschedulable: Bool
   /// Whether it loses data with its node.
   package let hasLocalData: Bool
   /// The requested CPUs, and memory in bytes.
@@ -75,6 +77,9 @@ package struct NodePod: Sendable, Equatable {
     isProbed = ["containers", "initContainers"].flatMap { spec?[$0]?.array ?? [] }
       .contains { $0["readinessProbe"] != nil }
     isCrashing = containers.contains { $0["state"]?["waiting"]?["reason"] == "CrashLoopBackOff" }
+    isUnschedulable = (pod["status"]?["conditions"]?.array ?? []).contains {
+      $0["type"]?.string == "PodScheduled" && $0["status"]?.string == "False"
+    }
     hasLocalData = (spec?["volumes"]?.array ?? []).contains {
       $0["emptyDir"] != nil && $0["emptyDir"]?["medium"]?.string != "Memory"
     }

@@ -205,7 +205,10 @@ import Values
     #expect(waits.map(\.action) == [.awaitCommand("healthy")])
   }
 
-  @Test(arguments: [(true, "awaitCommand d,drain d"), (false, "podsStay d")])
+  @Test(arguments: [
+    (true, "awaitCommand d,noteReplicas d,drain d,wait d,awaitCommand cd"),
+    (false, "podsStay d,awaitCommand c"),
+  ])
   func eachWorkingNodeWaitsBeforeItLeaves(isReady: Bool, second: String) {
     var survey = survey([])
     survey.cluster.upgrade.between.command = "healthy"
@@ -220,7 +223,7 @@ import Values
       )
     }
     let order = Removal(survey).departure.map { "\($0.description.name) \($0.hosts.joined())" }
-    let wanted = "deleteNode lost,awaitCommand c,drain c,\(second),reset cd"
+    let wanted = "deleteNode lost,awaitCommand c,noteReplicas c,drain c,wait c,\(second),reset cd"
     #expect(order.joined(separator: ",").contains(wanted))
     #expect(!Removal(survey).steps.contains { $0.action == .awaitCommand("healthy") })
   }
@@ -350,6 +353,16 @@ import Values
         $0.changedWorkers = ["b"]
       }
     )
+  }
+
+  @Test(
+    arguments: [([], "noteReplicas drain"), (["a"], "noteReplicas drain wait")]
+      as [([String], String)]
+  )
+  func onlyPodsOfLeavingNodesAreAwaitedAtOnce(leaving: [String], order: String) {
+    let drain: [Step] = on(["a"], .drain(Drain(nodes: ["a": .restart], leaving: [])))
+    let steps: [Step] = survey([]).countingReplicas(around: drain, leaving: leaving)
+    #expect(steps.map(\.description.name).joined(separator: " ") == order)
   }
 
   @Test func aPlanSaysWhyPodsStay() throws {

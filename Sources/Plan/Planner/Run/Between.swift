@@ -37,10 +37,12 @@ extension Survey {
     return isRepair ? [] : cluster.upgrade.between.steps(before: hosts)
   }
 
-  /// The same before a host that has left the spec loses its pods.
-  func between(beforeRemovalOf host: String) -> [Step] {
-    let works: Bool = (nodes ?? []).contains { $0.name == host && $0.isReady }
-    guard works, drainObstacle != .restore, !hasExpiredCA else { return [] }
-    return cluster.upgrade.between.steps(before: [host])
+  /// The same before nodes that leave lose their pods, and again before they stop.
+  ///
+  /// After a drain, storage may still rebuild its replicas from these nodes.
+  func between(beforeRemovalOf hosts: [String]) -> [Step] {
+    let working: [String] = (nodes ?? []).filter(\.isReady).map(\.name)
+    guard awaitsWorkloads else { return [] }
+    return cluster.upgrade.between.steps(before: hosts.filter(working.contains))
   }
 }

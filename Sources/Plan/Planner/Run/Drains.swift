@@ -91,9 +91,11 @@ package struct Drains {
     if isFirst({ !pods(of: $0).drained.isEmpty }) {
       before += on(leftCordoned.filter { !hosts.contains($0) }, .uncordon)
     }
-    let returning: [String] = hosts.filter { !leaving.contains($0) }
     before += between + on(survey.apiServers, .wait(.nodesFollow))
-    return (before + on(returning, .noteReplicas) + steps, on(returning, .uncordon))
+    let ending: [String] = hosts.filter(leaving.contains)
+    before += survey.countingReplicas(around: steps, leaving: ending)
+    if !between.isEmpty { before += survey.between(beforeRemovalOf: ending) }
+    return (before, on(hosts.filter { !leaving.contains($0) }, .uncordon))
   }
 
   /// Waits until the nodes that stay can take the pods of those that leave, which get no new ones.
@@ -132,6 +134,19 @@ package struct Drains {
 }
 
 extension Survey {
+  /// Whether pods can work now; after a CA has expired or a restore, later steps repair them.
+  var awaitsWorkloads: Bool { drainObstacle != .restore && !hasExpiredCA }
+
+  /// Counts ready pods before `drains`, and waits for those of the `leaving` hosts.
+  ///
+  /// The pods of other hosts may need their own node, so `podsReady` follows the uncordon.
+  @StepList func countingReplicas(around drains: [Step], leaving: [String]) -> [Step] {
+    let hosts: [String] = awaitsWorkloads ? drains.drained : []
+    on(hosts, .noteReplicas)
+    drains
+    on(hosts.filter(leaving.contains), .wait(.podsMoved))
+  }
+
   /// The changes of this and of later upgrades, for the hosts whose pods they disrupt.
   package var disrupted: [HostPlan] {
     let later = Dictionary(grouping: later.flatMap(\.hosts), by: \.host)

@@ -97,20 +97,22 @@ package struct Removal {
   }
 
   /// The steps of `reset`, which may be a repair, and so waits for no workload.
-  var steps: [Step] { steps(after: { _ in [] }) }
+  var steps: [Step] { steps(waits: false) }
 
-  @StepList private func steps(after waits: (String) -> [Step]) -> [Step] {
+  @StepList private func steps(waits: Bool) -> [Step] {
     let drains = drains
     // Their pods would hold up budgets and waits.
     for node in lostNodes { on([node], .deleteNode(node, machine: nil)) }
     for departure in hosts {
       let name = [departure.host.name]
-      waits(departure.host.name)
-      drains.filter { $0.hosts == name }
+      let own: [Step] = drains.filter { $0.hosts == name }
+      if waits { survey.between(beforeRemovalOf: name) }
+      waits ? survey.countingReplicas(around: own, leaving: name) : own
       for url in departure.peerURLs where hasMember(departure) {
         on(name, .leaveEtcd(peerURL: url, asking: staying(.etcd)))
       }
     }
+    if waits { survey.between(beforeRemovalOf: drains.drained) }
     on(hosts.map(\.host.name), .reset)
     for departure in hosts {
       if let node = node(of: departure) {
@@ -124,7 +126,7 @@ package struct Removal {
   /// Those that are gone may come back, and stay on record.
   @StepList var departure: [Step] {
     on(leaving.map(\.host), .begin(changes: 0))
-    steps(after: survey.between(beforeRemovalOf:))
+    steps(waits: true)
     on(hosts.map(\.host.name), .record(.left))
   }
 

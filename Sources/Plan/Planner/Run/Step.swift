@@ -33,7 +33,7 @@ package struct Step: Sendable, Equatable {
     case podsStay(Drain.Obstacle)
     /// Notes which nodes and pods are ready, for the conditions `readyAgain` and `podsReady`.
     case noteHealth
-    /// Counts the ready pods of the workloads on these nodes, for the condition `podsReady`.
+    /// Counts the ready pods of the workloads on these nodes, for `podsReady` or `podsMoved`.
     case noteReplicas
     /// Writes to the state folder how the hosts are, for the condition `noWorse`.
     case noteBaseline(Baseline.Change)
@@ -91,6 +91,7 @@ package struct Step: Sendable, Equatable {
     case credentialsAccepted = "EKS accepts the credentials"
     case noWorse = "it is no worse than before"
     case podsReady = "the pods are ready again"
+    case podsMoved = "the moved pods are ready"
     case rolledOut = "all workloads are rolled out"
   }
 

@@ -241,6 +241,10 @@ package struct Applier: Sendable {
       let pods: [NodePod] = names.flatMap { noted.pods[$0] ?? [] }
       try await workloads.awaitReturn(of: pods, since: noted.beginWait())
       try await noted.replicas?.awaitReturn(gate)
+      noted.replicas = nil
+    case .podsMoved:
+      try await noted.replicas?.awaitReturn(gate, nodesLeave: true)
+      noted.replicas = nil
     case .rolledOut:
       try await workloads.awaitRollouts(of: found.objects)
       await found.objects.reportRefusedPods(to: gate.events)

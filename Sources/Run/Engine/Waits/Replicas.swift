@@ -24,21 +24,24 @@ struct Replicas: Sendable {
   }
 
   /// Returns the pods that are not ready, of the workloads that have fewer ready ones than before.
-  func missing(among all: [NodePod]) -> [NodePod] {
+  ///
+  /// After `nodesLeave`, a pod that no other node can take will never be ready, and does not count.
+  func missing(among all: [NodePod], nodesLeave: Bool = false) -> [NodePod] {
     let now: [String: Int] = Self.countReady(all)
     return all.filter { pod in
       guard let owner = pod.replicaOf, !pod.isReady, !pod.isLeaving, !pod.isFinished else {
         return false
       }
       return now[owner, default: 0] < ready[owner, default: 0]
+        && !(nodesLeave && pod.isUnschedulable)
     }
   }
 
   /// - Throws: `Failure` (`deadline`) with the pods that are not ready.
-  func awaitReturn(_ gate: Gate) async throws {
+  func awaitReturn(_ gate: Gate, nodesLeave: Bool = false) async throws {
     guard !ready.isEmpty else { return }
     try await gate.untilPodsAreReady {
-      missing(among: try await Self.pods(in: namespaces, gate)).map(\.title)
+      missing(among: try await Self.pods(in: namespaces, gate), nodesLeave: nodesLeave).map(\.title)
     }
   }
 
