@@ -38,8 +38,8 @@ package struct ResetOperation: Sendable {
     let leaving = hosts.isEmpty ? session.cluster.hosts.map(\.name) : hosts
     let found = try await session.surveyor.observer(for: .reset).observe(leaving: leaving)
     let plan = try Planner.plan(found.survey, for: .reset)
-    let isElsewhere: Bool = try !session.state.reachesMember(in: found.survey)
-    if losesKeys, plan.isEmpty || isElsewhere, found.survey.etcdRecord.mayStillRun {
+    let reach: ResetReach = try session.state.reach(of: found.survey)
+    if losesKeys, plan.isEmpty || reach != .member, found.survey.etcdRecord.mayStillRun {
       throw Failure(
         .state,
         "none of these hosts has the data of \(session.cluster.name), so its keys stay in "
@@ -53,15 +53,16 @@ package struct ResetOperation: Sendable {
       try await Applier(found, session.surveyor, timeout: Gate.defaultTimeout).run(plan.steps)
     }
     let gone: [String] = found.survey.departures.filter { !$0.isReplaced }.map(\.host.name)
-    try forget(gone, elsewhere: isElsewhere)
+    try forget(gone, reach: reach)
     return plan.leaving.map(\.host)
   }
 
   /// Records that hosts hold no data of etcd any more, so that `up` may create the cluster again.
-  private func forget(_ hosts: [String], elsewhere: Bool) throws {
+  private func forget(_ hosts: [String], reach: ResetReach) throws {
     guard session.state.exists else { return }
     // Hosts that left the spec with their data stay on record.
-    let all = Set(session.cluster.hosts.map(\.name)).isSubset(of: hosts)
+    let all = reach != .formerMembers && Set(session.cluster.hosts.map(\.name)).isSubset(of: hosts)
+    let elsewhere: Bool = reach != .member
     let event: EtcdRecord.Event = .reset(hosts, all: all, elsewhere: elsewhere)
     try session.state.record(etcd: try session.state.etcd().after(event))
     try session.state.forgetHosts(hosts)

@@ -37,7 +37,12 @@ import Values
     survey.departures = [
       Departure(server, facts: HostFacts(hostname: "a"), recorded: nil, manifest: [])
     ]
-    #expect(try state.reachesMember(in: survey) != isCopy)
+    #expect(try state.reach(of: survey) == (isCopy ? .noMember : .member))
+    for (seed, reach) in [("a", ResetReach.member), ("other", .formerMembers)] {
+      let host: HostSpec = Self.host(seed, login: seed, number: 1)
+      try state.record(etcd: EtcdRecord().after(.restore(seed: host, token: "t", replacing: [])))
+      #expect(try state.reach(of: survey) == (isCopy ? .noMember : reach))
+    }
 
     var found = EtcdObservation()
     found.record = EtcdRecord(.running)

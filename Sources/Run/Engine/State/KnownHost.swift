@@ -61,6 +61,14 @@ package struct KnownHost: Sendable, Equatable, Codable {
   }
 }
 
+/// What the hosts of a reset are to the etcd on record.
+package enum ResetReach: Sendable {
+  case member
+  /// etcd has left them for other hosts, as in a restore.
+  case formerMembers
+  case noMember
+}
+
 extension StateRecord {
   /// Returns the IDs of the machines that were at the addresses of each of `specs`.
   func machines(at specs: [HostSpec]) -> [String: Set<String>] {
@@ -105,12 +113,17 @@ extension StateFolder {
     return isCopy ? [] : try formerHosts(of: survey.cluster)
   }
 
-  /// Whether a reset reaches a host of etcd; an interrupted one may have wiped it already.
-  package func reachesMember(in survey: Survey) throws -> Bool {
-    let hosts: [HostSpec] = survey.departures.filter { !$0.isReplaced }.map(\.host)
-    let facts: [HostFacts] = hosts.compactMap { survey.facts[$0.name] }
-    return try facts.contains { $0.holdsEtcdData && $0.manifestCluster != nil }
-      || knows(.etcd, among: hosts)
+  /// Which hosts of etcd a reset reaches; an interrupted one may have wiped them already.
+  package func reach(of survey: Survey) throws -> ResetReach {
+    let hosts: [HostSpec] = try survey.departures.filter { !$0.isReplaced }.map(\.host).filter {
+      let facts: HostFacts? = survey.facts[$0.name]
+      if let facts, facts.holdsEtcdData, facts.manifestCluster != nil { return true }
+      return try knows(.etcd, among: [$0])
+    }
+    guard !hosts.isEmpty else { return .noMember }
+    let record: EtcdRecord = try etcd()
+    guard record.isFormed, !record.initialClusters.isEmpty else { return .member }
+    return hosts.contains { record.initialClusters[$0.name] != nil } ? .member : .formerMembers
   }
 
   /// Whether one of `specs` is where the record has a host with this role.
