@@ -17,6 +17,12 @@ import Testing
     #expect(PlanColors.paint(plan).replacing("\u{1B}[", with: "<") == painted)
   }
 
+  @Test(arguments: [(true, "<32ma<0m\n"), (false, "<31ma<0m\n")])
+  func resultsAreGreenOrRed(_ isGood: Bool, _ painted: String) {
+    #expect(PlanColors.paint("a\n", isGood: isGood).replacing("\u{1B}[", with: "<") == painted)
+    #expect(!PlanColors.paint("\u{1B}[2J", isGood: isGood).contains("\u{1B}[2J"))
+  }
+
   @Test func hostsCannotControlTheTerminal() {
     #expect(!PlanColors.paint("        -\u{1B}[2J").contains("\u{1B}[2J"))
   }

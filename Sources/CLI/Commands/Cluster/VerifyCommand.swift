@@ -60,7 +60,8 @@ struct CheckReport {
     case .json: await console.out(try jsonText(checks))
     case .text:
       let text: String = isVerbose ? Self.table(of: checks, columns: Terminal.outputColumns) : areas
-      await console.out(text + summary)
+      if !text.isEmpty { await console.out(text) }
+      await console.out(summary, isGood: hasPassed)
     case nil:
       if !failed.isEmpty {
         await console.say(Self.table(of: failed, columns: Terminal.errorColumns) + summary)

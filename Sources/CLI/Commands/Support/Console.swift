@@ -27,7 +27,7 @@ actor Console {
   }
 
   /// Writes a permanent line with the time since the start: `[ 12.3s] host: step`.
-  func log(_ text: String) {
+  func log(_ text: String, isGood: Bool? = nil) {
     clear()
     let time: String = "[\(elapsed)] "
     let columns: Int? = Terminal.errorColumns
@@ -35,7 +35,7 @@ actor Console {
     let indent: Int = time.count + LineBreaks.indent(of: text) + 2
     let first: String = LineBreaks.hanging(time + lines[0], columns: columns, indent: indent)
     let rest: [String] = lines.dropFirst().map { LineBreaks.message($0, columns: columns) }
-    write(([first] + rest).joined(separator: "\n") + "\n", to: STDERR_FILENO)
+    write(([first] + rest).joined(separator: "\n") + "\n", to: STDERR_FILENO, isGood: isGood)
     lastLogged = .now
     activity = nil
     redraw()
@@ -71,12 +71,12 @@ actor Console {
   }
 
   /// Writes a result to standard output; `replacing`: in place of what a terminal shows.
-  func out(_ text: String, replacing: Bool = false) {
+  func out(_ text: String, replacing: Bool = false, isGood: Bool? = nil) {
     clear()
     activity = nil
     // Moves the cursor to the top, and clears what is below.
     if replacing, isatty(STDOUT_FILENO) == 1 { control("\u{1B}[H\u{1B}[J", STDOUT_FILENO) }
-    write(text.hasSuffix("\n") ? text : text + "\n", to: STDOUT_FILENO)
+    write(text.hasSuffix("\n") ? text : text + "\n", to: STDOUT_FILENO, isGood: isGood)
   }
 
   /// Writes a result that is made of sentences, whose lines may break.
@@ -94,7 +94,7 @@ actor Console {
     finish()
     let descriptor = isResult ? STDOUT_FILENO : STDERR_FILENO
     let columns: Int? = Terminal.knownColumns(of: descriptor)
-    guard isatty(descriptor) == 1, PlanColors.areWanted(ProcessInfo.processInfo.environment) else {
+    guard hasColors(descriptor) else {
       return write(LineBreaks.plan(text, columns: columns).joined(separator: "\n"), to: descriptor)
     }
     control(PlanColors.paint(text, columns: columns), descriptor)
@@ -111,11 +111,11 @@ actor Console {
   }
 
   /// Removes the status line, and writes a last permanent one.
-  func finish(_ last: String? = nil) {
+  func finish(_ last: String? = nil, isGood: Bool? = nil) {
     clear()
     activity = nil
     statusLine = nil
-    if let last { log(last) }
+    if let last { log(last, isGood: isGood) }
   }
 
   /// Checks that all results have been written.
@@ -178,8 +178,15 @@ actor Console {
     write(statusLine.rendered(after: "[\(elapsed)] ", columns: columns), to: STDERR_FILENO)
   }
 
+  private func hasColors(_ descriptor: Int32) -> Bool {
+    isatty(descriptor) == 1 && PlanColors.areWanted(ProcessInfo.processInfo.environment)
+  }
+
   /// Everything that is shown passes here, also what hosts and APIs have said.
-  private func write(_ text: String, to descriptor: Int32) {
+  private func write(_ text: String, to descriptor: Int32, isGood: Bool? = nil) {
+    if let isGood, hasColors(descriptor) {
+      return control(PlanColors.paint(text, isGood: isGood), descriptor)
+    }
     control(TerminalText.escape(text, keepingLines: true), descriptor)
   }
 

@@ -40,13 +40,13 @@ func execute<Result: Sendable>(
   defer { heartbeat.cancel() }
   do {
     let result = try await Interrupts.value(of: work)
-    await console.finish(runName.map { "\($0) succeeded" })
+    await console.finish(runName.map { "\($0) succeeded" }, isGood: true)
     return result
   } catch is Declined {
     await console.say("nothing was changed")
     throw ExitCode(1)
   } catch let code as ExitCode {
-    await console.finish(runName.map { "\($0) failed" })
+    await console.finish(runName.map { "\($0) failed" }, isGood: false)
     throw code
   } catch {
     if work.isCancelled || error is CancellationError {
@@ -56,7 +56,7 @@ func execute<Result: Sendable>(
     let found = error as? Diagnosed ?? Diagnosed(error: error, findings: [])
     if !(found.error is ChecksFailed) { await console.say("error: \(found.error)") }
     if !found.findings.isEmpty { await console.say(found.findings.text) }
-    await console.finish(runName.map { "\($0) failed" })
+    await console.finish(runName.map { "\($0) failed" }, isGood: false)
     throw ExitCode(exitCode(of: found.error))
   }
 }

@@ -35,6 +35,13 @@ enum PlanColors {
       }.joined(separator: "\n")
   }
 
+  /// Returns a result in green or red, and without any control characters of its own.
+  static func paint(_ result: String, isGood: Bool) -> String {
+    TerminalText.escape(result, keepingLines: true)
+      .split(separator: "\n", omittingEmptySubsequences: false)
+      .map { $0.isEmpty ? "" : styled($0, isGood ? 32 : 31) }.joined(separator: "\n")
+  }
+
   private static func styled(_ text: Substring, _ code: Int) -> String {
     "\u{1B}[\(code)m\(text)\u{1B}[0m"
   }
