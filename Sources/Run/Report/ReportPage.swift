@@ -68,7 +68,17 @@ package struct ReportPage {
         lines.append(#"<div class="connection">\#(text(connection))</div>"#)
       }
     }
-    return lines + ["</div>"] + report.networks.map { "<p>\(text($0))</p>" } + ["</section>"]
+    let remarks: [String] = (report.networks + singleMember).map { "<p>\(text($0))</p>" }
+    return lines + ["</div>"] + remarks + ["</section>"]
+  }
+
+  private var singleMember: [String] {
+    let members: [String] = report.hosts.filter { $0.roles.contains("etcd") }.map(\.name)
+    guard members.count == 1 else { return [] }
+    return [
+      "Only \(members[0]) runs etcd, so the API stops when that host is down. "
+        + "With three members, one may fail."
+    ]
   }
 
   // MARK: Tables

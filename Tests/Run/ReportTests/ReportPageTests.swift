@@ -47,6 +47,23 @@ import Testing
     )
   }
 
+  @Test(arguments: [0, 1, 3]) func aSingleMemberGetsARemark(members: Int) {
+    var report = report()
+    for index in 0..<members {
+      report.hosts.append(
+        .init(
+          name: "m\(index)",
+          address: "",
+          roles: ["etcd"],
+          units: [:],
+          fault: nil,
+          worker: false
+        )
+      )
+    }
+    #expect(ReportPage(report).html.contains("Only m0 runs etcd") == (members == 1))
+  }
+
   @Test func aMissingBackupIsNoProblem() {
     var report = report()
     report.hosts[0].safety = Safety(
