@@ -59,16 +59,17 @@ package struct AdoptOperation: Sendable {
     let (spec, settings) = try cluster.takeover()
     let copies = AdoptedFiles(of: settings, in: folder)
     try copies.requireFree()
-    let keys = try cluster.keys()
+    let keys = try AdoptedKeys(cluster: cluster).read()
     try state.create()
     try PKIStore(directory: state.pki).takeOver(
       authorities: keys.authorities,
       serviceAccountKey: keys.serviceAccount,
       encryptionKeys: cluster.encryption.keys
     )
+    let folders: [String: String]? = AdoptedHosts(cluster: cluster).etcdData(spec)
     // No later run may start an empty etcd instead.
-    try state.record(etcd: EtcdRecord().after(.adopt(folders: cluster.etcdData(spec))))
-    try state.record(podSubnets: cluster.podSubnets(spec))
+    try state.record(etcd: EtcdRecord().after(.adopt(folders: folders)))
+    try state.record(podSubnets: ExistingNetwork(cluster: cluster).podSubnets(spec))
     try Checkout(ofSpec: folder + "cluster.yaml").ignoreSecrets(and: settings.secrets)
     try copies.write()
     for note in cluster.losses(spec) + settings.warnings {

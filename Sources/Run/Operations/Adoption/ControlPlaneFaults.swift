@@ -7,44 +7,56 @@ import PKI
 import Spec
 import Values
 
-/// Several control planes: former and new programs work together while `up` replaces one host after
-/// the other.
-extension ExistingCluster {
+/// What prevents former and new control planes from working together while `up` replaces one host
+/// after the other.
+struct ControlPlaneFaults {
+  let cluster: ExistingCluster
+
+  func all(_ spec: ClusterSpec) -> [Failure] {
+    let hasEtcdService: Bool = cluster.hosts.contains { $0.isService("etcd") }
+    let pairs = zip(cluster.hosts, spec.hosts)
+    var faults: [Failure] = hasEtcdService ? etcdServiceFaults(spec) : []
+    faults += cluster.hosts.flatMap(differences)
+    faults += pairs.compactMap(memberFault)
+    return faults + pairs.compactMap { balancerFault($0, $1, spec) }
+  }
+
   /// Returns an error for each difference between the hosts of a cluster made by hand that would
   /// stop it while `up` replaces them.
-  func controlPlaneFaults(_ spec: ClusterSpec) -> [Failure] {
-    let members = zip(hosts, spec.hosts).filter { $1.roles.contains(.etcd) }
+  private func etcdServiceFaults(_ spec: ClusterSpec) -> [Failure] {
+    let members = zip(cluster.hosts, spec.hosts).filter { $1.roles.contains(.etcd) }
     var faults = members.count > 1 ? members.compactMap { peerFault($0, $1) } : []
     guard spec.hosts(with: .controlPlane).count > 1 else { return faults }
-    for (host, _) in members where host.files["etcd-peers.crt"] != first.files["etcd/ca.crt"] {
+    for (host, _) in members
+    where host.files["etcd-peers.crt"] != cluster.first.files["etcd/ca.crt"] {
       faults.append(
-        fault(
+        Failure.obstacle(
           host,
           "its etcd accepts peers of another CA than that of the API servers' --etcd-cafile",
           "let one CA sign the certificates of all members, for clients and peers"
         )
       )
     }
-    for host in hosts where host.flags(of: "kube-apiserver") != nil {
+    for host in cluster.hosts where host.flags(of: "kube-apiserver") != nil {
       faults += storeFaults(host, spec)
     }
     return faults
   }
 
   /// Members know each other by these URLs.
-  private func peerFault(_ host: Host, _ spec: HostSpec) -> Failure? {
+  private func peerFault(_ host: ExistingHost, _ spec: HostSpec) -> Failure? {
     let url = Etcd.peerURL(of: spec)
     let present = host.flags(of: "etcd")?["initial-advertise-peer-urls"] ?? "http://localhost:2380"
     guard present != url else { return nil }
-    return fault(
+    return Failure.obstacle(
       host,
-      "its etcd announces \(Self.shown([present])) to its peers, not \(url)",
+      "its etcd announces \(TerminalText.words([present])) to its peers, not \(url)",
       "change it with `etcdctl member update ID --peer-urls=\(url)`, and in etcd.service"
     )
   }
 
   /// The former API server has to reach etcd until its own turn comes.
-  private func storeFaults(_ host: Host, _ spec: ClusterSpec) -> [Failure] {
+  private func storeFaults(_ host: ExistingHost, _ spec: ClusterSpec) -> [Failure] {
     let flags = host.flags(of: "kube-apiserver")
     let names = PKIProfile.leaves(for: spec).filter { request in
       if case .etcdServer = request.name { true } else { false }
@@ -56,10 +68,10 @@ extension ExistingCluster {
       }
     guard !lost.isEmpty || flags?["etcd-certfile"] == nil else { return [] }
     return [
-      fault(
+      Failure.obstacle(
         host,
         "its API server would lose etcd before `up` replaces it: "
-          + (lost.isEmpty ? "it has no certificate for etcd" : Self.shown(lost)),
+          + (lost.isEmpty ? "it has no certificate for etcd" : TerminalText.words(lost)),
         "etcd will listen only on https://ADDRESS:2379, for clients with certificates: set "
           + "--etcd-servers, --etcd-certfile and --etcd-keyfile accordingly first"
       )
@@ -70,12 +82,12 @@ extension ExistingCluster {
   ///
   /// Root on any node can say that it is one. Only a real one has the key of service accounts, which
   /// `up` would give it.
-  func differences(_ host: Host) -> [Failure] {
+  private func differences(_ host: ExistingHost) -> [Failure] {
     guard host.flags(of: "kube-apiserver") != nil else { return [] }
     var others: [String] = []
     for (program, flags) in Self.shared {
       others += flags.filter {
-        host.flags(of: program)?.flags[$0] != first.flags(of: program)?.flags[$0]
+        host.flags(of: program)?.flags[$0] != cluster.first.flags(of: program)?.flags[$0]
       }
       .map { "--\($0) of \(program)" }
     }
@@ -83,16 +95,18 @@ extension ExistingCluster {
       ("ca.crt", "the cluster's CA"), ("etcd/ca.crt", "etcd's CA"),
       ("front-proxy-ca.crt", "the CA of extension API servers"),
       ("sa.key", "the key of service accounts"),
-    ] where host.files[file] != first.files[file] { others.append(noun) }
+    ] where host.files[file] != cluster.first.files[file] { others.append(noun) }
     let encryption = AdoptedEncryption(host.files["encryption"])
-    if encryption.provider != self.encryption.provider || encryption.keys != self.encryption.keys {
+    if encryption.provider != cluster.encryption.provider
+      || encryption.keys != cluster.encryption.keys
+    {
       others.append("the encryption of secrets")
     }
     guard !others.isEmpty else { return [] }
     return [
-      fault(
+      Failure.obstacle(
         host,
-        "its control plane differs from that of \(first.facts.hostname): "
+        "its control plane differs from that of \(cluster.first.facts.hostname): "
           + others.joined(separator: ", "),
         "use the same files and flags on all control planes first; give keys only to hosts that you "
           + "know as control planes, because somebody may have put an API server there"
@@ -103,9 +117,9 @@ extension ExistingCluster {
   /// Returns an error for a member of etcd that no API server uses.
   ///
   /// Root on any node can start one, and `up` would give it the cluster's data.
-  func memberFault(_ host: Host, _ node: HostSpec) -> Failure? {
+  private func memberFault(_ host: ExistingHost, _ node: HostSpec) -> Failure? {
     guard host.flags(of: "etcd") != nil, host.flags(of: "kube-apiserver") == nil else { return nil }
-    let servers = hosts.flatMap { host in
+    let servers = cluster.hosts.flatMap { host in
       (host.flags(of: "kube-apiserver")?["etcd-servers"] ?? "").split(separator: ",")
         .compactMap { $0.split(separator: "/").last.flatMap { HostAndPort(String($0))?.host } }
     }
@@ -113,7 +127,7 @@ extension ExistingCluster {
     guard !servers.contains(where: { names.contains($0) || $0.hasPrefix(node.name + ".") }) else {
       return nil
     }
-    return fault(
+    return Failure.obstacle(
       host,
       "runs an etcd that is not among the --etcd-servers of the API servers",
       "add https://\(node.nodeIP.host):2379 there if it is a member of the cluster's etcd; otherwise "
@@ -133,7 +147,9 @@ extension ExistingCluster {
   ]
 
   /// Kubewright's own load balancer on nodes without an API server needs its port.
-  func balancerFault(_ host: Host, _ node: HostSpec, _ spec: ClusterSpec) -> Failure? {
+  private func balancerFault(_ host: ExistingHost, _ node: HostSpec, _ spec: ClusterSpec)
+    -> Failure?
+  {
     let ports = spec.services(on: node).filter { $0.program == LocalLoadBalancer.name }
       .flatMap(\.ports)
     guard !host.hasLocalProxy,
@@ -142,7 +158,7 @@ extension ExistingCluster {
       return nil
     }
     let program = holder.program.isEmpty ? "a program" : TerminalText.escape(holder.program)
-    return fault(
+    return Failure.obstacle(
       host,
       "\(program) has the port \(holder.port), on which Kubewright's haproxy will forward to the "
         + "API servers",

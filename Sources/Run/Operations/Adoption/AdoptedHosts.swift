@@ -7,21 +7,23 @@ import Spec
 import Values
 
 /// The hosts of an existing cluster, as a spec describes them.
-extension ExistingCluster {
+struct AdoptedHosts {
+  let cluster: ExistingCluster
+
   /// - Throws: `Failures` for nodes without a host, and hosts without a node.
-  func hostSpecs(_ network: NetworkSpec) throws -> [HostSpec] {
-    guard let nodes = answer("nodes")?["items"]?.array else { throw silent() }
+  func specs(_ network: NetworkSpec) throws -> [HostSpec] {
+    guard let nodes = cluster.answer("nodes")?["items"]?.array else { throw cluster.silent() }
     var specs: [HostSpec] = []
     var faults: [Failure] = []
-    for host in hosts {
+    for host in cluster.hosts {
       if let spec = node(of: host, nodes, network) ?? controlPlane(on: host, network)
         ?? member(on: host, network)
       {
         specs.append(spec)
       } else {
-        let isOther = Self.programs.contains { host.flags(of: $0) != nil }
+        let isOther = ExistingCluster.programs.contains { host.flags(of: $0) != nil }
         faults.append(
-          fault(
+          Failure.obstacle(
             host,
             "is not a node of the cluster",
             isOther
@@ -32,10 +34,10 @@ extension ExistingCluster {
         )
       }
     }
-    let others: [String] = Set(nodeNames).subtracting(specs.map(\.name)).sorted()
+    let others: [String] = Set(cluster.nodeNames).subtracting(specs.map(\.name)).sorted()
     if !others.isEmpty, faults.isEmpty {
       faults.append(
-        fault(
+        Failure.obstacle(
           nil,
           "the cluster has more nodes: \(others.map { TerminalText.escape($0) }.joined(separator: ", "))",
           "name their hosts too, or remove nodes that are gone with `kubectl delete node`"
@@ -48,7 +50,7 @@ extension ExistingCluster {
 
   /// Returns a host with a kubelet; nil if none of the nodes has an address of the host.
   private func node(
-    of host: Host,
+    of host: ExistingHost,
     _ nodes: [JSONValue],
     _ network: NetworkSpec
   ) -> HostSpec? {
@@ -78,8 +80,8 @@ extension ExistingCluster {
 
   /// Returns a control plane without a kubelet, which is no node; nil if the host has no API server
   /// that others know.
-  private func controlPlane(on host: Host, _ network: NetworkSpec) -> HostSpec? {
-    let announced = (answer("api-servers")?["items"]?[0]?["subsets"]?.array ?? [])
+  private func controlPlane(on host: ExistingHost, _ network: NetworkSpec) -> HostSpec? {
+    let announced = (cluster.answer("api-servers")?["items"]?[0]?["subsets"]?.array ?? [])
       .flatMap { $0["addresses"]?.array ?? [] }
       .compactMap { $0["ip"]?.string.flatMap(IPAddress.init) }
     guard host.flags(of: "kube-apiserver") != nil, host.flags(of: "kubelet") == nil,
@@ -96,9 +98,9 @@ extension ExistingCluster {
   }
 
   /// Returns a host that runs nothing but etcd; nil for any other.
-  private func member(on host: Host, _ network: NetworkSpec) -> HostSpec? {
+  private func member(on host: ExistingHost, _ network: NetworkSpec) -> HostSpec? {
     let url: String = host.flags(of: "etcd")?["initial-advertise-peer-urls"] ?? ""
-    guard Host.all.allSatisfy({ $0 == "etcd" || host.flags(of: $0) == nil }),
+    guard ExistingHost.all.allSatisfy({ $0 == "etcd" || host.flags(of: $0) == nil }),
       let name = url.split(separator: "/").last.flatMap({ HostAndPort(String($0)) }),
       let address = IPAddress(name.host), host.facts.addresses.contains(address)
     else { return nil }
@@ -129,5 +131,13 @@ extension ExistingCluster {
       return RuntimeSpec(engine: .crio, crio: CRIOSpec(source: .host))
     }
     return RuntimeSpec(engine: found.hasPrefix("docker:") ? .docker : .containerd)
+  }
+
+  /// The folders with the data of etcd services, by the names of `spec`; nil if there are none.
+  func etcdData(_ spec: ClusterSpec) -> [String: String]? {
+    let folders = zip(cluster.hosts, spec.hosts).compactMap { host, spec in
+      host.facts.etcdData.map { (spec.name, $0) }
+    }
+    return folders.isEmpty ? nil : Dictionary(folders) { $1 }
   }
 }

@@ -7,21 +7,23 @@ import Spec
 import Values
 
 /// What runs on the hosts, as the conversion takes it.
-extension ExistingCluster {
-  func running(in spec: ClusterSpec) -> [RunningHost] {
+struct RunningHosts {
+  let cluster: ExistingCluster
+
+  func all(in spec: ClusterSpec) -> [RunningHost] {
     let nodes: [String?: JSONValue] = Dictionary(
-      (answer("nodes")?["items"]?.array ?? []).map { ($0["metadata"]?["name"]?.string, $0) }
+      (cluster.answer("nodes")?["items"]?.array ?? []).map { ($0["metadata"]?["name"]?.string, $0) }
     ) { $1 }
-    let shared: JSONValue? = configMap("kube-proxy", "config.conf")
-    return zip(hosts, spec.hosts).map { host, own in
+    let shared: JSONValue? = cluster.configMap("kube-proxy", "config.conf")
+    return zip(cluster.hosts, spec.hosts).map { host, own in
       var running: RunningHost = RunningHost()
       // Root on any host can say that it runs a server.
-      running.programs = Self.programs.compactMap(host.flags).filter {
+      running.programs = ExistingCluster.programs.compactMap(host.flags).filter {
         own.roles.contains($0.name == "etcd" ? .etcd : .controlPlane)
       }
       guard let node = nodes[own.name] else { return running }
       var kubelet: RunningProgram = host.flags(of: "kubelet") ?? RunningProgram("kubelet")
-      kubelet.effective = answer("kubelet:\(own.name)")?["kubeletconfig"]
+      kubelet.effective = cluster.answer("kubelet:\(own.name)")?["kubeletconfig"]
       running.programs.append(kubelet)
       if spec.network.proxyMode != .none {
         var proxy: RunningProgram = host.flags(of: "kube-proxy") ?? RunningProgram("kube-proxy")
@@ -68,16 +70,5 @@ extension ExistingCluster {
       let value: String = taint["value"]?.string.map { $0.isEmpty ? "" : "=\($0)" } ?? ""
       return "\(key)\(value):\(taint["effect"]?.string ?? "")"
     }
-  }
-
-  /// Whether pods ask a DNS of the cluster's own at another address than Kubewright's would have.
-  func hasOtherDNS(than network: NetworkSpec) -> Bool {
-    let address: String = network.dnsServiceAddress.description
-    let servers: [JSONValue] = (answer("services")?["items"]?.array ?? []).filter { service in
-      (service["spec"]?["ports"]?.array ?? []).contains { $0["port"] == 53 }
-    }
-    return !servers.contains { $0["spec"]?["clusterIP"]?.string == address }
-      && (!servers.isEmpty
-        || hosts.contains { ($0.kubelet("cluster-dns", or: "clusterDNS") ?? address) != address })
   }
 }

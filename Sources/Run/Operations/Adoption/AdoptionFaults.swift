@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Conversion
+import Facts
+import Spec
+import Values
+
+/// What a spec cannot express, or what would harm the cluster if Kubewright took it over.
+struct AdoptionFaults {
+  let cluster: ExistingCluster
+
+  func all(_ spec: ClusterSpec) -> [Failure] {
+    let groups: [[Failure]] = [
+      ProgramFaults(cluster: cluster).all, encryptionFaults,
+      ControlPlaneFaults(cluster: cluster).all(spec), NodeFaults(cluster: cluster).all(spec),
+      accessFaults(spec), NetworkFaults(cluster: cluster).all(spec),
+    ]
+    return groups.flatMap(\.self)
+  }
+
+  private var encryptionFaults: [Failure] {
+    let flag: String = "encryption-provider-config"
+    if let path = cluster.apiServer[flag] ?? cluster.apiServer["experimental-\(flag)"],
+      !path.isEmpty,
+      cluster.first.files["encryption"] == nil
+    {
+      return [
+        Failure.obstacle(
+          cluster.first,
+          "its API server has its keys for Secrets from \(TerminalText.words([path])), which is missing or empty",
+          "restore the file before the API server restarts: nothing else can decrypt the Secrets"
+        )
+      ]
+    }
+    guard !cluster.encryption.faults.isEmpty else { return [] }
+    return [
+      Failure.obstacle(
+        cluster.first,
+        "its API server encrypts what Kubewright's could not read: \(TerminalText.words(cluster.encryption.faults))",
+        "keep the flag and all keys; put a key of 32 bytes with a name of its own first for secrets, "
+          + "and `identity` first for other resources; write all of them again, and only then remove "
+          + "the former entries"
+      )
+    ]
+  }
+
+  private func accessFaults(_ spec: ClusterSpec) -> [Failure] {
+    var faults: [Failure] = []
+    let modes = cluster.apiServer["authorization-mode"] ?? "Node,RBAC"
+    if Set(modes.split(separator: ",")) != ["Node", "RBAC"] {
+      faults.append(
+        Failure.obstacle(
+          cluster.first,
+          "its API server authorizes by \(TerminalText.escape(modes)), not Node,RBAC",
+          "change --authorization-mode first, if the cluster can do without the others"
+        )
+      )
+    }
+    if cluster.apiServer["enable-admission-plugins"]?.contains("PodSecurityPolicy") == true {
+      faults.append(
+        Failure.obstacle(
+          cluster.first,
+          "PodSecurityPolicy is on, and Kubewright's own policies would allow more than yours",
+          "turn the plugin off first, or upgrade to Kubernetes 1.25 with kubeadm, which ends it"
+        )
+      )
+    }
+    if !spec.hosts.contains(where: { $0.roles.contains(.etcd) }) {
+      faults.append(
+        Failure.obstacle(
+          nil,
+          "etcd runs outside of these hosts",
+          "name the hosts of etcd too"
+        )
+      )
+    }
+    return faults
+  }
+}
+
+extension Failure {
+  /// Returns what prevents an adoption; `host` is nil for the whole cluster.
+  static func obstacle(_ host: ExistingHost?, _ what: String, _ remedy: String) -> Failure {
+    Failure(.preflight, host: host?.facts.hostname, what, remedy: remedy)
+  }
+}
+
+extension TerminalText {
+  static func words(_ words: [String]) -> String {
+    words.map { escape($0) }.joined(separator: " ")
+  }
+}

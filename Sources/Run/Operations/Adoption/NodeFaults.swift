@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Conversion
+import Facts
+import Spec
+import Values
+
+/// What prevents an adoption in a node's address or container runtime.
+struct NodeFaults {
+  let cluster: ExistingCluster
+
+  func all(_ spec: ClusterSpec) -> [Failure] {
+    let pairs = zip(cluster.hosts, spec.hosts)
+    return pairs.compactMap(addressFault) + pairs.compactMap(dockerFault)
+      + pairs.compactMap(pluginFault)
+  }
+
+  /// `up` sets the usual folders, in which the runtime would not find another pod network.
+  private func pluginFault(_ host: ExistingHost, _ spec: HostSpec) -> Failure? {
+    let (program, settings): (String, [String]) =
+      switch spec.runtime.engine {
+      case .containerd: ("containerd", Self.pluginSettings(host.files["containerd"]))
+      case .docker: ("kubelet", Self.pluginFlags(of: host.flags(of: "kubelet")))
+      case .crio: ("CRI-O", [])
+      }
+    guard spec.roles.contains(.worker), !settings.isEmpty else { return nil }
+    return Failure.obstacle(
+      host,
+      "no new pod would start after `up`, because its \(program) has other settings for pod "
+        + "networks: \(TerminalText.words(settings))",
+      "put the CNI plugins into /opt/cni/bin and their configuration into /etc/cni/net.d, and change "
+        + "these settings accordingly first"
+    )
+  }
+
+  /// The same for a kubelet that uses Docker itself.
+  private static func pluginFlags(of kubelet: RunningProgram?) -> [String] {
+    [
+      ("cni-bin-dir", "/opt/cni/bin"), ("cni-conf-dir", "/etc/cni/net.d"),
+      ("network-plugin", "cni"),
+    ].compactMap { name, usual in
+      guard let value = kubelet?[name], value != usual, value != "\(usual)/" else { return nil }
+      return "--\(name)=\(value)"
+    }
+  }
+
+  /// The folders of CNI plugins and their configuration in containerd's file, without the usual
+  /// ones.
+  private static func pluginSettings(_ file: Sensitive?) -> [String] {
+    let usual = [
+      "bin_dir": "/opt/cni/bin", "bin_dirs": "/opt/cni/bin", "conf_dir": "/etc/cni/net.d",
+    ]
+    var isOfCNI: Bool = false
+    return (file?.revealText() ?? "").split(separator: "\n").compactMap { line in
+      // The verifier of images has a bin_dir too.
+      if line.drop(while: \.isWhitespace).hasPrefix("[") { isOfCNI = line.contains("cni]") }
+      guard isOfCNI else { return nil }
+      let parts = line.prefix { $0 != "#" }.split(separator: "=", maxSplits: 1)
+      guard parts.count == 2, let folder = usual[parts[0].filter { !$0.isWhitespace }] else {
+        return nil
+      }
+      let found = parts[1].split { " \t\r[]\"',".contains($0) }
+      return found.allSatisfy { $0 == folder || $0 == "\(folder)/" }
+        ? nil : line.filter { !$0.isWhitespace }
+    }
+  }
+
+  /// `up` restarts Docker once.
+  private func dockerFault(_ host: ExistingHost, _ spec: HostSpec) -> Failure? {
+    guard spec.runtime.engine == .docker else { return nil }
+    switch host.files["live-restore"]?.revealText().filter({ !$0.isWhitespace }) {
+    case "true": return nil
+    case "false":
+      return Failure.obstacle(
+        host,
+        "its Docker stops all containers when it restarts",
+        "set \"live-restore\": true in /etc/docker/daemon.json, and run `systemctl reload docker`"
+      )
+    default:
+      // The kubelet then listens there itself, in the place of Docker.
+      let flag = host.flags(of: "kubelet")?["container-runtime-endpoint"]
+      let isTaken = flag?.hasSuffix("docker.sock") == true
+      return Failure.obstacle(
+        host,
+        "its Docker does not answer on /var/run/docker.sock"
+          + (isTaken ? ", because the kubelet listens there" : ""),
+        "set \"live-restore\": true in /etc/docker/daemon.json, run `systemctl reload docker`, "
+          + (isTaken ? "remove --container-runtime-endpoint from kubelet.service, " : "")
+          + "and run `systemctl daemon-reload; systemctl restart docker.socket docker kubelet`"
+      )
+    }
+  }
+
+  private func addressFault(_ host: ExistingHost, _ spec: HostSpec) -> Failure? {
+    guard let address = host.flags(of: "kube-apiserver")?["advertise-address"],
+      address != spec.nodeIP.description
+    else { return nil }
+    return Failure.obstacle(
+      host,
+      "its API server announces \(TerminalText.escape(address)), but its node has the address "
+        + "\(spec.nodeIP)",
+      "let kubelet and API server use the same address first (--node-ip)"
+    )
+  }
+}

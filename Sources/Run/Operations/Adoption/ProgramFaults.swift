@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Conversion
+import Facts
+import Values
+
+/// What prevents an adoption in the static pods, files and units that start the programs.
+struct ProgramFaults {
+  let cluster: ExistingCluster
+
+  var all: [Failure] {
+    cluster.hosts.flatMap { podFaults($0) + fileFaults($0) + serviceFaults($0) }
+  }
+
+  private func podFaults(_ host: ExistingHost) -> [Failure] {
+    var faults: [Failure] = []
+    // kubelets run every file there, whatever its name.
+    let copies = host.files.pods.filter { name in
+      ExistingCluster.programs.contains { name != $0 && name.hasPrefix("\($0).") }
+    }
+    if !copies.isEmpty {
+      faults.append(
+        Failure.obstacle(
+          host,
+          "has copies in /etc/kubernetes/manifests, which start when the originals end: "
+            + TerminalText.words(copies),
+          "move them to another folder"
+        )
+      )
+    }
+    let others = host.otherPods
+    if host.flags(of: "kube-apiserver") == nil, !others.isEmpty {
+      faults.append(
+        Failure.obstacle(
+          host,
+          "has static pods, which only control planes can have: \(TerminalText.words(others))",
+          "run them as a DaemonSet or a service instead"
+        )
+      )
+    }
+    return faults
+  }
+
+  private func fileFaults(_ host: ExistingHost) -> [Failure] {
+    ["kubelet", "kube-proxy", "kube-scheduler"].compactMap { name -> Failure? in
+      guard let program = host.flags(of: name), let file = program["config"] else { return nil }
+      if case .object? = program.config { return nil }
+      return Failure.obstacle(
+        host,
+        "its \(name) has the configuration file \(TerminalText.escape(file)), which is missing or not YAML",
+        "restore the file: \(name) would not start without it either"
+      )
+    }
+  }
+
+  /// What a service that somebody wrote by hand has, and Kubewright's would not have.
+  private func serviceFaults(_ host: ExistingHost) -> [Failure] {
+    var faults: [Failure] = []
+    for program in ExistingCluster.programs + ["kubelet", "kube-proxy"] {
+      guard let files = host.files["drop-in:\(program)"]?.revealText() else { continue }
+      faults.append(
+        Failure.obstacle(
+          host,
+          "has files that would change Kubewright's \(program).service too: \(TerminalText.words([files]))",
+          "move their settings into /etc/systemd/system/\(program).service, and remove them"
+        )
+      )
+    }
+    if cluster.isByHand, host.facts.clusterCA == nil,
+      host.isService("kubelet") || host.isService("kube-apiserver")
+    {
+      let unit = host.flags(of: "kubelet") == nil ? "kube-apiserver.service" : "kubelet.service"
+      faults.append(
+        Failure.obstacle(
+          host,
+          "its \(unit) does not name the cluster's CA",
+          "set --client-ca-file in /etc/systemd/system/\(unit), by which Kubewright knows the host"
+        )
+      )
+    }
+    // Its lines may have a token among the flags.
+    if host.files["boot"] != nil {
+      faults.append(
+        Failure.obstacle(
+          host,
+          "its /mnt/flash/rc.eos starts the former services after a reload",
+          "remove its lines with `etcd` and `kube`, and run `kubewright up` soon, which adds its own"
+        )
+      )
+    }
+    guard host.isService("etcd"), let etcd = host.flags(of: "etcd") else { return faults }
+    if etcd["data-dir"] == nil || etcd["data-dir"] != host.facts.etcdData {
+      faults.append(
+        Failure.obstacle(
+          host,
+          "its etcd.service does not name the folder of its data",
+          "set --data-dir in /etc/systemd/system/etcd.service"
+        )
+      )
+    }
+    // Kubewright's etcd.service is not root, and does not see all folders.
+    let folder = "\(host.facts.etcdData ?? "")/"
+    let hidden = ["/home/", "/root/", "/run/", "/tmp/", "/var/tmp/", "/etc/", "/usr/", "/boot/"]
+      .first { folder.hasPrefix($0) }
+    if let closed = host.files["closed"]?.revealText() ?? hidden {
+      faults.append(
+        Failure.obstacle(
+          host,
+          "its etcd has its data below \(TerminalText.words([closed])), where only root may write",
+          host.facts.isEOS
+            ? "run `chmod o+x` for that folder"
+            : "move the data to /var/lib/etcd while etcd is stopped, and change --data-dir"
+        )
+      )
+    }
+    return faults
+  }
+}
