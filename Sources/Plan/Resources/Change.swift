@@ -36,10 +36,8 @@ package struct Change: Sendable, Equatable, Encodable {
   package var reason: String
   /// The state with which a service would not start after this change.
   package var staleState: StaleState?
-  /// Whether a kubelet restarts with a lower limit of pods than it runs with.
-  package var lowersPodLimit: Bool = false
-  /// Whether the host's manifest lacks the resource, so that somebody else has made what is there.
-  package var isForeign: Bool = false
+  /// Whether a kubelet gets a limit of pods with which it may reject those that it has.
+  package var changesPodLimit: Bool = false
 
   /// A unified diff of the contents, if they are text without secrets.
   package var diff: String? { contents?.diff }

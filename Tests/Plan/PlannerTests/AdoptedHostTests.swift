@@ -37,7 +37,8 @@ import Values
 
   @Test(arguments: [(222, true), (150, false), (110, false)])
   func onlyALowerLimitOfPodsDrains(running: Int, drains: Bool) {
-    let host = Self.survey().hosts[0].comparing(podLimit: running)
+    let found = Self.survey().hosts[0]
+    let host = HostState("a", found.desired, found.observed, [], podLimit: running)
     #expect(host.changes.flatMap(\.disruptions) == (drains ? [.podLimit] : []))
   }
 

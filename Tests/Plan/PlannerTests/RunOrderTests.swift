@@ -20,9 +20,10 @@ import Values
   private static let binary = change(Binary.kind, "/usr/local/bin/kubelet", .update)
 
   private static func configuration(_ old: String, _ new: String) -> Change {
-    var change = change(File.kind, "/var/lib/kubelet/config.yaml", .update)
-    change.contents = ContentChange(old: Array(old.utf8), new: Array(new.utf8), path: "")
-    return change
+    let file = File(path: RunningNode.config, text: new, reason: "")
+    let found = Observation(exists: true, attributes: ["type": "file"], content: Array(old.utf8))
+    let desired = [StagedResource(.workers, .file(file))]
+    return HostState("a", desired, [file.id: found], [ManifestEntry(id: file.id)]).changes[0]
   }
 
   /// A running cluster of 1.30 whose worker `a` has `changes`; its kubelets have `minor`.

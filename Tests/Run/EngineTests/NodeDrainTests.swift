@@ -297,7 +297,6 @@ import Values
     ("cgroupDriver: systemd\nmaxPods: 110\n", "maxPods: 110\ncgroupDriver: systemd\n", false),
     ("maxPods: 110\n", "maxPods: 110\ncgroupDriver: systemd\n", false),
     ("maxPods: 110\ncgroupDriver: cgroupfs\n", "maxPods: 110\ncgroupDriver: systemd\n", true),
-    ("maxPods: 110\n", "maxPods: 29\n", true),
     ("maxPods: 110\n", "maxPods: 110\nshutdownGracePeriod: 30s\n", false),
   ])
   func podsMoveBeforeTheKubeletEndsThem(_ old: String, _ new: String, _ endsPods: Bool) {

@@ -27,18 +27,16 @@ package enum Disruption: Sendable {
   /// The host stops being a node.
   case lostRole
 
-  /// The fields of the kubelet's configuration that disrupt pods, with their defaults.
-  ///
-  /// A field without a default disrupts nothing when it is set for the first time.
-  fileprivate static let kubeletFields: [(name: String, default: String?, effect: Self)] = [
-    ("maxPods", "110", .podLimit), ("cgroupDriver", nil, .cgroupDriver),
-    ("staticPodPath", nil, .staticPods),
+  /// The fields of the kubelet's configuration that disrupt pods, unless they are set for the first
+  /// time.
+  fileprivate static let kubeletFields: [(name: String, effect: Self)] = [
+    ("cgroupDriver", .cgroupDriver), ("staticPodPath", .staticPods),
   ]
 }
 
 extension Change {
   package var disruptions: [Disruption] {
-    (staleState == nil ? [] : [.resourceManagers]) + (lowersPodLimit ? [.podLimit] : [])
+    (staleState == nil ? [] : [.resourceManagers]) + (changesPodLimit ? [.podLimit] : [])
       + ofResource
   }
 
@@ -50,9 +48,7 @@ extension Change {
     case (UnpackedArchive.kind, .update), (UnpackedArchive.kind, .remove): [.sandbox]
     case (Unit.kind, .remove) where id.name == "\(Kubelet.name).service": [.lostRole]
     case (File.kind, .update) where id.name.hasSuffix("/kubelet/config.yaml"):
-      // Flags may win over an adopted kubelet's file, so only `lowersPodLimit` can tell.
-      Disruption.kubeletFields.filter { contents?.changes($0.name, default: $0.default) == true }
-        .map(\.effect).filter { $0 != .podLimit || !isForeign }
+      Disruption.kubeletFields.filter { contents?.changes($0.name) == true }.map(\.effect)
     default: []
     }
   }
@@ -60,7 +56,7 @@ extension Change {
 
 extension ContentChange {
   /// Whether a field at the top of a YAML file loses the value that it had.
-  fileprivate func changes(_ field: String, default standard: String?) -> Bool {
+  fileprivate func changes(_ field: String) -> Bool {
     func value(in file: [UInt8]) -> String? {
       let start = Array("\(field): ".utf8)
       let comment = Array(KubeletConfiguration.fromRuntime.utf8)
@@ -69,7 +65,7 @@ extension ContentChange {
         .first { $0.starts(with: start) }
       // kubeadm writes text without quotes.
       let value = line?.dropFirst(start.count).filter { $0 != 0x22 }
-      return value.map { String(decoding: $0, as: UTF8.self) } ?? standard
+      return value.map { String(decoding: $0, as: UTF8.self) }
     }
     return old.flatMap(value).map { $0 != value(in: new) } ?? false
   }

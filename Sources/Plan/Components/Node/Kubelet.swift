@@ -68,6 +68,13 @@ package enum Kubelet: Component {
     return Credentials(read: try credentials(context)).renewable(for: name, in: .workers)
   }
 
+  /// Returns `maxPods` of a configuration file, or Kubernetes' default.
+  package static func podLimit(in config: [UInt8]) -> Int {
+    let key: [UInt8] = Array("maxPods: ".utf8)
+    let line: ArraySlice<UInt8>? = config.split(separator: 0x0A).first { $0.starts(with: key) }
+    return line.flatMap { Int(String(decoding: $0.dropFirst(key.count), as: UTF8.self)) } ?? 110
+  }
+
   private static func files(_ context: HostContext) throws -> [Resource] {
     let settings = Resource.file(
       File(

@@ -63,39 +63,41 @@ extension HostState {
   }
 
   /// Compares what a host should have with what it has, and with what its manifest lists.
+  ///
+  /// `podLimit` is the number of pods that its node accepts now, if the API has told it.
   package init(
     _ host: String,
     _ desired: [StagedResource],
     _ observed: [ResourceID: Observation],
-    _ manifest: [ManifestEntry]
+    _ manifest: [ManifestEntry],
+    podLimit: Int? = nil
   ) {
     let files = ServiceFiles(desired, observed, manifest)
     let wanted = files.desired.map {
       StagedResource($0.stage, $0.resource.keeping(observed[$0.resource.id]))
     }
-    var changes = HostScript.changes(
+    let changes = HostScript.changes(
       desired: wanted.map(\.resource),
       observed: observed,
       manifest: manifest
     )
-    let listed: Set<ResourceID> = Set(manifest.map(\.id))
-    for index in changes.indices where changes[index].action == .update {
-      changes[index].isForeign = !listed.contains(changes[index].id)
-    }
     self.init(host: host, desired: wanted, observed: observed, changes: changes)
     removals = files.removals
     markStaleKubeletState()
+    markPodLimit(running: podLimit, manifest)
   }
 
   /// Returns what a file has on the host, and what it should have; nil if either is unknown.
   func contents(of usualPath: String) -> (id: ResourceID, old: [UInt8], new: [UInt8])? {
+    guard let file = file(usualPath), let found = observed[file.id] else { return nil }
+    // Contents are read only if they differ.
+    let isSame: Bool = found.attributes["sha256"] == file.digest.hex
+    return (isSame ? file.bytes : found.content).map { (file.id, $0, file.bytes) }
+  }
+
+  private func file(_ usualPath: String) -> File? {
     for item in desired {
-      guard case .file(let file) = item.resource, file.path.hasSuffix(usualPath),
-        let found = observed[file.id]
-      else { continue }
-      // Contents are read only if they differ.
-      let isSame: Bool = found.attributes["sha256"] == file.digest.hex
-      return (isSame ? file.bytes : found.content).map { (file.id, $0, file.bytes) }
+      if case .file(let file) = item.resource, file.path.hasSuffix(usualPath) { return file }
     }
     return nil
   }
@@ -111,26 +113,18 @@ extension HostState {
     changes[first].summary += "; the kubelet forgets which CPUs and memory its pods have"
   }
 
-  /// Returns the state for a node that accepts `limit` pods now.
-  ///
-  /// The files of an adopted kubelet do not tell its limit.
-  package func comparing(podLimit limit: Int?) -> HostState {
-    guard let limit,
-      let restart = changes.firstIndex(where: {
-        $0.id == Planner.kubeletUnit && $0.action == .restart
+  private mutating func markPodLimit(running: Int?, _ manifest: [ManifestEntry]) {
+    guard let config = file(ResourceManagers.configuration),
+      let first = changes.firstIndex(where: {
+        $0.id == config.id && $0.action == .update
+          || $0.id == Planner.kubeletUnit && $0.action == .restart
       })
-    else { return self }
-    var state = self
-    let key: String = "maxPods: "
-    for case .file(let file) in desired.map(\.resource)
-    where file.path.hasSuffix(ResourceManagers.configuration) {
-      let line = String(decoding: file.bytes, as: UTF8.self).split(separator: "\n").first {
-        $0.hasPrefix(key)
-      }
-      let wanted: Int = line.flatMap { Int($0.dropFirst(key.count)) } ?? limit
-      state.changes[restart].lowersPodLimit = wanted < limit
-    }
-    return state
+    else { return }
+    // Flags may win over an adopted kubelet's file, and `podsPerCore` may lower the API's number.
+    let own: [UInt8]? =
+      manifest.contains { $0.id == config.id } ? observed[config.id]?.content : nil
+    let former: Int = max(running ?? 0, Kubelet.podLimit(in: own ?? config.bytes))
+    changes[first].changesPodLimit = former != Kubelet.podLimit(in: config.bytes)
   }
 
   /// Whether an API server runs on the host, as a service or still as a static pod of kubeadm.

@@ -288,8 +288,13 @@ package struct Observer: Sendable {
     let nodes: [RunningCluster.Node] = intent == .up ? survey.running?.nodes ?? [] : []
     let limits: [String: Int?] = Dictionary(nodes.map { ($0.name, $0.maxPods) }) { $1 }
     return try await hosts.concurrentMap { host in
-      HostState(host, wanted[host] ?? [], seen[host]?.found ?? [:], survey.manifests[host] ?? [])
-        .comparing(podLimit: limits[host, default: nil])
+      HostState(
+        host,
+        wanted[host] ?? [],
+        seen[host]?.found ?? [:],
+        survey.manifests[host] ?? [],
+        podLimit: limits[host, default: nil]
+      )
     }
   }
 
