@@ -14,8 +14,12 @@ import Values
 @testable import Engine
 
 @Suite struct ObjectPlannerTests {
-  @Test("kubeadm's kube-proxy is replaced, but not the one of EKS", arguments: [false, true])
-  func proxies(isEKS: Bool) {
+  @Test(
+    "kubeadm's kube-proxy is replaced, but not the one of EKS",
+    arguments: [false, true],
+    [Probe.kubeadmSettings[0], "/var/lib/kubelet/kubeadm-flags.env"]
+  )
+  func proxies(isEKS: Bool, sign: String) {
     let cluster = ClusterSpec(
       name: "test",
       kubernetes: KubernetesSpec(version: KubernetesVersion(1, 20, 2)),
@@ -26,7 +30,7 @@ import Values
       hosts: [HostSpec(name: "a", ssh: nil, nodeIP: IPAddress(raw: 1), roles: [.worker])]
     )
     var facts = HostFacts(hostname: "a")
-    facts.paths = [Probe.kubeadmSettings[0]]
+    facts.paths = [sign]
     let planner = ObjectPlanner(
       cluster: cluster,
       podSubnets: [:],

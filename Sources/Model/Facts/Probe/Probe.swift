@@ -43,7 +43,7 @@ package enum Probe {
       "/var/lib/kubewright", "/usr/local/libexec/kubewright-nodes",
       "/var/run/docker.sock", "/etc/Eos-release", "/etc/arista-release", mountedPrograms,
       crioRuntime, projectContainerd, fapolicyd,
-    ] + kubeadmSettings + InterfaceManager.allCases.map(\.path)
+    ] + kubeadmFiles + InterfaceManager.allCases.map(\.path)
 
   /// The project's containerd leaves this file when it has started.
   package static let projectContainerd = "/var/lib/kubewright/stamps/project-containerd"
@@ -64,6 +64,11 @@ package enum Probe {
     "/etc/systemd/system/kubelet.service.d/10-kubeadm.conf",
     "/usr/lib/systemd/system/kubelet.service.d/10-kubeadm.conf",
   ]
+
+  /// The signs of a node of kubeadm, which kubespray runs without its packages.
+  ///
+  /// Source: KubeletEnvFileName in cmd/kubeadm/app/constants of Kubernetes.
+  package static let kubeadmFiles = kubeadmSettings + ["/var/lib/kubelet/kubeadm-flags.env"]
 
   /// The static pods through which kubespray's workers reach the API servers.
   package static let localProxies: [String] = ["nginx-proxy", "haproxy"]

@@ -65,7 +65,7 @@ package struct ObjectPlanner: Sendable {
     // A host that is left out still needs kubeadm's. On EKS, kube-proxy belongs to AWS.
     hasOwnProxies =
       cluster.manages(.addons) && skipped.isEmpty && cluster.network.proxyMode != .none
-      && facts.values.contains { $0.paths.contains(where: Probe.kubeadmSettings.contains) }
+      && facts.values.contains { $0.paths.contains(where: Probe.kubeadmFiles.contains) }
     self.cluster = cluster
     self.manifests = manifests
     self.charts = manifests == nil ? [] : charts
