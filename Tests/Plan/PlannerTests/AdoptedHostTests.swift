@@ -49,9 +49,20 @@ import Values
     #expect(host.changes.flatMap(\.disruptions) == [.podLimit])
   }
 
-  @Test func editsThatCutPodsOffAreRefused() {
+  @Test(arguments: [(false, false, 1), (true, false, 0), (false, true, 0)])
+  func onlySwitchesGetANewBridge(isSwitch: Bool, hasIt: Bool, faults: Int) {
+    let file = File(path: "/etc/cni/net.d/10-kubewright.conflist", text: "", reason: "")
+    var survey = Self.survey([.file(file)])
+    if isSwitch { survey.cluster.hosts[0].profile = .eos }
+    survey.hosts[0].observed[file.id] = Observation(exists: hasIt)
+    #expect(EstablishedChecks.hostFaults(survey).count == faults)
+  }
+
+  @Test(arguments: [[], ["etcd.service"]])
+  func editsThatCutPodsOffAreRefused(replaced: [String]) {
     #expect(EstablishedChecks.hostFaults(Self.survey()).isEmpty)
     var survey = Self.survey([.unit(Unit(name: "flanneld.service", reason: ""))])
+    survey.manifests["a"] = replaced.map { ManifestEntry(id: Unit(name: $0, reason: "").id) }
     survey.cluster.network.dnsDomain = "other.example"
     survey.running?.nodes?[0].engine = .docker
     let faults: String = EstablishedChecks.hostFaults(survey).map(\.description).joined()

@@ -168,16 +168,24 @@ package enum EstablishedChecks {
 
   private static func established(_ host: HostState, in survey: Survey) -> EstablishedHost {
     let listed: [ResourceID] = (survey.manifests[host.host] ?? []).map(\.id)
-    guard listed.isEmpty, survey.facts[host.host]?.manifestCluster == survey.cluster.name,
+    var former = EstablishedHost(listed, observed: host.observed)
+    guard !listed.contains(Planner.kubeletUnit),
+      survey.facts[host.host]?.manifestCluster == survey.cluster.name,
       let node = survey.running?.nodes?.first(where: { $0.name == host.host })
-    else { return EstablishedHost(listed, observed: host.observed) }
-    // An adopted node has no manifest yet. The type `bridge` may continue a network made by hand.
-    let found = EstablishedHost(host.desired.map(\.resource.id), observed: host.observed)
-    var adopted = EstablishedHost([])
-    guard found.engine != nil else { return adopted }
-    (adopted.engine, adopted.domain) = (node.engine, found.domain)
-    if found.podNetwork == .bridge { adopted.podNetwork = .bridge }
-    return adopted
+    else { return former }
+    // The manifest of an adopted node lists its kubelet only when its turn comes.
+    let ids: [ResourceID] = host.desired.map(\.resource.id)
+    let found = EstablishedHost(ids, observed: host.observed)
+    guard found.engine != nil else { return former }
+    (former.engine, former.domain) = (node.engine, found.domain)
+    // Switches need the type `bridge`, because a reload erases a network made by hand.
+    let hasSwitches: Bool = survey.cluster.hosts.contains { spec in
+      survey.facts[spec.name].map { spec.profile(by: $0) } == .eos
+    }
+    former.podNetwork =
+      hasSwitches && found.podNetwork == .bridge
+      ? .bridge : EstablishedHost(ids.filter { host.observed[$0]?.exists == true }).podNetwork
+    return former
   }
 
   /// Returns the changes in the spec that would break the running cluster.
