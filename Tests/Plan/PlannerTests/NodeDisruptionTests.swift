@@ -88,6 +88,16 @@ struct NodeDisruptionTests {
     #expect(plans.map { $0.disruptions == [.resourceManagers] } == [drains, drains])
   }
 
+  @Test(arguments: [
+    (["cpu=none"], pinned, true), (["cpu=static"], "", true), (["memory=None"], numa + "0", true),
+    (["cpu=static", "memory=None"], pinned, false), (["cpu=none"], "", false), ([], pinned, false),
+  ])
+  func theStateTellsAnAdoptedKubeletsPolicies(policies: [String], new: String, drains: Bool) {
+    let observed = [Planner.kubeletUnit: Observation(exists: true)]
+    let host = HostState("a", Self.node(new), observed, [], policies: policies)
+    #expect(host.changes.flatMap(\.disruptions) == (drains ? [.resourceManagers] : []))
+  }
+
   @Test func theStateGoesBeforeTheSettingsChange() throws {
     let new = Self.node(Self.pinned)
     let plan = try #require(Self.stages(from: Self.node(), to: new).first?.hosts.first)

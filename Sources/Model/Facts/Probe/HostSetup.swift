@@ -42,6 +42,8 @@ package struct HostSetup: Sendable, Equatable, Codable {
   package var productUUID: String?
   /// The files of yum that name the mirrors of CentOS, which ended in July 2024.
   package var deadRepositories: [String]?
+  /// The policies in the state of the kubelet, such as `cpu=static` and `memory=None`.
+  package var managerPolicies: [String]?
 
   package init() {}
 
@@ -95,6 +97,10 @@ package struct HostSetup: Sendable, Equatable, Codable {
       var files = deadRepositories ?? []
       ProbeReader.append(value, to: &files)
       deadRepositories = files
+    case "manager-policy":
+      var policies = managerPolicies ?? []
+      ProbeReader.append(value, to: &policies)
+      managerPolicies = policies
     case "closed-port": ProbeReader.append(value, to: &closedPorts)
     case "drops-forwarded": dropsForwarded = true
     case "product-uuid": productUUID = value.isEmpty ? nil : value.lowercased()

@@ -190,7 +190,18 @@ dead_repositories() {
   done
 }
 
+# manager_policies: those with which the kubelet has written its state.
+manager_policies() {
+  for name in cpu memory; do
+    line=
+    { read -r line <"/var/lib/kubelet/${name}_manager_state"; } 2>/dev/null
+    case $line in *'"policyName":"'*) line=${line#*'"policyName":"'} ;; *) continue ;; esac
+    printf 'manager-policy %s=%s\n' "$name" "${line%%\"*}"
+  done
+}
+
 setup() {
+  manager_policies
   dead_repositories
   used_networks
   resolvers

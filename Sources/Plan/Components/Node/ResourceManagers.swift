@@ -16,6 +16,8 @@ package struct ResourceManagers: Sendable, Equatable {
   )
 
   private let values: [[String]]
+  /// In the form of `HostSetup.managerPolicies`.
+  package let policies: Set<String>
 
   /// Returns nil if Kubewright has not written the unit.
   package init?(config: [UInt8], unit: [UInt8]) {
@@ -47,6 +49,7 @@ package struct ResourceManagers: Sendable, Equatable {
       ]
     }
     self.values = values
+    policies = ["cpu=\(cpu.last ?? "none")", "memory=\(memory.last ?? "None")"]
   }
 
   /// Returns the lines of a field at the top of the file, without quotes and blanks.

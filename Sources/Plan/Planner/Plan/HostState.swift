@@ -65,12 +65,14 @@ extension HostState {
   /// Compares what a host should have with what it has, and with what its manifest lists.
   ///
   /// `podLimit` is the number of pods that its node accepts now, if the API has told it.
+  /// `policies` are those in the state of its kubelet.
   package init(
     _ host: String,
     _ desired: [StagedResource],
     _ observed: [ResourceID: Observation],
     _ manifest: [ManifestEntry],
-    podLimit: Int? = nil
+    podLimit: Int? = nil,
+    policies: [String] = []
   ) {
     let files = ServiceFiles(desired, observed, manifest)
     let wanted = files.desired.map {
@@ -83,7 +85,7 @@ extension HostState {
     )
     self.init(host: host, desired: wanted, observed: observed, changes: changes)
     removals = files.removals
-    markStaleKubeletState()
+    markStaleKubeletState(policies)
     markPodLimit(running: podLimit, manifest)
   }
 
@@ -102,13 +104,21 @@ extension HostState {
     return nil
   }
 
-  private mutating func markStaleKubeletState() {
-    guard let config = contents(of: ResourceManagers.configuration),
-      let unit = contents(of: "/system/\(Planner.kubeletUnit.name)"),
+  private mutating func markStaleKubeletState(_ policies: [String]) {
+    guard let config = file(ResourceManagers.configuration),
+      let unit = file("/system/\(Planner.kubeletUnit.name)"),
       let first = changes.firstIndex(where: { $0.id == config.id || $0.id == unit.id }),
-      let former = ResourceManagers(config: config.old, unit: unit.old),
-      former != ResourceManagers(config: config.new, unit: unit.new)
+      let wanted = ResourceManagers(config: config.bytes, unit: unit.bytes)
     else { return }
+    if let config = contents(of: config.path), let unit = contents(of: unit.path),
+      let former = ResourceManagers(config: config.old, unit: unit.old)
+    {
+      guard former != wanted else { return }
+    } else {
+      // The settings of an adopted kubelet may be in any file.
+      guard observed[Planner.kubeletUnit]?.exists == true, !wanted.policies.isSuperset(of: policies)
+      else { return }
+    }
     changes[first].staleState = ResourceManagers.state
     changes[first].summary += "; the kubelet forgets which CPUs and memory its pods have"
   }

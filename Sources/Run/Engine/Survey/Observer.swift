@@ -293,7 +293,8 @@ package struct Observer: Sendable {
         wanted[host] ?? [],
         seen[host]?.found ?? [:],
         survey.manifests[host] ?? [],
-        podLimit: limits[host, default: nil]
+        podLimit: limits[host, default: nil],
+        policies: survey.facts[host]?.setup?.managerPolicies ?? []
       )
     }
   }
