@@ -42,6 +42,11 @@ import Values
     #expect(losses.contains("--service-account-key-file") && losses.contains("etcd on 10.0.0.9;"))
   }
 
+  @Test func theTimerOfKubesprayIsNamed() throws {
+    let cluster = try Old.cluster(others: ["renewal-timer": "yes"])
+    #expect(cluster.losses(try cluster.spec()).joined().hasSuffix("renew.timer` on host-1"))
+  }
+
   @Test func theCAOfARegistryIsCopied() throws {
     let (spec, settings) = try Old.cluster(others: Self.registry).takeover()
     #expect(spec.registries.map(\.caFile) == ["adopted/r.example-ca.crt"])

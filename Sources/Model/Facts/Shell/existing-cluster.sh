@@ -251,6 +251,7 @@ report() {
   if command -v docker >/dev/null 2>&1; then
     printf 'live-restore %s\n' "$(docker info -f '{{.LiveRestoreEnabled}}' 2>&1 | digits)"
   fi
+  ! systemctl is-enabled k8s-certs-renew.timer >/dev/null 2>&1 || tell renewal-timer yes
   runtime || return 1
   programs
   control_plane

@@ -13,6 +13,14 @@ struct AdoptionLosses {
   /// What the cluster and its clients have now, and will not have any more; and what stays unsafe.
   func all(_ spec: ClusterSpec) -> [String] {
     var losses: [String] = expiringPods + networkLosses(spec)
+    let renewing: [String] = cluster.hosts.filter { $0.files["renewal-timer"] != nil }
+      .map(\.facts.hostname)
+    if !renewing.isEmpty {
+      losses.append(
+        "kubespray's timer would overwrite Kubewright's certificates; run `systemctl disable --now "
+          + "k8s-certs-renew.timer` on \(TerminalText.words(renewing))"
+      )
+    }
     if let authority = cluster.first.files["etcd/ca.crt"],
       authority == cluster.first.files["ca.crt"]
     {
