@@ -115,7 +115,8 @@ swift_build() {
       set -- -Xcxx "$flag" "$@"
     done
   fi
-  alone swift build --build-system native --disable-index-store -debug-info-format none "$@" >&2
+  # BoringSSL is optimized in debug builds too: otherwise, each backup's scrypt takes seconds.
+  alone swift build --build-system native --disable-index-store -debug-info-format none -Xcxx -O2 "$@" >&2
 }
 swift_test() { swift test --build-system native --skip-build --scratch-path "$KUBEWRIGHT_BUILD" "$@"; }
 
