@@ -100,6 +100,7 @@ struct UnitFile: Sendable {
   }
 
   private static func unescaped(_ word: String) -> String {
+    if isPlain(word) { return word }
     var result = String.UnicodeScalarView()
     var rest = word.unicodeScalars[...]
     if rest.first == "\"" { rest = rest.dropFirst().dropLast() }
@@ -118,12 +119,15 @@ struct UnitFile: Sendable {
     return String(result)
   }
 
-  /// Escapes a word for systemd, which expands `%` and `$`, and splits at quotes and spaces.
-  static func escaped(_ word: String) -> String {
-    let isPlain = word.utf8.allSatisfy {
+  private static func isPlain(_ word: String) -> Bool {
+    word.utf8.allSatisfy {
       $0 > UInt8(ascii: "'") && $0 != UInt8(ascii: ";") && $0 != UInt8(ascii: "\\")
     }
-    if isPlain, !word.isEmpty { return word }
+  }
+
+  /// Escapes a word for systemd, which expands `%` and `$`, and splits at quotes and spaces.
+  static func escaped(_ word: String) -> String {
+    if isPlain(word), !word.isEmpty { return word }
     var result = ""
     var needsQuotes = word.isEmpty
     // Scalars, because a quote and a combining mark after it are one Character, as are CR and LF.
