@@ -240,7 +240,7 @@ let package = Package(
       dependencies: [
         "Values", "Platform", "Catalog", "Spec", "Facts", "PKI", "Resources", "Components",
         "Artifacts", "Transport", "ClusterAPI", "Charts", "Engine", "Operations", "Planner",
-        "TestSupport",
+        "BackupFiles", "TestSupport",
       ],
       path: "Tests/Simulation"
     ),

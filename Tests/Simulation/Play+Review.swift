@@ -22,7 +22,7 @@ extension Play {
     guard let cluster else { return }
     files.write(settings)
     last = nil
-    // Without this key, each seal of the files would cost a run of scrypt.
+    // A real folder has this key, which seals the plan's files.
     if owner.state.hasAuthorities {
       let keys = URL(filePath: "\(owner.state.pki)/keys")
       try? FileManager.default.createDirectory(at: keys, withIntermediateDirectories: true)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import BackupFiles
 import FoundationEssentials
 import PKI
 import Platform
@@ -161,6 +162,9 @@ package enum Simulation {
     let base = access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "/tmp"
     let folder = "\(base)/kubewright-simulation-\(getpid())-\(UInt64.random(in: 0 ... .max))"
     defer { try? FileManager.default.removeItem(atPath: folder) }
-    return await Lane.run { await body(folder) }
+    // Runs seal the spec's files with scrypt, which would take most of the time.
+    return await Sensitive.$digestWork.withValue(8) {
+      await Lane.run { await body(folder) }
+    }
   }
 }
