@@ -63,6 +63,8 @@ let package = Package(
     .target(name: "Manifests", dependencies: ["Values", "YAML", crypto]),
     // The user's cluster.yaml: decoded and validated whole, with positions.
     .target(name: "Spec", dependencies: ["Values", "Catalog", "YAML"]),
+    // Rendered charts: their objects, hooks, order and records.
+    .target(name: "Releases", dependencies: ["Values", "Manifests", "Spec"]),
     // The files of other installers, as a spec.
     .target(name: "Conversion", dependencies: ["Values", "Catalog", "YAML", "Spec"]),
     // What a probe found on a host.
@@ -134,7 +136,7 @@ let package = Package(
       name: "Charts",
       dependencies: [
         "Values", "Platform", "Catalog", "YAML", "Manifests", "Spec", "Artifacts", "ClusterAPI",
-        "BackupFiles",
+        "BackupFiles", "Releases",
       ]
     ),
     // AWS as far as a node needs it: instance metadata, credentials, signatures, EKS, EC2, STS.
@@ -152,7 +154,7 @@ let package = Package(
       dependencies: [
         "Values", "Manifests", "Spec", "Facts", "PKI", "Resources", "Components", "Addons",
         "Planner", "Artifacts", "Transport", "TLS", "ClusterAPI", "AWS", "Catalog", "EKSDiagnosis",
-        "Platform", "Charts", "Findings",
+        "Platform", "Charts", "Findings", "Releases",
       ],
       plugins: ["Embed"]
     ),
@@ -170,8 +172,7 @@ let package = Package(
       dependencies: [
         "Values", "Catalog", "Manifests", "Spec", "PKI", "Facts", "Resources", "Components",
         "Planner", "Artifacts", "Transport", "ClusterAPI", "Engine", "Platform", "Verify",
-        "BackupFiles",
-        "YAML", "Addons", "Charts", "Conversion", "Findings", system,
+        "BackupFiles", "YAML", "Addons", "Charts", "Conversion", "Findings", "Releases", system,
       ]
     ),
     // Logs of hosts, and a bundle of all that helps to find a fault, without secrets.
@@ -240,7 +241,7 @@ let package = Package(
       dependencies: [
         "Values", "Platform", "Catalog", "Spec", "Facts", "PKI", "Resources", "Components",
         "Artifacts", "Transport", "ClusterAPI", "Charts", "Engine", "Operations", "Planner",
-        "BackupFiles", "TestSupport",
+        "BackupFiles", "Releases", "TestSupport",
       ],
       path: "Tests/Simulation"
     ),
@@ -275,6 +276,7 @@ let package = Package(
       name: "SpecTests",
       dependencies: ["Values", "YAML", "Catalog", "Spec", "TestSupport"]
     ),
+    .testTarget(name: "ReleasesTests", dependencies: ["Values", "Manifests", "Releases", "Spec"]),
     .testTarget(name: "ConversionTests", dependencies: ["Values", "YAML", "Spec", "Conversion"]),
     .testTarget(
       name: "CatalogTests",
@@ -319,13 +321,11 @@ let package = Package(
     ),
     .testTarget(
       name: "ClusterAPITests",
-      dependencies: ["Values", "ClusterAPI", "TestSupport"]
+      dependencies: ["Values", "ClusterAPI", "TestSupport", "Manifests"]
     ),
     .testTarget(
       name: "ChartsTests",
-      dependencies: [
-        "Values", "Manifests", "Spec", "Charts",
-      ]
+      dependencies: ["Values", "Manifests", "Spec", "Charts", "Releases"]
     ),
     .testTarget(
       name: "AWSTests",
@@ -350,7 +350,7 @@ let package = Package(
       dependencies: [
         "Values", "Platform", "Spec", "Facts", "PKI", "Resources", "Components", "Planner",
         "Artifacts", "Transport", "ClusterAPI", "AWS", "Engine", "Manifests", "Catalog", "Charts",
-        "Findings", "TestSupport",
+        "Findings", "TestSupport", "Releases",
       ]
     ),
     .testTarget(
@@ -384,7 +384,7 @@ let package = Package(
 // The folders of Sources and of Tests, bottom-up.
 let layers: KeyValuePairs<String, [String]> = [
   "Base": ["Values", "Platform", "YAML"],
-  "Model": ["Catalog", "Manifests", "Spec", "Conversion", "Facts", "PKI"],
+  "Model": ["Catalog", "Manifests", "Spec", "Releases", "Conversion", "Facts", "PKI"],
   "Plan": ["Resources", "Components", "Addons", "Planner", "Findings", "EKSDiagnosis"],
   "Clients": ["TLS", "Artifacts", "Transport", "ClusterAPI", "BackupFiles", "Charts", "AWS"],
   "Run": ["Engine", "Verify", "Operations", "SupportBundle", "Report", "Lab"],

@@ -100,3 +100,9 @@ extension String {
       .joined(separator: "\n")
   }
 }
+
+extension Failure {
+  /// Whether the API server could not answer, for example because the conversion webhook of a kind
+  /// is down.
+  package var isServerError: Bool { (status ?? 0) >= 500 }
+}

@@ -2,6 +2,7 @@
 
 package import ClusterAPI
 package import Manifests
+package import Releases
 import Spec
 package import Values
 

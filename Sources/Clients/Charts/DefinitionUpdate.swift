@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Manifests
+import Releases
 import Spec
 import Values
 
@@ -58,7 +59,7 @@ struct DefinitionUpdate: Sendable {
     var places = Self.sharedKeys.map { ("annotations", $0) }
     // A chart's own numbers say nothing about a schema that somebody else has written.
     if APIObject(live, reason: "").release == chart.release,
-      FieldOwners(of: live)["spec"]["versions"].managers.contains(KubernetesAPI.manager)
+      FieldOwners(of: live)["spec"]["versions"].managers.contains(ApplySet.manager)
     {
       places += [("annotations", Self.versionKey), ("labels", "app.kubernetes.io/version")]
     }

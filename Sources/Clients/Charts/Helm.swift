@@ -4,6 +4,7 @@ import Artifacts
 import FoundationEssentials
 import Manifests
 import Platform
+import Releases
 import Spec
 import Values
 

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
-package import Manifests
-package import Values
+import Manifests
+import Releases
+import Values
 
 /// What a preset's release needs when its version changes.
 extension PresetSuccession {
@@ -40,33 +41,6 @@ extension PresetSuccession {
   }
 
   private static func minor(of workload: JSONValue) -> Minor? {
-    versions(workload).compactMap(\.self).first?.minor
-  }
-}
-
-/// The DaemonSet that a preset's operator runs.
-package struct PresetAgent: Sendable {
-  let namespace: String
-  let name: String
-  /// nil if the chart does not tell it.
-  let version: KubernetesVersion?
-
-  package var path: String { "/apis/apps/v1/namespaces/\(namespace)/daemonsets/\(name)" }
-
-  /// Only its kind and its name.
-  package var object: APIObject {
-    let metadata: JSONValue = ["name": .string(name), "namespace": .string(namespace)]
-    return APIObject(
-      ["apiVersion": "apps/v1", "kind": "DaemonSet", "metadata": metadata],
-      reason: ""
-    )
-  }
-
-  /// Returns why `live` is not of the new version yet; nil if it is, or if it shows none.
-  package func lag(of live: JSONValue) -> String? {
-    guard let version, let found = PresetSuccession.versions(live).compactMap(\.self).last,
-      found != version
-    else { return nil }
-    return "\(object.title) has \(found), and its operator has yet to give it \(version)"
+    PresetAgent.versions(workload).compactMap(\.self).first?.minor
   }
 }

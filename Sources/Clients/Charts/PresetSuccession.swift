@@ -3,8 +3,9 @@
 import Catalog
 import ClusterAPI
 import Manifests
+import Releases
 import Spec
-package import Values
+import Values
 
 /// Checks that a preset's release can follow what the cluster runs.
 ///
@@ -56,7 +57,8 @@ package struct PresetSuccession: Sendable {
       try await Self.refuseOtherPools(among: rendered, get)
       var warnings: [String] = []
       for object in rendered where isWorkload(object) {
-        for case (let old?, let new?) in zip(Self.versions(live), Self.versions(object.content)) {
+        let versions = zip(PresetAgent.versions(live), PresetAgent.versions(object.content))
+        for case (let old?, let new?) in versions {
           try check(from: old, to: new)
           guard old.minor < new.minor, let advice = release.minorAdvice else { continue }
           warnings = [
@@ -160,14 +162,5 @@ package struct PresetSuccession: Sendable {
 
   private static func path(of workload: (kind: String, name: String), in preset: Preset) -> String {
     "/apis/apps/v1/namespaces/\(preset.namespace)/\(workload.kind.lowercased())s/\(workload.name)"
-  }
-
-  /// Returns the versions of its chart and of its image; not every chart labels its objects.
-  package static func versions(_ workload: JSONValue) -> [KubernetesVersion?] {
-    let label = workload["metadata"]?["labels"]?["helm.sh/chart"]?.string ?? ""
-    let image = workload["spec"]?["template"]?["spec"]?["containers"]?[0]?["image"]?.string ?? ""
-    let chart = label.drop { !$0.isNumber }
-    let tag = image.prefix { $0 != "@" }.split(separator: ":").last ?? ""
-    return [chart, tag].map { KubernetesVersion.reported(String($0)) }
   }
 }

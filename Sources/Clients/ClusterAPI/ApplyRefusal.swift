@@ -1,32 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Manifests
+package import Manifests
 package import Values
-
-extension ApplyResult {
-  /// Why the API server rejected an object.
-  package struct Refusal: Sendable, Equatable {
-    package var status: Int
-    package var message: String
-    /// The invalid field, if the API server names one: `spec.replicas`.
-    package var field: String?
-    /// Whether the object does not fit the schema of its kind, for example by an unknown field.
-    package var breaksSchema = false
-
-    /// Whether the object's namespace or kind does not exist (yet).
-    package var isMissingGround: Bool { status == 404 }
-    /// Whether admission or authorization denies the request.
-    package var isForbidden: Bool { status == 403 }
-    /// Whether validation rejects the value of a field.
-    package var isInvalid: Bool { status == 422 && field != nil }
-    /// Whether a webhook does not support dry runs.
-    package var isUntriable: Bool {
-      status == 400 && (message.contains("dry run") || message.contains("dryRun"))
-    }
-    /// Whether a retry may succeed, because the server of a webhook or an API is not ready yet.
-    package var mayPass: Bool { !breaksSchema && (status == 404 || status == 429 || status >= 500) }
-  }
-}
 
 extension ApplyResult.Refusal {
   /// Why the API server could not even read the object.

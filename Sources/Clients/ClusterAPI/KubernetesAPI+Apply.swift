@@ -3,25 +3,7 @@
 package import Manifests
 package import Values
 
-/// How objects are applied, which depends on the version of the API server.
-package enum ApplyMethod: Sendable, Equatable {
-  /// The API server merges, and knows which fields Kubewright manages.
-  case serverSide
-  /// Kubewright merges, with the help of `LastApplied`.
-  case merge
-}
-
-/// The result of applying an object.
-package enum ApplyResult: Sendable, Equatable {
-  /// The object after the change; in a dry run, as it would be.
-  case applied(JSONValue)
-  case refused(Refusal)
-}
-
 extension KubernetesAPI {
-  /// The field manager: the name under which the API server records our fields.
-  package static let manager = "kubewright"
-
   /// Applies `object` at `path`, or only checks the change if `isDryRun` is true.
   ///
   /// `present` is the current object, or nil if there is none. `warn` gets the server's warnings
@@ -40,7 +22,7 @@ extension KubernetesAPI {
     let object = wanted.content
     let dryRun = isDryRun ? "&dryRun=All" : ""
     // Older API servers ignore fieldValidation.
-    let query = "?fieldManager=\(Self.manager)&fieldValidation=Strict\(dryRun)"
+    let query = "?fieldManager=\(ApplySet.manager)&fieldValidation=Strict\(dryRun)"
     // Keep merging an object that was merged before: the API server would keep removed fields.
     let method = present.map(LastApplied.isAnnotated) == true ? .merge : method
     let reply: SecureClient.Reply

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Manifests
 import Values
 
 /// Requests that move pods away from a node.
@@ -47,7 +48,7 @@ extension KubernetesAPI {
     guard node.isSchedulable else { return }
     _ = try await mark(
       node.name,
-      ["annotations": .object([NodeStatus.drainMark: "true"])],
+      ["annotations": .object([DrainMark.key: "true"])],
       unschedulable: true
     )
   }
@@ -56,7 +57,7 @@ extension KubernetesAPI {
   package func uncordon(_ node: String) async throws {
     _ = try await mark(
       node,
-      ["annotations": .object([NodeStatus.drainMark: .null])],
+      ["annotations": .object([DrainMark.key: .null])],
       unschedulable: .null
     )
   }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Manifests
 package import Values
 
 /// A client for one API server of Kubernetes.
@@ -185,12 +186,6 @@ package struct KubernetesAPI: Sendable {
   }
 }
 
-extension Failure {
-  /// Whether the API server could not answer, for example because the conversion webhook of a kind
-  /// is down.
-  package var isServerError: Bool { (status ?? 0) >= 500 }
-}
-
 /// The state of a node in the API.
 package struct NodeStatus: Sendable, Equatable, Codable {
   package var name: String
@@ -220,9 +215,6 @@ package struct NodeStatus: Sendable, Equatable, Codable {
   /// Whether only its pod network is missing.
   package var lacksNetwork: Bool { !ready && reason.contains("NetworkReady=false") }
 
-  /// The annotation of nodes that Kubewright closed for new pods.
-  package static let drainMark = "kubewright/drained"
-
   /// Reads a Node object.
   package init(_ node: JSONValue) {
     let status = node["status"]
@@ -251,7 +243,7 @@ package struct NodeStatus: Sendable, Equatable, Codable {
         return "\(key)=\(taint["value"]?.string ?? ""):\(effect)"
       }
     )
-    isDrained = !isSchedulable && node["metadata"]?["annotations"]?[Self.drainMark] != nil
+    isDrained = DrainMark.cordons(node)
     let addresses = (status?["addresses"]?.array ?? [])
       .filter { $0["type"]?.string == "InternalIP" }.compactMap { $0["address"]?.string }
     internalIP = isDualStack ? addresses.joined(separator: ",") : addresses.first

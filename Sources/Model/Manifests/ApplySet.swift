@@ -15,6 +15,9 @@ package enum ApplySet {
   /// The ConfigMap's path in the API.
   package static let path = "/api/v1/namespaces/\(namespace)/configmaps/\(name)"
 
+  /// The field manager: the name under which the API server records our fields.
+  package static let manager = "kubewright"
+
   /// The label of each member.
   package static let memberLabel = "applyset.kubernetes.io/part-of"
   private static let kindsKey = "applyset.kubernetes.io/contains-group-kinds"

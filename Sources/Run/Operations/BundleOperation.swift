@@ -8,6 +8,7 @@ import Components
 import Engine
 import Facts
 import Manifests
+import Releases
 import Spec
 package import Values
 

@@ -4,6 +4,7 @@ import Charts
 import ClusterAPI
 import Manifests
 import Planner
+import Releases
 import Spec
 import TestSupport
 import Testing

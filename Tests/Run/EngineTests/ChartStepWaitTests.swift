@@ -3,11 +3,11 @@
 import ClusterAPI
 import Manifests
 import Planner
+import Releases
 import Spec
 import Testing
 import Values
 
-@testable import Charts
 @testable import Engine
 
 /// What the steps of a chart wait for, with an API whose answers depend on a clock that jumps.

@@ -3,6 +3,7 @@
 import ClusterAPI
 import Components
 import Facts
+import Manifests
 import Planner
 import TestSupport
 import Testing

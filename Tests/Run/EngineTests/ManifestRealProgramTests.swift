@@ -6,6 +6,7 @@ import ClusterAPI
 import Components
 import Manifests
 import Planner
+import Releases
 import Testing
 import Values
 

@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Components
+import Manifests
 import PKI
 import Resources
 import Spec
@@ -71,7 +72,7 @@ import Values
           let own: JSONValue = [
             "metadata": [
               "name": "a",
-              "annotations": contents.isMarked ? .object([NodeStatus.drainMark: "true"]) : [:],
+              "annotations": contents.isMarked ? .object([DrainMark.key: "true"]) : [:],
             ],
             "spec": ["unschedulable": .bool(!contents.isOpen)],
           ]

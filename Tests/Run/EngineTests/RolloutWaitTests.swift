@@ -3,11 +3,11 @@
 import ClusterAPI
 import Manifests
 import Planner
+import Releases
 import Spec
 import Testing
 import Values
 
-@testable import Charts
 @testable import Engine
 
 /// The wait for a chart with one DaemonSet, on a clock that jumps.

@@ -133,7 +133,7 @@ struct ChartCertificates: Sendable {
   private static func certificates(_ secret: APIObject) -> [String: CertificateFacts] {
     let owners = FieldOwners(of: secret.content)["data"]
     var found: [String: CertificateFacts] = [:]
-    for (key, text) in texts(secret) where owners[key].managers.contains(KubernetesAPI.manager) {
+    for (key, text) in texts(secret) where owners[key].managers.contains(ApplySet.manager) {
       let block = text.firstMatch(of: /-{5}BEGIN CERTIFICATE-{5}[^-]+-{5}END CERTIFICATE-{5}/)
       if let block { found[key] = CertificateFacts(pem: Array(block.output.utf8)) }
     }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Charts
 import ClusterAPI
 import Manifests
 import Planner
+import Releases
 import Resources
 import Spec
 import Values

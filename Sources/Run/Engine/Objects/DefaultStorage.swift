@@ -21,7 +21,7 @@ enum DefaultStorage {
     for object in live {
       let owners = FieldOwners(of: object.content)["metadata"]["annotations"]
       marks[object.name] = annotations(object).filter {
-        owners[$0.key].managers != [KubernetesAPI.manager]
+        owners[$0.key].managers != [ApplySet.manager]
       }
     }
     for object in wanted { marks[object.name, default: [:]].merge(annotations(object)) { $1 } }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Charts
 import ClusterAPI
 import Manifests
+import Releases
 import Spec
 import Values
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Charts
 import ClusterAPI
 import Manifests
 import Planner
+import Releases
 import Values
 
 /// Creates the hooks of one event in their order, and waits for each Job and Pod among them.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Manifests
 import Planner
 import Spec
 import Values
@@ -49,8 +50,8 @@ struct NodeDifference: Sendable, Equatable {
 
     // An interrupted run left it cordoned. If somebody has uncordoned it since, the mark must not
     // make the next person's cordon look like Kubewright's.
-    let isCordoned = !staysCordoned && node.map { NodeStatus($0).isDrained } == true
-    let isMarked = !staysCordoned && node?["metadata"]?["annotations"]?[NodeStatus.drainMark] != nil
+    let isCordoned = !staysCordoned && node.map(DrainMark.cordons) == true
+    let isMarked = !staysCordoned && node?["metadata"]?["annotations"]?[DrainMark.key] != nil
     let drain = isCordoned ? ["uncordon"] : isMarked ? ["forget an interrupted drain"] : []
     let others =
       (node?.satisfies(wanted) == true ? [] : [what]) + added.map { "taint \($0)" }
@@ -64,7 +65,7 @@ struct NodeDifference: Sendable, Equatable {
     summary = (drain + others).joined(separator: "; ")
 
     var metadata: [String: JSONValue] = ["labels": .object(labels)]
-    if isMarked { annotations[NodeStatus.drainMark] = .null }
+    if isMarked { annotations[DrainMark.key] = .null }
     if !annotations.isEmpty { metadata["annotations"] = .object(annotations) }
     metadata["resourceVersion"] = node?["metadata"]?["resourceVersion"]
     var spec = wanted["spec"]?.object ?? [:]

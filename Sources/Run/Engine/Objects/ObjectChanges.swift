@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Charts
 import Manifests
 import Planner
+import Releases
 import Resources
 import Spec
 import Values

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Charts
 import ClusterAPI
 import Components
 import Manifests
 import Planner
+import Releases
 import Resources
 import Spec
 import Values

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Charts
 import ClusterAPI
 import Components
 import Planner
+import Releases
 import Values
 
 extension ObjectPlanner {

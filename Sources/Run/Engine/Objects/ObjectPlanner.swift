@@ -8,6 +8,7 @@ import Components
 package import Facts
 package import Manifests
 package import Planner
+import Releases
 import Resources
 package import Spec
 package import Values

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Charts
 import ClusterAPI
 import Manifests
 import Planner
+import Releases
 import Resources
 import Spec
 import Values
@@ -74,7 +74,7 @@ extension ObjectRemoval {
       $0["manager"]?.string
     }
     // API servers before 1.18 do not say who made an object.
-    return managers.isEmpty ? kind.kind != "Endpoints" : managers.contains(KubernetesAPI.manager)
+    return managers.isEmpty ? kind.kind != "Endpoints" : managers.contains(ApplySet.manager)
   }
 
   private init(_ live: APIObject, at path: String) {

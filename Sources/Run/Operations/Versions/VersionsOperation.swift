@@ -5,6 +5,7 @@ import Charts
 import ClusterAPI
 import Engine
 import Platform
+import Releases
 import Spec
 import Transport
 import Values
@@ -62,7 +63,7 @@ package struct VersionsOperation: Sendable {
       for part in parts {
         guard let path = part.workload,
           let live = try await api.get("/apis/apps/v1/namespaces/\(path)"),
-          let release = PresetSuccession.versions(live).compactMap({ $0 }).first
+          let release = PresetAgent.versions(live).compactMap({ $0 }).first
         else { continue }
         found[part.name] = [VersionedPart.bare(release.description)]
       }

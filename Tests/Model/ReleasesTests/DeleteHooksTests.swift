@@ -5,7 +5,7 @@ import Spec
 import Testing
 import Values
 
-@testable import Charts
+@testable import Releases
 
 struct DeleteHooksTests {
   private let chart = ChartSpec(name: "db", namespace: "shop")

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import ClusterAPI
 package import Manifests
 package import Spec
 package import Values
@@ -19,7 +18,7 @@ extension ChartSpec.Manager {
   /// The name under which the API server records the fields that it applies.
   fileprivate var fieldManager: String {
     switch self {
-    case .kubewright: KubernetesAPI.manager
+    case .kubewright: ApplySet.manager
     case .helm: "helm"
     case .flux: "helm-controller"
     case .argoCD: "argocd-controller"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Charts
 import Manifests
+import Releases
 import Spec
 import Testing
 import Values

@@ -56,5 +56,5 @@ package struct ManagedNodeLabels: Sendable, Equatable, Codable {
 
 extension Taint {
   /// The key and effect, which identify a taint in the API.
-  var identity: String { "\(key):\(effect.rawValue)" }
+  package var identity: String { "\(key):\(effect.rawValue)" }
 }

@@ -36,7 +36,7 @@ package struct ChartRecord: Sendable {
   ///
   /// A completed installation stays one until the next change, because templates can tell the two
   /// operations apart.
-  func state(of chart: ChartSpec, digest: Digest) -> Release.State? {
+  package func state(of chart: ChartSpec, digest: Digest) -> Release.State? {
     guard let entry = entries[Self.key(of: chart)]?.string else { return nil }
     guard successor(of: chart) == nil else { return .due(.upgrade) }
     let completed = Release.Operation.allCases.first { entry == "\($0.rawValue) \(digest)" }

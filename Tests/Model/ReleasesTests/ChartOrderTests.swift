@@ -5,7 +5,7 @@ import Spec
 import Testing
 import Values
 
-@testable import Charts
+@testable import Releases
 
 struct ChartOrderTests {
   /// Each item is `API-VERSION KIND NAME`; a definition defines the kind NAME in `x.example`.

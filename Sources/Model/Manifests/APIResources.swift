@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import Manifests
-import Values
+package import Values
 
 /// The API paths of each kind.
 package struct APIResources: Sendable {
@@ -40,7 +39,7 @@ package struct APIResources: Sendable {
   /// The versions that each group serves, the preferred one first.
   private var versions: [String: [String]] = [:]
   /// The API versions that were looked up, also those that the API does not serve.
-  fileprivate var asked: Set<String> = []
+  package var asked: Set<String> = []
 
   package init() {}
 
@@ -80,7 +79,7 @@ package struct APIResources: Sendable {
   }
 
   /// Adds the kinds in the discovery document of `apiVersion`.
-  fileprivate mutating func add(_ list: JSONValue, apiVersion: String) {
+  package mutating func add(_ list: JSONValue, apiVersion: String) {
     versions[GroupKind(apiVersion: apiVersion, kind: "").group, default: []].append(apiVersion)
     for resource in list["resources"]?.array ?? [] {
       guard let name = resource["name"]?.string, !name.contains("/"),
@@ -91,43 +90,6 @@ package struct APIResources: Sendable {
         plural: name,
         isNamespaced: resource["namespaced"]?.bool == true
       )
-    }
-  }
-}
-
-extension KubernetesAPI {
-  /// Discovers the kinds of `apiVersions`, and `kinds` in any version.
-  ///
-  /// It ignores those that the API does not serve, and does not ask again for `known` ones.
-  package func resources(
-    of apiVersions: Set<String>,
-    kinds: [GroupKind] = [],
-    addedTo known: APIResources = APIResources()
-  ) async throws -> APIResources {
-    var resources = known
-    try await discover(apiVersions.subtracting(known.asked).sorted(), &resources)
-    var others: [String] = []
-    for group in Set(kinds.filter { resources[$0] == nil }.map(\.group)).sorted() {
-      let found = group.isEmpty ? nil : try await get("/apis/\(group)")
-      let versions =
-        [found?["preferredVersion"]?["groupVersion"]?.string ?? (group.isEmpty ? "v1" : nil)]
-        + (found?["versions"]?.array ?? []).map { $0["groupVersion"]?.string }
-      for case let version? in versions
-      where !resources.asked.contains(version) && !others.contains(version) {
-        others.append(version)
-      }
-    }
-    try await discover(others, &resources)
-    return resources
-  }
-
-  private func discover(_ apiVersions: [String], _ resources: inout APIResources) async throws {
-    let lists = try await apiVersions.concurrentMap(limit: Self.requestLimit) { version in
-      (version, try await get((version.contains("/") ? "/apis/" : "/api/") + version))
-    }
-    resources.asked.formUnion(apiVersions)
-    for (version, list) in lists {
-      if let list { resources.add(list, apiVersion: version) }
     }
   }
 }

@@ -2,7 +2,7 @@
 
 package import Manifests
 package import Spec
-import Values
+package import Values
 
 /// A rendered chart: its objects, and the hooks that are due.
 package struct Release: Sendable {
@@ -27,16 +27,16 @@ package struct Release: Sendable {
   package let state: State
   let digest: Digest
   /// Whether its templates have not seen the cluster, so that it must not be applied.
-  package internal(set) var isForecast = false
-  package internal(set) var warnings: [String] = []
+  package var isForecast = false
+  package var warnings: [String] = []
   /// Whether it is the pod network of a preset.
-  var isPodNetwork: Bool = false
+  package var isPodNetwork: Bool = false
   /// The workload that its operator updates after this release; nil if no run waits for one.
-  package internal(set) var agent: PresetAgent?
+  package var agent: PresetAgent?
   /// The namespaces among its templates.
   var namespaces: [APIObject]
   /// The objects of `crds/`, which hooks and templates may need.
-  package internal(set) var definitions: [APIObject]
+  package var definitions: [APIObject]
   package let hooksBefore: [Hook]
   /// The objects of all other templates, in the order in which they are applied.
   package let objects: [APIObject]
@@ -47,7 +47,7 @@ package struct Release: Sendable {
   package let deleteHooks: [APIObject]
 
   /// `rendered` has the objects of `crds/` and of the templates, with their namespaces.
-  init(_ spec: ChartSpec, state: State, digest: Digest, rendered: [APIObject]) {
+  package init(_ spec: ChartSpec, state: State, digest: Digest, rendered: [APIObject]) {
     self.spec = spec
     self.state = state
     self.digest = digest

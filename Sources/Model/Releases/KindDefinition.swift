@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Manifests
+package import Manifests
 import Values
 
 /// The kind that a CustomResourceDefinition adds.
-struct KindDefinition: Sendable {
-  let kind: GroupKind
+package struct KindDefinition: Sendable {
+  package let kind: GroupKind
   let isNamespaced: Bool
   private let versions: [String]
 
   /// Returns nil for other objects.
-  init?(_ object: APIObject) {
+  package init?(_ object: APIObject) {
     guard object.kind == "CustomResourceDefinition", let spec = object.content["spec"],
       let group = spec["group"]?.string, let name = spec["names"]?["kind"]?.string
     else { return nil }
@@ -20,7 +20,7 @@ struct KindDefinition: Sendable {
   }
 
   /// The names under which templates find it in `.Capabilities.APIVersions`.
-  var capabilities: [String] {
+  package var capabilities: [String] {
     versions.flatMap { ["\(kind.group)/\($0)", "\(kind.group)/\($0)/\(kind.kind)"] }
   }
 }
@@ -28,7 +28,7 @@ struct KindDefinition: Sendable {
 /// Tells which kinds have namespaces, where no API server can.
 ///
 /// A wrong guess only shows in plans: the API server ignores a namespace that a kind cannot have.
-struct Scopes: Sendable {
+package struct Scopes: Sendable {
   /// Source: `kubectl api-resources --namespaced=false`, as far as charts have these kinds.
   private static let withoutNamespace: Set<String> = [
     "APIService", "CSIDriver", "ClusterRole", "ClusterRoleBinding", "CustomResourceDefinition",
@@ -41,9 +41,11 @@ struct Scopes: Sendable {
 
   private let definitions: [KindDefinition]
 
-  init(defined objects: [APIObject]) { definitions = objects.compactMap(KindDefinition.init) }
+  package init(defined objects: [APIObject]) {
+    definitions = objects.compactMap(KindDefinition.init)
+  }
 
-  func isNamespaced(_ kind: GroupKind) -> Bool {
+  package func isNamespaced(_ kind: GroupKind) -> Bool {
     definitions.first { $0.kind == kind }?.isNamespaced
       ?? !Self.withoutNamespace.contains(kind.kind)
   }
