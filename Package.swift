@@ -99,6 +99,14 @@ let package = Package(
       name: "Planner",
       dependencies: ["Values", "Catalog", "Spec", "Facts", "PKI", "Resources", "Components"]
     ),
+    // Objects and nodes of the API: desired minus read, as the lines of a plan.
+    .target(
+      name: "Objects",
+      dependencies: [
+        "Values", "Addons", "Catalog", "Components", "Facts", "Manifests", "PKI", "Planner",
+        "Releases", "Resources", "Spec",
+      ]
+    ),
     // What is wrong with a cluster: rules that turn evidence into findings.
     .target(
       name: "Findings",
@@ -152,9 +160,9 @@ let package = Package(
     .target(
       name: "Engine",
       dependencies: [
-        "Values", "Manifests", "Spec", "Facts", "PKI", "Resources", "Components", "Addons",
-        "Planner", "Artifacts", "Transport", "TLS", "ClusterAPI", "AWS", "Catalog", "EKSDiagnosis",
-        "Platform", "Charts", "Findings", "Releases",
+        "Values", "Manifests", "Spec", "Facts", "PKI", "Resources", "Components", "Planner",
+        "Artifacts", "Transport", "TLS", "ClusterAPI", "AWS", "Catalog", "EKSDiagnosis", "Platform",
+        "Charts", "Findings", "Releases", "Objects",
       ],
       plugins: ["Embed"]
     ),
@@ -310,6 +318,12 @@ let package = Package(
         "Values", "Spec", "Facts", "Resources", "Components", "Planner", "TestSupport",
       ]
     ),
+    .testTarget(
+      name: "ObjectsTests",
+      dependencies: [
+        "Values", "Manifests", "Objects", "Planner", "Releases", "Resources", "Spec", "TestSupport",
+      ]
+    ),
     .testTarget(name: "TLSTests", dependencies: ["Values", "TLS", "TestSupport", nioSSL]),
     .testTarget(
       name: "ArtifactsTests",
@@ -350,7 +364,7 @@ let package = Package(
       dependencies: [
         "Values", "Platform", "Spec", "Facts", "PKI", "Resources", "Components", "Planner",
         "Artifacts", "Transport", "ClusterAPI", "AWS", "Engine", "Manifests", "Catalog", "Charts",
-        "Findings", "TestSupport", "Releases",
+        "Findings", "TestSupport", "Releases", "Objects",
       ]
     ),
     .testTarget(
@@ -385,7 +399,7 @@ let package = Package(
 let layers: KeyValuePairs<String, [String]> = [
   "Base": ["Values", "Platform", "YAML"],
   "Model": ["Catalog", "Manifests", "Spec", "Releases", "Conversion", "Facts", "PKI"],
-  "Plan": ["Resources", "Components", "Addons", "Planner", "Findings", "EKSDiagnosis"],
+  "Plan": ["Resources", "Components", "Addons", "Planner", "Objects", "Findings", "EKSDiagnosis"],
   "Clients": ["TLS", "Artifacts", "Transport", "ClusterAPI", "BackupFiles", "Charts", "AWS"],
   "Run": ["Engine", "Verify", "Operations", "SupportBundle", "Report", "Lab"],
   "CLI": ["Revision", "CNameService", "Commands", "kubewright"],

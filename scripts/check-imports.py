@@ -17,7 +17,7 @@ IMPORT = re.compile(r"^\s*(?:@\w+ )*(?:(?:public|package|internal) )?import (\w+
 LAYERS = ["Base", "Model", "Plan", "Clients", "Run", "CLI"]
 PURE = {
     "Values", "Catalog", "YAML", "Manifests", "Spec", "Facts", "EKSDiagnosis", "Resources", "Components", "Addons",
-    "Planner", "Conversion", "Findings", "Releases",
+    "Planner", "Conversion", "Findings", "Releases", "Objects",
 }  # fmt: skip
 # PKI reads and writes the state folder, but the pure layers use only its values.
 FOR_PURE = PURE | {"PKI", "Crypto", "CYaml", "FoundationEssentials", "Synchronization"}

@@ -2,7 +2,7 @@
 
 package import Artifacts
 import BackupFiles
-import Releases
+package import Releases
 package import Spec
 package import Values
 

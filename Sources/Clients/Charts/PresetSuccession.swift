@@ -11,7 +11,7 @@ import Values
 ///
 /// Its version changes with Kubewright and with Kubernetes, without an edit of the user. The live
 /// workload shows which version runs, no matter who installed it.
-package struct PresetSuccession: Sendable {
+struct PresetSuccession: Sendable {
   let preset: Preset
   let release: Preset.Release
   /// Whether the spec names the version, so that a downgrade is intended.

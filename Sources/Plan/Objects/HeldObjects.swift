@@ -1,33 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import ClusterAPI
 import Manifests
-import Releases
+package import Releases
 import Spec
-import Values
+package import Values
 
 /// The objects that a run leaves out, because their namespaces are being deleted.
 ///
 /// A chart is left out as a whole, so that its hooks run when its objects can follow.
-struct HeldObjects: Sendable {
-  private(set) var identities: Set<String> = []
+package struct HeldObjects: Sendable {
+  package private(set) var identities: Set<String> = []
   /// `NAMESPACE/NAME` of each release.
   private(set) var releases: Set<String> = []
   /// One for each namespace.
-  private(set) var reasons: [Failure] = []
+  package private(set) var reasons: [Failure] = []
 
   /// The API server refuses to delete these.
   private static let permanent: Set<String> = ["default", "kube-system", "kube-public"]
 
-  init() {}
+  package init() {}
 
-  init(_ order: ChartOrder, _ api: KubernetesAPI) async throws {
+  /// Returns the names of the namespaces that could hold objects back.
+  package static func namespaces(of order: ChartOrder) -> [String] {
     let all = order.objects + order.charts.flatMap(\.release.everything)
-    let names = Set(all.compactMap(Self.namespace)).subtracting(Self.permanent).sorted()
-    let found = try await names.concurrentMap(limit: KubernetesAPI.requestLimit) {
-      try await api.get("/api/v1/namespaces/\($0)")
-    }
-    for case (let name, let namespace?) in zip(names, found)
+    return Set(all.compactMap(Self.namespace)).subtracting(Self.permanent).sorted()
+  }
+
+  /// `live` has these namespaces in the same order, and nil for a missing one.
+  package init(_ order: ChartOrder, live: [JSONValue?]) {
+    for case (let name, let namespace?) in zip(Self.namespaces(of: order), live)
     where namespace["metadata"]?["deletionTimestamp"]?.string != nil {
       var objects = order.objects.filter { Self.namespace(of: $0) == name }
       var charts: [String] = []

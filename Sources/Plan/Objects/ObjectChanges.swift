@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Manifests
-import Planner
-import Releases
+package import Manifests
+package import Planner
+package import Releases
 import Resources
 import Spec
 import Values
@@ -42,7 +42,7 @@ extension ChartOrder {
   }
 
   /// Whether a change belongs to a chart that the spec still has.
-  func hasChart(of change: ObjectChange) -> Bool {
+  package func hasChart(of change: ObjectChange) -> Bool {
     charts.contains { $0.release.spec.release == change.chart }
   }
 }
@@ -60,7 +60,7 @@ extension [ObjectChange] {
 
 extension ObjectChange {
   /// The creation of `object`.
-  static func creation(_ object: APIObject) -> ObjectChange {
+  package static func creation(_ object: APIObject) -> ObjectChange {
     var change = ObjectChange(
       action: .create,
       name: object.title,
@@ -97,12 +97,29 @@ extension ObjectChange {
     )
   }
 
-  static func running(_ hook: Hook) -> Self {
+  package static func running(_ hook: Hook) -> Self {
     var change = creation(hook.object)
     change.summary =
       "\(hook.event) hook" + (hook.object.isTemporaryHook ? ", deleted afterwards" : "")
     change.runsOrReplaces = true
     return change
+  }
+
+  /// Whether it runs, replaces and destroys no more than the plan has shown.
+  /// - Throws: `Failure` (`step`) if it does, and the plan had seen the cluster.
+  package func isCovered(by shown: ObjectChange?, isBlind: Bool) throws -> Bool {
+    guard let shown else { return false }
+    let losses = Set(self.losses.map(\.name)).subtracting(shown.losses.map(\.name))
+    let mayRun = shown.runsOrReplaces && (action == .create || shown.action == .update)
+    if losses.isEmpty, mayRun || !runsOrReplaces { return true }
+    if isBlind { return false }
+    throw Failure(
+      .step,
+      "cannot change \(name) as planned: the cluster has changed in the meantime",
+      why: losses.isEmpty
+        ? "it would run again" : "that would delete \(losses.sorted().joined(separator: ", "))",
+      remedy: Remedy("\(.runAgain) to see a new plan")
+    )
   }
 
   fileprivate static func completing(_ release: Release) -> Self {

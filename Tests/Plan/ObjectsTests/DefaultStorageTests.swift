@@ -4,7 +4,7 @@ import Manifests
 import Testing
 import Values
 
-@testable import Engine
+@testable import Objects
 
 struct DefaultStorageTests {
   private func storage(_ name: String, _ mark: String, by manager: String = "") throws -> APIObject

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import ClusterAPI
 import Planner
 import Spec
 import TestSupport
 import Testing
 import Values
 
-@testable import Engine
+@testable import Objects
 
 @Suite struct NodeDifferenceTests {
   struct Case: Sendable, CustomTestStringConvertible {
@@ -159,7 +158,7 @@ import Values
     )
   }
 
-  @Test func labelsAndTaintsAreRecorded() throws {
+  @Test func theLabelsAndTaintsOfTheSpecAreManaged() {
     let host = HostSpec(
       name: "a",
       ssh: nil,
@@ -183,12 +182,6 @@ import Values
         )
       ]
     )
-    let scratch = try Scratch()
-    let state = StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "test")
-    #expect(try state.managedNodeLabels().isEmpty)
-    try state.create()
-    try state.record(managedNodeLabels: marks)
-    #expect(try state.managedNodeLabels() == marks)
     #expect(
       ManagedNodeLabels(labels: ["a"], taints: ["x"]).union(ManagedNodeLabels(labels: ["b", "a"]))
         == ManagedNodeLabels(labels: ["a", "b"], taints: ["x"])

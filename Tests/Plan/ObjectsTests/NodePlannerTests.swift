@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import ClusterAPI
 import Planner
 import Spec
 import Testing
 import Values
 
-@testable import Engine
+@testable import Objects
 
 @Suite struct NodePlannerTests {
-  @Test func onlyAnAnswerTellsThatANodeIsMissing() async throws {
+  @Test func onlyAnAnswerTellsThatANodeIsMissing() {
     let cluster = ClusterSpec(
       name: "test",
       kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 3)),
@@ -24,12 +23,8 @@ import Values
       managed: [:],
       nodeNames: ["b": "ip-10-0-0-2.ec2.internal"]
     )
-    let nodes: JSONValue = ["items": [["metadata": ["name": "a"]]]]
-    let clients = ClusterClients.simulated { _, _, _ in
-      SecureClient.Reply(status: 200, body: nodes.encoded)
-    }
-    let changes = try await clients.withAnyAPI { try await planner.changes($0) }
+    let changes = planner.changes(of: ["a": ["metadata": ["name": "a"]]])
     #expect(changes.map(\.unregisteredHost) == [nil, "b"])
-    #expect(try planner.all(retiring: []).map(\.unregisteredHost) == [nil, nil])
+    #expect(planner.changes(of: nil).map(\.unregisteredHost) == [nil, nil])
   }
 }

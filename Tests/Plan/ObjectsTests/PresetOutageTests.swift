@@ -4,7 +4,7 @@ import Planner
 import Resources
 import Testing
 
-@testable import Engine
+@testable import Objects
 
 struct PresetOutageTests {
   @Test(arguments: [

@@ -97,7 +97,7 @@ import Values
     let applier = Applier(
       Observed(
         survey: survey,
-        objects: ObjectPlanner(cluster: cluster, podSubnets: [:], clients: clients)
+        objects: ObjectReader(cluster: cluster, podSubnets: [:], clients: clients)
       ),
       Surveyor(
         cluster: cluster,

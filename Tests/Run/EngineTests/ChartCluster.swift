@@ -14,6 +14,7 @@ import Testing
 import Values
 
 @testable import Engine
+@testable import Objects
 
 /// Plans and applies charts with the real Helm and a real API server.
 ///
@@ -76,7 +77,7 @@ final class ChartCluster: Sendable {
     var survey = Survey(cluster)
     survey.running = RunningCluster()
     survey = survey.adding(warnings: releases.flatMap(\.warnings))
-    survey.objects = try await desired.changes(api).lines
+    survey.objects = try await ComparisonReader(api: api).changes(of: desired).lines
     return (survey, desired)
   }
 

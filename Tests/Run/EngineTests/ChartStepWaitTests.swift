@@ -9,6 +9,7 @@ import Testing
 import Values
 
 @testable import Engine
+@testable import Objects
 
 /// What the steps of a chart wait for, with an API whose answers depend on a clock that jumps.
 @Suite struct ChartStepWaitTests {
@@ -119,40 +120,5 @@ import Values
       }
     }
     #expect((found == nil) == isCordoned)
-  }
-
-  @Test(arguments: [true, false])
-  func aHandoverStaysOpenWhileAKindIsUnreadable(isReadable: Bool) async throws {
-    var chart = ChartSpec(name: "net", namespace: "net")
-    chart.manager = .flux
-    var error = Failure(.step, "no list")
-    error.status = 500
-    let kind = try #require(UnreadableKind(GroupKind("Shelf.example"), listFailure: error))
-    let client = SecureClient(base: "https://test") { _, _, _ in
-      SecureClient.Reply(status: 404, body: [])
-    }
-    var parent: JSONValue = ["data": ["chart.net.net": "install a"]]
-    let removal = try await ChartRemoval(
-      ObjectRemoval.Found(unreadable: isReadable ? [] : [kind]),
-      besides: [],
-      [],
-      record: ChartRecord(parent: parent),
-      handover: Handover(handedOver: [chart], api: KubernetesAPI(client: client))
-    )
-    #expect(removal.removals.first?.change.summary.contains("passes to Flux") == true)
-    for step in removal.removals + removal.records { parent = parent.merging(step.patch ?? [:]) }
-    #expect(ChartRecord(parent: parent).successor(of: chart) == (isReadable ? nil : .flux))
-  }
-
-  @Test(arguments: [
-    (CNIType.bridge, PolicyEngine.none, 1), (.flannel, .none, 1), (.bridge, .kubeRouter, 0),
-    (.cilium, .none, 0), (.none, .none, 0),
-  ])
-  func policiesWithoutAnEngineAreNamed(cni: CNIType, engine: PolicyEngine, count: Int) {
-    var network = NetworkSpec(cni: cni)
-    network.policy = engine
-    let text = "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: a}}"
-    let warnings = IdlePolicies.warnings(among: release(text).objects, in: network)
-    #expect(warnings.count { $0.contains("networkpolicy/a") } == count)
   }
 }

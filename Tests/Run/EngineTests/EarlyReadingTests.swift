@@ -14,7 +14,7 @@ import Values
 /// When the answers count that a survey has asked for ahead of their turn.
 @Suite struct EarlyReadingTests {
   /// Its API server answers `/readyz` with `readiness`, and the list of nodes with `nodes`, if any.
-  private func planner(readiness: Int, nodes: Int?, _ record: Recording) -> ObjectPlanner {
+  private func reader(readiness: Int, nodes: Int?, _ record: Recording) -> ObjectReader {
     let clients = ClusterClients.simulated { method, path, body in
       await record.add(path)
       guard method == "GET" else { return SecureClient.Reply(status: 200, body: body ?? []) }
@@ -29,7 +29,7 @@ import Values
       guard let status = found else { throw Failure(.unreachable, "no answer") }
       return SecureClient.Reply(status: status, body: answer.encoded)
     }
-    return ObjectPlanner(
+    return ObjectReader(
       cluster: clients.cluster,
       manifests: nil,
       podSubnets: [:],
@@ -39,14 +39,14 @@ import Values
 
   @Test(arguments: [(500, 200), (500, 403), (200, nil)] as [(Int, Int?)])
   func anUnreadyOrSilentServerDoesNotCount(_ readiness: Int, _ nodes: Int?) async {
-    let known = await planner(readiness: readiness, nodes: nodes, Recording()).differences(on: "a")
+    let known = await reader(readiness: readiness, nodes: nodes, Recording()).differences(on: "a")
     let counts = known != nil
     #expect(!counts)
   }
 
   @Test func aRejectionIsReportedWithoutAskingAgain() async {
     let record = Recording()
-    let objects = planner(readiness: 200, nodes: 403, record)
+    let objects = reader(readiness: 200, nodes: 403, record)
     let known = await objects.differences(on: "a")
     await #expect(throws: Failure.self) { _ = try await objects.differences(unless: known) }
     let paths = await record.entries
@@ -55,7 +55,7 @@ import Values
 
   @Test func aReadyServerGetsEachQuestionOnce() async throws {
     let record = Recording()
-    var objects = planner(readiness: 200, nodes: 200, record)
+    var objects = reader(readiness: 200, nodes: 200, record)
     let known = await objects.differences(on: "a")
     let changes = try await objects.changes(apiMayRun: true, isNew: false, known: known)
     let paths = await record.entries
@@ -67,7 +67,7 @@ import Values
   /// A server without its etcd still tells its release.
   @Test(arguments: [200, 403])
   func theServerThatListsNodesIsAskedEarly(_ status: Int) async throws {
-    let clients = planner(readiness: 200, nodes: status, Recording()).clients
+    let clients = reader(readiness: 200, nodes: status, Recording()).clients
     let port = ListeningPort(port: 6443, program: "kube-apiserver")
     let running = try await ClusterReader(
       cluster: clients.cluster,

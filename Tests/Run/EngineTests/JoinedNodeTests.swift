@@ -8,6 +8,7 @@ import Testing
 import Values
 
 @testable import Engine
+@testable import Objects
 @testable import Planner
 
 @Suite("Changes that would make a running worker of EKS another node") struct JoinedNodeTests {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
-import Charts
 import ClusterAPI
 import Components
 import Manifests
@@ -11,6 +10,7 @@ import Testing
 import Values
 
 @testable import Engine
+@testable import Objects
 
 /// What `plan` and `up` make of the answers of a real API server.
 @Suite(.enabled(if: RealAPIServer.folder != nil, "KUBEWRIGHT_PROGRAMS has no API server and etcd"))
@@ -39,6 +39,8 @@ private struct Cluster {
   let api: KubernetesAPI
   let method: ApplyMethod
 
+  private var reader: ComparisonReader { ComparisonReader(api: api) }
+
   private func desired(_ text: String, minor: Minor? = nil) throws -> DesiredObjects {
     let read = ManifestReader.read(text: text, file: "m.yaml")
     try #require(read.faults.isEmpty, "\(read.faults)")
@@ -47,11 +49,11 @@ private struct Cluster {
   }
 
   private func compare(_ text: String, minor: Minor? = nil) async throws -> ObjectComparison {
-    try await desired(text, minor: minor).comparison(api)
+    try await reader.comparison(of: desired(text, minor: minor))
   }
 
   private func plan(_ text: String) async throws -> [ObjectChange] {
-    try await desired(text).changes(api).lines.sorted { $0.key < $1.key }.flatMap(\.value)
+    try await reader.changes(of: desired(text)).lines.sorted { $0.key < $1.key }.flatMap(\.value)
   }
 
   private func apply(_ plan: [ObjectChange], of text: String) async throws {
@@ -100,14 +102,14 @@ private struct Cluster {
     ]
     try await convert(by: ["strategy": "Webhook", "webhook": webhook], works: false)
     try await Time.$source.withValue(JumpingTime()) {
-      let warnings = try await desired(kind).changes(api).warnings
+      let warnings = try await reader.changes(of: desired(kind)).warnings
       #expect(warnings.map { $0.contains("Gear.hooked.test") } == [true])
       let failure = await #expect(throws: Failure.self) { try await apply(removal, of: kind) }
       #expect(failure?.what.contains("gear/a") == true)
     }
     try await convert(by: ["strategy": "None", "webhook": .null], works: true)
     #expect(try await up(kind, about: "a") == ["no longer in the spec"])
-    #expect(try await desired(kind).changes(api).warnings == [])
+    #expect(try await reader.changes(of: desired(kind)).warnings == [])
   }
 
   /// Without controllers, a deleted namespace stays.
@@ -126,8 +128,8 @@ private struct Cluster {
       into: "/api/v1/namespaces/stuck/status"
     )
     var desired = try desired(namespace + map("moves", in: "stuck") + map("other", in: "default"))
-    desired.held = try await HeldObjects(desired.order, api)
-    let lines = try await desired.changes(api).lines
+    desired.held = try await reader.held(in: desired.order)
+    let lines = try await reader.changes(of: desired).lines
     #expect(lines[.addons]?.map(\.name) == ["configmap/other -n default"])
     let reason = try #require(desired.held.reasons.first).description
     for part in ["metrics is down", "configmap/moves -n stuck", "kubectl get apiservices"] {

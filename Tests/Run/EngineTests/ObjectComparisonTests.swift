@@ -11,6 +11,7 @@ import Testing
 import Values
 
 @testable import Engine
+@testable import Objects
 
 /// Which objects of a living cluster change, and which must not.
 @Suite struct ObjectComparisonTests {
@@ -102,15 +103,16 @@ import Values
   private func compare(
     _ server: Server,
     _ wanted: [APIObject],
-    _ pruning: ObjectComparison.Pruning = .now(except: [])
+    _ pruning: ComparisonScope.Pruning = .now(except: [])
   ) async throws -> ObjectComparison {
     let client = SecureClient(base: "") { server.answer($0, $1, $2) }
-    return try await ObjectComparison(
+    let scope = ComparisonScope(
       wanted: [.addons: wanted],
       pruning: pruning,
-      method: .serverSide,
-      KubernetesAPI(client: client)
+      method: .serverSide
     )
+    let api = KubernetesAPI(client: client)
+    return try await ComparisonReader(api: api).comparison(in: scope)
   }
 
   @Test func onlyOurOwnObjectsAreRemoved() async throws {
@@ -161,13 +163,14 @@ import Values
     #expect(changes.first { $0.name.contains("ingress/web") }?.summary.contains("webhook") == true)
     // Earlier stages do not even ask.
     let server = Server(objects: old, unreadable: "ingresses")
-    let early = try await ObjectComparison(
+    let scope = ComparisonScope(
       wanted: [.addons: [Self.wanted("Ingress", "web", "networking.k8s.io/v1")]],
       only: [ApplySet.parent(of: [], present: nil).identity],
       pruning: .later,
-      method: .serverSide,
-      KubernetesAPI(client: SecureClient(base: "") { server.answer($0, $1, $2) })
+      method: .serverSide
     )
+    let api = KubernetesAPI(client: SecureClient(base: "") { server.answer($0, $1, $2) })
+    let early = try await ComparisonReader(api: api).comparison(in: scope)
     #expect(early.pending.keys.sorted() == [.objects])
   }
 

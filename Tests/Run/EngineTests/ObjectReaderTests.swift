@@ -12,8 +12,9 @@ import Testing
 import Values
 
 @testable import Engine
+@testable import Objects
 
-@Suite struct ObjectPlannerTests {
+@Suite struct ObjectReaderTests {
   @Test(
     "kubeadm's kube-proxy is replaced, but not the one of EKS",
     arguments: [false, true],
@@ -31,7 +32,7 @@ import Values
     )
     var facts = HostFacts(hostname: "a")
     facts.paths = [sign]
-    let planner = ObjectPlanner(
+    let reader = ObjectReader(
       cluster: cluster,
       podSubnets: [:],
       clients: ClusterClients(
@@ -41,7 +42,7 @@ import Values
       ),
       facts: ["a": facts]
     )
-    #expect(planner.hasOwnProxies == !isEKS)
+    #expect(reader.spec.hasOwnProxies == !isEKS)
   }
 
   /// Returns the add-ons of two workers that load these images; one without a list is skipped.
@@ -61,7 +62,7 @@ import Values
       return HostState(host: host.name, desired: desired, observed: [:], changes: [])
     }
     let forwards = PortForwards(fleet: Fleet(members: []))
-    return try ObjectPlanner(
+    return try ObjectReader(
       cluster: cluster,
       podSubnets: [:],
       clients: ClusterClients(cluster: cluster, pki: PKIBundle(), forwards: forwards),
@@ -117,7 +118,7 @@ import Values
       "/api/v1": ["resources": [["kind": "ConfigMap", "name": "configmaps", "namespaced": true]]],
       "/api/v1/namespaces/x/configmaps/settings": present,
     ]
-    let planner = ObjectPlanner(
+    let reader = ObjectReader(
       cluster: cluster,
       manifests: [("settings", "ConfigMap"), ("new", "Later")].map {
         APIObject(object($0.0, $0.1, "by the spec"), reason: "")
@@ -150,7 +151,7 @@ import Values
         }
       )
     )
-    let changes = try await planner.laterChanges(from: KubernetesVersion(1, 21, 14))
+    let changes = try await reader.laterChanges(from: KubernetesVersion(1, 21, 14))
     let replaced = changes.filter { $0.action == .update }
     #expect(replaced.count == 1 && replaced.first?.name.contains("settings") == true)
     #expect(replaced.first?.diff?.contains("by kubectl") == true)

@@ -9,6 +9,7 @@ import Testing
 import Values
 
 @testable import Engine
+@testable import Objects
 
 /// The wait for a chart with one DaemonSet, on a clock that jumps.
 @Suite struct RolloutWaitTests {

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Components
 import Planner
 import Resources
 import Testing
 import Values
 
 @testable import Engine
+@testable import Objects
 
 @Suite struct SharedKeysTests {
   /// Returns an API whose bindings have `users`, and that records the subjects that patches leave.
@@ -39,11 +41,13 @@ import Values
         summary: "",
         reason: ""
       )
-      return ObjectRemoval(path: KubernetesAPI.bindingPath(name), change: change)
+      return ObjectRemoval(path: WorkerRights.bindingPath(name), change: change)
     }
-    let warnings = try await SharedKeys(wereIssued: wereIssued, users: users)
-      .adjust(&removals, api(["system:kube-proxy"]))
-    let expected: [String] = names.map(KubernetesAPI.bindingPath)
+    let others = try await api(["system:kube-proxy"])
+      .subjects(at: SharedKeys.proxyPath, without: SharedKeys.proxyUser)
+    let warnings = SharedKeys(wereIssued: wereIssued, users: users)
+      .adjust(&removals, otherSubjects: others)
+    let expected: [String] = names.map(WorkerRights.bindingPath)
     #expect(removals.map(\.path) == expected)
     #expect(warnings.isEmpty == (names.count > 1))
   }

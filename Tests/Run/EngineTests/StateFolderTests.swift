@@ -4,6 +4,7 @@ import Components
 import Engine
 import Facts
 import FoundationEssentials
+import Planner
 import Platform
 import TestSupport
 import Testing
@@ -138,5 +139,15 @@ import Values
       #expect(failure.kind == .state)
       #expect(failure.why == "Not a directory")
     }
+  }
+
+  @Test func labelsAndTaintsAreRecorded() throws {
+    let marks = ["a": ManagedNodeLabels(labels: ["tier"], taints: ["dedicated:NoSchedule"])]
+    let scratch = try Scratch()
+    let state = StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "test")
+    #expect(try state.managedNodeLabels().isEmpty)
+    try state.create()
+    try state.record(managedNodeLabels: marks)
+    #expect(try state.managedNodeLabels() == marks)
   }
 }

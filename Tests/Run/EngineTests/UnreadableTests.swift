@@ -9,6 +9,7 @@ import Testing
 import Values
 
 @testable import Engine
+@testable import Objects
 
 /// Something that cannot be read does not count as absent.
 @Suite struct UnreadableTests {
@@ -22,8 +23,10 @@ import Values
       return SecureClient.Reply(status: path.contains("example.com") ? status : 404, body: [])
     }
     let job: JSONValue = ["apiVersion": "batch/v1", "kind": "Job", "metadata": ["name": "maker"]]
-    var stored = StoredData(api: KubernetesAPI(client: client))
-    let losses: [Loss] = try await stored.losses(replacing: APIObject(job, reason: ""))
+    var stored = StoredDataReader(api: KubernetesAPI(client: client))
+    let losses: [Loss] = try await stored.answering {
+      try $0.losses(replacing: APIObject(job, reason: ""))
+    }
     #expect(losses.count == count)
     #expect(losses.allSatisfy { $0.detail.contains("cannot read its owner") })
   }

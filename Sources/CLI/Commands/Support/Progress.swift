@@ -4,6 +4,7 @@ import Artifacts
 import Components
 import Engine
 import Planner
+import Values
 
 extension Console {
   /// Shows events of an artifact store.

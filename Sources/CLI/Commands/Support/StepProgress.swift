@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
+import Values
 
 /// The steps that hosts run in one stage.
 struct StepProgress: Sendable {

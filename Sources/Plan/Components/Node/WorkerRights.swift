@@ -46,4 +46,8 @@ package enum WorkerRights {
     return RBACObject(minor: minor, kind: "ClusterRole", name: "kubewright:\(daemon)")
       .object([("rules", .array(rules))], reason: "The permissions of \(program) in the API.")
   }
+
+  package static func bindingPath(_ name: String) -> String {
+    "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/\(name)"
+  }
 }

@@ -140,3 +140,13 @@ package enum ShellImage {
 
   private static let minor = Catalog.standard.newest.minor
 }
+
+extension ShellImage {
+  /// The images with busybox that Kubewright's pods work with, the best first.
+  package static let usable = [delivered, published, former].compactMap(\.self)
+
+  /// Returns the best of the images that are `present`, or else the one that nodes can pull.
+  package static func best(of present: Set<String>) -> String {
+    usable.first(where: present.contains) ?? published
+  }
+}

@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import ClusterAPI
 import Manifests
 import Planner
 import Spec
-import Values
+package import Values
 
 /// The labels, taints and pod subnet that a node lacks, and those to remove from it.
-struct NodeDifference: Sendable, Equatable {
+package struct NodeDifference: Sendable, Equatable {
   /// A merge patch that applies only to the version of the node that was compared.
   ///
   /// It replaces the whole list of taints, and must not remove one that was added in between.
-  let patch: JSONValue
+  package let patch: JSONValue
   /// For a plan: `pod subnet 10.16.0.0/24, 2 labels; taint a=b:NoSchedule; remove label tier`.
   let summary: String
   let parts: [ObjectChange.Part]

@@ -1,29 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import ClusterAPI
 import Manifests
-import Planner
-import Releases
+package import Planner
+package import Releases
 import Resources
-import Spec
+package import Spec
 import Values
 
 /// What charts add to the removal of objects: hand-overs, delete hooks, and their records.
-struct ChartRemoval: Sendable {
+package struct ChartRemoval: Sendable {
   /// The hooks of one event of a release that has left the spec.
-  struct Hooks: Sendable {
-    let chart: ChartSpec
-    let event: DeleteHooks.Event
-    let hooks: [Hook]
+  package struct Hooks: Sendable {
+    package let chart: ChartSpec
+    package let event: DeleteHooks.Event
+    package let hooks: [Hook]
 
-    var turn: ObjectChange.Turn { event == .before ? .hooksBefore : .hooksAfter }
+    package var turn: ObjectChange.Turn { event == .before ? .hooksBefore : .hooksAfter }
   }
 
   /// The removals of objects and of stored hooks, in their order.
   private(set) var removals: [ObjectRemoval] = []
   /// They come last, so that the next run finds a release whose removal was interrupted.
   private(set) var records: [ObjectRemoval] = []
-  private(set) var due: [Hooks] = []
+  package private(set) var due: [Hooks] = []
   /// The lines that store the delete hooks of the spec's charts.
   private var stores: [ObjectChange] = []
 
@@ -31,26 +30,23 @@ struct ChartRemoval: Sendable {
 
   /// `unwanted` has the members of the ApplySet that neither `wanted` has nor `releases` need.
   init(
-    _ unwanted: ObjectRemoval.Found,
+    _ unwanted: Orphans,
     besides wanted: [APIObject],
     _ releases: [Release],
-    record: ChartRecord,
-    handover: Handover
-  ) async throws {
-    let leaving: [ChartSpec] = record.stale(besides: releases.map(\.spec))
-    var handover: Handover = handover
-    for chart in leaving { handover.begun[chart.release] = record.successor(of: chart) }
-    removals = try await handover.sparing(unwanted.removals)
+    _ handover: Handover
+  ) {
+    let record: ChartRecord = handover.record
+    removals = handover.sparing(unwanted)
     let spared: [ObjectRemoval] = removals.filter { $0.successor != nil }
     let inUse = Set((wanted + spared.compactMap(\.live)).map(\.identity))
     for release in releases { store(release, record) }
-    for chart in leaving {
+    for chart in handover.leaving {
       var forgetting = ObjectRemoval(
         forgetting: chart.title,
         by: ChartRecord.patch(forgetting: chart)
       )
       switch record.deleteHooks(of: chart) {
-      case .stored: try await addHooks(of: chart, inUse: inUse, handover)
+      case .stored: addHooks(of: chart, inUse: inUse, unwanted, handover)
       case .unknown where deletesObjects(of: chart):
         forgetting.change.note =
           "an earlier Kubewright installed it: if it has delete hooks, they run only after one "
@@ -102,18 +98,19 @@ struct ChartRemoval: Sendable {
   }
 
   /// `inUse` has the identities of the objects that the spec or another tool has.
-  private mutating func addHooks(of chart: ChartSpec, inUse: Set<String>, _ handover: Handover)
-    async throws
-  {
-    guard let secret = try await handover.api.get(DeleteHooks.path(for: chart)) else { return }
-    let stored = try DeleteHooks(of: chart, stored: secret)
-    let tools = try await handover.successors(
-      of: [APIObject(secret, reason: "")],
-      in: chart.release
-    )
+  private mutating func addHooks(
+    of chart: ChartSpec,
+    inUse: Set<String>,
+    _ found: Orphans,
+    _ handover: Handover
+  ) {
+    guard let (stored, secret, revised) = found.hooks[chart.release] else { return }
+    let tool: ChartSpec.Manager? =
+      handover.namedSuccessor(of: chart.release)
+      ?? APIObject(secret, reason: "").successor(helmRevisedAt: revised)
     var removal = Self.dropping(chart)
     // The hooks would uninstall an application that goes on under another name or another tool.
-    guard stored.objects.isDisjoint(with: inUse), tools.allSatisfy({ $0 == nil }) else {
+    guard stored.objects.isDisjoint(with: inUse), tool == nil else {
       removal.change.note = "they do not run, because objects of the chart stay in use"
       // After the hand-over, no later run could tell that.
       return removals.insert(removal, at: 0)

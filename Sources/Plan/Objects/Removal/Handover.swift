@@ -1,25 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import ClusterAPI
 import Manifests
 import Planner
 import Releases
-import Spec
+package import Spec
 import Values
 
 /// Finds the objects that stay although the spec no longer has them, because another tool has them.
-struct Handover: Sendable {
+package struct Handover: Sendable {
   /// The entries of the spec that name another tool.
   let handedOver: [ChartSpec]
-  /// The tools of the handovers that earlier runs have not finished, by release.
-  var begun: [String: ChartSpec.Manager] = [:]
-  let api: KubernetesAPI
+  let record: ChartRecord
+  /// The recorded releases that Kubewright no longer installs.
+  let leaving: [ChartSpec]
+
+  /// The leaving releases that have a Secret with delete hooks.
+  package var chartsWithHooks: [ChartSpec] {
+    leaving.filter { record.deleteHooks(of: $0) == .stored }
+  }
+
+  /// Returns the sorted releases that have objects among `removals`.
+  package static func releases(of removals: [ObjectRemoval]) -> [String] {
+    Set(removals.compactMap { $0.live?.release }).subtracting([""]).sorted()
+  }
 
   /// Returns the removals with a hand-over in the place of each deletion of another tool's object.
   ///
   /// A release passes as a whole, because tools do not write the objects that need no change.
-  func sparing(_ removals: [ObjectRemoval]) async throws -> [ObjectRemoval] {
-    var removals = removals
+  func sparing(_ orphans: Orphans) -> [ObjectRemoval] {
+    var removals = orphans.removals
     var proofs: Set<Int> = []
     let objects = removals.map { $0.live ?? APIObject([:], reason: "") }
     let groups = Dictionary(grouping: objects.indices) {
@@ -27,7 +36,10 @@ struct Handover: Sendable {
     }
     for (_, indices) in groups.sorted(by: { $0.key < $1.key }) {
       let release = objects[indices[0]].release
-      let tools = try await successors(of: indices.map { objects[$0] }, in: release)
+      let revised: String? = orphans.revisions[release]
+      let tools: [ChartSpec.Manager?] = indices.map {
+        namedSuccessor(of: release) ?? objects[$0].successor(helmRevisedAt: revised)
+      }
       // Flux also writes Helm's records.
       let found = tools.compactMap(\.self)
       guard let tool = found.first(where: { $0 != .helm }) ?? found.first else { continue }
@@ -44,29 +56,9 @@ struct Handover: Sendable {
   }
 
   /// Returns the tool that the spec or the record names for a release.
-  func namedSuccessor(of release: String) -> ChartSpec.Manager? {
-    handedOver.first { $0.release == release }?.manager ?? begun[release]
-  }
-
-  /// Returns the tool that is named for a release, or else the one that each object shows.
-  func successors(of objects: [APIObject], in release: String) async throws -> [ChartSpec.Manager?]
-  {
-    if let tool = namedSuccessor(of: release) { return objects.map { _ in tool } }
-    let revised = try await lastRevision(of: release)
-    return objects.map { $0.successor(helmRevisedAt: revised) }
-  }
-
-  /// Returns when Helm last installed or upgraded a release, or tried to.
-  private func lastRevision(of release: String) async throws -> String? {
-    // The names come from annotations, which the API server does not validate.
-    guard let names = release.wholeMatch(of: #/([a-z0-9-]+)/([a-z0-9.-]+)/#)?.output else {
-      return nil
-    }
-    let selector = "labelSelector=owner%3Dhelm%2Cname%3D\(names.2)"
-    let times = try await api.list("/api/v1/namespaces/\(names.1)/secrets?\(selector)") {
-      $0["metadata"]?["creationTimestamp"]?.string ?? ""
-    }
-    return times.max()
+  package func namedSuccessor(of release: String) -> ChartSpec.Manager? {
+    handedOver.first { $0.release == release }?.manager
+      ?? leaving.first { $0.release == release }.flatMap(record.successor)
   }
 }
 

@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import ClusterAPI
-import Manifests
-import Planner
+package import Manifests
+package import Planner
 import Releases
 import Resources
 import Spec
-import Values
+package import Values
 
 /// An object that an earlier run applied, and that the spec no longer has.
-struct ObjectRemoval: Sendable {
-  var path: String
-  var change: ObjectChange
+package struct ObjectRemoval: Sendable {
+  package var path: String
+  package var change: ObjectChange
   /// The merge patch that takes the place of a deletion, for an object that stays.
-  var patch: JSONValue?
+  package var patch: JSONValue?
   /// The object as the cluster has it, if it is a member of the ApplySet.
   var live: APIObject?
   /// The tool for which the object stays.
@@ -21,49 +20,33 @@ struct ObjectRemoval: Sendable {
 }
 
 extension ObjectRemoval {
-  struct Found: Sendable {
-    var removals: [ObjectRemoval] = []
-    /// These kinds may have further ones.
-    var unreadable: [UnreadableKind] = []
-  }
-
-  /// Returns the members of the ApplySet that neither `wanted` has nor `charts` need.
-  static func all(
-    of kinds: [GroupKind],
-    _ resources: APIResources,
-    besides wanted: [APIObject],
-    _ charts: [Release],
-    _ api: KubernetesAPI
-  ) async throws -> Found {
+  /// Returns the members of the ApplySet in a list of one kind that the spec no longer needs.
+  package static func all(
+    in list: JSONValue?,
+    of kind: GroupKind,
+    _ resource: APIResources.Entry,
+    _ scope: ComparisonScope
+  ) -> [Self] {
+    guard case .now(let others, let charts) = scope.pruning else { return [] }
     // An object exists in every version of its kind, and in several groups if the kind has moved.
-    let wanted = Dictionary(grouping: wanted) { "\($0.kind)/\($0.name)" }
-    let selector =
-      "?labelSelector=\(ApplySet.memberLabel.replacing("/", with: "%2F"))%3D\(ApplySet.id)"
-    let found = try await kinds.concurrentMap(limit: 16) { kind -> Found in
-      // A kind that the cluster no longer serves has no objects either.
-      guard let resource = resources[kind] else { return Found() }
-      let list: JSONValue?
-      do { list = try await api.get(resource.everywhere + selector) } catch let failure as Failure {
-        guard let unreadable = UnreadableKind(kind, listFailure: failure) else { throw failure }
-        return Found(unreadable: [unreadable])
+    let wanted = Dictionary(
+      grouping: (scope.all + others).filter { $0.kind == kind.kind },
+      by: \.name
+    )
+    return (list?["items"]?.array ?? []).compactMap { item -> Self? in
+      let live = APIObject(item: item, apiVersion: resource.apiVersion, kind: kind.kind)
+      let isWanted = wanted[live.name]?.contains {
+        live.namespace == nil || $0.namespace ?? "default" == live.namespace
       }
-      let removals: [Self] = (list?["items"]?.array ?? []).compactMap { item -> Self? in
-        let live = APIObject(item: item, apiVersion: resource.apiVersion, kind: kind.kind)
-        let isWanted = wanted["\(kind.kind)/\(live.name)"]?.contains {
-          live.namespace == nil || $0.namespace ?? "default" == live.namespace
-        }
-        guard isWanted != true, !live.name.isEmpty, item["metadata"]?["ownerReferences"] == nil,
-          item["metadata"]?["deletionTimestamp"] == nil, isManaged(item, kind)
-        else { return nil }
-        let chart = charts.first { $0.spec.release == live.release }
-        guard chart?.stillNeeds(live) != true else { return nil }
-        var removal = Self(live, at: resource.path(name: live.name, namespace: live.namespace))
-        removal.change.chart = chart?.spec.release
-        return removal
-      }
-      return Found(removals: removals)
+      guard isWanted != true, !live.name.isEmpty, item["metadata"]?["ownerReferences"] == nil,
+        item["metadata"]?["deletionTimestamp"] == nil, isManaged(item, kind)
+      else { return nil }
+      let chart = charts.first { $0.spec.release == live.release }
+      guard chart?.stillNeeds(live) != true else { return nil }
+      var removal = Self(live, at: resource.path(name: live.name, namespace: live.namespace))
+      removal.change.chart = chart?.spec.release
+      return removal
     }
-    return Found(removals: found.flatMap(\.removals), unreadable: found.flatMap(\.unreadable))
   }
 
   /// Whether an object with our label comes from us.
@@ -130,7 +113,7 @@ extension Release {
 
 extension APIObject {
   /// An item of a list, which does not name its kind.
-  init(item: JSONValue, apiVersion: String, kind: String) {
+  package init(item: JSONValue, apiVersion: String, kind: String) {
     self.init(item.merging(["apiVersion": .string(apiVersion), "kind": .string(kind)]), reason: "")
   }
 }

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import ClusterAPI
 import Components
 import Manifests
-import Planner
-import Platform
+package import Planner
 import Resources
 import Spec
 import Values
@@ -12,13 +10,15 @@ import Values
 /// The keys that all workers shared until December 2026: those of kube-proxy, flannel and kube-router.
 ///
 /// They lose their rights after the stage `workers`, in the first run that leaves nobody using them.
-struct SharedKeys: Sendable {
+package struct SharedKeys: Sendable {
   /// Whether Kubewright has issued the one of kube-proxy, whose rights are built into Kubernetes.
-  var wereIssued: Bool = false
+  package var wereIssued: Bool = false
   /// The nodes that may still use them after this run; nil if the API has not listed its nodes.
   var users: [String]? = []
 
   private static let proxyBinding: String = "system:node-proxier"
+  package static let proxyPath: String = WorkerRights.bindingPath(proxyBinding)
+  package static let proxyUser: String = "system:kube-proxy"
 
   /// Whether a change takes the rights from one of these keys.
   static func revokes(_ change: ObjectChange) -> Bool {
@@ -27,8 +27,10 @@ struct SharedKeys: Sendable {
   }
 
   /// Adds the revocations to `removals`; or takes them out, and returns a warning.
-  func adjust(_ removals: inout [ObjectRemoval], _ api: KubernetesAPI) async throws -> [String] {
-    if wereIssued, let removal = try await proxyRevocation(api) { removals.append(removal) }
+  ///
+  /// `otherSubjects` is nil unless the binding at `proxyPath` has `proxyUser`.
+  func adjust(_ removals: inout [ObjectRemoval], otherSubjects: [JSONValue]?) -> [String] {
+    if wereIssued, let otherSubjects { removals.append(proxyRevocation(leaving: otherSubjects)) }
     guard users != [], removals.contains(where: { Self.revokes($0.change) }) else { return [] }
     removals.removeAll { Self.revokes($0.change) }
     let user: String = TerminalText.escape(users?.first ?? "a node")
@@ -39,11 +41,7 @@ struct SharedKeys: Sendable {
     ]
   }
 
-  private func proxyRevocation(_ api: KubernetesAPI) async throws -> ObjectRemoval? {
-    let path: String = KubernetesAPI.bindingPath(Self.proxyBinding)
-    guard let others = try await api.subjects(at: path, without: "system:kube-proxy") else {
-      return nil
-    }
+  private func proxyRevocation(leaving others: [JSONValue]) -> ObjectRemoval {
     var change = ObjectChange(
       action: .update,
       name: APIObject.title(kind: "ClusterRoleBinding", name: Self.proxyBinding, namespace: nil),
@@ -56,12 +54,12 @@ struct SharedKeys: Sendable {
       "metadata": ["annotations": ["rbac.authorization.kubernetes.io/autoupdate": "false"]],
       "subjects": .array(others),
     ]
-    return ObjectRemoval(path: path, change: change, patch: patch)
+    return ObjectRemoval(path: Self.proxyPath, change: change, patch: patch)
   }
 }
 
 extension SharedKeys {
-  init(_ survey: Survey, _ state: StateFolder) {
+  package init(_ survey: Survey, wereIssued: Bool) {
     let proxy = ResourceID(kind: Unit.kind, name: "\(KubeProxy.name).service")
     // A kube-proxy that leaves gets no new key, and runs until after the removal of objects.
     let losesProxy: Bool = survey.cluster.network.proxyMode == .none
@@ -69,31 +67,6 @@ extension SharedKeys {
       guard let installed = survey.manifests[node] else { return true }
       return losesProxy && installed.contains { $0.id == proxy }
     }
-    self.init(wereIssued: Self.areIn(state), users: users)
-  }
-
-  private static func areIn(_ state: StateFolder) -> Bool {
-    PathKind(at: "\(state.pki)/certs/kube-proxy.crt") != nil
-  }
-
-  /// Stops earlier programs, whose runs and timers would install the revoked keys again.
-  static func retire(in state: StateFolder) throws {
-    guard areIn(state), try state.read().usesNodeKeys == nil else { return }
-    try state.update { $0.usesNodeKeys = true }
-  }
-}
-
-extension ObjectPlanner {
-  /// Returns the bindings without which a renewal would give services a key that has no rights.
-  func missingRights() async throws -> [ObjectChange] {
-    let all: [ClusterObject] = WorkerRights.bindings(cluster)
-    let missing: [ClusterObject]? = try await unlessDown {
-      try await clients.withAnyAPI { api -> [ClusterObject] in
-        var found: [ClusterObject] = []
-        for binding in all where try await api.get(binding.path) == nil { found.append(binding) }
-        return found
-      }
-    }
-    return (missing ?? all).map { ObjectChange.creation(APIObject($0.content, reason: $0.reason)) }
+    self.init(wereIssued: wereIssued, users: users)
   }
 }

@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import ClusterAPI
-import Manifests
-import Planner
-import Values
+package import Manifests
+package import Planner
+package import Values
 
 /// A kind of the ApplySet whose objects the API server cannot list.
 ///
 /// It stops no plan: the run may repair its conversion webhook, or that may be gone for good.
-struct UnreadableKind: Sendable {
+package struct UnreadableKind: Sendable {
   private let kind: GroupKind
   private let why: String
 
   /// Returns nil if the list has failed for another reason.
-  init?(_ kind: GroupKind, listFailure failure: Failure) {
+  package init?(_ kind: GroupKind, listFailure failure: Failure) {
     // The cache of such a kind never fills, so its lists may keep getting 429.
     guard failure.isServerError || failure.status == 429 else { return nil }
     self.kind = kind
@@ -29,7 +28,7 @@ struct UnreadableKind: Sendable {
   }
 
   /// - Throws: `Failure` (`step`) if one of the planned `removals` is of this kind.
-  func refuse(_ removals: [ObjectChange]) throws {
+  package func refuse(_ removals: [ObjectChange]) throws {
     guard let removal = removals.first(where: { kind.has(identity: $0.identity) }) else { return }
     throw Failure(
       .step,

@@ -1,21 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import ClusterAPI
-import Manifests
+package import Manifests
 import Values
 
 /// Finds out whether a run leaves the cluster with several default StorageClasses.
-enum DefaultStorage {
+package enum DefaultStorage {
   private static let key = "storageclass.kubernetes.io/is-default-class"
   private static let betaKey = "storageclass.beta.kubernetes.io/is-default-class"
-  static let kind = GroupKind("StorageClass.storage.k8s.io")
-
-  static func classes(_ api: KubernetesAPI) async throws -> [APIObject] {
-    try await api.list("/apis/storage.k8s.io/v1/storageclasses") { APIObject($0, reason: "") }
-  }
+  package static let kind = GroupKind("StorageClass.storage.k8s.io")
 
   /// `wanted` has the classes of the spec, and `live` those of the cluster.
-  static func warnings(wanted: [APIObject], live: [APIObject]) -> [String] {
+  package static func warnings(wanted: [APIObject], live: [APIObject]) -> [String] {
     var marks: [String: [String: JSONValue]] = [:]
     // The run replaces or removes the annotations that Kubewright has set.
     for object in live {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Manifests
-import Spec
+package import Manifests
+package import Spec
 import Values
 
 /// Warns of NetworkPolicy objects that the spec's pod network does not enforce.
-enum IdlePolicies {
-  static func warnings(among objects: [APIObject], in network: NetworkSpec) -> [String] {
+package enum IdlePolicies {
+  package static func warnings(among objects: [APIObject], in network: NetworkSpec) -> [String] {
     guard network.podNetwork != nil, network.policy == .none else { return [] }
     let kind: GroupKind = GroupKind("NetworkPolicy.networking.k8s.io")
     let titles: [String] = objects.filter { $0.groupKind == kind }.map(\.title)

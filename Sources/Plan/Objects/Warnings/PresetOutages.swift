@@ -2,15 +2,15 @@
 
 import Catalog
 import Manifests
-import Planner
+package import Planner
 import Resources
 import Values
 
 /// Says what stops when a plan deletes the software of a preset.
 ///
 /// One word in the spec is enough for that, and the deletion is one line among many.
-enum PresetOutages {
-  static func warnings(of changes: [ObjectChange]) -> [String] {
+package enum PresetOutages {
+  package static func warnings(of changes: [ObjectChange]) -> [String] {
     let deleted = Set(changes.filter { $0.action == .remove }.map(\.identity))
     var warnings: [String] = []
     for preset in Preset.all {

@@ -3,6 +3,7 @@
 import ClusterAPI
 import Components
 import FoundationEssentials
+import Objects
 package import Planner
 import Resources
 import Spec
@@ -168,16 +169,16 @@ package struct Applier: Sendable {
       let held: Set<String> = try hostGate.held()
       try await drainer.uncordon(hosts.filter { !held.contains($0) }.map(gate.nodeName))
     case .patchNodes:
-      let nodes: NodePlanner = try nodePlanner()
+      let nodes: NodeApplier = try nodeApplier()
       _ = try await clients.withAnyAPI { try await nodes.patch($0, events: events) }
     case .objects(let step) where stage == .nodes:
-      let nodes: NodePlanner = try nodePlanner()
+      let nodes: NodeApplier = try nodeApplier()
       try await clients.withAnyAPI { try await nodes.apply(step.changes, $0, events: events) }
     case .objects(let step):
-      try await found.objects.run(step, in: stage, timeout: gate.timeout, events: events)
+      try await objects.run(step, timeout: gate.timeout, events: events)
       if stage == .objects { await events(.gatePassed(stage.rawValue)) }
     case .postpone: break
-    case .renewSecrets: try await found.objects.renewSecrets()
+    case .renewSecrets: try await objects.renewSecrets()
     case .deleteLostNodes:
       try await remover.deleteNodes(except: survey.cluster.hosts.map(\.name), timeout: gate.timeout)
     case .restore(let step): try await restorer.run(step, on: hosts)
@@ -203,10 +204,12 @@ package struct Applier: Sendable {
     }
   }
 
-  private func nodePlanner() throws -> NodePlanner {
-    var nodes: NodePlanner = found.objects.nodes
+  private var objects: ObjectApplier { ObjectApplier(reader: found.objects) }
+
+  private func nodeApplier() throws -> NodeApplier {
+    var nodes: NodePlanner = found.objects.spec.nodes
     nodes.held = Set(try hostGate.held().map(gate.nodeName))
-    return nodes
+    return NodeApplier(planner: nodes)
   }
 
   private func wait(until condition: Step.Condition, on hosts: [String], _ noted: inout NotedHealth)

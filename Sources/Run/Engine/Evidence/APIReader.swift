@@ -150,9 +150,9 @@ struct APIReader: Sendable {
     guard clients.cluster.manages(.addons), !clients.cluster.hosts(with: .worker).isEmpty else {
       return found
     }
-    let planner = ObjectPlanner(cluster: clients.cluster, podSubnets: [:], clients: clients)
+    let reader = ObjectReader(cluster: clients.cluster, podSubnets: [:], clients: clients)
     let wanted =
-      try planner.wanted(hasForeignDNS: await planner.findsForeignDNS(api))[.addons] ?? []
+      try reader.wanted(hasForeignDNS: await reader.findsForeignDNS(api))[.addons] ?? []
     let objects = wanted.filter {
       ["Deployment", "Service", "ConfigMap", "ServiceAccount"].contains($0.kind)
     }

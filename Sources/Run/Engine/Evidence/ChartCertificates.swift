@@ -5,6 +5,7 @@ import ClusterAPI
 import Findings
 import FoundationEssentials
 import Manifests
+import Objects
 import PKI
 import Values
 

@@ -6,13 +6,9 @@ import Values
 
 /// A worker keeps its rights as long as it has a node, so that its services work during a drain.
 extension KubernetesAPI {
-  static func bindingPath(_ name: String) -> String {
-    "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/\(name)"
-  }
-
   /// Returns the nodes that exist, and that an earlier run has granted the rights of workers.
   func nodesWithRights() async throws -> [String] {
-    let binding: JSONValue? = try await get(Self.bindingPath(WorkerRights.bindingNames[0]))
+    let binding: JSONValue? = try await get(WorkerRights.bindingPath(WorkerRights.bindingNames[0]))
     let users: Set<String> = Set(
       (binding?["subjects"]?.array ?? []).compactMap { $0["name"]?.string }
     )
@@ -22,7 +18,7 @@ extension KubernetesAPI {
 
   /// Comes before the deletion of a node, whose key could register it again.
   func revokeRights(of node: String) async throws {
-    for path in WorkerRights.bindingNames.map(Self.bindingPath) {
+    for path in WorkerRights.bindingNames.map(WorkerRights.bindingPath) {
       guard let others = try await subjects(at: path, without: WorkerRights.user(of: node)) else {
         continue
       }

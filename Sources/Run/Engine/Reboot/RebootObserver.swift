@@ -47,7 +47,7 @@ package struct RebootObserver: Sendable {
     survey = survey.adding(warnings: moves?.warnings ?? [])
     return Observed(
       survey: survey,
-      objects: ObjectPlanner(cluster: cluster, podSubnets: [:], clients: clients)
+      objects: ObjectReader(cluster: cluster, podSubnets: [:], clients: clients)
     )
   }
 

@@ -87,7 +87,7 @@ package struct RecoveryObserver: Sendable {
     .observe(drafted.facts, clients, surveyor.events)
     let states: [HostState] = try await observer.resources(in: .servers, drafted, controlPlane)
     let survey: Survey = drafted.with(hosts: states)
-    let objects = ObjectPlanner(cluster: cluster, podSubnets: [:], clients: clients)
+    let objects = ObjectReader(cluster: cluster, podSubnets: [:], clients: clients)
     return (Observed(survey: survey, objects: objects), try AccessOrder(survey, etcd))
   }
 

@@ -100,7 +100,7 @@ package struct RestoreObserver: Sendable {
     let clients: ClusterClients = try await surveyor.recordedControlPlane().clients
     return Observed(
       survey: survey,
-      objects: ObjectPlanner(cluster: cluster, podSubnets: [:], clients: clients)
+      objects: ObjectReader(cluster: cluster, podSubnets: [:], clients: clients)
     )
   }
 

@@ -5,6 +5,7 @@ import Charts
 import Components
 package import Facts
 import Manifests
+import Objects
 package import Planner
 import Resources
 import Spec
@@ -52,7 +53,7 @@ package struct Observer: Sendable {
       try await ChartRenderer(charts, version: cluster.kubernetes.version, beside: manifests ?? [])
         .checkUpgrade(from: running, through: survey.route.map(\.kubernetes.version))
     }
-    var objects: ObjectPlanner
+    var objects: ObjectReader
     // A node may not have reported its new release yet, so that a finished upgrade is on the route.
     repeat {
       survey = survey.advanced()
@@ -62,12 +63,12 @@ package struct Observer: Sendable {
       survey = survey.with(
         hosts: wanted.map { HostState(host: $0, desired: $1, observed: [:], changes: []) }
       )
-      let early = try objectPlanner(survey, manifests, charts, clients)
+      let early = try objectReader(survey, manifests, charts, clients)
       let server = survey.running?.answeringServer
       async let known = early.differences(on: server)
       survey = survey.with(hosts: try await resources(wanted, survey))
       try Refusal.check(.resources, of: survey, for: intent)
-      objects = try objectPlanner(survey, manifests, charts, clients)
+      objects = try objectReader(survey, manifests, charts, clients)
       let differences = try await changes(&objects, survey, known: known)
       survey = survey.with(Survey.Comparison(changes: differences))
     } while !survey.hasDifferences && !survey.route.isEmpty
@@ -94,7 +95,7 @@ package struct Observer: Sendable {
       try Refusal.check(.laterUpgrade, of: next, for: intent)
       var changed: [ObjectChange] = []
       if next.route.isEmpty {
-        changed = try await objectPlanner(next, manifests, charts, clients)
+        changed = try await objectReader(next, manifests, charts, clients)
           .laterChanges(from: survey.release ?? survey.cluster.kubernetes.version)
       }
       survey = survey.followed(by: next, objects: changed)
@@ -111,10 +112,10 @@ package struct Observer: Sendable {
     var survey: Survey = found.advanced()
     survey = survey.with(hosts: try await resources(in: .credentials, survey, controlPlane))
     try Refusal.check(.resources, of: survey, for: intent)
-    let objects = try objectPlanner(survey, [], [], controlPlane.clients)
+    let objects = try objectReader(survey, [], [], controlPlane.clients)
     survey = Renewal.narrowed(survey)
     // A recovered folder does not tell which keys the lost one had.
-    if objects.sharedKeys.wereIssued || survey.recovery != nil, survey.hasDifferences {
+    if objects.spec.sharedKeys.wereIssued || survey.recovery != nil, survey.hasDifferences {
       let rights: [ObjectChange] = try await objects.missingRights()
       survey = survey.with(Survey.Comparison(changes: [.objects: rights]))
     }
@@ -149,7 +150,7 @@ package struct Observer: Sendable {
     survey = try await Consequences(clients: clients).added(toReset: survey)
     return Observed(
       survey: survey,
-      objects: ObjectPlanner(cluster: cluster, podSubnets: [:], clients: clients)
+      objects: ObjectReader(cluster: cluster, podSubnets: [:], clients: clients)
     )
   }
 
@@ -190,7 +191,7 @@ package struct Observer: Sendable {
     let files = try RegistryFiles(readFor: cluster.registries)
     let wanted = try await desired(drafted, controlPlane, files, naming)
     let survey: Survey = drafted.with(hosts: try await resources(wanted, drafted))
-    let objects = try objectPlanner(survey, [], [], controlPlane.clients)
+    let objects = try objectReader(survey, [], [], controlPlane.clients)
     return Observed(survey: survey, objects: objects, controlPlane: controlPlane)
   }
 
@@ -300,15 +301,15 @@ package struct Observer: Sendable {
   }
 
   /// Add-ons and manifests are for the last upgrade only: they may need APIs of the spec's release.
-  private func objectPlanner(
+  private func objectReader(
     _ survey: Survey,
     _ manifests: [APIObject]?,
     _ charts: [Chart],
     _ clients: ClusterClients
   )
-    throws -> ObjectPlanner
+    throws -> ObjectReader
   {
-    var planner = ObjectPlanner(
+    var reader = ObjectReader(
       cluster: survey.cluster,
       manifests: survey.route.isEmpty ? manifests : nil,
       charts: intent == .backUp ? charts.map(\.unapplied) : charts,
@@ -321,19 +322,19 @@ package struct Observer: Sendable {
       absent: survey.absent,
       keepsOthers: intent.followsRestore
     )
-    guard let running = survey.running else { return planner }
+    guard let running = survey.running else { return reader }
     let workers: Set<String> = Set(survey.names(with: .worker))
-    planner.mayHaveOtherNodes = running.nodes?.contains { !workers.contains($0.name) } ?? true
-    planner.sharedKeys = SharedKeys(survey, state)
-    return planner
+    reader.mayHaveOtherNodes = running.nodes?.contains { !workers.contains($0.name) } ?? true
+    reader.spec.sharedKeys = SharedKeys(survey, wereIssued: SharedKeys.areIn(state))
+    return reader
   }
 
   /// Operators who join workers to EKS may lack permission for its API, so its objects are
   /// optional.
   private func changes(
-    _ objects: inout ObjectPlanner,
+    _ objects: inout ObjectReader,
     _ survey: Survey,
-    known: ObjectPlanner.EarlyAnswer?
+    known: ObjectReader.EarlyAnswer?
   ) async throws -> [Stage: [ObjectChange]] {
     let isForeign = !cluster.manages(.servers)
     do {

@@ -11,7 +11,7 @@ import Values
 /// What a reading has found: the survey, and the keys and clients that steps need.
 package struct Observed: Sendable {
   package internal(set) var survey: Survey
-  let objects: ObjectPlanner
+  let objects: ObjectReader
   /// nil for a reset, which also works without one.
   var controlPlane: (any ControlPlane)?
 

@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Components
+import Objects
 import Planner
 import Spec
 import Values
@@ -85,7 +86,7 @@ struct WorkloadHealth {
 
   /// Waits until all workloads of add-ons and manifests run.
   /// - Throws: `Failure` (`deadline`) with the pod, its problem and a remedy.
-  func awaitRollouts(of objects: ObjectPlanner) async throws {
+  func awaitRollouts(of objects: ObjectReader) async throws {
     guard try await !gate.lacksNetwork(survey.workers) else {
       let how =
         survey.cluster.isHybrid
@@ -100,7 +101,7 @@ struct WorkloadHealth {
     let watch = RolloutWatch(
       clients: gate.clients,
       objects: try await objects.workloads(),
-      without: objects.skippedNodes
+      without: objects.spec.skippedNodes
     )
     guard await !watch.isEmpty else { return }
     do {
@@ -115,7 +116,7 @@ struct WorkloadHealth {
     } catch let failure as Failure where failure.kind == .deadline {
       let explained = try await watch.explained(failure)
       // Workloads may wait for a worker that does not work.
-      guard !objects.skippedNodes.isEmpty else { throw explained }
+      guard !objects.spec.skippedNodes.isEmpty else { throw explained }
       await gate.events(.note("warning: \(explained)"))
     }
   }

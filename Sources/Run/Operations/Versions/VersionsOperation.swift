@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Artifacts
-import Charts
 import ClusterAPI
 import Engine
 import Platform

@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Manifests
+import Objects
 import Planner
 import Values
 

@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Manifests
+import Objects
 import Planner
 import Releases
 import Spec
@@ -18,7 +19,7 @@ extension ObjectRun {
 
   /// Looks at the cluster again, because another tool may have taken the chart since the plan.
   func runDeleteHooks(_ listed: [ObjectChange]) async throws {
-    let all = try await desired.comparison(api, of: []).chartRemoval.due
+    let all = try await reader.comparison(of: desired, only: []).chartRemoval.due
     guard let first = listed.first,
       let due = all.first(where: { $0.chart.release == first.chart && $0.turn == first.turn })
     else { return }

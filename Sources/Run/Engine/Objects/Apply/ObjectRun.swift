@@ -3,6 +3,7 @@
 import ClusterAPI
 import Components
 import Manifests
+import Objects
 import Planner
 import Releases
 import Resources
@@ -20,6 +21,8 @@ struct ObjectRun: Sendable {
   var skippedNodes: Set<String> = []
   let api: KubernetesAPI
   let events: EventSink
+
+  var reader: ComparisonReader { ComparisonReader(api: api) }
 
   func run(_ step: ObjectStep) async throws {
     switch step {
@@ -62,9 +65,9 @@ struct ObjectRun: Sendable {
     let what = "the cluster has the kinds of all objects"
     let poll = Poll(until: what, timeout: ObjectApplication.timeout, events)
     while true {
-      let found = try await desired.comparison(api, prunes: false, of: Set(left.keys))
+      let found = try await reader.comparison(of: desired, prunes: false, only: Set(left.keys))
       let pending = try found.pending.sorted { $0.key < $1.key }.flatMap(\.value).filter {
-        try allows($0.change, shown: left[$0.object.identity])
+        try $0.change.isCovered(by: left[$0.object.identity], isBlind: isBlind)
       }
       try await application(found.prerequisites).apply(pending, api)
       for done in pending { left[done.object.identity] = nil }
@@ -77,7 +80,7 @@ struct ObjectRun: Sendable {
   }
 
   private func prune(_ listed: [ObjectChange]) async throws {
-    let found: ObjectComparison = try await desired.comparison(api, of: [])
+    let found: ObjectComparison = try await reader.comparison(of: desired, only: [])
     for kind in found.unreadable { try kind.refuse(listed) }
     for shown in listed {
       let removal = found.removals.first {
@@ -86,7 +89,9 @@ struct ObjectRun: Sendable {
       // A dependent of several objects goes with whichever is deleted last.
       var covered = shown
       covered.losses = listed.flatMap(\.losses)
-      guard let removal, try allows(removal.change, shown: covered) else { continue }
+      guard let removal, try removal.change.isCovered(by: covered, isBlind: isBlind) else {
+        continue
+      }
       if let patch = removal.patch {
         _ = try await api.merge(patch, into: removal.path)
       } else {
@@ -94,23 +99,6 @@ struct ObjectRun: Sendable {
       }
       await events(.stepDone(host: "api", step: shown.name))
     }
-  }
-
-  /// Whether a change runs, replaces and destroys no more than the plan has shown.
-  /// - Throws: `Failure` (`step`) if it does, and the plan had seen the cluster.
-  private func allows(_ change: ObjectChange, shown: ObjectChange?) throws -> Bool {
-    guard let shown else { return false }
-    let losses = Set(change.losses.map(\.name)).subtracting(shown.losses.map(\.name))
-    let mayRun = shown.runsOrReplaces && (change.action == .create || shown.action == .update)
-    if losses.isEmpty, mayRun || !change.runsOrReplaces { return true }
-    if isBlind { return false }
-    throw Failure(
-      .step,
-      "cannot change \(change.name) as planned: the cluster has changed in the meantime",
-      why: losses.isEmpty
-        ? "it would run again" : "that would delete \(losses.sorted().joined(separator: ", "))",
-      remedy: Remedy("\(.runAgain) to see a new plan")
-    )
   }
 
   private func runHooks(_ listed: [ObjectChange], of release: Release) async throws {

@@ -2,11 +2,13 @@
 
 import ClusterAPI
 import Components
+import Objects
 import Planner
 import Releases
+import Spec
 import Values
 
-extension ObjectPlanner {
+extension ObjectReader {
   struct Differences: Sendable {
     let releases: [Release]
     let held: HeldObjects
@@ -40,12 +42,17 @@ extension ObjectPlanner {
     }
   }
 
+  private func nodeChanges(_ api: KubernetesAPI) async throws -> [ObjectChange] {
+    spec.nodes.isEmpty ? [] : spec.nodes.changes(of: try await api.nodes(for: spec.nodes))
+  }
+
   private func differences(in api: KubernetesAPI) async throws -> Differences {
-    async let patches = nodes.changes(api)
+    async let patches = nodeChanges(api)
     let releases = try await render(api)
     var objects = try await desired(releases, api)
-    objects.held = try await HeldObjects(objects.order, api)
-    let found = try await objects.changes(api)
+    let reader = ComparisonReader(api: api)
+    objects.held = try await reader.held(in: objects.order)
+    let found = try await reader.changes(of: objects)
     var changes: [Stage: [ObjectChange]] = found.lines
     changes[.nodes] = try await patches
     return Differences(
@@ -53,6 +60,23 @@ extension ObjectPlanner {
       held: objects.held,
       changes: changes,
       warnings: found.warnings
+    )
+  }
+}
+
+extension KubernetesAPI {
+  /// The registered nodes, by name.
+  func nodes(for planner: NodePlanner) async throws -> [String: JSONValue] {
+    if !planner.cluster.manages(.allNodes) {
+      // The credentials of an EKS node may read only that node.
+      var found: [String: JSONValue] = [:]
+      for host in planner.hosts { found[host.name] = try await get(host.patch.path) }
+      return found
+    }
+    let nodes = try await skim("/api/v1/nodes") { $0 }
+    return Dictionary(
+      nodes.compactMap { node in node["metadata"]?["name"]?.string.map { ($0, node) } },
+      uniquingKeysWith: { first, _ in first }
     )
   }
 }

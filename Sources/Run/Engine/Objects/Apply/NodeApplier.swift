@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Components
+import Objects
+import Planner
+import Values
+
+/// Writes what `NodePlanner` finds for the nodes as they are now.
+struct NodeApplier: Sendable {
+  let planner: NodePlanner
+
+  /// Patches the nodes, and deletes those of former workers that are `listed`.
+  func apply(_ listed: [ObjectChange], _ api: KubernetesAPI, events: EventSink) async throws {
+    let nodes = try await patch(api, events: events)
+    for name in planner.former
+    where nodes[name] != nil && listed.contains(where: { $0.name == "node/\(name)" }) {
+      try await api.revokeRights(of: name)
+      try await api.delete("/api/v1/nodes/\(name)")
+      await events(.stepDone(host: name, step: "its node is deleted"))
+    }
+  }
+
+  /// Patches the nodes of workers; returns all nodes as they were.
+  func patch(_ api: KubernetesAPI, events: EventSink) async throws -> [String: JSONValue] {
+    let nodes = try await api.nodes(for: planner)
+    for host in planner.hosts where try await patch(host, nodes[host.name], api) {
+      await events(.stepDone(host: "api", step: host.patch.name))
+    }
+    return nodes
+  }
+
+  /// Returns whether the node had to change.
+  private func patch(_ host: NodePlanner.Host, _ node: JSONValue?, _ api: KubernetesAPI)
+    async throws -> Bool
+  {
+    var seen = node
+    for _ in 0..<Self.attempts {
+      if seen == nil { seen = try await api.get(host.patch.path) }
+      guard let node = seen else {
+        throw Failure(
+          .step,
+          "\(host.patch.name) has not registered",
+          remedy: "read the kubelet's log on \(host.name): journalctl -u kubelet"
+        )
+      }
+      guard let difference = planner.difference(host, node) else { return false }
+      if try await api.merge(difference.patch, into: host.patch.path) { return true }
+      // The kubelet or a controller changed the node in between, so read it again.
+      seen = nil
+    }
+    throw Failure(
+      .step,
+      "cannot patch \(host.patch.name): something else changed it during all \(Self.attempts) attempts",
+      remedy: "run the same command again"
+    )
+  }
+
+  private static let attempts = 10
+}

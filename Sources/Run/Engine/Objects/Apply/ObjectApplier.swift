@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Components
+import Manifests
+import Objects
+import Planner
+import Values
+
+/// Writes the objects of a plan, as its reader has seen them.
+struct ObjectApplier: Sendable {
+  let reader: ObjectReader
+
+  /// Takes a step of the plan; `timeout` is for each hook and rollout.
+  func run(_ step: ObjectStep, timeout: Duration, events: @escaping EventSink)
+    async throws
+  {
+    try await reader.clients.withAnyAPI { api in
+      try await ObjectRun(
+        desired: reader.planned(api),
+        isBlind: reader.isBlind,
+        timeout: timeout,
+        skippedNodes: reader.spec.skippedNodes,
+        api: api,
+        events: events
+      ).run(step)
+    }
+  }
+
+  /// Writes the data of the add-ons' secrets, if they exist.
+  func renewSecrets() async throws {
+    let secrets = try reader.wanted(hasForeignDNS: false)[.addons, default: []].filter {
+      $0.kind == "Secret"
+    }
+    try await reader.clients.withAnyAPI { api in
+      for secret in secrets {
+        let path = "/api/v1/namespaces/\(secret.namespace ?? "default")/secrets/\(secret.name)"
+        guard let data = secret.content["data"], let present = try await api.get(path),
+          present["data"] != data
+        else { continue }
+        _ = try await api.merge(["data": data], into: path)
+      }
+    }
+  }
+}

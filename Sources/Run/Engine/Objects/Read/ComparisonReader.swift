@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Components
+import Manifests
+import Objects
+import Planner
+import Releases
+import Spec
+import Values
+
+/// Reads from one API server what the comparison of objects needs; it writes only as dry runs.
+struct ComparisonReader: Sendable {
+  let api: KubernetesAPI
+
+  /// Returns the lines of the plan by stage, and warnings about what they may lack.
+  /// - Throws: `Failures` (`invalidInput`) for objects that the API server rejects.
+  func changes(of desired: DesiredObjects) async throws
+    -> (lines: [Stage: [ObjectChange]], warnings: [String])
+  {
+    let found = try await comparison(of: desired)
+    var ready = try desired.readyCharts(found)
+    // Templates choose API versions by the release, which earlier stages are about to change.
+    if ready > 0, try await isOlder(than: desired.minor) { ready = 0 }
+    var changes = found.changes
+    changes[.addons] = try await lines(of: desired, found, ready: ready)
+    return (changes, found.warnings)
+  }
+
+  func lines(of desired: DesiredObjects, _ found: ObjectComparison, ready: Int) async throws
+    -> [ObjectChange]
+  {
+    var namespaces: [String: JSONValue] = [:]
+    for path in found.hookNamespaces.map(\.path) { namespaces[path] = try await api.get(path) }
+    let lines = desired.lines(found, ready: ready, namespaces: namespaces)
+    var data = StoredDataReader(api: api)
+    return try await data.answering { try desired.addingHookLosses(to: lines, from: $0) }
+  }
+
+  func held(in order: ChartOrder) async throws -> HeldObjects {
+    let live = try await HeldObjects.namespaces(of: order).concurrentMap(
+      limit: KubernetesAPI.requestLimit
+    ) {
+      try await api.get("/api/v1/namespaces/\($0)")
+    }
+    return HeldObjects(order, live: live)
+  }
+
+  func comparison(of desired: DesiredObjects, prunes: Bool = true, only: Set<String>? = nil)
+    async throws -> ObjectComparison
+  {
+    let scope = desired.scope(prunes: prunes, only: only)
+    var found = try await comparison(in: scope)
+    if prunes, desired.replacesProxy {
+      let path = "/apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy"
+      found.removeKubeadmProxy(try await api.get(path), at: path)
+    }
+    guard case .now = scope.pruning else { return found }
+    var subjects: [JSONValue]?
+    if desired.sharedKeys.wereIssued {
+      subjects = try await api.subjects(at: SharedKeys.proxyPath, without: SharedKeys.proxyUser)
+    }
+    found.revoke(desired.sharedKeys, otherSubjects: subjects)
+    return found
+  }
+
+  func comparison(in first: ComparisonScope) async throws -> ObjectComparison {
+    async let supportsDryRuns = api.supportsDryRuns()
+    let (scope, known) = try await withParent(first)
+    let objects: [APIObject] = scope.compared.map(\.object)
+    var served = try await api.resources(of: scope.apiVersions, kinds: scope.kinds, addedTo: known)
+    served.expect(objects)
+    let (resources, isSupported) = (served, try await supportsDryRuns)
+    async let unwanted = members(scope, resources)
+    // A large definition of a kind keeps an API server busy for a second.
+    let outcomes = try await objects.concurrentMap(limit: KubernetesAPI.requestLimit) {
+      1 + $0.content.encoded.count / 16_384
+    } _: { object -> ObjectDryRun.Outcome in
+      guard let resource = resources[object] else { return .unknownKind(object) }
+      return try await outcome(of: scope.dryRun(of: object, resource, isSupported: isSupported))
+    }
+    var tooNew: Set<String> = []
+    for identity in ObjectComparison.schemaErrors(among: outcomes)
+    where try await isOlder(than: scope.minor) { tooNew.insert(identity) }
+    var orphans: Orphans = try await unwanted
+    if let handover = scope.handover { try await addCharts(to: &orphans, handover) }
+    let found = ObjectComparison(scope, outcomes: outcomes, tooNew: tooNew, orphans)
+    var data = StoredDataReader(api: api)
+    return try await data.answering { try found.addingLosses(from: $0) }
+  }
+
+  private func withParent(_ scope: ComparisonScope) async throws -> (ComparisonScope, APIResources)
+  {
+    if case .none = scope.pruning { return (scope, APIResources()) }
+    // The parent is a ConfigMap.
+    async let served = api.resources(of: scope.apiVersions.union(["v1"]))
+    let parent: JSONValue? = try await api.get(ApplySet.path)
+    return (scope.withParent(parent), try await served)
+  }
+
+  private func isOlder(than minor: Minor?) async throws -> Bool {
+    guard let minor, let running = try await api.release() else { return false }
+    return running.minor < minor
+  }
+
+  private func outcome(of dryRun: ObjectDryRun) async throws -> ObjectDryRun.Outcome {
+    var dryRun = dryRun
+    do {
+      dryRun.note(present: try await api.get(dryRun.path))
+    } catch let failure as Failure where failure.isServerError {
+      return dryRun.outcome(unreadable: failure)
+    }
+    let result = try await send(dryRun.request)
+    return dryRun.outcome(result, creation: try await send(dryRun.creation(after: result)))
+  }
+
+  private func send(_ request: ObjectDryRun.Request?) async throws -> ApplyResult? {
+    guard let request else { return nil }
+    return try await api.apply(
+      request.object,
+      at: request.path,
+      present: request.present,
+      by: request.method,
+      isDryRun: true
+    )
+  }
+
+  private func members(_ scope: ComparisonScope, _ resources: APIResources) async throws
+    -> Orphans
+  {
+    let selector =
+      "?labelSelector=\(ApplySet.memberLabel.replacing("/", with: "%2F"))%3D\(ApplySet.id)"
+    let found = try await scope.kinds.concurrentMap(limit: 16) {
+      kind -> (removals: [ObjectRemoval], unreadable: UnreadableKind?) in
+      // A kind that the cluster no longer serves has no objects either.
+      guard let resource = resources[kind] else { return ([], nil) }
+      do {
+        let list = try await api.get(resource.everywhere + selector)
+        return (ObjectRemoval.all(in: list, of: kind, resource, scope), nil)
+      } catch let failure as Failure {
+        guard let unreadable = UnreadableKind(kind, listFailure: failure) else { throw failure }
+        return ([], unreadable)
+      }
+    }
+    var orphans = Orphans()
+    orphans.removals = found.flatMap(\.removals)
+    orphans.unreadable = found.compactMap(\.unreadable)
+    return orphans
+  }
+
+  private func addCharts(to orphans: inout Orphans, _ handover: Handover) async throws {
+    for release in Handover.releases(of: orphans.removals) {
+      orphans.revisions[release] = try await lastRevision(of: release, handover)
+    }
+    for chart in handover.chartsWithHooks {
+      guard let secret = try await api.get(DeleteHooks.path(for: chart)) else { continue }
+      let stored = try DeleteHooks(of: chart, stored: secret)
+      let revised = try await lastRevision(of: chart.release, handover)
+      orphans.hooks[chart.release] = (stored, secret, revised)
+    }
+  }
+
+  /// Returns when Helm last installed or upgraded a release, or tried to; nil if it does not matter.
+  private func lastRevision(of release: String, _ handover: Handover) async throws -> String? {
+    guard handover.namedSuccessor(of: release) == nil else { return nil }
+    // The names come from annotations, which the API server does not validate.
+    guard let names = release.wholeMatch(of: #/([a-z0-9-]+)/([a-z0-9.-]+)/#)?.output else {
+      return nil
+    }
+    let selector = "labelSelector=owner%3Dhelm%2Cname%3D\(names.2)"
+    let times = try await api.list("/api/v1/namespaces/\(names.1)/secrets?\(selector)") {
+      $0["metadata"]?["creationTimestamp"]?.string ?? ""
+    }
+    return times.max()
+  }
+}

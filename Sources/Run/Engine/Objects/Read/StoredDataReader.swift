@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Manifests
+import Objects
+import Values
+
+/// Reads what `StoredData` asks for, and each list and owner once.
+struct StoredDataReader {
+  private let api: KubernetesAPI
+  private var data = StoredData()
+
+  init(api: KubernetesAPI) { self.api = api }
+
+  /// Calls the pure function `decide` until it has no more questions.
+  mutating func answering<Value>(_ decide: (StoredData) throws -> Value) async throws -> Value {
+    while true {
+      do { return try decide(data) } catch let question as StoredData.Question {
+        try await answer(question)
+      }
+    }
+  }
+
+  private mutating func answer(_ question: StoredData.Question) async throws {
+    switch question {
+    case .list(let list): data.lists[list] = try await read(list)
+    case .owner(let owner): data.owners[owner.identity] = try await read(owner)
+    case .dependents(let deleted):
+      for list in StoredData.lists(near: deleted) {
+        let objects: [APIObject] = try await answering { try $0.objects(in: list) }
+        for object in objects { _ = try await answering { try $0.trace(object, to: deleted) } }
+      }
+    }
+  }
+
+  private func read(_ owner: APIObject) async throws -> StoredData.Owner {
+    do {
+      let resources = try await api.resources(of: [], kinds: [owner.groupKind])
+      guard let resource = resources[owner.groupKind],
+        let live = try await api.get(resource.path(name: owner.name, namespace: owner.namespace))
+      else { return .gone }
+      return .live(APIObject(live, reason: ""))
+    } catch let failure as Failure where failure.isServerError {
+      // The run goes on: it may be what removes or repairs the webhook of this kind.
+      return .unreadable
+    }
+  }
+
+  /// Leaves out the data of Secrets.
+  private func read(_ list: StoredData.List) async throws -> [APIObject] {
+    let place = list.namespace.map { "namespaces/\($0)/" } ?? ""
+    // Helm's records are large, and have no owners.
+    let query = list.kind == "Secret" ? "?fieldSelector=type%21%3Dhelm.sh%2Frelease.v1" : ""
+    let all = try await api.list("/api/v1/\(place)\(list.kind.lowercased())s\(query)") {
+      APIObject(item: $0.merging(["data": .null]), apiVersion: "v1", kind: list.kind)
+    }
+    return all.filter { $0.content["metadata"]?["deletionTimestamp"] == nil }
+  }
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Components
+import Manifests
+import Objects
+import Planner
+import Platform
+import Values
+
+extension SharedKeys {
+  static func areIn(_ state: StateFolder) -> Bool {
+    PathKind(at: "\(state.pki)/certs/kube-proxy.crt") != nil
+  }
+
+  /// Stops earlier programs, whose runs and timers would install the revoked keys again.
+  static func retire(in state: StateFolder) throws {
+    guard areIn(state), try state.read().usesNodeKeys == nil else { return }
+    try state.update { $0.usesNodeKeys = true }
+  }
+}
+
+extension ObjectReader {
+  /// Returns the bindings without which a renewal would give services a key that has no rights.
+  func missingRights() async throws -> [ObjectChange] {
+    let all: [ClusterObject] = WorkerRights.bindings(cluster)
+    let missing: [ClusterObject]? = try await unlessDown {
+      try await clients.withAnyAPI { api -> [ClusterObject] in
+        var found: [ClusterObject] = []
+        for binding in all where try await api.get(binding.path) == nil { found.append(binding) }
+        return found
+      }
+    }
+    return (missing ?? all).map { ObjectChange.creation(APIObject($0.content, reason: $0.reason)) }
+  }
+}
