@@ -85,7 +85,7 @@ package struct ReportOperation: Sendable {
       switch entry.event {
       case "ok":
         run.changes += 1
-        if let id = ResourceID(entry.subject ?? ""), id.kind == Unit.kind {
+        if let id = ResourceID(entry.subject ?? ""), id.kind == Resources.Unit.kind {
           run.units.insert(id.name)
         }
       case "fail":
