@@ -228,7 +228,7 @@ extension HostContext {
         member: file.member,
         mayBeReplaced: mayBeReplaced,
         isKept: file.isKept,
-        release: release(of: program, from: file.url),
+        release: file.release?.description ?? release(of: program, from: file.url),
         reason: reason
       )
     )

@@ -124,6 +124,8 @@ package struct BinaryFile: Sendable, Equatable, Codable {
   var isKept = false
   /// Whether Kubewright has made this image archive, because no source has one.
   package var isBuiltIn = false
+  /// The release that the file itself names.
+  package var release: KubernetesVersion?
 
   package init(
     digest: Digest,

@@ -81,8 +81,8 @@ import Values
     #expect(StampedRelease.all(in: Array(text.utf8)).map(\.description) == releases)
   }
 
-  @Test(arguments: [("3.4.23", true), ("3.5.9", false), ("3.3.27", false), ("3.0.0", true)])
-  func etcdMustHaveTheMinor(release: String, isUsed: Bool) async throws {
+  @Test(arguments: [("3.4.23", true), ("3.5.9", true), ("3.3.27", true), ("3.0.0", false)])
+  func anyEtcdIsUsedWithItsRelease(release: String, isKnown: Bool) async throws {
     var bytes: [UInt8] = Array(binary("").prefix(64)) + [UInt8](repeating: 0, count: 72)
     // One writable segment has the whole file, and a variable at 120 with the text at 136.
     let fields: [Int: Int] = [
@@ -93,7 +93,8 @@ import Values
     try await withScratchFolder { folder in
       try LocalFile.write(program, to: "\(folder)/etcd")
       let found = ArtifactStore(cache: "\(folder)/cache").ready(request(.etcd), [.folder(folder)])
-      #expect((found[.etcd] != nil) == isUsed)
+      let etcd: StoredArtifact = try #require(found[.etcd])
+      #expect(etcd.release == (isKnown ? KubernetesVersion(release) : nil))
     }
   }
 

@@ -10,7 +10,9 @@ import Values
 
 /// Three members that get the etcd of Kubernetes 1.34.
 struct EtcdUpgradeTests {
-  private func survey(etcd: String, minor: Int = 34, healthy: String = "abc") throws -> Survey {
+  private func survey(etcd: String, minor: Int = 34, healthy: String = "abc", file: String? = nil)
+    throws -> Survey
+  {
     let hosts: [HostSpec] = ["a", "b", "c"].enumerated().map {
       HostSpec(name: $1, ssh: nil, nodeIP: IPAddress(raw: .init($0 + 1)), roles: [.etcd])
     }
@@ -24,13 +26,20 @@ struct EtcdUpgradeTests {
       )
     )
     let script = Resource.file(File(path: EtcdSnapshots.script, text: "", reason: ""))
-    let program = ResourceID(kind: Binary.kind, name: "/usr/local/bin/etcd")
+    let program = Binary(
+      path: "/usr/local/bin/etcd",
+      digest: Digest(of: "etcd"),
+      size: 1,
+      source: "bin/etcd",
+      release: file,
+      reason: ""
+    )
     survey.hosts = hosts.map {
       HostState(
         host: $0.name,
-        desired: [StagedResource(.prepare, script)],
+        desired: [StagedResource(.prepare, script), StagedResource(.etcd, .binary(program))],
         observed: [:],
-        changes: [Change(id: program, action: .update, summary: "", reason: "")]
+        changes: [Change(id: program.id, action: .update, summary: "", reason: "")]
       )
     }
     survey.running = RunningCluster(
@@ -46,6 +55,17 @@ struct EtcdUpgradeTests {
   @Test(arguments: [("3.4.23", 1), ("3.5.16", 1), ("3.5.32", 0), ("3.6.5", 0)])
   func noMemberSkipsARequiredRelease(etcd: String, faults: Int) throws {
     #expect(UpgradeChecks.etcdFaults(try survey(etcd: etcd)).count == faults)
+  }
+
+  @Test(arguments: [
+    ("3.4.23", "v3.4.23", 0), ("3.4.23", "v3.5.9", 0), ("3.5.16", "v3.6.5", 1),
+    ("3.6.5", "v3.5.32", 1), ("3.6.11", "v3.7.0", 1),
+  ])
+  func theReleaseOfTheFileCounts(etcd: String, file: String, faults: Int) throws {
+    var survey: Survey = try survey(etcd: etcd, file: file)
+    #expect(UpgradeChecks.etcdFaults(survey).count == faults)
+    for index in survey.hosts.indices { survey.hosts[index].changes = [] }
+    #expect(UpgradeChecks.etcdFaults(survey).isEmpty)
   }
 
   @Test(arguments: [

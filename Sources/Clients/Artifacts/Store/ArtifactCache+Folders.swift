@@ -20,7 +20,7 @@ extension ArtifactCache {
     }
   }
 
-  /// Returns the user's file, unless it is for another architecture or release.
+  /// Returns the user's file, unless it is for another architecture or release of Kubernetes.
   func inPlace(
     _ name: ArtifactName,
     _ request: ArtifactRequest,
@@ -30,7 +30,9 @@ extension ArtifactCache {
     guard let record = described(name, request, source, records: records),
       record.otherRelease(than: request) == nil
     else { return nil }
-    return record.artifact
+    var artifact: StoredArtifact = record.artifact
+    if name == .etcd, record.releases?.count == 1 { artifact.release = record.releases?.first }
+    return artifact
   }
 
   /// Whether `source` has a file of the user that no run has used for this release.
@@ -39,16 +41,16 @@ extension ArtifactCache {
     return record(at: cachedPath(name, request, source))?.artifact.path != file.path
   }
 
-  /// Returns the path and release of the user's file, if it is of another release.
+  /// Returns the path and release of the user's file, if it is of another release of Kubernetes.
   func otherRelease(
     of name: ArtifactName,
     _ request: ArtifactRequest,
     in source: ArtifactSource
   ) -> String? {
-    guard name.namesRelease, let record = described(name, request, source, records: true)
+    guard name.family == .kubernetes, let record = described(name, request, source, records: true)
     else { return nil }
     return record.otherRelease(than: request).map {
-      "\(record.artifact.path) is \($0), not \(request.version(of: name))"
+      "\(record.artifact.path) is \($0), not \(request.version)"
     }
   }
 
@@ -98,7 +100,7 @@ extension ArtifactCache {
   ) -> Record? {
     guard let file = file(name, request, source) else { return nil }
     let cached = cachedPath(name, request, source)
-    let hasRelease = name.namesRelease
+    let hasRelease = name.family == .kubernetes || name == .etcd
     if let record = record(at: cached), record.artifact.path == file.path,
       record.status == file.status, record.releases != nil || !hasRelease
     {
@@ -120,7 +122,7 @@ extension ArtifactCache {
       ),
       status: file.status,
       releases: bytes.map {
-        name.family == .etcd ? EtcdRelease(bytes: $0).all : StampedRelease.all(in: $0)
+        name == .etcd ? EtcdRelease(bytes: $0).all : StampedRelease.all(in: $0)
       }
     )
     if let other = record.otherRelease(than: request) { record.artifact.version = "\(other)" }
@@ -134,16 +136,10 @@ extension ArtifactCache {
 
 extension ArtifactCache.Record {
   /// A binary that names no release is trusted to be the requested one.
+  ///
+  /// Any etcd will do: the members may always have run it, which only a plan can tell.
   fileprivate func otherRelease(than request: ArtifactRequest) -> KubernetesVersion? {
-    // The default patch of etcd changes with Kubewright, and all of a minor read the same data.
-    let etcd: Minor? = KubernetesVersion(request.version(of: .etcd))?.minor
-    let fits: Bool = (releases ?? []).contains {
-      artifact.name.family == .etcd ? $0.minor == etcd : $0 == request.version
-    }
-    return fits ? nil : releases?.last
+    artifact.name.family != .kubernetes || releases?.contains(request.version) == true
+      ? nil : releases?.last
   }
-}
-
-extension ArtifactName {
-  fileprivate var namesRelease: Bool { family == .kubernetes || family == .etcd }
 }

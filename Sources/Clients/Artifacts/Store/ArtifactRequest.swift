@@ -151,6 +151,8 @@ package struct StoredArtifact: Sendable, Equatable, Codable {
   package var url: String?
   /// The SHA-256 digest of the file at `url`, which may be an archive.
   package var published: Digest?
+  /// The release that a folder's etcd names, whatever was requested.
+  package var release: KubernetesVersion?
 
   /// The file's path in the archive at `url`; nil if that is the file itself.
   package var member: String? {

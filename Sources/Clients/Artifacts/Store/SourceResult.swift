@@ -9,7 +9,7 @@ struct SourceResult: Sendable {
   var reasons: [String] = []
   /// Whether a download site says that it does not have this release of Kubernetes.
   var lacksRelease = false
-  /// Whether a folder has binaries of another release.
+  /// Whether a folder has binaries of another release of Kubernetes.
   var hasOtherRelease = false
 
   mutating func merge(_ other: SourceResult) {
@@ -38,9 +38,6 @@ struct SourceResult: Sendable {
       } else if hasOtherRelease, lacksKubernetes {
         "add a source that has \(request.version) to spec.artifacts.sources, or correct "
           + "kubernetes.version"
-      } else if hasOtherRelease, missing.contains(.etcd) {
-        "add a source that has etcd \(request.version(of: .etcd)) to spec.artifacts.sources, or set "
-          + "etcd.version to the release that the members run"
       } else if supplied.isEmpty {
         "if this machine needs a proxy, set HTTPS_PROXY, and have the proxy allow these sites; "
           + "otherwise add a mirror or a folder that has them to spec.artifacts.sources"

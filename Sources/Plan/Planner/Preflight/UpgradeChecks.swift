@@ -71,20 +71,31 @@ package enum UpgradeChecks {
     ]
   }
 
-  /// A folder may have given the members an older patch than the upgrade has asked for.
+  /// A folder's etcd stands for any release, so the route does not tell what members get.
   static func etcdFaults(_ survey: Survey) -> [Failure] {
     let wanted: KubernetesVersion = Etcd.version(for: survey.cluster)
-    guard let old = survey.replacedEtcd, let stop = Catalog.standard.etcdStop(from: old, to: wanted)
-    else { return [] }
-    return [
-      Failure(
+    let faults: [Failure] = survey.newEtcd.compactMap { etcd -> Failure? in
+      let stop: KubernetesVersion? = Catalog.standard.etcdStop(from: etcd.old, to: etcd.new)
+      let why: String
+      if let stop {
+        why = "its members must run \(stop) first"
+      } else if etcd.new.minor < etcd.old.minor {
+        why = "an older minor does not start with the data of a newer one"
+      } else if etcd.new.minor > max(etcd.old, wanted).minor {
+        why = "this plan is for \(wanted), and only a restore can undo a newer minor"
+      } else {
+        return nil
+      }
+      return Failure(
         .preflight,
-        "etcd \(old) cannot be upgraded to \(wanted)",
-        why: "its members must run \(stop) first, but a source has an older program in its place",
+        "etcd \(etcd.old) cannot be replaced by \(etcd.source), which is \(etcd.new)",
+        why: why,
         remedy:
-          "put a source with etcd \(stop) first in spec.artifacts.sources, or set etcd.version to \(old)"
+          "put etcd \(min(stop ?? wanted, wanted)) into the folder in spec.artifacts.sources, "
+          + "or remove its etcd so that the next source counts"
       )
-    ]
+    }
+    return Array(faults.prefix(1))
   }
 
   /// Returns why a release on the way would not work, before the first upgrade begins.

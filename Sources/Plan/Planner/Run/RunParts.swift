@@ -47,11 +47,9 @@ struct RunParts {
     if let release = survey.release, release.minor != wanted.minor {
       return takeover + on([host], .saveEtcd(before: survey.later.last?.kubernetes ?? wanted))
     }
-    let etcd: KubernetesVersion = Etcd.version(for: survey.cluster)
-    guard takeover.isEmpty, let old = survey.replacedEtcd, old.minor < etcd.minor else {
-      return takeover
-    }
-    return on([host], .saveEtcd(before: etcd))
+    guard takeover.isEmpty, let etcd = survey.newEtcd.first(where: { $0.old.minor < $0.new.minor })
+    else { return takeover }
+    return on([host], .saveEtcd(before: etcd.new))
   }
 
   func begin(_ stage: PlannedStage) -> [Step] {

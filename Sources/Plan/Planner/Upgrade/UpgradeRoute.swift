@@ -76,14 +76,29 @@ extension RunningCluster {
   }
 }
 
+/// A program of etcd that a plan gives to a member of a running cluster.
+struct NewEtcd {
+  /// What the member runs, or else the oldest of the others.
+  let old: KubernetesVersion
+  /// A folder's program may have another release than the spec.
+  let new: KubernetesVersion
+  let source: String
+}
+
 extension Survey {
-  /// The oldest release that a member runs whose program this plan replaces.
-  var replacedEtcd: KubernetesVersion? {
-    let changed: [HostState] = hosts.filter { host in
-      host.changes.contains {
-        $0.id.kind == Binary.kind && $0.action == .update && $0.id.name.hasSuffix("/etcd")
+  var newEtcd: [NewEtcd] {
+    var all: [NewEtcd] = []
+    for host in hosts {
+      guard let old = running?.etcd[host.host] ?? running?.etcd.values.min() else { continue }
+      for case .binary(let file) in host.desired.map(\.resource) where file.path.hasSuffix("/etcd")
+      {
+        let known: KubernetesVersion? = file.release.flatMap { KubernetesVersion($0) }
+        guard let change = host.changes.first(where: { $0.id == file.id }),
+          known != nil || change.action == .update
+        else { continue }
+        all.append(NewEtcd(old: old, new: known ?? Etcd.version(for: cluster), source: file.source))
       }
     }
-    return changed.compactMap { running?.etcd[$0.host] }.min()
+    return all
   }
 }

@@ -22,7 +22,7 @@ package struct Binary: Sendable, Equatable {
   /// Whether no source has it now, so that the host's file stays as it is.
   package let isKept: Bool
   /// `v1.34.3`; nil if it is not known.
-  let release: String?
+  package let release: String?
   package var reason: String
 
   package init(

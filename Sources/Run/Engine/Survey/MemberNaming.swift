@@ -46,6 +46,7 @@ extension ArtifactStore {
         file.digest = content.digest
         file.size = content.size
       }
+      file.release = found.release
       files[name.rawValue] = file
     }
     return files
