@@ -2,6 +2,7 @@
 
 package import Components
 package import Manifests
+package import PKI
 package import Planner
 package import Releases
 import Resources
@@ -24,6 +25,8 @@ package struct DesiredObjects: Sendable {
   /// Whether only releases that change lose objects; no later run would find those.
   var keepsOthers = false
   package var sharedKeys = SharedKeys()
+  /// The only CAs that extension API servers may trust; nil if others may stay.
+  package var authorities: PKIBundle?
   package var held = HeldObjects()
 
   package var releases: [Release] { order.charts.map(\.release) }
@@ -86,7 +89,10 @@ package struct DesiredObjects: Sendable {
     var lines = order.lines(
       ready: ready,
       late: Set((comparison.withoutKind + forbidden).map(\.identity)),
-      removals: removals.filter { prunes || order.hasChart(of: $0) || SharedKeys.revokes($0) }
+      removals: removals.filter {
+        prunes || order.hasChart(of: $0) || SharedKeys.revokes($0)
+          || $0.name == PublishedAuthorities.title
+      }
     ) { found[$0.identity] }
     lines.removeAll { $0.chart.map(held.releases.contains) == true }
     return lines

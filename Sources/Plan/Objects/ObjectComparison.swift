@@ -2,6 +2,7 @@
 
 package import Components
 package import Manifests
+package import PKI
 package import Planner
 import Releases
 import Resources
@@ -133,6 +134,11 @@ package struct ObjectComparison: Sendable {
 
   package mutating func revoke(_ keys: SharedKeys, otherSubjects: [JSONValue]?) {
     let found: [String] = keys.adjust(&removals, otherSubjects: otherSubjects)
+    warnings += found
+  }
+
+  package mutating func withdrawAuthorities(from published: JSONValue, except pki: PKIBundle) {
+    let found: [String] = PublishedAuthorities.adjust(&removals, published, pki)
     warnings += found
   }
 

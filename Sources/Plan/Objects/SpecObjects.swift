@@ -35,6 +35,8 @@ package struct SpecObjects: Sendable {
   /// The hosts that lose their kubelet.
   package let retiring: [String]
   package var sharedKeys = SharedKeys()
+  /// The only CAs that extension API servers may trust; nil if others may stay.
+  package var authorities: PKIBundle?
 
   /// `managed` has the labels and taints that earlier runs set, by host name.
   ///
@@ -114,7 +116,8 @@ package struct SpecObjects: Sendable {
       minor: cluster.kubernetes.version.minor,
       replacesProxy: hasOwnProxies && manifests != nil,
       keepsOthers: keepsOthers,
-      sharedKeys: sharedKeys
+      sharedKeys: sharedKeys,
+      authorities: authorities
     )
   }
 

@@ -4,7 +4,7 @@ import PKI
 import Testing
 import Values
 
-@testable import Engine
+@testable import Objects
 
 @Suite struct PublishedAuthoritiesTests {
   /// Each letter stands for a CA.
@@ -35,5 +35,11 @@ import Values
     )
     #expect(after.encoded == object("cn", "p", former: former).encoded)
     #expect(PublishedAuthorities.patch(for: after, pki) == nil)
+    #expect(!PublishedAuthorities.haveReturned(in: before, pki))
+    #expect(PublishedAuthorities.haveReturned(in: object(client, proxy, former: former), pki))
+    let wrapped: JSONValue = [
+      "client-ca-file": .string("# ours\n" + pem("c").replacing("c", with: "c\n"))
+    ]
+    #expect(PublishedAuthorities.patch(for: ["data": wrapped], pki) == nil)
   }
 }

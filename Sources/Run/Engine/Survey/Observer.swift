@@ -326,6 +326,10 @@ package struct Observer: Sendable {
     let workers: Set<String> = Set(survey.names(with: .worker))
     reader.mayHaveOtherNodes = running.nodes?.contains { !workers.contains($0.name) } ?? true
     reader.spec.sharedKeys = SharedKeys(survey, wereIssued: SharedKeys.areIn(state))
+    // A server that is left out would publish its CAs again.
+    if intent == .up || intent == .finishRestore, survey.outage.isEmpty, survey.recovery == nil {
+      reader.spec.authorities = clients.pki
+    }
     return reader
   }
 

@@ -67,7 +67,7 @@ package struct RotationSteps: Sendable {
   }
 
   func withdrawFormerAuthorities() async throws {
-    try await PublishedAuthorities.removeFormer(clients())
+    try await clients().withdrawFormerAuthorities()
   }
 
   /// With this snapshot, a restore brings back no retired key and no former token.

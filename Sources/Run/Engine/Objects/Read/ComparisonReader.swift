@@ -61,6 +61,9 @@ struct ComparisonReader: Sendable {
       subjects = try await api.subjects(at: SharedKeys.proxyPath, without: SharedKeys.proxyUser)
     }
     found.revoke(desired.sharedKeys, otherSubjects: subjects)
+    if let pki = desired.authorities, let published = try await api.get(PublishedAuthorities.path) {
+      found.withdrawAuthorities(from: published, except: pki)
+    }
     return found
   }
 

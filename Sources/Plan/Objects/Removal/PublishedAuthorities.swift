@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Manifests
+package import PKI
+import Planner
+import Resources
+package import Values
+
+/// The CAs whose clients extension API servers, controller managers and schedulers accept.
+///
+/// API servers add their CAs to this ConfigMap, and remove one only when it expires.
+/// Source: pkg/controlplane/controller/clusterauthenticationtrust of Kubernetes.
+package enum PublishedAuthorities {
+  private static let name: String = "extension-apiserver-authentication"
+  package static let path: String = "/api/v1/namespaces/kube-system/configmaps/\(name)"
+  static let title: String = APIObject.title(
+    kind: "ConfigMap",
+    name: name,
+    namespace: "kube-system"
+  )
+  private static let fields: [String: AuthorityName] = [
+    "client-ca-file": .cluster, "requestheader-client-ca-file": .frontProxy,
+  ]
+  /// A restore recognizes the cluster's data by any CA in this object, also with older keys.
+  private static let annotation: String = "kubewright/former-authorities"
+
+  /// Adds the patch to the `removals` of a plan, which follow the changes of all API servers.
+  static func adjust(_ removals: inout [ObjectRemoval], _ found: JSONValue, _ pki: PKIBundle)
+    -> [String]
+  {
+    guard let patch = patch(for: found, pki) else { return [] }
+    guard !haveReturned(in: found, pki) else {
+      return [
+        "extension API servers trust a CA again that Kubewright has withdrawn; unless you want "
+          + "that, stop the API server that still has it, and delete the CA from the data with "
+          + "`kubectl edit -n kube-system configmap \(name)`"
+      ]
+    }
+    var change = ObjectChange(
+      action: .update,
+      name: title,
+      summary: "withdraw replaced CAs",
+      reason: "Extension API servers accept the clients of each CA in it."
+    )
+    change.identity = title
+    removals.append(ObjectRemoval(path: path, change: change, patch: patch))
+    return []
+  }
+
+  /// Whether all other CAs were removed before; their API server would undo each further plan.
+  static func haveReturned(in object: JSONValue, _ pki: PKIBundle) -> Bool {
+    Set(others(in: object, pki).values.joined()).isSubset(of: former(in: object))
+  }
+
+  package static func patch(for object: JSONValue, _ pki: PKIBundle) -> JSONValue? {
+    let found: [String: [String]] = others(in: object, pki)
+    guard !found.isEmpty else { return nil }
+    let data: [String: JSONValue] = fields.filter { found[$0.key] != nil }
+      .mapValues { .string(pki.authority($0)) }
+    let all: Set<String> = Set(former(in: object)).union(found.values.joined())
+    let annotations: JSONValue = .object([annotation: .string(all.sorted().joined())])
+    return ["metadata": ["annotations": annotations], "data": .object(data)]
+  }
+
+  /// Returns the CAs that the state folder lacks, for the fields that have some.
+  private static func others(in object: JSONValue, _ pki: PKIBundle) -> [String: [String]] {
+    // API servers break the lines of a user's CA anew, and drop the text before it.
+    func bare(_ text: String) -> String {
+      String(text.split(separator: "-----BEGIN").last ?? "").filter { !$0.isWhitespace }
+    }
+    var found: [String: [String]] = [:]
+    for (field, authority) in fields {
+      let trusted: [String] = certificates(pki.authority(authority)).map(bare)
+      found[field] = certificates(object["data"]?[field]?.string).filter {
+        !trusted.contains(bare($0))
+      }
+    }
+    return found.filter { !$0.value.isEmpty }
+  }
+
+  private static func former(in object: JSONValue) -> [String] {
+    certificates(object["metadata"]?["annotations"]?[annotation]?.string)
+  }
+
+  private static func certificates(_ text: String?) -> [String] {
+    PEMText.blocks("CERTIFICATE", in: text ?? "")
+  }
+}

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Objects
+import Values
+
+extension ClusterClients {
+  /// Removes the CAs that the state folder no longer trusts; no API server may still have them.
+  package func withdrawFormerAuthorities() async throws {
+    guard let pki else { return }
+    try await withAnyAPI { api in
+      guard let found = try await api.get(PublishedAuthorities.path),
+        let patch = PublishedAuthorities.patch(for: found, pki)
+      else { return }
+      _ = try await api.merge(patch, into: PublishedAuthorities.path)
+    }
+  }
+}
