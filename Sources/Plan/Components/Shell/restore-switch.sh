@@ -4,6 +4,8 @@
 
 clients='kubelet kube-proxy kube-scheduler kube-controller-manager'
 services="etcd kube-apiserver $clients $balancer"
+# Clients too, but a host may have them from its owner, and no plan would start those again.
+daemons='flanneld kube-router'
 undo=$state/tmp/undo-$stamp
 
 # restore_keep PATH...: keeps what restore_undo needs: these files, and which services run.
@@ -14,6 +16,9 @@ restore_keep() {
       if systemctl is-enabled "$unit.service" || systemctl is-active "$unit.service"; then
         : >"$undo.new/$unit"
       fi >/dev/null 2>&1
+    done
+    for unit in $daemons; do
+      [ ! -e "$state/stamps/$unit.service" ] || : >"$undo.new/$unit"
     done
     : >"$undo.new/paths" && cp -R "$state/stamps" "$undo.new" && mv "$undo.new" "$undo" || exit 1
   fi
@@ -54,6 +59,7 @@ end_service() {
 restore_stop() {
   touch "$undo/stopped" || exit 1
   for unit in $clients; do end_service "$unit" 100; done
+  for unit in $daemons; do [ ! -e "$undo/$unit" ] || end_service "$unit" 100; done
 }
 
 # restore_close: the host may have booted since restore_stop.
@@ -127,7 +133,7 @@ restore_undo() {
 
 # restore_resume: starts the services that ran. They need those of other hosts, so it does not wait.
 restore_resume() {
-  for unit in $services; do
+  for unit in $services $daemons; do
     [ -e "$undo/$unit" ] || continue
     # Before version 230, systemd enables no unit file that is a link.
     systemctl --no-reload enable "$unit.service" 2>/dev/null
