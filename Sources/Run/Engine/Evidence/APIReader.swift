@@ -5,7 +5,7 @@ import Components
 import Findings
 import Manifests
 import Spec
-import Values
+package import Values
 
 /// Reads the evidence that the API has.
 struct APIReader: Sendable {
@@ -127,13 +127,7 @@ struct APIReader: Sendable {
   }
 
   private func deadWebhooks() async throws -> [APIEvidence.Webhook] {
-    var hooks: [APIEvidence.Webhook] = []
-    for kind in ["mutatingwebhookconfiguration", "validatingwebhookconfiguration"] {
-      hooks += try await api.list("/apis/admissionregistration.k8s.io/v1/\(kind)s").flatMap {
-        APIEvidence.Webhook.all(in: $0, kind: kind)
-      }
-    }
-    return try await hooks.concurrentMap(limit: 16) { hook -> APIEvidence.Webhook? in
+    try await api.webhooks().concurrentMap(limit: 16) { hook -> APIEvidence.Webhook? in
       guard let service = try await get("services", hook.service, in: hook.namespace) else {
         return hook
       }
@@ -182,5 +176,24 @@ struct APIReader: Sendable {
     return try await api.get(
       "\(root)/namespaces/\(namespace.percentEncoded)/\(plural)/\(name.percentEncoded)"
     )
+  }
+}
+
+extension KubernetesAPI {
+  fileprivate func webhooks() async throws -> [APIEvidence.Webhook] {
+    var hooks: [APIEvidence.Webhook] = []
+    for kind in ["mutatingwebhookconfiguration", "validatingwebhookconfiguration"] {
+      hooks += try await list("/apis/admissionregistration.k8s.io/v1/\(kind)s").flatMap {
+        APIEvidence.Webhook.all(in: $0, kind: kind)
+      }
+    }
+    return hooks
+  }
+}
+
+extension ClusterClients {
+  /// Names the webhooks that may keep a restored cluster from starting.
+  package func restoreObstacle(_ kind: Failure.Kind) async throws -> Failure? {
+    try await withAnyAPI { try await $0.webhooks().restoreObstacle(kind) }
   }
 }

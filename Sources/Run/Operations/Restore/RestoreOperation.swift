@@ -66,8 +66,13 @@ package struct RestoreOperation: Sendable {
   }
 
   private func explained(_ error: any Error) async -> any Error {
-    let failures: [Failure] = Failures(in: error).failures
+    var failures: [Failure] = Failures(in: error).failures
     if let unfinished, let kind = failures.first?.kind, !Task.isCancelled {
+      if unfinished.phase == .serving,
+        let hooks = try? await session.surveyor.recordedControlPlane().clients.restoreObstacle(kind)
+      {
+        failures.append(hooks)
+      }
       return Failures(failures + [unfinished.failure(kind)])
     }
     await session.events(
