@@ -19,6 +19,8 @@ package struct NodePod: Sendable, Equatable {
   package let hasController: Bool
   /// The UID of its controller; nil for a pod that belongs to its node, or runs to completion.
   package let replicaOf: String?
+  /// `NAMESPACE/NAME` of its Deployment, or else of its controller.
+  package let workload: String
   /// Whether it is about to end.
   package let isLeaving: Bool
   /// Whether it is about to end, and none of its containers runs any more.
@@ -64,6 +66,11 @@ package struct NodePod: Sendable, Equatable {
     isBound = isStatic || controller?["kind"]?.string == "DaemonSet"
     let completes: Bool = ["Never", "OnFailure"].contains(spec?["restartPolicy"]?.string)
     replicaOf = isBound || completes ? nil : controller?["uid"]?.string
+    let owner: String = controller?["name"]?.string ?? name
+    let hash: String = "-" + (metadata?["labels"]?["pod-template-hash"]?.string ?? "")
+    workload = TerminalText.escape(
+      "\(namespace)/\(owner.dropLast(owner.hasSuffix(hash) ? hash.count : 0))"
+    )
     isFinished = ["Succeeded", "Failed"].contains(pod["status"]?["phase"]?.string)
     isLeaving = metadata?["deletionTimestamp"] != nil
     // Sidecars are init containers that keep running.

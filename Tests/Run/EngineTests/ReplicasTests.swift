@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import FoundationEssentials
 import Testing
 import Values
 
@@ -36,6 +37,31 @@ struct ReplicasTests {
   func aPodMayHaveNowhereToGo(after: String, nodesLeave: Bool, missing: Int) {
     let replicas = Replicas(of: Self.pods("db0+"), among: Self.pods("db0+"))
     #expect(replicas.missing(among: Self.pods(after), nodesLeave: nodesLeave).count == missing)
+  }
+
+  @Test(arguments: [("b", "", 1, 0), ("a", "", 0, 1), ("b", "a", 0, 0), ("a", "a", 0, 1)])
+  func aLaterRunWaitsToo(host: String, held: String, before: Int, after: Int) throws {
+    var record = StateRecord()
+    record.replicas = [Replicas(of: Self.pods("db0+"), among: Self.pods("db0+"), on: ["a"])]
+    let all: [Replicas] = try StateRecord(JSONEncoder().encode(record), of: "").replicas ?? []
+    #expect(ReplicaGate.due(all, .before, [host], held: [held]).count == before)
+    #expect(ReplicaGate.due(all, .after, [host], held: [held]).count == after)
+  }
+
+  @Test(arguments: [(23, true), (25, false)]) func countsExpire(hours: Int, matters: Bool) {
+    let replicas = Replicas(of: Self.pods("db0+"), among: Self.pods("db0+"))
+    #expect(replicas.matters(at: .now().advanced(bySeconds: Int64(hours) * 3600)) == matters)
+  }
+
+  @Test(arguments: [("db", 0), ("db-5f", 0), ("db-two", 1)])
+  func aWorkloadMayBeTolerated(controller: String, missing: Int) {
+    let owner: JSONValue = ["controller": true, "uid": "db", "name": .string(controller)]
+    let metadata: JSONValue = [
+      "namespace": "shop", "labels": ["pod-template-hash": "5f"], "ownerReferences": [owner],
+    ]
+    let replicas = Replicas(of: Self.pods("db0+"), among: Self.pods("db0+"))
+    let pod = NodePod(["metadata": metadata])
+    #expect(replicas.missing(among: [pod], tolerated: ["shop/db"]).count == missing)
   }
 
   @Test(arguments: changes) func theFirstPodEnds(before: String, after: String, missing: [String]) {

@@ -101,7 +101,7 @@ struct RebootOrder {
     if !isRepair { survey.cluster.upgrade.between.steps(before: batch) }
     awaitOthers(due)
     if !drained.isEmpty { on(servers, .wait(.nodesFollow)) }
-    on(returning, .noteReplicas)
+    on(returning, .noteReplicas(isRepair: isRepair || batch.allSatisfy { survey.repairs([$0]) }))
     pods
     on(returning, .noteHealth)
     on(batch, .noteBaseline(.reboot))

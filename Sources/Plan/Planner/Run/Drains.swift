@@ -142,7 +142,7 @@ extension Survey {
   /// The pods of other hosts may need their own node, so `podsReady` follows the uncordon.
   @StepList func countingReplicas(around drains: [Step], leaving: [String]) -> [Step] {
     let hosts: [String] = awaitsWorkloads ? drains.drained : []
-    on(hosts, .noteReplicas)
+    on(hosts, .noteReplicas(isRepair: repairs(hosts) || hosts.contains(where: isHeld)))
     drains
     on(hosts.filter(leaving.contains), .wait(.podsMoved))
   }

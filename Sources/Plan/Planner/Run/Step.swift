@@ -34,7 +34,9 @@ package struct Step: Sendable, Equatable {
     /// Notes which nodes and pods are ready, for the conditions `readyAgain` and `podsReady`.
     case noteHealth
     /// Counts the ready pods of the workloads on these nodes, for `podsReady` or `podsMoved`.
-    case noteReplicas
+    ///
+    /// Unless it is a repair, it first waits for the pods that an earlier run has ended elsewhere.
+    case noteReplicas(isRepair: Bool)
     /// Writes to the state folder how the hosts are, for the condition `noWorse`.
     case noteBaseline(Baseline.Change)
     case change([HostPlan])

@@ -49,6 +49,7 @@ package struct Applier: Sendable {
   private var state: StateFolder { surveyor.state }
   private var health: StageHealth { StageHealth(survey: survey, fleet: fleet, gate: gate) }
   private var hostGate: HostGate { HostGate(gate: gate, surveyor: surveyor) }
+  private var replicas: ReplicaGate { ReplicaGate(gate: gate, surveyor: surveyor) }
   private var restorer: Restorer { Restorer(survey: survey, surveyor: surveyor) }
   private var followers: ClientHealth { ClientHealth(health: health, followed: surveyor.followed) }
 
@@ -158,8 +159,10 @@ package struct Applier: Sendable {
     case .drain(let drain): noted.nodes.formUnion(try await drainer.run(drain))
     case .podsStay: break
     case .noteHealth: try await noted.add(hosts, gate)
-    case .noteReplicas:
-      noted.replicas = try await unlessDown { try await Replicas(on: hosts, gate) }
+    case .noteReplicas(let isRepair):
+      if !isRepair { try await replicas.pass(.before, hosts) }
+      try await replicas.note(hosts)
+      noted.counted = hosts
     case .noteBaseline(let change): try await hostGate.note(hosts, before: change)
     case .change(let batch):
       try await changer.change(batch, in: stage)
@@ -185,7 +188,10 @@ package struct Applier: Sendable {
     case .endRestore:
       try await restorer.end(on: hosts)
       // The cluster that they describe is gone.
-      if survey.restore != nil { try hostGate.forget(Array(survey.baselines.keys)) }
+      if survey.restore != nil {
+        try hostGate.forget(Array(survey.baselines.keys))
+        try await replicas.store([])
+      }
     case .leaveEtcd(let url, let others):
       try await remover.removeMember(of: hosts.joined(), at: url, asking: others)
     case .shareNodes: try await changer.shareNodes(with: hosts)
@@ -243,11 +249,8 @@ package struct Applier: Sendable {
     case .podsReady:
       let pods: [NodePod] = names.flatMap { noted.pods[$0] ?? [] }
       try await workloads.awaitReturn(of: pods, since: noted.beginWait())
-      try await noted.replicas?.awaitReturn(gate)
-      noted.replicas = nil
-    case .podsMoved:
-      try await noted.replicas?.awaitReturn(gate, nodesLeave: true)
-      noted.replicas = nil
+      try await replicas.pass(.after, noted.counted)
+    case .podsMoved: try await replicas.pass(.after, noted.counted)
     case .rolledOut:
       try await workloads.awaitRollouts(of: found.objects)
       await found.objects.reportRefusedPods(to: gate.events)

@@ -45,6 +45,8 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package private(set) var changedWorkers: [String] = []
   /// How each host was that a run has changed, until it is no worse than that; nil if there is none.
   package private(set) var baselines: [String: Baseline]?
+  /// The ready pods before each drain, until they are back; nil if there is none.
+  var replicas: [Replicas]?
   /// The workers whose services have not worked since kube-proxy began to leave; nil if none.
   package var uncheckedServices: [String]?
   /// nil unless a `kubewright reboot` is unfinished.

@@ -7,12 +7,19 @@ import Values
 ///
 /// A pod with a local volume starts only when its node is uncordoned. If the next node followed at
 /// once, a workload without a disruption budget would lose its next pod before that.
-struct Replicas: Sendable {
-  private let namespaces: Set<String>
+struct Replicas: Sendable, Equatable, Codable {
+  /// After so many seconds, a pod that is not ready has another cause.
+  private static let lifetime: Int64 = 24 * 3600
+
+  let hosts: [String]
+  /// In seconds since 1970.
+  private let counted: Int64
+  private let namespaces: [String]
   /// By the UID of the controller.
   private let ready: [String: Int]
 
-  init(of ending: [NodePod], among all: [NodePod]) {
+  init(of ending: [NodePod], among all: [NodePod], on hosts: [String] = []) {
+    (self.hosts, counted) = (hosts, Timestamp.now().seconds)
     let affected: [String: Int] = Self.countReady(ending)
     namespaces = Self.namespaces(of: ending)
     ready = Self.countReady(all).filter { affected[$0.key] != nil }
@@ -20,28 +27,51 @@ struct Replicas: Sendable {
 
   init(on hosts: [String], _ gate: Gate) async throws {
     let ending: [NodePod] = try await gate.clients.pods(on: hosts.map(gate.nodeName))
-    self.init(of: ending, among: try await Self.pods(in: Self.namespaces(of: ending), gate))
+    self.init(
+      of: ending,
+      among: try await Self.pods(in: Self.namespaces(of: ending), gate),
+      on: hosts
+    )
+  }
+
+  func matters(at now: Timestamp) -> Bool {
+    !ready.isEmpty && counted > now.seconds - Self.lifetime
   }
 
   /// Returns the pods that are not ready, of the workloads that have fewer ready ones than before.
   ///
   /// After `nodesLeave`, a pod that no other node can take will never be ready, and does not count.
-  func missing(among all: [NodePod], nodesLeave: Bool = false) -> [NodePod] {
+  func missing(among all: [NodePod], nodesLeave: Bool = false, tolerated: Set<String> = [])
+    -> [NodePod]
+  {
     let now: [String: Int] = Self.countReady(all)
     return all.filter { pod in
       guard let owner = pod.replicaOf, !pod.isReady, !pod.isLeaving, !pod.isFinished else {
         return false
       }
       return now[owner, default: 0] < ready[owner, default: 0]
-        && !(nodesLeave && pod.isUnschedulable)
+        && !(nodesLeave && pod.isUnschedulable) && !tolerated.contains(pod.workload)
     }
   }
 
   /// - Throws: `Failure` (`deadline`) with the pods that are not ready.
-  func awaitReturn(_ gate: Gate, nodesLeave: Bool = false) async throws {
-    guard !ready.isEmpty else { return }
-    try await gate.untilPodsAreReady {
-      missing(among: try await Self.pods(in: namespaces, gate), nodesLeave: nodesLeave).map(\.title)
+  func awaitReturn(_ gate: Gate, nodesLeave: Bool, tolerated: Set<String>) async throws {
+    var pods: [NodePod] = []
+    do {
+      try await gate.untilPodsAreReady {
+        let all: [NodePod] = try await Self.pods(in: namespaces, gate)
+        pods = missing(among: all, nodesLeave: nodesLeave, tolerated: tolerated)
+        return pods.map(\.title)
+      }
+    } catch var failure as Failure where failure.kind == .deadline && !pods.isEmpty {
+      let options: String = pods.map { "--tolerate \($0.workload)" }.distinct.joined(separator: " ")
+      failure.recommend(
+        """
+        find the cause with `kubectl describe pod`, repair it, and \(.runAgain)
+          to go on without these pods, add \(options)
+        """
+      )
+      throw failure
     }
   }
 
@@ -50,16 +80,16 @@ struct Replicas: Sendable {
     return owners.reduce(into: [:]) { $0[$1, default: 0] += 1 }
   }
 
-  private static func namespaces(of pods: [NodePod]) -> Set<String> {
-    Set(pods.filter { $0.replicaOf != nil }.map(\.namespace))
+  private static func namespaces(of pods: [NodePod]) -> [String] {
+    Set(pods.filter { $0.replicaOf != nil }.map(\.namespace)).sorted()
   }
 
-  private static func pods(in namespaces: Set<String>, _ gate: Gate) async throws -> [NodePod] {
+  private static func pods(in namespaces: [String], _ gate: Gate) async throws -> [NodePod] {
     guard !namespaces.isEmpty else { return [] }
     // Jobs leave thousands of finished pods.
     let query: String = "fieldSelector=" + "spec.restartPolicy=Always".percentEncoded
     return try await gate.clients.withAnyAPI { api in
-      try await namespaces.sorted().concurrentMap(limit: KubernetesAPI.requestLimit) { name in
+      try await namespaces.concurrentMap(limit: KubernetesAPI.requestLimit) { name in
         try await api.skim("/api/v1/namespaces/\(name)/pods?\(query)") { NodePod($0) }
       }.flatMap(\.self)
     }

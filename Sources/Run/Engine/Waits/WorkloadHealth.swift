@@ -11,7 +11,8 @@ import Values
 struct NotedHealth {
   var nodes: Set<String> = []
   var pods: [String: [NodePod]] = [:]
-  var replicas: Replicas?
+  /// The hosts whose replicas this run has counted; no renewal or restore waits for others.
+  var counted: [String] = []
   var watches = WatchBaseline.uncounted
   /// The nodes whose kubelets the last change has restarted.
   var restarted: Set<String> = []

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+import Values
+
+/// Keeps counts of ready pods in the state folder until the pods are back, so that a repeated run
+/// waits for them too.
+struct ReplicaGate {
+  enum Moment {
+    /// Hosts are about to lose their pods. Their own earlier counts wait: this may be the repair.
+    case before
+    case after
+  }
+
+  let gate: Gate
+  let surveyor: Surveyor
+
+  /// Returns the counts to wait for; pods may need the `held` hosts, which are still cordoned.
+  static func due(_ all: [Replicas], _ moment: Moment, _ hosts: [String], held: Set<String>)
+    -> [Replicas]
+  {
+    all.filter { counts in
+      counts.hosts.contains(where: hosts.contains) == (moment == .after)
+        && held.subtracting(hosts).isDisjoint(with: counts.hosts)
+    }
+  }
+
+  func note(_ hosts: [String]) async throws {
+    guard let new = try await unlessDown({ try await Replicas(on: hosts, gate) }) else { return }
+    try await store(stored() + [new].filter { $0.matters(at: .now()) })
+  }
+
+  /// - Throws: `Failure` (`deadline`) with the pods that are not ready.
+  func pass(_ moment: Moment, _ hosts: [String]) async throws {
+    let held: Set<String> = try HostGate(gate: gate, surveyor: surveyor).held()
+    let workers: Set<String> = Set(gate.clients.cluster.hosts(with: .worker).map(\.name))
+    for counts in Self.due(try stored(), moment, hosts, held: held) {
+      let nodesLeave: Bool = !workers.isSuperset(of: counts.hosts)
+      try await counts.awaitReturn(gate, nodesLeave: nodesLeave, tolerated: surveyor.tolerated)
+      try await store(stored().filter { $0 != counts })
+    }
+  }
+
+  func store(_ all: [Replicas]) async throws {
+    guard try surveyor.state.read().replicas ?? [] != all else { return }
+    try surveyor.state.update { $0.replicas = all.isEmpty ? nil : all }
+    try await surveyor.state.share()
+  }
+
+  private func stored() throws -> [Replicas] {
+    (try surveyor.state.read().replicas ?? []).filter { $0.matters(at: .now()) }
+  }
+}
