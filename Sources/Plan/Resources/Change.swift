@@ -36,6 +36,8 @@ package struct Change: Sendable, Equatable, Encodable {
   package var reason: String
   /// The state with which a service would not start after this change.
   package var staleState: StaleState?
+  /// Statements that come before the change, and can run twice.
+  package var preparation: String = ""
   /// Whether a kubelet gets a limit of pods with which it may reject those that it has.
   package var changesPodLimit: Bool = false
 

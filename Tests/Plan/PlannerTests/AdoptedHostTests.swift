@@ -42,6 +42,14 @@ import Values
     #expect(host.changes.flatMap(\.disruptions) == (drains ? [.podLimit] : []))
   }
 
+  @Test(arguments: [true, false]) func runningPodsKeepTheirAddresses(isNode: Bool) {
+    let file = File(path: "/etc/cni/net.d/10-kubewright.conflist", text: "", reason: "")
+    let found: HostState = Self.survey([.file(file)]).hosts[0]
+    let host = HostState("a", found.desired, isNode ? found.observed : [:], [])
+    let copying: [Change] = host.changes.filter { $0.preparation.contains("networks/kubewright") }
+    #expect(copying.map(\.id) == (isNode ? [file.id] : []))
+  }
+
   @Test func ourOwnFileTellsTheLimitWithoutTheAPI() {
     let found = Self.survey().hosts[0]
     let manifest = found.desired.map { ManifestEntry(id: $0.resource.id) }

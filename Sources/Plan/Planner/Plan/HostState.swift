@@ -85,6 +85,9 @@ extension HostState {
     )
     self.init(host: host, desired: wanted, observed: observed, changes: changes)
     removals = files.removals
+    if observed[Planner.kubeletUnit]?.exists == true {
+      self.changes = changes.map { FormerLeases.keeping(in: $0) }
+    }
     markStaleKubeletState(policies)
     markPodLimit(running: podLimit, manifest)
   }

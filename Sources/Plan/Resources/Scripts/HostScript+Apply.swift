@@ -27,7 +27,8 @@ extension HostScript {
         let body = resource.body
         steps.add(
           change.id,
-          (change.staleState?.removal ?? "") + body.converge(change, in: context)
+          change.preparation + (change.staleState?.removal ?? "")
+            + body.converge(change, in: context)
             + FormerText.sealing(resource),
           using: type(of: body).functions
         )
