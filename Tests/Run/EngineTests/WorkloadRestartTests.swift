@@ -103,6 +103,27 @@ import Values
     return await notes.entries
   }
 
+  @Test(
+    "no pod moves while proxies may not watch the API",
+    arguments: [
+      (WorkloadRestart.Purpose.newTokens, 5, 115), (.newCA, 20, 40), (.newTokens, 3600, 0),
+    ]
+  )
+  func youngServers(purpose: WorkloadRestart.Purpose, age: Int, pause: Int) async throws {
+    let server = Server(["web": .init()])
+    try await Time.$source.withValue(JumpingTime()) {
+      let start = Time.now
+      let clients = ClusterClients.simulated { method, path, body in
+        if method == "PATCH" { #expect(Time.now - start == Duration.seconds(pause)) }
+        return server.answer(method, path, body)
+      }
+      var restart = WorkloadRestart(clients, so: purpose, timeout: .seconds(180)) { _ in }
+      restart.serverAge = .seconds(age)
+      try await restart.run()
+    }
+    #expect(server.deployments.withLock { $0["web"]?.restarts } == 1)
+  }
+
   @Test("what was broken, deleted or refused before only causes a warning")
   func brokenBefore() async throws {
     let server = Server([

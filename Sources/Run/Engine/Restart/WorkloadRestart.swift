@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import PKI
+import Planner
 import Spec
 import Transport
 import Values
@@ -30,6 +31,8 @@ package struct WorkloadRestart: Sendable {
   /// Whether workloads may lack pods just because they have not restarted.
   var isRepair: Bool = false
   var between: BetweenHosts?
+  /// How long ago an API server last started.
+  var serverAge: Duration?
 
   /// `timeout` is how long the rollouts may make no progress.
   init(
@@ -41,14 +44,16 @@ package struct WorkloadRestart: Sendable {
     (self.clients, self.purpose, self.timeout, self.events) = (clients, purpose, timeout, events)
   }
 
-  /// With `isRepair`, the run does not wait for `upgrade.between`, which may need the restart.
+  /// With `isRepair`, the run waits neither for `upgrade.between` nor for clients of the API.
+  ///
+  /// Both may need the restart.
   package init(
     _ clients: ClusterClients,
     _ surveyor: Surveyor,
     so purpose: Purpose,
     timeout: Duration,
     isRepair: Bool
-  ) {
+  ) async throws {
     self.init(clients, so: purpose, timeout: timeout, events: surveyor.events)
     (tolerated, self.isRepair) = (surveyor.tolerated, isRepair)
     guard !isRepair else { return }
@@ -58,6 +63,8 @@ package struct WorkloadRestart: Sendable {
       events: events,
       inputs: surveyor.inputs
     )
+    let servers: [String] = clients.cluster.hosts(with: .controlPlane).map(\.name)
+    serverAge = try await surveyor.fleet.apiStarts(on: servers).values.map(\.age).min()
   }
 
   /// Workloads that cannot restart only cause a warning, as long as no pod of theirs runs.
@@ -65,6 +72,7 @@ package struct WorkloadRestart: Sendable {
   ///   running pods of workloads are still the old ones. These would lose the API with the former CA or key.
   package func run() async throws {
     await events(.phase("restart all workloads"))
+    try await awaitClients()
     let old: OldPods = OldPods(
       clients: clients,
       purpose: purpose,
@@ -122,6 +130,16 @@ package struct WorkloadRestart: Sendable {
       await events(.note("warning: these workloads did not restart: " + Self.list(left, by: "; ")))
     }
     try await old.requireNone(before: mark, stranded: stranded)
+  }
+
+  /// Waits until proxies watch the API again; before, they would send requests to the former pods.
+  private func awaitClients() async throws {
+    guard let serverAge else { return }
+    // For tokens, servers restart twice and kube-proxy does not, so it may make two long pauses.
+    let pauses: Duration = ClientEvidence.backoff * (purpose == .newTokens ? 2 : 1)
+    let rest: Duration = min(pauses, timeout) - serverAge
+    let poll: Poll = Poll(until: Step.Condition.nodesFollow.rawValue, timeout: rest, events)
+    _ = try await poll.again("up to \(pauses.components.seconds) s", after: rest)
   }
 
   /// Returns those whose restart the API refuses, with the reason.

@@ -43,7 +43,7 @@ struct ClientHealth {
     guard turn == .count, former == .uncounted else { return former }
     // The count would lack the clients of a server that is left out, and those in their backoff.
     guard health.survey.outage.isEmpty, !gauge.isEmpty else { return .unknown }
-    let found = try await starts(of: servers)
+    let found = try await health.fleet.apiStarts(on: servers)
     let age = await followed.youngest(of: found) ?? Self.backoff
     guard found.count == servers.count, age >= Self.backoff else { return .unknown }
     return try await WatchBaseline.settled { try await watches(of: servers) }
@@ -51,7 +51,7 @@ struct ClientHealth {
 
   /// Waits for `ClientEvidence`, or until the backoff of every client has ended.
   func awaitClients(of hosts: [String], baseline: WatchBaseline) async throws {
-    let found = try await starts(of: hosts)
+    let found = try await health.fleet.apiStarts(on: hosts)
     let age = await followed.youngest(of: found) ?? Self.backoff
     func rest(of limit: Duration) -> Duration { min(limit, gate.timeout) - age }
     let what = Step.Condition.nodesFollow.rawValue
@@ -79,17 +79,6 @@ struct ClientHealth {
     await gate.events(.note("  all clients of the API have connected again"))
   }
 
-  private func starts(of hosts: [String]) async throws -> [String: ServiceStart] {
-    let answers = try await health.fleet.each(of: hosts) {
-      try await $0.access.start(of: APIServer.name)
-    }
-    var found: [String: ServiceStart] = [:]
-    for host in hosts {
-      if case .success(let start?)? = answers[host] { found[host] = start }
-    }
-    return found
-  }
-
   private func watches(of hosts: [String]) async throws -> OpenWatches? {
     let (clients, name) = (gate.clients, gauge)
     let metrics: [[String]]? = try await unlessDown {
@@ -109,5 +98,19 @@ struct ClientHealth {
       }
     }
     return found ?? [:]
+  }
+}
+
+extension Fleet {
+  /// Returns when the API servers started, for the hosts that tell.
+  func apiStarts(on hosts: [String]) async throws -> [String: ServiceStart] {
+    let answers = try await each(of: hosts) {
+      try await $0.access.start(of: APIServer.name)
+    }
+    var found: [String: ServiceStart] = [:]
+    for host in hosts {
+      if case .success(let start?)? = answers[host] { found[host] = start }
+    }
+    return found
   }
 }

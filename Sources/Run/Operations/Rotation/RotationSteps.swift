@@ -201,7 +201,7 @@ package struct RotationSteps: Sendable {
     async throws
   {
     let clients = try await clients()
-    var restart = WorkloadRestart(
+    var restart = try await WorkloadRestart(
       clients,
       session.surveyor,
       so: purpose,
