@@ -103,6 +103,27 @@ import Values
     #expect(try order(survey) == "gate a, uncordon a, change b, gate b, change c, gate c")
   }
 
+  @Test(
+    arguments: [
+      (["a": "k", "b": "sk"], true, ["a"]), (["a": "k", "b": "sk"], false, []),
+      (["a": "sk", "b": "sk"], true, []), (["a": "k", "b": "k"], true, []), (["b": "sk"], true, []),
+    ] as [([String: String], Bool, [String])]
+  )
+  func anAPIServerWaitsForThatOfTheLastRun(
+    _ restarts: [String: String],
+    _ isNextReady: Bool,
+    _ awaited: [String]
+  ) throws {
+    var survey = survey(restarts)
+    survey.baselines["a"] = Baseline(.spec)
+    survey.running?.nodes?[1].isReady = isNextReady
+    let early: ArraySlice<Step> = try Planner.plan(survey, for: .up).steps.prefix {
+      if case .change = $0.action { false } else { true }
+    }
+    let hosts: [String] = early.filter { $0.action == .wait(.apiReady) }.flatMap(\.hosts)
+    #expect(hosts == awaited)
+  }
+
   @Test func noUpgradeBeginsBeforeAnEarlierHarmIsOver() throws {
     var survey = survey(["a": "sk", "b": "sk"])
     stop(&survey, at: 1)

@@ -52,6 +52,9 @@ struct HostGates {
     var first: [String] = open.filter {
       lastTurn[$0] == nil || change == .upgrade && survey.baselines[$0]?.change != .upgrade
     }
+    // An API server may run without being ready, while its host still waits for a later stage.
+    let changing: [String] = turns.filter { $0.turn.stage == .controlPlane }.flatMap(\.turn.hosts)
+    var servers: [String] = survey.apiServers.filter { open.contains($0) && !changing.contains($0) }
     for (turn, batch) in turns {
       let risky: [String] = batch.hosts {
         ($0.restartsServices || turn.stage == .prepare) && !survey.isNew($0.host)
@@ -62,6 +65,10 @@ struct HostGates {
         earlier[turn] = Self.compare(first, in: survey)
         open.removeAll(where: first.contains)
         first = []
+      }
+      if batch.contains(where: \.restartsAPIServer), !survey.repairs(turn.hosts) {
+        earlier[turn, default: []] += on(servers.filter(open.contains), .wait(.apiReady))
+        servers = []
       }
       let new: [String] = risky.filter { !open.contains($0) && !leaving.contains($0) }
       notes[turn] = on(new, .noteBaseline(change))
