@@ -89,6 +89,11 @@ struct Expectation {
     announced.formUnion(drained.map { .evicted(from: $0) })
   }
 
+  /// The plan of a recovery is only a text, which quotes its commands.
+  mutating func read(text: String) {
+    announced.formUnion(text.split(separator: "`").map { .ran(String($0)) })
+  }
+
   func allows(_ happening: Happening) -> Bool {
     if announced.contains(happening) { return true }
     switch happening {
@@ -125,6 +130,8 @@ extension World {
     expectation.read(plan)
     return true
   }
+
+  func agree(toText text: String) { expectation.read(text: text) }
 
   func witness(_ happening: Happening) {
     if !expectation.allows(happening) { violate(happening.invariant, "\(happening)") }

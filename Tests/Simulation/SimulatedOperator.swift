@@ -271,7 +271,10 @@ struct SimulatedOperator {
         return await world.agree(to: $0)
       }
     case .dryRun(let tried): try await restore(tried, session).dryRun { _ in }
-    case .recover: _ = try await RecoverOperation(session, timeout: Self.timeout).run { _ in }
+    case .recover:
+      _ = try await RecoverOperation(session, timeout: Self.timeout).run {
+        await world.agree(toText: $0.text)
+      }
     case .undoRestore: try await UndoOperation(session, timeout: Self.timeout).run { _ in }
     }
     return .applied

@@ -44,6 +44,12 @@ import Testing
     #expect(result.log[steps.count(where: \.runsUp)].contains(error), "\(result.log)")
   }
 
+  @Test func oneConsentCoversTheCommandBetweenHosts() async {
+    let steps: [Step] = [.edit(.command(revision: 1)), .up, .loseFolder, .succeeds(.recover)]
+    let result = await Simulation.run(Self.cluster + steps)
+    #expect(result.violations.isEmpty, "\(result)")
+  }
+
   @Test func controlPlanesMustAgree() async {
     let rotation = Step.run(.replaceSecretsKey, killedAfter: 1)
     let result = await Simulation.run(Self.cluster + [rotation, .loseFolder, Self.recover])

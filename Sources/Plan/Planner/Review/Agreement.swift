@@ -24,6 +24,11 @@ package struct Agreement: Sendable, Equatable {
     for effect in plan.effects { items[effect.name] = effect.item }
   }
 
+  package mutating func add(command: String) {
+    let effect: Effect = .run(command)
+    items[effect.name] = effect.item
+  }
+
   /// Returns a line for each effect of `plan` that needs the user's consent.
   ///
   /// The run has applied the plans `earlier`.

@@ -42,6 +42,8 @@ package struct Effect: Sendable, Equatable {
   fileprivate init(_ kind: Kind, _ action: String, _ name: String, on host: String? = nil) {
     (self.kind, self.name, item, self.host) = (kind, name, Item(action: action), host)
   }
+
+  static func run(_ command: String) -> Self { Self(.consequence, "run", "command `\(command)`") }
 }
 
 extension ClusterPlan {
@@ -57,9 +59,7 @@ extension ClusterPlan {
       effects += upgrade.objects.flatMap { then.of($0, in: .addons) }
       effects += then.ofPods(drained: upgrade.drained, staying: upgrade.staying)
     }
-    for case .awaitCommand(let command) in steps.map(\.action) {
-      effects.append(Effect(.consequence, "run", "command `\(command)`"))
-    }
+    for case .awaitCommand(let command) in steps.map(\.action) { effects.append(.run(command)) }
     // It names a time, so a saved plan does not count again after a newer spec.
     if let rollback { effects.append(Effect(.workload, "go back", rollback)) }
     effects += leaving.map { Effect(.disruption, "remove", Effect.hostPrefix + $0.host) }

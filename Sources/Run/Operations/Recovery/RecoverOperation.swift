@@ -28,8 +28,10 @@ package struct RecoverOperation: Sendable {
   /// Writes nothing if `agrees` throws; returns what is left for the user to do.
   /// - Throws: `Failure` or `Failures`; running it again continues.
   package func run(agrees: (RecoveryPlan) async throws -> Void) async throws -> String {
-    // No plan has more than credentials, so none needs another question.
-    var steps = RotationSteps(session, timeout: timeout) { _ in false }
+    // No plan has more than credentials and this command, so none needs another question.
+    var agreement: Agreement = .procedure
+    if let command = session.cluster.upgrade.between.command { agreement.add(command: command) }
+    var steps = RotationSteps(session, timeout: timeout, agreement: agreement) { _ in false }
     try steps.requireOwnKeys()
     return try await session.exclusively(createsState: false) {
       let phase: RecoveryPhase = try firstPhase()

@@ -36,9 +36,12 @@ package struct RecoveryPlan: Sendable {
       phase == .lockedOut
       ? "The keys come from \(witnesses.joined(separator: ", "))."
       : "This continues an interrupted run."
+    let command: String? = cluster.upgrade.between.command.map {
+      "Between restarts, this machine runs `\(TerminalText.escape($0))`."
+    }
     let sections: [[String]] = [
       ["Recovery of \(cluster.name)"],
-      [source, "Data and volumes stay, and no node is drained."],
+      [source, "Data and volumes stay, and no node is drained.", command].compactMap(\.self),
       ["In this order"] + steps,
       warnings.map { "warning: \($0)" },
       ["Cannot be undone", "  Every kubeconfig and certificate of the lost CAs stops working."]

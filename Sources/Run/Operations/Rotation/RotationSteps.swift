@@ -5,7 +5,7 @@ import Components
 import Engine
 import Facts
 import PKI
-import Planner
+package import Planner
 import Spec
 import Values
 
@@ -20,15 +20,16 @@ package struct RotationSteps: Sendable {
   var store: any CredentialStore { session.surveyor.store }
 
   /// `timeout` is the time limit for each health check, and `agrees` asks the user to confirm a plan
-  /// that continues an interrupted run, or that does more than a rotation.
+  /// that continues an interrupted run, or that goes beyond `agreement`.
   package init(
     _ session: ClusterSession,
     timeout: Duration,
+    agreement: Agreement = .procedure,
     agrees: @escaping ApplyOperation.Consent
   ) {
     self.session = session
     self.timeout = timeout
-    approval = Approval(of: .procedure, agrees: agrees)
+    approval = Approval(of: agreement, agrees: agrees)
   }
 
   /// Does the whole replacement while nobody else changes the cluster.
