@@ -51,12 +51,16 @@ import Values
     #expect(try state.knownHosts().map(\.name) == (isCopy ? ["a"] : ["a", "b"]))
   }
 
-  @Test(arguments: [("old", "01", true), ("old", "02", false), ("new", "01", false)])
+  @Test(arguments: [
+    ("old", "01", true), ("old", "02", false), ("new", "01", false), ("old", "", true),
+    ("new", "", false),
+  ])
   func aSuccessorHasAnotherIDAndLogin(login: String, id: String, isReplaced: Bool) throws {
     var known: KnownHost = try #require(KnownHost(Self.host("a", login: "new", number: 2)))
     known.machine = "02"
     var facts = HostFacts(hostname: "a")
-    facts.identity = MachineIdentity(id: id, host: "a")
+    facts.manifestCluster = "c"
+    facts.identity = id.isEmpty ? nil : MachineIdentity(id: id, host: "a")
     let holder = known.holder(for: Self.host("a", login: login, number: 1), with: facts)
     #expect((holder == .successor(known.nodeIP)) == isReplaced)
   }

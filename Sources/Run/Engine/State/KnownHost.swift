@@ -46,10 +46,12 @@ package struct KnownHost: Sendable, Equatable, Codable {
   }
 
   /// Compares its machine with the one that a spec has under its name.
+  ///
+  /// A former machine has no identity if it was down since before Kubewright wrote them.
   func holder(for host: HostSpec, with facts: HostFacts) -> Departure.Holder {
-    guard let machine, let found = facts.identity?.id, found != machine, !hasLogin(of: host) else {
-      return .same(nodeIP)
-    }
+    guard let machine, facts.manifestCluster != nil, facts.identity?.id != machine,
+      !hasLogin(of: host)
+    else { return .same(nodeIP) }
     return .successor(nodeIP)
   }
 
