@@ -35,6 +35,8 @@ package struct ResetOperation: Sendable {
 
   private func remove() async throws -> [String]? {
     try session.requireHosts(hosts)
+    // Old keys cannot drain a node, and an old record mistakes a new machine for its predecessor.
+    if !hosts.isEmpty { try await SharedState(session).requireNewest() }
     let leaving = hosts.isEmpty ? session.cluster.hosts.map(\.name) : hosts
     let found = try await session.surveyor.observer(for: .reset).observe(leaving: leaving)
     let plan = try Planner.plan(found.survey, for: .reset)

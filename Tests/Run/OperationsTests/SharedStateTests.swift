@@ -121,6 +121,17 @@ import Values
     #expect((try? aside.digest()) == (isChanged ? before : nil))
   }
 
+  @Test func `the reset of a host needs the newest version`() async throws {
+    _ = try await share()
+    try offer(Data(), as: 2)
+    let failure = await #expect(throws: Failure.self) {
+      try await with("alice") { session -> Void in
+        _ = try await ResetOperation(session, hosts: ["one"], agrees: { _ in false }).run()
+      }
+    }
+    #expect(failure?.remedy?.contains("state pull") == true)
+  }
+
   @Test func `a version that was stored without an answer is no conflict`() async throws {
     let alice = try await share()
     try alice.record(hasPendingChecks: true)
