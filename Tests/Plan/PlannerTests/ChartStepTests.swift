@@ -71,23 +71,34 @@ import Values
     #expect(waits(.rolledOut) == [false, true, true])
   }
 
+  @Test(arguments: [[], [.objects], [.nextPlan]] as [[ObjectChange.Turn]])
+  func aLostNodeIsDeletedBeforeAnyWait(turns: [ObjectChange.Turn]) throws {
+    var now = survey(turns)
+    now.lostNodes = ["c"]
+    let plan = try Planner.plan(now, for: .up)
+    let actions: [Step.Action] = plan.steps.map(\.action)
+    #expect(plan.next == .afterDepartures)
+    #expect(actions.starts(with: [.record(.agreed), .deleteNode("c", machine: nil)]))
+  }
+
+  private var departure: Departure {
+    let host = HostSpec(name: "e", ssh: nil, nodeIP: IPAddress(raw: 2), roles: [.etcd])
+    let held = [ManifestEntry(id: ResourceID(kind: File.kind, name: "/etc/x"))]
+    return Departure(host, facts: HostFacts(hostname: "e"), recorded: nil, manifest: held)
+  }
+
   @Test func hostsLeaveOnlyAfterPostponedCharts() throws {
     var (now, then) = (survey([.nextPlan]), survey([.objects]))
-    (now.lostNodes, then.lostNodes) = (["c"], ["c"])
+    (now.departures, then.departures) = ([departure], [departure])
     let first = try Planner.plan(now, for: .up)
     let plans = [first, try Planner.plan(then, for: .up, after: [first])]
-    let deletion = Step.Action.deleteNode("c", machine: nil)
-    #expect(plans.map { $0.steps.map(\.action).contains(deletion) } == [false, true])
+    #expect(plans.map { $0.steps.map(\.action).contains(.reset) } == [false, true])
     #expect(plans.map(\.next) == [.charts, .afterDepartures])
   }
 
   @Test func aHostThatLeavesInTheNextPlanIsRecordedAtOnce() throws {
     var now = survey([.nextPlan])
-    let host = HostSpec(name: "e", ssh: nil, nodeIP: IPAddress(raw: 2), roles: [.etcd])
-    let held = [ManifestEntry(id: ResourceID(kind: File.kind, name: "/etc/x"))]
-    now.departures = [
-      Departure(host, facts: HostFacts(hostname: "e"), recorded: nil, manifest: held)
-    ]
+    now.departures = [departure]
     let steps = try Planner.plan(now, for: .up).steps
     #expect(steps.prefix(2).map(\.action) == [.record(.agreed), .record(.leaving)])
   }

@@ -214,7 +214,6 @@ import Values
     var survey = survey([])
     survey.cluster.upgrade.between.command = "healthy"
     survey.etcdRecord = survey.etcdRecord.after(.serve)
-    survey.lostNodes = ["lost"]
     let manifest = [ManifestEntry(id: Self.restart.id)]
     for name in ["c", "d"] {
       let host = HostSpec(name: name, ssh: nil, nodeIP: IPAddress(raw: 2), roles: [.worker])
@@ -224,7 +223,7 @@ import Values
       )
     }
     let order = Removal(survey).departure.map { "\($0.description.name) \($0.hosts.joined())" }
-    let wanted = "deleteNode lost,awaitCommand c,noteReplicas c,drain c,wait c,\(second),reset cd"
+    let wanted = "awaitCommand c,noteReplicas c,drain c,wait c,\(second),reset cd"
     #expect(order.joined(separator: ",").contains(wanted))
     #expect(!Removal(survey).steps.contains { $0.action == .awaitCommand("healthy") })
   }

@@ -141,7 +141,8 @@ extension Planner {
       || closesPort
     let hasForgotten = earlier.contains { $0.next == .afterDepartures }
     let left = Set(earlier.filter(\.postponed.isEmpty).flatMap(\.leaving).map(\.host))
-    let leaves = plan.postponed.isEmpty && !left.isSuperset(of: plan.leaving.map(\.host))
+    let going: [String] = plan.postponed.isEmpty ? plan.leaving.map(\.host) : survey.lostNodes
+    let leaves = !left.isSuperset(of: going)
     if leavesPortsOpen && !hasForgotten || leaves { return .afterDepartures }
     if !plan.later.isEmpty { return .upgrade }
     // A second look is enough: the first plan repairs the cluster, or fails.

@@ -97,12 +97,15 @@ package struct Removal {
   }
 
   /// The steps of `reset`, which may be a repair, and so waits for no workload.
-  var steps: [Step] { steps(waits: false) }
+  var steps: [Step] { deleteLostNodes + steps(waits: false) }
+
+  /// Comes before any wait: budgets and rollouts count the pods of a node until it is deleted.
+  @StepList var deleteLostNodes: [Step] {
+    for node in lostNodes { on([node], .deleteNode(node, machine: nil)) }
+  }
 
   @StepList private func steps(waits: Bool) -> [Step] {
     let drains = drains
-    // Their pods would hold up budgets and waits.
-    for node in lostNodes { on([node], .deleteNode(node, machine: nil)) }
     for departure in hosts {
       let name = [departure.host.name]
       let own: [Step] = drains.filter { $0.hosts == name }
@@ -125,7 +128,7 @@ package struct Removal {
   ///
   /// Those that are gone may come back, and stay on record.
   @StepList var departure: [Step] {
-    on(leaving.map(\.host), .begin(changes: 0))
+    on(hosts.map(\.host.name), .begin(changes: 0))
     steps(waits: true)
     on(hosts.map(\.host.name), .record(.left))
   }

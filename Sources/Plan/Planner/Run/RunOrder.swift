@@ -47,6 +47,7 @@ struct RunOrder {
     Step.Action.record(.agreed)
     survey.identification
     Removal(survey).mark
+    Removal(survey).deleteLostNodes
     if !stages.isEmpty { Removal(survey).shareNodes }
     for stage in stages {
       (transfers.steps(before: stage.stage) + steps(of: stage)).within(stage.stage)
