@@ -353,6 +353,14 @@ import Values
     #expect(patch.content.json.contains("\"podCIDR\": \"10.244.0.0/24\""))
   }
 
+  @Test(arguments: ["worker", "control-plane", "master"])
+  func aRoleHasTheValueOfTheSpec(role: String) {
+    let (cluster, key) = (Fixture().cluster, "node-role.kubernetes.io/\(role)")
+    var host = cluster.hosts[0]
+    (host.roles, host.labels) = ([.controlPlane, .worker], [key: "true"])
+    #expect(ClusterObjects.labels(of: host, in: cluster)[key] == "true")
+  }
+
   /// A worker that left the spec still runs pods.
   @Test(arguments: [CNIType.bridge, .flannel])
   func nodesOutsideTheSpecKeepTheirRoutes(_ network: CNIType) throws {

@@ -175,16 +175,20 @@ import Values
   }
 
   @Test func labelsAndTaintsOfPeopleGoIntoTheSpec() throws {
+    let worker: String = "node-role.kubernetes.io/worker"
     let node = """
       {"items": [{"metadata": {"name": "one", "labels": {"kubernetes.io/os": "linux", "disk": "ssd",
-          "gpu": "1", "node-role.kubernetes.io/control-plane": ""},
-        "managedFields": [{"manager": "nfd", "fieldsV1": {"f:metadata": {"f:labels": {"f:gpu": {}}}}}]},
+          "gpu": "1", "node-role.kubernetes.io/control-plane": "", "\(worker)": "true"},
+        "managedFields": [{"manager": "nfd", "fieldsV1": {"f:metadata": {"f:labels": {"f:gpu": {},
+          "f:\(worker)": {}}}}}]},
         "spec": {"taints": [{"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"},
           {"key": "team", "value": "a", "effect": "NoExecute"}]},
         "status": {"addresses": [{"type": "InternalIP", "address": "10.0.0.1"}]}}]}
       """
     let host = try Self.takeover([], ["nodes": node]).spec.hosts[0]
-    #expect(host.labels == ["disk": "ssd", "node-role.kubernetes.io/control-plane": ""])
+    #expect(
+      host.labels == ["disk": "ssd", "node-role.kubernetes.io/control-plane": "", worker: "true"]
+    )
     #expect(host.taints.map(\.description) == ["team=a:NoExecute"])
   }
 

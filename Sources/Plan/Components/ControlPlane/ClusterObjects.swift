@@ -94,15 +94,16 @@ package enum ClusterObjects {
 
   /// Returns the labels of a node: those of the spec, of its roles and of its handlers.
   package static func labels(of host: HostSpec, in cluster: ClusterSpec) -> [String: String] {
-    var labels = host.labels.merging(RuntimeClasses.labels(of: host)) { own, _ in own }
+    let labels = host.labels.merging(RuntimeClasses.labels(of: host)) { own, _ in own }
     // On EKS, the owner of the cluster labels the roles of nodes.
     if !cluster.manages(.servers) { return labels }
     let minor = cluster.kubernetes.version.minor
-    labels["node-role.kubernetes.io/worker"] = ""
+    var roles: [String: String] = ["node-role.kubernetes.io/worker": ""]
     if host.roles.contains(.controlPlane) {
-      labels[Catalog.standard.fact(.controlPlaneLabel, at: minor)] = ""
+      roles[Catalog.standard.fact(.controlPlaneLabel, at: minor)] = ""
     }
-    return labels
+    // Pods may select a role by a value such as `true`.
+    return labels.merging(roles) { own, _ in own }
   }
 }
 
