@@ -42,6 +42,13 @@ import Values
     #expect(losses.contains("--service-account-key-file") && losses.contains("etcd on 10.0.0.9;"))
   }
 
+  @Test(arguments: [(["cgroupfs"], true), (["systemd"], false), (["cgroupfs", "systemd"], false)])
+  func podsKeepTheirCgroupDriver(used: [String], isRefused: Bool) throws {
+    let files: [String: String] = Dictionary(used.map { ("cgroup-driver:\($0)", "yes") }) { $1 }
+    let cluster = try Old.cluster(others: files)
+    #expect(((try? cluster.takeover()) == nil) == isRefused)
+  }
+
   @Test func theTimerOfKubesprayIsNamed() throws {
     let cluster = try Old.cluster(others: ["renewal-timer": "yes"])
     #expect(cluster.losses(try cluster.spec()).joined().hasSuffix("renew.timer` on host-1"))

@@ -252,6 +252,9 @@ report() {
     printf 'live-restore %s\n' "$(docker info -f '{{.LiveRestoreEnabled}}' 2>&1 | digits)"
   fi
   ! systemctl is-enabled k8s-certs-renew.timer >/dev/null 2>&1 || tell renewal-timer yes
+  # Source: ToSystemd and ToCgroupfs in pkg/kubelet/cm of Kubernetes.
+  ! grep -qsF /kubepods.slice/ /proc/[0-9]*/cgroup || tell cgroup-driver:systemd yes
+  ! grep -qsF /kubepods/ /proc/[0-9]*/cgroup || tell cgroup-driver:cgroupfs yes
   runtime || return 1
   programs
   control_plane

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Components
 import Conversion
 import Facts
 import Spec
@@ -12,7 +13,24 @@ struct NodeFaults {
   func all(_ spec: ClusterSpec) -> [Failure] {
     let pairs = zip(cluster.hosts, spec.hosts)
     return pairs.compactMap(addressFault) + pairs.compactMap(dockerFault)
-      + pairs.compactMap(pluginFault)
+      + pairs.compactMap(pluginFault) + pairs.compactMap(driverFault)
+  }
+
+  /// `up` takes the cgroup driver from the kubelet's file, over which a flag or the runtime may win.
+  ///
+  /// Source: getCgroupDriverFromCRI in cmd/kubelet/app/server.go of Kubernetes.
+  private func driverFault(_ host: ExistingHost, _ spec: HostSpec) -> Failure? {
+    let used: [String] = host.files.names(after: "cgroup-driver:")
+    let next: String = CgroupDriver.name(on: spec, facts: host.facts)
+    guard spec.roles.contains(.worker), !used.isEmpty, !used.contains(next) else { return nil }
+    let driver: String = TerminalText.words(used)
+    return Failure.obstacle(
+      host,
+      "all its pods would restart, because they have the cgroup driver \(driver), and the kubelet's "
+        + "files name \(next)",
+      "set `cgroupDriver: \(driver)` in the kubelet's configuration file, and remove any other value "
+        + "from its flags; the kubelet needs no restart"
+    )
   }
 
   /// `up` sets the usual folders, in which the runtime would not find another pod network.
