@@ -49,6 +49,13 @@ import Values
     #expect(((try? cluster.takeover()) == nil) == isRefused)
   }
 
+  @Test func theLossesOfCRIOAreNamed() throws {
+    let cluster = try Old.cluster()
+    var spec = try cluster.spec()
+    spec.hosts[1].runtime.engine = .crio
+    #expect(cluster.losses(spec).joined().hasPrefix("CRI-O on two accepts unsigned images"))
+  }
+
   @Test func theTimerOfKubesprayIsNamed() throws {
     let cluster = try Old.cluster(others: ["renewal-timer": "yes"])
     #expect(cluster.losses(try cluster.spec()).joined().hasSuffix("renew.timer` on host-1"))

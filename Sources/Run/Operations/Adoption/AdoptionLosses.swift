@@ -13,6 +13,13 @@ struct AdoptionLosses {
   /// What the cluster and its clients have now, and will not have any more; and what stays unsafe.
   func all(_ spec: ClusterSpec) -> [String] {
     var losses: [String] = expiringPods + networkLosses(spec)
+    let withCRIO: [String] = spec.hosts.filter { $0.runtime.engine == .crio }.map(\.name)
+    if !withCRIO.isEmpty {
+      losses.append(
+        "CRI-O on \(TerminalText.words(withCRIO)) accepts unsigned images, and has Kubewright's pause "
+          + "image, default runtime and search registries; to keep yours, see docs/adopt.md first"
+      )
+    }
     let renewing: [String] = cluster.hosts.filter { $0.files["renewal-timer"] != nil }
       .map(\.facts.hostname)
     if !renewing.isEmpty {
