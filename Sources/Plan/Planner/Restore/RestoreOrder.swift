@@ -47,18 +47,36 @@ package struct RestoreOrder {
   private static func needsStop(_ change: Change) -> Bool {
     guard change.id.kind == File.kind else { return false }
     let path: String = change.id.name
-    return path.hasSuffix(EtcdGuard.settings)
-      || change.action == .update
-        && ["/etc/etcd/", "/etc/kubernetes/"].contains { path.contains($0) }
+    return path.hasSuffix(EtcdGuard.settings) || change.action == .update && isOfServers(path)
+  }
+
+  private static func isOfServers(_ path: String) -> Bool {
+    ["/etc/etcd/", "/etc/kubernetes/"].contains { path.contains($0) }
+  }
+
+  /// The units that reload for such files; they wait for the plan after the switch.
+  ///
+  /// Before it, they would read the former files, and get the stamp of the new ones.
+  private var lateUnits: Set<ResourceID> {
+    var units: Set<ResourceID> = []
+    for case .unit(let unit) in survey.hosts.flatMap(\.desired).map(\.resource)
+    where unit.rereads.map(\.path).contains(where: Self.isOfServers) {
+      units.insert(unit.id)
+    }
+    return units
   }
 
   /// Everything that needs a download or a package, while the cluster runs.
   @StepList package var preparation: [Step] {
+    let late: Set<ResourceID> = lateUnits
+    let early: [HostPlan] = plans(.prepare, on: hosts) { changes in
+      changes.filter { !Self.needsStop($0) && !late.contains($0.id) }
+    }
     Step.Action.restore(.announce("prepare the hosts"))
     Step.Action.record(.agreed)
     survey.identification
     survey.delivery
-    change(plans(.prepare, on: hosts) { $0.filter { !Self.needsStop($0) } }, in: .prepare)
+    change(early, in: .prepare)
   }
 
   /// From the stop to a serving API: no download, chart, manifest, question or deletion.
