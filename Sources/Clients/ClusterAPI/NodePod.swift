@@ -52,6 +52,15 @@ package struct NodePod: Sendable, Equatable {
   /// `default/web-1`.
   package var title: String { TerminalText.escape("\(namespace)/\(name)") }
 
+  /// Returns the `workload` of the controller `owner`; `metadata` is its own, or that of its pod.
+  package static func workload(of owner: String, _ metadata: JSONValue?) -> String {
+    let namespace: String = metadata?["namespace"]?.string ?? ""
+    let hash: String = "-" + (metadata?["labels"]?["pod-template-hash"]?.string ?? "")
+    return TerminalText.escape(
+      "\(namespace)/\(owner.dropLast(owner.hasSuffix(hash) ? hash.count : 0))"
+    )
+  }
+
   /// Reads a Pod object.
   package init(_ pod: JSONValue) {
     let (metadata, spec) = (pod["metadata"], pod["spec"])
@@ -66,11 +75,7 @@ package struct NodePod: Sendable, Equatable {
     isBound = isStatic || controller?["kind"]?.string == "DaemonSet"
     let completes: Bool = ["Never", "OnFailure"].contains(spec?["restartPolicy"]?.string)
     replicaOf = isBound || completes ? nil : controller?["uid"]?.string
-    let owner: String = controller?["name"]?.string ?? name
-    let hash: String = "-" + (metadata?["labels"]?["pod-template-hash"]?.string ?? "")
-    workload = TerminalText.escape(
-      "\(namespace)/\(owner.dropLast(owner.hasSuffix(hash) ? hash.count : 0))"
-    )
+    workload = Self.workload(of: controller?["name"]?.string ?? name, metadata)
     isFinished = ["Succeeded", "Failed"].contains(pod["status"]?["phase"]?.string)
     isLeaving = metadata?["deletionTimestamp"] != nil
     // Sidecars are init containers that keep running.

@@ -64,6 +64,21 @@ struct ReplicasTests {
     #expect(replicas.missing(among: [pod], tolerated: ["shop/db"]).count == missing)
   }
 
+  static let successors: [(String, Int, Bool, [String])] = [
+    ("db1+", 2, false, ["shop/db"]), ("", 2, true, ["shop/db"]), ("db1+", 1, false, []),
+    ("", 0, false, []), ("db1+ db2+", 3, false, []), ("db0?", 2, true, []),
+  ]
+
+  @Test(arguments: successors)
+  func aSuccessorMayBeRefused(after: String, wanted: Int, nodesLeave: Bool, short: [String]) {
+    let metadata: JSONValue = [
+      "uid": "db", "namespace": "shop", "name": "db-5f", "labels": ["pod-template-hash": "5f"],
+    ]
+    let owner = ReplicaOwner(["metadata": metadata, "spec": ["replicas": .integer(wanted)]])
+    let replicas = Replicas(of: Self.pods("db0+"), among: Self.pods("db0+ db1+"))
+    #expect(replicas.short([owner], among: Self.pods(after), nodesLeave: nodesLeave) == short)
+  }
+
   @Test(arguments: changes) func theFirstPodEnds(before: String, after: String, missing: [String]) {
     let all: [NodePod] = Self.pods(before)
     let replicas = Replicas(of: Array(all.prefix(1)), among: all)

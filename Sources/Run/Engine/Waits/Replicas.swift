@@ -54,20 +54,42 @@ struct Replicas: Sendable, Equatable, Codable {
     }
   }
 
+  /// Returns the workloads that have fewer ready pods than before, although they want more.
+  ///
+  /// No pod shows this if a webhook, a quota or Pod Security refuses the successors. After
+  /// `nodesLeave`, a StatefulSet may wait in vain for a pod that cannot end or start.
+  func short(_ owners: [ReplicaOwner], among all: [NodePod], nodesLeave: Bool) -> [String] {
+    let now: [String: Int] = Self.countReady(all)
+    let stuck: [NodePod] = nodesLeave ? all.filter { $0.isUnschedulable || $0.isLeaving } : []
+    return owners.filter { owner in
+      let due: Int = min(ready[owner.uid, default: 0], owner.wanted)
+      return now[owner.uid, default: 0] < due && !stuck.contains { $0.replicaOf == owner.uid }
+    }.map(\.workload)
+  }
+
   /// - Throws: `Failure` (`deadline`) with the pods that are not ready.
   func awaitReturn(_ gate: Gate, nodesLeave: Bool, tolerated: Set<String>) async throws {
-    var pods: [NodePod] = []
+    var workloads: [String] = []
     do {
       try await gate.untilPodsAreReady {
         let all: [NodePod] = try await Self.pods(in: namespaces, gate)
-        pods = missing(among: all, nodesLeave: nodesLeave, tolerated: tolerated)
-        return pods.map(\.title)
+        let pods: [NodePod] = missing(among: all, nodesLeave: nodesLeave, tolerated: tolerated)
+        workloads = pods.map(\.workload)
+        let now: [String: Int] = Self.countReady(all)
+        guard pods.isEmpty, ready.contains(where: { now[$0.key, default: 0] < $0.value }) else {
+          return pods.map(\.title)
+        }
+        let owners: [ReplicaOwner] = try await ReplicaOwner.all(in: namespaces, gate.clients)
+        workloads = short(owners, among: all, nodesLeave: nodesLeave)
+          .filter { !tolerated.contains($0) }
+        return workloads.map { "\($0) (it gets no new pod)" }
       }
-    } catch var failure as Failure where failure.kind == .deadline && !pods.isEmpty {
-      let options: String = pods.map { "--tolerate \($0.workload)" }.distinct.joined(separator: " ")
+    } catch var failure as Failure where failure.kind == .deadline && !workloads.isEmpty {
+      let options: String = workloads.map { "--tolerate \($0)" }.distinct.joined(separator: " ")
       failure.recommend(
         """
-        find the cause with `kubectl describe pod`, repair it, and \(.runAgain)
+        find the cause with `kubectl describe pod` or `kubectl get events`, repair it, and \
+        \(.runAgain)
           to go on without these pods, add \(options)
         """
       )
