@@ -49,7 +49,8 @@ import Values
     hosts: [Int] = [1, 2],
     others: [String: String] = [:],
     worker: [String: String] = [:],
-    isDual: Bool = false
+    isDual: Bool = false,
+    setup: HostSetup? = nil
   ) throws -> ExistingCluster {
     let list = nodes.enumerated().map { node($0.element, $0.offset + 1, isDual: isDual) }
     let first = [
@@ -64,15 +65,17 @@ import Values
     return try ExistingCluster(
       name: "old",
       hosts: hosts.map { number in
-        ExistingCluster.Host(
+        var facts = HostFacts(
+          hostname: "host-\(number)",
+          addresses: [
+            IPAddress(raw: 10 << 24 + UInt32(number)),
+            IPAddress(groups: [0xfd01, 0, 0, 0, 0, 0, 0, UInt16(number)]),
+          ]
+        )
+        facts.setup = setup
+        return ExistingCluster.Host(
           ssh: SSHSpec(address: "10.0.0.\(number)"),
-          facts: HostFacts(
-            hostname: "host-\(number)",
-            addresses: [
-              IPAddress(raw: 10 << 24 + UInt32(number)),
-              IPAddress(groups: [0xfd01, 0, 0, 0, 0, 0, 0, UInt16(number)]),
-            ]
-          ),
+          facts: facts,
           files: ClusterFiles(
             number == 1 ? first : ["live-restore": "true"].merging(worker) { $1 }
           )

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Conversion
+import Facts
 import Operations
 import Spec
 import TestSupport
@@ -47,6 +48,36 @@ import Values
     let files: [String: String] = Dictionary(used.map { ("cgroup-driver:\($0)", "yes") }) { $1 }
     let cluster = try Old.cluster(others: files)
     #expect(((try? cluster.takeover()) == nil) == isRefused)
+  }
+
+  /// Returns why a single host with this runtime is refused; empty if it is not.
+  private static func refusal(
+    _ runtime: String,
+    networks: [String] = [],
+    _ files: [String: String] = [:]
+  ) -> String {
+    let nodes: String = """
+      {"items": [{"metadata": {"name": "one"}, "status": {
+        "addresses": [{"type": "InternalIP", "address": "10.0.0.1"}],
+        "nodeInfo": {"containerRuntimeVersion": "\(runtime)://1.20.0"}}}]}
+      """
+    var setup = HostSetup()
+    setup.cniFiles = networks
+    do {
+      _ = try Old.cluster(hosts: [1], others: files.merging(["nodes": nodes]) { $1 }, setup: setup)
+        .takeover()
+      return ""
+    } catch { return "\(error)" }
+  }
+
+  @Test(arguments: [
+    ("cri-o", ["10-crio-bridge.conflist"], true), ("cri-o", ["00-10-crio-bridge.conflist"], false),
+    ("cri-o", ["100-crio-bridge.conf", "10-calico.conflist"], false),
+    ("containerd", ["10-crio-bridge.conflist"], false),
+  ])
+  func anExampleNetworkInUseIsRefused(runtime: String, networks: [String], isRefused: Bool) {
+    let text: String = Self.refusal(runtime, networks: networks)
+    #expect(isRefused ? text.contains("lose its pod network") : text.isEmpty, "\(text)")
   }
 
   @Test func theLossesOfCRIOAreNamed() throws {

@@ -7,7 +7,7 @@ import Spec
 import Values
 
 /// The files that CRI-O and its tools read.
-enum CRIOFiles {
+package enum CRIOFiles {
   static let policy = "/etc/crio/policy.json"
 
   /// Example pod networks in packages of CRI-O.
@@ -15,7 +15,7 @@ enum CRIOFiles {
   /// The names of some sort before ours, and each makes a node Ready before its own network exists.
   ///
   /// Source: contrib/cni of cri-o v1.11.0, v1.20.9, v1.36.0; the packages' file lists.
-  static let packagedNetworks = [
+  package static let packagedNetworks = [
     "10-crio-bridge.conf", "10-crio-bridge.conflist", "11-crio-ipv4-bridge.conf",
     "11-crio-ipv4-bridge.conflist", "100-crio-bridge.conf", "100-crio-bridge.conflist",
     "200-loopback.conf",

@@ -13,7 +13,24 @@ struct NodeFaults {
   func all(_ spec: ClusterSpec) -> [Failure] {
     let pairs = zip(cluster.hosts, spec.hosts)
     return pairs.compactMap(addressFault) + pairs.compactMap(dockerFault)
-      + pairs.compactMap(pluginFault) + pairs.compactMap(driverFault)
+      + pairs.compactMap(pluginFault) + pairs.compactMap(driverFault) + crioFaults(spec)
+  }
+
+  private func crioFaults(_ spec: ClusterSpec) -> [Failure] {
+    let hosts: [ExistingHost] = zip(cluster.hosts, spec.hosts).filter { $1.runtime.engine == .crio }
+      .map(\.0)
+    return hosts.compactMap(exampleFault)
+  }
+
+  /// CRI-O uses the first file in the folder, and `up` deletes the examples of its packages.
+  private func exampleFault(_ host: ExistingHost) -> Failure? {
+    guard let name = host.facts.setup?.cniFiles.min(), CRIOFiles.packagedNetworks.contains(name)
+    else { return nil }
+    return Failure.obstacle(
+      host,
+      "it would lose its pod network, because `up` deletes CRI-O's example \(name)",
+      "rename the file: `mv /etc/cni/net.d/\(name) /etc/cni/net.d/00-\(name)`"
+    )
   }
 
   /// `up` takes the cgroup driver from the kubelet's file, over which a flag or the runtime may win.
