@@ -25,6 +25,22 @@ import Values
     #expect(files["kubelet:found"]?.revealText() == "{}")
   }
 
+  @Test(arguments: [
+    ("crio.conf", "", false), ("crio.conf.d/10-crio.conf", "/etc/crio/own.json", false),
+    ("crio.conf.d/99-own.conf", "/etc/crio/policy.json", false),
+    ("crio.conf.d/99-own.conf", "/etc/crio/own.json", true),
+  ])
+  func aStrictImagePolicyIsReported(file: String, value: String, stays: Bool) async throws {
+    let sandbox = try await Sandbox()
+    let path: String = value.isEmpty ? "/etc/containers/policy.json" : value
+    try sandbox.write("#!/bin/sh\nexit 1\n", to: "/stub/systemctl", mode: 0o755)
+    try sandbox.write("[crio.image]\nsignature_policy = \"\(value)\"\n", to: "/etc/crio/\(file)")
+    try sandbox.write(#"{"default": [{"type": "reject"}]}"#, to: path)
+    let files = try ClusterFiles(try await sandbox.run(ClusterFiles.script).output)
+    #expect(files["crio-policy"]?.revealText() == path)
+    #expect((files["crio-policy-stays"] != nil) == stays)
+  }
+
   @Test func anEnabledServiceWithoutAProcessIsReported() async throws {
     let sandbox = try await Sandbox()
     let systemctl = "#!/bin/sh\n[ \"$*\" = 'is-enabled kubelet.service' ] && echo enabled\n"

@@ -80,11 +80,23 @@ import Values
     #expect(isRefused ? text.contains("lose its pod network") : text.isEmpty, "\(text)")
   }
 
+  @Test(
+    arguments: [
+      ("cri-o", [:], true), ("containerd", [:], false),
+      ("cri-o", ["crio-policy-stays": "yes"], false),
+      ("cri-o", ["crio-policy-stays": "yes", "version": #"{"gitVersion": "v1.16.2"}"#], true),
+    ] as [(String, [String: String], Bool)]
+  )
+  func aStrictImagePolicyMustStay(runtime: String, files: [String: String], isRefused: Bool) {
+    let text: String = Self.refusal(runtime, files.merging(["crio-policy": "/p.json"]) { $1 })
+    #expect(isRefused ? text.contains("/p.json rejects") : text.isEmpty, "\(text)")
+  }
+
   @Test func theLossesOfCRIOAreNamed() throws {
     let cluster = try Old.cluster()
     var spec = try cluster.spec()
     spec.hosts[1].runtime.engine = .crio
-    #expect(cluster.losses(spec).joined().hasPrefix("CRI-O on two accepts unsigned images"))
+    #expect(cluster.losses(spec).joined().hasPrefix("CRI-O on two has Kubewright's pause image"))
   }
 
   @Test func theTimerOfKubesprayIsNamed() throws {

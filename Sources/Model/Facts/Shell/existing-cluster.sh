@@ -130,6 +130,29 @@ runtime() {
   } | while read -r path; do named containerd '' "$path" 0; done
 }
 
+# crio_policy: reports a policy that rejects images, and whether a drop-in after Kubewright's keeps it.
+# Source: UpdateFromPath in pkg/config, and internal/criocli, of CRI-O.
+crio_policy() {
+  ours=/etc/crio/crio.conf.d/50-kubewright.conf
+  printf '%s\n' /etc/crio/crio.conf /etc/crio/crio.conf.d/* "$ours" | LC_ALL=C sort | {
+    policy='' late='' stays=''
+    while read -r path; do
+      [ "$path" != "$ours" ] || late=yes
+      line=$(grep -s '^[[:space:]]*signature_policy[[:space:]]*=' "$path") || continue
+      policy=${line#*[\"\']} stays=$late
+      policy=${policy%%[\"\']*}
+    done
+    if number=$(service crio); then
+      other=$(flag crio signature-policy)
+      other=${other:-$(tr '\0' '\n' <"/proc/$number/environ" | sed -n 's/^CONTAINER_SIGNATURE_POLICY=//p')}
+      [ -z "$other" ] || policy=$other stays=''
+    fi
+    policy=$(readlink -f "${policy:-/etc/containers/policy.json}")
+    ! grep -Eqs '"(reject|signedBy|sigstoreSigned)"' "$policy" || tell crio-policy "$policy"
+    [ "$policy" = "$(readlink -f /etc/crio/policy.json)" ] || tell crio-policy-stays "$stays"
+  }
+}
+
 # authority NAME FILE: a CA with its key, which lies beside it.
 authority() {
   show "$1.crt" "$2"
@@ -255,6 +278,7 @@ report() {
   # Source: ToSystemd and ToCgroupfs in pkg/kubelet/cm of Kubernetes.
   ! grep -qsF /kubepods.slice/ /proc/[0-9]*/cgroup || tell cgroup-driver:systemd yes
   ! grep -qsF /kubepods/ /proc/[0-9]*/cgroup || tell cgroup-driver:cgroupfs yes
+  crio_policy
   runtime || return 1
   programs
   control_plane

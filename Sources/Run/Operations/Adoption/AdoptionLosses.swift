@@ -16,8 +16,9 @@ struct AdoptionLosses {
     let withCRIO: [String] = spec.hosts.filter { $0.runtime.engine == .crio }.map(\.name)
     if !withCRIO.isEmpty {
       losses.append(
-        "CRI-O on \(TerminalText.words(withCRIO)) accepts unsigned images, and has Kubewright's pause "
-          + "image, default runtime and search registries; to keep yours, see docs/adopt.md first"
+        "CRI-O on \(TerminalText.words(withCRIO)) has Kubewright's pause image, default runtime and "
+          + "search registries, and new hosts accept unsigned images; to keep your settings, see "
+          + "docs/adopt.md first"
       )
     }
     let renewing: [String] = cluster.hosts.filter { $0.files["renewal-timer"] != nil }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Components
 import Conversion
 import Facts
@@ -20,6 +21,23 @@ struct NodeFaults {
     let hosts: [ExistingHost] = zip(cluster.hosts, spec.hosts).filter { $1.runtime.engine == .crio }
       .map(\.0)
     return hosts.compactMap(exampleFault)
+      + hosts.compactMap { policyFault($0, at: spec.kubernetes.version.minor) }
+  }
+
+  /// `up` gives CRI-O a policy that accepts all images, unless a later drop-in names another one.
+  private func policyFault(_ host: ExistingHost, at minor: Minor) -> Failure? {
+    let hasDropIns: Bool = Catalog.standard.has(.crioDropIns, at: minor)
+    guard let path = host.files["crio-policy"]?.revealText(),
+      !hasDropIns || host.files["crio-policy-stays"] == nil
+    else { return nil }
+    return Failure.obstacle(
+      host,
+      "its CRI-O would accept the images that \(TerminalText.escape(path)) rejects",
+      (hasDropIns ? "" : "upgrade Kubernetes and CRI-O to 1.17 first; then ")
+        + "copy that file to /etc/crio/own-policy.json; set `signature_policy` to the copy, and your "
+        + "`pause_image`, under [crio.image] in /etc/crio/crio.conf.d/99-own.conf; no later file, "
+        + "flag or variable of the running CRI-O may name a policy"
+    )
   }
 
   /// CRI-O uses the first file in the folder, and `up` deletes the examples of its packages.
