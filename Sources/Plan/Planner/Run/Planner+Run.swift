@@ -41,7 +41,10 @@ extension Planner {
       plan.next = next(after: earlier, plan, survey)
     }
     if intent == .recover { plan.steps = Recovery.withoutEndlessWaits(plan.steps, survey) }
-    if intent == .up { plan.warnings += Recovery.warnings(survey) + ServerChanges(survey).warnings }
+    if intent == .up {
+      plan.warnings +=
+        Recovery.warnings(survey) + ServerChanges(survey).warnings + survey.serverMoveWarnings
+    }
     plan.warnings += Drains(survey).warnings(plan.announcedSteps)
     plan.warnings += OutageChecks(survey)?.warnings(of: plan) ?? []
     if survey.isPartial, plan.next != .done, intent == .up {
