@@ -122,7 +122,7 @@ api() {
   for seconds in 1 8; do
     for api_server in $servers; do
       answer=0
-      api_body=$(curl -sS --fail-with-body --connect-timeout "$seconds" --max-time 20 -X "$1" \
+      api_body=$(curl -sS --fail-with-body --connect-timeout "$seconds" --max-time "${api_timeout:-20}" -X "$1" \
         -H "Content-Type: application/$type" ${3:+-d "$3"} --cacert "${authority:-$pki/authorities/cluster.crt}" \
         --cert "$pki/certs/admin.crt" --key "$pki/keys/admin.key" "https://$api_server:6443$2") || answer=$?
       case $answer in
