@@ -158,6 +158,18 @@ import Values
     #expect(throws: Failures.self) { try Planner.plan(RebootRequest(hosts: ["y"]), survey) }
   }
 
+  @Test(arguments: [("b", "etcd"), ("b", "kube-apiserver"), ("x", "kubelet")])
+  mutating func aHostWaitsForTheEndOfItsTakeover(host: String, program: String) throws {
+    survey.facts[host]?.listening = [ListeningPort(port: 1, program: program)]
+    // A pod in the host's network.
+    survey.facts["y"]?.listening = [ListeningPort(port: 1, program: "etcd")]
+    #expect(try reboots().count == 6)
+    survey.manifests[host]?.removeAll { $0.id.service == program }
+    #expect(try reboots() == ["x", "y", "z", "b", "c", "a"].filter { $0 != host })
+    let survey = survey
+    #expect(throws: Failures.self) { try Planner.plan(RebootRequest(hosts: [host]), survey) }
+  }
+
   @Test mutating func aMemberOutsideTheSpecMakesTheQuorumUnknown() throws {
     survey.givenMembers.members = ["a", "b", "c", "d"].map {
       EtcdMember(id: $0, name: $0, peerURLs: [])

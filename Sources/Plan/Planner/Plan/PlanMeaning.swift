@@ -158,7 +158,7 @@ struct PlanMeaning {
 
 extension Role {
   /// The service that a host runs if and only if it has the role.
-  fileprivate var service: String {
+  var service: String {
     switch self {
     case .etcd: "etcd"
     case .controlPlane: APIServer.name

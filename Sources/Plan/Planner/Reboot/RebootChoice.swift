@@ -49,6 +49,12 @@ struct RebootChoice {
     if facts.manifestCluster != survey.cluster.name || survey.manifests[host.name] == [] {
       return ("it is not part of the cluster yet", "run `kubewright up` first")
     }
+    // Without the unit, the host would get no drain, and no wait for the other servers.
+    let installed: [String] = (survey.manifests[host.name] ?? []).compactMap(\.id.service)
+    let lacking: [String] = host.roles.map(\.service).filter { !installed.contains($0) }
+    if let former = facts.listening.first(where: { lacking.contains($0.program) }) {
+      return ("its \(former.program) is not taken over yet", "run `kubewright up` first")
+    }
     if host.losesDisk(by: facts) {
       return (
         "it is a switch, which would stop forwarding and lose its unsaved configuration",
