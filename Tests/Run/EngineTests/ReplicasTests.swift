@@ -48,6 +48,24 @@ struct ReplicasTests {
     #expect(ReplicaGate.due(all, .after, [host], held: [held]).count == after)
   }
 
+  @Test(arguments: [true, false]) func onlyACordonPostponesTheWait(isCordoned: Bool) {
+    let spec: JSONValue = isCordoned ? ["unschedulable": true] : [:]
+    var nodes: [String: NodeStatus] = [:]
+    nodes["a"] = NodeStatus(["metadata": ["name": "a"], "spec": spec])
+    #expect(ReplicaGate.closed(["a", "b"], nodes: nodes) == (isCordoned ? ["a", "b"] : ["b"]))
+  }
+
+  @Test func aTerminatingPodHasNoSuccessorYet() {
+    let metadata: JSONValue = [
+      "deletionTimestamp": "2026-01-01T00:00:00Z",
+      "ownerReferences": [["controller": true, "uid": "db"]],
+    ]
+    let all: [NodePod] = [NodePod(["metadata": metadata])] + Self.pods("db1+")
+    let owner = ReplicaOwner(["metadata": ["uid": "db"], "spec": ["replicas": .integer(2)]])
+    let replicas = Replicas(of: Self.pods("db0+"), among: Self.pods("db0+ db1+"))
+    #expect(replicas.short([owner], among: all, nodesLeave: false).count == 1)
+  }
+
   @Test(arguments: [(23, true), (25, false)]) func countsExpire(hours: Int, matters: Bool) {
     let replicas = Replicas(of: Self.pods("db0+"), among: Self.pods("db0+"))
     #expect(replicas.matters(at: .now().advanced(bySeconds: Int64(hours) * 3600)) == matters)

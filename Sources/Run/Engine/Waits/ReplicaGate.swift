@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import ClusterAPI
 import Spec
 import Values
 
@@ -25,6 +26,11 @@ struct ReplicaGate {
     }
   }
 
+  /// Returns the `hosts` that may take no pods; a server has a baseline long before its drain.
+  static func closed(_ hosts: Set<String>, nodes: [String: NodeStatus]) -> Set<String> {
+    hosts.filter { nodes[$0]?.isSchedulable != true }
+  }
+
   func note(_ hosts: [String]) async throws {
     guard let new = try await unlessDown({ try await Replicas(on: hosts, gate) }) else { return }
     try await store(stored() + [new].filter { $0.matters(at: .now()) })
@@ -32,7 +38,7 @@ struct ReplicaGate {
 
   /// - Throws: `Failure` (`deadline`) with the pods that are not ready.
   func pass(_ moment: Moment, _ hosts: [String]) async throws {
-    let held: Set<String> = try HostGate(gate: gate, surveyor: surveyor).held()
+    let held: Set<String> = try await held(besides: hosts)
     let workers: Set<String> = Set(gate.clients.cluster.hosts(with: .worker).map(\.name))
     for counts in Self.due(try stored(), moment, hosts, held: held) {
       let nodesLeave: Bool = !workers.isSuperset(of: counts.hosts)
@@ -45,6 +51,14 @@ struct ReplicaGate {
     guard try surveyor.state.read().replicas ?? [] != all else { return }
     try surveyor.state.update { $0.replicas = all.isEmpty ? nil : all }
     try await surveyor.state.share()
+  }
+
+  private func held(besides hosts: [String]) async throws -> Set<String> {
+    let changing: Set<String> = try HostGate(gate: gate, surveyor: surveyor).held()
+      .intersection(stored().flatMap(\.hosts)).subtracting(hosts)
+    guard !changing.isEmpty else { return [] }
+    let nodes = try await unlessDown { try await gate.nodes(of: changing.sorted()) }
+    return Self.closed(changing, nodes: nodes ?? [:])
   }
 
   private func stored() throws -> [Replicas] {
