@@ -73,6 +73,15 @@ import Values
     #expect(plan.steps.map(\.action).contains(step) == hasIt)
   }
 
+  @Test(arguments: [true, false]) func aSuccessorWithAnotherNameKeepsItsMember(hasMoved: Bool)
+    throws
+  {
+    let address = IPAddress(raw: 1)
+    let facts = HostFacts(hostname: "h", addresses: [hasMoved ? IPAddress(raw: 9) : address])
+    let plan = try plan("a", facts: facts) { $0.departures[0].addressesOfOthers = [address] }
+    #expect(names(plan).contains("leaveEtcd") != hasMoved)
+  }
+
   @Test func aNodeLeavesWithoutItsRoleInTheSpec() throws {
     let (facts, kubelet) = (HostFacts(hostname: "h"), ManifestEntry(id: Planner.kubeletUnit))
     let plan = try plan("a") {

@@ -22,6 +22,8 @@ package struct Departure: Sendable {
   /// Everything that the cluster put on the host.
   package let manifest: [ManifestEntry]
   package var holder: Holder = .unknown
+  /// The addresses that the state folder has for other machines with other names.
+  package var addressesOfOthers: Set<IPAddress> = []
 
   package init(_ host: HostSpec, facts: HostFacts, recorded: HostFacts?, manifest: [ManifestEntry])
   {
@@ -37,7 +39,9 @@ package struct Departure: Sendable {
     if case .same(let address) = holder, facts.addresses.contains(address) {
       former.nodeIP = address
     }
-    return [Etcd.peerURL(of: former), Etcd.peerURL(of: host)].distinct
+    let taken: Set<IPAddress> = addressesOfOthers.subtracting(facts.addresses)
+    return [former, host].filter { !taken.contains($0.nodeIP) }.map { Etcd.peerURL(of: $0) }
+      .distinct
   }
 
   /// A host that has lost the role in the spec keeps its node until `up` runs.
@@ -255,7 +259,7 @@ package struct Removal {
   /// A host that has lost the role in the spec keeps its member until `up` runs.
   private func hasMember(_ departure: Departure) -> Bool {
     keepsData && (departure.host.roles.contains(.etcd) || departure.facts.holdsEtcdData)
-      && departure.holder != .successor(departure.host.nodeIP)
+      && departure.holder != .successor(departure.host.nodeIP) && !departure.peerURLs.isEmpty
   }
 
   /// Returns the node to delete, and in EKS the last part of its provider ID.

@@ -93,6 +93,10 @@ extension StateFolder {
         )
         let namesake: KnownHost? = known.first { $0.name == host.name }
         departure.holder = namesake?.holder(for: host, with: probe.facts) ?? .unknown
+        let others: [KnownHost] = known.filter {
+          $0.name != host.name && $0.holder(for: host, with: probe.facts) == .successor($0.nodeIP)
+        }
+        departure.addressesOfOthers = Set(others.map(\.nodeIP))
         return departure
       }
     }
