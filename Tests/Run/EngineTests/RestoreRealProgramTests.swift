@@ -120,6 +120,8 @@ struct RestoreRealProgramTests {
     #expect(report.keys == ["key1", "key2"] && report.alarms == ["NOSPACE"])
     #expect(sandbox.text(of: "/stub/log") == nil, "the proof touches no service")
 
+    let mark = "/var/lib/etcd-snapshots/.restored"
+    try sandbox.write("", to: "/var/lib/etcd-snapshots/before-v1.33.1.db")
     for _ in 1...2 {
       try await Self.run(.keep, "/etc/etcd/pki/ca.crt", "/etc/etcd/new", on: sandbox)
       try await Self.run(.switch, "seed", on: sandbox)
@@ -129,7 +131,9 @@ struct RestoreRealProgramTests {
     }
     #expect(try await Self.withMember(sandbox, "c alarm list && c put /a b") == "OK\n")
 
+    #expect(sandbox.text(of: mark) != nil)
     for _ in 1...2 { try await Self.run(.undo, on: sandbox) }
+    #expect(sandbox.text(of: mark) == nil)
     try await Self.run(.resume, on: sandbox)
     #expect(try await Self.cluster(on: sandbox) == former)
     #expect(sandbox.text(of: "/etc/etcd/pki/ca.crt") == "former")

@@ -7,6 +7,7 @@ services="etcd kube-apiserver $clients $balancer"
 # Clients too, but a host may have them from its owner, and no plan would start those again.
 daemons='flanneld kube-router'
 undo=$state/tmp/undo-$stamp
+restored_mark=/var/lib/etcd-snapshots/.restored
 
 # restore_keep PATH...: keeps what restore_undo needs: these files, and which services run.
 restore_keep() {
@@ -22,7 +23,7 @@ restore_keep() {
     done
     : >"$undo.new/paths" && cp -R "$state/stamps" "$undo.new" && mv "$undo.new" "$undo" || exit 1
   fi
-  for path; do
+  for path in "$restored_mark" "$@"; do
     if grep -qxF "$path" "$undo/paths"; then continue; fi
     if [ -e "$path" ] || [ -L "$path" ]; then
       mkdir -p "$undo/files${path%/*}" && cp -a "$path" "$undo/files$path" || exit 1
@@ -104,7 +105,7 @@ restore_switch() {
   if is_restored "$home"; then return 0; fi
   set_aside
   # For kubewright-etcd-snapshot; a host may have no snapshots.
-  touch /var/lib/etcd-snapshots/.restored 2>/dev/null
+  touch "$restored_mark" 2>/dev/null
   [ $# != 0 ] || return 0
   chown -R etcd:etcd "$beside/$id/data" && mv "$beside/$id/data/member" "$home/member"
 }
