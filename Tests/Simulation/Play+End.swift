@@ -91,6 +91,8 @@ extension Play {
     case .runAgain, .repeatRestore: return false
     case .giveEtcdRole(let names):
       for name in names { roles[name, default: []].insert(.etcd) }
+    case .keepControlPlaneRole(let names):
+      for name in names { roles[name, default: []].insert(.controlPlane) }
     case .restoreFormerRoles:
       roles = applied.isEmpty ? first : applied
     case .setRelease(let release):

@@ -11,14 +11,17 @@ import Testing
   private static let three: [Step] = [
     .roles("a", [.etcd, .controlPlane, .worker]), .roles("b", [.worker]), .roles("c", [.worker]),
   ]
+  /// No node stays that a move of the control plane could cut off, once `c` leaves.
+  private static let two: [Step] = [three[0], three[2]]
   private static let apply = Step.run(.upWithPlan, killedAfter: nil)
 
   static let stories = [
     Story(
       "a host leaves while the control plane moves behind a firewall",
       "remove",
-      three + [
-        .firewalls(["a"]), .up, .handOver(.controlPlane, to: "b"), .roles("c", []), .savePlan,
+      two + [
+        .firewalls(["a"]), .up, .roles("b", [.worker]), .handOver(.controlPlane, to: "b"),
+        .roles("c", []), .savePlan,
         apply,
       ]
     ),
@@ -46,7 +49,12 @@ import Testing
     Story(
       "a worker with a local volume becomes the only control plane",
       "): applied",
-      three + [.up, .localVolume("c"), .roles("c", []), .handOver(.controlPlane, to: "c"), .up]
+      two + [.up, .localVolume("c"), .roles("c", []), .handOver(.controlPlane, to: "c"), .up]
+    ),
+    Story(
+      "the only control plane moves away from working nodes",
+      "let a keep the role control-plane",
+      three + [.up, .handOver(.controlPlane, to: "b"), .up]
     ),
     Story(
       "a member joins during an upgrade that first repairs etcd",

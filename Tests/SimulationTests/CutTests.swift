@@ -32,7 +32,11 @@ import Testing
     Case("a new cluster", three.dropLast()),
     Case("an upgrade", one + [.minor(31)]),
     Case("a member is replaced by another host", three + [.roles("c", []), .roles("d", all)]),
-    Case("the only member moves", one + [.roles("a", [.worker]), .roles("d", all)]),
+    Case(
+      "the only member moves",
+      [.roles("a", all), .up, .roles("a", [.worker]), .roles("d", all)]
+    ),
+    Case("it moves to a node", one + [.roles("a", [.controlPlane, .worker]), .roles("d", all)]),
     Case("a chart is removed", withChart + [.edit(.chart(revision: nil))]),
     Case("a chart is handed over", withChart + [.edit(.chartHandedOver(true))]),
     Case("expired certificates", three + [.pass(days: 400)]),

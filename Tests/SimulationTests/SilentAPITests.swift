@@ -77,6 +77,15 @@ import Testing
   }
 
   @Test(arguments: Cause.allCases) func noMinorIsLeftOut(_ cause: Cause) async {
-    await expect(cause.steps + [.minor(33), .up], toEndWith: "applied")
+    let end: String = cause == .movedControlPlane ? "keep the role control-plane" : "applied"
+    await expect(cause.steps + [.minor(33), .up], toEndWith: end)
+  }
+
+  @Test func noMinorIsLeftOutWhileTheControlPlaneLeavesTheOnlyNode() async {
+    let steps: [Step] = [
+      .roles("a", [.controlPlane, .worker]), .roles("b", [.etcd]), .minor(31), .up,
+      .roles("a", [.worker]), .roles("b", [.worker]), .roles("c", [.etcd, .controlPlane]),
+    ]
+    await expect(steps + [.minor(33), .up], toEndWith: "applied")
   }
 }

@@ -16,6 +16,7 @@ package struct Remedy: Sendable, Equatable, ExpressibleByStringInterpolation {
     case restoreBackup
     case repeatRestore
     case giveEtcdRole([String])
+    case keepControlPlaneRole([String])
     case restoreFormerRoles
     /// Put the hosts with etcd's data back into the spec; these are known to be among them.
     case returnHosts([String])
@@ -32,6 +33,8 @@ package struct Remedy: Sendable, Equatable, ExpressibleByStringInterpolation {
       case .restoreBackup: "`kubewright restore BACKUP`"
       case .repeatRestore: "the same `kubewright restore` again"
       case .giveEtcdRole(let hosts): "give \(hosts.joined(separator: ", ")) the role etcd"
+      case .keepControlPlaneRole(let hosts):
+        "let \(hosts.joined(separator: ", ")) keep the role control-plane"
       case .restoreFormerRoles: "restore the former roles in the spec"
       case .returnHosts: "put the hosts that held it back into the spec"
       case .setRelease(let minor): "set kubernetes.version to a release of \(minor)"

@@ -14,7 +14,39 @@ struct ServerMoveTests {
     ("a", "b", true), ("a", "bcd", true), ("ab", "c", true), ("a", "ab", false),
     ("ab", "b", false), ("ab", "cd", false), ("", "a", false),
   ])
-  func warnsIfWorkersLoseTheAPI(before: String, after: String, warns: Bool) {
+  func workersKeepTheAPI(before: String, after: String, refuses: Bool) {
+    #expect(survey(before, after).serverMoveFaults.isEmpty != refuses)
+  }
+
+  @Test(arguments: [[], ["a"]]) func aRepairIsAllowed(ready: [String]) {
+    var survey: Survey = survey("a", "b")
+    survey.running?.readyAtFormerServer = ready
+    #expect(survey.serverMoveFaults.isEmpty)
+  }
+
+  @Test func theEndpointMovesBeforeItsServerStops() {
+    var survey: Survey = survey("ab", "b")
+    survey.cluster.controlPlane.endpoint = Endpoint(host: "b", port: 6443)
+    #expect(survey.serverMoveFaults.isEmpty)
+    let file = ResourceID(kind: File.kind, name: "/etc/kubernetes/kubelet.conf")
+    survey.hosts[2].changes.append(Change(id: file, action: .update, summary: "", reason: ""))
+    #expect(survey.serverMoveFaults.flatMap(\.actions) == [.keepControlPlaneRole(["a"])])
+  }
+
+  @Test(arguments: [
+    ("new", true, true), ("new", false, false), ("old", true, false), ("b", true, false),
+    ("api.example.com", true, false),
+  ])
+  func aLostCASignsNoNewEndpoint(name: String, isReady: Bool, refuses: Bool) {
+    var survey: Survey = survey("ab", "ab")
+    survey.cluster.controlPlane.endpoint = Endpoint(host: name, port: 6443)
+    survey.running?.nodes = [RunningCluster.Node(name: "c", isReady: isReady)]
+    var keys = Survey.Keys(authority: Digest(of: "ca"))
+    for host in ["a", "b"] { keys.borrowedNames[host] = [host, "old", "*.example.com"] }
+    #expect(Recovery.endpointFaults(survey.with(keys)).isEmpty != refuses)
+  }
+
+  private func survey(_ before: String, _ after: String) -> Survey {
     let hosts: [HostSpec] = "abcd".enumerated().map { index, name in
       let roles: Set<Role> = after.contains(name) ? [.controlPlane, .worker] : [.worker]
       let address = IPAddress(raw: UInt32(index + 1))
@@ -41,6 +73,8 @@ struct ServerMoveTests {
       }
       return host
     }
-    #expect(survey.serverMoveWarnings.isEmpty != warns)
+    survey.running = RunningCluster()
+    survey.running?.readyAtFormerServer = hosts.map(\.name)
+    return survey
   }
 }

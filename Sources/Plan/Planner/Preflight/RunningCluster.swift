@@ -62,6 +62,8 @@ package struct RunningCluster: Sendable, Equatable {
   package var dnsServer: IPAddress?
   /// Whether all API servers are on hosts that lose the role.
   package var movesControlPlane = false
+  /// The Ready nodes, as an API server lists them whose host loses the role.
+  package var readyAtFormerServer: [String] = []
   /// The command that restores a host's snapshot from before the upgrade.
   var wayBack: String?
 

@@ -6,24 +6,57 @@ import Spec
 import Values
 
 extension Survey {
-  /// Warns if all API servers that workers know stop before the workers learn of the new ones.
-  var serverMoveWarnings: [String] {
-    func action(of service: String, on host: HostState) -> Change.Action? {
-      HostPlan(host: host.host, changes: host.changes).action(of: service)
-    }
-    let former: [HostState] = hosts.filter { action(of: APIServer.name, on: $0) == .remove }
+  /// The host that has the API's address; nil if a load balancer has it.
+  var apiHost: HostSpec? {
     let address: String = cluster.apiAddress.host
-    guard !former.isEmpty,
-      !hosts.contains(where: { $0.mayRunAPIServer && apiServers.contains($0.host) }),
-      cluster.hosts.contains(where: { $0.nodeIP.description == address }),
+    return cluster.hosts.first { [$0.name, $0.nodeIP.description].contains(address) }
+  }
+
+  /// Refuses to stop all API servers that working nodes know before these learn of the new ones.
+  ///
+  /// If the former servers do not answer, the nodes have nothing to lose, and the move is a repair.
+  var serverMoveFaults: [Failure] {
+    let former: [String] = hosts.filter { $0.action(of: APIServer.name) == .remove }.map(\.host)
+    guard !former.isEmpty, restore == nil, apiHost != nil,
       // A haproxy that stays learns of the new servers in time.
-      former.count == 1 || !cluster.balancesLocally,
-      hosts.contains(where: { action(of: Kubelet.name, on: $0) == .restart })
+      former.count == 1 || !cluster.balancesLocally
     else { return [] }
-    return [
-      "workers lose the API until this run reaches them, and after about a minute services lose "
-        + "their pods there; to avoid that, let \(ShortList.of(former.map(\.host))) keep the role "
-        + "control-plane for one more `kubewright up`"
-    ]
+    let staying: [String] = hosts.filter(\.mayRunAPIServer).map(\.host).filter(apiServers.contains)
+    let served: Set<String> = Set(running?.readyAtFormerServer ?? []).subtracting(former + staying)
+    let hasEndpoint: Bool = cluster.controlPlane.endpoint != nil
+    let cutOff: [String] = hosts.filter { host in
+      guard served.contains(host.host), host.action(of: Kubelet.name) == .restart else {
+        return false
+      }
+      return staying.isEmpty
+        || hasEndpoint && !apiServers.contains(host.host) && host.mayChangeEndpoint
+    }.map(\.host)
+    guard !cutOff.isEmpty else { return [] }
+    var failure = Failure(
+      .preflight,
+      "\(ShortList.of(cutOff)) would lose the API while the control plane moves",
+      why:
+        "it stops on \(ShortList.of(former)) before nodes learn its new address, and after about "
+        + "a minute services lose their pods there"
+    )
+    failure.recommend(
+      """
+      \(.keepControlPlaneRole(former)), and run `kubewright up` with the rest of this edit; then \
+      take the role away, and run it again
+      """
+    )
+    return [failure]
+  }
+}
+
+extension HostState {
+  fileprivate func action(of service: String) -> Change.Action? {
+    HostPlan(host: host, changes: changes).action(of: service)
+  }
+
+  /// Whether the kubelet gets another kubeconfig, and has no haproxy that serves it until then.
+  fileprivate var mayChangeEndpoint: Bool {
+    changes.contains { $0.id.name.hasSuffix("/kubelet.conf") }
+      && !changes.contains { $0.id.name == LocalLoadBalancer.unit }
   }
 }

@@ -48,6 +48,29 @@ enum Recovery {
         ] : [])
   }
 
+  /// Refuses an endpoint at which working nodes would reject the certificate of a lost CA.
+  static func endpointFaults(_ survey: Survey) -> [Failure] {
+    let users: Set<String> = Set(survey.workers).subtracting(survey.apiServers)
+    guard let name = survey.cluster.controlPlane.endpoint?.host.lowercased(),
+      survey.running?.nodes?.contains(where: { $0.isReady && users.contains($0.name) }) == true
+    else { return [] }
+    let fitting: [String] = [IPAddress(name)?.description ?? name, "*\(name.drop { $0 != "." })"]
+    let servers: [String] = survey.apiHost.map { [$0.name] } ?? survey.apiServers
+    let lacking: [String] = servers.filter { host in
+      survey.keys?.borrowedNames[host]?.contains { fitting.contains($0.lowercased()) } == false
+    }
+    guard !lacking.isEmpty else { return [] }
+    return [
+      Failure(
+        .preflight,
+        "workers would lose the API, because its certificate on \(ShortList.of(lacking)) lacks \(name)",
+        why: "a lost CA has signed it, so it gets no new name until the recovery ends",
+        remedy: "restore the former controlPlane.endpoint, and run `kubewright state recover` "
+          + "again; then change the endpoint"
+      )
+    ]
+  }
+
   /// Checks that the plan changes only credentials: the spec that has survived may be an old one.
   static func requireOnlyCredentials(_ survey: Survey, _ plan: ClusterPlan) throws {
     var others: [String] = plan.stages.flatMap(\.objects)

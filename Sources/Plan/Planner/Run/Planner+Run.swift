@@ -42,8 +42,7 @@ extension Planner {
     }
     if intent == .recover { plan.steps = Recovery.withoutEndlessWaits(plan.steps, survey) }
     if intent == .up {
-      plan.warnings +=
-        Recovery.warnings(survey) + ServerChanges(survey).warnings + survey.serverMoveWarnings
+      plan.warnings += Recovery.warnings(survey) + ServerChanges(survey).warnings
     }
     plan.warnings += Drains(survey).warnings(plan.announcedSteps)
     plan.warnings += OutageChecks(survey)?.warnings(of: plan) ?? []

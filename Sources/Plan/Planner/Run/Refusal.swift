@@ -112,6 +112,8 @@ package struct Refusal: Sendable {
     Self(.laterUpgrade, changing) { PackageChecks.expiredKeyFaults(of: $0.hosts) },
     Self(.laterUpgrade, changing, PackageChecks.deadRepositoryFaults),
     Self(.plan, [.up]) { ServerChanges($0).faults },
+    Self(.plan, [.up]) { $0.serverMoveFaults },
+    Self(.plan, [.up], Recovery.endpointFaults),
     Self(.plan, [.reset]) { Removal($0).faults },
     Self(.plan, [.up], UpgradeChecks.etcdFaults),
     Self(.plan, [.renew], Renewal.unfinishedRun),

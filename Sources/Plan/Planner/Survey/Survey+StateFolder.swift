@@ -70,6 +70,8 @@ extension Survey {
     /// New and renewed credentials, as lines of the plan.
     package var changes: [String]
     package var renewsAdmin: Bool
+    /// The names in the API servers' certificates that are still those of a lost CA, by host name.
+    package var borrowedNames: [String: [String]] = [:]
 
     package init(
       authority: Digest,

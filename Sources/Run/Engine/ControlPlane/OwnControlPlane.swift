@@ -63,6 +63,9 @@ struct OwnControlPlane: ControlPlane {
       default: continue
       }
     }
+    for case .apiServer(let host) in credentials.bundle.borrowedLeaves {
+      keys.borrowedNames[host] = credentials.bundle.leaves[.apiServer(host: host)]?.facts?.names
+    }
     return keys
   }
 

@@ -45,6 +45,7 @@ struct ClusterReader {
       running.recorded = recorded
       return running
     }
+    running.readyAtFormerServer = try await readyAtFormerServer()
     if running.etcd.isEmpty {
       // All members may move to other hosts.
       running.etcd = try await etcdReleases(on: cluster.hosts.filter { !$0.roles.contains(.etcd) })
@@ -97,6 +98,17 @@ struct ClusterReader {
       if let found { return found }
     }
     return nil
+  }
+
+  private func readyAtFormerServer() async throws -> [String] {
+    for host in cluster.hosts where !host.roles.contains(.controlPlane) {
+      // On other workers, haproxy has the same port.
+      guard facts[host.name]?.listening.contains(where: { $0.program == APIServer.name }) == true,
+        let nodes = try await withServer(on: host.name, { try await $0.nodes() })
+      else { continue }
+      return nodes.filter(\.ready).map(\.name)
+    }
+    return []
   }
 
   /// Returns nil if the host has no API server that answers.
