@@ -31,7 +31,7 @@ extension ArtifactCache {
       record.otherRelease(than: request) == nil
     else { return nil }
     var artifact: StoredArtifact = record.artifact
-    if name == .etcd, record.releases?.count == 1 { artifact.release = record.releases?.first }
+    if record.etcdReleases?.count == 1 { artifact.release = record.etcdReleases?.first }
     return artifact
   }
 
@@ -102,7 +102,7 @@ extension ArtifactCache {
     let cached = cachedPath(name, request, source)
     let hasRelease = name.family == .kubernetes || name == .etcd
     if let record = record(at: cached), record.artifact.path == file.path,
-      record.status == file.status, record.releases != nil || !hasRelease
+      record.status == file.status, (record.releases ?? record.etcdReleases) != nil || !hasRelease
     {
       return record
     }
@@ -121,9 +121,8 @@ extension ArtifactCache {
         source: source.label
       ),
       status: file.status,
-      releases: bytes.map {
-        name == .etcd ? EtcdRelease(bytes: $0).all : StampedRelease.all(in: $0)
-      }
+      releases: name == .etcd ? nil : bytes.map { StampedRelease.all(in: $0) },
+      etcdReleases: name == .etcd ? bytes.map { EtcdRelease(bytes: $0).all } : nil
     )
     if let other = record.otherRelease(than: request) { record.artifact.version = "\(other)" }
     guard records else { return record }
@@ -139,7 +138,6 @@ extension ArtifactCache.Record {
   ///
   /// Any etcd will do: the members may always have run it, which only a plan can tell.
   fileprivate func otherRelease(than request: ArtifactRequest) -> KubernetesVersion? {
-    artifact.name.family != .kubernetes || releases?.contains(request.version) == true
-      ? nil : releases?.last
+    releases?.contains(request.version) == true ? nil : releases?.last
   }
 }

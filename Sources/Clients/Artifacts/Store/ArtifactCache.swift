@@ -17,8 +17,10 @@ struct ArtifactCache: Sendable {
   struct Record: Codable {
     var artifact: StoredArtifact
     var status: FileStatus
-    /// The releases that the user's binary names; nil if nobody has looked.
+    /// The releases that the user's binary of Kubernetes names; nil if nobody has looked.
     var releases: [KubernetesVersion]?
+    /// The same for etcd; earlier builds share the cache, and skip a file with other `releases`.
+    var etcdReleases: [KubernetesVersion]?
   }
 
   /// Returns the artifact from `source`; nil if it is missing or damaged.
