@@ -24,9 +24,9 @@ struct ServerMoveTests {
     #expect(survey.serverMoveFaults.isEmpty)
   }
 
-  @Test func theEndpointMovesBeforeItsServerStops() {
+  @Test(arguments: ["b", "balancer"]) func theEndpointMovesBeforeItsServerStops(to name: String) {
     var survey: Survey = survey("ab", "b")
-    survey.cluster.controlPlane.endpoint = Endpoint(host: "b", port: 6443)
+    survey.cluster.controlPlane.endpoint = Endpoint(host: name, port: 6443)
     #expect(survey.serverMoveFaults.isEmpty)
     let file = ResourceID(kind: File.kind, name: "/etc/kubernetes/kubelet.conf")
     survey.hosts[2].changes.append(Change(id: file, action: .update, summary: "", reason: ""))

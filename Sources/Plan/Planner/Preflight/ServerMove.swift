@@ -17,7 +17,7 @@ extension Survey {
   /// If the former servers do not answer, the nodes have nothing to lose, and the move is a repair.
   var serverMoveFaults: [Failure] {
     let former: [String] = hosts.filter { $0.action(of: APIServer.name) == .remove }.map(\.host)
-    guard !former.isEmpty, restore == nil, apiHost != nil,
+    guard !former.isEmpty, restore == nil,
       // A haproxy that stays learns of the new servers in time.
       former.count == 1 || !cluster.balancesLocally
     else { return [] }
@@ -28,7 +28,7 @@ extension Survey {
       guard served.contains(host.host), host.action(of: Kubelet.name) == .restart else {
         return false
       }
-      return staying.isEmpty
+      return staying.isEmpty && apiHost != nil
         || hasEndpoint && !apiServers.contains(host.host) && host.mayChangeEndpoint
     }.map(\.host)
     guard !cutOff.isEmpty else { return [] }
