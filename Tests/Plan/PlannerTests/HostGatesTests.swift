@@ -43,7 +43,8 @@ import Values
     }
     survey.nodes = names.map { .init(name: $0, isReady: true) }
     survey.running = RunningCluster()
-    survey.running?.nodes = survey.nodes
+    let listed = survey.nodes
+    survey.running?.nodes = listed
     return survey
   }
 

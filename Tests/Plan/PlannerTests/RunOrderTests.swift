@@ -186,7 +186,8 @@ import Values
     let wait = "a wait until `healthy` succeeds"
     #expect(try !steps(survey).contains(wait), "the API is down")
     survey.running = RunningCluster()
-    survey.running?.nodes = survey.nodes
+    let listed = survey.nodes
+    survey.running?.nodes = listed
     let all = try steps(survey)
     #expect(try #require(all.firstIndex(of: wait)) < #require(all.firstIndex(of: "a drain")))
     var (drained, broken, changed) = (survey, survey, survey)
