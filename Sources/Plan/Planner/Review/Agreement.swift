@@ -59,7 +59,9 @@ package struct Agreement: Sendable, Equatable {
     guard let agreed = items[name] else { return "new: \(name)  \(now.text)" }
     let changed = "changed: \(name)  \(agreed.text)  =>  \(now.text)"
     if Self.secondHalves[agreed.action] == now.action { return nil }
-    if !isExact, Set([agreed.action, now.action]) == ["create", "update"] { return nil }
+    // While no API server answers, a plan creates all of Kubewright's own objects.
+    let isForeseen: Bool = !isExact || effect.kind == .upkeep && effect.host == nil
+    if isForeseen, Set([agreed.action, now.action]) == ["create", "update"] { return nil }
     guard agreed.action == now.action else { return changed }
     guard isExact, agreed.summary != nil else { return nil }
     if agreed.summary != now.summary { return changed }
