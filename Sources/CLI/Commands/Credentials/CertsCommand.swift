@@ -145,7 +145,14 @@ private struct RotateAuthorityCommand: ConsoleCommand {
 
   func run(_ console: Console) async throws {
     try await spec.session(console) { session in
-      try await console.require("Replace the \(name.rawValue) CA of \(session.cluster.name)?", yes)
+      let effects: String =
+        name == .cluster
+        ? "Services and all workloads restart in turn, and everybody needs a new kubeconfig."
+        : "The control plane restarts, host by host."
+      try await console.require(
+        "Replace the \(name.rawValue) CA of \(session.cluster.name)? \(effects)",
+        yes
+      )
       let steps = RotationSteps(session.tolerating(tolerated.names), timeout: spec.healthLimit) {
         plan in
         try await console.agrees(to: plan, yes)

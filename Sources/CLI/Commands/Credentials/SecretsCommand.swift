@@ -35,7 +35,8 @@ private struct RotateKeyCommand: ConsoleCommand {
   func run(_ console: Console) async throws {
     try await arguments.spec.session(console) { session in
       try await console.require(
-        "Replace the key that encrypts the secrets of \(session.cluster.name)?",
+        "Replace the key that encrypts the secrets of \(session.cluster.name)? API servers "
+          + "restart in turn.",
         yes
       )
       let steps = RotationSteps(

@@ -37,7 +37,8 @@ private struct RotateTokenKeyCommand: ConsoleCommand {
   func run(_ console: Console) async throws {
     try await arguments.spec.session(console) { session in
       try await console.require(
-        "Replace all tokens of service accounts of \(session.cluster.name)?",
+        "Replace all tokens of service accounts of \(session.cluster.name)? API servers and all "
+          + "workloads restart in turn.",
         yes
       )
       let steps = RotationSteps(

@@ -63,6 +63,11 @@ actor Console {
     redraw()
   }
 
+  func endStatus() {
+    clear()
+    statusLine = nil
+  }
+
   /// Writes plain text to standard error.
   func say(_ message: String) {
     finish()
@@ -112,9 +117,8 @@ actor Console {
 
   /// Removes the status line, and writes a last permanent one.
   func finish(_ last: String? = nil, isGood: Bool? = nil) {
-    clear()
+    endStatus()
     activity = nil
-    statusLine = nil
     if let last { log(last, isGood: isGood) }
   }
 

@@ -9,15 +9,19 @@ import Values
 protocol ConsoleCommand: AsyncParsableCommand, Sendable {
   /// The name of a command that changes a cluster: its last line says whether it succeeded.
   static var runName: String? { get }
+  var dryRun: Bool { get }
 
   func run(_ console: Console) async throws
 }
 
 extension ConsoleCommand {
   static var runName: String? { nil }
+  var dryRun: Bool { false }
 
   func run() async throws {
-    try await execute(Self.runName) { try await run($0) }
+    try await execute(Self.runName.map { dryRun ? "the dry run of \($0)" : $0 }) {
+      try await run($0)
+    }
   }
 }
 

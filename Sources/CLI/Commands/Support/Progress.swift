@@ -99,6 +99,7 @@ actor Progress {
     case .progress(let stage, let done, let total):
       await console.status("\(stage): \(done) of \(total)", meter(stage, done, of: total))
     case .finished(let stage, let seconds):
+      await console.endStatus()
       await console.log("  \(stage): done in \(Int(seconds.rounded())) s")
     case .note(let text): await console.log("  \(text)")
     }

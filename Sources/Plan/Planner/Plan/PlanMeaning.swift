@@ -40,7 +40,9 @@ struct PlanMeaning {
   var lines: [String] {
     guard !plan.isFirst || survey.cluster.isEKS else {
       let servers: String = survey.apiServers.count.counting("control plane")
-      return ["a new cluster with \(servers) and \(survey.workers.count.counting("worker"))"]
+      let workers: String = survey.workers.count.counting("worker")
+      let hosts: String = survey.working.hosts.count.counting("host")
+      return ["a new cluster on \(hosts), with \(servers) and \(workers)"]
     }
     let rebooted: [String] = plan.steps.flatMap { step -> [String] in
       if case .reboot = step.action { step.hosts } else { [] }

@@ -53,8 +53,8 @@ package enum PlanOverview {
       return HostPlan(host: part.host, changes: listed)
     }
     let changed = objects(plan).filter { !$0.isNew }.map(\.object)
-    let lines =
-      HostLines(touched, .brief).text + PlanText.objectLines(changed, .brief, reasons: false)
+    let inAPI: [String] = PlanText.objectLines(changed, .brief, reasons: false)
+    let lines = HostLines(touched, .brief).text + (inAPI.isEmpty ? [] : ["  in the API"] + inAPI)
     return lines.isEmpty ? [] : ["Changes to existing files and services"] + lines + [""]
   }
 
