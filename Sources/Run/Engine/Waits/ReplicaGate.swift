@@ -42,8 +42,15 @@ struct ReplicaGate {
     let workers: Set<String> = Set(gate.clients.cluster.hosts(with: .worker).map(\.name))
     for counts in Self.due(try stored(), moment, hosts, held: held) {
       let nodesLeave: Bool = !workers.isSuperset(of: counts.hosts)
-      try await counts.awaitReturn(gate, nodesLeave: nodesLeave, tolerated: surveyor.tolerated)
-      try await store(stored().filter { $0 != counts })
+      // Pods that need a node which the user has cordoned hold up only the next drain.
+      let isPostponed: Bool =
+        moment == .after && !nodesLeave ? try await !closed(Set(counts.hosts)).isEmpty : false
+      try await counts.awaitReturn(
+        gate,
+        nodesLeave: nodesLeave || isPostponed,
+        tolerated: surveyor.tolerated
+      )
+      if !isPostponed { try await store(stored().filter { $0 != counts }) }
     }
   }
 
@@ -56,9 +63,13 @@ struct ReplicaGate {
   private func held(besides hosts: [String]) async throws -> Set<String> {
     let changing: Set<String> = try HostGate(gate: gate, surveyor: surveyor).held()
       .intersection(stored().flatMap(\.hosts)).subtracting(hosts)
-    guard !changing.isEmpty else { return [] }
-    let nodes = try await unlessDown { try await gate.nodes(of: changing.sorted()) }
-    return Self.closed(changing, nodes: nodes ?? [:])
+    return try await closed(changing)
+  }
+
+  private func closed(_ hosts: Set<String>) async throws -> Set<String> {
+    guard !hosts.isEmpty else { return [] }
+    let nodes = try await unlessDown { try await gate.nodes(of: hosts.sorted()) }
+    return Self.closed(hosts, nodes: nodes ?? [:])
   }
 
   private func stored() throws -> [Replicas] {

@@ -89,7 +89,7 @@ struct Replicas: Sendable, Equatable, Codable {
       failure.recommend(
         """
         find the cause with `kubectl describe pod` or `kubectl get events`, repair it, and \
-        \(.runAgain)
+        \(.runAgain); a pod may need a node that you have cordoned
           to go on without these pods, add \(options)
         """
       )
