@@ -64,6 +64,7 @@ import Values
             ~ file:/etc/containerd/config.toml  summary
             - file:/etc/former  summary
             ! unit:containerd.service  summary
+          in the API
             ~ c/d  summary
 
         2 hosts: 13 to create, 4 to change, 2 to remove, 9 units to start, 2 units to restart, 4 API objects
