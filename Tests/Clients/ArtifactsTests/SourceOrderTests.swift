@@ -95,6 +95,16 @@ import Values
       let found = ArtifactStore(cache: "\(folder)/cache").ready(request(.etcd), [.folder(folder)])
       let etcd: StoredArtifact = try #require(found[.etcd])
       #expect(etcd.release == (isKnown ? KubernetesVersion(release) : nil))
+      // Earlier builds share the cache, and skip a file whose `releases` lack that of Kubernetes.
+      let cache = ArtifactCache(folder: "\(folder)/programs")
+      for _ in 0..<2 {
+        #expect(cache.find(.etcd, request(.etcd), from: .folder(folder))?.release == etcd.release)
+      }
+      let path: String = cache.cachedPath(.etcd, request(.etcd), .folder(folder)) + ".json"
+      let record: JSONValue = try #require(JSONValue.parse(try LocalFile.read(path)))
+      let keys: [String] = ["artifact", "status", "releases", "etcdReleases"]
+      #expect(keys.filter { record[$0] == nil } == ["releases"])
+      #expect(record["artifact"]?["version"]?.string == request(.etcd).version(of: .etcd))
     }
   }
 
