@@ -53,6 +53,18 @@ struct ReplicasTests {
     var nodes: [String: NodeStatus] = [:]
     nodes["a"] = NodeStatus(["metadata": ["name": "a"], "spec": spec])
     #expect(ReplicaGate.closed(["a", "b"], nodes: nodes) == (isCordoned ? ["a", "b"] : ["b"]))
+    #expect(ReplicaGate.closed(["a", "b"], nodes: nil).isEmpty)
+  }
+
+  @Test func onlyARepairGoesOnWithoutACount() async throws {
+    let clients = ClusterClients.simulated { _, path, _ in
+      SecureClient.Reply(status: path == "/readyz" ? 200 : 503, body: [])
+    }
+    let gate = Gate(clients: clients) { _ in }
+    #expect(try await ReplicaGate.count(on: ["a"], isRepair: true, gate) == nil)
+    await #expect(throws: Failure.self) {
+      try await ReplicaGate.count(on: ["a"], isRepair: false, gate)
+    }
   }
 
   @Test func aTerminatingPodHasNoSuccessorYet() {

@@ -161,7 +161,7 @@ package struct Applier: Sendable {
     case .noteHealth: try await noted.add(hosts, gate)
     case .noteReplicas(let isRepair):
       if !isRepair { try await replicas.pass(.before, hosts) }
-      try await replicas.note(hosts)
+      try await replicas.note(hosts, isRepair: isRepair)
       noted.counted = hosts
     case .noteBaseline(let change): try await hostGate.note(hosts, before: change)
     case .change(let batch):

@@ -27,12 +27,21 @@ struct ReplicaGate {
   }
 
   /// Returns the `hosts` that may take no pods; a server has a baseline long before its drain.
-  static func closed(_ hosts: Set<String>, nodes: [String: NodeStatus]) -> Set<String> {
-    hosts.filter { nodes[$0]?.isSchedulable != true }
+  ///
+  /// Closed hosts shorten waits, so there are none if the `nodes` could not be read.
+  static func closed(_ hosts: Set<String>, nodes: [String: NodeStatus]?) -> Set<String> {
+    guard let nodes else { return [] }
+    return hosts.filter { nodes[$0]?.isSchedulable != true }
   }
 
-  func note(_ hosts: [String]) async throws {
-    guard let new = try await unlessDown({ try await Replicas(on: hosts, gate) }) else { return }
+  /// Only a repair, or an operator of EKS, who may lack access, goes on without a count.
+  static func count(on hosts: [String], isRepair: Bool, _ gate: Gate) async throws -> Replicas? {
+    guard isRepair || gate.clients.eks != nil else { return try await Replicas(on: hosts, gate) }
+    return try await unlessDown { try await Replicas(on: hosts, gate) }
+  }
+
+  func note(_ hosts: [String], isRepair: Bool) async throws {
+    guard let new = try await Self.count(on: hosts, isRepair: isRepair, gate) else { return }
     try await store(stored() + [new].filter { $0.matters(at: .now()) })
   }
 
@@ -69,7 +78,7 @@ struct ReplicaGate {
   private func closed(_ hosts: Set<String>) async throws -> Set<String> {
     guard !hosts.isEmpty else { return [] }
     let nodes = try await unlessDown { try await gate.nodes(of: hosts.sorted()) }
-    return Self.closed(hosts, nodes: nodes ?? [:])
+    return Self.closed(hosts, nodes: nodes)
   }
 
   private func stored() throws -> [Replicas] {
