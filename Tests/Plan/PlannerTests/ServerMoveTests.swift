@@ -24,6 +24,14 @@ struct ServerMoveTests {
     #expect(survey.serverMoveFaults.isEmpty)
   }
 
+  @Test(arguments: [("a", true), ("ab", false)])
+  func unlistedNodesCountAsReady(before: String, refuses: Bool) {
+    var survey: Survey = survey(before, "b")
+    survey.running?.readyAtFormerServer = nil
+    let text: String = survey.serverMoveFaults.map(\.description).joined()
+    #expect(text.contains("systemctl stop kube-apiserver") == refuses)
+  }
+
   @Test(arguments: ["b", "balancer"]) func theEndpointMovesBeforeItsServerStops(to name: String) {
     var survey: Survey = survey("ab", "b")
     survey.cluster.controlPlane.endpoint = Endpoint(host: name, port: 6443)

@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Facts
+import Planner
+import Spec
 import Testing
 import Values
+
+@testable import Engine
 
 struct BusyServerTests {
   private actor Server {
@@ -42,5 +47,25 @@ struct BusyServerTests {
     #expect(failure?.status == (refusals == 2 ? nil : 429))
     // Callers would take the object for one that cannot be read, and go on without it.
     #expect(failure?.isServerError != true)
+  }
+
+  @Test(arguments: [200, 429, 503, nil] as [Int?], ["kube-apiserver", "haproxy"])
+  func aFormerServerThatFailsMayServeNodes(status: Int?, program: String) async throws {
+    let clients = ClusterClients.simulated { _, _, _ in
+      guard let status else { throw Failure(.unreachable, "no answer") }
+      return SecureClient.Reply(status: status, body: Array(#"{"items": []}"#.utf8))
+    }
+    var cluster: ClusterSpec = clients.cluster
+    cluster.hosts[0].roles = [.worker]
+    let port = ListeningPort(port: 6443, program: program)
+    let reader = ClusterReader(
+      cluster: cluster,
+      facts: ["a": HostFacts(hostname: "a", listening: [port], manifestCluster: "test")],
+      fleet: Fleet(members: []),
+      clients: clients
+    )
+    let running = try await Time.$source.withValue(JumpingTime()) { try await reader.read() }
+    let expected: [String]? = status == 200 || program == "haproxy" ? [] : nil
+    #expect(running?.readyAtFormerServer == expected)
   }
 }

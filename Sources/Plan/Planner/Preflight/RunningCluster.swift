@@ -63,7 +63,9 @@ package struct RunningCluster: Sendable, Equatable {
   /// Whether all API servers are on hosts that lose the role.
   package var movesControlPlane = false
   /// The Ready nodes, as an API server lists them whose host loses the role.
-  package var readyAtFormerServer: [String] = []
+  ///
+  /// It is nil if such servers listen, but none lists the nodes.
+  package var readyAtFormerServer: [String]? = []
   /// The command that restores a host's snapshot from before the upgrade.
   var wayBack: String?
 

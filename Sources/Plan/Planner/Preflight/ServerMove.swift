@@ -14,15 +14,17 @@ extension Survey {
 
   /// Refuses to stop all API servers that working nodes know before these learn of the new ones.
   ///
-  /// If the former servers do not answer, the nodes have nothing to lose, and the move is a repair.
+  /// If the former servers do not listen, the nodes have nothing to lose, and the move is a repair.
+  /// One that listens but does not list the nodes may only be busy, so all nodes count as Ready.
   var serverMoveFaults: [Failure] {
     let former: [String] = hosts.filter { $0.action(of: APIServer.name) == .remove }.map(\.host)
-    guard !former.isEmpty, restore == nil,
+    guard !former.isEmpty, restore == nil, let running,
       // A haproxy that stays learns of the new servers in time.
       former.count == 1 || !cluster.balancesLocally
     else { return [] }
     let staying: [String] = hosts.filter(\.mayRunAPIServer).map(\.host).filter(apiServers.contains)
-    let served: Set<String> = Set(running?.readyAtFormerServer ?? []).subtracting(former + staying)
+    let ready: [String]? = running.readyAtFormerServer
+    let served: Set<String> = Set(ready ?? hosts.map(\.host)).subtracting(former + staying)
     let hasEndpoint: Bool = cluster.controlPlane.endpoint != nil
     let cutOff: [String] = hosts.filter { host in
       guard served.contains(host.host), host.action(of: Kubelet.name) == .restart else {
@@ -39,10 +41,13 @@ extension Survey {
         "it stops on \(ShortList.of(former)) before nodes learn its new address, and after about "
         + "a minute services lose their pods there"
     )
+    let repair: String =
+      "\n  the API on \(ShortList.of(former)) did not list the nodes; if it is broken for good, run "
+      + "`systemctl stop kube-apiserver` there, and one run is enough"
     failure.recommend(
       """
       \(.keepControlPlaneRole(former)), and run `kubewright up` with the rest of this edit; then \
-      take the role away, and run it again
+      take the role away, and run it again\(ready == nil ? repair : "")
       """
     )
     return [failure]

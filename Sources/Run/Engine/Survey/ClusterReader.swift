@@ -100,15 +100,18 @@ struct ClusterReader {
     return nil
   }
 
-  private func readyAtFormerServer() async throws -> [String] {
-    for host in cluster.hosts where !host.roles.contains(.controlPlane) {
-      // On other workers, haproxy has the same port.
-      guard facts[host.name]?.listening.contains(where: { $0.program == APIServer.name }) == true,
-        let nodes = try await withServer(on: host.name, { try await $0.nodes() })
+  private func readyAtFormerServer() async throws -> [String]? {
+    // On other workers, haproxy has the same port.
+    let former: [HostSpec] = cluster.hosts.filter { host in
+      !host.roles.contains(.controlPlane)
+        && facts[host.name]?.listening.contains { $0.program == APIServer.name } == true
+    }
+    for host in former {
+      guard let nodes = try await withServer(on: host.name, { try await $0.nodes() })
       else { continue }
       return nodes.filter(\.ready).map(\.name)
     }
-    return []
+    return former.isEmpty ? [] : nil
   }
 
   /// Returns nil if the host has no API server that answers.
