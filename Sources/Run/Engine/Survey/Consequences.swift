@@ -36,6 +36,7 @@ struct Consequences {
 
   /// Returns the survey with what `reset` does to pods and volumes; it also works without the API.
   func added(toReset survey: Survey) async throws -> Survey {
+    try await SuccessorCheck(clients: clients).run(survey)
     let leaving = Removal(survey).nodes
     guard !leaving.isEmpty else { return survey }
     var moves: Survey.Moves = try await nodes(of: survey.cluster)
