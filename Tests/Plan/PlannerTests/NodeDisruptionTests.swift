@@ -98,6 +98,12 @@ struct NodeDisruptionTests {
     #expect(host.changes.flatMap(\.disruptions) == (drains ? [.resourceManagers] : []))
   }
 
+  @Test(arguments: [true, false]) func anEditAfterAdoptNeedsADrain(hasKubelet: Bool) {
+    let observed = [Planner.kubeletUnit: Observation(exists: hasKubelet)]
+    let host = HostState("a", Self.node(), observed, [], editsManagers: true)
+    #expect(host.changes.flatMap(\.disruptions) == (hasKubelet ? [.resourceManagers] : []))
+  }
+
   @Test func theStateGoesBeforeTheSettingsChange() throws {
     let new = Self.node(Self.pinned)
     let plan = try #require(Self.stages(from: Self.node(), to: new).first?.hosts.first)

@@ -22,9 +22,13 @@ package struct ResourceManagers: Sendable, Equatable {
   /// Returns nil if Kubewright has not written the unit.
   package init?(config: [UInt8], unit: [UInt8]) {
     guard let flags = UnitFlags(unit) else { return nil }
-    let lines: [Substring] = String(decoding: config, as: UTF8.self).split(separator: "\n")
+    self.init(config: String(decoding: config, as: UTF8.self)) { flags[$0] }
+  }
+
+  package init(config: String, flags: (String) -> [String]) {
+    let lines: [Substring] = config.split(separator: "\n")
     func value(_ field: String, _ flag: String, _ usual: String? = nil) -> [String] {
-      let written: [String] = flags[flag].isEmpty ? Self.value(of: field, in: lines) : flags[flag]
+      let written: [String] = flags(flag).isEmpty ? Self.value(of: field, in: lines) : flags(flag)
       return written.filter { $0 != usual }
     }
     let cpu: [String] = value("cpuManagerPolicy", "cpu-manager-policy", "none")

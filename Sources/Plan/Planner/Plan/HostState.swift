@@ -65,14 +65,16 @@ extension HostState {
   /// Compares what a host should have with what it has, and with what its manifest lists.
   ///
   /// `podLimit` is the number of pods that its node accepts now, if the API has told it.
-  /// `policies` are those in the state of its kubelet.
+  /// `policies` are those in the state of its kubelet. With `editsManagers`, the spec has other
+  /// resource managers than `adopt` has found.
   package init(
     _ host: String,
     _ desired: [StagedResource],
     _ observed: [ResourceID: Observation],
     _ manifest: [ManifestEntry],
     podLimit: Int? = nil,
-    policies: [String] = []
+    policies: [String] = [],
+    editsManagers: Bool = false
   ) {
     let files = ServiceFiles(desired, observed, manifest)
     let wanted = files.desired.map {
@@ -88,7 +90,7 @@ extension HostState {
     if observed[Planner.kubeletUnit]?.exists == true {
       self.changes = changes.map { FormerLeases.keeping(in: $0) }
     }
-    markStaleKubeletState(policies)
+    markStaleKubeletState(policies, isEdited: editsManagers)
     markPodLimit(running: podLimit, manifest)
   }
 
@@ -107,7 +109,7 @@ extension HostState {
     return nil
   }
 
-  private mutating func markStaleKubeletState(_ policies: [String]) {
+  private mutating func markStaleKubeletState(_ policies: [String], isEdited: Bool) {
     guard let config = file(ResourceManagers.configuration),
       let unit = file("/system/\(Planner.kubeletUnit.name)"),
       let first = changes.firstIndex(where: { $0.id == config.id || $0.id == unit.id }),
@@ -119,7 +121,8 @@ extension HostState {
       guard former != wanted else { return }
     } else {
       // The settings of an adopted kubelet may be in any file.
-      guard observed[Planner.kubeletUnit]?.exists == true, !wanted.policies.isSuperset(of: policies)
+      guard observed[Planner.kubeletUnit]?.exists == true,
+        isEdited || !wanted.policies.isSuperset(of: policies)
       else { return }
     }
     changes[first].staleState = ResourceManagers.state

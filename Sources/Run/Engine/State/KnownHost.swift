@@ -150,6 +150,7 @@ extension StateFolder {
     let staying = Set<String>(hosts.compactMap(\.machine))
     let former: [KnownHost] = try formerHosts(in: survey)
     try record(knownHosts: former.filter { $0.machine.map(staying.contains) != true } + hosts)
+    if isDone { try update { $0.forgetAdoptedKubelets(except: Array(survey.skipped.keys)) } }
   }
 
   /// Records that the user has agreed to remove these hosts.

@@ -23,6 +23,8 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package var managedNodeLabels: [String: ManagedNodeLabels] = [:]
   /// The hosts of this and of earlier specs, sorted by name.
   package var hosts: [KnownHost] = []
+  /// The kubelets that `up` has yet to take over, by host name; nil if there is none.
+  var adoptedKubelets: [String: AdoptedKubelet]?
   /// The EKS cluster that the last run found.
   package var eks: EKSMembership?
   /// The text of the spec that the user last agreed to apply, for runs without a user.

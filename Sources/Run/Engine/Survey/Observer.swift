@@ -288,6 +288,7 @@ package struct Observer: Sendable {
     // The nodes in restored data are out of date.
     let nodes: [RunningCluster.Node] = intent == .up ? survey.running?.nodes ?? [] : []
     let limits: [String: Int?] = Dictionary(nodes.map { ($0.name, $0.maxPods) }) { $1 }
+    let edited: [String] = try state.read().editedKubelets(among: cluster.hosts)
     return try await hosts.concurrentMap { host in
       HostState(
         host,
@@ -295,7 +296,8 @@ package struct Observer: Sendable {
         seen[host]?.found ?? [:],
         survey.manifests[host] ?? [],
         podLimit: limits[host, default: nil],
-        policies: survey.facts[host]?.setup?.managerPolicies ?? []
+        policies: survey.facts[host]?.setup?.managerPolicies ?? [],
+        editsManagers: edited.contains(host)
       )
     }
   }

@@ -70,6 +70,7 @@ package struct AdoptOperation: Sendable {
     // No later run may start an empty etcd instead.
     try state.record(etcd: EtcdRecord().after(.adopt(folders: folders)))
     try state.record(podSubnets: ExistingNetwork(cluster: cluster).podSubnets(spec))
+    try state.update { $0.adopt(kubeletsOf: spec.hosts(with: .worker)) }
     try Checkout(ofSpec: folder + "cluster.yaml").ignoreSecrets(and: settings.secrets)
     try copies.write()
     for note in cluster.losses(spec) + settings.warnings {

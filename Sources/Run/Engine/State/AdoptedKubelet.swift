@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+package import Spec
+import Values
+
+/// The settings of a kubelet as `adopt` has found them; on its host, they may be in any file.
+struct AdoptedKubelet: Sendable, Equatable, Codable {
+  private let config: String
+  private let flags: [String: [String]]
+
+  init(_ settings: ProgramSettings) { (config, flags) = (settings.config.yaml, settings.flags) }
+
+  var managers: ResourceManagers { ResourceManagers(config: config) { flags[$0] ?? [] } }
+}
+
+extension StateRecord {
+  package mutating func adopt(kubeletsOf hosts: [HostSpec]) {
+    adoptedKubelets = Dictionary(hosts.map { ($0.name, AdoptedKubelet($0.kubelet)) }) { $1 }
+  }
+
+  /// The names of those of `hosts` whose resource managers were edited since `adopt`.
+  func editedKubelets(among hosts: [HostSpec]) -> [String] {
+    hosts.filter { host in
+      adoptedKubelets?[host.name].map { $0.managers != AdoptedKubelet(host.kubelet).managers }
+        ?? false
+    }.map(\.name)
+  }
+
+  mutating func forgetAdoptedKubelets(except names: [String]) {
+    adoptedKubelets = adoptedKubelets?.filter { names.contains($0.key) }
+    if adoptedKubelets?.isEmpty == true { adoptedKubelets = nil }
+  }
+}
