@@ -86,7 +86,7 @@ upgrade_with_kubeadm() {
     done
   done
   for node in $nodes; do
-    is_control_plane "$node" || on "$node" kubeadm upgrade node "${flags[@]}"
+    is_control_plane "$node" || within 2 on "$node" kubeadm upgrade node "${flags[@]}"
     patient_kubectl drain "$node" --ignore-daemonsets --timeout=300s
     mark "$node is drained"
     on "$node" sh -c 'mv /usr/bin/kubelet.new /usr/bin/kubelet && systemctl daemon-reload && systemctl restart kubelet'
