@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Components
 import Facts
 import Resources
 import Spec
@@ -119,6 +120,19 @@ import Values
     facts.etcdData = "/data/etcd"
     #expect(throws: Failures.self) { try plan("ab", facts: facts) }
     for hosts in ["a", "abc"] { #expect(try !plan(hosts, facts: facts).isEmpty) }
+  }
+
+  @Test(arguments: ["a", "lost"]) func anOutdatedFolderKeepsTheLastData(member: String) throws {
+    func outdate(_ survey: inout Survey) {
+      survey.cluster.hosts[1].roles = [.worker]
+      survey.etcdRecord.initialClusters[member] = .init(members: [member], state: .new)
+      if member == "a" { survey.departures[0].holder = .successor(IPAddress(raw: 2)) }
+    }
+    var facts = HostFacts(hostname: "h")
+    #expect(try plan("a", facts: facts, edit: outdate).warnings.isEmpty)
+    facts.etcdData = "/data/etcd"
+    let refusal = #expect(throws: Failures.self) { try plan("a", facts: facts, edit: outdate) }
+    #expect(refusal.map { "\($0)" }?.contains("rm -r /var/lib/etcd/member") == true)
   }
 
   @Test(arguments: [

@@ -172,25 +172,38 @@ package struct Removal {
   }
 
   /// Refuses to end the whole cluster by a reset of only some hosts.
+  ///
+  /// The record cannot lift this: an outdated one takes the hosts of a restore for former ones.
   var faults: [Failure] {
-    let holders: [String] = hosts.filter { $0.facts.holdsEtcdData && !$0.isReplaced }.map(
-      \.host.name
-    )
-    let leaving = Set<String>(survey.departures.map(\.host.name))
+    let holders: [String] = hosts.filter(\.facts.holdsEtcdData).map(\.host.name)
     guard survey.etcdRecord.isFormed, !holders.isEmpty, staying(.etcd).isEmpty,
-      leaving.isSuperset(of: survey.etcdRecord.initialClusters.keys),
-      leaving.count < survey.cluster.hosts.count
+      survey.departures.count < survey.cluster.hosts.count
     else { return [] }
-    return [
-      Failure(
+    let names: String = holders.joined(separator: ", ")
+    let failure: Failure =
+      hasMembersElsewhere
+      ? Failure(
+        .state,
+        "the spec has etcd only on \(names), but \(survey.stateFolder) has it on other machines",
+        why: "if the folder is outdated, this would delete the only data and snapshots",
+        remedy: "use the newest spec and state folder; if a restore has replaced these machines, "
+          + "first run `systemctl stop etcd && rm -r /var/lib/etcd/member` on them"
+      )
+      : Failure(
         .preflight,
-        "the cluster cannot continue without \(holders.joined(separator: ", "))",
+        "the cluster cannot continue without \(names)",
         why: "no other host has etcd's data and snapshots",
         remedy:
           "first give another host the role etcd, and run `kubewright up`; to remove the whole "
           + "cluster, take lost hosts out of the spec, and run `kubewright reset` without --host"
       )
-    ]
+    return [failure]
+  }
+
+  /// Whether the record has a member on a machine that is not reset.
+  private var hasMembersElsewhere: Bool {
+    let leaving: Set<String> = Set(survey.departures.filter { !$0.isReplaced }.map(\.host.name))
+    return !leaving.isSuperset(of: survey.etcdRecord.initialClusters.keys)
   }
 
   /// A warning if the cluster loses its data or its API.
@@ -200,10 +213,11 @@ package struct Removal {
     let snapshots = HostSnapshot.advice(survey.facts).map {
       "this also deletes etcd's snapshots; to keep the data, \($0)"
     }
-    return [
+    let loss: String =
       "no other host has etcd: the cluster loses everything in its API"
-        + (isPart ? ", and stops on the other hosts too" : "")
-    ] + [snapshots].compactMap(\.self)
+      + (isPart ? ", and stops on the other hosts too" : "")
+    let areFormer: Bool = hasMembersElsewhere && !hosts.contains(where: \.facts.holdsEtcdData)
+    return [areFormer ? nil : loss, snapshots].compactMap(\.self)
   }
 
   private var apiWarnings: [String] {
