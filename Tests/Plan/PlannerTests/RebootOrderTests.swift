@@ -105,6 +105,14 @@ import Values
     #expect(steps.filter { $0.action == .awaitCommand("healthy") }.flatMap(\.hosts) == waiting)
   }
 
+  @Test(arguments: [(["x"], [String]()), (["x", "y"], ["x", "y"])])
+  mutating func aBusyAPIKeepsTheWaitForReplicas(hosts: [String], waiting: [String]) throws {
+    survey.nodes = nil
+    let steps = try Planner.plan(RebootRequest(hosts: hosts), survey).steps
+    let counts = steps.filter { $0.action == .noteReplicas(isRepair: false) }
+    #expect(counts.flatMap(\.hosts) == waiting)
+  }
+
   @Test mutating func anEditOfTheRolesDoesNotCount() throws {
     survey.cluster.hosts[1].roles = [.worker]
     #expect(

@@ -29,7 +29,7 @@ struct RebootOrder {
     // An unfinished run ends even if none of its hosts is left, or it would hold up all later ones.
     if !hosts.isEmpty || survey.rebootRecord != nil {
       Step.Action.recordReboots(request, pending: hosts)
-      if hosts.isEmpty || !hosts.allSatisfy({ survey.repairs([$0]) }) {
+      if hosts.isEmpty || !hosts.allSatisfy(repairs) {
         on(survey.uncomparedHosts.filter { !hosts.contains($0) }, .wait(.noWorse))
       }
       on(survey.leftDrained.filter { !hosts.contains($0) }, .uncordon)
@@ -79,6 +79,12 @@ struct RebootOrder {
     return DrainChoice.Need(host: host, node: survey.nodeName(of: host), reason: .reboot)
   }
 
+  /// An API that lists no nodes may only be busy, so then a repair must name its one host.
+  private func repairs(_ host: String) -> Bool {
+    survey.repairs([host])
+      && (survey.nodes != nil || request.hosts == [host] || survey.cluster.hosts.count == 1)
+  }
+
   private func hasBegun(_ host: String) -> Bool {
     choice.record?.boots[host] != nil || survey.leftDrained.contains(host) || survey.isHeld(host)
   }
@@ -97,11 +103,11 @@ struct RebootOrder {
     let returning = batch.filter(nodes.contains)
     // Workloads may need the very node that is broken, or that an interrupted run has drained.
     // Among several hosts, a broken one may have recovered before its turn.
-    let isRepair = hosts.count == 1 && survey.repairs(hosts) || batch.contains(where: hasBegun)
+    let isRepair = hosts.count == 1 && hosts.allSatisfy(repairs) || batch.contains(where: hasBegun)
     if !isRepair { survey.cluster.upgrade.between.steps(before: batch) }
     awaitOthers(due)
     if !drained.isEmpty { on(servers, .wait(.nodesFollow)) }
-    on(returning, .noteReplicas(isRepair: isRepair || batch.allSatisfy { survey.repairs([$0]) }))
+    on(returning, .noteReplicas(isRepair: isRepair || batch.allSatisfy(repairs)))
     pods
     on(returning, .noteHealth)
     on(batch, .noteBaseline(.reboot))
