@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
+import Facts
 import Resources
 import Spec
 import Testing
@@ -52,6 +53,16 @@ struct ServerMoveTests {
     var keys = Survey.Keys(authority: Digest(of: "ca"))
     for host in ["a", "b"] { keys.borrowedNames[host] = [host, "old", "*.example.com"] }
     #expect(Recovery.endpointFaults(survey.with(keys)).isEmpty != refuses)
+  }
+
+  @Test(arguments: [true, false]) func aBusyServerKeepsTheEndpointOfALostCA(listens: Bool) {
+    var survey: Survey = survey("a", "a")
+    survey.cluster.controlPlane.endpoint = Endpoint(host: "new", port: 6443)
+    let ports = listens ? [ListeningPort(port: 6443, program: APIServer.name)] : []
+    survey.facts["a"] = HostFacts(hostname: "a", listening: ports)
+    var keys = Survey.Keys(authority: Digest(of: "ca"))
+    keys.borrowedNames["a"] = ["old"]
+    #expect(Recovery.endpointFaults(survey.with(keys)).isEmpty != listens)
   }
 
   private func survey(_ before: String, _ after: String) -> Survey {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
+import Facts
 import Resources
 import Spec
 import Values
@@ -49,10 +50,16 @@ enum Recovery {
   }
 
   /// Refuses an endpoint at which working nodes would reject the certificate of a lost CA.
+  ///
+  /// A server that listens but does not list the nodes may only be busy, so all count as Ready.
   static func endpointFaults(_ survey: Survey) -> [Failure] {
     let users: Set<String> = Set(survey.workers).subtracting(survey.apiServers)
+    let listed: [String]? = survey.running?.nodes?.filter(\.isReady).map(\.name)
+    let listens: Bool = survey.apiServers.contains { host in
+      survey.facts[host]?.listening.contains { $0.program == APIServer.name } == true
+    }
     guard let name = survey.cluster.controlPlane.endpoint?.host.lowercased(),
-      survey.running?.nodes?.contains(where: { $0.isReady && users.contains($0.name) }) == true
+      !users.isDisjoint(with: listed ?? (listens ? survey.workers : []))
     else { return [] }
     let fitting: [String] = [IPAddress(name)?.description ?? name, "*\(name.drop { $0 != "." })"]
     let servers: [String] = survey.apiHost.map { [$0.name] } ?? survey.apiServers

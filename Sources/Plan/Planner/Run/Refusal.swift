@@ -113,7 +113,7 @@ package struct Refusal: Sendable {
     Self(.laterUpgrade, changing, PackageChecks.deadRepositoryFaults),
     Self(.plan, [.up]) { ServerChanges($0).faults },
     Self(.plan, [.up]) { $0.serverMoveFaults },
-    Self(.plan, [.up], Recovery.endpointFaults),
+    Self(.plan, [.up, .recover], Recovery.endpointFaults),
     Self(.plan, [.reset]) { Removal($0).faults },
     Self(.plan, [.up], UpgradeChecks.etcdFaults),
     Self(.plan, [.renew], Renewal.unfinishedRun),
