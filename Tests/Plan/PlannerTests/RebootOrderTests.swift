@@ -108,8 +108,9 @@ import Values
   @Test(arguments: [(["x"], [String]()), (["x", "y"], ["x", "y"])])
   mutating func aBusyAPIKeepsTheWaitForReplicas(hosts: [String], waiting: [String]) throws {
     survey.nodes = nil
-    let steps = try Planner.plan(RebootRequest(hosts: hosts), survey).steps
-    let counts = steps.filter { $0.action == .noteReplicas(isRepair: false) }
+    let plan = try Planner.plan(RebootRequest(hosts: hosts), survey)
+    #expect(plan.warnings.contains { $0.hasSuffix("name only that one") } != waiting.isEmpty)
+    let counts = plan.steps.filter { $0.action == .noteReplicas(isRepair: false) }
     #expect(counts.flatMap(\.hosts) == waiting)
   }
 

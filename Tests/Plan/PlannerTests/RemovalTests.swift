@@ -131,7 +131,7 @@ import Values
     var facts = HostFacts(hostname: "h")
     #expect(try plan("a", facts: facts, edit: outdate).warnings.isEmpty)
     facts.etcdData = "/data/etcd"
-    let refusal = #expect(throws: Failures.self) { try plan("a", facts: facts, edit: outdate) }
+    let refusal = #expect(throws: Failure.self) { try plan("a", facts: facts, edit: outdate) }
     #expect(refusal.map { "\($0)" }?.contains("rm -r /var/lib/etcd/member") == true)
   }
 

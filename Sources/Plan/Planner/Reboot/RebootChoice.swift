@@ -43,6 +43,12 @@ struct RebootChoice {
   var nodes: [String] { hosts(running: Kubelet.name, as: .worker) }
   var local: [String] { survey.cluster.hosts.filter { $0.ssh == nil }.map(\.name) }
 
+  /// An API that lists no nodes may only be busy, so then a repair must name its one host.
+  var expectsAPI: Bool {
+    survey.nodes == nil && survey.eks == nil && request.hosts.count != 1
+      && survey.cluster.hosts.count > 1
+  }
+
   /// Returns why a host that answers is not rebooted.
   private func obstacle(of host: HostSpec) -> (why: String, remedy: String)? {
     guard let facts = survey.facts[host.name] else { return nil }
@@ -165,6 +171,10 @@ struct RebootChoice {
     lines += warning(
       (servers.count == 1 ? servers : []) + (Quorum(of: members.count).survivesOne ? [] : members),
       "the API is down during the reboot; pods on other hosts keep running"
+    )
+    lines += warning(
+      expectsAPI ? hosts : [],
+      "this run needs the API, which did not answer; to repair a host, name only that one"
     )
     lines += warning(local, "this run ends with the reboot; run the same command again after it")
     lines += warning(

@@ -79,11 +79,7 @@ struct RebootOrder {
     return DrainChoice.Need(host: host, node: survey.nodeName(of: host), reason: .reboot)
   }
 
-  /// An API that lists no nodes may only be busy, so then a repair must name its one host.
-  private func repairs(_ host: String) -> Bool {
-    survey.repairs([host])
-      && (survey.nodes != nil || request.hosts == [host] || survey.cluster.hosts.count == 1)
-  }
+  private func repairs(_ host: String) -> Bool { survey.repairs([host]) && !choice.expectsAPI }
 
   private func hasBegun(_ host: String) -> Bool {
     choice.record?.boots[host] != nil || survey.leftDrained.contains(host) || survey.isHeld(host)

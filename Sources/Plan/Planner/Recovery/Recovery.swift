@@ -72,8 +72,8 @@ enum Recovery {
         .preflight,
         "workers would lose the API, because its certificate on \(ShortList.of(lacking)) lacks \(name)",
         why: "a lost CA has signed it, so it gets no new name until the recovery ends",
-        remedy: "restore the former controlPlane.endpoint, and run `kubewright state recover` "
-          + "again; then change the endpoint"
+        remedy: "set controlPlane.endpoint to its former value, or to a control plane's nodeIP, "
+          + "and finish `kubewright state recover`; then change the endpoint"
       )
     ]
   }
