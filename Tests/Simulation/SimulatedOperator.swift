@@ -253,11 +253,15 @@ struct SimulatedOperator {
       }
       return try await apply(command.isUp ? .up : .renew, session, approval)
     case .replaceAuthority(let name):
-      try await AuthorityReplacement(steps, of: name).run()
+      let replacement = AuthorityReplacement(steps, of: name)
+      await world.agree(toText: replacement.question)
+      try await replacement.run()
     case .replaceSecretsKey:
       _ = try await SecretsRotation(steps).run()
     case .replaceTokenKey:
-      try await TokenKeyReplacement(steps).run()
+      let replacement = TokenKeyReplacement(steps)
+      await world.agree(toText: replacement.question)
+      try await replacement.run()
     case .reboot:
       try await RebootOperation(session, RebootRequest(), timeout: Self.timeout).run { plan in
         await world.agree(to: plan)

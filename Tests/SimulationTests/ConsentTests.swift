@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import PKI
 import Simulation
 import Spec
 import Testing
@@ -37,6 +38,15 @@ import Testing
       "a command is added after the review",
       "the spec has changed",
       three + [.up, .minor(31), .savePlan, .edit(.command(revision: 1)), apply]
+    ),
+    Story(
+      "rotations name the command that runs between workloads",
+      "): applied",
+      three + [
+        .edit(.manifest(.statefulSet, revision: 1)), .edit(.command(revision: 1)), .up,
+        .run(.replaceTokenKey, killedAfter: nil), .run(.replaceAuthority(.cluster), killedAfter: 3),
+        .up, .run(.replaceAuthority(.cluster), killedAfter: nil),
+      ]
     ),
     Story(
       "a saved plan upgrades the cluster and a chart",

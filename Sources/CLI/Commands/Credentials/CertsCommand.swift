@@ -145,19 +145,13 @@ private struct RotateAuthorityCommand: ConsoleCommand {
 
   func run(_ console: Console) async throws {
     try await spec.session(console) { session in
-      let effects: String =
-        name == .cluster
-        ? "Services and all workloads restart in turn, and everybody needs a new kubeconfig."
-        : "The control plane restarts, host by host."
-      try await console.require(
-        "Replace the \(name.rawValue) CA of \(session.cluster.name)? \(effects)",
-        yes
-      )
       let steps = RotationSteps(session.tolerating(tolerated.names), timeout: spec.healthLimit) {
         plan in
         try await console.agrees(to: plan, yes)
       }
-      try await AuthorityReplacement(steps, of: name).run()
+      let replacement = AuthorityReplacement(steps, of: name)
+      try await console.require(replacement.question, yes)
+      try await replacement.run()
       await console.say("the \(name.rawValue) CA is new")
     }
   }

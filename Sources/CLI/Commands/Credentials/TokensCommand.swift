@@ -36,18 +36,15 @@ private struct RotateTokenKeyCommand: ConsoleCommand {
 
   func run(_ console: Console) async throws {
     try await arguments.spec.session(console) { session in
-      try await console.require(
-        "Replace all tokens of service accounts of \(session.cluster.name)? API servers and all "
-          + "workloads restart in turn.",
-        yes
-      )
       let steps = RotationSteps(
         session.tolerating(tolerated.names),
         timeout: arguments.spec.healthLimit
       ) { plan in
         try await console.agrees(to: plan, yes)
       }
-      try await TokenKeyReplacement(steps).run()
+      let replacement = TokenKeyReplacement(steps)
+      try await console.require(replacement.question, yes)
+      try await replacement.run()
       await console.say("a new key signs all tokens, and the old ones are invalid")
     }
   }

@@ -36,9 +36,7 @@ package struct RecoveryPlan: Sendable {
       phase == .lockedOut
       ? "The keys come from \(witnesses.joined(separator: ", "))."
       : "This continues an interrupted run."
-    let command: String? = cluster.upgrade.between.command.map {
-      "Between restarts, this machine runs `\(TerminalText.escape($0))`."
-    }
+    let command: String? = RotationSteps.commandNotice(cluster)
     let sections: [[String]] = [
       ["Recovery of \(cluster.name)"],
       [source, "Data and volumes stay, and no node is drained.", command].compactMap(\.self),

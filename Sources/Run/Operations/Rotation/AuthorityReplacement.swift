@@ -24,6 +24,17 @@ package struct AuthorityReplacement: Sendable {
     self.name = name
   }
 
+  /// What the user must agree to first.
+  package var question: String {
+    let start: String = "Replace the \(name.rawValue) CA of \(session.cluster.name)?"
+    guard name == .cluster else { return "\(start) The control plane restarts, host by host." }
+    let sentences: [String?] = [
+      start, "Services and all workloads restart in turn, and everybody needs a new kubeconfig.",
+      RotationSteps.commandNotice(session.cluster),
+    ]
+    return sentences.compactMap(\.self).joined(separator: " ")
+  }
+
   /// - Throws: `Failure` or `Failures`; running it again continues.
   package func run() async throws {
     try await steps.run { try await replace() }

@@ -32,6 +32,13 @@ package struct RotationSteps: Sendable {
     approval = Approval(of: agreement, agrees: agrees)
   }
 
+  /// Belongs into the question before `restartWorkloads`, which no plan shows.
+  static func commandNotice(_ cluster: ClusterSpec) -> String? {
+    cluster.upgrade.between.command.map {
+      "Between restarts, this machine runs `\(TerminalText.escape($0))`."
+    }
+  }
+
   /// Does the whole replacement while nobody else changes the cluster.
   /// - Throws: `Failure` if Amazon EKS has the keys, or if this state folder has none.
   func run<Result: Sendable>(

@@ -18,6 +18,16 @@ package struct TokenKeyReplacement: Sendable {
 
   package init(_ steps: RotationSteps) { self.steps = steps }
 
+  /// What the user must agree to first.
+  package var question: String {
+    let sentences: [String?] = [
+      "Replace all tokens of service accounts of \(session.cluster.name)?",
+      "API servers and all workloads restart in turn.",
+      RotationSteps.commandNotice(session.cluster),
+    ]
+    return sentences.compactMap(\.self).joined(separator: " ")
+  }
+
   /// - Throws: `Failure` or `Failures`; running it again continues.
   package func run() async throws {
     let release = session.cluster.kubernetes.version
