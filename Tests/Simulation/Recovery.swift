@@ -86,7 +86,9 @@ extension SimulatedCredentials.State {
   func usableLeaves(at hour: Int) -> [LeafName: Credential] {
     borrowed.filter { _, credential in
       let leaf = SimulatedCertificates(credential.certificate)
+      // Like `PKIStore`, it takes only those of a CA that the control planes had.
       return leaf.expiry > hour && !authorities.values.contains { leaf.signers == [$0.present] }
+        && leaf.signers.allSatisfy(lost.values.joined().contains)
     }
   }
 }

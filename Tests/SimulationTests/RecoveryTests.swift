@@ -50,6 +50,15 @@ import Testing
     #expect(result.violations.isEmpty, "\(result)")
   }
 
+  @Test(arguments: 1...4) func aBegunRecoveryMayLoseItsFolderToo(changes: Int) async {
+    let steps: [Step] = [
+      .pass(days: 400), .loseFolder, .run(.recover, killedAfter: changes), .loseFolder,
+      .succeeds(.recover),
+    ]
+    let result = await Simulation.run(Self.cluster + steps)
+    #expect(result.violations.isEmpty, "\(result)")
+  }
+
   @Test func controlPlanesMustAgree() async {
     let rotation = Step.run(.replaceSecretsKey, killedAfter: 1)
     let result = await Simulation.run(Self.cluster + [rotation, .loseFolder, Self.recover])
