@@ -21,6 +21,9 @@ package enum Simulation {
     package var script: [String] = []
 
     var worst: Invariant? { Invariant.allCases.first(where: violations.map(\.invariant).contains) }
+
+    /// How the worst violation begins; its rest may have paths and counts.
+    var symptom: Substring? { violations.first { $0.invariant == worst }?.detail.prefix(16) }
   }
 
   /// A sequence that broke an invariant, as short as possible.
@@ -130,14 +133,17 @@ package enum Simulation {
     }
   }
 
-  /// Leaves out steps as long as the sequence still breaks the same invariant.
+  /// Leaves out steps as long as the sequence still breaks the same invariant in the same way.
   private static func shortest(_ whole: Finding) async -> Finding {
     var finding = whole
     for size in [6, 1] {
       for start in stride(from: 0, to: finding.steps.count, by: size).reversed() {
         let fewer = Array(finding.steps.prefix(start) + finding.steps.dropFirst(start + size))
         let again = await run(fewer)
-        if again.worst == whole.result.worst { (finding.steps, finding.result) = (fewer, again) }
+        guard again.worst == whole.result.worst, again.symptom == whole.result.symptom else {
+          continue
+        }
+        (finding.steps, finding.result) = (fewer, again)
       }
     }
     if getenv("SHOW") != nil {
