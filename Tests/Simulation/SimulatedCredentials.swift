@@ -239,6 +239,10 @@ final class SimulatedCredentials: CredentialStore {
     return state.withLock { $0.expired(at: now, isReplaced: isReplaced) }
   }
 
+  func hasExpired(authority: String) -> Bool {
+    SimulatedCertificates(authority).expiry <= clock.hour
+  }
+
   // MARK: Replacement of the key for secrets
 
   func encryptionKeyRotation() -> RotationPhase { state.withLock { $0.keyRotation } }

@@ -59,6 +59,13 @@ import Testing
     #expect(result.violations.isEmpty, "\(result)")
   }
 
+  @Test(arguments: [[], [Step.loseFolder]])
+  func aRecoveryWithExpiredCAsContinues(between: [Step]) async {
+    let start: [Step] = [.pass(days: 1200), .loseFolder, .run(.recover, killedAfter: 4)]
+    let result = await Simulation.run(Self.cluster + start + between + [.succeeds(.recover)])
+    #expect(result.violations.isEmpty, "\(result)")
+  }
+
   @Test func controlPlanesMustAgree() async {
     let rotation = Step.run(.replaceSecretsKey, killedAfter: 1)
     let result = await Simulation.run(Self.cluster + [rotation, .loseFolder, Self.recover])

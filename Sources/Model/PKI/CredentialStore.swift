@@ -28,6 +28,8 @@ package protocol CredentialStore: Sendable {
 
   // How CAs are replaced whose keys are lost.
 
+  /// Whether a CA's certificate from a host has expired; `draft` then leaves it out.
+  func hasExpired(authority: String) -> Bool
   /// Stores what the hosts had. `draft` then makes new CAs, which are trusted beside the lost ones.
   func takeOver(_ found: SurvivingKeys) throws
   /// Makes all hosts use certificates of the new CAs.

@@ -108,6 +108,11 @@ extension PKIBundle {
 
 /// The steps in which new CAs replace those whose keys are lost; each is safe to repeat.
 extension PKIStore {
+  package func hasExpired(authority: String) -> Bool {
+    let found: ParsedCertificate? = try? ParsedCertificate(pem: Array(authority.utf8))
+    return found.map { $0.certificate.notValidAfter <= issuance.now() } ?? false
+  }
+
   package func takeOver(_ found: SurvivingKeys) throws {
     let account: SigningKey = try PKIReading.key(
       found.tokenKey.reveal(),

@@ -37,7 +37,9 @@ package struct RecoverOperation: Sendable {
       let phase: RecoveryPhase = try firstPhase()
       let (survey, files) = try await observer.hosts()
       steps.absent = Set(survey.skipped.keys)
-      let surviving = phase == .lockedOut ? try SurvivingCluster(survey, files) : nil
+      let surviving =
+        phase == .lockedOut
+        ? try SurvivingCluster(survey, files, hasExpired: store.hasExpired) : nil
       let plan: RecoveryPlan =
         surviving?.plan
         ?? RecoveryPlan(cluster: session.cluster, phase: phase, absent: steps.absent.sorted())

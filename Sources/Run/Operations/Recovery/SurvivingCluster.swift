@@ -15,7 +15,7 @@ struct SurvivingCluster: Sendable {
   private let files: [SurvivingFiles]
 
   /// - Throws: `Failure` (`preflight`) if they disagree, or if they are not what the spec says.
-  init(_ survey: Survey, _ files: [SurvivingFiles]) throws {
+  init(_ survey: Survey, _ files: [SurvivingFiles], hasExpired: (String) -> Bool) throws {
     (self.survey, self.files) = (survey, files)
     let witnesses: [SurvivingFiles] = files.filter(\.hasAPIServer)
     guard let owner = survey.authority, !witnesses.isEmpty else {
@@ -28,12 +28,15 @@ struct SurvivingCluster: Sendable {
     }
     var authorities: [AuthorityName: [String]] = [:]
     for name in AuthorityName.allCases {
-      // During a rotation, some trust one more CA than others.
+      // During a rotation, some trust one more CA than others. An interrupted recovery has taken
+      // expired CAs from only some.
       let all: [Set<String>] = try Self.agreed(
         on: SurvivingFiles.path(of: name),
         by: witnesses,
         { $0.authorities(name).isEmpty ? nil : $0.authorities(name) },
-        areAlike: { !$0.isDisjoint(with: $1) }
+        areAlike: {
+          !$0.isDisjoint(with: $1) || $0.allSatisfy(hasExpired) || $1.allSatisfy(hasExpired)
+        }
       )
       authorities[name] = Set(all.joined()).sorted()
     }
