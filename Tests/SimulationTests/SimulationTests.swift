@@ -29,6 +29,20 @@ import Values
 
   static let stories = [
     Story(
+      "a control plane loses its role while it is down, and would miss a new key",
+      "cannot replace keys without c",
+      three + [
+        .powerOff("c"), .roles("c", [.worker]), .up, .run(.replaceTokenKey, killedAfter: nil),
+      ]
+    ),
+    Story(
+      "a former control plane may be down once its API server is gone",
+      "applied",
+      three + [
+        .roles("c", [.worker]), .up, .powerOff("c"), .run(.replaceTokenKey, killedAfter: nil),
+      ]
+    ),
+    Story(
       "etcd's only member moves to another host",
       "applied",
       [
@@ -142,7 +156,7 @@ import Values
       "the only control plane that stays was away while the key for tokens was replaced",
       "if the host was away while you replaced the key",
       [
-        .roles("a", all), .roles("b", [.controlPlane, .worker]), .up, .roles("b", [.worker]),
+        .roles("a", all), .roles("b", [.controlPlane, .worker]), .up, .roles("b", []),
         .powerOff("b"), .up, .run(.replaceTokenKey, killedAfter: nil), .powerOn("b"),
         .roles("a", [.etcd]), .roles("b", [.controlPlane, .worker]), .up,
       ]

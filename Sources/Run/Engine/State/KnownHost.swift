@@ -136,13 +136,17 @@ extension StateFolder {
   /// Adds the hosts of the spec.
   ///
   /// Until `up` is done, hosts that move keep their former addresses here: the members of etcd know
-  /// only those.
+  /// only those. A former control plane keeps its role until a run has stopped its API server.
   func recordHosts(of survey: Survey, isDone: Bool) throws {
     let known: [KnownHost] = try knownHosts()
     let hosts: [KnownHost] = survey.cluster.hosts.compactMap(KnownHost.init).map { host in
       var host = host
       let before: KnownHost? = known.first { $0.name == host.name }
       if !isDone { host.nodeIP = before?.nodeIP ?? host.nodeIP }
+      if before?.roles.contains(.controlPlane) == true, !isDone || survey.skipped[host.name] != nil
+      {
+        host.roles = Role.allCases.filter((host.roles + [.controlPlane]).contains)
+      }
       host.machine = survey.identity(of: host.name)?.id ?? before?.machine
       return host
     }

@@ -53,14 +53,26 @@ package struct RotationSteps: Sendable {
       )
     }
     return try await session.exclusively {
-      let servers = session.cluster.hosts.filter { $0.roles != [.worker] }.map(\.name)
+      let cluster: ClusterSpec = try withFormerServers()
+      let servers = cluster.hosts.filter { $0.roles != [.worker] }.map(\.name)
       let answers = try await session.surveyor.probe.each(servers)
-      try requireNo(Outage(session.cluster, answers.failures().filter(\.value.isSilence)))
+      try requireNo(Outage(cluster, answers.failures().filter(\.value.isSilence)))
       let result = try await body()
       try await withdrawFormerAuthorities()
       try await saveEtcd(answers.compactMapValues { try? $0.get().facts })
       return result
     }
+  }
+
+  /// A control plane that has lost its role while it was down returns with its API server.
+  private func withFormerServers() throws -> ClusterSpec {
+    let known: [KnownHost] = try session.state.knownHosts()
+    let names: [String] = known.filter { $0.roles.contains(.controlPlane) }.map(\.name)
+    var cluster: ClusterSpec = session.cluster
+    for index in cluster.hosts.indices where names.contains(cluster.hosts[index].name) {
+      cluster.hosts[index].roles.insert(.controlPlane)
+    }
+    return cluster
   }
 
   func requireOwnKeys() throws {
@@ -98,7 +110,8 @@ package struct RotationSteps: Sendable {
     throw outage.refusal(
       to: "replace keys",
       because:
-        "a server that returns with the old keys would reject what the others sign or encrypt"
+        "a server that returns with the old keys would reject what the others sign or encrypt, "
+        + "even if the spec has taken its role away"
     )
   }
 
