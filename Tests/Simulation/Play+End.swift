@@ -25,7 +25,11 @@ extension Play {
         // Only a backup brings back data that the majority has lost.
         if await world.etcds.contains(where: { $0.isDestroyed && !$0.isReplaced }) {
           guard owner.backup != nil, interrupted == nil else { return }
-          await restore(.again(.restoreBackup))
+          if case .failed(_, let next) = await restore(.again(.restoreBackup)) {
+            for case .setRelease(let release) in next {
+              _ = await follow(.setRelease(release), &wanted)
+            }
+          }
           continue
         }
         // Another run may know more, but not forever.

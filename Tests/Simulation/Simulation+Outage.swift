@@ -18,12 +18,19 @@ extension Simulation {
     let minor = seed.isMultiple(of: 2) ? 30 : 32
     var steps = servers.map { Step.roles($0, roles) }
     steps += [.minor(minor), .up] + dead.map(Step.powerOff)
+    // The CAs must outlive the outage, because their replacement needs all servers.
+    var daysLeft: Int = 1000
+    func pass(_ days: Int) -> Step {
+      let step: Step = .pass(days: min(days, daysLeft))
+      daysLeft = max(0, daysLeft - days)
+      return step
+    }
     for _ in 0..<5 {
       let number = Int.random(in: 1...3, using: &generator)
       let living = servers.last { !dead.contains($0) } ?? ""
       switch Int.random(in: 0..<9, using: &generator) {
-      case 0: steps += [.pass(days: 130 * number), .succeeds(.renew)]
-      case 1: steps += [.pass(days: 250), .run(.renew, killedAfter: number), .succeeds(.renew)]
+      case 0: steps += [pass(130 * number), .succeeds(.renew)]
+      case 1: steps += [pass(250), .run(.renew, killedAfter: number), .succeeds(.renew)]
       case 2: steps += [.edit(.chart(revision: number)), .edit(.taints([living]))]
       case 3: steps += [.edit(.files(revision: number)), .upKilled(after: number)]
       case 4 where size == 3: steps.append(.roles("d", number == 1 ? [] : [.worker]))
