@@ -186,8 +186,9 @@ package struct Removal {
         .state,
         "the spec has etcd only on \(names), but \(survey.stateFolder) has it on other machines",
         why: "if the folder is outdated, this would delete the only data and snapshots",
-        remedy: "use the newest spec and state folder; if a restore has replaced these machines, "
-          + "first run `systemctl stop etcd && rm -r /var/lib/etcd/member` on them"
+        remedy: "use the newest spec and state folder; only if the cluster has been restored "
+          + "elsewhere and works there, run `systemctl stop etcd && rm -r /var/lib/etcd/member` "
+          + "on the machines that you want to reset"
       )
       : Failure(
         .preflight,
