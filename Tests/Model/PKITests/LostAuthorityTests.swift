@@ -69,6 +69,13 @@ import Values
     #expect(try store.tokenKeys() == lost.tokenKeys)
   }
 
+  @Test(arguments: [(1.0, false), (400, false), (4000, true)])
+  func anAuthorityExpiresByTheClockOfTheStore(days: Double, expired: Bool) {
+    let store = PKIStore(directory: folder.store, issuance: .at(newYear + days * 86_400))
+    #expect(store.hasExpired(authority: lost.authority(.cluster)) == expired)
+    #expect(!store.hasExpired(authority: "damaged"))
+  }
+
   enum Flaw: CaseIterable { case expired, expiredAuthority, foreign, otherName, otherKey, damaged }
 
   @Test(arguments: Flaw.allCases) func aHostKeepsNoBadCertificate(flaw: Flaw) async throws {
