@@ -13,8 +13,8 @@ package struct LeftOut: Sendable {
   let absent: [String]
   /// Those that stay as they were.
   let unchanged: [String]
-  /// The servers among them.
-  var outage = Outage()
+  /// The failures of the hosts, by name.
+  var failures: [String: Failure] = [:]
   var hasObjects = false
   /// Whether one of the hosts answers, so that a diagnosis can say more.
   package var hasFailedHosts = false
@@ -45,7 +45,7 @@ extension LeftOut {
         + survey.skippedObjects.map(\.description),
       absent: survey.absent.sorted(),
       unchanged: Set(survey.skipped.keys).subtracting(survey.absent).sorted(),
-      outage: survey.outage,
+      failures: survey.skipped,
       hasObjects: !survey.skippedObjects.isEmpty,
       hasFailedHosts: survey.skipped.values.contains { $0.kind != .unreachable }
     )

@@ -45,8 +45,12 @@ extension Survey {
   package func hasServer(_ host: String) -> Bool {
     if cluster.hosts.contains(where: { $0.name == host && $0.roles != [.worker] }) { return true }
     guard let found = facts[host], found.manifestCluster == cluster.name else { return false }
-    return found.holdsEtcdData
-      || manifests[host]?.contains { $0.id == HostState.apiServerUnit } == true
+    return found.holdsEtcdData || hasAPIServerUnit(host)
+  }
+
+  /// Whether an API server is installed on a host, whatever its roles in the spec are.
+  package func hasAPIServerUnit(_ host: String) -> Bool {
+    manifests[host]?.contains { $0.id == HostState.apiServerUnit } == true
   }
 
   /// Leaves out what the restored cluster can start without, and what may need another consent.

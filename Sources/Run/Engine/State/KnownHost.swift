@@ -136,15 +136,21 @@ extension StateFolder {
   /// Adds the hosts of the spec.
   ///
   /// Until `up` is done, hosts that move keep their former addresses here: the members of etcd know
-  /// only those. A former control plane keeps its role until a run has stopped its API server.
+  /// only those. A former control plane keeps its role until a run has removed its API server.
   func recordHosts(of survey: Survey, isDone: Bool) throws {
     let known: [KnownHost] = try knownHosts()
+    // A restore only stops services until the cluster has started, and a boot brings them back.
+    let postponesRemovals: Bool = try [.stopped, .serving].contains(read().restore?.phase)
     let hosts: [KnownHost] = survey.cluster.hosts.compactMap(KnownHost.init).map { host in
       var host = host
       let before: KnownHost? = known.first { $0.name == host.name }
       if !isDone { host.nodeIP = before?.nodeIP ?? host.nodeIP }
-      if before?.roles.contains(.controlPlane) == true, !isDone || survey.skipped[host.name] != nil
-      {
+      let isUnchanged: Bool = !isDone || survey.skipped[host.name] != nil
+      let keepsAPIServer: Bool =
+        isUnchanged
+        ? before?.roles.contains(.controlPlane) == true
+        : postponesRemovals && survey.hasAPIServerUnit(host.name)
+      if keepsAPIServer {
         host.roles = Role.allCases.filter((host.roles + [.controlPlane]).contains)
       }
       host.machine = survey.identity(of: host.name)?.id ?? before?.machine

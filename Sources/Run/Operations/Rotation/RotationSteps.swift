@@ -254,7 +254,7 @@ package struct RotationSteps: Sendable {
     let (plan, outage): (ClusterPlan, Outage) =
       switch try await operation.run() {
       case .unchanged(let plan, _, let left), .applied(let plan, _, let left):
-        (plan, left.outage)
+        (plan, Outage(try withFormerServers(), left.failures))
       case .declined: throw Approval.declined
       }
     try requireNo(outage)
