@@ -4,21 +4,34 @@ import Simulation
 import Spec
 import Testing
 
-/// A host fails while a restore takes its role, so its API server may start again at the next boot.
+/// A restore takes the role of a host that fails, so its API server may start at the next boot.
 @Suite struct FormerControlPlaneTests {
   private static let refusal = "cannot replace keys without c"
 
-  /// The restore is killed when the API serves, or when all services run, or it ends.
-  @Test(arguments: [(5, refusal), (7, refusal), (nil, "): applied")] as [(Int?, String)])
-  func keysStayUntilItsAPIServerIsRemoved(changes: Int?, outcome: String) async {
+  private static func restore(killedAfter changes: Int?) -> Step {
+    .run(.restoreFrom("a", snapshot: false), killedAfter: changes)
+  }
+
+  /// The API serves after 5 changes, and all services run after 7.
+  static let cases: [([Step], String)] = [
+    ([restore(killedAfter: 5), .powerOff("c")], refusal),
+    ([restore(killedAfter: 7), .powerOff("c")], refusal),
+    ([.powerOff("c"), .restoreElsewhere(killedAfter: nil)], refusal),
+    ([restore(killedAfter: nil), .powerOff("c")], "): applied"),
+    ([.restoreElsewhere(killedAfter: nil), .powerOff("c")], "): applied"),
+  ]
+
+  @Test(arguments: cases) func keysStayUntilItsAPIServerIsRemoved(steps: [Step], end: String) async
+  {
     let rotation = Step.run(.replaceTokenKey, killedAfter: nil)
-    let result = await Simulation.run([
+    let before: [Step] = [
       .roles("a", [.etcd, .controlPlane, .worker]), .roles("c", [.controlPlane, .worker]), .up,
-      .roles("c", [.worker]), .run(.restoreFrom("a", snapshot: false), killedAfter: changes),
-      .powerOff("c"), .up, rotation, .powerOn("c"), .up, .up, .powerOff("c"), rotation,
-    ])
+      .run(.backUp, killedAfter: nil), .roles("c", [.worker]),
+    ]
+    let after: [Step] = [.up, rotation, .powerOn("c"), .up, .powerOff("c"), rotation]
+    let result = await Simulation.run(before + steps + after)
     #expect(result.violations.isEmpty, "\(result)")
-    #expect(result.log[3].contains(outcome), "\(result.log[3])")
+    #expect(result.log[4].contains(end), "\(result.log[4])")
     #expect(result.log[6].hasSuffix("applied"), "\(result.log[6])")
   }
 }

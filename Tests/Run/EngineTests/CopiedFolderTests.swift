@@ -47,7 +47,7 @@ import Values
     var found = EtcdObservation()
     found.record = EtcdRecord(.running)
     survey.etcd = try EtcdPlan(survey.cluster, found)
-    try state.recordHosts(of: survey, isDone: false)
+    try state.recordHosts(of: survey, at: .agreed)
     #expect(try state.knownHosts().map(\.name) == (isCopy ? ["a"] : ["a", "b"]))
   }
 

@@ -77,7 +77,7 @@ import Values
     try await SecretFolder.with(besideSpec: "\(scratch.path)/cluster.yaml") { folder in
       try await ClusterBackup(Self.fixture("backup.age", of: format))
         .unpack(into: folder, passphrase: Self.passphrase)
-      try ClusterBackup.bringKeys(from: folder, to: state)
+      try ClusterBackup.bringKeys(from: folder, to: state, for: [])
     }
     #expect(state.hasAuthorities)
     Self.expectWhole(try state.read(), hosts: [])

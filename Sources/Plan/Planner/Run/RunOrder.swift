@@ -99,7 +99,7 @@ struct RunOrder {
     }
     // Add-ons would wait for their pods there.
     Step.Action.deleteLostNodes
-    Step.Action.record(.applied)
+    Step.Action.record(.restored)
   }
 
   @StepList private func steps(of planned: PlannedStage) -> [Step] {

@@ -109,6 +109,8 @@ package struct Step: Sendable, Equatable {
     /// Their services need no more check.
     case servicesChecked
     case applied
+    /// A restored cluster runs, and hosts still have the services of their former roles.
+    case restored
     /// A renewal has ended. It leaves what an interrupted `up` has recorded.
     case renewed
     case leaving

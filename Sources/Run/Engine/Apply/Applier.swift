@@ -127,7 +127,7 @@ package struct Applier: Sendable {
     case .record(let milestone):
       try found.record(milestone, hosts, in: state)
       try await state.share()
-      if milestone == .applied || milestone == .renewed { await journal.add("done") }
+      if [.applied, .restored, .renewed].contains(milestone) { await journal.add("done") }
     case .identify: try await changer.identify(hosts)
     case .download(let binaries):
       let delivery = makeDelivery(resolved, events: events)

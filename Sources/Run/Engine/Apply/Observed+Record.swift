@@ -16,7 +16,7 @@ extension Observed {
         try state.record(facts, of: host)
       }
       try controlPlane?.save(survey, in: state)
-      try recordNodes(isDone: milestone == .unchanged, in: state)
+      try recordNodes(at: milestone, in: state)
     case .changing: try state.update { $0.add(changedWorkers: hosts) }
     case .losingProxy, .servicesChecked:
       try state.update { record in
@@ -24,10 +24,10 @@ extension Observed {
         let all = milestone == .losingProxy ? others + hosts : others
         record.uncheckedServices = all.isEmpty ? nil : all
       }
-    case .applied:
+    case .applied, .restored:
       try state.update { $0.forgetChangedWorkers() }
       if let etcd = survey.etcd { try state.record(etcd: etcd.recordWhenDone(survey.cluster)) }
-      try recordNodes(isDone: true, in: state)
+      try recordNodes(at: milestone, in: state)
     case .renewed:
       try state.update {
         $0.forgetChangedWorkers()
@@ -39,12 +39,13 @@ extension Observed {
   }
 
   /// Old labels and taints stay on record until they are removed from the nodes.
-  private func recordNodes(isDone: Bool, in state: StateFolder) throws {
+  private func recordNodes(at milestone: Step.Milestone, in state: StateFolder) throws {
+    let isDone: Bool = milestone != .agreed
     let old = try state.managedNodeLabels().filter { !isDone || survey.skipped[$0.key] != nil }
     let wanted = ManagedNodeLabels.wanted(by: survey.cluster)
     try state.record(managedNodeLabels: wanted.merging(old) { $0.union($1) })
     if survey.cluster.manages(.allNodes) {
-      try state.recordHosts(of: survey, isDone: isDone)
+      try state.recordHosts(of: survey, at: milestone)
     }
   }
 }

@@ -25,7 +25,7 @@ struct Restorer: Sendable {
       // The data names hosts of the past, which may run the original cluster.
       if restore?.phase == .serving {
         try state.forgetHosts(state.formerHosts(of: survey.cluster).map(\.name))
-        try state.recordHosts(of: survey, isDone: true)
+        try state.recordHosts(of: survey, at: .restored)
       }
       try state.update { ($0.restore, $0.etcd) = (restore, etcd) }
       try await state.share()

@@ -72,6 +72,17 @@ package enum ResetReach: Sendable {
 }
 
 extension StateRecord {
+  /// Returns the control planes that `specs` have without that role; their machines may be new.
+  func formerControlPlanes(among specs: [HostSpec]) -> [KnownHost] {
+    specs.filter { !$0.roles.contains(.controlPlane) }.compactMap { spec in
+      guard var known = hosts.first(where: { $0.name == spec.name && $0.hasLogin(of: spec) }),
+        known.roles.contains(.controlPlane)
+      else { return nil }
+      (known.roles, known.machine, known.isLeaving) = ([.controlPlane], nil, false)
+      return known
+    }
+  }
+
   /// Returns the IDs of the machines that were at the addresses of each of `specs`.
   func machines(at specs: [HostSpec]) -> [String: Set<String>] {
     var found: [String: Set<String>] = [:]
@@ -137,10 +148,9 @@ extension StateFolder {
   ///
   /// Until `up` is done, hosts that move keep their former addresses here: the members of etcd know
   /// only those. A former control plane keeps its role until a run has removed its API server.
-  func recordHosts(of survey: Survey, isDone: Bool) throws {
+  func recordHosts(of survey: Survey, at milestone: Step.Milestone) throws {
     let known: [KnownHost] = try knownHosts()
-    // A restore only stops services until the cluster has started, and a boot brings them back.
-    let postponesRemovals: Bool = try [.stopped, .serving].contains(read().restore?.phase)
+    let isDone: Bool = milestone != .agreed
     let hosts: [KnownHost] = survey.cluster.hosts.compactMap(KnownHost.init).map { host in
       var host = host
       let before: KnownHost? = known.first { $0.name == host.name }
@@ -149,7 +159,7 @@ extension StateFolder {
       let keepsAPIServer: Bool =
         isUnchanged
         ? before?.roles.contains(.controlPlane) == true
-        : postponesRemovals && survey.hasAPIServerUnit(host.name)
+        : milestone == .restored && survey.hasAPIServerUnit(host.name)
       if keepsAPIServer {
         host.roles = Role.allCases.filter((host.roles + [.controlPlane]).contains)
       }

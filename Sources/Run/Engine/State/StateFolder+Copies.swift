@@ -2,6 +2,7 @@
 
 import FoundationEssentials
 import Platform
+package import Spec
 package import Values
 
 /// Backups and shared state contain a state folder, with the keys and the record.
@@ -33,13 +34,22 @@ extension StateFolder {
   }
 
   /// Takes the keys and the record of an unpacked archive.
+  package func install(_ copy: StateFolder) throws { try install(copy.read(), keysOf: copy) }
+
+  /// The same for a backup: a cluster that is restored elsewhere must not find the original's hosts.
   ///
-  /// Without `withHosts`, the known hosts stay as they are: a cluster that is restored elsewhere
-  /// must not find the hosts of the original.
-  package func install(_ copy: StateFolder, withHosts: Bool) throws {
-    var record = try copy.read()
+  /// So the known hosts gain only those of `specs` that may still have a former API server.
+  package func install(backup copy: StateFolder, for specs: [HostSpec]) throws {
+    var record: StateRecord = try copy.read()
+    let known: [KnownHost] = try read().hosts
+    let others: [HostSpec] = specs.filter { spec in !known.contains { $0.name == spec.name } }
+    record.hosts = (known + record.formerControlPlanes(among: others)).sorted { $0.name < $1.name }
+    record.restore = nil
+    try install(record, keysOf: copy)
+  }
+
+  private func install(_ record: StateRecord, keysOf copy: StateFolder) throws {
     try create()
-    if !withHosts { (record.hosts, record.restore) = (try read().hosts, nil) }
     try update { $0 = record }
     // Last, because a folder with keys counts as complete.
     try replaceKeys { try FileManager.default.moveItem(atPath: copy.pki, toPath: $0) }

@@ -4,6 +4,7 @@ package import BackupFiles
 package import Engine
 import FoundationEssentials
 import Platform
+package import Spec
 package import Values
 
 /// A file with everything from which a lost cluster can be made again: etcd's data, the state, and
@@ -66,7 +67,9 @@ package struct ClusterBackup: Sendable {
 
   /// Gives a new machine the keys of a running cluster, from an unpacked archive.
   /// - Throws: `Failure` (`state`) if the state folder has keys already.
-  package static func bringKeys(from folder: String, to state: StateFolder) throws {
+  package static func bringKeys(from folder: String, to state: StateFolder, for hosts: [HostSpec])
+    throws
+  {
     guard !state.hasAuthorities else {
       throw Failure(
         .state,
@@ -74,7 +77,7 @@ package struct ClusterBackup: Sendable {
         remedy: "use them, or move that folder away first"
       )
     }
-    try state.install(StateFolder(unpackedIn: folder), withHosts: false)
+    try state.install(backup: StateFolder(unpackedIn: folder), for: hosts)
   }
 
   private static func tar(_ arguments: [String]) async throws {

@@ -71,7 +71,9 @@ package struct RestoreInput: Sendable {
   /// Gives the state folder the keys that the data needs.
   func installKeys(for data: DataReport, in session: ClusterSession) throws {
     try session.createState()
-    if let copy, !session.state.hasAuthorities { try session.state.install(copy, withHosts: false) }
+    if let copy, !session.state.hasAuthorities {
+      try session.state.install(backup: copy, for: session.cluster.hosts)
+    }
     try session.surveyor.store.recallEncryptionKeys(named: data.keys, withBackup: copy?.path)
   }
 }

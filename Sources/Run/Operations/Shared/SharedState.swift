@@ -258,7 +258,7 @@ package struct SharedState: Sendable {
         )
       }
       guard try await makeWay(for: copy, version) else { return }
-      try state.install(copy, withHosts: true)
+      try state.install(copy)
       try SavedFiles.keep(from: folder, in: state)
       try state.record(
         shared: SharedRecord(
