@@ -38,9 +38,9 @@ attach_interface() {
       "interface-id": "eni-1", "local-ipv4s": ($addresses | sub(" "; "\n")), "subnet-ipv4-cidr-block": $subnet}
       | with_entries(.key |= $folder + .))' "$state/instances.json" >"$state/instances.new"
   mv "$state/instances.new" "$state/instances.json"
-  inode=$(on "$1" stat -L -c %i /proc/1/ns/net)
-  process=$(lsns --type net --noheadings --output NS,PID | awk -v inode="$inode" '$1 == inode {print $2}')
-  ip -n "$namespace" link add attached type veth peer name eth1 address "$mac" netns "$process"
+  read -r process _ <"$(echo "$work"/.kubewright/lab/*/hosts/"$1"/process)"
+  ip -n "$namespace" link add attached type veth peer name eth1 address "$mac" \
+    netns "/proc/$process/root/run/netns/machine"
   ip -n "$namespace" link set attached master management up
   # A VPC knows the interface of each address.
   ip -n "$namespace" neighbour replace "$pod_address" lladdr "$mac" dev management
