@@ -392,6 +392,28 @@ import Values
       ]
     ),
     Story(
+      "a finished restore is repeated",
+      "add --again",
+      three + [backUp] + Array(repeating: .run(.restoreBackup, killedAfter: nil), count: 2)
+    ),
+    Story(
+      "a finished restore from a snapshot is repeated after another run",
+      "add --again",
+      three + [
+        .run(.saveSnapshots, killedAfter: nil),
+        .run(.restoreFrom("a", snapshot: true), killedAfter: nil), .up,
+        .run(.restoreFrom("a", snapshot: true), killedAfter: nil),
+      ]
+    ),
+    Story(
+      "a finished restore is repeated on purpose",
+      "applied",
+      three + [
+        backUp, .run(.restoreBackup, killedAfter: nil),
+        .run(.again(.restoreBackup), killedAfter: nil),
+      ]
+    ),
+    Story(
       "a backup from before two new keys",
       "applied",
       three + [backUp] + Array(repeating: .run(.replaceSecretsKey, killedAfter: nil), count: 2)

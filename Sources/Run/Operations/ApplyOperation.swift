@@ -106,7 +106,7 @@ package struct ApplyOperation: Sendable {
       try session.state.update { $0.unfinishedRun = nil }
     }
     if intent == .up, found.survey.restore?.phase == .started, leftOut.summary == nil {
-      try session.state.update { $0.restore?.phase = .endedByUp }
+      try session.state.update { $0.restore?.phase = .ended }
     }
     var checks: [Check] = try await verify(found, applier.gate)
     if intent == .up, verifies {

@@ -18,7 +18,7 @@ extension ClusterSession {
         switch restore.phase {
         case .stopped: .stopped
         case .serving: .dataIsBack
-        case .started, .endedByUp: .started
+        case .started, .ended: .started
         }
       found.append(.restore(command: restore.source.command, progress))
     } else if record.etcd.phase == .restoring {

@@ -60,7 +60,7 @@ struct RestoreCommand: ConsoleCommand {
   @Flag(help: "Prove the data and show the plan, but change nothing.")
   var dryRun: Bool = false
 
-  @Flag(help: "Begin anew, although the same restore is unfinished; this discards later writes.")
+  @Flag(help: "Begin anew, although the last restore was the same; this discards later writes.")
   var again: Bool = false
 
   @Flag(help: "Bring the former data back, while a restore has stopped the cluster.")

@@ -6,7 +6,7 @@ import Resources
 import Spec
 package import Values
 
-/// A restore; the state folder has it from the stop of the cluster until nothing is left to do.
+/// The last restore; the state folder has it from the stop of the cluster on.
 package struct RestoreRecord: Sendable, Equatable, Codable {
   package enum Phase: String, Sendable, Codable {
     /// No API server has served the new data, as far as a run has seen.
@@ -15,8 +15,8 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
     case serving
     /// The hosts run their services; objects, removals and checks may be left.
     case started
-    /// `up` has done the rest, and the user may not know that a repeat would begin anew.
-    case endedByUp
+    /// `restore` or `up` has done the rest. The stored name is part of the record's format.
+    case ended = "endedByUp"
   }
 
   package var phase: Phase = .stopped
@@ -90,12 +90,13 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
     )
   }
 
+  /// A member's data has all writes, so only the repeat of a backup or a snapshot loses some.
   /// - Throws: `Failure` (`state`) if a restore from `other` would repeat this one by mistake.
   package func requireNoRepeat(from other: RestoreSource) throws {
-    guard phase == .endedByUp, !source.isMember, source.isSame(as: other) else { return }
+    guard phase == .ended, !source.isMember, source.isSame(as: other) else { return }
     throw Failure(
       .state,
-      "the data is back since the restore of \(stamp), which `kubewright up` has finished",
+      "the restore of \(stamp) has already brought back \(source.title)",
       why: "another one would discard all writes since",
       remedy: "only to replace the data once more, add --again"
     )

@@ -53,7 +53,7 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package var uncheckedServices: [String]?
   /// nil unless a `kubewright reboot` is unfinished.
   package var reboot: RebootRecord?
-  /// nil once a `restore` has come to its end; read it through `lastRestore`.
+  /// The last restore that was not undone; read it through `lastRestore`.
   package var restore: RestoreRecord?
   /// nil unless a `state recover` is unfinished.
   package var recovery: RecoveryPhase?
@@ -69,7 +69,7 @@ package struct StateRecord: Sendable, Equatable, Codable {
     etcd.isFormed && restore?.id == etcd.identity.id ? restore : nil
   }
 
-  package var unfinishedRestore: RestoreRecord? { restore?.phase == .endedByUp ? nil : lastRestore }
+  package var unfinishedRestore: RestoreRecord? { restore?.phase == .ended ? nil : lastRestore }
 
   package mutating func add(changedWorkers names: some Sequence<String>) {
     changedWorkers = Set(changedWorkers).union(names).sorted()

@@ -23,7 +23,7 @@ package struct RestoreOperation: Sendable {
   private let timeout: Duration
   private let mayContinue: Bool
 
-  /// Without `mayContinue`, it begins anew although the same restore is unfinished.
+  /// Without `mayContinue`, it begins anew although the last restore had the same source.
   package init(
     _ session: ClusterSession,
     from input: RestoreInput,
@@ -186,7 +186,7 @@ package struct RestoreOperation: Sendable {
     case .applied(let plan, let checks, let left), .unchanged(let plan, let checks, let left):
       // People repeat a command that has failed, and that must discard no write.
       if left.summary == nil, checks.allSatisfy(\.passed) {
-        try session.state.update { $0.restore = nil }
+        try session.state.update { $0.restore?.phase = .ended }
         await session.events(
           .note("the data is back, and the restore of \(record.stamp) is complete")
         )
