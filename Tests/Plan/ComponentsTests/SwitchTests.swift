@@ -35,6 +35,16 @@ import Values
     #expect(resources.text("/etc/docker/daemon.json").contains("native.cgroupdriver=systemd"))
   }
 
+  @Test(arguments: [(25, nil), (26, "127.0.0.1:0"), (36, "127.0.0.1:0")] as [(Int, String?)])
+  func criDockerdStreamsOnLoopbackIfItCan(_ minor: Int, _ address: String?) throws {
+    var fixture = Fixture(Minor(1, minor))
+    fixture.cluster.hosts[2].runtime.engine = .docker
+    fixture.supplied = ["cri-dockerd"]
+    let resources = try fixture.resources("gamma")
+    #expect(resources.value(of: "network-plugin", of: "cri-docker") == "cni")
+    #expect(resources.value(of: "streaming-bind-addr", of: "cri-docker") == address)
+  }
+
   @Test func explainsHowToProvideCRIDockerd() throws {
     var fixture = Fixture(Minor(1, 30))
     fixture.cluster.hosts[2].runtime.engine = .docker

@@ -4,6 +4,8 @@
 package enum Feature: String, Sendable, CaseIterable {
   /// The kubelet drives Docker Engine itself; afterwards only cri-dockerd does.
   case dockershim
+  /// Each cri-dockerd that this kubelet can use has the flag `--streaming-bind-addr`.
+  case criDockerdStreamingAddress
   /// The API server can limit anonymous requests to its health endpoints, without a feature gate.
   case anonymousPaths
   /// The API server accepts the tokens of several OIDC issuers.

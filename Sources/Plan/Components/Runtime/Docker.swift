@@ -173,6 +173,10 @@ enum CRIDockerd {
       reason: "Connects the kubelet to Docker."
     )
     let pause = context.pauseImage
+    // Its server for exec and attach would listen on all addresses, but only the kubelet uses it.
+    let streaming: [String] =
+      Catalog.standard.has(.criDockerdStreamingAddress, at: context.minor)
+      ? ["--streaming-bind-addr=127.0.0.1:0"] : []
     let file = UnitFile(
       name: unit,
       description: "Container runtime interface of Docker",
@@ -182,7 +186,7 @@ enum CRIDockerd {
         "\(Layout.binaries)/cri-dockerd", "--container-runtime-endpoint=\(Layout.criDockerSocket)",
         "--network-plugin=cni", "--cni-conf-dir=\(Layout.cniConfigurations)",
         "--cni-bin-dir=\(Layout.cniPlugins)", "--pod-infra-container-image=\(pause)",
-      ],
+      ] + streaming,
       service: [("KillMode", "process")] + UnitFile.alwaysRestarted + [("LimitNOFILE", "65536")]
     ).file(reason: "Starts cri-dockerd.")
     return [
