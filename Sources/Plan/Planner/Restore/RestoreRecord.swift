@@ -90,10 +90,11 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
     )
   }
 
-  /// A member's data has all writes, so only the repeat of a backup or a snapshot loses some.
-  /// - Throws: `Failure` (`state`) if a restore from `other` would repeat this one by mistake.
-  package func requireNoRepeat(from other: RestoreSource) throws {
-    guard phase == .ended, !source.isMember, source.isSame(as: other) else { return }
+  /// A member's data has all writes, and a later snapshot may have the path of this one's.
+  /// - Throws: `Failure` (`state`) if `data` from `other` would repeat this restore by mistake.
+  package func requireNoRepeat(from other: RestoreSource, with data: DataReport) throws {
+    let isLater: Bool = data.written.map { $0.basic > stamp } ?? false
+    guard phase == .ended, !source.isMember, source.isSame(as: other), !isLater else { return }
     throw Failure(
       .state,
       "the restore of \(stamp) has already brought back \(source.title)",

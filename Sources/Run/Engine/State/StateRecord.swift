@@ -53,7 +53,7 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package var uncheckedServices: [String]?
   /// nil unless a `kubewright reboot` is unfinished.
   package var reboot: RebootRecord?
-  /// The last restore that was not undone; read it through `lastRestore`.
+  /// The last restore, or nil if that was undone; read it through `lastRestore`.
   package var restore: RestoreRecord?
   /// nil unless a `state recover` is unfinished.
   package var recovery: RecoveryPhase?

@@ -94,7 +94,6 @@ package struct RestoreOperation: Sendable {
       // Somebody may have edited the spec since.
       return try await finish(record, Approval(agrees: agrees), verifies: verifies)
     }
-    if mayContinue { try session.state.read().lastRestore?.requireNoRepeat(from: input.source) }
     guard let proposal = try await propose(isDryRun: false, agrees) else { return .declined }
     let record: RestoreRecord = proposal.record
     do {
@@ -130,6 +129,10 @@ package struct RestoreOperation: Sendable {
       await session.events(.phase("prove the data on \(record.seed)"))
       let data: DataReport =
         if let earlier { earlier } else { try await prover.prove(upload: input.upload()) }
+      // A dry run tests the data, which is useful after its restore too.
+      if mayContinue, !isDryRun {
+        try session.state.read().lastRestore?.requireNoRepeat(from: input.source, with: data)
+      }
       let proof = RestoreProof(
         of: input.source,
         data: data,
