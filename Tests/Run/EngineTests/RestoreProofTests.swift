@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Components
 import FoundationEssentials
 import PKI
 import Spec
@@ -60,6 +61,28 @@ import Values
     )
     #expect(proof.losses.map(\.name) == ["writes to the API", "namespace/new"])
     #expect(proof.warnings(for: cluster).first?.contains("retired key") == true)
+  }
+
+  /// The data was written at 00:54:50.
+  @Test(arguments: [
+    ("/s.db", "2026-12-30T00:54:50Z", true), ("/s.db", "2027-12-30T00:00:00Z", true),
+    ("/s.db", "2026-12-30T00:54:49Z", false), ("/other.db", "2027-12-30T00:00:00Z", false),
+  ]) func onlyTheSameDataIsARepeat(path: String, restored: String, isRefused: Bool) throws {
+    var (_, cluster) = try Self.proof { _, _ in }
+    cluster.hosts = [HostSpec(name: "a", ssh: nil, nodeIP: IPAddress(raw: 1), roles: [.etcd])]
+    var record = try RestoreRecord(
+      .snapshot(host: "a", path: path),
+      of: Survey(cluster),
+      replacing: EtcdClusters([:], recorded: EtcdIdentity()),
+      mayContinue: false,
+      at: try #require(Timestamp(rfc3339: restored))
+    )
+    record.phase = .ended
+    let data = try #require(DataReport(Self.report))
+    let repeated = Result {
+      try record.requireNoRepeat(from: .snapshot(host: "a", path: "/s.db"), with: data)
+    }
+    #expect(((try? repeated.get()) == nil) == isRefused)
   }
 
   @Test(arguments: [
