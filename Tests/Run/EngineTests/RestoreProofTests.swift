@@ -63,26 +63,37 @@ import Values
     #expect(proof.warnings(for: cluster).first?.contains("retired key") == true)
   }
 
-  /// The data was written at 00:54:50.
-  @Test(arguments: [
-    ("/s.db", "2026-12-30T00:54:50Z", true), ("/s.db", "2027-12-30T00:00:00Z", true),
-    ("/s.db", "2026-12-30T00:54:49Z", false), ("/other.db", "2027-12-30T00:00:00Z", false),
-  ]) func onlyTheSameDataIsARepeat(path: String, restored: String, isRefused: Bool) throws {
+  typealias Repeat = (last: RestoreSource, revision: Int?, next: RestoreSource, isRefused: Bool)
+
+  private static let snapshot = RestoreSource.snapshot(host: "a", path: "/s.db")
+  private static let backup = RestoreSource.backup(file: "b", data: Digest(of: "b"))
+  private static let repeats: [Repeat] = [
+    (snapshot, 976, snapshot, true),
+    (snapshot, nil, snapshot, true),
+    (snapshot, 975, snapshot, false),
+    (snapshot, 977, snapshot, false),
+    (snapshot, 976, .snapshot(host: "a", path: "/other.db"), false),
+    (backup, nil, .backup(file: "renamed", data: Digest(of: "b")), true),
+    (backup, nil, .backup(file: "b", data: Digest(of: "other")), false),
+    (.member(host: "a"), nil, .member(host: "a"), false),
+  ]
+
+  /// The data has revision 976. The operator's clock is a year behind the hosts', or a year ahead.
+  @Test(arguments: repeats, ["2025-12-30T00:00:00Z", "2027-12-30T00:00:00Z"])
+  func onlyTheSameDataIsARepeat(row: Repeat, restored: String) throws {
     var (_, cluster) = try Self.proof { _, _ in }
     cluster.hosts = [HostSpec(name: "a", ssh: nil, nodeIP: IPAddress(raw: 1), roles: [.etcd])]
     var record = try RestoreRecord(
-      .snapshot(host: "a", path: path),
+      row.last,
       of: Survey(cluster),
       replacing: EtcdClusters([:], recorded: EtcdIdentity()),
       mayContinue: false,
       at: try #require(Timestamp(rfc3339: restored))
     )
-    record.phase = .ended
+    (record.phase, record.snapshotRevision) = (.ended, row.revision)
+    let stored = try JSONDecoder().decode(RestoreRecord.self, from: JSONEncoder().encode(record))
     let data = try #require(DataReport(Self.report))
-    let repeated = Result {
-      try record.requireNoRepeat(from: .snapshot(host: "a", path: "/s.db"), with: data)
-    }
-    #expect(((try? repeated.get()) == nil) == isRefused)
+    #expect((stored.refusalToRepeat(from: row.next, with: data) != nil) == row.isRefused)
   }
 
   @Test(arguments: [

@@ -15,6 +15,10 @@ package struct DataReport: Sendable, Equatable {
   private(set) var names: Set<String> = []
   /// The newest heartbeat of a node or of the control plane.
   private(set) var written: Timestamp?
+  /// The newest revision of the objects that the proof reads; heartbeats raise it within seconds.
+  ///
+  /// It needs no clock, and each proof of the same data finds the same, unlike etcd's own revision.
+  package private(set) var revision: Int?
   /// The release of the newest kubelet: etcd does not have that of the API servers.
   private(set) var release: KubernetesVersion?
   private(set) var podSubnets: [String: PerFamily<CIDR>] = [:]
@@ -52,6 +56,7 @@ package struct DataReport: Sendable, Equatable {
     let key = String(decoding: bytes("key"), as: UTF8.self)
     let object = StoredMessage(value: bytes("value"))
     let (metadata, spec, status) = (object[1], object[2], object[3])
+    revision = [revision, pair["mod_revision"]?.integer].compactMap(\.self).max()
     switch key {
     case "/registry/services/specs/default/kubernetes": apiService = IPAddress(spec[3].text)
     case "/registry/configmaps/kube-system/extension-apiserver-authentication":

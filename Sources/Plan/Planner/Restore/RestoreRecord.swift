@@ -32,6 +32,8 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
   package let former: EtcdRecord
   /// Whether the API answered then.
   package var hadAPI: Bool
+  /// Tells a snapshot from another one at the same path; earlier programs did not record it.
+  package var snapshotRevision: Int?
 
   /// Begins a restore that replaces `clusters`.
   ///
@@ -90,12 +92,14 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
     )
   }
 
-  /// A member's data has all writes, and a later snapshot may have the path of this one's.
-  /// - Throws: `Failure` (`state`) if `data` from `other` would repeat this restore by mistake.
-  package func requireNoRepeat(from other: RestoreSource, with data: DataReport) throws {
-    let isLater: Bool = data.written.map { $0.basic > stamp } ?? false
-    guard phase == .ended, !source.isMember, source.isSame(as: other), !isLater else { return }
-    throw Failure(
+  /// Returns the refusal if `data` from `other` would repeat this restore by mistake.
+  ///
+  /// A member's data has all writes, so its repeat loses none.
+  package func refusalToRepeat(from other: RestoreSource, with data: DataReport) -> Failure? {
+    guard phase != .stopped, !source.isMember, source.isSame(as: other),
+      snapshotRevision == nil || snapshotRevision == data.revision
+    else { return nil }
+    return Failure(
       .state,
       "the restore of \(stamp) has already brought back \(source.title)",
       why: "another one would discard all writes since",

@@ -129,10 +129,11 @@ package struct RestoreOperation: Sendable {
       await session.events(.phase("prove the data on \(record.seed)"))
       let data: DataReport =
         if let earlier { earlier } else { try await prover.prove(upload: input.upload()) }
+      if case .snapshot = input.source { record.snapshotRevision = data.revision }
+      let last: RestoreRecord? = mayContinue ? try session.state.read().lastRestore : nil
+      let repeated: Failure? = last?.refusalToRepeat(from: input.source, with: data)
       // A dry run tests the data, which is useful after its restore too.
-      if mayContinue, !isDryRun {
-        try session.state.read().lastRestore?.requireNoRepeat(from: input.source, with: data)
-      }
+      if let repeated, !isDryRun { throw repeated }
       let proof = RestoreProof(
         of: input.source,
         data: data,
@@ -143,6 +144,7 @@ package struct RestoreOperation: Sendable {
         present: present
       )
       var plan: ClusterPlan = try Planner.plan(survey, restoring: record, proof, at: .now())
+      if let repeated { plan.warnings.append("\(repeated.what), so another one needs --again") }
       plan.warnings += session.addresses.warnings
       plan.warnings += session.surveyor.former.members.map {
         "\($0.spec.name) is not in the spec, so the restore does not stop it: keep it off, or wipe it"
