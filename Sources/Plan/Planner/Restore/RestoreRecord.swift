@@ -129,8 +129,8 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
         : "hosts and objects have yet to match the spec, and to pass the checks",
       remedy: Remedy(
         """
-        fix the cause and run \(.repeatRestore): it continues, and keeps all writes
-          only to replace the data once more, add --again
+        fix the cause and run \(.repeatRestore), without --again: it continues, and keeps all writes
+          --again would replace the data once more
         """
       )
     )
