@@ -54,7 +54,7 @@ extension Play {
       return outcome
     }
     forgotten.formUnion(Simulation.hosts.filter { roles[$0] == nil })
-    if unfinished?.phase != .stopped { kept = restoring }
+    if unfinished?.phase != .stopped { (kept, hasOldKeys) = (restoring, false) }
     if unfinished == nil { interrupted = nil }
     if outcome == .applied, let cluster {
       await world.checkData(on: cluster.hosts(with: .etcd).map(\.name), has: kept)

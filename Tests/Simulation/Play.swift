@@ -148,8 +148,10 @@ struct Play {
         backup: backup
       )
       last = nil
-      hasOldKeys = await restore(.restoreBackup, faults, as: step) != .applied
-      if hasOldKeys { interrupted = .restoreBackup }
+      hasOldKeys = true
+      if await restore(.restoreBackup, faults, as: step) != .applied {
+        interrupted = .restoreBackup
+      }
     }
     await world.schedule()
   }

@@ -406,6 +406,15 @@ import Values
       ]
     ),
     Story(
+      "a finished restore is repeated after another one was undone",
+      "add --again",
+      three + [
+        backUp, .run(.restoreBackup, killedAfter: nil),
+        .run(.again(.restoreBackup), killedAfter: 2), .run(.undoRestore, killedAfter: nil),
+        .run(.restoreBackup, killedAfter: nil),
+      ]
+    ),
+    Story(
       "a finished restore is repeated on purpose",
       "applied",
       three + [

@@ -78,7 +78,7 @@ import Values
     (.member(host: "a"), nil, .member(host: "a"), false),
   ]
 
-  /// The data has revision 976. The operator's clock is a year behind the hosts', or a year ahead.
+  /// The data has revision 976, and the operator's clock is a year behind or ahead.
   @Test(arguments: repeats, ["2025-12-30T00:00:00Z", "2027-12-30T00:00:00Z"])
   func onlyTheSameDataIsARepeat(row: Repeat, restored: String) throws {
     var (_, cluster) = try Self.proof { _, _ in }

@@ -27,7 +27,7 @@ struct Restorer: Sendable {
         try state.forgetHosts(state.formerHosts(of: survey.cluster).map(\.name))
         try state.recordHosts(of: survey, at: .restored)
       }
-      try state.update { ($0.restore, $0.etcd) = (restore, etcd) }
+      try state.update { $0.set(restore: restore, etcd: etcd) }
       try await state.share()
     }
   }

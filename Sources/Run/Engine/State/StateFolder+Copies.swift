@@ -44,7 +44,7 @@ extension StateFolder {
     let known: [KnownHost] = try read().hosts
     let others: [HostSpec] = specs.filter { spec in !known.contains { $0.name == spec.name } }
     record.hosts = (known + record.formerControlPlanes(among: others)).sorted { $0.name < $1.name }
-    record.restore = nil
+    record.endRestore()
     try install(record, keysOf: copy)
   }
 

@@ -53,8 +53,10 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package var uncheckedServices: [String]?
   /// nil unless a `kubewright reboot` is unfinished.
   package var reboot: RebootRecord?
-  /// The last restore, or nil if that was undone; read it through `lastRestore`.
+  /// The last restore that was not undone; read it through `lastRestore`.
   package var restore: RestoreRecord?
+  /// The one before it, as long as `--undo` can bring that one's cluster back.
+  private var formerRestore: RestoreRecord?
   /// nil unless a `state recover` is unfinished.
   package var recovery: RecoveryPhase?
   /// The last version of the shared state that a recovery has ended; a host may return with it.
@@ -70,6 +72,23 @@ package struct StateRecord: Sendable, Equatable, Codable {
   }
 
   package var unfinishedRestore: RestoreRecord? { restore?.phase == .ended ? nil : lastRestore }
+
+  /// The last restore if its data has served, in the form that only guards against a repeat.
+  private var endedRestore: RestoreRecord? {
+    guard var last = lastRestore, last.phase != .stopped else { return nil }
+    last.phase = .ended
+    return last
+  }
+
+  /// Records how far a restore has come; nil means that it was undone.
+  mutating func set(restore next: RestoreRecord?, etcd: EtcdRecord) {
+    let former: RestoreRecord? = endedRestore ?? formerRestore
+    formerRestore = next?.phase == .stopped ? former : nil
+    (restore, self.etcd) = (next ?? former, etcd)
+  }
+
+  /// For the record of a backup, whose restore nobody can continue or undo.
+  mutating func endRestore() { (restore, formerRestore) = (endedRestore, nil) }
 
   package mutating func add(changedWorkers names: some Sequence<String>) {
     changedWorkers = Set(changedWorkers).union(names).sorted()
