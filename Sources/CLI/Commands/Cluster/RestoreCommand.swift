@@ -72,6 +72,8 @@ struct RestoreCommand: ConsoleCommand {
   @Flag(name: .shortAndLong, help: "Replace the cluster's data without asking.")
   var yes = false
 
+  var restartFlag: String? { again ? "--again" : nil }
+
   func validate() throws {
     guard [keysOnly, dryRun, again, undo].count(where: \.self) < 2 else {
       throw ValidationError("choose one of --keys-only, --dry-run, --again and --undo")

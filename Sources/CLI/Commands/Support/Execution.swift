@@ -10,6 +10,8 @@ protocol ConsoleCommand: AsyncParsableCommand, Sendable {
   /// The name of a command that changes a cluster: its last line says whether it succeeded.
   static var runName: String? { get }
   var dryRun: Bool { get }
+  /// A flag of this run with which a repeat would begin anew, and not continue.
+  var restartFlag: String? { get }
 
   func run(_ console: Console) async throws
 }
@@ -17,11 +19,11 @@ protocol ConsoleCommand: AsyncParsableCommand, Sendable {
 extension ConsoleCommand {
   static var runName: String? { nil }
   var dryRun: Bool { false }
+  var restartFlag: String? { nil }
 
   func run() async throws {
-    try await execute(Self.runName.map { dryRun ? "the dry run of \($0)" : $0 }) {
-      try await run($0)
-    }
+    let name: String? = Self.runName.map { dryRun ? "the dry run of \($0)" : $0 }
+    try await execute(name, restartFlag: restartFlag) { try await run($0) }
   }
 }
 
@@ -32,9 +34,13 @@ struct Declined: Error {}
 /// - Throws: `ExitCode`.
 func execute<Result: Sendable>(
   _ runName: String? = nil,
+  restartFlag: String? = nil,
   _ body: @escaping @Sendable (Console) async throws -> Result
 ) async throws -> Result {
   let console = Console()
+  let how: String = restartFlag.map { "without \($0)" } ?? "again"
+  let interrupted: String =
+    "interrupted: completed steps are kept; run the command \(how) to continue"
   let work = Task {
     let result = try await body(console)
     try await console.requireOutput()
@@ -43,7 +49,7 @@ func execute<Result: Sendable>(
   let heartbeat = Task { await console.breakSilence() }
   defer { heartbeat.cancel() }
   do {
-    let result = try await Interrupts.value(of: work)
+    let result = try await Interrupts.value(of: work, lastWords: interrupted)
     await console.finish(runName.map { "\($0) succeeded" }, isGood: true)
     return result
   } catch is Declined {
@@ -54,7 +60,7 @@ func execute<Result: Sendable>(
     throw code
   } catch {
     if work.isCancelled || error is CancellationError {
-      await console.say(interruptedMessage)
+      await console.say(interrupted)
       throw ExitCode(130)
     }
     let found = error as? Diagnosed ?? Diagnosed(error: error, findings: [])

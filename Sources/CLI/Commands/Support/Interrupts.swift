@@ -9,13 +9,18 @@ final class Interrupts: Sendable {
   private let first = Mutex<ContinuousClock.Instant?>(nil)
   /// It has a thread of its own, which runs even if the work occupies all others.
   private let queue = DispatchQueue(label: "interrupts")
+  private let lastWords: String
+
+  private init(lastWords: String) { self.lastWords = lastWords }
 
   /// `timeout` and sudo may deliver one signal twice.
   private static let echo = Duration.milliseconds(100)
 
   /// Waits for `work`, and cancels it if the user or the system interrupts the program.
-  static func value<Result>(of work: Task<Result, any Error>) async throws -> Result {
-    let interrupts = Interrupts()
+  static func value<Result>(of work: Task<Result, any Error>, lastWords: String) async throws
+    -> Result
+  {
+    let interrupts = Interrupts(lastWords: lastWords)
     let sources = [SIGINT, SIGTERM, SIGHUP].map { number in
       signal(number, SIG_IGN)
       let source = DispatchSource.makeSignalSource(signal: number, queue: interrupts.queue)
@@ -38,7 +43,7 @@ final class Interrupts: Sendable {
       return
     }
     guard .now - since >= Self.echo else { return }
-    Self.say(interruptedMessage)
+    Self.say(lastWords)
     _exit(130)
   }
 
@@ -49,5 +54,3 @@ final class Interrupts: Sendable {
     _ = "\n\(text)\n".withCString { write(STDERR_FILENO, $0, strlen($0)) }
   }
 }
-
-let interruptedMessage = "interrupted: completed steps are kept; run the command again to continue"

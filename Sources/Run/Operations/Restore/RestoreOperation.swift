@@ -144,7 +144,11 @@ package struct RestoreOperation: Sendable {
         present: present
       )
       var plan: ClusterPlan = try Planner.plan(survey, restoring: record, proof, at: .now())
-      if let repeated { plan.warnings.append("\(repeated.what), so another one needs --again") }
+      if let repeated {
+        plan.warnings.append(
+          "\(repeated.what), so a repeat keeps the data; only --again discards the writes since"
+        )
+      }
       plan.warnings += session.addresses.warnings
       plan.warnings += session.surveyor.former.members.map {
         "\($0.spec.name) is not in the spec, so the restore does not stop it: keep it off, or wipe it"
