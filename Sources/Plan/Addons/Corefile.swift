@@ -12,6 +12,7 @@ enum Corefile {
   static func text(_ cluster: ClusterSpec, hasNameServers: Bool) -> String {
     let dns = cluster.addons.dns
     let forwards = hasNameServers || !dns.upstreams.isEmpty
+    let cache = "cache \(DNSSpec.cacheSeconds)"
     let own = block(
       ".:53",
       [
@@ -24,10 +25,10 @@ enum Corefile {
       ]
         + [dns.plugins].compactMap { $0 }
         + ["prometheus :9153"] + (forwards ? [forward(to: dns.upstreams), "loop"] : [])
-        + ["cache 30", "reload", "loadbalance"]
+        + [cache, "reload", "loadbalance"]
     )
     let stubs = dns.stubDomains.map {
-      block("\($0.domain):53", ["errors", "cache 30", forward(to: $0.servers)])
+      block("\($0.domain):53", ["errors", cache, forward(to: $0.servers)])
     }
     return ([own] + stubs + [dns.serverBlocks].compactMap { $0.map(trimmed) })
       .joined(separator: "\n") + "\n"

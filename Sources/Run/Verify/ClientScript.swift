@@ -31,10 +31,11 @@ struct ClientScript {
     _ question: PodReport.Question,
     mark: String = "",
     tries: Int? = nil,
+    seconds: Int = 0,
     _ command: String...
   ) -> String {
     let label = mark + question.words.joined(separator: " ")
-    return Shell.command(["report", label, String(tries ?? self.tries)] + command)
+    return Shell.command(["report", label, String(tries ?? self.tries), String(seconds)] + command)
   }
 
   private static func url(_ address: String, _ rest: String) -> String {
@@ -103,16 +104,24 @@ struct ClientScript {
   }
 
   /// Asks the cluster's DNS, and connects to the servers by the name of their service.
-  mutating func resolve(_ queries: [NameQuery], in network: NetworkSpec) {
+  ///
+  /// A query may come before its new record. The server then denies the name for `cacheSeconds`.
+  mutating func resolve(
+    _ queries: [NameQuery],
+    in network: NetworkSpec,
+    cacheSeconds: Int = DNSSpec.cacheSeconds
+  ) {
+    // A record gets as much time as the other tests, which pause for half a second after a try.
+    let seconds = tries / 2 + cacheSeconds
     let server = network.dnsServiceAddress.description
     // AAAA and A in octal (RFC 3596, 2.1).
     let type = network.isIPv6 ? "034" : "001"
     tests += queries.map { query in
       switch query.transport {
-      case .udp: report(.name(query), "ask_udp", query.name, server)
-      case .tcp: report(.name(query), "ask_tcp", query.name, server, type)
+      case .udp: report(.name(query), seconds: seconds, "ask_udp", query.name, server)
+      case .tcp: report(.name(query), seconds: seconds, "ask_tcp", query.name, server, type)
       }
     }
-    tests.append(report(.serviceName, "fetch", "http://servers/"))
+    tests.append(report(.serviceName, seconds: seconds, "fetch", "http://servers/"))
   }
 }

@@ -63,6 +63,9 @@ package enum StorageType: String, Sendable, CaseIterable, Codable {
 }
 
 package struct DNSSpec: Sendable, Equatable {
+  /// How long CoreDNS keeps an answer, also the answer that a name does not exist.
+  package static let cacheSeconds: Int = 30
+
   /// nil: CoreDNS, unless the cluster already has another DNS.
   package var type: DNSType?
   /// Servers for names outside the cluster; empty: those of the node.

@@ -17,13 +17,14 @@ within() {
   return 1
 }
 
-# report LABEL TRIES COMMAND...: prints the label, `ok` or `failed`, and the command's last line.
+# report LABEL TRIES SECONDS COMMAND...: prints the label, `ok` or `failed`, and the command's last line.
+# It gives up when both the tries and the seconds are used up.
 report() {
-  label=$1 tries=$2 verdict=ok
-  shift 2
+  label=$1 tries=$2 end=$(($(bb date +%s) + $3)) verdict=ok
+  shift 3
   until said=$("$@" 2>&1); do
     tries=$((tries - 1))
-    [ "$tries" -gt 0 ] || { verdict=failed; break; }
+    [ "$tries" -gt 0 ] || [ "$(bb date +%s)" -lt "$end" ] || { verdict=failed; break; }
     bb sleep 0.5
   done
   echo "$label $verdict ${said##*
