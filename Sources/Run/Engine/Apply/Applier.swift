@@ -164,6 +164,7 @@ package struct Applier: Sendable {
       try await replicas.note(hosts, isRepair: isRepair)
       noted.counted = hosts
     case .noteBaseline(let change): try await hostGate.note(hosts, before: change)
+    case .forgetBaselines: try hostGate.forget(hosts)
     case .change(let batch):
       try await changer.change(batch, in: stage)
       noted.restarted = Set(batch.filter(\.restartsKubelet).map { gate.nodeName(of: $0.host) })
