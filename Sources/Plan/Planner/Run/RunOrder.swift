@@ -45,8 +45,6 @@ struct RunOrder {
 
   @StepList var changes: [Step] {
     Step.Action.record(.agreed)
-    // A restore compares no host, so a baseline would keep its node cordoned to the end.
-    if isRestored { on(survey.baselines.keys.sorted(), .forgetBaselines) }
     survey.identification
     Removal(survey).mark
     Removal(survey).deleteLostNodes

@@ -39,8 +39,6 @@ package struct Step: Sendable, Equatable {
     case noteReplicas(isRepair: Bool)
     /// Writes to the state folder how the hosts are, for the condition `noWorse`.
     case noteBaseline(Baseline.Change)
-    /// Drops the baselines of a cluster that a restore has replaced.
-    case forgetBaselines
     case change([HostPlan])
     case wait(Condition)
     /// Uncordons the nodes that Kubewright has cordoned, unless they still have a baseline.
@@ -136,7 +134,6 @@ extension Step: Encodable {
     case .noteHealth: ("noteHealth", nil)
     case .noteReplicas: ("noteReplicas", nil)
     case .noteBaseline: ("noteBaseline", nil)
-    case .forgetBaselines: ("forgetBaselines", nil)
     case .sendBinaries: ("sendBinaries", "send the binaries")
     case .download: ("download", "begin to download the binaries")
     case .downloadAhead: ("downloadAhead", "begin to download the binaries of the next upgrade")

@@ -164,13 +164,12 @@ package struct Applier: Sendable {
       try await replicas.note(hosts, isRepair: isRepair)
       noted.counted = hosts
     case .noteBaseline(let change): try await hostGate.note(hosts, before: change)
-    case .forgetBaselines: try hostGate.forget(hosts)
     case .change(let batch):
       try await changer.change(batch, in: stage)
       noted.restarted = Set(batch.filter(\.restartsKubelet).map { gate.nodeName(of: $0.host) })
     case .wait(let condition): try await wait(until: condition, on: hosts, &noted)
     case .uncordon:
-      let held: Set<String> = try hostGate.held()
+      let held: Set<String> = try heldHosts()
       try await drainer.uncordon(hosts.filter { !held.contains($0) }.map(gate.nodeName))
     case .patchNodes:
       let nodes: NodeApplier = try nodeApplier()
@@ -188,9 +187,9 @@ package struct Applier: Sendable {
     case .restore(let step): try await restorer.run(step, on: hosts)
     case .endRestore:
       try await restorer.end(on: hosts)
-      // The cluster that they describe is gone.
+      // A restore has brought the spec to the hosts, but neither undoes nor finishes a reboot.
       if survey.restore != nil {
-        try hostGate.forget(Array(survey.baselines.keys))
+        try hostGate.forget(survey.baselines.filter { $0.value.change != .reboot }.map(\.key))
         try await replicas.store([])
       }
     case .leaveEtcd(let url, let others):
@@ -213,9 +212,11 @@ package struct Applier: Sendable {
 
   private var objects: ObjectApplier { ObjectApplier(reader: found.objects) }
 
+  private func heldHosts() throws -> Set<String> { found.holdsNodes ? try hostGate.held() : [] }
+
   private func nodeApplier() throws -> NodeApplier {
     var nodes: NodePlanner = found.objects.spec.nodes
-    nodes.held = Set(try hostGate.held().map(gate.nodeName))
+    nodes.held = Set(try heldHosts().map(gate.nodeName))
     return NodeApplier(planner: nodes)
   }
 

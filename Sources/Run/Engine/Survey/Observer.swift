@@ -103,7 +103,12 @@ package struct Observer: Sendable {
     let former = FormerHosts(state: state, fleet: surveyor.former, clients: clients, events: events)
     survey = survey.with(try await former.leaving(survey))
     survey = try await Consequences(clients: clients).added(to: survey)
-    return Observed(survey: survey, objects: objects, controlPlane: controlPlane)
+    return Observed(
+      survey: survey,
+      objects: objects,
+      controlPlane: controlPlane,
+      holdsNodes: !intent.followsRestore
+    )
   }
 
   /// Reads only the credentials on the hosts, and the services that use them.
