@@ -14,8 +14,8 @@ package struct Observed: Sendable {
   let objects: ObjectReader
   /// nil for a reset, which also works without one.
   var controlPlane: (any ControlPlane)?
-  /// Whether a node with a baseline stays cordoned. A restore compares no host, and could not end
-  /// while its pods need that node.
+  /// Whether a node with a baseline stays cordoned; a restore compares no host, and could not end
+  /// while pods need that node.
   var holdsNodes: Bool = true
 
   package var clients: ClusterClients { objects.clients }
