@@ -49,6 +49,7 @@ import Values
     next: [String: [Binary]] = [:],
     stages: [Stage] = [.prepare],
     state: StateFolder,
+    record: Survey.Record = Survey.Record(folder: ""),
     port: Int = 6443,
     pki: PKIBundle = PKIBundle(),
     timeout: Duration = .seconds(180),
@@ -84,7 +85,7 @@ import Values
       forwards: PortForwards(fleet: fleet),
       simulated: servers
     )
-    var survey = Survey(cluster)
+    var survey = Survey(cluster, record: record)
     survey.nextBinaries = next
     survey.hosts = hosts.map {
       HostState(

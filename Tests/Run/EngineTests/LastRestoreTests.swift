@@ -11,9 +11,7 @@ import Values
 
 /// The record of a restore guards against its repeat, so it must last as long as its cluster.
 @Suite struct LastRestoreTests {
-  private static func restore(_ second: Int64, _ phase: RestoreRecord.Phase) throws
-    -> RestoreRecord
-  {
+  static func restore(_ second: Int64, _ phase: RestoreRecord.Phase) throws -> RestoreRecord {
     let cluster = ClusterSpec(
       name: "demo",
       kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 1)),

@@ -187,8 +187,8 @@ package struct Applier: Sendable {
     case .restore(let step): try await restorer.run(step, on: hosts)
     case .endRestore:
       try await restorer.end(on: hosts)
-      // A restore has brought the spec to the hosts, but neither undoes nor finishes a reboot.
-      if survey.restore != nil {
+      // Unless it was undone, it has brought the spec to the hosts. It takes back no reboot.
+      if let restore = survey.restore, restore.phase != .stopped {
         try hostGate.forget(survey.baselines.filter { $0.value.change != .reboot }.map(\.key))
         try await replicas.store([])
       }
