@@ -19,7 +19,6 @@ finish() {
   clean_up || :
   rm -rf "$work"
 }
-trap 'exit 130' INT TERM
 trap finish EXIT
 
 # quietly COMMAND... runs it in a subshell, with its output in $work/log. A test of its status would turn `set -e` off

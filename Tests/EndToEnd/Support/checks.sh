@@ -6,6 +6,8 @@ work=$(mktemp -d)
 passed=0
 failed=0
 skipped=
+# Otherwise a signal ends sh without its EXIT trap, and the lab stays.
+trap 'exit 130' INT TERM
 
 # check WHAT COMMAND... counts whether COMMAND succeeds, and shows its output if it fails. `set -e` is off in
 # COMMAND, so a function must join its steps with `&&`, or end them with `|| return 1`.
