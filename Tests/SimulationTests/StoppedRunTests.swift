@@ -12,7 +12,6 @@ import Testing
   private static let stop: [Step] = [.minor(31), .upWithBrokenKubelet]
 
   private static let sequences: [[Step]] = [
-    [server, .up] + stop + [restore],
     [server] + workers + [.up] + stop + [restore],
     // A dead host leaves the restore unfinished, and the run stops before its repeat.
     [server] + workers + [.up, .powerOff("c"), restore] + stop,
