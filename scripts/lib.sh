@@ -14,15 +14,17 @@ say() {
 }
 
 # alone COMMAND... runs COMMAND when no other script does the same kind of work: building or installing.
-alone() {
+alone() (
   # macOS has no flock. SwiftPM locks its own folder.
-  command -v flock >/dev/null || { "$@"; return; }
+  command -v flock >/dev/null || { "$@"; exit; }
   mkdir -p "$KUBEWRIGHT_CACHE"
   case $1 in
-    swift) flock "$KUBEWRIGHT_CACHE/build.lock" "$@" ;;
-    *) flock "$KUBEWRIGHT_CACHE/scripts.lock" "$@" ;;
+    swift) lock_file=$KUBEWRIGHT_CACHE/build.lock holder=build ;;
+    *) lock_file=$KUBEWRIGHT_CACHE/scripts.lock holder=installation ;;
   esac
-}
+  flock -n "$lock_file" true || say "waiting for another $holder, which holds $lock_file"
+  flock "$lock_file" "$@"
+)
 
 # The words before a command that needs root.
 as_root=
