@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Shared by all scripts: the cache's folders, missing packages, and the build.
+# Functions that print a path return failures themselves, because bash ignores set -e inside $(...).
 # shellcheck shell=sh
 
 # Outside the clone, so that a second clone builds in seconds.
@@ -136,7 +137,7 @@ build_program() {
     return
   fi
   say "building kubewright (the first time, about 7 minutes on two cores)"
-  swift_build --scratch-path "$KUBEWRIGHT_BUILD" --product kubewright
+  swift_build --scratch-path "$KUBEWRIGHT_BUILD" --product kubewright || return
   printf '%s\n' "$KUBEWRIGHT_BUILD/debug/kubewright"
 }
 
@@ -154,26 +155,26 @@ conda_forge() (
   flock 9
   [ ! -d "$place" ] || exit 0
   rm -rf "$place.part"
-  alone micromamba create --quiet --yes --no-deps --channel conda-forge --prefix "$place.part" "$@" >&2
+  alone micromamba create --quiet --yes --no-deps --channel conda-forge --prefix "$place.part" "$@" >&2 || exit
   mv "$place.part" "$place"
 )
 
 # release VERSION prints a folder with the programs of a real release, such as 1.34.3.
 release() {
   folder=$KUBEWRIGHT_CACHE/releases/$1
-  conda_forge "$folder" "kubernetes-server=$1" "kubernetes-node=$1" "kubernetes-client=$1"
+  conda_forge "$folder" "kubernetes-server=$1" "kubernetes-node=$1" "kubernetes-client=$1" || return
   printf '%s\n' "$folder/bin"
 }
 
 # helm_program prints the path of Helm, in the release that Kubewright fetches.
 helm_program() {
-  conda_forge "$KUBEWRIGHT_CACHE/releases/helm-4.2.0" kubernetes-helm=4.2.0
+  conda_forge "$KUBEWRIGHT_CACHE/releases/helm-4.2.0" kubernetes-helm=4.2.0 || return
   printf '%s\n' "$KUBEWRIGHT_CACHE/releases/helm-4.2.0/bin/helm"
 }
 
 # sops_programs prints a folder with sops and age.
 sops_programs() {
-  conda_forge "$KUBEWRIGHT_CACHE/releases/sops-3.13.1" go-sops=3.13.1 age=1.3.1
+  conda_forge "$KUBEWRIGHT_CACHE/releases/sops-3.13.1" go-sops=3.13.1 age=1.3.1 || return
   printf '%s\n' "$KUBEWRIGHT_CACHE/releases/sops-3.13.1/bin"
 }
 
@@ -181,7 +182,7 @@ sops_programs() {
 reference_programs() (
   etcd=$(etcd_programs) || exit
   links=$KUBEWRIGHT_CACHE/releases/reference-$1-etcd-$(etcd_release)
-  programs=$(release "$1")
+  programs=$(release "$1") || exit
   mkdir -p "$links"
   ln -sf "$programs/kubectl" "$programs/kube-apiserver" "$etcd"/etcd* \
     "$programs/kube-controller-manager" "$programs/kube-scheduler" "$programs/kubelet" "$programs/kube-proxy" \
@@ -198,14 +199,14 @@ newest_release() {
 
 # network_plugins prints a folder with the CNI plugins.
 network_plugins() {
-  conda_forge "$KUBEWRIGHT_CACHE/releases/plugins" cni-plugins
+  conda_forge "$KUBEWRIGHT_CACHE/releases/plugins" cni-plugins || return
   printf '%s\n' "$KUBEWRIGHT_CACHE/releases/plugins/lib/cni"
 }
 
 # with_release VERSION copies the output of `lab spec`, with the folders of `etcd_programs`, `release` and
 # `network_plugins` in place of the published programs.
 with_release() (
-  programs=$(release "$1")
+  programs=$(release "$1") || exit
   plugins=$(network_plugins)
   FOLDERS="{folder: \"$programs\"}, {folder: \"$plugins\"}" awk '
     /^  artifacts: / && (at = index($0, "published")) {
