@@ -55,4 +55,16 @@ import Verify
       }
     }
   }
+
+  @Test(
+    arguments: [
+      ["up"], ["reboot"], ["certs", "renew"], ["certs", "rotate-ca", "cluster"],
+      ["secrets", "rotate-key"], ["tokens", "rotate-key"], ["state", "recover"],
+    ]
+  )
+  func commandsThatStopAtAHarmCanTolerateIt(_ words: [String]) {
+    #expect(throws: Never.self) {
+      _ = try KubewrightCommand.parseAsRoot(words + ["--tolerate", "kube-system/agent"])
+    }
+  }
 }

@@ -74,6 +74,7 @@ private struct RenewCommand: ConsoleCommand {
   var due = false
 
   @OptionGroup var losses: LossOption
+  @OptionGroup var tolerated: TolerateOption
 
   func validate() throws {
     guard !due || names.isEmpty else {
@@ -107,7 +108,7 @@ private struct RenewCommand: ConsoleCommand {
       let approval = Approval(of: .procedure, allowsLosses: !losses.noDestroy) {
         try await console.agrees(to: $0, yes)
       }
-      try await CertificatesOperation(session).renew(
+      try await CertificatesOperation(session.tolerating(tolerated.names)).renew(
         names,
         timeout: spec.healthLimit,
         approval: approval
