@@ -48,6 +48,37 @@ import Values
     return (proof, cluster)
   }
 
+  @Test func thePlanNamesAHarmedNodeThatTakesPodsAgain() throws {
+    let (proof, cluster) = try Self.proof { cluster, _ in
+      cluster.hosts = ["a", "x", "y"].map {
+        HostSpec(
+          name: $0,
+          ssh: SSHSpec(address: $0),
+          nodeIP: IPAddress(raw: 1),
+          roles: $0 == "a" ? [.etcd, .controlPlane] : [.worker]
+        )
+      }
+    }
+    var survey = Survey(cluster)
+    for host in ["a", "x", "y"] { survey.baselines[host] = Baseline(.reboot) }
+    for host in ["a", "x"] { survey.baselines[host]?.harms = ["it burns"] }
+    let now = Timestamp(seconds: 0)
+    let record = try RestoreRecord(
+      .snapshot(host: "a", path: "/s.db"),
+      of: survey,
+      replacing: EtcdClusters([:], recorded: EtcdIdentity()),
+      mayContinue: false,
+      at: now
+    )
+    let warnings = try Planner.plan(survey, restoring: record, proof, at: now).warnings
+    #expect(
+      warnings.filter { $0.contains("has stopped") } == [
+        "x takes pods after the restore, although a run has stopped there: it burns; "
+          + "unless that is over, drain it afterwards"
+      ]
+    )
+  }
+
   @Test func thePlanSaysWhatComesBackAndWhatVanishes() throws {
     let (proof, cluster) = try Self.proof { _, _ in }
     try proof.check(for: cluster)

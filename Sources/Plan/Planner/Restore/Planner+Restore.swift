@@ -20,9 +20,20 @@ extension Planner {
     let order = RestoreOrder(survey, record)
     plan.steps = order.preparation + order.switching
     plan.restored = proof.lines(at: now)
-    plan.warnings += proof.warnings(for: survey.cluster)
+    plan.warnings += proof.warnings(for: survey.cluster) + harmedNodes(survey)
     plan.losses = proof.losses + newerKeys(survey) + plan.losses
     return plan
+  }
+
+  /// A restore keeps no node cordoned, because the restored cluster may need each one.
+  private static func harmedNodes(_ survey: Survey) -> [String] {
+    survey.workers.compactMap { host in
+      survey.baselines[host]?.harms.map {
+        "\(host) takes pods after the restore, although a run has stopped there: "
+          + "\(TerminalText.escape($0.joined(separator: "; "))); "
+          + "unless that is over, drain it afterwards"
+      }
+    }
   }
 
   /// `up` refuses an outdated state folder, but an old backup may be all that is left.
