@@ -157,6 +157,33 @@ import Values
     #expect(try reboots().first == "z")
   }
 
+  /// The node of `z` is Ready and has its pods; an earlier run has drained `y`.
+  @Test(arguments: [
+    (["z"], [String]()), (["x", "z"], ["z", "x"]), (["y", "z"], ["z"]),
+    ([], ["z", "x", "b", "c", "a"]),
+  ])
+  mutating func aHarmedHostWaitsUnlessItIsNamedAlone(hosts: [String], waiting: [String]) throws {
+    survey.cluster.upgrade.between.command = "healthy"
+    survey.cluster.upgrade.maxUnavailable = 2
+    survey.baselines["z"] = Baseline(.spec)
+    survey.baselines["z"]?.harms = ["it burns"]
+    survey.nodes?[1].isCordonedByRun = true
+    let steps = try Planner.plan(RebootRequest(hosts: hosts), survey).steps
+    for action in [Step.Action.awaitCommand("healthy"), .noteReplicas(isRepair: false)] {
+      let found = steps.filter { $0.action == action }.flatMap(\.hosts)
+      #expect(found == waiting.filter { action == .awaitCommand("healthy") || $0 >= "x" })
+    }
+  }
+
+  @Test mutating func aHarmedHostWaitsIfNoOtherNeedsAReboot() throws {
+    survey.cluster.upgrade.between.command = "healthy"
+    survey.baselines["z"] = Baseline(.spec)
+    survey.baselines["z"]?.harms = ["it burns"]
+    survey.facts["z"]?.rebootReasons = [.kernel(release: "7")]
+    let steps = try Planner.plan(RebootRequest(isIfNeeded: true), survey).steps
+    #expect(steps.filter { $0.action == .awaitCommand("healthy") }.flatMap(\.hosts) == ["z"])
+  }
+
   @Test mutating func switchesAndThisMachineAreLeftOut() throws {
     survey.cluster.hosts[3].ssh = nil
     survey.cluster.hosts[4].profile = .eos

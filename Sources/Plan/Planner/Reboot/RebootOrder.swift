@@ -40,20 +40,22 @@ struct RebootOrder {
     }
   }
 
-  /// What an interrupted run has begun comes first.
+  /// What an interrupted run has begun comes first, and next the hosts that a run has harmed.
   ///
   /// Then a bad update hits a single worker, and the control plane last. Each time that etcd's
   /// leader stops, writes wait for a moment. This machine ends the run.
   private var batches: [[String]] {
     let single = members + servers + choice.local
-    let (begun, rest) = (hosts.filter(hasBegun), hosts.filter { !hasBegun($0) })
+    let begun = hosts.filter(hasBegun)
+    let harmed = hosts.filter { survey.isHeld($0) && !begun.contains($0) }
+    let rest = hosts.filter { !begun.contains($0) && !harmed.contains($0) }
     let workers = rest.filter { !single.contains($0) }
     let size = survey.cluster.upgrade.maxUnavailable ?? max(1, nodes.count / 10)
     func rank(_ host: String) -> Int {
       choice.local.contains(host) ? 2 : host == survey.members?.leader ? 1 : 0
     }
     var batches = [begun.filter { !single.contains($0) }]
-    batches += begun.filter(single.contains).map { [$0] }
+    batches += (begun.filter(single.contains) + harmed).map { [$0] }
     batches.append(Array(workers.prefix(1)))
     batches += stride(from: 1, to: workers.count, by: size).map {
       Array(workers.dropFirst($0).prefix(size))
@@ -82,7 +84,7 @@ struct RebootOrder {
   private func repairs(_ host: String) -> Bool { survey.repairs([host]) && !choice.expectsAPI }
 
   private func hasBegun(_ host: String) -> Bool {
-    choice.record?.boots[host] != nil || survey.leftDrained.contains(host) || survey.isHeld(host)
+    choice.record?.boots[host] != nil || survey.leftDrained.contains(host)
   }
 
   private func hasRebooted(_ host: String) -> Bool {
@@ -99,7 +101,10 @@ struct RebootOrder {
     let returning = batch.filter(nodes.contains)
     // Workloads may need the very node that is broken, or that an interrupted run has drained.
     // Among several hosts, a broken one may have recovered before its turn.
-    let isRepair = hosts.count == 1 && hosts.allSatisfy(repairs) || batch.contains(where: hasBegun)
+    // A recorded harm may be long over, and its node still has pods, so the user must name it.
+    let isRepair =
+      hosts.count == 1 && hosts.allSatisfy(repairs) || batch.contains(where: hasBegun)
+      || request.hosts == batch && batch.allSatisfy(survey.isHeld)
     if !isRepair { survey.cluster.upgrade.between.steps(before: batch) }
     awaitOthers(due)
     if !drained.isEmpty { on(servers, .wait(.nodesFollow)) }
