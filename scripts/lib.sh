@@ -182,11 +182,11 @@ sops_programs() {
 reference_programs() (
   etcd=$(etcd_programs) || exit
   links=$KUBEWRIGHT_CACHE/releases/reference-$1-etcd-$(etcd_release)
-  programs=$(release "$1") || exit
+  programs=$(release "$1") && helm=$(helm_program) && sops=$(sops_programs) || exit
   mkdir -p "$links"
   ln -sf "$programs/kubectl" "$programs/kube-apiserver" "$etcd"/etcd* \
     "$programs/kube-controller-manager" "$programs/kube-scheduler" "$programs/kubelet" "$programs/kube-proxy" \
-    "$(helm_program)" "$(sops_programs)/sops" "$(sops_programs)/age-keygen" "$links"
+    "$helm" "$sops/sops" "$sops/age-keygen" "$links"
   printf '%s\n' "$links"
 )
 
@@ -206,8 +206,7 @@ network_plugins() {
 # with_release VERSION copies the output of `lab spec`, with the folders of `etcd_programs`, `release` and
 # `network_plugins` in place of the published programs.
 with_release() (
-  programs=$(release "$1") || exit
-  plugins=$(network_plugins)
+  programs=$(release "$1") && plugins=$(network_plugins) || exit
   FOLDERS="{folder: \"$programs\"}, {folder: \"$plugins\"}" awk '
     /^  artifacts: / && (at = index($0, "published")) {
       $0 = substr($0, 1, at - 1) ENVIRON["FOLDERS"] substr($0, at + length("published"))
