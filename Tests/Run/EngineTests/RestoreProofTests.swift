@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
+import Facts
 import FoundationEssentials
 import PKI
 import Spec
@@ -50,7 +51,7 @@ import Values
 
   @Test func thePlanNamesAHarmedNodeThatTakesPodsAgain() throws {
     let (proof, cluster) = try Self.proof { cluster, _ in
-      cluster.hosts = ["a", "x", "y"].map {
+      cluster.hosts = ["a", "new", "x", "y"].map {
         HostSpec(
           name: $0,
           ssh: SSHSpec(address: $0),
@@ -60,8 +61,9 @@ import Values
       }
     }
     var survey = Survey(cluster)
-    for host in ["a", "x", "y"] { survey.baselines[host] = Baseline(.reboot) }
-    for host in ["a", "x"] { survey.baselines[host]?.harms = ["it burns"] }
+    survey.facts["new"] = HostFacts(hostname: "new")
+    for host in ["a", "new", "x", "y"] { survey.baselines[host] = Baseline(.reboot) }
+    for host in ["a", "new", "x"] { survey.baselines[host]?.harms = ["it burns"] }
     let now = Timestamp(seconds: 0)
     let record = try RestoreRecord(
       .snapshot(host: "a", path: "/s.db"),

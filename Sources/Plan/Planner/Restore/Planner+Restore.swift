@@ -27,7 +27,7 @@ extension Planner {
 
   /// A restore keeps no node cordoned, because the restored cluster may need each one.
   private static func harmedNodes(_ survey: Survey) -> [String] {
-    survey.workers.compactMap { host in
+    survey.workers.filter { !survey.isNew($0) }.compactMap { host in
       survey.baselines[host]?.harms.map {
         "\(host) takes pods after the restore, although a run has stopped there: "
           + "\(TerminalText.escape($0.joined(separator: "; "))); "
