@@ -175,6 +175,18 @@ import Values
     }
   }
 
+  @Test mutating func twoHarmedHostsCanBeRepairedInTurn() throws {
+    survey.cluster.upgrade.between.command = "healthy"
+    for host in ["x", "y", "z"] { survey.baselines[host] = Baseline(.spec) }
+    for host in ["y", "z"] { survey.baselines[host]?.harms = ["it burns"] }
+    let hint = "y, z: upgrade.between must hold first; to repair a harmed host, name only that one"
+    #expect(try Planner.plan(RebootRequest(), survey).warnings.contains(hint))
+
+    let plan = try Planner.plan(RebootRequest(hosts: ["y"]), survey)
+    #expect(plan.steps.filter { $0.action == .wait(.noWorse) }.flatMap(\.hosts) == ["x", "y"])
+    #expect(!plan.warnings.contains { $0.contains("upgrade.between") })
+  }
+
   @Test mutating func aHarmedHostWaitsIfNoOtherNeedsAReboot() throws {
     survey.cluster.upgrade.between.command = "healthy"
     survey.baselines["z"] = Baseline(.spec)

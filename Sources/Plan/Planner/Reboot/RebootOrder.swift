@@ -30,7 +30,9 @@ struct RebootOrder {
     if !hosts.isEmpty || survey.rebootRecord != nil {
       Step.Action.recordReboots(request, pending: hosts)
       if hosts.isEmpty || !hosts.allSatisfy(repairs) {
-        on(survey.uncomparedHosts.filter { !hosts.contains($0) }, .wait(.noWorse))
+        let others = survey.uncomparedHosts.filter { !hosts.contains($0) }
+        // Two harmed hosts must not block each other's repair.
+        on(others.filter { !repairsHarm || !survey.isHeld($0) }, .wait(.noWorse))
       }
       on(survey.leftDrained.filter { !hosts.contains($0) }, .uncordon)
     }
@@ -40,14 +42,29 @@ struct RebootOrder {
     }
   }
 
+  var warnings: [String] {
+    guard survey.cluster.upgrade.between != BetweenSpec(), !repairsHarm, !harmed.isEmpty else {
+      return []
+    }
+    return [
+      "\(HostLines.names(harmed)): upgrade.between must hold first; "
+        + "to repair a harmed host, name only that one"
+    ]
+  }
+
+  /// The hosts at which a run has stopped without draining them.
+  private var harmed: [String] { hosts.filter { survey.isHeld($0) && !hasBegun($0) } }
+
+  /// A recorded harm may be long over, so it makes a repair only if the user names that one host.
+  private var repairsHarm: Bool { request.hosts.count == 1 && hosts.contains(where: survey.isHeld) }
+
   /// What an interrupted run has begun comes first, and next the hosts that a run has harmed.
   ///
   /// Then a bad update hits a single worker, and the control plane last. Each time that etcd's
   /// leader stops, writes wait for a moment. This machine ends the run.
   private var batches: [[String]] {
     let single = members + servers + choice.local
-    let begun = hosts.filter(hasBegun)
-    let harmed = hosts.filter { survey.isHeld($0) && !begun.contains($0) }
+    let (begun, harmed) = (hosts.filter(hasBegun), harmed)
     let rest = hosts.filter { !begun.contains($0) && !harmed.contains($0) }
     let workers = rest.filter { !single.contains($0) }
     let size = survey.cluster.upgrade.maxUnavailable ?? max(1, nodes.count / 10)
@@ -101,10 +118,9 @@ struct RebootOrder {
     let returning = batch.filter(nodes.contains)
     // Workloads may need the very node that is broken, or that an interrupted run has drained.
     // Among several hosts, a broken one may have recovered before its turn.
-    // A recorded harm may be long over, and its node still has pods, so the user must name it.
     let isRepair =
-      hosts.count == 1 && hosts.allSatisfy(repairs) || batch.contains(where: hasBegun)
-      || request.hosts == batch && batch.allSatisfy(survey.isHeld)
+      hosts.count == 1 && hosts.allSatisfy(repairs) || repairsHarm
+      || batch.contains(where: hasBegun)
     if !isRepair { survey.cluster.upgrade.between.steps(before: batch) }
     awaitOthers(due)
     if !drained.isEmpty { on(servers, .wait(.nodesFollow)) }
@@ -150,11 +166,12 @@ extension Planner {
       credentials: [],
       stages: []
     )
-    plan.steps = RebootOrder(choice).steps
+    let order = RebootOrder(choice)
+    plan.steps = order.steps
     plan.meaning = PlanMeaning(plan, survey).lines
     plan.warnings =
       choice.warnings + plan.steps.staying.lines("stop with their host") + survey.warnings
-      + survey.gateWarnings
+      + survey.gateWarnings + order.warnings
     return plan
   }
 
