@@ -180,8 +180,8 @@ sops_programs() {
 
 # reference_programs VERSION prints a folder with kubectl, the five server programs, etcd, Helm, sops and age.
 reference_programs() (
-  etcd=$(etcd_programs) || exit
-  links=$KUBEWRIGHT_CACHE/releases/reference-$1-etcd-$(etcd_release)
+  etcd=$(etcd_programs) && etcd_version=$(etcd_release) || exit
+  links=$KUBEWRIGHT_CACHE/releases/reference-$1-etcd-$etcd_version
   programs=$(release "$1") && helm=$(helm_program) && sops=$(sops_programs) || exit
   mkdir -p "$links"
   ln -sf "$programs/kubectl" "$programs/kube-apiserver" "$etcd"/etcd* \
