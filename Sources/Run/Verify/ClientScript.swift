@@ -84,12 +84,11 @@ struct ClientScript {
     tests.append(report(.ingress, "request", address.description, String(port), name, page))
   }
 
-  /// Connects to etcd on `members`.
-  ///
-  /// A closed port proves something only if the same test finds an open one, that of `server`.
-  mutating func dial(_ members: [HostSpec], besides server: String) {
-    guard !members.isEmpty else { return }
-    tests.append(report(.dial, "dial", server, "8080"))
+  /// Connects to the open port of `server`; otherwise a closed port would prove nothing.
+  mutating func dial(server: String) { tests.append(report(.dial, "dial", server, "8080")) }
+
+  /// Connects to etcd on `members`, which takes 3 s if a filter drops the packets.
+  mutating func dial(_ members: [HostSpec]) {
     tests += members.map {
       report(.etcd(host: $0.name), tries: 1, "dial", $0.nodeIP.description, "2379")
     }

@@ -51,8 +51,7 @@ struct ExposedServer: Sendable {
     var pod = TestPod(name: "\(name)-\(node)", node: node, script: script.text, isHostNetwork: true)
     pod.capabilities = script.capabilities
     try await pods.create(pod)
-    _ = try await pods.ended(pod.name)
-    return PodReport(log: try await pods.log(of: pod.name))
+    return try await pods.report(of: pod.name)
   }
 
   /// Returns the addresses that a load balancer has given to a service.

@@ -39,7 +39,7 @@ struct HandlerChecks: Sendable {
             if let reason = refused[name] { throw CheckFailure(reason) }
             let ended = try await pods.ended(name)
             let log = try await pods.log(of: name)
-            guard ended["status"]?["phase"]?.string == "Succeeded" else {
+            guard TestPods.hasSucceeded(ended) else {
               throw CheckFailure("the pod failed: \(log.suffix(200))")
             }
             let kernel = Kernel(log: log)

@@ -76,6 +76,13 @@ struct PodReport {
     lines = log.split(separator: "\n").map { $0.split(separator: " ").map(String.init) }
   }
 
+  /// Returns the report with the results of another pod before its own.
+  func adding(_ other: Self) -> Self {
+    var report: Self = self
+    report.lines = other.lines.filter { $0 != ["end"] } + lines
+    return report
+  }
+
   /// The results for the second IP family.
   var ofSecondFamily: Self {
     var report = self

@@ -48,12 +48,43 @@ struct TestPods: Sendable {
     _ name: String,
     since created: ContinuousClock.Instant = .now
   ) async throws -> JSONValue {
-    try await wait(for: name, phases: ["Running"], since: created)
+    try await wait(for: name, since: created) {
+      $0["status"]?["phase"] == "Running" && $0["status"]?["podIP"]?.string != nil
+    }
   }
 
-  /// Waits until the pod has succeeded or failed, and returns its object.
+  /// Waits until the pod's script has exited, and returns the pod.
   func ended(_ name: String) async throws -> JSONValue {
-    try await wait(for: name, phases: ["Succeeded", "Failed"])
+    try await wait(for: name) { Self.hasEnded($0) }
+  }
+
+  /// Waits until a `ClientScript` has printed all its results, or has exited without them.
+  func report(of name: String) async throws -> PodReport {
+    var report = PodReport(log: "")
+    _ = try await wait(for: name) { pod in
+      let hasEnded: Bool = Self.hasEnded(pod)
+      guard hasEnded || Self.state(of: pod)?["running"] != nil else { return false }
+      report = PodReport(log: try await log(of: name))
+      return hasEnded || report.isWhole
+    }
+    return report
+  }
+
+  /// Whether the script of an ended pod has exited with 0.
+  static func hasSucceeded(_ pod: JSONValue) -> Bool {
+    pod["status"]?["phase"] == "Succeeded"
+      || state(of: pod)?["terminated"]?["exitCode"]?.integer == 0
+  }
+
+  /// The state of the pod's only container.
+  static func state(of pod: JSONValue) -> JSONValue? {
+    pod["status"]?["containerStatuses"]?[0]?["state"]
+  }
+
+  /// The phase follows the container's state by some seconds: the kubelet first stops the sandbox.
+  private static func hasEnded(_ pod: JSONValue) -> Bool {
+    ["Succeeded", "Failed"].contains(pod["status"]?["phase"]?.string)
+      || state(of: pod)?["terminated"] != nil
   }
 
   /// Returns the pod's log.
@@ -71,8 +102,8 @@ struct TestPods: Sendable {
 
   private func wait(
     for name: String,
-    phases: Set<String>,
-    since created: ContinuousClock.Instant = .now
+    since created: ContinuousClock.Instant = .now,
+    until isDone: (JSONValue) async throws -> Bool
   ) async throws -> JSONValue {
     let clock = ContinuousClock()
     let end = created + timeout
@@ -80,8 +111,7 @@ struct TestPods: Sendable {
     while true {
       let pod = try await clients.withAnyAPI { try await $0.get("\(collection)/\(name)") }
       let phase = pod?["status"]?["phase"]?.string ?? "missing"
-      let address = pod?["status"]?["podIP"]?.string
-      if let pod, phases.contains(phase), phase != "Running" || address != nil { return pod }
+      if let pod, try await isDone(pod) { return pod }
       if phase == "Failed" {
         let why = pod?["status"]?["message"]?.string.map(Check.brief)
         throw Failure(.step, "the pod \(name) has failed", why: why)
@@ -126,7 +156,7 @@ struct TestPods: Sendable {
   ///
   /// Earlier events mostly repeat the same error, each time with another ID.
   static func reason(_ pod: JSONValue?, events: [String]) -> String {
-    let waiting = pod?["status"]?["containerStatuses"]?[0]?["state"]?["waiting"]
+    let waiting = pod.flatMap(state)?["waiting"]
     let message = waiting?["message"]?.string ?? events.last
     let parts = [waiting?["reason"]?.string, message].compactMap { $0.map(Check.brief) }
     return parts.isEmpty

@@ -67,9 +67,8 @@ package struct Verifier: Sendable {
         try await clients.withAnyAPI { try await $0.list(path) }
       }
     }
-    checks += try await certificates
-    checks += try await inNamespace(control: control, ready: ready, retries: retries)
-    return checks
+    let workloads = try await inNamespace(control: control, ready: ready, retries: retries)
+    return try await checks + certificates + workloads
   }
 
   /// None for a cluster of Amazon EKS, which keeps its keys.
@@ -88,6 +87,8 @@ package struct Verifier: Sendable {
     ready: Set<String>,
     retries: RetryWindow
   ) async throws -> [Check] {
+    async let probed = probe(ready.sorted())
+    async let testImages = images(on: ready)
     let suffix = String(UInt32.random(in: 0...UInt32.max), radix: 16)
     let namespace = TestPods.namespacePrefix + suffix
     let object = JSONValue.object([
@@ -114,10 +115,10 @@ package struct Verifier: Sendable {
       let pods = TestPods(
         clients: clients,
         namespace: namespace,
-        images: try await images(on: ready),
+        images: try await testImages,
         timeout: timeout
       )
-      let facts = try await probe(ready.sorted())
+      let facts = try await probed
       var workloads =
         WorkloadChecks(cluster: cluster, pods: pods, ready: ready, timeout: timeout)
       workloads.hostResolvers = facts.compactMapValues { $0.setup?.hostResolvers.first }

@@ -99,6 +99,7 @@ struct WorkloadChecks: Sendable {
       let isOutside = !names.isEmpty && report?.answer(to: .outside)?.succeeded == true
       let (ofPod, whole) = try await results(
         of: "client-\(host.name)",
+        with: guarded.isEmpty ? nil : "server-\(host.name)",
         from: "pod on \(host.name)",
         questions(to: peers(of: index)) + (isOutside ? [.outside] : []),
         others: peers(of: index).map(\.name).filter { $0 != host.name }
@@ -150,8 +151,12 @@ struct WorkloadChecks: Sendable {
   private func startServers(
     _ problems: inout [String: any Error]
   ) async throws -> [String: PerFamily<String>] {
+    // The servers try etcd, so that the wait for its silence overlaps with the start of the clients.
+    var isolation = ClientScript()
+    isolation.dial(guarded)
+    let tests: String = guarded.isEmpty ? "" : "(\n\(isolation.text)) &\n"
     _ = try await onWorkers { _, host in
-      let script = ClientScript.server(on: host.name)
+      let script = tests + ClientScript.server(on: host.name)
       try await pods.create(
         TestPod(name: "server-\(host.name)", node: host.name, script: script, isServer: true)
       )
@@ -194,7 +199,9 @@ struct WorkloadChecks: Sendable {
     if !hostNetwork {
       script.listAddresses()
       for (name, addresses) in servers { script.reach(name, at: addresses) }
-      script.dial(guarded, besides: servers.first { $0.name == host.name }?.addresses.first ?? "")
+      if !guarded.isEmpty {
+        script.dial(server: servers.first { $0.name == host.name }?.addresses.first ?? "")
+      }
       if !names.isEmpty { script.resolve(names, in: cluster.network) }
     }
     return TestPod(
@@ -225,7 +232,7 @@ struct WorkloadChecks: Sendable {
 
   /// Checks the scheduler and a user other than root, which the other pods do not need.
   private func scheduling() async throws -> [Check] {
-    var status: JSONValue?
+    var pod: JSONValue?
     let placed = try await Check.run("scheduler", "places a pod") {
       guard !workers.isEmpty else { throw CheckFailure.noPods }
       let script = "cd / && [ \"$(/bin/busybox id -u)\" = 65534 ]"
@@ -234,14 +241,13 @@ struct WorkloadChecks: Sendable {
       )
       let ended = try await pods.ended("scheduled")
       guard let node = ended["spec"]?["nodeName"]?.string else { throw CheckFailure("has no node") }
-      status = ended["status"]
+      pod = ended
       return "on \(node)"
     }
-    guard let status else { return [placed] }
-    let passed = status["phase"] == "Succeeded"
-    let end = status["containerStatuses"]?[0]?["state"]?["terminated"]
-    let why =
-      (status["message"] ?? end?["message"])?.string ?? "the files of its image are for root alone"
+    guard let pod else { return [placed] }
+    let passed = TestPods.hasSucceeded(pod)
+    let message = pod["status"]?["message"] ?? TestPods.state(of: pod)?["terminated"]?["message"]
+    let why = message?.string ?? "the files of its image are for root alone"
     return [
       placed,
       Check(
@@ -257,16 +263,17 @@ struct WorkloadChecks: Sendable {
 
   /// Returns the checks from the log of a client pod, and the report if there is a log.
   ///
-  /// `others` are the other nodes whose servers it has tried.
+  /// `others` are the other nodes whose servers it has tried. The pod `partner` has further results.
   private func results(
     of name: String,
+    with partner: String? = nil,
     from source: String,
     _ questions: [PodReport.Question],
     others: [String] = []
   ) async throws -> ([Check], PodReport?) {
     do {
-      _ = try await pods.ended(name)
-      let report = PodReport(log: try await pods.log(of: name))
+      var report: PodReport = try await pods.report(of: name)
+      if let partner, report.isWhole { report = report.adding(try await pods.report(of: partner)) }
       let address = SourceAddressCheck(cluster: cluster, own: report.answer(to: .addresses))
       let own: [OpenPort] = cluster.network.podNetwork?.ports ?? []
       let ports: [OpenPort] = own + cluster.presetPorts.filter { $0.clients == .tunnelEnds }

@@ -152,9 +152,13 @@ import Values
     }
   }
 
-  @Test("the pause grows with a check's time", arguments: [(1, 200), (100, 500), (3000, 5000)])
-  func pause(check: Int, pause: Int) {
-    #expect(Gate.pause(after: .milliseconds(check)) == .milliseconds(pause))
+  @Test(
+    "the pause grows with a check's time and with the wait",
+    arguments: [(1, 60_000, 200), (100, 60_000, 500), (3000, 60_000, 5000), (600, 1200, 300)]
+  )
+  func pause(check: Int, waited: Int, pause: Int) {
+    let found = Gate.pause(after: .milliseconds(check), waited: .milliseconds(waited))
+    #expect(found == .milliseconds(pause))
   }
 
   /// The path selects the answer; `late` rejects the first token only, like a server with a cache.

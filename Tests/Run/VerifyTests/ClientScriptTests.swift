@@ -103,7 +103,8 @@ import Values
     var client = ClientScript(tries: 3)
     client.reach("c", at: PerFamily("127.0.0.1"))
     client.reachService(at: PerFamily("127.0.0.1"))
-    client.dial(Self.cluster.hosts, besides: "127.0.0.1")
+    client.dial(server: "127.0.0.1")
+    client.dial(Self.cluster.hosts)
     let report = try await run(client)
     let checks = report.checks(
       of: [.pod(node: "c"), .service, .dial, .etcd(host: "a")],

@@ -26,7 +26,11 @@ import Values
     }
   )
 
-  private static func pods(dead: Set<String>, offline: Set<String> = []) -> TestPods {
+  private static func pods(
+    dead: Set<String>,
+    offline: Set<String> = [],
+    logs: [String: String] = [:]
+  ) -> TestPods {
     let admin = Credential(certificate: "", key: Sensitive(""))
     let clients = ClusterClients(
       cluster: cluster,
@@ -46,6 +50,9 @@ import Values
           let answer =
             method == "POST"
             ? JSONValue.parse(body ?? []) : object(at: path, dead: dead, offline: offline)
+          if let log = logs.first(where: { path.hasSuffix("/\($0.key)/log") })?.value {
+            return SecureClient.Reply(status: 200, body: Array(log.utf8))
+          }
           return SecureClient.Reply(status: 200, body: (answer ?? "ok").encoded)
         }
       }
@@ -103,6 +110,7 @@ import Values
       "spec": ["nodeName": .string(node)],
       "status": [
         "phase": .string(name.hasPrefix("server-") ? running : "Succeeded"), "podIP": "10.244.0.1",
+        "containerStatuses": [["state": ["running": [:]]]],
       ],
     ]
   }
@@ -110,9 +118,10 @@ import Values
   private func details(
     ready: Set<String>,
     dead: Set<String> = [],
-    offline: Set<String> = []
+    offline: Set<String> = [],
+    logs: [String: String] = [:]
   ) async throws -> [String: String] {
-    let pods = Self.pods(dead: dead, offline: offline)
+    let pods = Self.pods(dead: dead, offline: offline, logs: logs)
     var workloads =
       WorkloadChecks(cluster: Self.cluster, pods: pods, ready: ready, timeout: .zero)
     let checks = try await workloads.run()
@@ -148,6 +157,26 @@ import Values
         "FAILED: cannot pull i: dial tcp: lookup for b: no such host; allow the nodes to reach"
       ) == true
     )
+  }
+
+  /// The server never ends, so its results count as soon as its log has them all.
+  @Test(arguments: [
+    ("etcd a failed\nend\n", "ok: not reachable"),
+    ("etcd a ok\nend\n", "FAILED: the port is open to pods"),
+    ("end\n", "FAILED: not tried: the pod ended too early"),
+  ])
+  func theServerTriesEtcd(log: String, expected: String) async throws {
+    let logs = ["server-a": log, "client-a": "dial itself ok\nend\n"]
+    let details = try await details(ready: ["a"], logs: logs)
+    #expect(details["isolation pod on a to etcd on a"] == expected)
+    #expect(details["isolation pod on a to an open port"] == "ok: reachable")
+  }
+
+  @Test(arguments: [(0, true), (1, false)])
+  func theExitCodeCountsBeforeThePhaseChanges(code: Int, expected: Bool) {
+    let state: JSONValue = ["state": ["terminated": ["exitCode": .integer(code)]]]
+    let pod: JSONValue = ["status": ["phase": "Running", "containerStatuses": [state]]]
+    #expect(TestPods.hasSucceeded(pod) == expected)
   }
 
   @Test func withoutAnyNodeEachCheckSaysWhy() async throws {

@@ -117,8 +117,10 @@ package struct Gate: Sendable {
   private static let rejectionLimit = 3
 
   /// Returns how long to wait after a check of this duration, which grows with the cluster.
-  static func pause(after check: Duration) -> Duration {
-    min(max(.milliseconds(200), check * 5), .seconds(5))
+  ///
+  /// The pause adds at most a quarter to the time that the run has `waited` so far.
+  static func pause(after check: Duration, waited: Duration) -> Duration {
+    min(max(.milliseconds(200), min(check * 5, waited / 4)), .seconds(5))
   }
 
   func nodeName(of host: String) -> String { nodeNames[host] ?? host }
@@ -188,7 +190,7 @@ package struct Gate: Sendable {
         }
         latest = failure.why ?? failure.what
       }
-      let pause = Self.pause(after: backsOff ? poll.elapsed - start : .zero)
+      let pause = Self.pause(after: backsOff ? poll.elapsed - start : .zero, waited: poll.elapsed)
       poll.extend(for: await progress())
       var lastingProblem: String?
       if Time.now >= nextWatch {
