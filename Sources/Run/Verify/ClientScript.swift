@@ -84,14 +84,15 @@ struct ClientScript {
     tests.append(report(.ingress, "request", address.description, String(port), name, page))
   }
 
-  /// Connects to the open port of `server`; otherwise a closed port would prove nothing.
-  mutating func dial(server: String) { tests.append(report(.dial, "dial", server, "8080")) }
-
   /// Connects to etcd on `members`, which takes 3 s if a filter drops the packets.
-  mutating func dial(_ members: [HostSpec]) {
-    tests += members.map {
-      report(.etcd(host: $0.name), tries: 1, "dial", $0.nodeIP.description, "2379")
+  ///
+  /// A closed port proves something only after the same test has found an open port, at `server`.
+  mutating func dial(_ members: [HostSpec], after server: IPAddress, port: Int) {
+    let closed: [String] = members.map {
+      report(.etcd(host: $0.name), tries: 1, "dial", $0.nodeIP.description, "2379") + " & "
     }
+    let open: String = report(.dial, "dial", server.description, String(port))
+    tests.append("\(open); \(closed.joined())wait")
   }
 
   /// Resolves a name outside the cluster, only once, because many clusters cannot.

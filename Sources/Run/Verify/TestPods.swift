@@ -64,7 +64,9 @@ struct TestPods: Sendable {
     _ = try await wait(for: name) { pod in
       let hasEnded: Bool = Self.hasEnded(pod)
       guard hasEnded || Self.state(of: pod)?["running"] != nil else { return false }
-      report = PodReport(log: try await log(of: name))
+      do { report = PodReport(log: try await log(of: name)) } catch is Failure where !hasEnded {
+        return false
+      }
       return hasEnded || report.isWhole
     }
     return report

@@ -153,7 +153,7 @@ struct WorkloadChecks: Sendable {
   ) async throws -> [String: PerFamily<String>] {
     // The servers try etcd, so that the wait for its silence overlaps with the start of the clients.
     var isolation = ClientScript()
-    isolation.dial(guarded)
+    isolation.dial(guarded, after: cluster.network.apiServiceAddress, port: 443)
     let tests: String = guarded.isEmpty ? "" : "(\n\(isolation.text)) &\n"
     _ = try await onWorkers { _, host in
       let script = tests + ClientScript.server(on: host.name)
@@ -199,9 +199,6 @@ struct WorkloadChecks: Sendable {
     if !hostNetwork {
       script.listAddresses()
       for (name, addresses) in servers { script.reach(name, at: addresses) }
-      if !guarded.isEmpty {
-        script.dial(server: servers.first { $0.name == host.name }?.addresses.first ?? "")
-      }
       if !names.isEmpty { script.resolve(names, in: cluster.network) }
     }
     return TestPod(
@@ -273,7 +270,10 @@ struct WorkloadChecks: Sendable {
   ) async throws -> ([Check], PodReport?) {
     do {
       var report: PodReport = try await pods.report(of: name)
-      if let partner, report.isWhole { report = report.adding(try await pods.report(of: partner)) }
+      // Without the partner's results, only its own checks fail.
+      if let partner, report.isWhole, let more = try? await pods.report(of: partner) {
+        report = report.adding(more)
+      }
       let address = SourceAddressCheck(cluster: cluster, own: report.answer(to: .addresses))
       let own: [OpenPort] = cluster.network.podNetwork?.ports ?? []
       let ports: [OpenPort] = own + cluster.presetPorts.filter { $0.clients == .tunnelEnds }

@@ -103,8 +103,7 @@ import Values
     var client = ClientScript(tries: 3)
     client.reach("c", at: PerFamily("127.0.0.1"))
     client.reachService(at: PerFamily("127.0.0.1"))
-    client.dial(server: "127.0.0.1")
-    client.dial(Self.cluster.hosts)
+    client.dial(Self.cluster.hosts, after: IPAddress(raw: 0x7F00_0001), port: 8080)
     let report = try await run(client)
     let checks = report.checks(
       of: [.pod(node: "c"), .service, .dial, .etcd(host: "a")],

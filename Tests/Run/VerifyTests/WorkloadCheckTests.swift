@@ -166,7 +166,7 @@ import Values
     ("end\n", "FAILED: not tried: the pod ended too early"),
   ])
   func theServerTriesEtcd(log: String, expected: String) async throws {
-    let logs = ["server-a": log, "client-a": "dial itself ok\nend\n"]
+    let logs = ["server-a": "dial itself ok\n" + log, "client-a": "end\n"]
     let details = try await details(ready: ["a"], logs: logs)
     #expect(details["isolation pod on a to etcd on a"] == expected)
     #expect(details["isolation pod on a to an open port"] == "ok: reachable")
