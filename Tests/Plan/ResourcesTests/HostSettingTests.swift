@@ -193,6 +193,23 @@ import Values
     )
   }
 
+  /// Makes the script read these active areas from /proc/swaps.
+  private func activate(swap areas: String, in sandbox: Sandbox) throws {
+    let sed =
+      "#!/bin/sh\ncase $* in */proc/swaps) printf '\(areas)' ;; *) exec /bin/sed \"$@\" ;; esac\n"
+    try sandbox.write(sed, to: "/stub/sed", mode: 0o755)
+  }
+
+  @Test("a refused swapoff does not matter without active swap") func refusedSwapoff() async throws
+  {
+    let sandbox = try await Sandbox()
+    try sandbox.write("/swapfile none swap noauto 0 0\n", to: "/etc/fstab", mode: 0o644)
+    try sandbox.write("#!/bin/sh\nexit 16\n", to: "/stub/swapoff", mode: 0o755)
+    try activate(swap: "", in: sandbox)
+    try await sandbox.converge([.swap(SwapOff(reason: "kubelet"))])
+    #expect(sandbox.text(of: "/etc/fstab") == "#kubewright-swap# /swapfile none swap noauto 0 0\n")
+  }
+
   @Test(
     "a command that fails silently still leaves a message",
     arguments: [
@@ -205,6 +222,7 @@ import Values
     let swap: [Resource] = [.swap(SwapOff(reason: "kubelet"))]
     let program = try sandbox.program(for: swap, await sandbox.changes(for: swap))
     try sandbox.write("#!/bin/sh\n", to: "/stub/swapoff", mode: 0o755)
+    try activate(swap: "/dev/b", in: sandbox)
     try sandbox.write("#!/bin/sh\nexit 32\n", to: "/stub/\(command)", mode: 0o755)
     let event = try await sandbox.run(program).output.split(separator: "\n").compactMap {
       HostScript.parse(resultLine: String($0))

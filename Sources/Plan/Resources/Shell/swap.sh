@@ -6,8 +6,11 @@ swap_off() {
   # With -a, swapoff does not report an area that it cannot find, such as that of a container's host.
   if ! loudly swapoff -a; then
     areas=$(sed -n '2,$s/[[:space:]].*//p' /proc/swaps | tr '\n' ' ')
-    refuse "cannot turn off the swap${areas:+ on ${areas% }}: free some memory, or set system.swap to keep, as a container must"
-    return 1
+    # In a container, swapoff also fails for entries of fstab that are not in use.
+    if [ -n "$areas" ]; then
+      refuse "cannot turn off the swap on ${areas% }: free some memory, or set system.swap to keep, as a container must"
+      return 1
+    fi
   fi
   if [ -d /run/systemd/system ]; then systemctl mask swap.target || return 1; fi
   [ -f /etc/fstab ] || return 0
