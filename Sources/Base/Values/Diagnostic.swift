@@ -36,6 +36,8 @@ package struct Diagnostic: Sendable, Hashable, CustomStringConvertible {
   package var allowed: [String]
   /// The closest valid spelling.
   package var suggestion: String?
+  /// Whether it is about something in the file that the result lacks.
+  package var isOmission: Bool = false
 
   package init(
     _ severity: Severity,

@@ -97,12 +97,14 @@ package struct Conversion: Sendable {
     if !hosts.isEmpty { spec = spec.merging(["hosts": .array(hosts)]) }
     keyFiles = hosts.compactMap { $0["ssh"]?["identityFile"]?.string }
     for document in documents { draft.ledger.close(document) }
-    let others = unread.map {
-      Diagnostic(
+    let others: [Diagnostic] = unread.map {
+      var note = Diagnostic(
         .warning,
         at: SourcePosition(file: $0, line: 1, column: 1),
         "is not carried over: the conversion does not read this file"
       )
+      note.isOmission = true
+      return note
     }
     notes = (draft.ledger.notes + others).sorted { $0.position < $1.position }
     files = draft.files

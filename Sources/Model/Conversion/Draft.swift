@@ -150,7 +150,7 @@ struct Draft {
   }
 
   private mutating func drop(_ assignment: Assignment, _ why: String) {
-    for source in assignment.sources { warn(source, "is not carried over: \(why)") }
+    for source in assignment.sources { ledger.omit(source, why) }
   }
 
   // MARK: Equal to our behaviour

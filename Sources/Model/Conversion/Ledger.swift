@@ -42,16 +42,28 @@ struct Ledger {
   /// Gives the reason for the warnings about what stays open in `source`.
   mutating func explain(_ source: Source, _ why: String) { reasons[source.id] = why }
 
-  mutating func note(_ source: Source, _ message: String, _ severity: Diagnostic.Severity) {
+  mutating func note(
+    _ source: Source,
+    _ message: String,
+    _ severity: Diagnostic.Severity,
+    isOmission: Bool = false
+  ) {
     if severity == .warning, source.children.isEmpty { settled.insert(source.id) }
     let text = Secrets.hiding((source.partName.map { "\($0): " } ?? "") + message)
-    let note = Diagnostic(
+    var note = Diagnostic(
       severity,
       at: source.position,
       keyPath: Secrets.hiding("\(source.path)"),
       text
     )
+    note.isOmission = isOmission
     if said.insert(note).inserted { notes.append(note) }
+  }
+
+  /// Warns that the spec lacks what `source` says.
+  mutating func omit(_ source: Source?, _ why: String, subject: String = "") {
+    guard let source else { return }
+    note(source, "\(subject)is not carried over: \(why)", .warning, isOmission: true)
   }
 
   /// Warns of the outermost values of a document in which nothing is settled.
@@ -61,7 +73,7 @@ struct Ledger {
       // A whole document has no key by which the warning could name it.
       let kind: String? = source.path.steps.isEmpty && why == usual ? source["kind"]?.text : nil
       let named: String? = kind.map { "the conversion does not use this \(Excerpt.quoted($0))" }
-      note(source, "is not carried over: \(named ?? why)", .warning)
+      omit(source, named ?? why)
     }
   }
 

@@ -19,7 +19,7 @@ struct NoteSummary {
       note.message.hasSuffix(Draft.ownWay) ? "keys that only the tool needs" : topics[note.message]
     }
     func rank(_ note: Diagnostic) -> Int {
-      note.severity == .note ? 2 : note.message.contains("is not carried over") ? 0 : 1
+      note.severity == .note ? 2 : note.isOmission ? 0 : 1
     }
     let others: [Diagnostic] = Self.grouped(notes.filter { topic($0) == nil })
     important = (0...2).flatMap { wanted in others.filter { rank($0) == wanted } }

@@ -40,9 +40,9 @@ extension Kubespray {
       draft.add(Self.addons["loadBalancer"]["addresses"], range.node.value, from: range)
     }
     guard ranges.isEmpty else { return }
-    draft.warn(
+    draft.ledger.omit(
       self["metallb_enabled"],
-      "is not carried over: spec.addons.loadBalancer needs addresses that are announced on layer 2"
+      "spec.addons.loadBalancer needs addresses that are announced on layer 2"
     )
   }
 

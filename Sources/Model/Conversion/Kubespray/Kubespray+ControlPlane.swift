@@ -62,7 +62,7 @@ extension Kubespray {
     }
     for name in ["kubernetes_audit", "kube_encrypt_secret_data"]
     where self[name]?.ansibleBool == false {
-      draft.warn(self[name], "is not carried over: the new cluster has this on (docs/security.md)")
+      draft.ledger.omit(self[name], "the new cluster has this on (docs/security.md)")
     }
     if isOn("kube_pod_security_use_default", &draft) {
       let level = self["kube_pod_security_default_enforce"]

@@ -46,9 +46,9 @@ extension Kubespray {
   func convertHosts(_ draft: inout Draft) throws {
     let bastion = inventory.hosts.first(where: \.isBastion)
     for host in inventory.hosts where Self.roles(of: host).isEmpty && host.name != bastion?.name {
-      draft.warn(
+      draft.ledger.omit(
         place(of: host),
-        "is not carried over: the host is not in kube_control_plane, kube_node or etcd"
+        "the host is not in kube_control_plane, kube_node or etcd"
       )
     }
     let hasEtcd: Bool = !inventory.hosts(in: "etcd").isEmpty
@@ -118,7 +118,7 @@ extension Kubespray {
       sources.append(bound)
       guard let text = access?.text else { continue }
       if draft.same(access, as: .string(bound?.text ?? "")) { continue }
-      draft.warn(access, "is not carried over: hosts reach each other at nodeIP, not at \(text)")
+      draft.ledger.omit(access, "hosts reach each other at nodeIP, not at \(text)")
     }
     let addresses = sources.compactMap { $0?.text }.joined(separator: ",")
     if !addresses.isEmpty { draft.set(path["nodeIP"], .string(addresses), from: sources, .kept) }

@@ -85,9 +85,10 @@ extension Kubespray {
   func accountForTheRest(_ draft: inout Draft) {
     let cache = self["enable_nodelocaldns"]
     if isOn("enable_nodelocaldns", &draft, usually: true) {
-      draft.warn(
+      draft.ledger.omit(
         cache ?? root,
-        "kubespray's DNS cache on each node (nodelocaldns_*) is not carried over: pods ask CoreDNS"
+        "pods ask CoreDNS",
+        subject: "kubespray's DNS cache on each node (nodelocaldns_*) "
       )
     }
     let idle = idlePrefixes(&draft)
@@ -117,7 +118,7 @@ extension Kubespray {
   private func close(_ variable: AnsibleVariables.Variable, _ draft: inout Draft) {
     let (name, source) = (variable.name, variable.source)
     for place in variable.unresolved {
-      draft.warn(place, "is not carried over: only Ansible resolves templates and vault values")
+      draft.ledger.omit(place, "only Ansible resolves templates and vault values")
     }
     draft.same(source, as: "", [], [:])
     if let known = Self.advice.first(where: { $0.key.contains { name.hasPrefix($0) } }) {

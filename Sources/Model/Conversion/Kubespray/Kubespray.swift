@@ -115,9 +115,9 @@ struct Kubespray: Tool {
       guard let owner = file.owner else { continue }
       let place = AnsibleVariables.place(SpecPath(), at: Self.start(of: file))
       if !file.hasPlainVariables {
-        draft.warn(place, "is not carried over: the file is encrypted with Ansible Vault")
+        draft.ledger.omit(place, "the file is encrypted with Ansible Vault")
       } else if !owners.contains(owner), !file.variables.isEmpty {
-        draft.warn(place, "is not carried over: the file applies to no host of the inventory")
+        draft.ledger.omit(place, "the file applies to no host of the inventory")
       }
     }
   }
