@@ -26,6 +26,10 @@ struct Settings: Equatable {
   private(set) var chart: Int?
   private(set) var files: Int?
   private var chartManager = ChartSpec.Manager.kubewright
+  /// Whether the spec has the manifests that a mess breaks.
+  var hasApplications = false
+  /// Whether one of them has not rolled out, so that every `up` fails.
+  var hasStuckRollout = false
   private var hasMetrics = false
   private var tainted: [String] = []
   private var upgrade = UpgradeSpec(drainTimeout: 120)
@@ -53,6 +57,7 @@ struct Settings: Equatable {
     if hasMetrics { cluster.addons.componentMetrics = ComponentMetricsSpec() }
     cluster.manifests = SimulatedManifest.allCases.filter { manifests[$0] != nil }
       .map { .path(folder.path(of: $0)) }
+    if hasApplications { cluster.manifests.append(.path(folder.applications)) }
     if chart != nil {
       cluster.charts = [SimulatedChart.spec(values: folder.values)]
       cluster.charts[0].manager = chartManager

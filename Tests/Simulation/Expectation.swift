@@ -89,7 +89,7 @@ struct Expectation {
     announced.formUnion(drained.map { .evicted(from: $0) })
   }
 
-  /// The plan of a recovery or a rotation is only a text, which quotes its commands.
+  /// The text of a recovery or a rotation quotes its commands.
   mutating func read(text: String) {
     announced.formUnion(text.split(separator: "`").map { .ran(String($0)) })
   }

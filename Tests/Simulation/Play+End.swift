@@ -48,7 +48,7 @@ extension Play {
           workers[$0] == nil && !forgotten.contains($0)
         }
         // A kubelet that does not report may serve a cluster that was restored elsewhere, so `up` only
-        // warns of it. After the reset that it recommends, its node must go.
+        // reports it. After the reset that it recommends, its node must go.
         let silent = await world.leftBehind.intersection(left)
         if outcome != nil, !silent.isEmpty {
           for host in silent.sorted() {

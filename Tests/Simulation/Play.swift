@@ -219,7 +219,7 @@ struct Play {
       }
       if command.isRestore, hadObjects { _ = await run(.up, cluster) }
       let again = await run(.up, cluster)
-      if again != .unchanged { violate(.idempotent, "\(again)") }
+      if again != .unchanged, !settings.hasStuckRollout { violate(.idempotent, "\(again)") }
     }
     return outcome
   }
@@ -240,6 +240,9 @@ struct Play {
       review
     )
     self.extent = self.extent ?? extent
+    if outcome != .killed, command != .renew {
+      await world.checkMatch(with: cluster, forgotten: forgotten)
+    }
     if case .broken(let invariant, let error) = outcome {
       violate(invariant, "\(command): \(error)")
     }

@@ -205,9 +205,7 @@ struct SimulatedOperator {
         fleet: fleet,
         events: { event in
           if Self.isShown, case .follows(let plan) = event { print(PlanText.render(plan, .brief)) }
-          guard case .note(let text) = event else { return }
-          if Self.isShown { print(text) }
-          await world.read(text)
+          if Self.isShown, case .note(let text) = event { print(text) }
         },
         artifactEvents: { _ in },
         inputs: inputs,
@@ -243,7 +241,6 @@ struct SimulatedOperator {
     _ review: Review?,
     _ onAgreement: @escaping @Sendable () -> Void
   ) async throws -> Outcome {
-    let steps = RotationSteps(session, timeout: Self.timeout) { await world.agree(to: $0) }
     switch command {
     case .upWithPlan:
       guard let review else { return .unchanged }
@@ -257,16 +254,9 @@ struct SimulatedOperator {
         return await world.agree(to: $0)
       }
       return try await apply(command.isUp ? .up : .renew, session, approval)
-    case .replaceAuthority(let name):
-      let replacement = AuthorityReplacement(steps, of: name)
-      await world.agree(toText: replacement.question)
-      try await replacement.run()
-    case .replaceSecretsKey:
-      _ = try await SecretsRotation(steps).run()
-    case .replaceTokenKey:
-      let replacement = TokenKeyReplacement(steps)
-      await world.agree(toText: replacement.question)
-      try await replacement.run()
+    case .replaceAuthority(let name): try await rotate(.authority(name), session)
+    case .replaceSecretsKey: try await rotate(.secretsKey, session)
+    case .replaceTokenKey: try await rotate(.tokenKey, session)
     case .reboot:
       try await RebootOperation(session, RebootRequest(), timeout: Self.timeout).run { plan in
         await world.agree(to: plan)
@@ -275,14 +265,16 @@ struct SimulatedOperator {
     case .saveSnapshots: try await EtcdOperation(session).save()
     case .restoreBackup, .restoreFrom, .again:
       let before = await world.wantedServices(of: session.cluster)
-      _ = try await restore(command, session).run(verifies: false) {
+      let outcome = try await restore(command, session).run(verifies: false) {
         await world.checkNothingStopped(.asksWhileRunning, of: session.cluster, since: before)
         return await world.agree(to: $0)
       }
+      await world.note(outcome)
     case .dryRun(let tried): try await restore(tried, session).dryRun { _ in }
     case .recover:
       _ = try await RecoverOperation(session, timeout: Self.timeout).run {
         await world.agree(toText: $0.text)
+        return true
       }
     case .undoRestore: try await UndoOperation(session, timeout: Self.timeout).run { _ in }
     }
@@ -299,7 +291,20 @@ struct SimulatedOperator {
       verifies: false,
       approval: approval
     )
-    return if case .unchanged = try await operation.run() { .unchanged } else { .applied }
+    let outcome = try await operation.run()
+    await world.note(outcome)
+    return if case .unchanged = outcome { .unchanged } else { .applied }
+  }
+
+  private func rotate(_ rotation: Rotation, _ session: ClusterSession) async throws {
+    let result = try await RotationOperation(session, rotation, timeout: Self.timeout).run { plan in
+      await world.agree(toText: plan.text)
+      if let pending = plan.pending { await world.agree(to: pending) }
+      return true
+    } agreesToMore: { [world] in
+      await world.agree(to: $0)
+    }
+    await world.note(result?.outcome)
   }
 
   /// The command that continues an interrupted replacement; nil if there is none.

@@ -21,6 +21,7 @@ final class SpecFolder: Sendable {
 
   /// The source of the hosts' files.
   var file: String { "\(folder)/file" }
+  var applications: String { "\(folder)/applications.yaml" }
   var values: String { "\(folder)/values.yaml" }
 
   func path(of manifest: SimulatedManifest) -> String { "\(folder)/\(manifest).yaml" }
@@ -30,6 +31,7 @@ final class SpecFolder: Sendable {
     for (manifest, revision) in settings.manifests {
       write(revision, to: path(of: manifest), manifest.text)
     }
+    write(settings.hasApplications ? 1 : nil, to: applications) { _ in World.applications }
     write(settings.chart, to: values) { "revision: \($0)\n" }
     write(settings.files, to: file) { "# revision \($0)\n" }
   }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Operations
+import Spec
 import Values
 
 /// What the servers of the cluster answer.
@@ -155,15 +157,46 @@ extension World {
   }
 
   /// Forgets the warnings and the plans of former runs.
-  func beginRun(_ expected: Expectation) { (leftBehind, expectation) = ([], expected) }
+  func beginRun(_ expected: Expectation) {
+    (leftBehind, hasMatched, expectation) = ([], false, expected)
+  }
 
-  /// Notes that `up` has warned of a host that left the spec and stays in the cluster.
-  func read(_ note: String) {
-    guard let end = note.firstRange(of: " has left the spec, but stays in the cluster") else {
-      return
+  /// Notes what a run has left out or over.
+  func note(_ outcome: ApplyOperation.Outcome?) {
+    switch outcome {
+    case .unchanged(_, _, let left), .applied(_, _, let left):
+      (leftBehind, hasMatched) = (Set(left.leftovers.compactMap(\.host)), left.summary == nil)
+    case .declined, nil: break
     }
-    if let name = note[..<end.lowerBound].split(separator: " ").last {
-      leftBehind.insert("\(name)")
+  }
+
+  /// Comes after a run that would exit with 0; the `forgotten` hosts may serve another cluster.
+  func checkMatch(with cluster: ClusterSpec, forgotten: Set<String>) {
+    guard hasMatched else { return }
+    guard
+      let store = cluster.hosts(with: .controlPlane).compactMap({
+        hosts[$0.name].flatMap(store(of:))
+      }).first
+    else {
+      return violate(.successMatches, "no API server works")
+    }
+    let servers = hosts.values.filter {
+      $0.isUp && $0.runs("kube-apiserver") && self.store(of: $0) == store
+    }
+    let parts: [(Role, [String])] = [
+      (.worker, nodes(in: store).compactMap { $0["metadata"]?["name"]?.string }),
+      (.controlPlane, servers.map(\.name)),
+      (
+        .etcd,
+        etcds[store].members.map { member in
+          hosts.values.first { $0.address == member.address }?.name ?? member.name
+        }
+      ),
+    ]
+    for (role, found) in parts {
+      let wanted = Set(cluster.hosts(with: role).map(\.name))
+      guard wanted != Set(found).subtracting(forgotten.subtracting(wanted)) else { continue }
+      violate(.successMatches, "\(role.rawValue): \(found.sorted())")
     }
   }
 
@@ -192,7 +225,7 @@ extension World {
     let name = node["metadata"]?["name"]?.string ?? ""
     let ready = hosts[name].map(isReady) == true
     let condition: JSONValue = [
-      "type": "Ready", "status": ready ? "True" : "False", "message": "simulated",
+      "type": "Ready", "status": ready ? "True" : "Unknown", "message": "simulated",
       "lastHeartbeatTime": "9",
     ]
     let kubelet = hosts[name].flatMap { version(of: "kubelet", on: $0) }?.description ?? ""

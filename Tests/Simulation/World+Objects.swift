@@ -69,6 +69,19 @@ extension World {
       let body = Self.refusal(422, "Invalid", "spec.template: field is immutable").body
       return (422, body.merging(["details": ["causes": [cause]]]))
     }
+    if violatesPolicy(object, in: store) {
+      return Self.refusal(403, "Forbidden", "ask the platform team")
+    }
+    if isApply {
+      let labels = (sent["metadata"]?["labels"]?.object ?? [:]).keys.sorted().map {
+        (key: "f:\($0)", value: JSONValue.object([:]))
+      }
+      let entry: JSONValue = [
+        "manager": "kubewright", "operation": "Apply",
+        "fieldsV1": ["f:metadata": ["f:labels": .ordered(labels)]],
+      ]
+      object = object.merging(["metadata": ["managedFields": [entry]]])
+    }
     guard request.query["dryRun"] == nil else { return (200, object) }
     checkPassword(at: path, object, in: store)
     etcds[store].objects[path] = object
@@ -155,6 +168,7 @@ extension World {
   private static let statuses: [String: JSONValue] = [
     "Job": ["conditions": [["type": "Complete", "status": "True"]]],
     "StatefulSet": ["replicas": 1, "readyReplicas": 1],
+    "Deployment": ["replicas": 1, "updatedReplicas": 1, "availableReplicas": 1],
   ]
 
   /// Returns the merge patch that removes the fields which a manager no longer applies.

@@ -8,6 +8,7 @@ struct SimulatedPod: Equatable {
   var node: String?
   /// Whether it was evicted, and its kubelet has yet to confirm its end.
   var isLeaving = false
+  var isJob = false
 }
 
 /// The scheduler, evictions and the disruption budget.
@@ -53,7 +54,7 @@ extension World {
       var metadata: [String: JSONValue] = [
         "name": .string("db-\(index)"), "namespace": "default",
         "uid": .string("\(index)-\(pod.node ?? "")"),
-        "ownerReferences": [["kind": "Database", "controller": true]],
+        "ownerReferences": [["kind": pod.isJob ? "Job" : "Database", "controller": true]],
       ]
       if pod.isLeaving { metadata["deletionTimestamp"] = "9" }
       let ready: JSONValue = ["type": "Ready", "status": isHealthy(pod) ? "True" : "False"]

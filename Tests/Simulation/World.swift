@@ -33,6 +33,8 @@ actor World {
   /// What etcd has sent or saved in files.
   var snapshots: [SimulatedEtcd] = []
   var lastMark = 0
+  /// Whether the last run has ended with nothing left out or over.
+  var hasMatched = false
   var sources = SimulatedSources.complete
   var expectation = Expectation()
   /// The etcd cluster behind the last answer of the API.
@@ -47,7 +49,7 @@ actor World {
   /// The hosts whose API servers could read all secrets when the run began.
   private(set) var readers: Set<String> = []
   private var changes = 0
-  /// The hosts outside the spec that stay in the cluster, as the last run has warned.
+  /// The hosts outside the spec that stay in the cluster, as the last run has reported.
   var leftBehind: Set<String> = []
   /// Hosts that lost power in the middle of a change, until a run has ended well.
   private(set) var interrupted: Set<String> = []

@@ -81,6 +81,14 @@ package struct Failure: Error, Sendable, Equatable, CustomStringConvertible {
     actions = remedy.actions
   }
 
+  /// Returns the failure with another way out, after those that it has.
+  package func adding(remedy other: String) -> Self {
+    var failure: Self = self
+    failure.remedy = remedy.map { "\($0)\n  \(other)" } ?? other
+    failure.actions = actions
+    return failure
+  }
+
   package var description: String {
     var text = host.map { "\($0): \(what)" } ?? what
     if let why, !why.isEmpty {

@@ -9,8 +9,7 @@ extension KubernetesAPI {
   /// `present` is the current object, or nil if there is none. `warn` gets the server's warnings
   /// about an object that it accepts.
   ///
-  /// - Throws: `Failure` if the server cannot be reached, or denies access to an object that does
-  ///   not come from a manifest or a chart.
+  /// - Throws: `Failure` if the server cannot be reached, or denies an operator of EKS the access.
   package func apply(
     _ wanted: APIObject,
     at path: String,
@@ -19,7 +18,7 @@ extension KubernetesAPI {
     isDryRun: Bool = false,
     warn: @Sendable ([String]) async -> Void = { _ in }
   ) async throws -> ApplyResult {
-    let object = wanted.content
+    let object = wanted.recordingOwnership(of: present)
     let dryRun = isDryRun ? "&dryRun=All" : ""
     // Older API servers ignore fieldValidation.
     let query = "?fieldManager=\(ApplySet.manager)&fieldValidation=Strict\(dryRun)"
@@ -56,7 +55,7 @@ extension KubernetesAPI {
       return .applied(answer)
     }
     // Quotas and policies also answer with 403.
-    if reply.status == 401 || reply.status == 403 && !wanted.isFromUser {
+    if reply.status == 401 || reply.status == 403 && !wanted.isFromUser && !wanted.isMember {
       throw refused("PATCH", path, reply)
     }
     return .refused(ApplyResult.Refusal(reply, to: object))

@@ -212,6 +212,9 @@ package struct NodeStatus: Sendable, Equatable, Codable {
   /// How many pods its kubelet accepts.
   package var maxPods: Int?
 
+  /// Whether it stays cordoned after a run.
+  package var isCordonedByOthers: Bool { !isSchedulable && !isDrained }
+
   /// Whether only its pod network is missing.
   package var lacksNetwork: Bool { !ready && reason.contains("NetworkReady=false") }
 

@@ -4,6 +4,12 @@ package import Values
 
 /// A pod, as far as it matters when its node is drained, or its kubelet restarts.
 package struct NodePod: Sendable, Equatable {
+  /// The object that replaces a pod.
+  package struct Controller: Sendable, Equatable {
+    package let kind: String
+    package let uid: String
+  }
+
   package let name: String
   /// Tells it from a later pod with the same name.
   package let uid: String
@@ -15,8 +21,7 @@ package struct NodePod: Sendable, Equatable {
   package let isStatic: Bool
   /// Whether it belongs to its node: a static pod, or one of a DaemonSet.
   package let isBound: Bool
-  /// Whether a controller replaces it elsewhere.
-  package let hasController: Bool
+  package let controller: Controller?
   /// The UID of its controller; nil for a pod that belongs to its node, or runs to completion.
   package let replicaOf: String?
   /// `NAMESPACE/NAME` of its Deployment, or else of its controller.
@@ -38,10 +43,37 @@ package struct NodePod: Sendable, Equatable {
   package let isCrashing: Bool
   /// Whether the scheduler has found no node for it.
   package let isUnschedulable: Bool
+  /// Whether its phase is Running, which includes pods that crash.
+  package let isRunning: Bool
+  /// `2026-01-31T12:00:00Z`.
+  package let created: String
+  /// When a container has started again after a short run; nil if none has.
+  private let retried: Timestamp?
+  /// Whether a container has the token of a service account.
+  package let mountsToken: Bool
+  /// The claims of its volumes: `NAMESPACE/NAME`.
+  package let claims: [String]
+  /// Whether its `nodeSelector` names one host.
+  package let selectsHost: Bool
   /// Whether it loses data with its node.
   package let hasLocalData: Bool
   /// The requested CPUs, and memory in bytes.
   package let requests: NodeRoom
+
+  /// A container that ends within so many seconds has not worked.
+  private static let shortRun: Int64 = 30
+
+  package var hasController: Bool { controller != nil }
+
+  /// Whether it is ready, and not just between two crashes.
+  package func works(at now: Timestamp) -> Bool {
+    isReady && !isLeaving && retried.map { now.seconds - $0.seconds > Self.shortRun } != false
+  }
+
+  /// Whether no other node can take it, if only its node serves the claims `bound`.
+  package func needsNode(_ bound: Set<String>) -> Bool {
+    selectsHost || claims.contains(where: bound.contains)
+  }
 
   /// Whether a drain evicts it.
   package var moves: Bool { !isFinished && !isBound && hasController }
@@ -70,7 +102,11 @@ package struct NodePod: Sendable, Equatable {
     node = spec?["nodeName"]?.string ?? ""
     let controller = (metadata?["ownerReferences"]?.array ?? [])
       .first { $0["controller"]?.bool == true }
-    hasController = controller != nil
+    self.controller = controller.map {
+      Controller(kind: $0["kind"]?.string ?? "", uid: $0["uid"]?.string ?? "")
+    }
+    created = metadata?["creationTimestamp"]?.string ?? ""
+    isRunning = pod["status"]?["phase"]?.string == "Running"
     isStatic = metadata?["annotations"]?["kubernetes.io/config.mirror"] != nil
     isBound = isStatic || controller?["kind"]?.string == "DaemonSet"
     let completes: Bool = ["Never", "OnFailure"].contains(spec?["restartPolicy"]?.string)
@@ -90,13 +126,29 @@ package struct NodePod: Sendable, Equatable {
       .contains { $0["readinessProbe"] != nil }
     isCrashing = containers.contains { $0["state"]?["waiting"]?["reason"] == "CrashLoopBackOff" }
     isUnschedulable = (pod["status"]?["conditions"]?.array ?? []).contains {
-      $0["type"]?.string == "PodScheduled" && $0["status"]?.string == "False"
+      $0["type"] == "PodScheduled" && ($0["status"] == "False" || $0["reason"] == "Unschedulable")
     }
+    retried = containers.compactMap(Self.retry).max()
+    mountsToken = (spec?["containers"]?.array ?? []).flatMap { $0["volumeMounts"]?.array ?? [] }
+      .contains { $0["mountPath"] == "/var/run/secrets/kubernetes.io/serviceaccount" }
+    claims = (spec?["volumes"]?.array ?? []).compactMap { [namespace] volume in
+      volume["persistentVolumeClaim"]?["claimName"]?.string.map { "\(namespace)/\($0)" }
+    }
+    selectsHost = spec?["nodeSelector"]?["kubernetes.io/hostname"] != nil
     hasLocalData = (spec?["volumes"]?.array ?? []).contains {
       $0["emptyDir"] != nil && $0["emptyDir"]?["medium"]?.string != "Memory"
     }
     requests = (spec?["containers"]?.array ?? [])
       .reduce(NodeRoom()) { $0 + NodeRoom($1["resources"]?["requests"]) }
+  }
+
+  private static func retry(of container: JSONValue) -> Timestamp? {
+    func time(_ value: JSONValue?) -> Timestamp? { value?.string.flatMap(Timestamp.init(rfc3339:)) }
+    let last: JSONValue? = container["lastState"]?["terminated"]
+    guard let start = time(last?["startedAt"]), let end = time(last?["finishedAt"]),
+      end.seconds - start.seconds <= shortRun
+    else { return nil }
+    return time(container["state"]?["running"]?["startedAt"])
   }
 }
 

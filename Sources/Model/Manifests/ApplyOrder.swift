@@ -27,6 +27,9 @@ package enum ApplyOrder {
     kinds.filter { last.contains($0.kind) } + kinds.filter { !last.contains($0.kind) }
   }
 
+  /// Whether the object makes the API server call another server.
+  package static func callsServer(_ object: APIObject) -> Bool { last.contains(object.kind) }
+
   /// Whether the object may need a running pod: to serve it, or to define its kind.
   package static func needsPods(_ object: APIObject) -> Bool { rank(object) > first.count }
 

@@ -6,11 +6,14 @@ package import Values
 ///
 /// Source: kubernetes.io, "Server-Side Apply", and the API reference of FieldsV1.
 package struct FieldOwners: Sendable {
-  private var entries: [(manager: String, fields: JSONValue)]
+  private var entries: [(manager: String, isApply: Bool, fields: JSONValue)]
 
   package init(of object: JSONValue) {
     entries = (object["metadata"]?["managedFields"]?.array ?? []).map {
-      (manager: $0["manager"]?.string ?? "", fields: $0["fieldsV1"] ?? .null)
+      (
+        manager: $0["manager"]?.string ?? "", isApply: $0["operation"] == "Apply",
+        fields: $0["fieldsV1"] ?? .null
+      )
     }
   }
 
@@ -18,6 +21,52 @@ package struct FieldOwners: Sendable {
 
   /// The owners of a member of a mapping.
   package subscript(name: String) -> Self { narrowed { $0["f:\(name)"] } }
+
+  /// The other managers that have written more than metadata, a status, a scale or a restart.
+  ///
+  /// Operators fill in fields of what they serve, so they count only as writers of data.
+  package var coauthors: [String] {
+    let usual: JSONValue = [
+      "f:metadata": .null, "f:status": .null,
+      "f:spec": ["f:replicas": .null, "f:template": ["f:metadata": .null]],
+    ]
+    func hasFields(_ fields: JSONValue, besides usual: JSONValue?) -> Bool {
+      guard let usual else { return true }
+      return usual != .null
+        && fields.object.contains { $0.key != "." && hasFields($0.value, besides: usual[$0.key]) }
+    }
+    return entries.filter { manager, _, fields in
+      manager != ApplySet.manager && hasFields(fields, besides: usual)
+        && (!Self.isOperator(manager) || fields["f:data"] != nil)
+    }.map(\.manager)
+  }
+
+  /// Returns the other managers that have lost fields in `after`.
+  package func overwritten(in after: Self) -> [String] {
+    let losers: [String] = entries.filter { entry in
+      !after.entries.contains { $0.manager == entry.manager && $0.fields == entry.fields }
+    }.map(\.manager)
+    return after.entries.isEmpty ? [] : Set(losers).subtracting([ApplySet.manager]).sorted()
+  }
+
+  /// Whether Kubewright has written a field that `content` does not have, so that an apply removes it.
+  package func exceed(_ content: JSONValue) -> Bool {
+    func exceeds(_ fields: JSONValue, _ value: JSONValue?) -> Bool {
+      guard let value else { return true }
+      return fields.object.contains { key, inner in
+        let name: String = String(key.dropFirst(2))
+        if key.hasPrefix("f:") { return exceeds(inner, value[name]) }
+        // The server adds defaults to the key of an item, such as the protocol of a port.
+        guard key.hasPrefix("k:"), let wanted = JSONValue.parse(Array(name.utf8)) else {
+          return false
+        }
+        return exceeds(inner, value.array.first { wanted.merging($0).satisfies(wanted) })
+      }
+    }
+    return entries.contains {
+      $0.manager == ApplySet.manager && $0.isApply && exceeds($0.fields, content)
+    }
+  }
 
   /// Whether `live` differs from `applied` only by what operators have written.
   package func operatorsExplain(_ live: JSONValue, insteadOf applied: JSONValue) -> Bool {
@@ -53,7 +102,7 @@ package struct FieldOwners: Sendable {
   private func narrowed(_ part: (JSONValue) -> JSONValue?) -> Self {
     var owners = self
     owners.entries = entries.compactMap { entry in
-      part(entry.fields).map { (manager: entry.manager, fields: $0) }
+      part(entry.fields).map { (manager: entry.manager, isApply: entry.isApply, fields: $0) }
     }
     return owners
   }

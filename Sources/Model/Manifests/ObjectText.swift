@@ -10,7 +10,7 @@ package enum ObjectText {
     "creationTimestamp", "generation", "managedFields", "resourceVersion", "selfLink", "uid",
   ]
   private static let maintainedAnnotations = [
-    LastApplied.annotation, "deployment.kubernetes.io/revision",
+    LastApplied.annotation, Ownership.annotation, "deployment.kubernetes.io/revision",
     "deprecated.daemonset.template.generation",
   ]
 

@@ -1,54 +1,81 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Values
+package import Values
 
-/// What Kubernetes deletes together with an object.
-extension APIObject {
-  /// Its owners, with only their kinds and names, and with its own namespace.
+/// How much of an object belongs to Kubewright, which decides what happens when it leaves the spec.
+///
+/// The first apply records it in an annotation, and later ones keep it.
+package enum Ownership: String, Sendable {
+  /// Kubewright has created the object, or taken it over as an add-on or as a part of a Helm release.
+  case object
+  /// The object existed before a manifest or a chart named it.
+  case fields
+
+  static let annotation: String = "kubewright.io/owns"
+
+  /// Returns nil for an object from before this record existed.
+  package init?(recordedIn live: JSONValue) {
+    self.init(rawValue: live["metadata"]?["annotations"]?[Self.annotation]?.string ?? "")
+  }
+
+  /// Whether Kubewright has applied a live object.
   ///
-  /// The API server does not validate these names, so those that are unsafe in a path are left out.
-  package var owners: [APIObject] {
-    let references = content["metadata"]?["ownerReferences"]?.array ?? []
-    return references.compactMap { reference -> APIObject? in
-      let place = content["metadata"]?["namespace"] ?? .null
-      let metadata: JSONValue = ["name": reference["name"] ?? .null, "namespace": place]
-      let owner = APIObject(reference.merging(["metadata": metadata]), reason: "")
-      let isSafe = [owner.name, owner.groupKind.description].allSatisfy {
-        $0.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9.:_-]*/) != nil
+  /// People copy objects with their labels, and a controller copies those of services to endpoints.
+  /// A restart of pods makes Kubewright a manager of other objects too, but not of this label.
+  package static func isApplied(_ live: JSONValue) -> Bool {
+    let owners: FieldOwners = FieldOwners(of: live)
+    // API servers before 1.18 do not say who has written a field.
+    guard !owners.managers.isEmpty else { return APIObject(live, reason: "").isMember }
+    return owners["metadata"]["labels"][ApplySet.memberLabel].managers.contains(ApplySet.manager)
+  }
+}
+
+extension APIObject {
+  /// Whether it has the label of the ApplySet.
+  package var isMember: Bool { content["metadata"]?["labels"]?[ApplySet.memberLabel] != nil }
+
+  /// Returns the content with the record of its ownership; `present` is the live object.
+  package func recordingOwnership(of present: JSONValue?) -> JSONValue {
+    guard isMember else { return content }
+    var ownership: Ownership? = .object
+    if let present, Ownership.isApplied(present) {
+      ownership = Ownership(recordedIn: present)
+    } else if let present, isFromUser,
+      release.isEmpty || APIObject(present, reason: "").release != release
+    {
+      ownership = .fields
+    }
+    return ownership.map { annotated([Ownership.annotation: $0.rawValue]).content } ?? content
+  }
+
+  /// What only one object can have at a time, so that a successor cannot start beside it.
+  package var exclusiveResources: Set<String> {
+    let spec: JSONValue? = content["spec"]
+    func ports(_ all: [JSONValue], _ key: String, _ name: String) -> [String] {
+      all.compactMap { port in port[key]?.integer.flatMap { $0 > 0 ? "\(name) \($0)" : nil } }
+    }
+    guard groupKind != GroupKind("Service") else {
+      let addresses: [String] = ["clusterIP", "loadBalancerIP"].compactMap { spec?[$0]?.string }
+        .filter { !["", "None"].contains($0) }.map { "the address \($0)" }
+      return Set(addresses + ports((spec?["ports"]?.array ?? []), "nodePort", "the node port"))
+    }
+    let pod: JSONValue? = kind == "Pod" ? spec : spec?["template"]?["spec"]
+    let declared: [JSONValue] = (pod?["containers"]?.array ?? []).flatMap {
+      $0["ports"]?.array ?? []
+    }
+    var all: [String] = ports(declared, "hostPort", "the host port")
+    if pod?["hostNetwork"]?.bool == true {
+      // Such pods need not declare their ports.
+      all +=
+        declared.isEmpty
+        ? ["the host's network in \(namespace ?? "default")"]
+        : ports(declared, "containerPort", "the host port")
+    }
+    all += (pod?["volumes"]?.array ?? []).compactMap { volume in
+      volume["persistentVolumeClaim"]?["claimName"]?.string.map {
+        "the claim \(namespace ?? "default")/\($0)"
       }
-      return isSafe ? owner : nil
     }
-  }
-
-  /// Whether this is a StatefulSet whose deletion also deletes `claim`.
-  package func takesAlong(claim: APIObject) -> Bool {
-    claim.namespace == namespace && deletesClaims("whenDeleted")
-      && claims(of: ordinals).contains(claim.name)
-  }
-
-  /// Returns the names of the claims that a StatefulSet deletes when it changes into `other`.
-  package func lostClaims(becoming other: APIObject) -> [String] {
-    guard other.deletesClaims("whenScaled") else { return [] }
-    let staying = other.ordinals
-    return claims(of: ordinals.filter { !staying.contains($0) })
-  }
-
-  private func deletesClaims(_ event: String) -> Bool {
-    kind == "StatefulSet"
-      && content["spec"]?["persistentVolumeClaimRetentionPolicy"]?[event]?.string == "Delete"
-  }
-
-  /// The numbers of its pods, up to the most pods that a cluster supports.
-  private var ordinals: Range<Int> {
-    let start = Int(Int32(clamping: content["spec"]?["ordinals"]?["start"]?.integer ?? 0))
-    let count = content["spec"]?["replicas"]?.integer ?? 1
-    return start..<(start + min(max(count, 0), 150_000))
-  }
-
-  private func claims(of ordinals: some Collection<Int>) -> [String] {
-    let templates = content["spec"]?["volumeClaimTemplates"]?.array ?? []
-    return templates.compactMap { $0["metadata"]?["name"]?.string }.flatMap { template in
-      ordinals.map { "\(template)-\(name)-\($0)" }
-    }
+    return Set(all)
   }
 }

@@ -8,8 +8,8 @@ import Values
 package struct AddonContext: Sendable {
   package var cluster: ClusterSpec
   package var pki: PKIBundle
-  /// Whether every node has a name server for names outside the cluster.
-  package var hasNameServers: Bool
+  /// Nodes without a name server for names outside the cluster.
+  package var nodesWithoutResolver: Set<String>
   /// Nodes that lose their files at every boot.
   package var nodesWithoutDisk: Set<String>
   /// An image with busybox that every node has or can pull.
@@ -20,14 +20,14 @@ package struct AddonContext: Sendable {
   package init(
     cluster: ClusterSpec,
     pki: PKIBundle,
-    hasNameServers: Bool,
+    nodesWithoutResolver: Set<String> = [],
     nodesWithoutDisk: Set<String>,
     shellImage: String,
     absent: Set<String> = []
   ) {
     self.cluster = cluster
     self.pki = pki
-    self.hasNameServers = hasNameServers
+    self.nodesWithoutResolver = nodesWithoutResolver
     self.nodesWithoutDisk = nodesWithoutDisk
     self.shellImage = shellImage
     self.absent = absent

@@ -46,7 +46,6 @@ package enum Addons {
     let context = AddonContext(
       cluster: cluster,
       pki: PKIBundle(leaves: leaves),
-      hasNameServers: true,
       nodesWithoutDisk: [],
       shellImage: ""
     )

@@ -20,9 +20,16 @@ enum CoreDNS: Addon {
   static func objects(_ context: AddonContext) -> [APIObject] {
     let cluster = context.cluster
     let minor = cluster.kubernetes.version.minor
-    let corefile = Corefile.text(cluster, hasNameServers: context.hasNameServers)
+    let lacking: Set<String> = context.nodesWithoutResolver
+    let resolves: Bool =
+      lacking.isEmpty || nodes(in: cluster, without: context.absent.union(lacking)) > 0
+    let corefile = Corefile.text(cluster, hasNameServers: resolves)
+    // CoreDNS does not start on a node whose resolv.conf it needs, and which has no name server.
+    let needsNode: Bool = corefile != Corefile.text(cluster, hasNameServers: false)
+    let avoided: Set<String> = needsNode ? lacking : []
     return access(minor) + [
-      configuration(corefile), service(cluster), deployment(cluster, corefile, context.absent),
+      configuration(corefile), service(cluster),
+      deployment(cluster, corefile, context.absent, avoiding: avoided.sorted()),
       budget(minor),
     ]
   }
@@ -34,16 +41,24 @@ enum CoreDNS: Addon {
 
   // MARK: Objects
 
-  private static func deployment(_ cluster: ClusterSpec, _ corefile: String, _ absent: Set<String>)
+  private static func deployment(
+    _ cluster: ClusterSpec,
+    _ corefile: String,
+    _ absent: Set<String>,
+    avoiding avoided: [String]
+  )
     -> APIObject
   {
     let image = cluster.image(of: .coreDNS)
-    let nodes = nodes(in: cluster, without: absent)
+    let nodes = nodes(in: cluster, without: absent.union(avoided))
+    let pod: JSONValue = pod(image).merging(away(from: avoided))
     // One for every 16 nodes, but at least two if there are two nodes.
     let replicas = max(1, min(nodes, max(2, (nodes + 15) / 16)))
     let isAlone = replicas == 1
     // Pods of one revision never share a host, but a new pod may start beside an old one.
-    let revision = Digest(of: image + corefile + (isAlone ? "alone" : "")).short
+    let revision = Digest(
+      of: image + corefile + (isAlone ? "alone" : "") + avoided.joined(separator: " ")
+    ).short
     let labels = selector.merging(["kubewright.io/revision": .string(revision)])
     return builder.object(
       "apps/v1",
@@ -62,13 +77,23 @@ enum CoreDNS: Addon {
           "template": [
             "metadata": ["labels": labels],
             // A restart puts the new pod beside the only one.
-            "spec": isAlone ? pod(image) : pod(image).merging(apart(labels)),
+            "spec": isAlone ? pod : pod.merging(apart(labels)),
           ],
         ]
       ],
       labels: selector,
       reason: "Answers DNS queries of pods."
     )
+  }
+
+  private static func away(from nodes: [String]) -> JSONValue {
+    guard !nodes.isEmpty else { return [:] }
+    let rule: JSONValue = [
+      "key": "kubernetes.io/hostname", "operator": "NotIn",
+      "values": .array(nodes.map(JSONValue.string)),
+    ]
+    let terms: JSONValue = ["nodeSelectorTerms": [["matchExpressions": [rule]]]]
+    return ["affinity": ["nodeAffinity": ["requiredDuringSchedulingIgnoredDuringExecution": terms]]]
   }
 
   /// Keeps pods with these labels on different hosts.

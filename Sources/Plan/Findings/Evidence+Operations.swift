@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Values
+
 /// Puts operations before the faults, and hides the faults that are only their unfinished work.
 extension Evidence {
   package var findings: [Finding] {
@@ -29,6 +31,15 @@ extension Evidence {
       return finding
     }
     return otherRuns + first + (stop == nil ? left : left.map(Self.whileStopped))
+      + leftovers.map { Self.finding(leftOver: $0) }
+  }
+
+  private static func finding(leftOver failure: Failure) -> Finding {
+    var named: Failure = failure
+    named.what = (failure.host.map { "\($0) " } ?? "") + failure.what
+    var finding = Finding(named, about: .object(title: named.what))
+    finding.rule = "left-over"
+    return finding
   }
 
   private var otherRuns: [Finding] {

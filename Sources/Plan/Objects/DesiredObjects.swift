@@ -49,13 +49,19 @@ package struct DesiredObjects: Sendable {
     )
   }
 
-  /// Returns how many charts were rendered for the cluster as it is.
-  /// - Throws: `Failures` (`invalidInput`) for objects that the API server rejects.
-  package func readyCharts(_ comparison: ObjectComparison) throws -> Int {
+  /// How many charts were rendered for the cluster as it is.
+  package var readyCharts: Int { releases.prefix { !$0.isForecast }.count }
+
+  /// Leaves out the add-ons, manifests and charts that the API server rejects.
+  /// - Throws: `Failures` if it rejects an object that hosts need.
+  package mutating func holdRejected(in comparison: ObjectComparison) throws {
+    let needed: [Failure] = comparison.rejected.filter { $0.stage != .addons }.map(\.failure)
+    guard needed.isEmpty else { throw Failures(needed) }
     // The pods of a chart may define kinds when they start.
-    let mayGetKinds = comparison.lacksKinds && releases.contains(where: \.isDue)
-    guard comparison.faults.isEmpty || mayGetKinds else { throw Failures(comparison.faults) }
-    return releases.prefix { !$0.isForecast }.count
+    let awaited: [APIObject] = releases.contains(where: \.isDue) ? comparison.withoutKind : []
+    for (object, _, failure) in comparison.rejected where !awaited.contains(object) {
+      held.add(object, of: order, rejectedWith: failure)
+    }
   }
 
   /// Returns the lines for add-ons, manifests and charts, of which `ready` can be applied.
@@ -72,6 +78,7 @@ package struct DesiredObjects: Sendable {
       found[object.identity] = .creation(object)
       found[object.identity]?.note = "if this run brings its kind"
     }
+    found = found.filter { !held.identities.contains($0.key) }
     let ofCharts = Prerequisites(
       changing: releases.flatMap(\.objects).filter { found[$0.identity] != nil }
     )
@@ -95,6 +102,11 @@ package struct DesiredObjects: Sendable {
       }
     ) { found[$0.identity] }
     lines.removeAll { $0.chart.map(held.releases.contains) == true }
+    for pending in comparison.pending[.addons] ?? [] {
+      for (identity, resource) in comparison.predecessors(of: pending.object) {
+        lines.remove(identity, before: pending.object.identity, whichNeeds: resource)
+      }
+    }
     return lines
   }
 

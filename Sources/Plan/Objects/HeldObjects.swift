@@ -5,14 +5,14 @@ package import Releases
 import Spec
 package import Values
 
-/// The objects that a run leaves out, because their namespaces are being deleted.
+/// The objects that a run leaves out: the API server rejects them, or deletes their namespaces.
 ///
 /// A chart is left out as a whole, so that its hooks run when its objects can follow.
 package struct HeldObjects: Sendable {
   package private(set) var identities: Set<String> = []
   /// `NAMESPACE/NAME` of each release.
   private(set) var releases: Set<String> = []
-  /// One for each namespace.
+  /// One for each namespace, and for each rejected object.
   package private(set) var reasons: [Failure] = []
 
   /// The API server refuses to delete these.
@@ -30,19 +30,29 @@ package struct HeldObjects: Sendable {
   package init(_ order: ChartOrder, live: [JSONValue?]) {
     for case (let name, let namespace?) in zip(Self.namespaces(of: order), live)
     where namespace["metadata"]?["deletionTimestamp"]?.string != nil {
-      var objects = order.objects.filter { Self.namespace(of: $0) == name }
-      var charts: [String] = []
-      for (release, followers) in order.charts
-      where release.everything.contains(where: { Self.namespace(of: $0) == name }) {
-        objects += release.everything + followers
-        releases.insert(release.spec.release)
-        charts.append(release.spec.title)
-      }
-      identities.formUnion(objects.map(\.identity))
-      reasons.append(
-        Self.reason(name, namespace, holding: (charts + objects.map(\.title)).distinct)
-      )
+      let titles: [String] = hold(in: order) { Self.namespace(of: $0) == name }
+      reasons.append(Self.reason(name, namespace, holding: titles))
     }
+  }
+
+  mutating func add(_ object: APIObject, of order: ChartOrder, rejectedWith failure: Failure) {
+    let titles: [String] = hold(in: order) { $0.identity == object.identity }
+    reasons.append(
+      titles.count > 1 ? failure.adding(remedy: "until then, \(titles[0]) is left out") : failure
+    )
+  }
+
+  /// Returns the titles of what it has added, the charts first.
+  private mutating func hold(in order: ChartOrder, where isHeld: (APIObject) -> Bool) -> [String] {
+    var objects: [APIObject] = order.objects.filter(isHeld)
+    var charts: [String] = []
+    for (release, followers) in order.charts where release.everything.contains(where: isHeld) {
+      objects += release.everything + followers
+      releases.insert(release.spec.release)
+      charts.append(release.spec.title)
+    }
+    identities.formUnion(objects.map(\.identity))
+    return (charts + objects.map(\.title)).distinct
   }
 
   private static func namespace(of object: APIObject) -> String? {

@@ -29,6 +29,7 @@ extension ChartOrder {
         case .hooksAfter: release.hooksAfter.map(ObjectChange.running)
         case .deleteHooks, .removals:
           removals.filter { $0.chart == release.spec.release && $0.turn == turn }
+        case .earlyRemovals: []
         case .nextPlan: index < ready || release.isDue ? [] : [.unknown(release.spec.title)]
         }
       }
@@ -37,7 +38,10 @@ extension ChartOrder {
       lines += index < ready ? own : own.made(in: .nextPlan)
     }
     var rest = (first.filter { late.contains($0.identity) } + last).compactMap(change)
-    rest += removals.filter { !hasChart(of: $0) }
+    for var removal in removals where !hasChart(of: removal) {
+      removal.followsRollouts = true
+      rest.append(removal)
+    }
     return lines + (ready < charts.count ? rest.made(in: .nextPlan) : rest)
   }
 
@@ -48,6 +52,19 @@ extension ChartOrder {
 }
 
 extension [ObjectChange] {
+  /// Moves the removal of an object right before the change of its successor.
+  mutating func remove(_ identity: String, before successor: String, whichNeeds resource: String) {
+    guard let from = firstIndex(where: { $0.identity == identity && $0.action == .remove }),
+      let place = firstIndex(where: { $0.identity == successor }), place < from
+    else { return }
+    let next: ObjectChange = self[place]
+    var line: ObjectChange = remove(at: from)
+    (line.chart, line.isAwaited, line.followsRollouts) = (next.chart, next.isAwaited, false)
+    line.turn = next.turn == .nextPlan ? .nextPlan : .earlyRemovals
+    line.note = TerminalText.escape("first, because \(next.name) needs \(resource)")
+    insert(line, at: place)
+  }
+
   func made(in turn: ObjectChange.Turn, by release: Release? = nil) -> Self {
     map { change in
       var change = change

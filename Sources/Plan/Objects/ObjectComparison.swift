@@ -39,7 +39,8 @@ package struct ObjectComparison: Sendable {
   package private(set) var unreadable: [UnreadableKind] = []
   package private(set) var warnings: [String] = []
   package private(set) var chartRemoval = ChartRemoval()
-  package private(set) var faults: [Failure] = []
+  /// The objects that the API server does not take, with the reason.
+  private(set) var rejected: [(object: APIObject, stage: Stage, failure: Failure)] = []
   /// Whether all faults are kinds that the cluster does not have yet.
   package private(set) var lacksKinds = true
   /// The objects whose kinds the cluster does not have.
@@ -47,6 +48,8 @@ package struct ObjectComparison: Sendable {
   /// The pending objects that admission forbids until the run has applied their prerequisites.
   private(set) var forbidden: [APIObject] = []
   package private(set) var prerequisites = Prerequisites(changing: [])
+
+  package var faults: [Failure] { rejected.map(\.failure) }
 
   package var changes: [Stage: [ObjectChange]] {
     var changes = pending.mapValues { $0.map(\.change) }
@@ -70,7 +73,7 @@ package struct ObjectComparison: Sendable {
     tooNew: Set<String>,
     _ orphans: Orphans
   ) {
-    add(outcomes, in: scope.compared.map(\.stage), tooNew: tooNew)
+    defer { add(outcomes, in: scope.compared.map(\.stage), tooNew: tooNew) }
     guard case .now(_, let charts) = scope.pruning, let handover = scope.handover else { return }
     unreadable = orphans.unreadable
     warnings = unreadable.map(\.warning)
@@ -104,6 +107,23 @@ package struct ObjectComparison: Sendable {
     return result
   }
 
+  /// Returns the deletions that must come before `object`, each with what both objects need.
+  ///
+  /// The pre-delete hooks of a chart may need its objects, so those stay until the hooks have run.
+  func predecessors(of object: APIObject) -> [(identity: String, resource: String)] {
+    let needed: Set<String> = removals.isEmpty ? [] : object.exclusiveResources
+    guard !needed.isEmpty else { return [] }
+    let hooked: [String] = chartRemoval.due.filter { $0.event == .before && !$0.hooks.isEmpty }.map(
+      \.chart.release
+    )
+    return removals.compactMap { removal in
+      guard removal.patch == nil, let live = removal.live, !hooked.contains(live.release) else {
+        return nil
+      }
+      return needed.intersection(live.exclusiveResources).min().map { (live.identity, $0) }
+    }
+  }
+
   /// Adds the changes, and the refusals whose cause this run does not remove first.
   private mutating func add(
     _ outcomes: [ObjectDryRun.Outcome],
@@ -117,15 +137,16 @@ package struct ObjectComparison: Sendable {
       case .unchanged: break
       case .pending(let found): pending[stage]?.append(found)
       case .unknownKind(let object):
-        faults.append(object.unknownKind)
+        rejected.append((object, stage, object.unknownKind))
         withoutKind.append(object)
       case .refused(let refusal, let fault, let found):
         let isEarly = prerequisites.mayAccept(found.object, isForbidden: refusal.isForbidden)
-        if isEarly || tooNew.contains(found.object.identity) {
+        let getsRoom: Bool = refusal.isInvalid && !predecessors(of: found.object).isEmpty
+        if isEarly || getsRoom || tooNew.contains(found.object.identity) {
           pending[stage]?.append(found)
           if refusal.isForbidden { forbidden.append(found.object) }
         } else {
-          faults.append(fault)
+          rejected.append((found.object, stage, fault))
           lacksKinds = false
         }
       }

@@ -82,10 +82,17 @@ package struct ObjectDryRun: Sendable {
       return refused(other)
     case .refused(let refusal) where refusal.mayPass || refusal.isUntriable:
       return untried()
+    // Admission also judges objects that do not change.
+    case .refused where isUnchanged: return untried()
     case .refused(let refusal) where refusal.isInvalid && present != nil:
       return refusedUpdate(refusal, creation: other)
     case .refused(let refusal): return refused(refusal)
     }
+  }
+
+  private var isUnchanged: Bool {
+    guard let present, present.satisfies(object.content) else { return false }
+    return !FieldOwners(of: present).exceed(object.recordingOwnership(of: present))
   }
 
   private var hasRun: Bool { run == .sameContent && !lacksMetadata() }
@@ -132,12 +139,29 @@ package struct ObjectDryRun: Sendable {
       return refused(run == nil || other.mayPass ? refusal : other)
     }
     if run == .unrecorded || run == .otherContent { return .pending(replacement()) }
-    let loss = object.groupKind.holdsOthersData ? ", which deletes all that it contains," : ""
-    return refused(
-      refusal,
-      remedy: "the existing object cannot change in this way: undo the change, or run "
-        + "`kubectl delete \(object.title)`\(loss) and then `kubewright up`"
-    )
+    return refused(refusal, remedy: remedy(changing: refusal.field ?? ""))
+  }
+
+  /// Names the way that keeps the data first.
+  private func remedy(changing field: String) -> String {
+    if field.hasPrefix("status.storedVersions") {
+      let versions: [JSONValue] = object.content["spec"]?["versions"]?.array ?? []
+      let stored: String = versions.first { $0["storage"] == true }?["name"]?.string ?? "VERSION"
+      return
+        "objects may still be stored in a version that it drops. Keep that version until `up` has made \(stored) the storage version, and then run\n"
+        + "    kubectl get \(object.name) -A -o json | kubectl replace -f -\n"
+        + "    kubectl patch crd \(object.name) --subresource status --type merge -p '{\"status\": {\"storedVersions\": [\"\(stored)\"]}}'"
+    }
+    if object.kind == "PersistentVolumeClaim", field.hasPrefix("spec.resources"),
+      let size = present?["spec"]?["resources"]?["requests"]?["storage"]?.string
+    {
+      return "a claim cannot shrink: request its present size, \(TerminalText.escape(size))"
+    }
+    let loss: String =
+      object.groupKind.holdsOthersData ? ", which deletes all that it contains," : ""
+    return
+      "the existing object cannot change in this way: use the value that `kubectl get \(object.title) -o yaml` shows\n"
+      + "  only to replace it, run `kubectl delete \(object.title)`\(loss) and then `kubewright up`"
   }
 
   private func creation(in namespace: String?) -> Request {
@@ -169,6 +193,13 @@ package struct ObjectDryRun: Sendable {
     var change = ObjectChange.creation(object)
     var lostClaims: [String] = []
     if let present {
+      let others: [String] =
+        after.map { FieldOwners(of: present).overwritten(in: FieldOwners(of: $0)) } ?? []
+      if !others.isEmpty {
+        change.note = TerminalText.escape(
+          "overwrites what \(others.joined(separator: " and ")) has set"
+        )
+      }
       let after = after ?? present.merging(object.content)
       lostClaims = APIObject(present, reason: "").lostClaims(becoming: APIObject(after, reason: ""))
       change.action = .update

@@ -34,6 +34,7 @@ package struct SpecObjects: Sendable {
   let hasOwnProxies: Bool
   /// The hosts that lose their kubelet.
   package let retiring: [String]
+  package var scope: PlanScope = .everything
   package var sharedKeys = SharedKeys()
   /// The only CAs that extension API servers may trust; nil if others may stay.
   package var authorities: PKIBundle?
@@ -72,7 +73,9 @@ package struct SpecObjects: Sendable {
       AddonContext(
         cluster: cluster,
         pki: pki,
-        hasNameServers: workers.allSatisfy { facts[$0.name]?.hasNameServer != false },
+        nodesWithoutResolver: Set(
+          workers.filter { facts[$0.name]?.hasNameServer == false }.map(\.name)
+        ),
         nodesWithoutDisk: Set(workers.filter { $0.losesDisk(by: facts[$0.name]) }.map(\.name)),
         shellImage: ShellImage.best(of: shellImages),
         absent: absent
@@ -110,11 +113,11 @@ package struct SpecObjects: Sendable {
       own: (wanted[.objects] ?? []) + networks,
       order: try ChartOrder(addons == nil ? [] : releases, beside: wanted[.addons] ?? []),
       pruning: addons == nil || manifests == nil
-        ? .none : .now(except: others, charts: releases),
+        ? .none : scope == .infrastructure ? .later : .now(except: others, charts: releases),
       handedOver: cluster.allCharts.filter(\.isHandedOver),
       method: method(at: live.minor ?? cluster.kubernetes.version.minor),
       minor: cluster.kubernetes.version.minor,
-      replacesProxy: hasOwnProxies && manifests != nil,
+      replacesProxy: hasOwnProxies && manifests != nil && scope == .everything,
       keepsOthers: keepsOthers,
       sharedKeys: sharedKeys,
       authorities: authorities

@@ -21,8 +21,20 @@ package struct ApplyOperation: Sendable {
     case applied(ClusterPlan, checks: [Check], LeftOut)
   }
 
+  /// What the plans of a run pass on to the next one.
+  private struct Course {
+    var earlier: [ClusterPlan] = []
+    /// The previous addresses of the hosts that have moved.
+    var moved: [String: IPAddress] = [:]
+    var failedWorkers: [String: Failure] = [:]
+    /// Why the run goes on without manifests and charts.
+    var failedApplications: [Failure] = []
+    var readyPods: Replicas?
+  }
+
   private let session: ClusterSession
   private let intent: Intent
+  private let scope: PlanScope
   private let timeout: Duration
   private let verifies: Bool
   private let approval: Approval
@@ -31,34 +43,37 @@ package struct ApplyOperation: Sendable {
   package init(
     _ session: ClusterSession,
     for intent: Intent = .up,
+    in scope: PlanScope = .everything,
     timeout: Duration,
     verifies: Bool,
     approval: Approval
   ) {
     (self.session, self.intent, self.timeout) = (session, intent, timeout)
-    (self.verifies, self.approval) = (verifies, approval)
+    (self.scope, self.verifies, self.approval) = (scope, verifies, approval)
   }
 
   package func run() async throws -> Outcome {
     if intent == .up { await approval.begin(with: try? await NamedContents(of: session.cluster)) }
     return try await session.exclusively(createsState: false, readsFirst: true) {
-      try await run(after: [])
+      try await run(Course())
     }
   }
 
   /// Observes, decides and acts, and then does what the plan says follows it.
-  private func run(
-    after earlier: [ClusterPlan],
-    moved: [String: IPAddress] = [:],
-    without failed: [String: Failure] = [:]
-  ) async throws -> Outcome {
-    var observer = session.surveyor.observer(for: intent)
-    (observer.moved, observer.failed) = (moved, failed)
+  private func run(_ previous: Course) async throws -> Outcome {
+    var course: Course = previous
+    let earlier: [ClusterPlan] = course.earlier
+    var observer = session.surveyor.observer(
+      for: intent,
+      in: course.failedApplications.isEmpty ? scope : .infrastructure
+    )
+    (observer.moved, observer.failed) = (course.moved, course.failedWorkers)
+    observer.applicationFailures = course.failedApplications
     observer.naming = await approval.naming
     let found = try await observer.observe()
     let history = SpecHistory(session: session)
     let plan = try history.warning(in: Planner.plan(found.survey, for: intent, after: earlier))
-    let leftOut = LeftOut(found.survey)
+    let comparison = FinalComparison(found.clients, session.surveyor, timeout: timeout)
     let steps = plan.steps.filter { verifies || $0.action != .wait(.servicesWork) }
     if steps.count < plan.steps.count {
       let warning = "warning: this run does not check that services work without kube-proxy"
@@ -76,36 +91,43 @@ package struct ApplyOperation: Sendable {
       if verifies { try session.state.record(hasPendingChecks: true) }
       if intent == .up { try recordStart(of: plan) }
       try history.record()
-      if let files { try history.record(files) }
+      if let files, scope == .everything { try history.record(files) }
+      if compares, !intent.followsRestore, earlier.isEmpty, course.readyPods == nil,
+        found.survey.running?.nodes != nil
+      {
+        course.readyPods = try await comparison.readyPods(without: found.survey.skipped.keys)
+      }
     }
     let applier = Applier(found, session.surveyor, timeout: timeout)
+    course.moved = found.survey.formerAddresses
     do { try await applier.run(steps) } catch {
-      guard intent == .up else { throw error }
-      let failures: [Failure] = Failures(in: error).failures
-      try? record(failures + failed.values)
-      guard let state = try? session.state.read() else { throw error }
-      let touched: Set<String> = Set((state.baselines ?? [:]).keys).union(state.changedWorkers)
-      let more: [String: Failure] = found.survey.workersToLeaveOut(
-        after: failures,
-        touched: touched
-      )
-      guard !more.isEmpty else { throw error }
-      await session.events(.note("the run goes on without \(ShortList.of(more.keys.sorted()))"))
-      let all: [String: Failure] = failed.merging(more) { $1 }
-      return try await run(after: earlier, moved: found.survey.formerAddresses, without: all)
+      return try await run(await self.course(after: error, course, found.survey))
     }
     try history.record()
     if let note = plan.announcement {
       await session.events(.note(note))
-      let moved: [String: IPAddress] = found.survey.formerAddresses
-      return try await run(after: earlier + [plan], moved: moved, without: failed)
+      course.earlier.append(plan)
+      return try await run(course)
     }
-    if !failed.isEmpty {
-      try record(Array(failed.values))
+    var leftOut = LeftOut(found.survey)
+    leftOut.leftovers = try await leftovers(
+      comparison,
+      found.survey,
+      course.readyPods,
+      earlier + [plan]
+    )
+    guard course.failedApplications.isEmpty else {
+      try record(course.failedApplications + course.failedWorkers.values)
+      throw Failures(course.failedApplications + leftOut.failures.values + leftOut.leftovers)
+    }
+    if !course.failedWorkers.isEmpty {
+      try record(Array(course.failedWorkers.values))
     } else if intent != .renew, try session.state.read().unfinishedRun != nil {
       try session.state.update { $0.unfinishedRun = nil }
     }
-    if intent == .up, found.survey.restore?.phase == .started, leftOut.summary == nil {
+    if intent == .up, scope == .everything, found.survey.restore?.phase == .started,
+      leftOut.summary == nil
+    {
       try session.state.update { $0.restore?.phase = .ended }
     }
     var checks: [Check] = try await verify(found, applier.gate)
@@ -117,12 +139,65 @@ package struct ApplyOperation: Sendable {
       : .applied(earlier.first ?? plan, checks: checks, leftOut)
   }
 
+  /// A rotation makes one comparison after all its phases, and a restore after its last plan.
+  private var compares: Bool { scope == .everything && intent != .startRestored }
+
+  /// Returns how the run goes on without the applications or the workers that have failed.
+  /// - Throws: `error` if it cannot.
+  private func course(after error: any Error, _ previous: Course, _ survey: Survey) async throws
+    -> Course
+  {
+    var course: Course = previous
+    if let failed = error as? ApplicationFailures {
+      // Exit code 2 would say that nothing has changed.
+      course.failedApplications += failed.failures.map { failure in
+        var failure: Failure = failure
+        if failure.kind == .invalidInput { failure.kind = .step }
+        return failure
+      }
+      guard scope == .everything, previous.failedApplications.isEmpty else {
+        throw Failures(course.failedApplications)
+      }
+      await session.events(.note("the run goes on without manifests and charts"))
+      return course
+    }
+    let failures: [Failure] = Failures(in: error).failures
+    let all: any Error =
+      failures.isEmpty || course.failedApplications.isEmpty
+      ? error : Failures(course.failedApplications + failures)
+    guard intent == .up else { throw all }
+    try? record(failures + course.failedWorkers.values)
+    guard let state = try? session.state.read() else { throw all }
+    let touched: Set<String> = Set((state.baselines ?? [:]).keys).union(state.changedWorkers)
+    let more: [String: Failure] = survey.workersToLeaveOut(after: failures, touched: touched)
+    guard !more.isEmpty else { throw all }
+    await session.events(.note("the run goes on without \(ShortList.of(more.keys.sorted()))"))
+    course.failedWorkers.merge(more) { $1 }
+    return course
+  }
+
+  /// A renewal applies no edit of the spec, so it answers only for the pods that it has found ready.
+  private func leftovers(
+    _ comparison: FinalComparison,
+    _ survey: Survey,
+    _ ready: Replicas?,
+    _ plans: [ClusterPlan]
+  ) async throws -> [Failure] {
+    guard compares else { return [] }
+    let regressions: [Failure] = try await comparison.regressions(since: ready, after: plans)
+    guard intent != .renew else { return regressions }
+    return try await comparison.hosts(after: survey) + comparison.recordedWorkloads(settles: true)
+  }
+
   private func recordStart(of plan: ClusterPlan) throws {
     let release: KubernetesVersion = session.cluster.kubernetes.version
     try session.state.update { record in
       let isUpgrade: Bool =
         plan.former != nil || !plan.later.isEmpty || record.unfinishedRun?.upgrade == release
-      record.unfinishedRun = UnfinishedRun(upgrade: isUpgrade ? release : nil)
+      record.unfinishedRun = UnfinishedRun(
+        upgrade: isUpgrade ? release : nil,
+        after: record.unfinishedRun
+      )
     }
   }
 

@@ -88,13 +88,9 @@ package struct CertificatesOperation: Sendable {
     self.session = session
   }
 
-  /// Issues certificates again and brings them to the hosts; all without `names`.
-  /// - Throws: `Failure` (`invalidInput`) for an unknown name, and the errors of `up`.
-  package func renew(
-    _ names: [String],
-    timeout: Duration,
-    approval: Approval
-  ) async throws -> ApplyOperation.Outcome {
+  /// Returns the rotation that issues certificates again; all without `names`.
+  /// - Throws: `Failure` (`invalidInput`) for an unknown name, and for a CA without a key.
+  package func renewal(of names: [String]) async throws -> Rotation {
     let leaves = PKIProfile.leaves(for: session.cluster).map(\.name)
     // These services use the certificate of their node.
     let services: [String] = [KubeProxy.name] + WorkerRights.daemons
@@ -113,12 +109,7 @@ package struct CertificatesOperation: Sendable {
     }
     let chosen = leaves.filter { names.isEmpty || names.contains("\($0)") }
     try await requireSigner(of: chosen)
-    return try await session.exclusively {
-      _ = try await session.surveyor.plan(for: .rotate)
-      try PKIStore(directory: session.state.pki).removeCertificates(chosen)
-      return try await ApplyOperation(session, timeout: timeout, verifies: true, approval: approval)
-        .run()
-    }
+    return .certificates(chosen)
   }
 
   /// Checks that Kubewright can sign these certificates: the old ones are deleted before.

@@ -49,6 +49,16 @@ extension ClusterSession {
     return found + [.reboot(command: reboot.request.command, pending: pending, booting: booting)]
   }
 
+  /// Returns what earlier runs have left over, and what is still so; nothing if the API does not tell.
+  func leftovers(withHosts: Bool) async -> [Failure] {
+    guard (try? state.read())?.hasLeftovers == true,
+      let clients = try? await surveyor.recordedControlPlane().clients
+    else { return [] }
+    let comparison: FinalComparison = FinalComparison(clients, surveyor)
+    let hosts: [Failure]? = withHosts ? try? await comparison.recordedHosts() : nil
+    return (hosts ?? []) + ((try? await comparison.recordedWorkloads()) ?? [])
+  }
+
   private func rotations() throws -> [UnfinishedOperation] {
     let store: any CredentialStore = surveyor.store
     var found: [UnfinishedOperation] = []

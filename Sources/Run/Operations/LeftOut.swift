@@ -3,9 +3,9 @@
 import Engine
 import Planner
 import Spec
-import Values
+package import Values
 
-/// The hosts and objects that a run has left out, because they do not work.
+/// What does not match the spec after a run: it has left it out, or found it so at its end.
 package struct LeftOut: Sendable {
   /// The failure of each.
   package let reasons: [String]
@@ -16,12 +16,18 @@ package struct LeftOut: Sendable {
   /// The failures of the hosts, by name.
   var failures: [String: Failure] = [:]
   var hasObjects = false
+  /// What the final comparison has found.
+  package var leftovers: [Failure] = []
   /// Whether one of the hosts answers, so that a diagnosis can say more.
   package var hasFailedHosts = false
 
   /// Says in one line what does not match the spec, and what to do; nil if everything does.
   package var summary: String? {
-    guard hasObjects else { return ofHosts }
+    guard hasObjects else {
+      return ofHosts
+        ?? (leftovers.isEmpty
+          ? nil : "`kubewright status` shows what is left over until it is resolved")
+    }
     return "the cluster cannot take some objects now"
       + (ofHosts.map { ", and \($0)" } ?? ": fix the cause above and run `kubewright up` again")
   }
@@ -39,6 +45,10 @@ package struct LeftOut: Sendable {
 }
 
 extension LeftOut {
+  init(leftovers: [Failure]) {
+    self.init(reasons: [], absent: [], unchanged: [], leftovers: leftovers)
+  }
+
   init(_ survey: Survey) {
     self.init(
       reasons: survey.cluster.hosts.compactMap { survey.skipped[$0.name]?.description }

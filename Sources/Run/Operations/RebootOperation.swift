@@ -17,18 +17,23 @@ package struct RebootOperation: Sendable {
   }
 
   /// Runs the plan if the user `agrees` to it.
-  package func run(agrees: ApplyOperation.Consent) async throws {
+  @discardableResult
+  package func run(agrees: ApplyOperation.Consent) async throws -> LeftOut {
     try session.requireHosts(request.hosts)
-    try await session.exclusively(createsState: false) {
+    return try await session.exclusively(createsState: false) {
       let found = try await RebootObserver(session.surveyor, request).observe(timeout: timeout)
       let plan = try Planner.plan(request, found.survey)
-      guard try await agrees(plan) else { return }
+      guard try await agrees(plan) else { return LeftOut(leftovers: []) }
       // The command of `upgrade.between` needs it, and shared state has none.
       if session.cluster.manages(.keys), plan.steps.contains(where: { !$0.hosts.isEmpty }) {
         let kubeconfig = try await session.surveyor.recordedControlPlane().kubeconfig()
         try session.state.write(kubeconfig.reveal(), to: "admin.conf")
       }
+      let comparison = FinalComparison(found.clients, session.surveyor, timeout: timeout)
+      let ready: Replicas? = try await comparison.readyPods(without: found.survey.skipped.keys)
       try await Applier(found, session.surveyor, timeout: timeout).run(plan.steps)
+      _ = try await comparison.regressions(since: ready)
+      return LeftOut(leftovers: try await comparison.recordedWorkloads(settles: true))
     }
   }
 }

@@ -28,6 +28,9 @@ package struct StatusOperation: Sendable {
     var evidence: Evidence = found.evidence
     evidence.activity = try await activity
     if evidence.activity != .outdated { evidence.unfinished = try session.unfinishedOperations() }
+    if evidence.activity == .idle, evidence.api.value != nil {
+      evidence.leftovers = await session.leftovers(withHosts: true)
+    }
     let findings = evidence.findings
     let safety: Safety? =
       evidence.outdatedKeys != nil ? nil : session.state.safety(of: session.cluster, evidence.hosts)

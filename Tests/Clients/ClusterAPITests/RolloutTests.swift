@@ -51,16 +51,42 @@ import Values
     let object = try parse(
       #"{"kind": "\#(kind)", "metadata": {"generation": 2}, "spec": \#(spec), "status": \#(status)}"#
     )
-    let rollout = try #require(Rollout(object))
+    let rollout = try #require(Workload(object))
     #expect((rollout.missing == nil) == (missing == nil))
     if let missing { #expect(rollout.missing?.contains(missing) == true) }
   }
 
   @Test func otherKindsHaveNoRollout() {
-    #expect(Rollout(["kind": "ConfigMap"]) == nil)
-    #expect(
-      Rollout(["kind": "DaemonSet", "spec": ["updateStrategy": ["type": "OnDelete"]]]) == nil
-    )
+    #expect(Workload(["kind": "ConfigMap"]) == nil)
+  }
+
+  @Test(
+    arguments: [
+      (["updateStrategy": ["rollingUpdate": ["partition": 2]]], 1, 3, nil),
+      (["updateStrategy": ["rollingUpdate": ["partition": 2]]], 0, 3, "0 of 1 pods are up to date"),
+      (["updateStrategy": ["rollingUpdate": ["partition": 9]]], 0, 2, "2 of 3 pods are ready"),
+      (["updateStrategy": ["type": "OnDelete"]], 0, 3, nil), (["paused": true], 0, 3, nil),
+    ] as [(JSONValue, Int, Int, String?)]
+  )
+  func aHeldRolloutNeedsOnlyItsShare(spec: JSONValue, updated: Int, ready: Int, missing: String?) {
+    let status: JSONValue = [
+      "replicas": 3, "updatedReplicas": .integer(updated), "readyReplicas": .integer(ready),
+      "availableReplicas": .integer(ready), "currentRevision": "a",
+    ]
+    let object: JSONValue = ["spec": spec.merging(["replicas": 3]), "status": status]
+    #expect(Workload(object, spec["paused"] == nil ? .statefulSet : .deployment).missing == missing)
+  }
+
+  @Test(arguments: [(2, 5, false), (2, 60, true), (600, 5, true)])
+  func aPodBetweenTwoCrashesDoesNotWork(lastRun: Int64, age: Int64, works: Bool) {
+    func time(_ seconds: Int64) -> JSONValue { .string(Timestamp(seconds: seconds).description) }
+    let container: JSONValue = [
+      "lastState": ["terminated": ["startedAt": time(0), "finishedAt": time(lastRun)]],
+      "state": ["running": ["startedAt": time(1000)]],
+    ]
+    let ready: JSONValue = ["type": "Ready", "status": "True"]
+    let pod = NodePod(["status": ["conditions": [ready], "containerStatuses": [container]]])
+    #expect(pod.works(at: Timestamp(seconds: 1000 + age)) == works)
   }
 
   @Test(

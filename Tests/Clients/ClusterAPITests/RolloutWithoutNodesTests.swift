@@ -32,7 +32,7 @@ import Values
       "kind": "Deployment", "spec": ["replicas": 2],
       "status": ["replicas": 2, "updatedReplicas": 2, "availableReplicas": .number(ready)],
     ]
-    #expect(Rollout.isComplete(deployment, pods, without: ["dead"]) == isComplete)
-    #expect(!Rollout.isComplete(deployment, pods, without: []))
+    #expect(Workload(deployment, .deployment).isComplete(pods, without: ["dead"]) == isComplete)
+    #expect(!Workload(deployment, .deployment).isComplete(pods, without: []))
   }
 }

@@ -39,7 +39,7 @@ check_manifests() {
     "$work/without-manifests.yaml" >"$spec"
 
   printf 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: t}\ndat: {a: b}\n' >"$work/manifests/typo.yaml"
-  check "plan names the line of an unknown field" refuses 2 "typo.yaml:4: configmap/t" "$kubewright" plan -f "$spec"
+  check "plan names the line of an unknown field" refuses 1 "typo.yaml:4: configmap/t" "$kubewright" plan -f "$spec"
   rm "$work/manifests/typo.yaml"
 
   write_job uninstall gone 'annotations: {helm.sh/hook: pre-delete}'
@@ -54,7 +54,7 @@ check_manifests() {
   check "that Job does not run again" "$kubewright" plan -f "$spec" --detailed-exitcode
 
   sed -i 's/a: one/a: two/' "$work/manifests/fixed.yaml"
-  check "plan says what to do about an immutable field" refuses 2 "kubectl delete configmap/fixed" \
+  check "plan says what to do about an immutable field" refuses 1 "kubectl delete configmap/fixed" \
     "$kubewright" plan -f "$spec"
   rm "$work/manifests/fixed.yaml"
 

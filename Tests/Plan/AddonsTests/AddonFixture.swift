@@ -43,7 +43,6 @@ extension AddonContext {
         serviceAccountKey: Sensitive(""),
         encryptionKeys: []
       ),
-      hasNameServers: true,
       nodesWithoutDisk: nodesWithoutDisk,
       shellImage: "shell:1"
     )

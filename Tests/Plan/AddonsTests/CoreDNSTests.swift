@@ -93,6 +93,22 @@ import Values
     #expect(!Corefile.text(cluster, hasNameServers: false).contains("forward"))
   }
 
+  @Test(
+    arguments: [([], true, []), (["w2"], true, ["w2"]), (["w0", "w1", "w2"], false, [])]
+      as [(Set<String>, Bool, [String])]
+  )
+  func oneBrokenResolverEndsNoForwarding(lacking: Set<String>, forwards: Bool, avoided: [String]) {
+    var context = AddonContext.sample(AddonsSpec())
+    context.nodesWithoutResolver = lacking
+    let objects = CoreDNS.objects(context)
+    let corefile = objects.first { $0.kind == "ConfigMap" }?.content["data"]?["Corefile"]?.string
+    #expect(corefile?.contains("forward") == forwards)
+    let pod = objects.first { $0.kind == "Deployment" }?.content["spec"]?["template"]?["spec"]
+    let rule = pod?["affinity"]?["nodeAffinity"]?["requiredDuringSchedulingIgnoredDuringExecution"]
+    let values = rule?["nodeSelectorTerms"]?[0]?["matchExpressions"]?[0]?["values"]
+    #expect((values?.array ?? []).compactMap(\.string) == avoided)
+  }
+
   @Test(arguments: [(1, 1), (2, 2), (3, 2), (32, 2), (33, 3), (1000, 63)])
   func replicasDependOnTheNumberOfNodes(workers: Int, replicas: Int) throws {
     let deployment = try object("Deployment", in: cluster(workers: workers))

@@ -60,6 +60,16 @@ import Values
               ],
               "spec": ["nodeName": "a"],
             ]
+            if name == "pinned" {
+              return pod.merging(["spec": ["nodeSelector": ["kubernetes.io/hostname": "a"]]])
+            }
+            if name == "crashing" {
+              return pod.merging([
+                "status": [
+                  "containerStatuses": [["state": ["waiting": ["reason": "CrashLoopBackOff"]]]]
+                ]
+              ])
+            }
             guard contents.ended.contains(name) else { return pod }
             return pod.merging([
               "metadata": ["deletionTimestamp": "2026-01-01T00:00:00Z"],
@@ -88,6 +98,9 @@ import Values
         case ("PATCH", "/api/v1/nodes/a"):
           contents.isOpen = sent?["spec"]?["unschedulable"] == .null
           contents.isMarked = !contents.isOpen
+          return Self.reply(200, [:])
+        case ("DELETE", let path):
+          contents.pods.removeAll { path.hasSuffix("/\($0)") }
           return Self.reply(200, [:])
         case ("POST", let path):
           let name = String(path.split(separator: "/")[5])
@@ -123,6 +136,28 @@ import Values
 
   private let leaving = Drain(nodes: ["a": .lostRole], leaving: ["a"])
   private let staying = Drain(nodes: ["a": .restart], leaving: [])
+
+  @Test(arguments: [("web", "", false), ("web", "default/web", true), ("crashing", "", true)])
+  func aBudgetKeepsNoToleratedOrCrashingPod(pod: String, tolerated: String, leaves: Bool)
+    async throws
+  {
+    let server = Server(pods: [pod], kept: [pod])
+    var drainer = drain(server, timeout: .seconds(5))
+    drainer.tolerated = [tolerated]
+    let drained = try? await Time.$source.withValue(JumpingTime()) { [drainer] in
+      try await drainer.run(staying)
+    }
+    #expect((drained != nil) == leaves && server.state.pods.isEmpty == leaves)
+  }
+
+  @Test(arguments: [true, false]) func aPodStaysIfItCouldNotComeBack(wasOpen: Bool) async throws {
+    let server = Server(pods: ["pinned", "web"])
+    server.contents.withLock { $0.isOpen = wasOpen }
+    _ = try await Time.$source.withValue(JumpingTime()) {
+      try await drain(server, timeout: .seconds(5)).run(staying)
+    }
+    #expect(server.state.pods == (wasOpen ? [] : ["pinned"]))
+  }
 
   @Test("only a node that the drain has cordoned is uncordoned", arguments: [true, false])
   func cordon(wasOpen: Bool) async throws {

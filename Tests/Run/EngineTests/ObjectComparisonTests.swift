@@ -80,11 +80,14 @@ import Values
     in namespace: String = "shop",
     by manager: String = "kubewright"
   ) -> JSONValue {
-    [
+    let label = JSONValue.object(["f:\(ApplySet.memberLabel)": [:]])
+    return [
       "kind": .string(kind),
       "metadata": [
         "name": .string(name), "namespace": .string(namespace),
-        "managedFields": [["manager": .string(manager)]],
+        "managedFields": [
+          ["manager": .string(manager), "fieldsV1": ["f:metadata": ["f:labels": label]]]
+        ],
       ],
     ]
   }

@@ -78,7 +78,10 @@ struct ReplicasTests {
       "ownerReferences": [["controller": true, "uid": "db"]],
     ]
     let all: [NodePod] = [NodePod(["metadata": metadata])] + Self.pods("db1+")
-    let owner = ReplicaOwner(["metadata": ["uid": "db"], "spec": ["replicas": .integer(2)]])
+    let owner = Workload(
+      ["metadata": ["uid": "db"], "spec": ["replicas": .integer(2)]],
+      .replicaSet
+    )
     let replicas = Replicas(of: Self.pods("db0+"), among: Self.pods("db0+ db1+"))
     #expect(replicas.short([owner], among: all, nodesLeave: false).count == 1)
   }
@@ -89,14 +92,18 @@ struct ReplicasTests {
   }
 
   @Test(arguments: [("db", 0), ("db-5f", 0), ("db-two", 1)])
-  func aWorkloadMayBeTolerated(controller: String, missing: Int) {
+  func aWorkloadMayBeTolerated(controller: String, missing: Int) async throws {
     let owner: JSONValue = ["controller": true, "uid": "db", "name": .string(controller)]
     let metadata: JSONValue = [
       "namespace": "shop", "labels": ["pod-template-hash": "5f"], "ownerReferences": [owner],
     ]
     let replicas = Replicas(of: Self.pods("db0+"), among: Self.pods("db0+"))
-    let pod = NodePod(["metadata": metadata])
-    #expect(replicas.missing(among: [pod], tolerated: ["shop/db"]).count == missing)
+    let list: JSONValue = ["items": [["metadata": metadata]]]
+    let clients = ClusterClients.simulated { _, _, _ in
+      SecureClient.Reply(status: 200, body: list.encoded)
+    }
+    let (lags, rest) = try await replicas.compare(clients, tolerated: ["shop/db"])
+    #expect(lags.count == missing && rest.matters(at: .now()) == (missing > 0))
   }
 
   static let successors: [(String, Int, Bool, [String])] = [
@@ -109,9 +116,14 @@ struct ReplicasTests {
     let metadata: JSONValue = [
       "uid": "db", "namespace": "shop", "name": "db-5f", "labels": ["pod-template-hash": "5f"],
     ]
-    let owner = ReplicaOwner(["metadata": metadata, "spec": ["replicas": .integer(wanted)]])
+    let owner = Workload(
+      ["metadata": metadata, "spec": ["replicas": .integer(wanted)]],
+      .replicaSet
+    )
     let replicas = Replicas(of: Self.pods("db0+"), among: Self.pods("db0+ db1+"))
-    #expect(replicas.short([owner], among: Self.pods(after), nodesLeave: nodesLeave) == short)
+    #expect(
+      replicas.short([owner], among: Self.pods(after), nodesLeave: nodesLeave).map(\.name) == short
+    )
   }
 
   @Test(arguments: changes) func theFirstPodEnds(before: String, after: String, missing: [String]) {

@@ -84,7 +84,7 @@ import Values
       [
         "metadata": [
           "name": .string(name), "namespace": "shop", "creationTimestamp": "2020-01-01T00:00:00Z",
-          "ownerReferences": [["kind": "ReplicaSet", "controller": true]],
+          "ownerReferences": [["kind": "ReplicaSet", "name": .string(name), "controller": true]],
         ],
         "status": ["phase": "Running"],
       ]
@@ -136,6 +136,11 @@ import Values
     #expect(warnings.first?.contains("broken -n shop (0 of 1 pods are ready)") == true)
     #expect(warnings.first?.contains("guarded -n shop (HTTP 403") == true)
     #expect(warnings.first?.contains("deleted") == false)
+  }
+
+  @Test func theOldPodOfABrokenWorkloadStopsNothing() async throws {
+    let warnings = try await restart(Server(["crashing": .init(isReady: false)]))
+    #expect(warnings.last?.hasSuffix("yet: shop/crashing") == true)
   }
 
   @Test("the old key stays as long as pods of a paused workload need it")
@@ -257,18 +262,23 @@ import Values
   }
 
   @Test func thePodNetworkComesFirstAndNamespacesTakeTurns() {
-    func workload(_ namespace: String, _ name: String, _ kind: String, _ pod: JSONValue = [:])
+    func workload(
+      _ namespace: String,
+      _ name: String,
+      _ kind: Workload.Kind,
+      _ pod: JSONValue = [:]
+    )
       -> RestartedWorkload
     {
       let metadata: JSONValue = ["namespace": .string(namespace), "name": .string(name)]
       return RestartedWorkload(["metadata": metadata, "spec": ["template": ["spec": pod]]], kind)
     }
     let rounds = RestartedWorkload.rounds(of: [
-      workload("ceph", "mon-a", "Deployment", ["hostNetwork": true]),
-      workload("ceph", "mon-b", "Deployment"), workload("apps", "db", "StatefulSet"),
-      workload("kube-system", "coredns", "Deployment"),
-      workload("net", "node", "DaemonSet", ["volumes": [["hostPath": ["path": "/opt/cni/bin"]]]]),
-      workload("net", "typha", "Deployment", ["hostNetwork": true]),
+      workload("ceph", "mon-a", .deployment, ["hostNetwork": true]),
+      workload("ceph", "mon-b", .deployment), workload("apps", "db", .statefulSet),
+      workload("kube-system", "coredns", .deployment),
+      workload("net", "node", .daemonSet, ["volumes": [["hostPath": ["path": "/opt/cni/bin"]]]]),
+      workload("net", "typha", .deployment, ["hostNetwork": true]),
     ])
     #expect(
       rounds.map { $0.map(\.name).joined(separator: " ") } == [

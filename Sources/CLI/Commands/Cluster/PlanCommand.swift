@@ -21,7 +21,9 @@ struct PlanCommand: AsyncParsableCommand {
 
   @OptionGroup var arguments: SpecArguments
 
-  @Flag(help: "Exit 0 if there is nothing to do, 2 if there are changes, 1 on any error.")
+  @Flag(
+    help: "Exit 0 if there is nothing to do, 2 if there are changes, 1 on an error or a leftover."
+  )
   var detailedExitcode = false
 
   enum Format: String, ExpressibleByArgument, CaseIterable {
@@ -90,7 +92,9 @@ struct PlanCommand: AsyncParsableCommand {
       } else {
         plan = try await PlanOperation(session).run()
       }
-      let meetsDamage = plan.meetsDamage
+      // A plan with changes may be what resolves the leftovers.
+      let meetsDamage =
+        plan.meetsDamage || detailedExitcode && plan.isEmpty && !plan.leftovers.isEmpty
       if !host.isEmpty { plan = plan.part(of: host) }
       let detail: PlanDetail = verbose ? .everything : brief ? .brief : .changes
       switch output {

@@ -47,7 +47,7 @@ struct RebootCommand: ConsoleCommand {
         request,
         timeout: spec.healthLimit
       )
-      try await operation.run { plan in
+      let left: LeftOut = try await operation.run { plan in
         for warning in plan.warnings { await console.say("warning: \(warning)") }
         let steps = StepText.lines(plan.steps, isComplete: true)
         guard !steps.isEmpty else {
@@ -60,6 +60,8 @@ struct RebootCommand: ConsoleCommand {
         if !dryRun { try await console.require("Apply this plan?", yes) }
         return !dryRun
       }
+      await left.show(console)
+      guard left.summary == nil else { throw Incomplete() }
     }
   }
 }

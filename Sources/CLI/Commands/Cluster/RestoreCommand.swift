@@ -166,7 +166,7 @@ struct RestoreCommand: ConsoleCommand {
           }
         }
         if let warning = try session.keylessCopies() { await console.say(warning) }
-        return try await outcome.report(.text, console)
+        return try await outcome.report(.text, console, achieved: "has brought the data back")
       }
       try await operation.dryRun { await console.out(plan: RestoreText.render($0)) }
       await console.say("this was a dry run: nothing was changed")

@@ -81,13 +81,16 @@ struct UpCommand: ConsoleCommand {
 }
 
 extension ApplyOperation.Outcome {
-  /// - Throws: `Declined`; `ChecksFailed`; `ExitCode(1)` if a host was left out.
-  func report(_ output: OutputFormat, _ console: Console) async throws {
+  /// - Throws: `Declined`, `ChecksFailed` or `Incomplete`.
+  func report(_ output: OutputFormat, _ console: Console, achieved: String = Incomplete.usual)
+    async throws
+  {
     let report: CheckReport
     let leftOut: LeftOut
     switch self {
     case .declined: throw Declined()
-    case .unchanged(let plan, let checks, let left):
+    case .unchanged(var plan, let checks, let left):
+      plan.leftovers = left.leftovers.map(\.description)
       (report, leftOut) = (CheckReport(checks), left)
       if output == .json {
         await console.out(try jsonText(plan))
@@ -95,22 +98,35 @@ extension ApplyOperation.Outcome {
         await console.out(plan: PlanText.render(plan, .brief))
       }
       if !checks.isEmpty { try await report.show(console, output == .json ? nil : .text) }
-    case .applied(let plan, let checks, let left):
+    case .applied(var plan, let checks, let left):
+      plan.leftovers = left.leftovers.map(\.description)
       (report, leftOut) = (CheckReport(checks), left)
       if output == .json { await console.out(try jsonText(plan)) }
       if !checks.isEmpty { try await report.show(console, output == .json ? nil : .text) }
       // kubectl needs the new certificate.
-      if report.hasPassed, plan.renewsAdmin {
+      if report.hasPassed, plan.renewsAdmin || !plan.endingServers.isEmpty {
         await console.say("for kubectl, run `kubewright kubeconfig --merge`")
       }
-      if left.summary != nil {
-        await console.say((["left out:"] + left.reasons).joined(separator: "\n"))
-      }
+      await left.show(console)
     }
     if let summary = leftOut.summary { await console.say("error: \(summary)") }
-    guard report.hasPassed, !leftOut.hasFailedHosts else {
-      throw ChecksFailed(description: (leftOut.reasons + [report.failures]).joined(separator: "\n"))
+    let shown: String = (leftOut.reasons + [report.failures]).joined(separator: "\n")
+    guard report.hasPassed else { throw ChecksFailed(description: shown) }
+    guard leftOut.summary == nil else {
+      throw Incomplete(
+        achieved: achieved,
+        description: shown,
+        needsDiagnosis: leftOut.hasFailedHosts
+      )
     }
-    guard leftOut.summary == nil else { throw ExitCode(1) }
+  }
+}
+
+extension LeftOut {
+  func show(_ console: Console) async {
+    for (title, items) in [("left out:", reasons), ("left over:", leftovers.map(\.description))]
+    where !items.isEmpty {
+      await console.say(([title] + items).joined(separator: "\n"))
+    }
   }
 }

@@ -67,14 +67,12 @@ private struct RenewCommand: ConsoleCommand {
 
   @OptionGroup var spec: SpecOptions
 
-  @Flag(name: .shortAndLong, help: "Renew without asking.")
-  var yes = false
-
   @Flag(help: "Renew those with less than a third of their lifetime left, and change nothing else.")
   var due = false
 
-  @OptionGroup var losses: LossOption
-  @OptionGroup var tolerated: TolerateOption
+  @OptionGroup var options: RotationOptions
+
+  var dryRun: Bool { options.dryRun }
 
   func validate() throws {
     guard !due || names.isEmpty else {
@@ -84,12 +82,18 @@ private struct RenewCommand: ConsoleCommand {
 
   private func renewDue(_ console: Console) async throws {
     try await spec.agreedSession(console) { session in
+      guard !dryRun else {
+        return await console.show(
+          plan: PlanText.render(try await session.surveyor.plan(for: .renew), .brief),
+          isResult: true
+        )
+      }
       let outcome = try await ApplyOperation(
-        session,
+        session.tolerating(options.tolerated.names),
         for: .renew,
         timeout: spec.healthLimit,
         verifies: false,
-        approval: Approval(allowsLosses: !losses.noDestroy) {
+        approval: Approval(allowsLosses: !options.losses.noDestroy) {
           try await console.agrees(to: $0, true)
         }
       ).run()
@@ -104,17 +108,8 @@ private struct RenewCommand: ConsoleCommand {
     guard !due else { return try await renewDue(console) }
     try await spec.session(console) { session in
       let what = names.isEmpty ? "all certificates" : names.joined(separator: ", ")
-      try await console.require("Renew \(what) of \(session.cluster.name)?", yes)
-      let approval = Approval(of: .procedure, allowsLosses: !losses.noDestroy) {
-        try await console.agrees(to: $0, yes)
-      }
-      try await CertificatesOperation(session.tolerating(tolerated.names)).renew(
-        names,
-        timeout: spec.healthLimit,
-        approval: approval
-      )
-      .report(.text, console)
-      await console.say("renewed \(what)")
+      let renewal: Rotation = try await CertificatesOperation(session).renewal(of: names)
+      try await options.run(renewal, session, spec, console) { _ in "renewed \(what)" }
     }
   }
 }
@@ -139,21 +134,15 @@ private struct RotateAuthorityCommand: ConsoleCommand {
 
   @OptionGroup var spec: SpecOptions
 
-  @Flag(name: .shortAndLong, help: "Replace it without asking.")
-  var yes = false
+  @OptionGroup var options: RotationOptions
 
-  @OptionGroup var tolerated: TolerateOption
+  var dryRun: Bool { options.dryRun }
 
   func run(_ console: Console) async throws {
     try await spec.session(console) { session in
-      let steps = RotationSteps(session.tolerating(tolerated.names), timeout: spec.healthLimit) {
-        plan in
-        try await console.agrees(to: plan, yes)
+      try await options.run(.authority(name), session, spec, console) { _ in
+        "the \(name.rawValue) CA is new"
       }
-      let replacement = AuthorityReplacement(steps, of: name)
-      try await console.require(replacement.question, yes)
-      try await replacement.run()
-      await console.say("the \(name.rawValue) CA is new")
     }
   }
 }

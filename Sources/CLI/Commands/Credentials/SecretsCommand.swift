@@ -27,26 +27,15 @@ private struct RotateKeyCommand: ConsoleCommand {
 
   @OptionGroup var arguments: SpecArguments
 
-  @Flag(name: .shortAndLong, help: "Replace it without asking.")
-  var yes = false
+  @OptionGroup var options: RotationOptions
 
-  @OptionGroup var tolerated: TolerateOption
+  var dryRun: Bool { options.dryRun }
 
   func run(_ console: Console) async throws {
     try await arguments.spec.session(console) { session in
-      try await console.require(
-        "Replace the key that encrypts the secrets of \(session.cluster.name)? API servers "
-          + "restart in turn.",
-        yes
-      )
-      let steps = RotationSteps(
-        session.tolerating(tolerated.names),
-        timeout: arguments.spec.healthLimit
-      ) { plan in
-        try await console.agrees(to: plan, yes)
+      try await options.run(.secretsKey, session, arguments.spec, console) {
+        "a new key encrypts \(counted($0, "secret"))"
       }
-      let count = try await SecretsRotation(steps).run()
-      await console.say("a new key encrypts \(counted(count, "secret"))")
     }
   }
 }

@@ -29,23 +29,15 @@ private struct RotateTokenKeyCommand: ConsoleCommand {
 
   @OptionGroup var arguments: SpecArguments
 
-  @Flag(name: .shortAndLong, help: "Replace it without asking.")
-  var yes = false
+  @OptionGroup var options: RotationOptions
 
-  @OptionGroup var tolerated: TolerateOption
+  var dryRun: Bool { options.dryRun }
 
   func run(_ console: Console) async throws {
     try await arguments.spec.session(console) { session in
-      let steps = RotationSteps(
-        session.tolerating(tolerated.names),
-        timeout: arguments.spec.healthLimit
-      ) { plan in
-        try await console.agrees(to: plan, yes)
+      try await options.run(.tokenKey, session, arguments.spec, console) { _ in
+        "a new key signs all tokens, and the old ones are invalid"
       }
-      let replacement = TokenKeyReplacement(steps)
-      try await console.require(replacement.question, yes)
-      try await replacement.run()
-      await console.say("a new key signs all tokens, and the old ones are invalid")
     }
   }
 }

@@ -74,6 +74,9 @@ private struct RecoverCommand: ConsoleCommand {
   @Flag(name: .shortAndLong, help: "Replace the CAs without asking.")
   var yes: Bool = false
 
+  @Flag(help: "Only show the plan.")
+  var dryRun: Bool = false
+
   @OptionGroup var tolerated: TolerateOption
 
   func run(_ console: Console) async throws {
@@ -83,11 +86,12 @@ private struct RecoverCommand: ConsoleCommand {
         timeout: arguments.spec.healthLimit,
         mayEndSharing: lostPassphrase
       )
-      let advice: String = try await operation.run { plan in
+      let advice: String? = try await operation.run { plan in
         await console.out(plan: plan.text)
-        try await console.require("Recover \(session.cluster.name)?", yes)
+        if !dryRun { try await console.require("Recover \(session.cluster.name)?", yes) }
+        return !dryRun
       }
-      await console.out(message: advice)
+      if let advice { await console.out(message: advice) }
     }
   }
 }

@@ -5,10 +5,21 @@ import Findings
 import Operations
 import Values
 
-/// Checks have failed, or a run has left out what does not work; the user has seen that.
+/// Checks have failed; the user has seen that.
 struct ChecksFailed: Error, CustomStringConvertible {
   /// What was shown.
   let description: String
+}
+
+/// A run has taken all its steps, but has left something out or over; the user has seen that.
+struct Incomplete: Error, CustomStringConvertible {
+  static let usual: String = "has completed its steps"
+
+  /// What the last line says of the run.
+  var achieved: String = Self.usual
+  /// What was shown.
+  var description: String = ""
+  var needsDiagnosis: Bool = false
 }
 
 /// An error, and the findings that explain it.
@@ -28,7 +39,8 @@ extension ClusterSession {
     do { return try await body(self) } catch {
       let failures = Failures(in: error).failures
       let isSymptom =
-        error is ChecksFailed || failures.contains { $0.kind == .deadline || $0.kind == .step }
+        error is ChecksFailed || (error as? Incomplete)?.needsDiagnosis == true
+        || failures.contains { $0.kind == .deadline || $0.kind == .step }
       guard isSymptom, !Task.isCancelled else { throw error }
       await events(.phase("look for the cause"))
       throw Diagnosed(

@@ -64,9 +64,13 @@ func execute<Result: Sendable>(
       throw ExitCode(130)
     }
     let found = error as? Diagnosed ?? Diagnosed(error: error, findings: [])
-    if !(found.error is ChecksFailed) { await console.say("error: \(found.error)") }
+    let incomplete: Incomplete? = found.error as? Incomplete
+    if !(found.error is ChecksFailed), incomplete == nil {
+      await console.say("error: \(found.error)")
+    }
     if !found.findings.isEmpty { await console.say(found.findings.text) }
-    await console.finish(runName.map { "\($0) failed" }, isGood: false)
+    let end: String = incomplete.map { "\($0.achieved), but the problems above remain" } ?? "failed"
+    await console.finish(runName.map { "\($0) \(end)" }, isGood: false)
     throw ExitCode(exitCode(of: found.error))
   }
 }

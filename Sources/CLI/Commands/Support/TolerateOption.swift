@@ -7,7 +7,8 @@ struct TolerateOption: ParsableArguments {
   @Option(
     name: .customLong("tolerate"),
     help: ArgumentHelp(
-      "Go on although this workload (NAMESPACE/NAME) or finding gets worse. Repeatable.",
+      "Go on although this workload (NAMESPACE/NAME) or finding gets worse, or its "
+        + "disruption budget forbids it. Repeatable.",
       valueName: "name"
     )
   )

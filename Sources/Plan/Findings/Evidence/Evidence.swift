@@ -18,6 +18,8 @@ package struct Evidence: Sendable {
   package var outdatedKeys: Failure?
   /// In the order in which they should be finished.
   package var unfinished: [UnfinishedOperation] = []
+  /// What the final comparison of a run has found, and what is still so.
+  package var leftovers: [Failure] = []
   package var activity: Activity = .idle
   /// The hosts on which the last `up` has failed; nil stands for the cluster as a whole.
   package var unrepaired: Set<String?> = []

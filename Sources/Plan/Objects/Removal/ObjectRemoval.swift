@@ -17,6 +17,8 @@ package struct ObjectRemoval: Sendable {
   var live: APIObject?
   /// The tool for which the object stays.
   var successor: ChartSpec.Manager?
+  /// Applying it withdraws Kubewright's fields; `patch` is for an object that needs them.
+  package var withdrawal: APIObject?
 }
 
 extension ObjectRemoval {
@@ -39,7 +41,7 @@ extension ObjectRemoval {
         live.namespace == nil || $0.namespace ?? "default" == live.namespace
       }
       guard isWanted != true, !live.name.isEmpty, item["metadata"]?["ownerReferences"] == nil,
-        item["metadata"]?["deletionTimestamp"] == nil, isManaged(item, kind)
+        item["metadata"]?["deletionTimestamp"] == nil, isApplied(item, kind)
       else { return nil }
       let chart = charts.first { $0.spec.release == live.release }
       guard chart?.stillNeeds(live) != true else { return nil }
@@ -49,15 +51,9 @@ extension ObjectRemoval {
     }
   }
 
-  /// Whether an object with our label comes from us.
-  ///
-  /// People copy objects with their labels, and a controller copies those of services to endpoints.
-  private static func isManaged(_ object: JSONValue, _ kind: GroupKind) -> Bool {
-    let managers = (object["metadata"]?["managedFields"]?.array ?? []).compactMap {
-      $0["manager"]?.string
-    }
-    // API servers before 1.18 do not say who made an object.
-    return managers.isEmpty ? kind.kind != "Endpoints" : managers.contains(ApplySet.manager)
+  private static func isApplied(_ object: JSONValue, _ kind: GroupKind) -> Bool {
+    FieldOwners(of: object).managers.isEmpty
+      ? kind.kind != "Endpoints" : Ownership.isApplied(object)
   }
 
   private init(_ live: APIObject, at path: String) {
@@ -69,13 +65,58 @@ extension ObjectRemoval {
     )
     change.identity = live.identity
     self.init(path: path, change: change, live: live)
-    if live.groupKind.holdsOthersData || live.isKept { keep() }
+    guard !live.groupKind.holdsOthersData, !live.isKept else {
+      keep()
+      return
+    }
+    switch Ownership(recordedIn: live.content) {
+    case .object: break
+    case .fields: withdraw(from: live)
+    case nil:
+      // Without its server, a webhook could block the API.
+      let coauthors: [String] = FieldOwners(of: live.content).coauthors
+      guard let other = coauthors.first, live.release.isEmpty, !ApplyOrder.callsServer(live),
+        !SharedKeys.revokes(change)
+      else { break }
+      keep()
+      self.change.note =
+        "\(TerminalText.escape(other)) has written to it too, and may have created it"
+    }
+  }
+
+  /// What its finalizers may delete with it; no plan can know more.
+  var finalizerLosses: [Loss] {
+    let names: [String] = (live?.content["metadata"]?["finalizers"]?.array ?? []).compactMap(
+      \.string
+    )
+    guard patch == nil, !names.isEmpty else { return [] }
+    let detail: String =
+      "its finalizer \(names.joined(separator: ", ")) may delete what it stands for"
+    return [Loss(.finalizer, change.name, detail: TerminalText.escape(detail))]
+  }
+
+  private mutating func withdraw(from live: APIObject) {
+    keep()
+    change.reason = "It existed before the spec named it."
+    // Nothing tells which fields of a merged object were there before.
+    guard !LastApplied.isAnnotated(in: live.content),
+      !FieldOwners(of: live.content).managers.isEmpty
+    else { return }
+    change.summary =
+      "kept, because Kubewright did not create it; it loses the fields that only the spec has set"
+    var metadata: [String: JSONValue] = ["name": .string(live.name)]
+    metadata["namespace"] = live.namespace.map(JSONValue.string)
+    let empty: JSONValue = [
+      "apiVersion": .string(live.apiVersion), "kind": .string(live.kind),
+      "metadata": .object(metadata),
+    ]
+    withdrawal = APIObject(empty, reason: change.reason)
   }
 
   /// Only takes the object out of the ApplySet.
   mutating func keep() {
     let loss = live?.groupKind.holdsOthersData == true ? " with all it contains" : ""
-    change.action = .update
+    (change.action, withdrawal) = (.update, nil)
     change.summary =
       "kept, but no longer managed; `kubectl delete \(change.name)` deletes it\(loss)"
     patch = ["metadata": ["labels": .object([ApplySet.memberLabel: .null])]]

@@ -60,6 +60,9 @@ package struct StoredData: Sendable {
       let index = removals.firstIndex { $0.live?.identity == found.root.identity }
       if let index { removals[index].change.losses.append(found.loss) }
     }
+    for index in removals.indices {
+      removals[index].change.losses += removals[index].finalizerLosses
+    }
     return removals
   }
 

@@ -45,12 +45,16 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
   package var postponedMembers: [String] = []
   /// Objects that the cluster cannot take now, with the reason.
   package var skippedObjects: [String] = []
+  /// What differs from the spec or is worse than before an earlier run, and what no step changes.
+  package var leftovers: [String] = []
   /// What users should know before they agree.
   package var warnings: [String] = []
   /// The one of the warnings which says that a newer spec was applied.
   package var rollback: String?
   /// Whether the operator's own certificate is among the credentials.
   package var renewsAdmin = false
+  /// The control planes that end, and that kubeconfigs may name.
+  package var endingServers: [String] = []
   /// What differs from the spec.
   package var stages: [PlannedStage]
   /// What the run does about it, and nothing else.

@@ -30,6 +30,8 @@ package struct ObjectChange: Sendable, Equatable, Encodable {
   package var turn = Turn.objects
   /// Whether the run waits for the rollout of its chart.
   package var isAwaited = true
+  /// Whether it belongs to the removals at the end, whose successors must run first.
+  package var followsRollouts: Bool = false
 
   /// When a change is made; those of a chart follow the order of the cases.
   package enum Turn: Sendable, Comparable, CaseIterable {
@@ -39,6 +41,8 @@ package struct ObjectChange: Sendable, Equatable, Encodable {
     case hooksBefore
     /// The hooks for the chart's later removal are stored.
     case deleteHooks
+    /// An object goes right before the successor that needs its port, address or claim.
+    case earlyRemovals
     case objects
     case hooksAfter
     case removals

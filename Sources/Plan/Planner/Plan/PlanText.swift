@@ -84,10 +84,11 @@ package enum PlanText {
     plan.warnings.map { "warning: \($0)" }
   }
 
-  static func skipped(_ plan: ClusterPlan) -> [String] {
-    guard !plan.leftOut.isEmpty else { return [] }
-    return ["Skipped, because they do not work; run `kubewright up` again when they do"]
-      + plan.leftOut.map { $0.indented(by: 2) }
+  package static func skipped(_ plan: ClusterPlan) -> [String] {
+    [
+      ("Skipped, because they do not work; run `kubewright up` again when they do", plan.leftOut),
+      ("Left over, and not changed by this plan", plan.leftovers),
+    ].flatMap { title, items in items.isEmpty ? [] : [title] + items.map { $0.indented(by: 2) } }
   }
 
   /// `3 hosts: 210 to create, 2 to change, 9 units to start; 1 object`.

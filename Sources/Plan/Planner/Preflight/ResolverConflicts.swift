@@ -44,7 +44,7 @@ struct ResolverConflicts {
       Conflict(
         .doubtful,
         "has no name server for the DNS pods",
-        why: "no pod resolves names outside the cluster",
+        why: "they run only on nodes that have one",
         remedy: Self.remedy
       )
     ]

@@ -12,6 +12,15 @@ extension Survey {
     return cluster.hosts.first { [$0.name, $0.nodeIP.description].contains(address) }
   }
 
+  /// The hosts that lose their API servers, unless kubeconfigs name an address that outlives them.
+  var endingServers: [String] {
+    guard cluster.controlPlane.endpoint == nil, cluster.controlPlane.virtualIP == nil else {
+      return []
+    }
+    return departures.map(\.host).filter { $0.roles.contains(.controlPlane) }.map(\.name)
+      + hosts.map { HostPlan(host: $0.host, changes: $0.changes) }.hosts(where: \.removesAPIServer)
+  }
+
   /// Refuses to stop all API servers that working nodes know before these learn of the new ones.
   ///
   /// If the former servers do not listen, the nodes have nothing to lose, and the move is a repair.

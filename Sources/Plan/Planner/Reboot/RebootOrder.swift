@@ -175,6 +175,10 @@ extension Planner {
     return plan
   }
 
+  package static func rebootedNodes(_ request: RebootRequest, _ survey: Survey) -> [String] {
+    RebootChoice(survey: survey, request: request).hosts.map(survey.nodeName)
+  }
+
   /// Returns the nodes that a reboot drains.
   package static func drainedNodes(_ request: RebootRequest, _ survey: Survey) -> [String] {
     RebootOrder(RebootChoice(survey: survey, request: request)).steps.drained.map(survey.nodeName)

@@ -52,14 +52,14 @@ extension ClusterPlan {
     let now = ReleaseEffects(release: version)
     var effects = stages.flatMap(\.hosts).flatMap(now.of)
     for stage in stages { effects += stage.objects.flatMap { now.of($0, in: stage.stage) } }
-    effects += now.ofPods(drained: announcedSteps.drained, staying: announcedSteps.staying)
+    effects += announcedSteps.flatMap { now.of($0.action.impact, on: $0.hosts) }
     for upgrade in later {
       let then = ReleaseEffects(release: upgrade.kubernetes.description)
       effects += upgrade.hosts.flatMap(then.of)
       effects += upgrade.objects.flatMap { then.of($0, in: .addons) }
-      effects += then.ofPods(drained: upgrade.drained, staying: upgrade.staying)
+      effects += then.of(.evictsPods, on: upgrade.drained)
+      effects += upgrade.staying.flatMap { then.of(.leavesPods($0.value), on: [$0.key]) }
     }
-    for case .awaitCommand(let command) in steps.map(\.action) { effects.append(.run(command)) }
     // It names a time, so a saved plan does not count again after a newer spec.
     if let rollback { effects.append(Effect(.workload, "go back", rollback)) }
     effects += leaving.map { Effect(.disruption, "remove", Effect.hostPrefix + $0.host) }
@@ -110,10 +110,20 @@ private struct ReleaseEffects {
     return [effect]
   }
 
-  func ofPods(drained: [String], staying: [String: Drain.Obstacle]) -> [Effect] {
-    drained.map { Effect(.disruption, "drain", "\(release) \($0)") }
-      + staying.filter { ![.unwanted, .restore].contains($0.value) }.keys.map {
-        Effect(.disruption, "stay without a drain", "\(release) pods of \($0)")
-      }
+  func of(_ impact: Impact, on hosts: [String]) -> [Effect] {
+    func each(_ action: String, _ prefix: String) -> [Effect] {
+      hosts.map { Effect(.disruption, action, prefix + $0) }
+    }
+    return switch impact {
+    case .reads, .listed, .leavesPods(.unwanted), .leavesPods(.restore): []
+    case .evictsPods: each("drain", "\(release) ")
+    case .leavesPods: each("stay without a drain", "\(release) pods of ")
+    case .runs(let command): [.run(command)]
+    case .rebootsHosts: each("reboot", "system of ")
+    case .wipesHosts: each("remove", Effect.hostPrefix)
+    case .restartsWorkloads: [Effect(.disruption, "restart", "all workloads")]
+    case .replacesCredentials: [Effect(.upkeep, "replace", "credentials")]
+    case .replacesData: [Effect(.consequence, "replace", "data of etcd")]
+    }
   }
 }

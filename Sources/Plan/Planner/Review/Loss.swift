@@ -19,6 +19,8 @@ package struct Loss: Sendable, Hashable, Encodable {
     case deletedSecret
     /// A chart uninstalls itself with a program whose deletions no plan can know.
     case deleteHook
+    /// The same for the controller that an object's finalizer waits for.
+    case finalizer
     /// It is newer than the data or the keys of a restore.
     case discarded
     /// An empty cluster gets the keys of one that may still run.
@@ -44,7 +46,7 @@ extension Loss: CustomStringConvertible {
     case .wipedHost: "wipe"
     case .strandedVolume: "strand"
     case .fewerMembers: "shrink"
-    case .deletedData, .deletedVolume, .deletedSecret: "delete"
+    case .deletedData, .deletedVolume, .deletedSecret, .finalizer: "delete"
     case .deleteHook: "run"
     case .discarded: "discard"
     case .reusedKeys: "reuse"

@@ -11,12 +11,13 @@ package enum PlanMarkdown {
     var parts = ["### Plan for \(plan.cluster) (\(former)\(plan.version))"]
     parts.append(plan.isEmpty ? "No changes." : "**\(PlanText.summary(plan))**")
     let notes: [String] =
-      plan.meaning + plan.leftOut.map { "skipped: \($0)" } + plan.warnings.map { "warning: \($0)" }
+      plan.meaning + plan.leftOut.map { "skipped: \($0)" }
+      + plan.leftovers.map { "left over: \($0)" } + plan.warnings.map { "warning: \($0)" }
     if !notes.isEmpty { parts.append(fenced(notes.joined(separator: "\n"), as: "text")) }
     guard !plan.isEmpty else { return parts.joined(separator: "\n\n") + "\n" }
     var changes = plan
     (changes.skipped, changes.skippedObjects, changes.warnings, changes.losses) = ([], [], [], [])
-    changes.meaning = []
+    (changes.meaning, changes.leftovers) = ([], [])
     let ending = ending(plan.losses)
     let longest = longest - (parts + ending).joined().utf8.count
     var text = PlanText.render(changes, detail, reasons: reasons)

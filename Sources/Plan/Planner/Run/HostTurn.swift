@@ -22,13 +22,13 @@ package struct HostTurn: Sendable, CustomStringConvertible {
       var seen: Set<String> = []
       var start: Int?
       for index in indices {
-        switch steps[index].action {
-        case .drain, .updatePackages: start = start ?? index
+        let action: Step.Action = steps[index].action
+        switch action {
         case .change, .reboot:
           let hosts: [String] = steps[index].hosts.filter { seen.insert($0).inserted }
           if !hosts.isEmpty { batches.append((start ?? index, hosts)) }
           start = nil
-        default: break
+        default: if [.evictsPods, .rebootsHosts].contains(action.impact) { start = start ?? index }
         }
       }
       var done: Int = 0

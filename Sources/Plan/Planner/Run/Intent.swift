@@ -21,3 +21,10 @@ package enum Intent: Sendable, CaseIterable {
 
   package var followsRestore: Bool { self == .startRestored || self == .finishRestore }
 }
+
+/// Which objects of the API a plan compares with the spec.
+package enum PlanScope: Sendable {
+  /// Kubewright's own objects and add-ons. It removes none, and reads no manifest and no chart.
+  case infrastructure
+  case everything
+}

@@ -68,7 +68,7 @@ package enum ObjectStep: Sendable, Equatable {
       case .definitions, .objects: .apply(changes)
       case .hooksBefore, .hooksAfter: .runHooks(changes)
       case .deleteHooks: .storeDeleteHooks(changes)
-      case .removals: .prune(changes)
+      case .earlyRemovals, .removals: .prune(changes)
       case .nextPlan: nil
       }
     }

@@ -17,7 +17,7 @@ extension Planner {
     let isRestored = intent.followsRestore && earlier.isEmpty
     if isRestored { survey = survey.withKubeletsStopped }
     if intent == .startRestored { survey = survey.postponingRemovals() }
-    var plan = differences(survey)
+    var plan = differences(survey, for: intent)
     // After a CA has expired, pods may work only when they have restarted.
     let hasGates: Bool = intent == .up && !survey.hasExpiredCA
     if hasGates { plan.stages = HostGates.rolling(plan.stages, survey) }
@@ -43,6 +43,10 @@ extension Planner {
     if intent == .recover { plan.steps = Recovery.withoutEndlessWaits(plan.steps, survey) }
     if intent == .up {
       plan.warnings += Recovery.warnings(survey) + ServerChanges(survey).warnings
+      plan.endingServers = survey.endingServers
+      plan.warnings += plan.endingServers.map {
+        "kubeconfigs that name \($0) stop working: run `kubewright kubeconfig --merge` afterwards, and renew those of other people"
+      }
     }
     plan.warnings += Drains(survey).warnings(plan.announcedSteps)
     plan.warnings += OutageChecks(survey)?.warnings(of: plan) ?? []
@@ -70,7 +74,7 @@ extension Planner {
   }
 
   /// Returns the plan without its steps.
-  static func differences(_ survey: Survey) -> ClusterPlan {
+  static func differences(_ survey: Survey, for intent: Intent = .up) -> ClusterPlan {
     let (cluster, etcd) = (survey.cluster, survey.etcd)
     let postponed = etcd?.postponed ?? []
     let hosts: [HostState] =
@@ -96,7 +100,8 @@ extension Planner {
       )
     )
     // Hosts keep a service as long as the workload that replaces it may be left out.
-    if !survey.skippedObjects.isEmpty, plan.stages.last?.stage == .addons {
+    let lacksCharts: Bool = survey.comparison?.scope == .infrastructure && intent != .rotate
+    if lacksCharts || !survey.skippedObjects.isEmpty, plan.stages.last?.stage == .addons {
       plan.stages[plan.stages.count - 1].batches = []
       plan.stages.removeAll { $0.changeCount == 0 }
     }
@@ -115,6 +120,7 @@ extension Planner {
       plan.warnings.append("etcd is not healthy on \(host): run `kubewright status`")
     }
     plan.leaving = Removal(survey).leaving
+    plan.leftovers = (survey.leaving?.remaining ?? []).map(\.description)
     plan.later = survey.later
     for (index, upgrade) in survey.later.enumerated() {
       let steps = drains.forecast(upgrade.hosts, at: upgrade.kubernetes)

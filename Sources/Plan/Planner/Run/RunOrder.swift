@@ -120,9 +120,7 @@ struct RunOrder {
     let resumes: Bool = isRestored && planned.hosts.allSatisfy(\.startsKubelet)
     if stage == .workers, !resumes { parts.awaitLastRun(before: planned) }
     if stage == .nodes { on(parts.uncheckedNodes, .wait(.registered)) }
-    if stage != .etcd {
-      for step in ObjectStep.all(for: planned.objects) { Step.Action.objects(step) }
-    }
+    if stage != .etcd { steps(of: planned.objects) }
     if stage == .addons, postpones {
       Step.Action.postpone(waits: lastNodeWaits, drains: Removal(survey).drains)
     }
@@ -132,6 +130,16 @@ struct RunOrder {
     for batch in batches.filter({ !early.contains($0) }) { steps(of: batch, in: stage) }
     if stage == .etcd { survey.etcd?.lastSteps }
     if stage == .controlPlane { on(parts.hosts(planned.hosts, of: stage), .wait(.newCertificate)) }
+  }
+
+  /// Objects go only when their successors run.
+  @StepList private func steps(of objects: [ObjectChange]) -> [Step] {
+    let last: [ObjectChange] = objects.filter { $0.followsRollouts && $0.turn != .nextPlan }
+    for step in ObjectStep.all(for: objects.filter { !$0.followsRollouts }) {
+      Step.Action.objects(step)
+    }
+    if last.contains(where: { $0.action == .remove }) { Step.Action.wait(.rolledOut) }
+    for step in ObjectStep.all(for: last) { Step.Action.objects(step) }
   }
 
   @StepList private func steps(of batch: [HostPlan], in stage: Stage) -> [Step] {

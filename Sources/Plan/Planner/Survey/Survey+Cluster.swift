@@ -54,15 +54,17 @@ extension Survey {
     package var bringsNetwork: Bool
     /// Whether some objects can be compared only after a repair of the API.
     package var isPartial: Bool
+    package var scope: PlanScope
 
     package init(
       changes: [Stage: [ObjectChange]],
       skipped: [Failure] = [],
       bringsNetwork: Bool = false,
-      isPartial: Bool = false
+      isPartial: Bool = false,
+      scope: PlanScope = .everything
     ) {
       (self.changes, self.skipped, self.bringsNetwork) = (changes, skipped, bringsNetwork)
-      self.isPartial = isPartial
+      (self.isPartial, self.scope) = (isPartial, scope)
     }
   }
 
@@ -71,6 +73,8 @@ extension Survey {
     package var departures: [Departure]
     /// The nodes of former hosts whose machines are gone.
     package var lostNodes: [String]
+    /// The hosts that have left the spec, and that no step can take out of the cluster.
+    package var remaining: [Failure] = []
     /// Whether there may be more, because the API does not answer.
     package var isPartial: Bool
 

@@ -6,7 +6,7 @@ import Objects
 package import Planner
 import Resources
 import Spec
-import Values
+package import Values
 
 #if canImport(FoundationEssentials)
 import FoundationEssentials
@@ -33,22 +33,19 @@ package struct Applier: Sendable {
       width: surveyor.fleet.width
     ).guarded(by: found.survey)
     journal = Journal(folder: surveyor.state, run: String(Int(Date().timeIntervalSince1970)))
-    gate = Gate(
+    var gate: Gate = Gate(
       clients: found.objects.clients,
       timeout: timeout,
       nodeNames: found.survey.facts.nodeNames,
       awaitsNetwork: found.objects.awaitsNetwork,
       events: surveyor.events
     )
+    gate.tolerated = surveyor.tolerated
+    self.gate = gate
   }
 
-  static let continueRemedy: Remedy =
+  package static let continueRemedy: Remedy =
     "fix the cause, then \(.runAgain): it continues where it stopped"
-
-  /// The steps of an empty plan that change neither hosts nor the API.
-  private static let reading: [Step.Action] = [
-    .record(.unchanged), .wait(.ready), .wait(.noWorse), .wait(.rolledOut),
-  ]
 
   private var survey: Survey { found.survey }
   private var state: StateFolder { surveyor.state }
@@ -58,7 +55,7 @@ package struct Applier: Sendable {
   private var restorer: Restorer { Restorer(survey: survey, surveyor: surveyor) }
   private var followers: ClientHealth { ClientHealth(health: health, followed: surveyor.followed) }
 
-  /// - Throws: `Failure` or `Failures`; the next run continues where this one stopped.
+  /// - Throws: `Failure`, `Failures` or `ApplicationFailures`; the next run continues where this one stopped.
   package func run(_ steps: [Step]) async throws {
     var noted = NotedHealth()
     // Members of archives get their digests when they arrive, and the stamps of units need them.
@@ -72,16 +69,31 @@ package struct Applier: Sendable {
         if index < lastWait {
           noted.watches = try await followers.baseline(noted.watches, before: step)
         }
-        try await state.confirmLock(writes: !Self.reading.contains(step.action))
+        try await state.confirmLock(writes: step.action.impact != .reads)
         if case .change = step.action { try SharedKeys.retire(in: state) }
-        try await KubernetesAPI.outlastingRecovery {
-          try await run(step, &noted, &states, &downloads)
+        do {
+          try await KubernetesAPI.outlastingRecovery {
+            try await run(step, &noted, &states, &downloads)
+          }
+        } catch  where step.isForApplications {
+          throw await classified(error)
         }
       }
       // Only `downloadAhead` is left, which comes after the last `sendBinaries`.
       if !downloads.isEmpty { await gate.events(.phase("finish the next upgrade's downloads")) }
       try await downloads.waitForAll()
     }
+  }
+
+  /// Hosts depend on the pod network, so its failure is not one of an application.
+  private func classified(_ error: any Error) async -> any Error {
+    let failures: [Failure] = Failures(in: error).failures
+    guard !failures.isEmpty,
+      failures.allSatisfy({ [.step, .deadline, .invalidInput].contains($0.kind) }),
+      let nodes = try? await gate.nodes(of: survey.workers),
+      !survey.bringsNetwork || !nodes.values.contains(where: \.lacksNetwork)
+    else { return error }
+    return ApplicationFailures(failures: failures)
   }
 
   private func makeDelivery(_ survey: Survey, events: @escaping EventSink) -> BinaryDelivery {
@@ -111,14 +123,14 @@ package struct Applier: Sendable {
     let resolved: Survey = survey.with(hosts: states)
     let changer = HostChanger(survey: resolved, fleet: fleet, journal: journal, events: events)
     let drainTimeout = Duration.seconds(survey.cluster.upgrade.drainTimeout)
-    let drainer = NodeDrain(clients: clients, timeout: drainTimeout, events: events)
-    let remover = Remover(clients: clients, events: events)
-    let between = BetweenHosts(
+    let drainer = NodeDrain(
       clients: clients,
-      state: state,
-      events: events,
-      inputs: surveyor.inputs
+      timeout: drainTimeout,
+      tolerated: gate.tolerated,
+      events: events
     )
+    let remover = Remover(clients: clients, events: events)
+    let between = BetweenHosts(clients, surveyor)
     let rebooter = Rebooter(
       survey: survey,
       fleet: fleet,
@@ -133,7 +145,8 @@ package struct Applier: Sendable {
       await events(.stageBegan(stage, hosts: hosts, steps: changes))
       await journal.add("stage", stage: stage.rawValue)
     case .record(let milestone):
-      try found.record(milestone, hosts, in: state)
+      // The next run deletes a node that this one could not.
+      try found.record(milestone, hosts.filter { !noted.undeleted.contains($0) }, in: state)
       try await state.share()
       if [.applied, .restored, .renewed].contains(milestone) { await journal.add("done") }
     case .identify: try await changer.identify(hosts)
@@ -158,7 +171,9 @@ package struct Applier: Sendable {
         guard let own = sent[host.host] else { continue }
         states[index].desired = host.desired.mappingBinaries { $0.resolved(by: own) }
       }
-    case .saveEtcd(let release): try await changer.saveEtcd(on: hosts, before: release)
+    case .saveEtcd(let release):
+      let hasBegun: Bool = try state.read().unfinishedRun?.hasChangedServers != false
+      try await changer.saveEtcd(on: hosts, before: release, hasBegun: hasBegun)
     case .etcd(let step):
       try await EtcdChange(cluster: survey.cluster, fleet: fleet, gate: gate, state: state).run(
         step
@@ -173,6 +188,12 @@ package struct Applier: Sendable {
       noted.counted = hosts
     case .noteBaseline(let change): try await hostGate.note(hosts, before: change)
     case .change(let batch):
+      if [.etcd, .controlPlane].contains(stage),
+        try state.read().unfinishedRun?.hasChangedServers == false
+      {
+        try state.update { $0.unfinishedRun?.hasChangedServers = true }
+        try await state.share()
+      }
       try await changer.change(batch, in: stage)
       noted.restarted = Set(batch.filter(\.restartsKubelet).map { gate.nodeName(of: $0.host) })
     case .wait(let condition): try await wait(until: condition, on: hosts, &noted)
@@ -186,7 +207,10 @@ package struct Applier: Sendable {
       let nodes: NodeApplier = try nodeApplier()
       try await clients.withAnyAPI { try await nodes.apply(step.changes, $0, events: events) }
     case .objects(let step):
-      try await objects.run(step, timeout: gate.timeout, events: events)
+      if case .apply(let changes) = step {
+        try await setPendingRollouts { $0.union(changes.workloads) }
+      }
+      try await objects.run(step, gate)
       if stage == .objects { await events(.gatePassed(stage.rawValue)) }
     case .postpone: break
     case .renewSecrets: try await objects.renewSecrets()
@@ -207,7 +231,9 @@ package struct Applier: Sendable {
       try await changer.reset(hosts)
       try hostGate.forget(hosts)
     case .deleteNode(let node, let machine):
-      await remover.delete(node, of: hosts.joined(), machine: machine)
+      if await !remover.delete(node, of: hosts.joined(), machine: machine) {
+        noted.undeleted += hosts
+      }
     case .awaitWorkloads(let workloads): try await between.wait(for: workloads, before: hosts)
     case .awaitCommand(let command): try await between.wait(for: command, before: hosts)
     case .updatePackages: try await rebooter.updatePackages(of: hosts)
@@ -219,6 +245,15 @@ package struct Applier: Sendable {
   }
 
   private var objects: ObjectApplier { ObjectApplier(reader: found.objects) }
+
+  /// A repeated run waits for the same workloads, although they no longer differ from the spec.
+  private func setPendingRollouts(_ change: (Set<String>) -> Set<String>) async throws {
+    let pending: [String] = try state.read().pendingRollouts ?? []
+    let next: [String] = change(Set(pending)).sorted()
+    guard next != pending else { return }
+    try state.update { $0.pendingRollouts = next.isEmpty ? nil : next }
+    try await state.share()
+  }
 
   private func heldHosts() throws -> Set<String> { found.holdsNodes ? try hostGate.held() : [] }
 
@@ -262,8 +297,19 @@ package struct Applier: Sendable {
       try await replicas.pass(.after, noted.counted)
     case .podsMoved: try await replicas.pass(.after, noted.counted)
     case .rolledOut:
-      try await workloads.awaitRollouts(of: found.objects)
+      let isWhole: Bool = found.objects.spec.scope == .everything && found.objects.manifests != nil
+      let changed: [String] =
+        isWhole ? try state.read().pendingRollouts ?? [] : (survey.objects[.addons] ?? []).workloads
+      try await workloads.awaitRollouts(of: found.objects, changed: Set(changed))
+      try await setPendingRollouts {
+        $0.subtracting(Set(changed).subtracting(found.objects.held.identities))
+      }
       await found.objects.reportRefusedPods(to: gate.events)
     }
   }
+}
+
+/// Add-ons, manifests or charts have failed, and the work on hosts can go on without them.
+package struct ApplicationFailures: Error {
+  package let failures: [Failure]
 }

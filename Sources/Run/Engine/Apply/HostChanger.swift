@@ -50,7 +50,25 @@ struct HostChanger: Sendable {
 
   /// The snapshot from before the whole upgrade stays longer than others, even after an
   /// interruption.
-  func saveEtcd(on hosts: [String], before release: KubernetesVersion?) async throws {
+  ///
+  /// Until an upgrade `hasBegun` to change servers, the snapshots of earlier attempts lack later writes.
+  func saveEtcd(on hosts: [String], before release: KubernetesVersion?, hasBegun: Bool) async throws
+  {
+    let isMixed: Bool = Set((survey.running?.releases ?? [:]).values.map(\.minor)).count > 1
+    if let release, !hasBegun, !isMixed {
+      let stale: [String] = survey.facts.filter {
+        $0.value.upgradeSnapshots?.contains(release) == true
+      }.map(\.key)
+      let aside: String = "\(HostSnapshot.folder)/before-earlier-\(release).db"
+      let path: String = HostSnapshot.path(before: release)
+      _ = try await fleet.all(of: stale) {
+        try await $0.run(
+          "[ ! -e \(path) ] || " + Shell.command(["mv", "-f", path, aside]) + "\n",
+          or: "cannot set the snapshot of an earlier attempt aside",
+          remedy: Applier.continueRemedy
+        )
+      }
+    }
     let keep = max(1, survey.cluster.etcd.snapshots.keep)
     for member in hosts.compactMap({ fleet[$0] }) {
       let output = try await member.run(

@@ -30,11 +30,13 @@ struct Remover: Sendable {
     }
   }
 
-  /// Deletes the node of a host that is gone already, or tells the user how to.
-  func delete(_ node: String, of host: String, machine: String?) async {
+  /// Deletes the node of a host that is gone already, or tells the user how to, and returns false.
+  @discardableResult
+  func delete(_ node: String, of host: String, machine: String?) async -> Bool {
     do {
       let result = try await clients.withAnyAPI { try await Self.delete(node, of: machine, $0) }
       await events(.note("\(host): \(result)"))
+      return true
     } catch {
       let why = (error as? Failure)?.cause ?? "\(error)"
       let rights: String =
@@ -42,6 +44,7 @@ struct Remover: Sendable {
       await events(
         .note("\(host): cannot delete its node: \(why); run `kubectl delete node \(node)`\(rights)")
       )
+      return false
     }
   }
 

@@ -7,7 +7,7 @@ import Values
 /// A PersistentVolume that holds a claim's data, and that only some nodes can use.
 struct BoundVolume: Sendable {
   private let name: String
-  private let claim: String
+  fileprivate let claim: String
   private let path: String?
   /// A node must fit one of them.
   private let terms: [JSONValue]
@@ -68,12 +68,39 @@ struct BoundVolume: Sendable {
 
 extension ClusterClients {
   func volumes(strandedWithout leaving: Set<String>) async throws -> [Loss] {
-    guard !leaving.isEmpty else { return [] }
+    try await volumes(onlyOn: leaving).map(\.loss)
+  }
+
+  /// Returns the claims that only these nodes serve; none to an operator of EKS who may not list them.
+  func claims(boundTo nodes: Set<String>) async throws -> Set<String> {
+    do { return Set(try await volumes(onlyOn: nodes).map(\.claim)) } catch let failure as Failure
+      where failure.kind.isAccessDenied
+    {
+      return []
+    }
+  }
+
+  /// Returns the ready pods that could not come back if they ended: only their cordoned node fits them.
+  func podsNeedingCordonedNodes() async throws -> [NodePod] {
+    let nodes: [String] = try await withAnyAPI { try await $0.nodes() }.filter(\.isCordonedByOthers)
+      .map(\.name)
+    let bound: Set<String> = try await claims(boundTo: Set(nodes))
+    return try await pods(on: nodes).filter {
+      $0.moves && $0.needsNode(bound) && $0.works(at: .now())
+    }
+  }
+
+  private func volumes(onlyOn names: Set<String>) async throws -> [(claim: String, loss: Loss)] {
+    guard !names.isEmpty else { return [] }
     return try await withAnyAPI { api in
-      let volumes = try await api.list("/api/v1/persistentvolumes") { BoundVolume($0) }
-      guard volumes.contains(where: { $0 != nil }) else { return [] }
+      let volumes = try await api.list("/api/v1/persistentvolumes") { BoundVolume($0) }.compactMap(
+        \.self
+      )
+      guard !volumes.isEmpty else { return [] }
       let nodes = try await api.skim("/api/v1/nodes") { $0["metadata"] ?? .null }
-      return volumes.compactMap { $0?.loss(without: leaving, among: nodes) }
+      return volumes.compactMap { volume in
+        volume.loss(without: names, among: nodes).map { (volume.claim, $0) }
+      }
     }
   }
 }

@@ -13,6 +13,8 @@ struct NodeDrain: Sendable {
   let clients: ClusterClients
   /// How long the pods of one node may take.
   let timeout: Duration
+  /// The workloads whose pods leave although their budgets forbid it.
+  var tolerated: Set<String> = []
   let events: EventSink
 
   /// Drains the nodes all at once; returns the names of those that were Ready.
@@ -25,7 +27,7 @@ struct NodeDrain: Sendable {
     let errors = await withTaskGroup(of: [any Error].self) { group in
       for node in due {
         group.addTask {
-          do { try await self.drain(node, stays: drain.nodes[node.name]?.stays == true) } catch {
+          do { try await self.drain(node, for: drain.nodes[node.name] ?? .reset) } catch {
             return [error]
           }
           return []
@@ -66,12 +68,12 @@ struct NodeDrain: Sendable {
   }
 
   /// Cordons `node`, and waits until its pods have left.
-  ///
-  /// If it `stays`, its kubelet only restarts. Then it suffices that none of their containers runs.
-  private func drain(_ node: NodeStatus, stays: Bool) async throws {
+  private func drain(_ node: NodeStatus, for reason: Drain.Reason) async throws {
+    let keepsPods: Bool = reason.stays && node.isCordonedByOthers
+    let pinned: Set<String>? = keepsPods ? try await clients.claims(boundTo: [node.name]) : nil
     try await clients.withAnyAPI { try await $0.cordon(node) }
-    try await awaitDeparture(from: node.name, stays: stays)
-    if !stays, node.ready { try await awaitVolumes(of: node.name) }
+    try await awaitDeparture(from: node.name, stays: reason.stays, pinned: pinned)
+    if !reason.stays, node.ready { try await awaitVolumes(of: node.name) }
     await events(.stepDone(host: node.name, step: "drained"))
   }
 
@@ -93,45 +95,56 @@ struct NodeDrain: Sendable {
     }
   }
 
-  private func awaitDeparture(from node: String, stays: Bool) async throws {
-    let poll = Poll(until: "the pods of \(node) have left", timeout: timeout, events)
+  /// If the node `stays`, its kubelet only restarts. Then it suffices that no container runs.
+  ///
+  /// `pinned` has the claims that only this node serves, if it stays cordoned. Pods that need the node
+  /// could not come back then, so they stay, and only their budgets must agree.
+  private func awaitDeparture(from node: String, stays: Bool, pinned: Set<String>?) async throws {
     // Some pods may run on cordoned nodes, so that their successors come back.
     var first: Set<String>?
-    while true {
-      var (ending, kept) = ([String](), [String]())
-      do {
-        let pods = try await clients.withAnyAPI { try await $0.pods(on: node) }
+    let loop = WorkloadWait(
+      timeout: timeout,
+      events: events,
+      followsOption: false,
+      leastPause: .seconds(1)
+    )
+    let stall: WorkloadWait.Stall? = try await loop.stall(until: "the pods of \(node) have left") {
+      var (ending, kept): ([Lag], [Lag]) = ([], [])
+      try await clients.withAnyAPI { api in
+        let pods: [NodePod] = try await api.pods(on: node)
           .filter { $0.moves && first?.contains($0.uid) != false && !(stays && $0.hasEnded) }
         first = first ?? Set(pods.map(\.uid))
-        try await clients.withAnyAPI { api in
-          for pod in pods {
-            if !pod.isLeaving, let why = try await api.evict(pod) {
-              kept.append("\(pod.title): \(why)")
-            } else {
-              ending.append("\(pod.title) is terminating")
+        for pod in pods {
+          let remains: Bool = !pod.isLeaving && pinned.map(pod.needsNode) == true
+          let why: String? = pod.isLeaving ? nil : try await api.evict(pod, isDryRun: remains)
+          // A budget protects nothing in a pod that crashes.
+          if let why, !pod.isCrashing, !tolerated.contains(pod.workload) {
+            kept.append(Lag(name: pod.workload, text: "\(pod.title): \(why)"))
+          } else if !remains {
+            if why != nil {
+              try await api.delete("/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)")
             }
+            ending.append(Lag(name: "", text: "\(pod.title) is terminating"))
           }
         }
-        if pods.isEmpty { return }
-        // Only the kubelet confirms the end of a pod, and its machine may have failed just before.
-        if kept.isEmpty, await hasFailed(node) { return }
-      } catch let failure as Failure where failure.kind == .unreachable || failure.kind == .step {
-        // API servers restart during an upgrade.
-        kept = [failure.why ?? failure.what]
       }
-      guard try await poll.again((kept + ending)[0]) else {
-        throw Failure(
-          .deadline,
-          host: node,
-          "its pods did not leave within \(timeout.components.seconds) s, so it stays as it is",
-          why: (kept + ending).prefix(10).joined(separator: "\n"),
-          remedy: kept.isEmpty
-            ? "set upgrade.drainTimeout to more seconds, then run the same command again"
-            : "start more pods or change their budget, then run the same command again; to move no "
-              + "pods, set upgrade.pods to stay"
-        )
-      }
+      // Only the kubelet confirms the end of a pod, and its machine may have failed just before.
+      if kept.isEmpty, !ending.isEmpty, await hasFailed(node) { ending = [] }
+      return WorkloadWait.Look(lags: kept + ending)
     }
+    guard var stall else { return }
+    let isSlow: Bool = !stall.lags.isEmpty && stall.lags.allSatisfy(\.name.isEmpty)
+    stall.failure = Failure(
+      .deadline,
+      host: node,
+      "its pods did not leave within \(timeout.components.seconds) s, so it stays as it is",
+      why: stall.failure.why,
+      remedy: isSlow
+        ? "set upgrade.drainTimeout to more seconds, then run the same command again"
+        : "start more pods or change their budget, then run the same command again; to move no "
+          + "pods, set upgrade.pods to stay"
+    )
+    throw stall.offeringOptions
   }
 
   /// Whether a node is known not to be Ready.

@@ -13,7 +13,8 @@ struct PodMoves: Sendable, Equatable {
   /// `nodes` are those to drain, and `ending` those of them that leave the cluster.
   ///
   /// `room` is that of the nodes that stay, which may have `taints`; nil if others will join them.
-  /// `blocked` are pods whose disruption budget allows no eviction now, with the reason.
+  /// `blocked` are pods whose disruption budget allows no eviction now, with the reason. The nodes
+  /// `cordoned` stay so, and only they serve the claims `bound`.
   init(
     of nodes: [String],
     ending: Set<String> = [],
@@ -21,10 +22,27 @@ struct PodMoves: Sendable, Equatable {
     pods: [NodePod],
     room: [String: NodeRoom]?,
     taints: [String: Set<String>] = [:],
+    cordoned: Set<String> = [],
+    bound: Set<String> = [],
     blocked: [String: String]
   ) {
     let byNode = Dictionary(grouping: pods, by: \.node)
-    leaving = byNode.filter { nodes.contains($0.key) }.mapValues { $0.filter(\.moves) }
+    func remains(_ pod: NodePod) -> Bool {
+      pod.moves && !isReboot && cordoned.contains(pod.node) && pod.needsNode(bound)
+    }
+    leaving = byNode.filter { nodes.contains($0.key) }.mapValues {
+      $0.filter { $0.moves && !remains($0) }
+    }
+    if !cordoned.isEmpty {
+      warnings.append(
+        "these nodes were cordoned before, and stay so; pods that fit nowhere else wait for `kubectl uncordon`: "
+          + ShortList.of(cordoned.sorted())
+      )
+    }
+    warn(
+      "need their cordoned node, so they stay there and may restart",
+      pods.filter(remains).map(\.title)
+    )
     let moving = leaving.values.flatMap(\.self)
     let alone = nodes.flatMap { byNode[$0] ?? [] }
       .filter { !$0.isFinished && !$0.isBound && !$0.hasController }
@@ -37,6 +55,10 @@ struct PodMoves: Sendable, Equatable {
     warn(
       "have no controller, so they end with their node",
       alone.filter { ending.contains($0.node) }.map(\.title)
+    )
+    warn(
+      "belong to Jobs, which fail for good if their backoffLimit is used up",
+      moving.filter { $0.controller?.kind == "Job" }.map(\.title)
     )
     warn("lose the data in their emptyDir volumes", moving.filter(\.hasLocalData).map(\.title))
     warn(
@@ -90,7 +112,7 @@ extension ClusterClients {
       var blocked: [String: String] = [:]
       let strict = try await api.namespacesWithoutSpareDisruptions()
       let doubtful = pods.filter {
-        $0.moves && nodes.contains($0.node) && strict.contains($0.namespace)
+        $0.moves && !$0.isCrashing && nodes.contains($0.node) && strict.contains($0.namespace)
       }
       for pod in try await api.supportsDryRuns() ? doubtful.prefix(Self.mostDryRuns) : [] {
         blocked[pod.title] = try await api.evict(pod, isDryRun: true)
@@ -101,6 +123,8 @@ extension ClusterClients {
         uniquingKeysWith: { first, _ in first }
       )
       let areAllThere = Set(room.map(\.0.name)).isSuperset(of: staying)
+      let cordoned: Set<String> = Set(room.map(\.0).filter(\.isCordonedByOthers).map(\.name))
+        .intersection(nodes).subtracting(ending)
       return PodMoves(
         of: nodes,
         ending: ending,
@@ -111,6 +135,8 @@ extension ClusterClients {
           room.map { ($0.0.name, $0.0.taints) },
           uniquingKeysWith: { first, _ in first }
         ),
+        cordoned: cordoned,
+        bound: try await claims(boundTo: cordoned),
         blocked: blocked
       )
     }

@@ -45,9 +45,26 @@ package struct RebootObserver: Sendable {
       try await clients.podMoves(of: drained, ending: [], to: [], isReboot: true)
     }
     survey = survey.adding(warnings: moves?.warnings ?? [])
+    try await requireWayBack(for: Planner.rebootedNodes(request, survey), clients)
     return Observed(
       survey: survey,
       objects: ObjectReader(cluster: cluster, podSubnets: [:], clients: clients)
+    )
+  }
+
+  /// A kubelet ends its pods when its host shuts down, and a cordoned node takes no successors.
+  private func requireWayBack(for nodes: [String], _ clients: ClusterClients) async throws {
+    let pods: [NodePod] =
+      (try await unlessDown { try await clients.podsNeedingCordonedNodes() } ?? [])
+      .filter { nodes.contains($0.node) && !surveyor.tolerated.contains($0.workload) }
+    guard !pods.isEmpty else { return }
+    let names: String = pods.map { TerminalText.escape($0.node) }.distinct.joined(separator: " ")
+    throw Failure(
+      .preflight,
+      "these pods would stay down after the reboot: \(ShortList.of(pods.map(\.title)))",
+      why: "only their node fits them, and it is cordoned",
+      remedy: "run `kubectl uncordon \(names)` first; to leave them down until then, add "
+        + pods.map { Lag(name: $0.workload, text: "") }.options
     )
   }
 

@@ -22,19 +22,18 @@ struct OldPods {
   /// Whether old pods have lost the API already.
   let isRepair: Bool
   let events: EventSink
+  /// The workloads that lacked pods before the restart: `NAMESPACE/NAME`.
+  var broken: Set<String> = []
 
   /// Returns the UIDs of the StatefulSets with a pod on an absent node, or for which no node fits.
   ///
   /// They may have no pod to spare, and their controller starts none behind the missing one.
   func strandedSets() async throws -> Set<String> {
     let owners: [String?] = try await clients.withAnyAPI { api in
-      try await api.skim("/api/v1/pods") { pod -> String? in
-        let owner: JSONValue? = pod["metadata"]?["ownerReferences"]?[0]
-        let conditions: [JSONValue] = pod["status"]?["conditions"]?.array ?? []
-        let isAbsent: Bool =
-          absentNodes.contains(pod["spec"]?["nodeName"]?.string ?? "")
-          || conditions.contains { $0["reason"]?.string == "Unschedulable" }
-        return isAbsent && owner?["kind"]?.string == "StatefulSet" ? owner?["uid"]?.string : nil
+      try await api.skim("/api/v1/pods") { object -> String? in
+        let pod: NodePod = NodePod(object)
+        let isAbsent: Bool = absentNodes.contains(pod.node) || pod.isUnschedulable
+        return isAbsent && pod.controller?.kind == "StatefulSet" ? pod.controller?.uid : nil
       }
     }
     return Set(owners.compactMap(\.self))
@@ -83,38 +82,26 @@ struct OldPods {
       why: WorkloadRestart.list(replaced, by: "\n"),
       remedy: "restart them one at a time, through their operator or with `kubectl delete pod`; "
         + "then run the same command again: it continues, and restarts nothing twice\n  "
-        + "for a pod that does not use the API, add --tolerate NAMESPACE/POD"
+        + "for a pod that does not use the API, add --tolerate NAMESPACE/POD, or name its workload"
     )
   }
 
   /// Returns nil for a pod that is new, or does not run.
-  private func fate(of pod: JSONValue, _ mark: String, _ stranded: Set<String>) -> Fate? {
-    let metadata: JSONValue? = pod["metadata"]
-    guard pod["status"]?["phase"]?.string == "Running", metadata?["deletionTimestamp"] == nil,
-      !absentNodes.contains(pod["spec"]?["nodeName"]?.string ?? ""),
-      metadata?["annotations"]?[RestartedWorkload.annotation]?.string != mark,
-      metadata?["creationTimestamp"]?.string ?? "" < mark
+  private func fate(of object: JSONValue, _ mark: String, _ stranded: Set<String>) -> Fate? {
+    let pod: NodePod = NodePod(object)
+    guard pod.isRunning, !pod.isLeaving, !absentNodes.contains(pod.node), pod.created < mark,
+      object["metadata"]?["annotations"]?[RestartedWorkload.annotation]?.string != mark
     else { return nil }
-    let owner: JSONValue? = (metadata?["ownerReferences"]?.array ?? [])
-      .first { $0["controller"]?.bool == true }
-    if stranded.contains(owner?["uid"]?.string ?? "") {
-      let set: String = "\(metadata?["namespace"]?.string ?? "")/\(owner?["name"]?.string ?? "")"
-      let isTolerated: Bool = !tolerated.isDisjoint(with: [set, NodePod(pod).title])
-      return isRepair || isTolerated || !Self.mountsToken(pod) ? .stranded : .endangered
+    let isTolerated: Bool = !tolerated.isDisjoint(with: [pod.workload, pod.title])
+    if stranded.contains(pod.controller?.uid ?? "") {
+      return isRepair || isTolerated || !pod.mountsToken ? .stranded : .endangered
     }
-    if tolerated.contains(NodePod(pod).title) { return .unowned }
-    switch owner?["kind"]?.string {
+    // The rollout of a broken workload keeps its previous pods, which serve nobody.
+    if isTolerated || broken.contains(pod.workload) && !pod.works(at: .now()) { return .unowned }
+    switch pod.controller?.kind {
     case "ReplicaSet", "DaemonSet", "StatefulSet": return .replaceable
     case nil, "Node", "Job": return .unowned
-    default: return Self.mountsToken(pod) ? .replaceable : .unowned
-    }
-  }
-
-  private static func mountsToken(_ pod: JSONValue) -> Bool {
-    let containers: [JSONValue] = pod["spec"]?["containers"]?.array ?? []
-    let mounts: [JSONValue] = containers.flatMap { $0["volumeMounts"]?.array ?? [] }
-    return mounts.contains {
-      $0["mountPath"]?.string == "/var/run/secrets/kubernetes.io/serviceaccount"
+    default: return pod.mountsToken ? .replaceable : .unowned
     }
   }
 }

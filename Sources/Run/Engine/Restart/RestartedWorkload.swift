@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
-import Manifests
 import Values
 
 /// A Deployment, DaemonSet or StatefulSet, and how far its restart has come.
+@dynamicMemberLookup
 struct RestartedWorkload: Sendable {
   /// The annotation of restarted pods: when the restart began, and the CA or key that they get.
   ///
@@ -13,64 +13,44 @@ struct RestartedWorkload: Sendable {
   /// Beside that one: how many pods were ready before the restart.
   static let readyAnnotation: String = "kubewright/ready-before"
 
-  let path: String
-  let uid: String
-  let kind: String
-  let namespace: String
-  /// `NAMESPACE/NAME`, as `--tolerate` takes it.
-  let name: String
-  let title: String
+  private let workload: Workload
   /// The annotation of itself, and that of its pods.
   let mark: String?
   let podMark: String?
   /// Why it does not replace all pods by itself.
   var obstacle: String?
-  /// Why its rollout is not complete.
-  let missing: String?
-  /// How many pods have its newest version, and how many are ready.
-  let updated: Int
-  let available: Int
   private let readyBefore: Int?
-  let podLabels: [String: String]
   /// Whether its rollout may stop a pod before the successor is ready.
   let losesPods: Bool
   private let usesHostNetwork: Bool
   private let installsNetwork: Bool
 
+  subscript<Value>(dynamicMember part: KeyPath<Workload, Value>) -> Value {
+    workload[keyPath: part]
+  }
+
   var marks: [String] { [mark, podMark].compactMap(\.self) }
   /// How many pods must be ready after a restart that began with an incomplete rollout.
   func due(after restart: String) -> Int {
-    podMark == restart ? readyBefore ?? available : available
+    podMark == restart ? readyBefore ?? workload.available : workload.available
   }
-  var description: String { "\(title) (\(missing ?? "complete"))" }
+  var lag: Lag {
+    Lag(name: workload.name, text: "\(workload.title) (\(workload.missing ?? "complete"))")
+  }
 
   /// Reads an item of a list, which does not name its kind.
-  init(_ object: JSONValue, _ kind: String) {
+  init(_ object: JSONValue, _ kind: Workload.Kind) {
     let (metadata, spec) = (object["metadata"], object["spec"])
-    let own: String = metadata?["name"]?.string ?? ""
     let template: JSONValue? = spec?["template"]
-    self.kind = kind
-    namespace = metadata?["namespace"]?.string ?? ""
-    name = TerminalText.escape("\(namespace)/\(own)")
-    path = "/apis/apps/v1/namespaces/\(namespace)/\(kind.lowercased())s/\(own)"
-    title = TerminalText.escape(APIObject.title(kind: kind, name: own, namespace: namespace))
-    uid = metadata?["uid"]?.string ?? ""
+    workload = Workload(object, kind)
+    obstacle = workload.hold?.rawValue
     mark = metadata?["annotations"]?[Self.annotation]?.string
     readyBefore = metadata?["annotations"]?[Self.readyAnnotation]?.string.flatMap { Int($0) }
     podMark = template?["metadata"]?["annotations"]?[Self.annotation]?.string
-    podLabels = (template?["metadata"]?["labels"]?.object ?? [:]).compactMapValues(\.string)
-    let rollout: Rollout? = Rollout(object.merging(["kind": .string(kind)]))
-    (missing, updated, available) = (
-      rollout?.missing, rollout?.updated ?? 0, rollout?.available ?? 0
-    )
-    let partition: Int = spec?["updateStrategy"]?["rollingUpdate"]?["partition"]?.integer ?? 0
-    obstacle =
-      spec?["paused"]?.bool == true
-      ? "paused" : rollout == nil ? "OnDelete" : partition > 0 ? "it has a partition" : nil
-    losesPods = kind != "Deployment" || Self.mayBeUnavailable(in: spec)
+    losesPods = kind != .deployment || Self.mayBeUnavailable(in: spec)
     usesHostNetwork = template?["spec"]?["hostNetwork"]?.bool == true
     installsNetwork =
-      kind == "DaemonSet"
+      kind == .daemonSet
       && (template?["spec"]?["volumes"]?.array ?? []).contains {
         ($0["hostPath"]?["path"]?.string ?? "").split(separator: "/").contains("cni")
       }

@@ -18,8 +18,6 @@ package struct WorkloadRestart: Sendable {
     case newTokens = "have new tokens"
   }
 
-  private typealias Workload = RestartedWorkload
-
   private let clients: ClusterClients
   private let purpose: Purpose
   private let timeout: Duration
@@ -57,12 +55,7 @@ package struct WorkloadRestart: Sendable {
     self.init(clients, so: purpose, timeout: timeout, events: surveyor.events)
     (tolerated, self.isRepair) = (surveyor.tolerated, isRepair)
     guard !isRepair else { return }
-    between = BetweenHosts(
-      clients: clients,
-      state: surveyor.state,
-      events: events,
-      inputs: surveyor.inputs
-    )
+    between = BetweenHosts(clients, surveyor)
     let servers: [String] = clients.cluster.hosts(with: .controlPlane).map(\.name)
     serverAge = try await surveyor.fleet.apiStarts(on: servers).values.map(\.age).min()
   }
@@ -73,7 +66,7 @@ package struct WorkloadRestart: Sendable {
   package func run() async throws {
     await events(.phase("restart all workloads"))
     try await awaitClients()
-    let old: OldPods = OldPods(
+    var old: OldPods = OldPods(
       clients: clients,
       purpose: purpose,
       absentNodes: absentNodes,
@@ -82,7 +75,7 @@ package struct WorkloadRestart: Sendable {
       events: events
     )
     let stranded: Set<String> = try await old.strandedSets()
-    var found: [Workload] = try await workloads()
+    var found: [RestartedWorkload] = try await Self.workloads(clients)
     let credential = clients.pki.map { pki in
       Digest(of: purpose == .newCA ? pki.authority(.cluster) : pki.serviceAccountPublicKey).short
     }
@@ -100,6 +93,7 @@ package struct WorkloadRestart: Sendable {
         tolerated.contains($0.name) || $0.mark == mark || $0.podMark != mark && $0.missing != nil
       }.map(\.path)
     )
+    if !isRepair { old.broken = Set(found.filter { excused.contains($0.path) }.map(\.name)) }
     var left: [String] = []
     for workload in found where workload.obstacle != nil {
       left.append("\(workload.title) (\(workload.obstacle ?? ""))")
@@ -107,29 +101,48 @@ package struct WorkloadRestart: Sendable {
       if workload.mark != mark { _ = try await patch(workload, own: mark, pods: nil) }
     }
     found.removeAll { $0.obstacle != nil }
-    let earlier: [Workload] = found.filter { $0.podMark == mark && !tolerated.contains($0.name) }
+    let earlier: [RestartedWorkload] = found.filter {
+      $0.podMark == mark && !tolerated.contains($0.name)
+    }
     // Those without a ready pod have none to lose, so they need no turn.
-    func isIdle(_ workload: Workload) -> Bool {
+    func isIdle(_ workload: RestartedWorkload) -> Bool {
       workload.due(after: mark) == 0
         && (workload.podMark != mark || excused.contains(workload.path))
     }
     left += try await awaitRollouts(of: earlier.filter { !isIdle($0) }, mark, excused)
-    let due: [Workload] = found.filter { $0.podMark != mark }
-    let idle: [Workload] = due.filter(isIdle)
-    var unawaited: [Workload] = earlier.filter(isIdle)
+    let due: [RestartedWorkload] = found.filter { $0.podMark != mark }
+    let idle: [RestartedWorkload] = due.filter(isIdle)
+    var unawaited: [RestartedWorkload] = earlier.filter(isIdle)
     left += try await restart(idle, mark, excused, into: &unawaited)
-    for round in Workload.rounds(of: due.filter { !isIdle($0) }) {
+    for round in RestartedWorkload.rounds(of: due.filter { !isIdle($0) }) {
       try await between?.wait(beforeWorkloads: round.map(\.name))
       try await awaitBudgets(of: round.filter { !isRepair || $0.missing == nil })
-      var restarted: [Workload] = []
+      var restarted: [RestartedWorkload] = []
       left += try await restart(round, mark, excused, into: &restarted)
       left += try await awaitRollouts(of: restarted, mark, excused)
     }
-    left += try await awaitRollouts(of: unawaited, mark, excused)
+    left += try await awaitRollouts(
+      of: unawaited,
+      mark,
+      excused,
+      within: isRepair ? timeout : .zero
+    )
     if !left.isEmpty {
       await events(.note("warning: these workloads did not restart: " + Self.list(left, by: "; ")))
     }
     try await old.requireNone(before: mark, stranded: stranded)
+  }
+
+  /// Returns what a plan says about the workloads that do not replace their pods; none without the API.
+  package static func warnings(_ clients: ClusterClients, tolerated: Set<String>) async throws
+    -> [String]
+  {
+    let all: [RestartedWorkload] = try await unlessDown { try await workloads(clients) } ?? []
+    return all.filter { $0.available > 0 && !tolerated.contains($0.name) }.compactMap { workload in
+      workload.obstacle.map {
+        "\(workload.title) does not restart by itself (\($0)), so the run stops until its pods are new; if they do not use the API, add --tolerate \(workload.name)"
+      }
+    }
   }
 
   /// Waits until proxies watch the API again; before, they would send requests to the former pods.
@@ -144,10 +157,10 @@ package struct WorkloadRestart: Sendable {
 
   /// Returns those whose restart the API refuses, with the reason.
   private func restart(
-    _ workloads: [Workload],
+    _ workloads: [RestartedWorkload],
     _ mark: String,
     _ excused: Set<String>,
-    into restarted: inout [Workload]
+    into restarted: inout [RestartedWorkload]
   ) async throws -> [String] {
     var left: [String] = []
     for workload in workloads {
@@ -162,16 +175,19 @@ package struct WorkloadRestart: Sendable {
   }
 
   /// Sets the annotation of a workload and that of its pods; returns why the API refuses.
-  private func patch(_ workload: Workload, own: String?, pods: String?) async throws -> String? {
+  private func patch(_ workload: RestartedWorkload, own: String?, pods: String?) async throws
+    -> String?
+  {
     func annotated(_ annotations: [String: String]) -> JSONValue {
       ["metadata": ["annotations": .object(annotations.mapValues(JSONValue.string))]]
     }
     let template: JSONValue =
-      pods.map { ["spec": ["template": annotated([Workload.annotation: $0])]] } ?? [:]
+      pods.map { ["spec": ["template": annotated([RestartedWorkload.annotation: $0])]] } ?? [:]
     let ready: String = "\(workload.available)"
     let patch: JSONValue =
       own.map {
-        annotated([Workload.annotation: $0, Workload.readyAnnotation: ready]).merging(template)
+        annotated([RestartedWorkload.annotation: $0, RestartedWorkload.readyAnnotation: ready])
+          .merging(template)
       } ?? template
     return try await clients.withAnyAPI { api -> String? in
       do {
@@ -186,24 +202,27 @@ package struct WorkloadRestart: Sendable {
   }
 
   /// Waits until the API would evict a pod of each workload whose rollout stops pods first.
-  private func awaitBudgets(of round: [Workload]) async throws {
+  private func awaitBudgets(of round: [RestartedWorkload]) async throws {
     let limit: Duration = .seconds(clients.cluster.upgrade.drainTimeout)
-    let poll: Poll = Poll(until: "the disruption budgets allow a restart", timeout: limit, events)
-    for workload in round where workload.losesPods && !tolerated.contains(workload.name) {
-      while let why = try await refusal(toStop: workload) {
-        if try await poll.again("\(workload.title): \(why)", after: .seconds(2)) { continue }
-        throw Failure(
-          .deadline,
-          "the disruption budget of \(workload.title) has forbidden its restart for \(limit.components.seconds) s",
-          why: why,
-          remedy: "start more pods or change their budget, then run the same command again; to "
-            + "restart it all the same, add --tolerate \(workload.name)"
-        )
+    let loop = WorkloadWait(
+      timeout: limit,
+      tolerated: tolerated,
+      events: events,
+      followsOption: false,
+      leastPause: .seconds(2)
+    )
+    let remedy: Remedy = "start more pods or change their budget, then \(.runAgain)"
+    for workload in round where workload.losesPods {
+      try await loop.until(
+        "the disruption budget of \(workload.title) allows its restart",
+        remedy: remedy
+      ) {
+        try await refusal(toStop: workload).map { [Lag(name: workload.name, text: $0)] } ?? []
       }
     }
   }
 
-  private func refusal(toStop workload: Workload) async throws -> String? {
+  private func refusal(toStop workload: RestartedWorkload) async throws -> String? {
     try await clients.withAnyAPI { api -> String? in
       let pods: [JSONValue] = try await api.pods(in: workload.namespace, labels: workload.podLabels)
       guard let pod = pods.map(NodePod.init).first(where: { $0.isReady && !$0.isLeaving }) else {
@@ -214,74 +233,77 @@ package struct WorkloadRestart: Sendable {
   }
 
   /// Returns those that are not complete, if they are `excused` and have lost no pod.
-  private func awaitRollouts(of restarted: [Workload], _ mark: String, _ excused: Set<String>)
-    async throws
-    -> [String]
-  {
-    let before: [String: Workload] = Dictionary(restarted.map { ($0.path, $0) }) { $1 }
-    var poll: Poll = Poll(until: "the workloads have restarted", timeout: timeout, events)
+  private func awaitRollouts(
+    of restarted: [RestartedWorkload],
+    _ mark: String,
+    _ excused: Set<String>,
+    within limit: Duration? = nil
+  ) async throws -> [String] {
+    let before: [String: RestartedWorkload] = Dictionary(restarted.map { ($0.path, $0) }) { $1 }
     var stalled: [String: StalledDaemonSet] = [:]
-    while true {
-      let found: [Workload] = try await read(again: restarted)
-      var waiting: [Workload] = []
+    var waiting: [RestartedWorkload] = []
+    // Tolerated workloads get their time too, because their previous pods lose the API afterwards.
+    let loop = WorkloadWait(timeout: limit ?? timeout, events: events, leastPause: .seconds(1))
+    let stall: WorkloadWait.Stall? = try await loop.stall(until: "the workloads have restarted") {
+      let found: [RestartedWorkload] = try await read(again: restarted)
+      waiting = []
       for workload in found where workload.missing != nil {
         if try await !advance(workload, &stalled[workload.path, default: StalledDaemonSet()]) {
           waiting.append(workload)
         }
       }
-      guard let first = waiting.first else { return [] }
       // Crash loops come and go, so only the best result so far counts.
-      poll.extend(for: found.reduce(found.count - waiting.count) { $0 + $1.updated })
-      if try await poll.again(first.description) { continue }
-      let stuck: [Workload] = waiting.filter {
-        !tolerated.contains($0.name)
-          && (!excused.contains($0.path) || $0.available < before[$0.path]?.due(after: mark) ?? 0)
-      }
-      guard !stuck.isEmpty else { return waiting.map(\.description) }
-      throw Failure(
-        .deadline,
-        "the restart has not come to its end for \(stuck.count == 1 ? "one workload" : "\(stuck.count) workloads"), so no other one follows",
-        why: Self.list(stuck.map(\.description), by: "\n"),
-        remedy: "repair that, then run the same command again (there was no progress for "
-          + "\(timeout.components.seconds) s; \(MinimumTimeout.option(beyond: timeout)) waits longer)\n  "
-          + "to go on all the same, add "
-          + Self.list(stuck.map { "--tolerate \($0.name)" }, by: " ")
-      )
+      let progress: Int = found.reduce(found.count - waiting.count) { $0 + $1.updated }
+      return WorkloadWait.Look(lags: waiting.map(\.lag), progress: progress)
     }
+    guard let stall else { return [] }
+    let stuck: [Lag] = waiting.filter {
+      !tolerated.contains($0.name)
+        && (!excused.contains($0.path) || $0.available < before[$0.path]?.due(after: mark) ?? 0)
+    }.map(\.lag)
+    guard !stuck.isEmpty || stall.lags.isEmpty else { return waiting.map(\.lag.text) }
+    throw WorkloadWait.Stall(failure: stall.failure, lags: stuck).offeringOptions
   }
 
   /// Returns whether a DaemonSet waits only for the absent nodes.
-  private func advance(_ workload: Workload, _ stalled: inout StalledDaemonSet) async throws -> Bool
+  private func advance(_ workload: RestartedWorkload, _ stalled: inout StalledDaemonSet)
+    async throws -> Bool
   {
-    guard !absentNodes.isEmpty, workload.kind == "DaemonSet" else { return false }
+    guard !absentNodes.isEmpty, workload.kind == .daemonSet else { return false }
     return try await clients.withAnyAPI { api in
       let path: String = "/api/v1/namespaces/\(workload.namespace)/pods"
       let pods = try await api.list(path) { pod -> (pod: NodePod, isNew: Bool)? in
         let metadata: JSONValue? = pod["metadata"]
         guard metadata?["ownerReferences"]?[0]?["uid"]?.string == workload.uid else { return nil }
         return (
-          NodePod(pod), metadata?["annotations"]?[Workload.annotation]?.string == workload.podMark
+          NodePod(pod),
+          metadata?["annotations"]?[RestartedWorkload.annotation]?.string == workload.podMark
         )
       }.compactMap(\.self).filter { !absentNodes.contains($0.pod.node) }
       return try await stalled.advance(pods, api)
     }
   }
 
-  private func workloads() async throws -> [Workload] {
-    try await clients.withAnyAPI { api in
-      var found: [Workload] = []
-      for kind in ["Deployment", "DaemonSet", "StatefulSet"] {
-        found += try await api.list("/apis/apps/v1/\(kind.lowercased())s") { Workload($0, kind) }
+  private static func workloads(_ clients: ClusterClients) async throws -> [RestartedWorkload] {
+    var found: [RestartedWorkload] = []
+    for kind in Workload.Kind.rolling {
+      found += try await clients.withAnyAPI {
+        try await $0.list(kind.path()) { RestartedWorkload($0, kind) }
       }
-      return found
     }
+    let pinned: [String] = try await clients.podsNeedingCordonedNodes().map(\.workload)
+    for index in found.indices
+    where found[index].kind != .daemonSet && pinned.contains(found[index].name) {
+      found[index].obstacle = "a new pod could not start on its cordoned node"
+    }
+    return found
   }
 
-  private func read(again workloads: [Workload]) async throws -> [Workload] {
+  private func read(again workloads: [RestartedWorkload]) async throws -> [RestartedWorkload] {
     guard !workloads.isEmpty else { return [] }
     return try await clients.withAnyAPI { api in
       try await workloads.concurrentMap(limit: KubernetesAPI.requestLimit) { workload in
-        try await api.get(workload.path).map { Workload($0, workload.kind) }
+        try await api.get(workload.path).map { RestartedWorkload($0, workload.kind) }
       }.compactMap(\.self)
     }
   }

@@ -6,6 +6,12 @@ import Platform
 package import Spec
 package import Values
 
+#if canImport(FoundationEssentials)
+import FoundationEssentials
+#else
+import Foundation
+#endif
+
 /// What it takes to find a host after it has left the spec.
 package struct KnownHost: Sendable, Equatable, Codable {
   package var name: String
@@ -15,6 +21,8 @@ package struct KnownHost: Sendable, Equatable, Codable {
   package var roles: [Role]
   /// Whether the user has agreed to remove it, and that is not done.
   package var isLeaving = false
+  /// Whether a run has ended, and left it in the cluster although the spec lacks it; nil if none has.
+  var hasRemained: Bool?
   /// The ID of its machine; nil until a run has found or given one.
   package var machine: String?
 
@@ -96,18 +104,47 @@ extension StateRecord {
 
 extension StateFolder {
   /// The hosts of this and of earlier specs, sorted by name.
+  package func knownHosts() throws -> [KnownHost] { try read().hosts }
+
+  /// Returns the logins of the hosts that have left the spec, as this machine can use them.
   ///
-  /// Operators who share the state may have keys of their own, which ssh finds.
-  package func knownHosts() throws -> [KnownHost] {
-    try read().hosts.map { host in
-      var host = host
-      if let key = host.ssh.identityFile, access(key, F_OK) != 0 { host.ssh.identityFile = nil }
+  /// Another operator may have recorded a key that is not here. Then a key of the spec takes its place.
+  package func formerLogins(of cluster: ClusterSpec) throws -> [HostSpec] {
+    let present: [SSHSpec] = cluster.hosts.compactMap(\.ssh)
+    return try formerHosts(of: cluster).map { known in
+      var host: HostSpec = known.spec
+      guard let key = known.ssh.identityFile else { return host }
+      let path: String = ClusterSpec.resolved(key, besideSpec: specDirectory, home: Self.home)
+      let alike: SSHSpec? = present.first { $0.user == known.ssh.user } ?? present.first
+      host.ssh?.identityFile = access(path, F_OK) == 0 ? path : alike?.identityFile
       return host
     }
   }
 
+  /// With a final slash, as the paths of the spec begin.
+  private var specDirectory: String {
+    let parts: [Substring] = path.split(separator: "/", omittingEmptySubsequences: false).dropLast(
+      2
+    )
+    let named: String = parts.map { $0 + "/" }.joined()
+    return named.hasPrefix("/")
+      ? named : "\(FileManager.default.currentDirectoryPath)/\(named == "./" ? "" : named)"
+  }
+
+  private static var home: String { ProcessInfo.processInfo.environment["HOME"] ?? "/root" }
+
+  /// Returns a path of the spec as every checkout can resolve it.
+  private func portable(_ file: String) -> String {
+    if file.hasPrefix(specDirectory) { return String(file.dropFirst(specDirectory.count)) }
+    return file.hasPrefix(Self.home + "/") ? "~" + file.dropFirst(Self.home.count) : file
+  }
+
   package func record(knownHosts: [KnownHost]) throws {
-    try update { $0.hosts = knownHosts.sorted { $0.name < $1.name } }
+    var hosts: [KnownHost] = knownHosts.sorted { $0.name < $1.name }
+    for index in hosts.indices {
+      hosts[index].ssh.identityFile = hosts[index].ssh.identityFile.map(portable)
+    }
+    try update { $0.hosts = hosts }
   }
 
   /// Those of the known hosts that have left the spec.

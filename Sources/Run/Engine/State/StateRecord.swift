@@ -54,6 +54,8 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package private(set) var baselines: [String: Baseline]?
   /// The ready pods before each drain, until they are back; nil if there is none.
   var replicas: [Replicas]?
+  /// The identities of the workloads that runs have changed, until they run; nil if there is none.
+  package var pendingRollouts: [String]?
   /// The workers whose services have not worked since kube-proxy began to leave; nil if none.
   package var uncheckedServices: [String]?
   /// nil unless a `kubewright reboot` is unfinished.
@@ -74,6 +76,11 @@ package struct StateRecord: Sendable, Equatable, Codable {
   /// nil also if a reset or another operator has replaced the cluster that it has made.
   package var lastRestore: RestoreRecord? {
     etcd.isFormed && restore?.id == etcd.identity.id ? restore : nil
+  }
+
+  /// Whether a run has left something over, which may be resolved by now.
+  package var hasLeftovers: Bool {
+    replicas != nil || pendingRollouts != nil || hosts.contains { $0.hasRemained == true }
   }
 
   package var unfinishedRestore: RestoreRecord? { restore?.phase == .ended ? nil : lastRestore }
@@ -108,14 +115,22 @@ package struct StateRecord: Sendable, Equatable, Codable {
   }
 }
 
-/// What `status` says about an `up` that has not come to its end; no plan depends on it.
+/// An `up` that has not come to its end.
 package struct UnfinishedRun: Sendable, Equatable, Codable {
   /// The release of the spec, if the run is an upgrade.
   package let upgrade: KubernetesVersion?
   /// The hosts on which a step or a wait has failed; empty if it has named none.
   package var failedHosts: [String]?
 
-  package init(upgrade: KubernetesVersion?) { self.upgrade = upgrade }
+  /// Whether it has begun to change etcd or an API server; nil if an earlier program has recorded it.
+  package var hasChangedServers: Bool?
+
+  /// `previous` is the run that this one continues or replaces.
+  package init(upgrade: KubernetesVersion?, after previous: Self? = nil) {
+    self.upgrade = upgrade
+    hasChangedServers =
+      previous.map { $0.upgrade == upgrade && $0.hasChangedServers != false } ?? false
+  }
 }
 
 extension StateRecord {

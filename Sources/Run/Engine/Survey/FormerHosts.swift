@@ -17,7 +17,6 @@ struct FormerHosts {
   /// The connections to them.
   let fleet: Fleet
   let clients: ClusterClients
-  let events: EventSink
 
   /// Returns them with the nodes that the survey has found to be lost.
   func leaving(_ survey: Survey) async throws -> Survey.Leaving {
@@ -43,35 +42,64 @@ struct FormerHosts {
       switch answers[host.name] {
       case .success(let probe) where host.isMachine(with: probe.facts, in: survey):
         let kubelet = ResourceID(kind: Unit.kind, name: "kubelet.service")
-        if serves(host) {
+        let hasKubelet: Bool = try Manifest.parse(probe.manifest).entries.contains {
+          $0.id == kubelet
+        }
+        let isBroken: Bool =
+          hasKubelet && !serves(host) ? try await servesNoCopy(host, probe.facts, survey) : false
+        if serves(host) || isBroken {
           var spec = host.spec
           // An interrupted run may have begun to take the role away.
           if node(of: host) != nil { spec.roles.insert(.worker) }
           leaving.departures += try state.departures(of: [spec], [host.name: probe])
-        } else if try Manifest.parse(probe.manifest).entries.contains(where: { $0.id == kubelet }) {
-          await warn(host, "its kubelet does not report to this cluster")
+        } else if hasKubelet {
+          let remedy: Remedy =
+            "unless it serves a restored copy, run `systemctl stop kubelet` there and then `kubewright up`, or \(.resetHost(host.name)) with a spec that has it"
+          leaving.remaining.append(
+            host.remains("its kubelet does not report to this cluster", remedy: remedy)
+          )
         } else {
           // A new machine that was never a node; the former one had this name.
           leaving.lostNodes.append(host.name)
         }
       case _ where node(of: host)?.ready == false: leaving.lostNodes.append(host.name)
       case .success where !host.isLeaving:
-        await warn(host, "\(host.ssh.address) is another machine now")
+        leaving.remaining.append(host.remains("\(host.ssh.address) is another machine now"))
       case .failure(let failure) where node(of: host) != nil || servers.contains(host.nodeIP):
-        await warn(host, failure.what)
+        leaving.remaining.append(host.remains(failure.cause))
       default: continue
       }
     }
     return leaving
   }
 
-  private func warn(_ host: KnownHost, _ why: String) async {
-    await events(
-      .note(
-        "warning: \(host.name) has left the spec, but stays in the cluster: \(why); to remove it, run "
-          + "`kubewright reset --host \(host.name)` with a spec that has it, or "
-          + "`kubectl delete node \(host.name)` and `kubewright up` if the machine is gone"
-      )
+  /// Whether the kubelet of a node that is not Ready has stopped, or reports that to this cluster.
+  private func servesNoCopy(_ host: KnownHost, _ facts: HostFacts, _ survey: Survey) async throws
+    -> Bool
+  {
+    // Restored data has the nodes of the original cluster.
+    guard survey.restore == nil else { return false }
+    guard facts.listening.contains(where: { $0.program == "kubelet" }) else { return true }
+    let node: JSONValue? = try await clients.withAnyAPI {
+      try await $0.get("/api/v1/nodes/\(host.name)")
+    }
+    return (node?["status"]?["conditions"]?.array ?? []).contains {
+      $0["type"] == "Ready" && $0["status"] == "False"
+    }
+  }
+}
+
+extension KnownHost {
+  /// The failure for a host that is not in the spec, and still has a node or an API server.
+  func remains(_ why: String, remedy: Remedy? = nil) -> Failure {
+    let usual: Remedy =
+      "repair its login and run `kubewright up`, or \(.resetHost(name)) with a spec that has it; if the machine is gone, run `kubectl delete node \(name)`"
+    return Failure(
+      .state,
+      host: name,
+      "has left the spec, but stays in the cluster",
+      why: why,
+      remedy: remedy ?? usual
     )
   }
 }

@@ -23,6 +23,9 @@ package struct Observer: Sendable {
   package var naming = MemberNaming.archive
   /// The workers on which this run has failed, and which it leaves out from now on.
   package var failed: [String: Failure] = [:]
+  package var scope: PlanScope = .everything
+  /// Why the run leaves out manifests and charts from now on.
+  package var applicationFailures: [Failure] = []
 
   private var cluster: ClusterSpec { surveyor.cluster }
   private var state: StateFolder { surveyor.state }
@@ -31,22 +34,29 @@ package struct Observer: Sendable {
   /// - Throws: `Failure` or `Failures`.
   package func observe() async throws -> Observed {
     guard intent != .renew else { return try await observeCredentials() }
-    var (manifests, charts): ([APIObject]?, [Chart]) = (nil, [])
-    var unfetched: (any Error)?
+    guard scope == .everything else { return try await observe([], []) }
+    let named: (manifests: [APIObject]?, charts: [Chart])
     do {
-      if intent != .startRestored { (manifests, charts) = try await namedObjects() }
+      named = intent == .startRestored ? (nil, []) : try await namedObjects()
     } catch  where Failures(in: error).areDownloads {
       guard intent == .up, try state.etcd().isFormed else { throw error }
-      unfetched = error
+      var rest: Self = self
+      (rest.scope, rest.applicationFailures) = (.infrastructure, Failures(in: error).failures)
+      let found: Observed = try await rest.observe([], [])
+      // Only a repair of the API may go on without a pod network that is among them.
+      guard !cluster.needsPodNetwork || found.survey.running?.nodes == nil else { throw error }
+      return found
     }
+    return try await observe(named.manifests, named.charts)
+  }
+
+  private func observe(_ manifests: [APIObject]?, _ charts: [Chart]) async throws -> Observed {
     let files = try RegistryFiles(readFor: cluster.registries)
     let (found, controlPlane) = try await hostsAndControlPlane()
     var survey = found
-    if let unfetched {
-      // A repair of the API needs no chart; the plan after it fetches them again.
-      guard survey.running?.nodes == nil, survey.release == cluster.kubernetes.version else {
-        throw unfetched
-      }
+    // Only the charts tell whether they work with another release.
+    if !applicationFailures.isEmpty, survey.release != cluster.kubernetes.version {
+      throw Failures(applicationFailures)
     }
     let clients = controlPlane.clients
     if intent == .up, let running = survey.release {
@@ -74,13 +84,14 @@ package struct Observer: Sendable {
     } while !survey.hasDifferences && !survey.route.isEmpty
     let comparison = Survey.Comparison(
       changes: survey.objects,
-      skipped: objects.held.reasons + (unfetched.map { Failures(in: $0).failures } ?? []),
+      skipped: objects.held.reasons + applicationFailures,
       bringsNetwork: objects.bringsNetwork,
       // A restore has a later plan of its own.
-      isPartial: unfetched != nil || objects.isBlind && survey.running != nil && intent == .up
+      isPartial: objects.isBlind && survey.running != nil && intent == .up,
+      scope: scope
     )
     var warnings: [String] = try await objects.warnings()
-    warnings += cluster.poolWarnings(among: manifests ?? [])
+    if scope == .everything { warnings += cluster.poolWarnings(among: manifests ?? []) }
     warnings += PresetOutages.warnings(of: survey.objects[.addons] ?? [])
     if intent == .up {
       warnings += UpgradeChecks.endOfLifeWarnings(survey, at: .now()) + cluster.idleVersionWarnings
@@ -100,7 +111,7 @@ package struct Observer: Sendable {
       }
       survey = survey.followed(by: next, objects: changed)
     }
-    let former = FormerHosts(state: state, fleet: surveyor.former, clients: clients, events: events)
+    let former = FormerHosts(state: state, fleet: surveyor.former, clients: clients)
     survey = survey.with(try await former.leaving(survey))
     survey = try await Consequences(clients: clients).added(to: survey)
     return Observed(
@@ -329,6 +340,7 @@ package struct Observer: Sendable {
       absent: survey.absent,
       keepsOthers: intent.followsRestore
     )
+    reader.spec.scope = scope
     guard let running = survey.running else { return reader }
     let workers: Set<String> = Set(survey.names(with: .worker))
     reader.mayHaveOtherNodes = running.nodes?.contains { !workers.contains($0.name) } ?? true

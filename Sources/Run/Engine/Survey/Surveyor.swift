@@ -73,13 +73,19 @@ package struct Surveyor: Sendable {
     Renderer(state: state, artifacts: artifacts, artifactEvents: artifactEvents, inputs: inputs)
   }
 
-  package func observer(for intent: Intent) -> Observer { Observer(surveyor: self, intent: intent) }
+  package func observer(for intent: Intent, in scope: PlanScope = .everything) -> Observer {
+    Observer(surveyor: self, intent: intent, scope: scope)
+  }
 
   /// Reads everything, and returns what a run would do.
-  package func plan(for intent: Intent = .up, naming: MemberNaming = .archive) async throws
+  package func plan(
+    for intent: Intent = .up,
+    in scope: PlanScope = .everything,
+    naming: MemberNaming = .archive
+  ) async throws
     -> ClusterPlan
   {
-    var reader = observer(for: intent)
+    var reader = observer(for: intent, in: scope)
     reader.naming = naming
     return try Planner.plan(try await reader.observe().survey, for: intent)
   }

@@ -19,6 +19,12 @@ struct BetweenHosts: Sendable {
   let state: StateFolder
   let events: EventSink
   let inputs: SurveyInputs
+  let tolerated: Set<String>
+
+  init(_ clients: ClusterClients, _ surveyor: Surveyor) {
+    (self.clients, state, events) = (clients, surveyor.state, surveyor.events)
+    (inputs, tolerated) = (surveyor.inputs, surveyor.tolerated)
+  }
 
   private var timeout: Duration { .seconds(clients.cluster.upgrade.between.timeout) }
 
@@ -34,25 +40,24 @@ struct BetweenHosts: Sendable {
   func wait(for workloads: [WorkloadName], before hosts: [String]) async throws {
     try await wait(until: "the workloads are rolled out", before: hosts) { _ in
       try await clients.withAnyAPI { api in
-        var waiting: [String] = []
+        var lags: [Lag] = []
         for workload in workloads {
           let path = "/apis/apps/v1/namespaces/\(workload.namespace)/\(workload.kind.rawValue)s"
-          let object = try await api.get("\(path)/\(workload.name)")
-          if let problem = Self.problem(of: object) { waiting.append("\(workload): \(problem)") }
+          guard let problem = Self.problem(of: try await api.get("\(path)/\(workload.name)")) else {
+            continue
+          }
+          lags.append(
+            Lag(name: "\(workload.namespace)/\(workload.name)", text: "\(workload): \(problem)")
+          )
         }
-        return waiting.reason
+        return lags
       }
     }
   }
 
-  /// Many databases replace their pods themselves (`OnDelete`), so that only readiness counts.
-  static func problem(of workload: JSONValue?) -> String? {
-    guard let workload else { return "it does not exist" }
-    if let rollout = Rollout(workload) { return rollout.missing }
-    let status = workload["status"]
-    let wanted = (status?["desiredNumberScheduled"] ?? workload["spec"]?["replicas"])?.integer ?? 1
-    let ready = (status?["numberAvailable"] ?? status?["readyReplicas"])?.integer ?? 0
-    return ready < wanted ? "\(ready) of \(wanted) pods are ready" : nil
+  static func problem(of object: JSONValue?) -> String? {
+    guard let workload = object.flatMap({ Workload($0) }) else { return "it does not exist" }
+    return workload.missing
   }
 
   /// Repeats a command on this machine, in the folder of the spec.
@@ -73,7 +78,7 @@ struct BetweenHosts: Sendable {
       folder: folder.deletingLastPathComponent().deletingLastPathComponent().path
     )
     try await wait(until: "the command succeeds", before: hosts) { rest in
-      try await withThrowingTaskGroup(of: String?.self) { group in
+      try await withThrowingTaskGroup(of: String?.self) { group -> [Lag] in
         defer { group.cancelAll() }
         group.addTask {
           let outcome = try await command.outcome()
@@ -85,35 +90,29 @@ struct BetweenHosts: Sendable {
           try await Task.sleep(for: max(rest, .seconds(10)))
           return "it has not ended"
         }
-        return try await group.next() ?? nil
+        return (try await group.next() ?? nil).map { [Lag(name: "", text: $0)] } ?? []
       }
     }
   }
 
-  /// `check` gets the time that is left, and returns a reason to wait.
+  /// `check` gets the time that is left.
   private func wait(
     until what: String,
     before hosts: [String],
-    _ check: (Duration) async throws -> String?
+    _ check: (Duration) async throws -> [Lag]
   ) async throws {
-    let poll = Poll(until: "\(what) (upgrade.between)", timeout: timeout, events)
-    while true {
-      let reason: String?
-      do {
-        reason = try await check(timeout - poll.elapsed)
-      } catch let failure as Failure where failure.kind == .unreachable || failure.kind == .step {
-        reason = failure.why ?? failure.what
-      }
-      guard let reason else { return }
-      if try await poll.again(reason, after: .seconds(3)) { continue }
-      var failure = poll.failure(reason)
-      failure.recommend(
-        """
-        the run has stopped before \(ShortList.of(hosts)); fix the cause or change \
-        upgrade.between, then \(.runAgain)
-        """
-      )
-      throw failure
-    }
+    let end: Duration = Time.now + timeout
+    let remedy: Remedy = """
+      the run has stopped before \(ShortList.of(hosts)); fix the cause or change \
+      upgrade.between, then \(.runAgain)
+      """
+    try await WorkloadWait(
+      timeout: timeout,
+      tolerated: tolerated,
+      events: events,
+      followsOption: false,
+      leastPause: .seconds(3)
+    )
+    .until("\(what) (upgrade.between)", remedy: remedy) { try await check(end - Time.now) }
   }
 }

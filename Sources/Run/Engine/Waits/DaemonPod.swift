@@ -11,15 +11,14 @@ struct DaemonPod: Sendable {
   let start: String
   /// nil if it is ready.
   let problem: String?
+  /// Whether it is ready, and not just between two crashes.
+  let works: Bool
 
   /// Returns nil for other pods.
   init?(_ object: JSONValue) {
     let pod: NodePod = NodePod(object)
-    let controller: JSONValue? = object["metadata"]?["ownerReferences"]?.array.first {
-      $0["controller"]?.bool == true && $0["kind"]?.string == "DaemonSet"
-    }
-    guard let name = controller?["name"]?.string else { return nil }
-    owner = "\(pod.namespace)/\(name)"
+    guard pod.controller?.kind == "DaemonSet" else { return nil }
+    (owner, works) = (pod.workload, pod.works(at: .now()))
     let starts: [String] = (object["status"]?["containerStatuses"]?.array ?? []).map {
       $0["state"]?["running"]?["startedAt"]?.string ?? ""
     }
@@ -40,14 +39,9 @@ extension KubernetesAPI {
 
   /// Whether the DaemonSet `NAMESPACE/NAME` exists, and some node lacks its pod.
   func lacksPod(daemonSet: String) async throws -> Bool {
-    let names: [String] = daemonSet.split(separator: "/").map { String($0).percentEncoded }
-    guard names.count == 2,
-      let set = try await get("/apis/apps/v1/namespaces/\(names[0])/daemonsets/\(names[1])"),
-      set["metadata"]?["deletionTimestamp"] == nil
-    else { return false }
-    let status: JSONValue? = set["status"]
-    return status?["currentNumberScheduled"]?.integer ?? 0
-      < status?["desiredNumberScheduled"]?.integer ?? 0
+    let names: [String] = daemonSet.split(separator: "/").map { String($0) }
+    guard names.count == 2 else { return false }
+    return try await workload(.daemonSet, named: names[1], in: names[0])?.lacksPods == true
   }
 
   func bootID(of node: String) async throws -> String? {

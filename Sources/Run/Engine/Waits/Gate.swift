@@ -22,6 +22,9 @@ package struct Gate: Sendable {
   /// Whether the user installs the pod network after `up`, so that nodes need not be Ready.
   package let awaitsNetwork: Bool
 
+  /// The workloads, as `NAMESPACE/NAME`, and the findings that no wait is for.
+  package var tolerated: Set<String> = []
+
   /// The time limit of a gate unless the user sets one.
   package static let defaultTimeout = Duration.seconds(180)
 

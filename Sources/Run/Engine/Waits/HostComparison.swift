@@ -4,13 +4,6 @@ import Findings
 import Planner
 import Values
 
-/// Something that is worse on a host than in its baseline.
-struct Harm: Sendable, Equatable {
-  /// What `--tolerate` takes: a DaemonSet, or the name of a finding.
-  let name: String
-  let text: String
-}
-
 /// Compares one host with its baseline, as often as it is read.
 struct HostComparison {
   let baseline: Baseline
@@ -33,35 +26,35 @@ struct HostComparison {
     lacking: Set<String>,
     bootID: String?,
     at now: Duration
-  ) -> [Harm] {
-    daemonSets.compactMap { name -> Harm? in
+  ) -> [Lag] {
+    daemonSets.compactMap { name -> Lag? in
       let pod: DaemonPod? = pods[name]
       let problem: String? =
         pod?.problem ?? (pod == nil && lacking.contains(name) ? "it has no pod there" : nil)
       if let problem {
         seen[name] = nil
-        return Harm(name: name, text: "the DaemonSet \(name) is not ready again: \(problem)")
+        return Lag(name: name, text: "the DaemonSet \(name) is not ready again: \(problem)")
       }
       guard pod?.start != baseline.daemonSets[name] else {
         // The API keeps a pod's last status until the kubelet reports it.
         let text: String = "the DaemonSet \(name) has not started since the reboot"
-        return bootID == baseline.bootID ? nil : Harm(name: name, text: text)
+        return bootID == baseline.bootID ? nil : Lag(name: name, text: text)
       }
       if seen[name] == nil || seen[name]?.start != pod?.start { seen[name] = (pod?.start, now) }
       guard now < (seen[name]?.since ?? now) + settling else { return nil }
       let text: String =
         "the DaemonSet \(name) has not been ready for \(settling.components.seconds) s"
-      return Harm(name: name, text: text)
+      return Lag(name: name, text: text)
     }
   }
 
-  func harms(among faults: [HostFault]) -> [Harm] {
+  func harms(among faults: [HostFault]) -> [Lag] {
     var known: Set<String> = Set(baseline.brokenParts)
-    return faults.compactMap { fault -> Harm? in
+    return faults.compactMap { fault -> Lag? in
       let isNew: Bool = !known.contains(fault.part) && !tolerated.contains(fault.rule)
       // What a fault explains is no second harm.
       known.formUnion(fault.parts)
-      return isNew ? Harm(name: fault.rule, text: fault.what) : nil
+      return isNew ? Lag(name: fault.rule, text: fault.what) : nil
     }
   }
 }

@@ -46,7 +46,7 @@ struct HostGate {
       try await gate.clients.withAnyAPI { api in
         var baseline: Baseline = Baseline(change)
         baseline.daemonSets = try await api.daemonPods(on: node)
-          .compactMapValues { $0.problem == nil ? $0.start : nil }
+          .compactMapValues { $0.works ? $0.start : nil }
         if !baseline.daemonSets.isEmpty { baseline.bootID = try await api.bootID(of: node) }
         return baseline
       }
@@ -79,16 +79,16 @@ struct HostGate {
     guard !open.isEmpty else { return }
     let what: String =
       "\(ShortList.of(open.keys.sorted())) \(open.count == 1 ? "is" : "are") no worse than before"
-    var harms: [String: [Harm]] = [:]
-    do {
-      try await gate.until(what, host: nil) {
-        harms = try await compare(&open)
-        let passed: [String] = open.keys.filter { harms[$0] == nil }
-        try forget(passed)
-        for host in passed { open[host] = nil }
-        return Self.lines(harms).reason
-      }
-    } catch let failure as Failure where failure.kind == .deadline && !harms.isEmpty {
+    var harms: [String: [Lag]] = [:]
+    let stall: WorkloadWait.Stall? = try await gate.workloads.stall(until: what) {
+      harms = try await compare(&open)
+      let passed: [String] = open.keys.filter { harms[$0] == nil }
+      try forget(passed)
+      for host in passed { open[host] = nil }
+      return WorkloadWait.Look(lags: Self.lines(harms))
+    }
+    if let stall {
+      guard !harms.isEmpty else { throw stall.failure }
       try state.update { record in
         for (host, found) in harms {
           var baseline: Baseline? = baselines[host]
@@ -114,8 +114,8 @@ struct HostGate {
   func held() throws -> Set<String> { Set((try state.read().baselines ?? [:]).keys) }
 
   /// Returns the harms of the hosts that have some; the diagnosis is slower, so it comes second.
-  private func compare(_ open: inout [String: HostComparison]) async throws -> [String: [Harm]] {
-    var harms: [String: [Harm]] = [:]
+  private func compare(_ open: inout [String: HostComparison]) async throws -> [String: [Lag]] {
+    var harms: [String: [Lag]] = [:]
     for (host, comparison) in open where !comparison.daemonSets.isEmpty {
       let (node, names): (String, [String]) = (gate.nodeName(of: host), comparison.daemonSets)
       let (pods, lacking, bootID) = try await gate.clients.withAnyAPI { api in
@@ -147,17 +147,15 @@ struct HostGate {
     return found
   }
 
-  private static func lines(_ harms: [String: [Harm]]) -> [String] {
+  private static func lines(_ harms: [String: [Lag]]) -> [Lag] {
     harms.sorted { $0.key < $1.key }.flatMap { host, found in
-      found.map { TerminalText.escape("\(host): \($0.text)") }
+      found.map { Lag(name: $0.name, text: TerminalText.escape("\(host): \($0.text)")) }
     }
   }
 
-  private func stop(at harms: [String: [Harm]], after change: Baseline.Change) -> Failure {
+  private func stop(at harms: [String: [Lag]], after change: Baseline.Change) -> Failure {
     let hosts: String = ShortList.of(harms.keys.sorted())
-    let options: [String] = Set(harms.values.joined().map(\.name)).sorted().map {
-      TerminalText.escape("--tolerate \($0)")
-    }
+    let lags: [Lag] = Self.lines(harms)
     let back: String =
       switch change {
       case .reboot: "undo the update on the host, or boot its former kernel"
@@ -168,13 +166,13 @@ struct HostGate {
     var failure: Failure = Failure(
       .deadline,
       "\(hosts) \(harms.count == 1 ? "is" : "are") worse than before, so no other host follows",
-      why: gate.clients.cluster.redacting(Self.lines(harms).prefix(10).joined(separator: "\n"))
+      why: gate.clients.cluster.redacting(lags.prefix(10).map(\.text).joined(separator: "\n"))
     )
     failure.recommend(
       """
       repair it, then \(.runAgain) (\(MinimumTimeout.option(beyond: gate.timeout)) waits longer)
         to go back, \(back)
-        to accept this on all hosts, add \(options.joined(separator: " "))
+        to accept this on all hosts, add \(lags.options)
       """
     )
     return failure

@@ -13,6 +13,11 @@ struct ReplicaGate {
     case after
   }
 
+  private static let remedy: Remedy = """
+    find the cause with `kubectl describe pod` or `kubectl get events`, repair it, and \
+    \(.runAgain); a pod may need a node that you have cordoned
+    """
+
   let gate: Gate
   let surveyor: Surveyor
 
@@ -21,7 +26,8 @@ struct ReplicaGate {
     -> [Replicas]
   {
     all.filter { counts in
-      counts.hosts.contains(where: hosts.contains) == (moment == .after)
+      !counts.hosts.isEmpty && counts.matters(at: .now())
+        && counts.hosts.contains(where: hosts.contains) == (moment == .after)
         && held.subtracting(hosts).isDisjoint(with: counts.hosts)
     }
   }
@@ -54,11 +60,13 @@ struct ReplicaGate {
       // Pods that need a node which the user has cordoned hold up only the next drain.
       let isPostponed: Bool =
         moment == .after && !nodesLeave ? try await !closed(Set(counts.hosts)).isEmpty : false
-      try await counts.awaitReturn(
-        gate,
-        nodesLeave: nodesLeave || isPostponed,
-        tolerated: surveyor.tolerated
-      )
+      try await gate.workloads.until("the pods are ready again", remedy: Self.remedy) {
+        try await counts.compare(
+          gate.clients,
+          nodesLeave: nodesLeave || isPostponed,
+          tolerated: gate.tolerated
+        ).lags
+      }
       if !isPostponed { try await store(stored().filter { $0 != counts }) }
     }
   }
@@ -81,7 +89,5 @@ struct ReplicaGate {
     return Self.closed(hosts, nodes: nodes)
   }
 
-  private func stored() throws -> [Replicas] {
-    (try surveyor.state.read().replicas ?? []).filter { $0.matters(at: .now()) }
-  }
+  private func stored() throws -> [Replicas] { try surveyor.state.read().replicas ?? [] }
 }

@@ -3,33 +3,35 @@
 import ClusterAPI
 import Values
 
-/// How many ready pods workloads had before some of their pods were ended.
+/// How many ready pods workloads had before a run began, or ended some of their pods.
 ///
 /// A pod with a local volume starts only when its node is uncordoned. If the next node followed at
 /// once, a workload without a disruption budget would lose its next pod before that.
-struct Replicas: Sendable, Equatable, Codable {
-  /// After so many seconds, a pod that is not ready has another cause.
+package struct Replicas: Sendable, Equatable, Codable {
+  /// A pod that fails after so many seconds has another cause.
   private static let lifetime: Int64 = 24 * 3600
 
+  /// Empty for the counts of a whole run, which hold up no drain.
   let hosts: [String]
   /// In seconds since 1970.
   private let counted: Int64
-  private let namespaces: [String]
+  private var namespaces: [String]
   /// By the UID of the controller.
-  private let ready: [String: Int]
+  private var ready: [String: Int]
 
   init(of ending: [NodePod], among all: [NodePod], on hosts: [String] = []) {
-    (self.hosts, counted) = (hosts, Timestamp.now().seconds)
-    let affected: [String: Int] = Self.countReady(ending)
+    let now: Timestamp = .now()
+    (self.hosts, counted) = (hosts, now.seconds)
+    let affected: [String: Int] = Self.countReady(ending.filter { $0.works(at: now) })
     namespaces = Self.namespaces(of: ending)
-    ready = Self.countReady(all).filter { affected[$0.key] != nil }
+    ready = Self.countReady(all.filter { $0.works(at: now) }).filter { affected[$0.key] != nil }
   }
 
   init(on hosts: [String], _ gate: Gate) async throws {
     let ending: [NodePod] = try await gate.clients.pods(on: hosts.map(gate.nodeName))
     self.init(
       of: ending,
-      among: try await Self.pods(in: Self.namespaces(of: ending), gate),
+      among: try await gate.clients.replicas(in: Self.namespaces(of: ending)),
       on: hosts
     )
   }
@@ -41,16 +43,15 @@ struct Replicas: Sendable, Equatable, Codable {
   /// Returns the pods that are not ready, of the workloads that have fewer ready ones than before.
   ///
   /// After `nodesLeave`, a pod that no other node can take will never be ready, and does not count.
-  func missing(among all: [NodePod], nodesLeave: Bool = false, tolerated: Set<String> = [])
-    -> [NodePod]
-  {
+  func missing(among all: [NodePod], nodesLeave: Bool = false) -> [NodePod] {
     let now: [String: Int] = Self.countReady(all)
+    let end: String = Timestamp(seconds: counted + Self.lifetime).description
     return all.filter { pod in
       guard let owner = pod.replicaOf, !pod.isReady, !pod.isLeaving, !pod.isFinished else {
         return false
       }
       return now[owner, default: 0] < ready[owner, default: 0]
-        && !(nodesLeave && pod.isUnschedulable) && !tolerated.contains(pod.workload)
+        && !(nodesLeave && pod.isUnschedulable) && pod.readinessChanged ?? pod.created < end
     }
   }
 
@@ -58,42 +59,54 @@ struct Replicas: Sendable, Equatable, Codable {
   ///
   /// No pod shows this if a webhook, a quota or Pod Security refuses the successors. After
   /// `nodesLeave`, a StatefulSet may wait in vain for a pod that cannot end or start.
-  func short(_ owners: [ReplicaOwner], among all: [NodePod], nodesLeave: Bool) -> [String] {
+  func short(_ owners: [Workload], among all: [NodePod], nodesLeave: Bool) -> [Workload] {
     let now: [String: Int] = Self.countReady(all)
     let stuck: [NodePod] = nodesLeave ? all.filter { $0.isUnschedulable || $0.isLeaving } : []
     return owners.filter { owner in
-      let due: Int = min(ready[owner.uid, default: 0], owner.wanted)
-      return now[owner.uid, default: 0] < due && !stuck.contains { $0.replicaOf == owner.uid }
-    }.map(\.workload)
+      now[owner.uid, default: 0] < min(ready[owner.uid, default: 0], owner.wanted)
+        && !stuck.contains { $0.replicaOf == owner.uid }
+    }
   }
 
-  /// - Throws: `Failure` (`deadline`) with the pods that are not ready.
-  func awaitReturn(_ gate: Gate, nodesLeave: Bool, tolerated: Set<String>) async throws {
-    var workloads: [String] = []
+  /// Returns the workloads that have fewer ready pods than before, and the counts of only those.
+  func compare(_ clients: ClusterClients, nodesLeave: Bool = false, tolerated: Set<String>)
+    async throws -> (lags: [Lag], rest: Self)
+  {
+    let all: [NodePod] = try await clients.replicas(in: namespaces)
+    let pods: [NodePod] = missing(among: all, nodesLeave: nodesLeave)
+    var found: [(owner: String?, namespace: String, lag: Lag)] = pods.map { pod in
+      let state: String = pod.isUnschedulable ? "has no node" : "is not ready"
+      return (pod.replicaOf, pod.namespace, Lag(name: pod.workload, text: "\(pod.title) \(state)"))
+    }
+    let (now, known): ([String: Int], Set<String?>) = (
+      Self.countReady(all), Set(pods.map(\.replicaOf))
+    )
+    if matters(at: .now()),
+      ready.contains(where: { now[$0.key, default: 0] < $0.value && !known.contains($0.key) })
+    {
+      found += short(try await owners(clients), among: all, nodesLeave: nodesLeave)
+        .filter { !known.contains($0.uid) }
+        .map { ($0.uid, $0.namespace, Lag(name: $0.name, text: "\($0.name) (it gets no new pod)")) }
+    }
+    found.removeAll { tolerated.contains($0.lag.name) }
+    var rest: Self = self
+    rest.ready = ready.filter { count in found.contains { $0.owner == count.key } }
+    rest.namespaces = Set(found.map(\.namespace)).sorted()
+    return (found.map(\.lag), rest)
+  }
+
+  /// Only they tell whether a pod that is gone should come back; an operator of EKS may get none.
+  private func owners(_ clients: ClusterClients) async throws -> [Workload] {
     do {
-      try await gate.untilPodsAreReady {
-        let all: [NodePod] = try await Self.pods(in: namespaces, gate)
-        let pods: [NodePod] = missing(among: all, nodesLeave: nodesLeave, tolerated: tolerated)
-        workloads = pods.map(\.workload)
-        let now: [String: Int] = Self.countReady(all)
-        guard pods.isEmpty, ready.contains(where: { now[$0.key, default: 0] < $0.value }) else {
-          return pods.map(\.title)
-        }
-        let owners: [ReplicaOwner] = try await ReplicaOwner.all(in: namespaces, gate.clients)
-        workloads = short(owners, among: all, nodesLeave: nodesLeave)
-          .filter { !tolerated.contains($0) }
-        return workloads.map { "\($0) (it gets no new pod)" }
+      return try await clients.withAnyAPI { api in
+        try await namespaces.concurrentMap(limit: KubernetesAPI.requestLimit) {
+          name -> [Workload] in
+          try await api.skim(Workload.Kind.replicaSet.path(in: name)) { Workload($0, .replicaSet) }
+            + api.skim(Workload.Kind.statefulSet.path(in: name)) { Workload($0, .statefulSet) }
+        }.flatMap(\.self)
       }
-    } catch var failure as Failure where failure.kind == .deadline && !workloads.isEmpty {
-      let options: String = workloads.map { "--tolerate \($0)" }.distinct.joined(separator: " ")
-      failure.recommend(
-        """
-        find the cause with `kubectl describe pod` or `kubectl get events`, repair it, and \
-        \(.runAgain); a pod may need a node that you have cordoned
-          to go on without these pods, add \(options)
-        """
-      )
-      throw failure
+    } catch let failure as Failure where failure.kind.isAccessDenied && clients.eks != nil {
+      return []
     }
   }
 
@@ -105,14 +118,18 @@ struct Replicas: Sendable, Equatable, Codable {
   private static func namespaces(of pods: [NodePod]) -> [String] {
     Set(pods.filter { $0.replicaOf != nil }.map(\.namespace)).sorted()
   }
+}
 
-  private static func pods(in namespaces: [String], _ gate: Gate) async throws -> [NodePod] {
-    guard !namespaces.isEmpty else { return [] }
+extension ClusterClients {
+  /// Returns the pods that should keep running, in these namespaces or in all.
+  func replicas(in namespaces: [String]?) async throws -> [NodePod] {
+    guard namespaces != [] else { return [] }
     // Jobs leave thousands of finished pods.
-    let query: String = "fieldSelector=" + "spec.restartPolicy=Always".percentEncoded
-    return try await gate.clients.withAnyAPI { api in
-      try await namespaces.concurrentMap(limit: KubernetesAPI.requestLimit) { name in
-        try await api.skim("/api/v1/namespaces/\(name)/pods?\(query)") { NodePod($0) }
+    let query: String = "pods?fieldSelector=" + "spec.restartPolicy=Always".percentEncoded
+    let places: [String] = namespaces?.map { "namespaces/\($0.percentEncoded)/" } ?? [""]
+    return try await withAnyAPI { api in
+      try await places.concurrentMap(limit: KubernetesAPI.requestLimit) { place in
+        try await api.skim("/api/v1/\(place)\(query)") { NodePod($0) }
       }.flatMap(\.self)
     }
   }

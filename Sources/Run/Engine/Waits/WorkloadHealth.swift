@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Components
+import Manifests
 import Objects
 import Planner
 import Spec
@@ -13,6 +14,8 @@ struct NotedHealth {
   var pods: [String: [NodePod]] = [:]
   /// The hosts whose replicas this run has counted; no renewal or restore waits for others.
   var counted: [String] = []
+  /// The hosts whose nodes the API has not deleted.
+  var undeleted: [String] = []
   var watches = WatchBaseline.uncounted
   /// The nodes whose kubelets the last change has restarted.
   var restarted: Set<String> = []
@@ -38,7 +41,9 @@ struct NotedHealth {
     let found = try await unlessDown { try await gate.nodes(of: hosts) } ?? [:]
     nodes.formUnion(found.values.filter(\.ready).map(\.name))
     let names = hosts.map(gate.nodeName)
-    let ready = try await unlessDown { try await gate.clients.pods(on: names).filter(\.isReady) }
+    let ready = try await unlessDown {
+      try await gate.clients.pods(on: names).filter { $0.works(at: .now()) }
+    }
     pods = Dictionary(grouping: ready ?? [], by: \.node)
     (restarted, firstWait) = ([], nil)
   }
@@ -74,20 +79,26 @@ struct WorkloadHealth {
     try await Time.sleep(for: max(.zero, start + min(.seconds(3), gate.timeout) - Time.now))
     let known = Dictionary(ready.map { ($0.uid, $0) }) { first, _ in first }
     var nodes = Set(ready.map(\.node))
-    try await gate.untilPodsAreReady {
+    let remedy: Remedy = """
+      find the cause with `kubectl describe pod` before you \(.runAgain): it continues with the \
+      next nodes
+      """
+    try await gate.workloads.until("the pods are ready again", remedy: remedy) {
       let waiting = try await gate.clients.pods(on: nodes.sorted()).filter { pod in
         guard let former = known[pod.uid], !(pod.isLeaving || pod.isFinished || pod.isCrashing)
         else { return false }
         return isForReadiness && !pod.isReady || pod.awaitsProbe(since: former) && Time.now < end
       }
       nodes = Set(waiting.map(\.node))
-      return waiting.map { "\($0.title) on \(TerminalText.escape($0.node))" }
+      return waiting.map {
+        Lag(name: $0.workload, text: "not ready: \($0.title) on \(TerminalText.escape($0.node))")
+      }
     }
   }
 
-  /// Waits until all workloads of add-ons and manifests run.
+  /// Waits for the workloads that runs have changed and for the cluster's own; warns of the others.
   /// - Throws: `Failure` (`deadline`) with the pod, its problem and a remedy.
-  func awaitRollouts(of objects: ObjectReader) async throws {
+  func awaitRollouts(of objects: ObjectReader, changed: Set<String>) async throws {
     guard try await !gate.lacksNetwork(survey.workers) else {
       let how =
         survey.cluster.isHybrid
@@ -99,47 +110,20 @@ struct WorkloadHealth {
     }
     // All workers may have been left out.
     guard !survey.workers.isEmpty || survey.skipped.isEmpty else { return }
-    let watch = RolloutWatch(
-      clients: gate.clients,
-      objects: try await objects.workloads(),
-      without: objects.spec.skippedNodes
-    )
-    guard await !watch.isEmpty else { return }
-    do {
-      try await gate.until(
-        "add-ons and manifests run",
-        host: nil,
-        progress: { await watch.progress() },
-        watch.problem,
-        watch.check
-      )
+    let (awaited, others) = try await objects.workloads(changed: changed)
+    let skipped: Set<String> = objects.spec.skippedNodes
+    func watch(_ objects: [APIObject]) -> RolloutWatch {
+      RolloutWatch(.anyServer(gate.clients), objects, without: skipped, gate.workloads)
+    }
+    if try await watch(awaited).wait(until: "add-ons and manifests run") {
       await gate.events(.gatePassed(Stage.addons.rawValue))
-    } catch let failure as Failure where failure.kind == .deadline {
-      let explained = try await watch.explained(failure)
-      // Workloads may wait for a worker that does not work.
-      guard !objects.spec.skippedNodes.isEmpty else { throw explained }
-      await gate.events(.note("warning: \(explained)"))
     }
-  }
-}
-
-extension Gate {
-  /// Waits until `unready` names no pod.
-  func untilPodsAreReady(_ unready: () async throws -> [String]) async throws {
-    do {
-      try await until("the pods are ready again", host: nil) {
-        let names: [String] = try await unready()
-        return names.isEmpty ? nil : "not ready: " + names.prefix(10).joined(separator: ", ")
-      }
-    } catch var failure as Failure where failure.kind == .deadline {
-      failure.recommend(
-        """
-        find the cause with `kubectl describe pod` before you \(.runAgain): it continues with the \
-        next nodes
-        """
-      )
-      throw failure
-    }
+    var rest: RolloutWatch = watch(others)
+    guard let lags = try? await rest.look().lags, !lags.isEmpty else { return }
+    let list: String = lags.prefix(10).map(\.text).joined(separator: "; ")
+    await gate.events(
+      .note("warning: this run has not changed these workloads, which are not ready: \(list)")
+    )
   }
 }
 

@@ -25,14 +25,14 @@ package struct RecoverOperation: Sendable {
     (self.session, self.timeout, self.mayEndSharing) = (session, timeout, mayEndSharing)
   }
 
-  /// Writes nothing if `agrees` throws; returns what is left for the user to do.
+  /// Returns what is left for the user to do; nil, without a change, unless the user `agrees`.
   /// - Throws: `Failure` or `Failures`; running it again continues.
-  package func run(agrees: (RecoveryPlan) async throws -> Void) async throws -> String {
+  package func run(agrees: (RecoveryPlan) async throws -> Bool) async throws -> String? {
     // No plan has more than credentials and this command, so none needs another question.
     var agreement: Agreement = .procedure
     if let command = session.cluster.upgrade.between.command { agreement.add(command: command) }
     var steps = RotationSteps(session, timeout: timeout, agreement: agreement) { _ in false }
-    try steps.requireOwnKeys()
+    try RotationSteps.requireOwnKeys(of: session.cluster)
     return try await session.exclusively(createsState: false) {
       let phase: RecoveryPhase = try firstPhase()
       let (survey, files) = try await observer.hosts()
@@ -44,7 +44,7 @@ package struct RecoverOperation: Sendable {
         surviving?.plan
         ?? RecoveryPlan(cluster: session.cluster, phase: phase, absent: steps.absent.sorted())
       guard mayEndSharing || !plan.endsSharing else { throw Self.pullFirst }
-      try await agrees(plan)
+      guard try await agrees(plan) else { return nil }
       if let surviving {
         try await takeOver(surviving, survey)
         try await regainAccess(survey)
@@ -144,7 +144,7 @@ package struct RecoverOperation: Sendable {
       try await steps.requireOwnServers()
       if try state.read().recovery != .trusting { try await steps.requireOwnNodes() }
       try await steps.change(what, change)
-      steps.absent = try await steps.apply(.recover, needsAll: true)
+      steps.absent = try await steps.rollOut(.toAllWorkers, for: .recover).skippedHosts
     }
     if try state.read().recovery == .trusting {
       try await rollOut("give all hosts the new CAs") {}

@@ -14,7 +14,14 @@ package struct PlanOperation: Sendable {
   }
 
   package func run() async throws -> ClusterPlan {
-    try SpecHistory(session: session).warning(in: try await session.surveyor.plan())
+    try await annotated(session.surveyor.plan())
+  }
+
+  /// Adds what only the record of earlier runs can tell.
+  private func annotated(_ plain: ClusterPlan) async throws -> ClusterPlan {
+    var plan: ClusterPlan = try SpecHistory(session: session).warning(in: plain)
+    plan.leftovers += await session.leftovers(withHosts: false).map(\.description)
+    return plan
   }
 
   /// Returns the plan, and what `up --plan` needs of it.
@@ -22,7 +29,7 @@ package struct PlanOperation: Sendable {
     // Before the plan, so that a file which changes meanwhile does not count as reviewed.
     let files = try await NamedContents(of: session.cluster).seal(key: session.sealKey)
     let first = try await session.surveyor.plan(naming: .content)
-    let plan = try SpecHistory(session: session).warning(in: first)
+    let plan = try await annotated(first)
     let again = plan.isEmpty ? plan : try await session.surveyor.plan(naming: .content)
     let spec = Digest(of: session.specText ?? "")
     var saved = SavedPlan(plan, again: again, spec: spec, files: files)

@@ -5,63 +5,52 @@ import Components
 import Engine
 import Facts
 import PKI
-package import Planner
+import Planner
 import Spec
 import Values
 
 /// Rolls out each phase of a credential rotation to the hosts.
-package struct RotationSteps: Sendable {
+struct RotationSteps: Sendable {
   let session: ClusterSession
   let timeout: Duration
   private let approval: Approval
+  private let allowsLosses: Bool
   /// The hosts that the user has agreed to leave out.
   var absent: Set<String> = []
 
   var store: any CredentialStore { session.surveyor.store }
 
-  /// `timeout` is the time limit for each health check, and `agrees` asks the user to confirm a plan
-  /// that continues an interrupted run, or that goes beyond `agreement`.
-  package init(
+  /// `timeout` is the time limit for each health check, and `agrees` asks about a plan that goes beyond
+  /// `agreement`.
+  init(
     _ session: ClusterSession,
     timeout: Duration,
     agreement: Agreement = .procedure,
+    allowsLosses: Bool = true,
     agrees: @escaping ApplyOperation.Consent
   ) {
-    self.session = session
-    self.timeout = timeout
-    approval = Approval(of: agreement, agrees: agrees)
+    (self.session, self.timeout, self.allowsLosses) = (session, timeout, allowsLosses)
+    approval = Approval(of: agreement, allowsLosses: allowsLosses, agrees: agrees)
   }
 
-  /// Belongs into the question before `restartWorkloads`, which no plan shows.
   static func commandNotice(_ cluster: ClusterSpec) -> String? {
     cluster.upgrade.between.command.map {
       "Between restarts, this machine runs `\(TerminalText.escape($0))`."
     }
   }
 
-  /// Does the whole replacement while nobody else changes the cluster.
-  /// - Throws: `Failure` if Amazon EKS has the keys, or if this state folder has none.
-  func run<Result: Sendable>(
-    _ body: () async throws -> Result
-  ) async throws -> Result {
-    try requireOwnKeys()
-    guard session.state.hasAuthorities else {
-      throw Failure(
-        .state,
-        "\(session.state.path) has no keys",
-        remedy: MissingKeys.remedy
-      )
-    }
-    return try await session.exclusively {
-      let cluster: ClusterSpec = try withFormerServers()
-      let servers = cluster.hosts.filter { $0.roles != [.worker] }.map(\.name)
-      let answers = try await session.surveyor.probe.each(servers)
-      try requireNo(Outage(cluster, answers.failures().filter(\.value.isSilence)))
-      let result = try await body()
-      try await withdrawFormerAuthorities()
-      try await saveEtcd()
-      return result
-    }
+  /// Checks that all servers answer.
+  func requireServers() async throws {
+    let cluster: ClusterSpec = try withFormerServers()
+    let servers = cluster.hosts.filter { $0.roles != [.worker] }.map(\.name)
+    let answers = try await session.surveyor.probe.each(servers)
+    try requireNo(Outage(cluster, answers.failures().filter(\.value.isSilence)))
+  }
+
+  /// Returns the workloads that have lost pods since they were `ready`, and the hosts that runs have left.
+  func leftovers(since ready: Replicas?) async throws -> [Failure] {
+    let comparison = FinalComparison(try await clients(), session.surveyor, timeout: timeout)
+    return try await comparison.recordedHosts() + comparison.regressions(since: ready)
   }
 
   /// A control plane that has lost its role while it was down returns with its API server.
@@ -75,11 +64,11 @@ package struct RotationSteps: Sendable {
     return cluster
   }
 
-  func requireOwnKeys() throws {
-    guard session.cluster.manages(.keys) else {
+  static func requireOwnKeys(of cluster: ClusterSpec) throws {
+    guard cluster.manages(.keys) else {
       throw Failure(
         .invalidInput,
-        "Kubewright cannot replace the keys of \(session.cluster.name)",
+        "Kubewright cannot replace the keys of \(cluster.name)",
         why: "Amazon EKS has them",
         remedy: "see the documentation of EKS"
       )
@@ -110,19 +99,6 @@ package struct RotationSteps: Sendable {
         "a server that returns with the old keys would reject what the others sign or encrypt, "
         + "even if the spec has taken its role away"
     )
-  }
-
-  /// Makes sure that the command changes nothing that the user does not expect.
-  ///
-  /// An interrupted run has left changes. Somebody may have edited the spec since, so the user sees
-  /// all of them.
-  func begin(at phase: RotationPhase) async throws {
-    guard phase != .none else {
-      _ = try await session.surveyor.plan(for: .rotate)
-      return try await requireOwnServers()
-    }
-    await session.events(.note("this continues an interrupted run"))
-    try await applyAgreed()
   }
 
   private var reached: [HostSpec] { session.cluster.hosts.filter { !absent.contains($0.name) } }
@@ -195,11 +171,6 @@ package struct RotationSteps: Sendable {
     }
   }
 
-  /// Brings everything to the hosts that differs from the spec, if the user agrees.
-  func applyAgreed() async throws {
-    try await apply(with: Approval(agrees: approval.agrees))
-  }
-
   /// Changes the keys or CAs in the state folder.
   ///
   /// Other operators get them before any host does. If this run is interrupted, one of them may have to
@@ -235,28 +206,36 @@ package struct RotationSteps: Sendable {
     try await restart.run()
   }
 
-  /// Brings them to the hosts, and returns those that it has left out.
-  /// - Throws: `Failure` or `Failures`, also if a server was left out, or with `needsAll` a worker.
-  @discardableResult
-  func apply(_ intent: Intent = .up, needsAll: Bool = false, with other: Approval? = nil)
-    async throws -> Set<String>
+  /// Brings them to the hosts; it compares no manifest and no chart.
+  /// - Throws: `Failure` or `Failures`, also if a host was left out that must not be.
+  func rollOut(_ kind: RotationStep.RollOut, for intent: Intent = .up) async throws
+    -> ApplyOperation.Outcome
   {
-    let approval = other ?? approval
-    let operation = ApplyOperation(
+    let outcome: ApplyOperation.Outcome = try await ApplyOperation(
       session,
       for: intent,
+      in: .infrastructure,
       timeout: timeout,
-      verifies: false,
-      approval: approval
-    )
-    let (plan, outage): (ClusterPlan, Outage) =
-      switch try await operation.run() {
-      case .unchanged(let plan, _, let left), .applied(let plan, _, let left):
-        (plan, Outage(try withFormerServers(), left.failures))
+      verifies: kind == .renewal,
+      approval: kind == .afterAsking
+        ? Approval(allowsLosses: allowsLosses, agrees: approval.agrees) : approval
+    ).run()
+    let (plan, left): (ClusterPlan, LeftOut) =
+      switch outcome {
+      case .unchanged(let plan, _, let left), .applied(let plan, _, let left): (plan, left)
       case .declined: throw Approval.declined
       }
-    try requireNo(outage)
-    guard !needsAll || absent.isSuperset(of: plan.skippedHosts) else {
+    guard kind != .renewal else { return outcome }
+    try requireNo(Outage(try withFormerServers(), left.failures))
+    guard !left.hasObjects else {
+      throw Failure(
+        .step,
+        "the API server rejects changes of add-ons, which may need the new credentials",
+        why: plan.skippedObjects.joined(separator: "\n"),
+        remedy: Applier.continueRemedy
+      )
+    }
+    guard kind != .toAllWorkers || absent.isSuperset(of: plan.skippedHosts) else {
       throw Failure(
         .step,
         "some workers do not have the new CA yet, and would lose the API with the next step",
@@ -264,6 +243,6 @@ package struct RotationSteps: Sendable {
         remedy: "repair them or remove them from the spec, then run the same command again"
       )
     }
-    return Set(plan.skippedHosts)
+    return outcome
   }
 }

@@ -26,7 +26,7 @@ struct HookRun: Sendable {
       let pending = ObjectComparison.Pending(object: object, path: path, change: .running(hook))
       let live = hook.runs ? try await api.get(path) : nil
       if live.map(hook.isContinued) != true {
-        if live != nil { try await application.delete(pending, api) }
+        if live != nil { try await application.delete(path, object.title, api) }
         try await application.apply(pending, api)
       }
       if hook.runs { try await awaitEnd(of: hook, at: path) }

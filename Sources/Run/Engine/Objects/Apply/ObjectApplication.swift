@@ -23,7 +23,7 @@ struct ObjectApplication: Sendable {
 
   func apply(_ changes: [ObjectComparison.Pending], _ api: KubernetesAPI) async throws {
     for pending in changes {
-      if pending.step == .replace { try await delete(pending, api) }
+      if pending.step == .replace { try await delete(pending.path, pending.change.name, api) }
       if pending.step != .record { try await apply(pending, api) }
       // After an interruption between the two, a Job runs twice rather than never.
       if let record = JobRuns.patch(recording: pending.object) {
@@ -34,15 +34,14 @@ struct ObjectApplication: Sendable {
   }
 
   /// Deletes the object, and waits for its finalizers.
-  func delete(_ pending: ObjectComparison.Pending, _ api: KubernetesAPI) async throws {
-    let object = pending.object
-    let poll = Poll(until: "\(object.title) is deleted", timeout: Self.timeout, events)
-    try await api.delete(pending.path)
-    while let present = try await api.get(pending.path) {
+  func delete(_ path: String, _ title: String, _ api: KubernetesAPI) async throws {
+    let poll = Poll(until: "\(title) is deleted", timeout: Self.timeout, events)
+    try await api.delete(path)
+    while let present = try await api.get(path) {
       let finalizers = (present["metadata"]?["finalizers"]?.array ?? []).compactMap(\.string)
       let why = TerminalText.escape("it has the finalizers \(finalizers.joined(separator: ", "))")
       guard try await poll.again(why, after: .milliseconds(500)) else {
-        throw object.failure("cannot replace it", why: why)
+        throw Failure(.step, "\(title): cannot replace it", why: why)
       }
     }
   }

@@ -11,18 +11,17 @@ import Values
 struct ObjectApplier: Sendable {
   let reader: ObjectReader
 
-  /// Takes a step of the plan; `timeout` is for each hook and rollout.
-  func run(_ step: ObjectStep, timeout: Duration, events: @escaping EventSink)
-    async throws
-  {
+  /// Takes a step of the plan; the gate's time limit is for each hook and rollout.
+  func run(_ step: ObjectStep, _ gate: Gate) async throws {
     try await reader.clients.withAnyAPI { api in
       try await ObjectRun(
         desired: reader.planned(api),
         isBlind: reader.isBlind,
-        timeout: timeout,
+        timeout: gate.timeout,
         skippedNodes: reader.spec.skippedNodes,
+        tolerated: gate.tolerated,
         api: api,
-        events: events
+        events: gate.events
       ).run(step)
     }
   }

@@ -19,6 +19,7 @@ struct ObjectRun: Sendable {
   let timeout: Duration
   /// The nodes that the run leaves out, for whose pods a rollout may wait in vain.
   var skippedNodes: Set<String> = []
+  var tolerated: Set<String> = []
   let api: KubernetesAPI
   let events: EventSink
 
@@ -93,12 +94,29 @@ struct ObjectRun: Sendable {
         continue
       }
       if let patch = removal.patch {
-        _ = try await api.merge(patch, into: removal.path)
+        if try await !withdrawFields(removal) { _ = try await api.merge(patch, into: removal.path) }
+      } else if shown.turn == .earlyRemovals {
+        try await application(found.prerequisites).delete(removal.path, shown.name, api)
       } else {
         try await api.delete(removal.path)
       }
       await events(.stepDone(host: "api", step: shown.name))
     }
+  }
+
+  /// Returns false if the object keeps Kubewright's fields, because it is invalid without them.
+  private func withdrawFields(_ removal: ObjectRemoval) async throws -> Bool {
+    guard let empty = removal.withdrawal else { return false }
+    let result: ApplyResult = try await api.apply(
+      empty,
+      at: removal.path,
+      present: nil,
+      by: .serverSide
+    )
+    guard case .refused(let refusal) = result else { return true }
+    guard !refusal.mayPass else { throw empty.failure(refusal) }
+    await events(.note("warning: \(removal.change.name) keeps its fields: \(refusal.message)"))
+    return false
   }
 
   private func runHooks(_ listed: [ObjectChange], of release: Release) async throws {
@@ -128,14 +146,8 @@ struct ObjectRun: Sendable {
   }
 
   private func awaitRollout(_ objects: [APIObject], of release: Release) async throws {
-    let watch = RolloutWatch(api: api, objects: objects, without: skippedNodes)
-    var poll = Poll(until: "the chart \(release.spec.name) runs", timeout: timeout, events)
-    while let reason = try await watch.check() {
-      poll.extend(for: await watch.progress())
-      if try await watch.problem() == nil, try await poll.again(reason) { continue }
-      let failure = try await watch.explained(poll.failure(reason))
-      guard !skippedNodes.isEmpty else { throw failure }
-      return await events(.note("warning: \(failure)"))
-    }
+    let loop: WorkloadWait = WorkloadWait(timeout: timeout, tolerated: tolerated, events: events)
+    try await RolloutWatch(.server(api), objects, without: skippedNodes, loop)
+      .wait(until: "the chart \(release.spec.name) runs")
   }
 }

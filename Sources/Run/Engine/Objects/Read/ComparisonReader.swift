@@ -13,18 +13,19 @@ import Values
 struct ComparisonReader: Sendable {
   let api: KubernetesAPI
 
-  /// Returns the lines of the plan by stage, and warnings about what they may lack.
-  /// - Throws: `Failures` (`invalidInput`) for objects that the API server rejects.
-  func changes(of desired: DesiredObjects) async throws
-    -> (lines: [Stage: [ObjectChange]], warnings: [String])
-  {
-    let found = try await comparison(of: desired)
-    var ready = try desired.readyCharts(found)
+  /// Returns the lines of the plan by stage, what they leave out, and warnings about what they may lack.
+  /// - Throws: `Failures` if the API server rejects an object that hosts need.
+  func changes(of wanted: DesiredObjects) async throws -> (
+    lines: [Stage: [ObjectChange]], held: HeldObjects, warnings: [String]
+  ) {
+    let found = try await comparison(of: wanted)
+    var (desired, ready): (DesiredObjects, Int) = (wanted, wanted.readyCharts)
+    try desired.holdRejected(in: found)
     // Templates choose API versions by the release, which earlier stages are about to change.
     if ready > 0, try await isOlder(than: desired.minor) { ready = 0 }
     var changes = found.changes
     changes[.addons] = try await lines(of: desired, found, ready: ready)
-    return (changes, found.warnings)
+    return (changes, desired.held, found.warnings)
   }
 
   func lines(of desired: DesiredObjects, _ found: ObjectComparison, ready: Int) async throws

@@ -57,7 +57,7 @@ extension ObjectReader {
     changes[.nodes] = try await patches
     return Differences(
       releases: releases,
-      held: objects.held,
+      held: found.held,
       changes: changes,
       warnings: found.warnings
     )

@@ -69,14 +69,17 @@ package struct ObjectReader: Sendable {
   ///
   /// On EKS the manifests of the spec have no effect.
   package var awaitsNetwork: Bool {
-    cluster.needsPodNetwork
-      && (!cluster.manages(.addons) || manifests?.isEmpty == true && charts.isEmpty)
+    let hasNone: Bool =
+      spec.scope == .everything
+      ? manifests?.isEmpty == true && charts.isEmpty
+      : cluster.manifests.isEmpty && cluster.allCharts.isEmpty
+    return cluster.needsPodNetwork && (!cluster.manages(.addons) || hasNone)
   }
 
   /// Renders the charts, and returns the differences by stage, or all objects without an API.
   ///
   /// It does not ask the API if the differences are `known`.
-  /// - Throws: `Failures` (`invalidInput`) for objects that the API server rejects.
+  /// - Throws: `Failures` if the API server rejects an object that hosts need.
   mutating func changes(apiMayRun: Bool, isNew: Bool, known: EarlyAnswer? = nil) async throws
     -> [Stage: [ObjectChange]]
   {
@@ -140,13 +143,27 @@ package struct ObjectReader: Sendable {
       + IdlePolicies.warnings(among: objects, in: cluster.network)
   }
 
-  /// The objects whose pods must run before `up` is done.
-  func workloads() async throws -> [APIObject] {
+  /// Returns the objects whose pods must run before the run is done, and the others.
+  ///
+  /// The first are those that are `changed`, by identity. `up` adds the add-ons and the pod network.
+  func workloads(changed: Set<String>) async throws -> (awaited: [APIObject], others: [APIObject]) {
     guard try wanted(hasForeignDNS: false)[.addons]?.isEmpty == false || !charts.isEmpty else {
-      return []
+      return ([], [])
     }
     let desired = try await clients.withAnyAPI { try await planned($0) }
-    return desired.order.awaited.filter { !desired.held.identities.contains($0.identity) }
+    let network: Set<String> = Set(releases.filter(\.isPodNetwork).map(\.spec.release))
+    func isAwaited(_ object: APIObject) -> Bool {
+      let isAgent: Bool =
+        bringsNetwork && object.kind == "DaemonSet"
+        && object.content["spec"]?["template"]?["spec"]?["hostNetwork"] == true
+      return changed.contains(object.identity)
+        || spec.scope == .everything
+          && (!object.isFromUser || isAgent || network.contains(object.release))
+    }
+    let all: [APIObject] = desired.order.awaited.filter {
+      !desired.held.identities.contains($0.identity)
+    }
+    return (all.filter(isAwaited), all.filter { !isAwaited($0) })
   }
 
   /// Warns of refused pods that no step waits for, such as those that a chart's operator starts.
@@ -199,7 +216,8 @@ package struct ObjectReader: Sendable {
   }
 
   private func manifestsAndPresets() throws -> [APIObject]? {
-    spec.hasAddons ? try manifests.map { try cluster.presetObjects(addedTo: $0) } : manifests
+    spec.hasAddons && spec.scope == .everything
+      ? try manifests.map { try cluster.presetObjects(addedTo: $0) } : manifests
   }
 
   private func serviceNetworks(_ api: KubernetesAPI?) async throws -> [CIDR]? {

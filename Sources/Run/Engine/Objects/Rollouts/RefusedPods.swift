@@ -40,15 +40,8 @@ struct RefusedPods: Sendable {
   }
 
   private static func lacksPods(_ object: JSONValue) -> Bool {
-    func count(_ name: String) -> Int { object["status"]?[name]?.integer ?? 0 }
-    switch object["kind"]?.string {
-    case "DaemonSet":
-      // Older controllers write no status while they fail.
-      return count("observedGeneration") < (object["metadata"]?["generation"]?.integer ?? 0)
-        || count("currentNumberScheduled") < count("desiredNumberScheduled")
-    case "Job": return ["active", "succeeded", "failed"].allSatisfy { count($0) == 0 }
-    default: return count("replicas") < (object["spec"]?["replicas"]?.integer ?? 1)
-    }
+    Workload(object)?.lacksPods
+      ?? ["active", "succeeded", "failed"].allSatisfy { object["status"]?[$0]?.integer ?? 0 == 0 }
   }
 
   /// Returns the workload and the reason, in which a webhook may quote the pod's `secrets`.

@@ -5,8 +5,8 @@ import Manifests
 import Values
 
 /// Checks whether the workloads of add-ons and manifests run, and finds out why if they do not.
-actor RolloutWatch {
-  private enum Access {
+struct RolloutWatch {
+  enum Access {
     case anyServer(ClusterClients)
     case server(KubernetesAPI)
   }
@@ -14,23 +14,21 @@ actor RolloutWatch {
   private let access: Access
   private let workloads: [APIObject]
   private let skippedNodes: Set<String>
+  private let loop: WorkloadWait
   /// What the logs of their pods may contain.
   private let secrets: [Sensitive]
   private var history = PodHistory()
   private var latest = Rollouts()
 
-  init(clients: ClusterClients, objects: [APIObject], without nodes: Set<String> = []) {
-    self.init(.anyServer(clients), objects, nodes)
-  }
-
-  init(api: KubernetesAPI, objects: [APIObject], without nodes: Set<String> = []) {
-    self.init(.server(api), objects, nodes)
-  }
-
-  private init(_ access: Access, _ objects: [APIObject], _ skippedNodes: Set<String>) {
-    (self.access, self.skippedNodes) = (access, skippedNodes)
+  init(_ access: Access, _ objects: [APIObject], without nodes: Set<String>, _ loop: WorkloadWait) {
+    (self.access, skippedNodes, self.loop) = (access, nodes, loop)
     secrets = objects.flatMap(\.secrets)
-    workloads = objects.filter { Rollout($0.content) != nil }
+    workloads = objects.filter { object in
+      guard let workload = Workload(object.content), workload.kind != .replicaSet else {
+        return false
+      }
+      return workload.hold != .onDelete && !loop.tolerated.contains(object.workloadName)
+    }
   }
 
   private func withAPI<Result: Sendable>(_ body: (KubernetesAPI) async throws -> Result)
@@ -42,24 +40,37 @@ actor RolloutWatch {
     }
   }
 
-  var isEmpty: Bool { workloads.isEmpty }
+  /// Waits until the workloads run; returns false if there are none, or after a warning.
+  /// - Throws: `Failure` (`deadline`) with the pod, its problem and a remedy.
+  @discardableResult
+  func wait(until what: String) async throws -> Bool {
+    guard !workloads.isEmpty else { return false }
+    var watch: Self = self
+    guard var stall = try await loop.stall(until: what, { try await watch.look() }) else {
+      return true
+    }
+    stall.failure = try await watch.explained(stall.failure)
+    // Workloads may wait for a worker that does not work.
+    guard !skippedNodes.isEmpty else { throw stall.offeringOptions }
+    await loop.events(.note("warning: \(stall.failure)"))
+    return false
+  }
 
-  /// Grows as long as the rollouts get further.
-  func progress() -> Int { history.progress }
-
-  /// Returns the unfinished rollouts and the problems of their pods; nil if all workloads run.
-  func check() async throws -> String? {
+  mutating func look() async throws -> WorkloadWait.Look {
+    guard !workloads.isEmpty else { return WorkloadWait.Look(lags: []) }
     let (workloads, skippedNodes) = (workloads, skippedNodes)
-    let found = try await withAPI { try await Rollouts(of: workloads, without: skippedNodes, $0) }
-    history.note(found.pods + found.networkPods, counts: found.counts, at: Time.now)
-    latest = found
-    guard !found.unfinished.isEmpty else { return nil }
-    return (waiting + history.problems.map(\.description)).joined(separator: "; ")
+    latest = try await withAPI { try await Rollouts(of: workloads, without: skippedNodes, $0) }
+    history.note(latest.pods + latest.networkPods, counts: latest.counts, at: Time.now)
+    let causes: [String] =
+      latest.unfinished.isEmpty ? [] : refusals + history.problems.map(\.description)
+    return WorkloadWait.Look(
+      lags: latest.unfinished + causes.map { Lag(name: "", text: $0) },
+      progress: history.progress,
+      lastingProblem: history.hopeless(at: Time.now)?.description
+    )
   }
 
-  private var waiting: [String] {
-    latest.unfinished + latest.refused.map { $0.description(hiding: secrets) }
-  }
+  private var refusals: [String] { latest.refused.map { $0.description(hiding: secrets) } }
 
   /// Leaves out the pods of a Deployment's earlier versions, which stay until the new ones run.
   static func newest(_ pods: [JSONValue]) -> [JSONValue] {
@@ -73,11 +84,8 @@ actor RolloutWatch {
     return newest == nil ? pods : pods.filter { version($0) == newest }
   }
 
-  /// Returns a problem that waiting does not solve, if there is one.
-  func problem() async throws -> String? { history.hopeless(at: Time.now)?.description }
-
   /// Returns the failure with the worst problem, the log of its pod, and a remedy.
-  func explained(_ failure: Failure) async throws -> Failure {
+  private func explained(_ failure: Failure) async throws -> Failure {
     var failure = failure
     if let refused = latest.refused.first { failure.remedy = refused.remedy }
     guard let found = history.problems.first else { return failure }
@@ -87,7 +95,8 @@ actor RolloutWatch {
       let worst = found.told(by: try await api.event(about: found) ?? found.message)
       return (worst, try await api.details(of: worst))
     }
-    let lines: [String] = waiting + [worst.description] + (showsLog ? details : [])
+    let lines: [String] =
+      latest.unfinished.map(\.text) + refusals + [worst.description] + (showsLog ? details : [])
     failure.why = Redactor(secrets).redact(
       lines.joined(separator: "\n")
     )
@@ -95,6 +104,11 @@ actor RolloutWatch {
     if worst.isLasting || latest.refused.isEmpty { failure.remedy = history.remedy(for: worst) }
     return failure
   }
+}
+
+extension APIObject {
+  /// `NAMESPACE/NAME`, as `--tolerate` takes it.
+  var workloadName: String { "\(namespace ?? "default")/\(name)" }
 }
 
 extension KubernetesAPI {

@@ -7,7 +7,7 @@ import Values
 /// The rollouts of some workloads at one moment.
 struct Rollouts: Sendable {
   /// Why they are not complete.
-  private(set) var unfinished: [String] = []
+  private(set) var unfinished: [Lag] = []
   /// The pods of those that are not complete.
   private(set) var pods: [JSONValue] = []
   private(set) var refused: [RefusedPods] = []
@@ -22,19 +22,19 @@ struct Rollouts: Sendable {
   init(of workloads: [APIObject], without nodes: Set<String>, _ api: KubernetesAPI) async throws {
     let resources = try await api.resources(of: Set(workloads.map(\.apiVersion)))
     let found = try await workloads.concurrentMap(limit: KubernetesAPI.requestLimit) {
-      workload -> (rollout: Rollout?, reason: String?, pods: [JSONValue]) in
+      workload -> (rollout: Workload?, reason: String?, pods: [JSONValue]) in
       guard let resource = resources[workload] else { return (nil, nil, []) }
       let path = resource.path(name: workload.name, namespace: workload.namespace)
       guard let object = try await api.get(path) else {
         return (nil, "\(workload.title) is missing", [])
       }
-      guard let rollout = Rollout(object) else { return (nil, nil, []) }
+      guard let rollout = Workload(object) else { return (nil, nil, []) }
       guard let missing = rollout.missing else { return (rollout, nil, []) }
       let all = try await api.pods(in: workload.namespace ?? "default", labels: rollout.podLabels)
       let newest = RolloutWatch.newest(all)
       let lacksNode: Bool = newest.contains { PodProblem($0)?.kind == .unschedulable }
       let cordoned: Set<String> = lacksNode ? try await Self.cordonedNodes(api) : []
-      if Rollout.isComplete(object, newest, without: nodes, cordoned: cordoned) {
+      if rollout.isComplete(newest, without: nodes, cordoned: cordoned) {
         return (rollout, nil, [])
       }
       return (rollout, "\(workload.title): \(missing)", newest)
@@ -44,7 +44,7 @@ struct Rollouts: Sendable {
       counts["updated \(workload.identity)"] = state.rollout?.updated
       counts["available \(workload.identity)"] = state.rollout?.available
       guard let reason = state.reason else { continue }
-      unfinished.append(reason)
+      unfinished.append(Lag(name: workload.workloadName, text: reason))
       pods += state.pods
       waiting[workload.namespace ?? "default", default: []].insert(workload.identity)
     }
@@ -72,7 +72,7 @@ struct Rollouts: Sendable {
     guard !nodes.contains(where: \.ready), let node = nodes.first(where: \.lacksNetwork) else {
       return
     }
-    unfinished.append("the nodes have no pod network yet")
+    unfinished.append(Lag(name: "", text: "the nodes have no pod network yet"))
     let path = "/api/v1/pods?fieldSelector=spec.nodeName%3D\(node.name.percentEncoded)"
     let known = Set(pods.compactMap { $0["metadata"]?["uid"]?.string })
     let all = try await api.list(path)

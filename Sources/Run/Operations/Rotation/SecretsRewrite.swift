@@ -12,55 +12,12 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Replaces the key that encrypts secrets in etcd, while the API answers.
-///
-/// All API servers learn to read with the new key before the first one writes with it. An interrupted
-/// run continues.
-package struct SecretsRotation: Sendable {
-  private let steps: RotationSteps
-
-  private var session: ClusterSession { steps.session }
-  private var store: any CredentialStore { steps.store }
-
-  package init(_ steps: RotationSteps) { self.steps = steps }
-
-  /// Returns the number of secrets that the new key encrypts.
-  /// - Throws: `Failure` or `Failures`; running it again continues.
-  package func run() async throws -> Int {
-    guard session.cluster.secretsEncryption.provider != .identity else {
-      throw Failure(
-        .invalidInput,
-        "Kubewright does not encrypt the secrets of this cluster",
-        remedy: "see secretsEncryption in the spec"
-      )
-    }
-    return try await steps.run { try await rotate() }
-  }
-
-  private func rotate() async throws -> Int {
-    try await steps.begin(at: store.encryptionKeyRotation())
-    if try store.encryptionKeyRotation() == .none {
-      try await steps.change("a new key, which all API servers can read with") {
-        try store.addEncryptionKey()
-      }
-    }
-    if try store.encryptionKeyRotation() == .trusted {
-      try await steps.apply()
-      try await steps.change("all API servers write with the new key") {
-        try store.useNewEncryptionKey()
-      }
-    }
-    try await steps.apply()
-    let count = try await rewriteSecrets()
-    try await steps.change("the old key is no longer needed") {
-      try store.removeOldEncryptionKeys()
-    }
-    try await steps.apply()
-    return count
-  }
+/// Encrypts all secrets with the key that the API servers write with.
+struct SecretsRewrite: Sendable {
+  let session: ClusterSession
 
   /// Writes every secret again, which encrypts it with the first key, and checks the result in etcd.
-  private func rewriteSecrets() async throws -> Int {
+  func run() async throws -> Int {
     await session.events(.phase("encrypt all secrets again"))
     let clients = try await session.surveyor.recordedControlPlane().clients
     let secrets = try await clients.withAnyAPI { api in
@@ -108,7 +65,7 @@ package struct SecretsRotation: Sendable {
       do {
         _ = try await api.replace(secret, at: path)
         return
-      } catch let failure as Failure where failure.why?.hasPrefix("HTTP 409") == true {
+      } catch let failure as Failure where failure.status == 409 {
         // Somebody changed it in between.
         continue
       }

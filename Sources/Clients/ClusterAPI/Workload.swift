@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+/// A Deployment, StatefulSet, DaemonSet or ReplicaSet, and the progress of its rollout.
+///
+/// Source: the rules of `kubectl rollout status`.
+package struct Workload: Sendable, Equatable {
+  package enum Kind: String, Sendable {
+    case deployment = "Deployment"
+    case statefulSet = "StatefulSet"
+    case daemonSet = "DaemonSet"
+    case replicaSet = "ReplicaSet"
+
+    /// The kinds that have rollouts.
+    package static let rolling: [Self] = [.deployment, .daemonSet, .statefulSet]
+
+    /// Returns the path of its objects in one namespace, or in all.
+    package func path(in namespace: String? = nil) -> String {
+      let place: String = namespace.map { "namespaces/\($0.percentEncoded)/" } ?? ""
+      return "/apis/apps/v1/\(place)\(rawValue.lowercased())s"
+    }
+  }
+
+  /// Why a controller does not replace all pods by itself.
+  package enum Hold: String, Sendable {
+    case paused
+    case onDelete = "OnDelete"
+    case partition = "it has a partition"
+  }
+
+  package let kind: Kind
+  package let uid: String
+  package let namespace: String
+  /// `NAMESPACE/NAME`, as `--tolerate` takes it; a ReplicaSet has the name of its Deployment.
+  package let name: String
+  /// `deployment/web -n shop`.
+  package let title: String
+  package let path: String
+  package let hold: Hold?
+  /// The labels that select its pods.
+  package let podLabels: [String: String]
+  /// How many pods it should have; 0 while it is being deleted.
+  package let wanted: Int
+  /// How many pods have the newest version.
+  package let updated: Int
+  /// How many pods of any version are ready.
+  package let available: Int
+  private let created: Int
+  /// How many pods may keep their version.
+  private let exempt: Int
+  private let isObserved: Bool
+
+  /// Returns nil for other kinds.
+  package init?(_ object: JSONValue) {
+    guard let kind = Kind(rawValue: object["kind"]?.string ?? "") else { return nil }
+    self.init(object, kind)
+  }
+
+  /// Reads an item of a list, which does not name its kind.
+  package init(_ object: JSONValue, _ kind: Kind) {
+    let (metadata, spec, status) = (object["metadata"], object["spec"], object["status"])
+    func count(_ name: String) -> Int { min(max(status?[name]?.integer ?? 0, 0), 1 << 31) }
+    let own: String = metadata?["name"]?.string ?? ""
+    self.kind = kind
+    uid = metadata?["uid"]?.string ?? ""
+    namespace = metadata?["namespace"]?.string ?? ""
+    name = NodePod.workload(
+      of: own,
+      kind == .replicaSet ? metadata : ["namespace": .string(namespace)]
+    )
+    title = TerminalText.escape("\(kind.rawValue.lowercased())/\(own) -n \(namespace)")
+    path = "\(kind.path(in: namespace))/\(own.percentEncoded)"
+    podLabels = (spec?["selector"]?["matchLabels"]?.object ?? [:]).compactMapValues(\.string)
+    isObserved = count("observedGeneration") >= metadata?["generation"]?.integer ?? 0
+    var (replicas, newest): (Int, Int) = (
+      max(spec?["replicas"]?.integer ?? 1, 0), count("updatedReplicas")
+    )
+    switch kind {
+    case .deployment, .replicaSet:
+      (created, available) = (count("replicas"), count("availableReplicas"))
+    case .statefulSet:
+      (created, available) = (count("replicas"), count("readyReplicas"))
+      if status?["currentRevision"] == status?["updateRevision"] { newest = created }
+    case .daemonSet:
+      (created, available) = (count("currentNumberScheduled"), count("numberAvailable"))
+      (replicas, newest) = (count("desiredNumberScheduled"), count("updatedNumberScheduled"))
+    }
+    wanted = metadata?["deletionTimestamp"] == nil ? replicas : 0
+    updated = isObserved ? newest : 0
+    let partition: Int = spec?["updateStrategy"]?["rollingUpdate"]?["partition"]?.integer ?? 0
+    let isManual: Bool = spec?["updateStrategy"]?["type"]?.string == "OnDelete"
+    hold =
+      spec?["paused"]?.bool == true
+      ? .paused : isManual ? .onDelete : partition > 0 ? .partition : nil
+    exempt = hold == nil ? 0 : hold == .partition ? partition : wanted
+  }
+
+  /// Why its rollout is not complete: `1 of 2 pods are up to date`; nil if it is.
+  package var missing: String? { missing(excusing: 0) }
+
+  /// Whether its controller has yet to create pods; older controllers write no status while they fail.
+  package var lacksPods: Bool { created < wanted || kind == .daemonSet && !isObserved }
+
+  /// Whether it has a ready pod, and lacks only those that need one of the broken `nodes`.
+  ///
+  /// Those pods are on such a node, or must not share one of the others. Each `cordoned` node
+  /// excuses one of the latter too.
+  package func isComplete(
+    _ pods: [JSONValue],
+    without nodes: Set<String>,
+    cordoned: Set<String> = []
+  ) -> Bool {
+    let stranded: Int = pods.map(NodePod.init).count { pod in
+      !pod.isReady && !(kind == .deployment && pod.isLeaving) && nodes.contains(pod.node)
+    }
+    let homeless: Int = pods.count { pod in
+      let rules: JSONValue? = pod["spec"]?["affinity"]?["podAntiAffinity"]
+      return rules?["requiredDuringSchedulingIgnoredDuringExecution"] != nil
+        && PodProblem(pod)?.kind == .unschedulable
+    }
+    return missing(excusing: stranded + min(homeless, nodes.union(cordoned).count)) == nil
+  }
+
+  private func missing(excusing excused: Int) -> String? {
+    guard isObserved else { return "its controller has not seen it yet" }
+    // A Deployment that was paused from its start has no pods.
+    let due: Int = hold == .paused ? min(wanted, created) : wanted
+    let needed: Int = max(due - excused, min(due, 1))
+    if updated < needed - exempt { return "\(updated) of \(wanted - exempt) pods are up to date" }
+    if kind == .deployment, hold == nil, created > updated {
+      return "\(created - updated) pods of the old version still run"
+    }
+    return available < needed ? "\(available) of \(wanted) pods are ready" : nil
+  }
+}
+
+extension KubernetesAPI {
+  /// Returns nil if there is no such workload.
+  package func workload(_ kind: Workload.Kind, named name: String, in namespace: String)
+    async throws -> Workload?
+  {
+    try await get("\(kind.path(in: namespace))/\(name.percentEncoded)").map { Workload($0, kind) }
+  }
+}

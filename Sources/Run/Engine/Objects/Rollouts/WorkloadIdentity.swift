@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Planner
+
+/// The parts of `APIObject.identity`, for a kind that has rollouts.
+struct WorkloadIdentity: Sendable {
+  let kind: Workload.Kind
+  let namespace: String
+  let own: String
+
+  init?(_ identity: String) {
+    let parts: [String] = identity.split(separator: " ").map { String($0) }
+    guard parts.count == 3,
+      let kind = Workload.Kind.rolling.first(where: { "\($0.rawValue).apps" == parts[0] })
+    else { return nil }
+    (self.kind, namespace, own) = (kind, parts[1], parts[2])
+  }
+
+  /// `NAMESPACE/NAME`, as `--tolerate` takes it.
+  var name: String { "\(namespace)/\(own)" }
+}
+
+extension [ObjectChange] {
+  /// The identities of the workloads among them.
+  var workloads: [String] { map(\.identity).filter { WorkloadIdentity($0) != nil } }
+}

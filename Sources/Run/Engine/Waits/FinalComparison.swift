@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Components
+import Manifests
+package import Planner
+import Spec
+package import Values
+
+/// Finds what is left over when the steps of a run have ended, and records it until it is resolved.
+///
+/// Amazon EKS has the servers and most nodes of its clusters, so nothing is compared there.
+package struct FinalComparison: Sendable {
+  private let clients: ClusterClients
+  private let surveyor: Surveyor
+  private let timeout: Duration
+
+  package init(_ clients: ClusterClients, _ surveyor: Surveyor, timeout: Duration = .zero) {
+    (self.clients, self.surveyor, self.timeout) = (clients, surveyor, timeout)
+  }
+
+  private var state: StateFolder { surveyor.state }
+  private var applies: Bool { clients.cluster.manages(.allNodes) }
+
+  /// Counts the ready pods before a run, except on `silent` hosts; nil if the API does not answer.
+  package func readyPods(without silent: some Sequence<String>) async throws -> Replicas? {
+    guard applies, let all = try await unlessDown({ try await clients.replicas(in: nil) }) else {
+      return nil
+    }
+    let nodes: Set<String> = Set(silent)
+    let pods: [NodePod] = all.filter { !nodes.contains($0.node) }
+    return Replicas(of: pods, among: pods)
+  }
+
+  /// Waits until the pods are ready that were so `before`; returns the workloads for which they are not.
+  ///
+  /// The run has its own wait for the workloads that `plans` change.
+  package func regressions(since before: Replicas?, after plans: [ClusterPlan] = []) async throws
+    -> [Failure]
+  {
+    guard let before else { return [] }
+    let changed: [String] = plans.flatMap(\.stages).flatMap(\.objects).workloads
+    let ignored: Set<String> = surveyor.tolerated.union(
+      changed.compactMap(WorkloadIdentity.init).map(\.name)
+    )
+    var last: (lags: [Lag], rest: Replicas)?
+    // Longer waiting finds no node for a pod.
+    for (limit, needsNodes) in [(timeout, false), (min(timeout, .seconds(20)), true)] {
+      let loop = WorkloadWait(timeout: limit, events: surveyor.events)
+      let stall: WorkloadWait.Stall? = try await loop.stall(until: "what was ready is ready") {
+        last = try await before.compare(clients, nodesLeave: !needsNodes, tolerated: ignored)
+        return WorkloadWait.Look(lags: last?.lags ?? [])
+      }
+      if let stall, stall.lags.isEmpty { throw stall.failure }
+    }
+    guard let last, !last.lags.isEmpty else { return [] }
+    try state.update { $0.replicas = ($0.replicas ?? []) + [last.rest] }
+    return Self.failures(last.lags)
+  }
+
+  /// Returns how nodes, API servers and members of etcd differ from the spec, besides skipped hosts.
+  package func hosts(after survey: Survey) async throws -> [Failure] {
+    guard applies else { return [] }
+    var found: [Failure] = []
+    let known: [Failure] = survey.leaving?.remaining ?? []
+    // An API server enters the service `kubernetes` some seconds after its start, and leaves it likewise.
+    let loop = WorkloadWait(timeout: min(timeout, .seconds(30)), events: surveyor.events)
+    let stall: WorkloadWait.Stall? = try await loop.stall(until: "the cluster matches the spec") {
+      found = try await differences(survey)
+      let new: [Failure] = found.filter { failure in !known.contains { $0.host == failure.host } }
+      return WorkloadWait.Look(
+        lags: new.map { Lag(name: "", text: "\($0.host ?? ""): \($0.what)") }
+      )
+    }
+    if let stall, stall.lags.isEmpty { throw stall.failure }
+    var hosts: [KnownHost] = try state.knownHosts()
+    let former: [String] = try state.formerHosts(of: survey.cluster).map(\.name)
+    for (index, host) in hosts.enumerated() {
+      hosts[index].hasRemained =
+        former.contains(host.name) && found.contains { $0.host == host.name } ? true : nil
+    }
+    if try hosts != state.knownHosts() { try state.record(knownHosts: hosts) }
+    return found.map { failure in known.first { $0.host == failure.host } ?? failure }
+  }
+
+  /// Returns the recorded hosts that still stay in the cluster.
+  package func recordedHosts() async throws -> [Failure] {
+    let hosts: [KnownHost] = try state.formerHosts(of: clients.cluster).filter {
+      $0.hasRemained == true
+    }
+    guard !hosts.isEmpty else { return [] }
+    let (nodes, servers) = try await members()
+    return Self.remaining(hosts, nodes, servers)
+  }
+
+  /// Returns the recorded workloads that are still not ready; with `settles`, the record loses the rest.
+  package func recordedWorkloads(settles: Bool = false) async throws -> [Failure] {
+    let record: StateRecord = try state.read()
+    var (lags, open): ([Lag], [Replicas]) = ([], [])
+    for counts in record.replicas ?? [] where applies {
+      let (found, rest) = try await counts.compare(clients, tolerated: surveyor.tolerated)
+      lags += found
+      if !found.isEmpty { open.append(rest) }
+    }
+    guard !settles else {
+      if applies, open != record.replicas ?? [] {
+        try state.update { $0.replicas = open.isEmpty ? nil : open }
+      }
+      return Self.failures(lags)
+    }
+    let rollouts: [Failure] = try await (record.pendingRollouts ?? []).compactMap(
+      WorkloadIdentity.init
+    ).concurrentMap(limit: 16) { pending -> Failure? in
+      let live: Workload? = try await clients.withAnyAPI {
+        try await $0.workload(pending.kind, named: pending.own, in: pending.namespace)
+      }
+      guard let live, let missing = live.missing else { return nil }
+      return Failure(
+        .step,
+        "\(live.title) has not rolled out since `up` changed it",
+        why: missing,
+        remedy: "run `kubewright up`, which waits for it and names the cause"
+      )
+    }.compactMap(\.self)
+    return Self.failures(lags) + rollouts
+  }
+
+  private func members() async throws -> (nodes: [String], servers: [IPAddress]) {
+    try await clients.withAnyAPI {
+      (try await $0.nodes().map(\.name), try await $0.serverAddresses())
+    }
+  }
+
+  private func differences(_ survey: Survey) async throws -> [Failure] {
+    let (nodes, servers) = try await members()
+    func failure(_ host: String, _ what: String) -> Failure {
+      Failure(.step, host: host, what, remedy: "see `kubewright status`")
+    }
+    var found: [Failure] = Self.remaining(try state.formerHosts(in: survey), nodes, servers)
+    found += survey.workers.filter { !nodes.contains($0) }.map { failure($0, "has no node") }
+    let unlisted: [HostSpec] = survey.working.hosts(with: .controlPlane).filter {
+      !$0.nodeIPs.all.contains(where: servers.contains)
+    }
+    // The user may manage that list.
+    if unlisted.count < survey.apiServers.count {
+      found += unlisted.map { failure($0.name, "its API server is not in the service kubernetes") }
+    }
+    guard survey.outage.isEmpty else { return found }
+    let wanted: [HostSpec] = survey.cluster.hosts(with: .etcd)
+    let members: [EtcdAPI.Member] = try await clients.withAnyEtcd(of: wanted.map(\.name)) {
+      try await $0.members()
+    }
+    let voting: [String] = members.filter { !$0.isLearner }.flatMap(\.peerURLs)
+    found += wanted.filter { !voting.contains(Etcd.peerURL(of: $0)) }.map {
+      failure($0.name, "is no voting member of etcd")
+    }
+    return found
+      + members.filter { member in
+        !wanted.contains { member.peerURLs.contains(Etcd.peerURL(of: $0)) }
+      }
+      .map { failure(TerminalText.escape($0.name), "is a member of etcd, but not in the spec") }
+  }
+
+  private static func remaining(_ hosts: [KnownHost], _ nodes: [String], _ servers: [IPAddress])
+    -> [Failure]
+  {
+    hosts.compactMap { host in
+      if servers.contains(host.nodeIP) {
+        return host.remains("its API server still runs, with the cluster's keys")
+      }
+      return nodes.contains(host.name) ? host.remains("it still has a node") : nil
+    }
+  }
+
+  private static func failures(_ lags: [Lag]) -> [Failure] {
+    Dictionary(grouping: lags, by: \.name).sorted { $0.key < $1.key }.map { name, own in
+      Failure(
+        .step,
+        "\(name) has fewer ready pods than before a run",
+        why: ShortList.of(own.map(\.text).distinct),
+        remedy:
+          "find the cause with `kubectl describe pod`; a pod may need a node that is cordoned or gone\n  "
+          + "to accept this, run `kubewright up \(own.options)`"
+      )
+    }
+  }
+}

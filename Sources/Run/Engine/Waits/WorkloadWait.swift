@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Transport
+import Values
+
+/// Something that a run waits for.
+struct Lag: Sendable, Equatable {
+  /// What `--tolerate` takes: `NAMESPACE/NAME` of a workload, or the name of a finding.
+  let name: String
+  let text: String
+}
+
+extension [Lag] {
+  /// The options with which a run goes on without them.
+  var options: String {
+    TerminalText.escape(
+      Set(map(\.name)).sorted().prefix(20).map { "--tolerate \($0)" }.joined(separator: " ")
+    )
+  }
+}
+
+/// The one loop that waits for workloads; its rule says which of them lag.
+struct WorkloadWait: Sendable {
+  /// What a rule finds at one time.
+  struct Look {
+    var lags: [Lag]
+    /// The time limit begins again whenever it is higher than before.
+    var progress: Int = 0
+    /// A problem that waiting does not solve.
+    var lastingProblem: String?
+  }
+
+  /// A wait that has ended in vain.
+  struct Stall {
+    var failure: Failure
+    /// Empty if the rule could not read the cluster.
+    let lags: [Lag]
+  }
+
+  var timeout: Duration
+  var tolerated: Set<String> = []
+  let events: EventSink
+  /// Whether `--timeout` sets the time limit.
+  var followsOption: Bool = true
+  var leastPause: Duration = .zero
+
+  /// Repeats `rule` until only tolerated workloads lag, and then returns nil.
+  func stall(until what: String, _ rule: () async throws -> Look) async throws -> Stall? {
+    var poll: Poll = Poll(until: what, timeout: timeout, events)
+    var lastAnswer: Duration = Time.now
+    while true {
+      let start: Duration = poll.elapsed
+      var look: Look = Look(lags: [])
+      var reasons: [String]
+      do {
+        look = try await rule()
+        look.lags.removeAll { tolerated.contains($0.name) }
+        if look.lags.isEmpty { return nil }
+        reasons = look.lags.prefix(10).map(\.text)
+        lastAnswer = Time.now
+      } catch let failure as Failure where [.unreachable, .step].contains(failure.kind) {
+        (reasons, lastAnswer) = ([failure.why ?? failure.what], Time.now)
+      } catch let failure as Failure
+        where failure.kind.isAccessDenied && Time.now < lastAnswer + min(timeout, .seconds(10))
+      {
+        // An API server that has just started forbids everything.
+        reasons = [failure.why ?? failure.what]
+      }
+      let pause: Duration = Gate.pause(after: poll.elapsed - start, waited: poll.elapsed)
+      poll.extend(for: look.progress)
+      if let problem = look.lastingProblem {
+        reasons.append(problem)
+      } else if try await poll.again(reasons.joined(separator: "; "), after: max(pause, leastPause))
+      {
+        continue
+      }
+      var failure: Failure = poll.failure(reasons.joined(separator: "\n"))
+      if followsOption, look.lastingProblem == nil {
+        failure.what += " (\(MinimumTimeout.option(beyond: timeout)) waits longer)"
+      }
+      failure.recommend(Applier.continueRemedy)
+      return Stall(failure: failure, lags: look.lags)
+    }
+  }
+
+  /// Like `stall`, for waits that a run cannot go on without.
+  /// - Throws: `Failure` (`deadline`) with `remedy`, and the options that accept the lags.
+  func until(_ what: String, remedy: Remedy, _ rule: () async throws -> [Lag]) async throws {
+    guard var stall = try await stall(until: what, { Look(lags: try await rule()) }) else { return }
+    stall.failure.recommend(remedy)
+    throw stall.offeringOptions
+  }
+}
+
+extension WorkloadWait.Stall {
+  /// Its failure, whose remedy ends with the options that accept the lags.
+  var offeringOptions: Failure {
+    let named: [Lag] = lags.filter { !$0.name.isEmpty }
+    return named.isEmpty
+      ? failure : failure.adding(remedy: "to go on all the same, add \(named.options)")
+  }
+}
+
+extension Gate {
+  var workloads: WorkloadWait {
+    WorkloadWait(timeout: timeout, tolerated: tolerated, events: events)
+  }
+}

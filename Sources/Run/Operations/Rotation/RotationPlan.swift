@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Engine
+package import PKI
+package import Planner
+import Spec
+import Values
+
+/// The credentials that a rotation replaces, while everything works.
+package enum Rotation: Sendable, Equatable {
+  case authority(AuthorityName)
+  /// The key that encrypts Secrets in etcd.
+  case secretsKey
+  /// The key that signs the tokens of service accounts.
+  case tokenKey
+  case certificates([LeafName])
+}
+
+/// One step of a rotation. A change of the state directory reaches the hosts with the next `rollOut`.
+enum RotationStep: Sendable, Equatable {
+  enum RollOut: Sendable {
+    case usual
+    /// Nothing differs. Later, nobody could tell a broken host from one that rejects the new CA.
+    case check
+    /// Workers that lack it would lose the API with the next step.
+    case toAllWorkers
+    /// No plan was possible before, so the user sees this one.
+    case afterAsking
+    /// It ends with the checks, and may leave out a server.
+    case renewal
+  }
+
+  case requireOwnServers, requireOwnNodes, requireLastingEndpoint
+  case trust(AuthorityName)
+  case sign(AuthorityName)
+  case distrust([AuthorityName])
+  case replaceExpired([AuthorityName])
+  case addSecretsKey, useSecretsKey, rewriteSecrets, removeSecretsKey
+  case addTokenKey, useTokenKey, renewStoredTokens, removeTokenKey
+  case reissue([LeafName])
+  case rollOut(RollOut)
+  case restartWorkloads(WorkloadRestart.Purpose, isRepair: Bool)
+  case withdrawAuthorities, saveEtcd
+
+  /// It has no default, so that every new step must say what it does.
+  var effect: (impact: Impact, words: String) {
+    func names(_ all: [AuthorityName]) -> String { all.map(\.rawValue).joined(separator: ", ") }
+    return switch self {
+    case .requireOwnServers: (.reads, "check that all API servers are in the spec")
+    case .requireOwnNodes: (.reads, "check that all nodes that work are in the spec")
+    case .requireLastingEndpoint: (.reads, "check that no static pod holds the endpoint")
+    case .trust(let name): (.replacesCredentials, "everything trusts a new \(name.rawValue) CA too")
+    case .sign: (.replacesCredentials, "the new CA signs all certificates")
+    case .distrust: (.replacesCredentials, "nothing trusts the old CA any more")
+    case .replaceExpired(let all):
+      (
+        .replacesCredentials,
+        "new CAs sign all certificates, because these have expired: \(names(all))"
+      )
+    case .addSecretsKey: (.replacesCredentials, "a new key, which all API servers can read with")
+    case .useSecretsKey: (.replacesCredentials, "all API servers write with the new key")
+    case .rewriteSecrets: (.replacesCredentials, "encrypt all secrets again")
+    case .removeSecretsKey: (.replacesCredentials, "the old key is no longer needed")
+    case .addTokenKey: (.replacesCredentials, "all API servers accept tokens of a new key too")
+    case .useTokenKey: (.replacesCredentials, "the new key signs all tokens")
+    case .renewStoredTokens: (.replacesCredentials, "renew the tokens in secrets")
+    case .removeTokenKey: (.replacesCredentials, "tokens of the old key are no longer valid")
+    case .reissue(let leaves):
+      (
+        .replacesCredentials,
+        "issue these certificates again: \(ShortList.of(leaves.map(\.description)))"
+      )
+    case .rollOut(.check): (.reads, "check that the hosts work")
+    case .rollOut(.afterAsking): (.listed, "show the changes of the hosts, ask, and make them")
+    case .rollOut: (.listed, "update the hosts; services that need it restart, host by host")
+    case .restartWorkloads:
+      (.restartsWorkloads, "restart all Deployments, DaemonSets and StatefulSets")
+    case .withdrawAuthorities:
+      (.replacesCredentials, "remove CAs that are no longer trusted from the API")
+    case .saveEtcd: (.listed, "save a snapshot of etcd")
+    }
+  }
+}
+
+/// The steps that are left of a rotation.
+///
+/// First everything accepts both credentials, then the new one is used, and then the old one goes.
+package struct RotationPlan: Sendable {
+  let rotation: Rotation
+  let cluster: ClusterSpec
+  let steps: [RotationStep]
+  /// Whether an interrupted run has done the first steps.
+  let continues: Bool
+  /// How the hosts differ from the spec and the credentials; nil while an expired CA hides that.
+  package internal(set) var pending: ClusterPlan?
+  var warnings: [String] = []
+
+  /// `expired` are the CAs to replace first, and `begun` those that a run has replaced since they expired.
+  init(
+    _ rotation: Rotation,
+    of cluster: ClusterSpec,
+    at phase: RotationPhase,
+    expired: [AuthorityName] = [],
+    begun: [AuthorityName] = []
+  ) {
+    (self.rotation, self.cluster) = (rotation, cluster)
+    continues = expired.isEmpty && (phase != .none || !begun.isEmpty)
+    func phases(_ first: [RotationStep], _ second: [RotationStep], _ last: [RotationStep])
+      -> [RotationStep]
+    {
+      (phase == .none ? [.requireOwnServers] + first : []) + (phase == .signing ? [] : second)
+        + last + [.rollOut(.usual)]
+    }
+    var steps: [RotationStep] = []
+    let dead: [AuthorityName] = expired + begun
+    switch rotation {
+    case .authority(let name):
+      if !dead.isEmpty {
+        // Those of one cluster usually expire together, and then nothing works that could be kept.
+        steps +=
+          expired.isEmpty ? [.rollOut(.usual)] : [.replaceExpired(expired), .rollOut(.afterAsking)]
+        if dead.contains(.cluster) { steps.append(.restartWorkloads(.newCA, isRepair: true)) }
+        steps += [.distrust(dead), .rollOut(.usual)]
+      }
+      guard !dead.contains(name) else { break }
+      let all: RotationStep = .rollOut(name == .cluster ? .toAllWorkers : .usual)
+      let (nodes, restart): ([RotationStep], [RotationStep]) =
+        name == .cluster
+        ? ([.requireOwnNodes], [.restartWorkloads(.newCA, isRepair: false)]) : ([], [])
+      // An interrupted run may have left a server that does not work yet.
+      if phase != .none, name == .cluster { steps += [.rollOut(.usual)] + nodes }
+      steps += phases(
+        nodes + [.rollOut(.check), .trust(name)],
+        [all] + restart + [.sign(name)],
+        [all, .distrust([name])]
+      )
+    case .secretsKey:
+      steps = phases(
+        [.addSecretsKey],
+        [.rollOut(.usual), .useSecretsKey],
+        [.rollOut(.usual), .rewriteSecrets, .removeSecretsKey]
+      )
+    case .tokenKey:
+      if phase != .none { steps = [.rollOut(.usual), .requireLastingEndpoint] }
+      steps += phases(
+        [.requireLastingEndpoint, .addTokenKey],
+        [.rollOut(.usual), .useTokenKey],
+        [
+          .rollOut(.usual), .renewStoredTokens, .restartWorkloads(.newTokens, isRepair: false),
+          .removeTokenKey,
+        ]
+      )
+    case .certificates(let leaves):
+      self.steps = [.reissue(leaves), .rollOut(.renewal)]
+      return
+    }
+    self.steps = steps + [.withdrawAuthorities, .saveEtcd]
+  }
+
+  var restartsWorkloads: Bool { steps.contains { $0.effect.impact == .restartsWorkloads } }
+
+  /// The plans of later steps can be made only on the way, and may do this without another question.
+  var agreement: Agreement {
+    var agreement: Agreement = .procedure
+    if let pending { agreement.add(pending) }
+    if let command = cluster.upgrade.between.command { agreement.add(command: command) }
+    return agreement
+  }
+
+  package var text: String {
+    let numbered: [String] = steps.enumerated().map { "  \($0 + 1). \($1.effect.words)" }
+    let notes: [String?] = [
+      continues ? "This continues an interrupted run." : nil, RotationSteps.commandNotice(cluster),
+    ]
+    let sections: [[String]] = [
+      ["Plan for \(cluster.name)"] + (meaning + notes.compactMap(\.self)).map { "  \($0)" },
+      pending.map(PlanText.skipped) ?? [], warnings.map { "warning: \($0)" },
+      ["In this order"] + numbered,
+    ]
+    let text: String =
+      sections.filter { !$0.isEmpty }.joined(separator: [""]).joined(separator: "\n") + "\n"
+    guard let pending, !pending.isEmpty else { return text }
+    return text + "\nThe first update of the hosts follows this plan.\n\n"
+      + PlanText.render(pending, .brief)
+  }
+
+  private var meaning: [String] {
+    let single: [String] =
+      cluster.hosts(with: .controlPlane).count == 1
+      ? ["The API pauses while its only server restarts."] : []
+    let own: [String] =
+      switch rotation {
+      case .authority(.cluster):
+        ["Replaces the cluster CA. Everybody needs a new kubeconfig afterwards."]
+      case .authority(let name): ["Replaces the \(name.rawValue) CA."]
+      case .secretsKey:
+        ["Replaces the key that encrypts secrets. The old one stays here, for restores."]
+      case .tokenKey:
+        ["Replaces all tokens of service accounts, also those used outside the cluster."]
+      case .certificates: ["Renews certificates, for the same keys."]
+      }
+    if case .certificates = rotation { return own }
+    return own + single
+  }
+}
