@@ -170,7 +170,7 @@ extension World {
     }
   }
 
-  /// Comes after a run that would exit with 0; the `forgotten` hosts may serve another cluster.
+  /// Comes after a run that would exit with 0; a restore leaves the `forgotten` hosts alone.
   func checkMatch(with cluster: ClusterSpec, forgotten: Set<String>) {
     guard hasMatched else { return }
     guard
@@ -189,7 +189,8 @@ extension World {
       (
         .etcd,
         etcds[store].members.map { member in
-          hosts.values.first { $0.address == member.address }?.name ?? member.name
+          hosts.values.first { $0.address == member.address && $0.runs("etcd") }?.name
+            ?? member.name
         }
       ),
     ]

@@ -47,8 +47,8 @@ package struct NodePod: Sendable, Equatable {
   package let isRunning: Bool
   /// `2026-01-31T12:00:00Z`.
   package let created: String
-  /// When a container has started again after a short run; nil if none has.
-  private let retried: Timestamp?
+  /// When its containers will have run clearly longer than before their last crashes; nil without any.
+  private let proven: Timestamp?
   /// Whether a container has the token of a service account.
   package let mountsToken: Bool
   /// The claims of its volumes: `NAMESPACE/NAME`.
@@ -60,14 +60,11 @@ package struct NodePod: Sendable, Equatable {
   /// The requested CPUs, and memory in bytes.
   package let requests: NodeRoom
 
-  /// A container that ends within so many seconds has not worked.
-  private static let shortRun: Int64 = 30
-
   package var hasController: Bool { controller != nil }
 
   /// Whether it is ready, and not just between two crashes.
   package func works(at now: Timestamp) -> Bool {
-    isReady && !isLeaving && retried.map { now.seconds - $0.seconds > Self.shortRun } != false
+    isReady && !isLeaving && proven ?? now <= now
   }
 
   /// Whether no other node can take it, if only its node serves the claims `bound`.
@@ -128,7 +125,7 @@ package struct NodePod: Sendable, Equatable {
     isUnschedulable = (pod["status"]?["conditions"]?.array ?? []).contains {
       $0["type"] == "PodScheduled" && ($0["status"] == "False" || $0["reason"] == "Unschedulable")
     }
-    retried = containers.compactMap(Self.retry).max()
+    proven = containers.compactMap(Self.proof).max()
     mountsToken = (spec?["containers"]?.array ?? []).flatMap { $0["volumeMounts"]?.array ?? [] }
       .contains { $0["mountPath"] == "/var/run/secrets/kubernetes.io/serviceaccount" }
     claims = (spec?["volumes"]?.array ?? []).compactMap { [namespace] volume in
@@ -142,13 +139,19 @@ package struct NodePod: Sendable, Equatable {
       .reduce(NodeRoom()) { $0 + NodeRoom($1["resources"]?["requests"]) }
   }
 
-  private static func retry(of container: JSONValue) -> Timestamp? {
+  /// A kubelet forgets crashes after ten minutes. One or two longer runs may have ended with their node.
+  private static func proof(of container: JSONValue) -> Timestamp? {
     func time(_ value: JSONValue?) -> Timestamp? { value?.string.flatMap(Timestamp.init(rfc3339:)) }
     let last: JSONValue? = container["lastState"]?["terminated"]
-    guard let start = time(last?["startedAt"]), let end = time(last?["finishedAt"]),
-      end.seconds - start.seconds <= shortRun
-    else { return nil }
-    return time(container["state"]?["running"]?["startedAt"])
+    guard let start = time(last?["startedAt"]), let end = time(last?["finishedAt"]) else {
+      return nil
+    }
+    let run: Int64 = max(0, end.seconds - start.seconds)
+    let repeats: Bool =
+      container["restartCount"]?.integer ?? 0 >= 3
+      && ["Error", "OOMKilled"].contains(last?["reason"]?.string)
+    guard run <= (repeats ? 600 : 30) else { return nil }
+    return time(container["state"]?["running"]?["startedAt"])?.advanced(bySeconds: run + 30)
   }
 }
 

@@ -30,6 +30,11 @@ package enum ApplyOrder {
   /// Whether the object makes the API server call another server.
   package static func callsServer(_ object: APIObject) -> Bool { last.contains(object.kind) }
 
+  package static func mayRejectPods(_ object: APIObject) -> Bool {
+    object.groupKind.group == "admissionregistration.k8s.io"
+      || ["ResourceQuota", "LimitRange"].contains(object.kind)
+  }
+
   /// Whether the object may need a running pod: to serve it, or to define its kind.
   package static func needsPods(_ object: APIObject) -> Bool { rank(object) > first.count }
 

@@ -36,6 +36,11 @@ package enum ApplyResult: Sendable, Equatable {
     package var isForbidden: Bool { status == 403 }
     /// Whether validation rejects the value of a field.
     package var isInvalid: Bool { status == 422 && field != nil }
+    /// Whether another Service may have the node port or the address.
+    package var isTaken: Bool {
+      isInvalid
+        && (field?.hasSuffix(".nodePort") == true || field?.hasPrefix("spec.clusterIP") == true)
+    }
     /// Whether a webhook does not support dry runs.
     package var isUntriable: Bool {
       status == 400 && (message.contains("dry run") || message.contains("dryRun"))

@@ -62,7 +62,13 @@ package struct DesiredObjects: Sendable {
     for (object, _, failure) in comparison.rejected where !awaited.contains(object) {
       held.add(object, of: order, rejectedWith: failure)
     }
+    for (object, failure) in comparison.needingRoom where !prunes {
+      held.add(object, of: order, rejectedWith: failure)
+    }
   }
+
+  /// An object that is left out may be the successor of one that the spec no longer has.
+  private var prunes: Bool { !keepsOthers && held.reasons.isEmpty }
 
   /// Returns the lines for add-ons, manifests and charts, of which `ready` can be applied.
   ///
@@ -83,8 +89,6 @@ package struct DesiredObjects: Sendable {
       changing: releases.flatMap(\.objects).filter { found[$0.identity] != nil }
     )
     let forbidden = comparison.forbidden.filter { ofCharts.mayAccept($0, isForbidden: true) }
-    // An object that is left out may be the successor of one that the spec no longer has.
-    let prunes = !keepsOthers && held.reasons.isEmpty
     var removals: [ObjectChange] = comparison.chartRemoval.lines(around: comparison.removals)
     for pending in comparison.hookNamespaces {
       guard let live = namespaces[pending.path],
@@ -102,6 +106,10 @@ package struct DesiredObjects: Sendable {
       }
     ) { found[$0.identity] }
     lines.removeAll { $0.chart.map(held.releases.contains) == true }
+    let urgent: Set<String> = comparison.urgentRemovals
+    for index in lines.indices where urgent.contains(lines[index].identity) {
+      lines[index].followsRollouts = false
+    }
     for pending in comparison.pending[.addons] ?? [] {
       for (identity, resource) in comparison.predecessors(of: pending.object) {
         lines.remove(identity, before: pending.object.identity, whichNeeds: resource)

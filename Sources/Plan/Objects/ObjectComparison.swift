@@ -41,6 +41,8 @@ package struct ObjectComparison: Sendable {
   package private(set) var chartRemoval = ChartRemoval()
   /// The objects that the API server does not take, with the reason.
   private(set) var rejected: [(object: APIObject, stage: Stage, failure: Failure)] = []
+  /// The pending objects that it rejects until their predecessors are deleted.
+  private(set) var needingRoom: [(object: APIObject, failure: Failure)] = []
   /// Whether all faults are kinds that the cluster does not have yet.
   package private(set) var lacksKinds = true
   /// The objects whose kinds the cluster does not have.
@@ -108,19 +110,31 @@ package struct ObjectComparison: Sendable {
   }
 
   /// Returns the deletions that must come before `object`, each with what both objects need.
-  ///
-  /// The pre-delete hooks of a chart may need its objects, so those stay until the hooks have run.
   func predecessors(of object: APIObject) -> [(identity: String, resource: String)] {
     let needed: Set<String> = removals.isEmpty ? [] : object.exclusiveResources
     guard !needed.isEmpty else { return [] }
+    return movable.compactMap { live in
+      needed.intersection(live.exclusiveResources).min().map { (live.identity, $0) }
+    }
+  }
+
+  /// The removals that wait for no rollout: revocations, and what may keep new pods from starting.
+  var urgentRemovals: Set<String> {
+    let revocations: [ObjectChange] = removals.map(\.change).filter {
+      SharedKeys.revokes($0) || $0.name == PublishedAuthorities.title
+    }
+    return Set(
+      revocations.map(\.identity) + movable.filter(ApplyOrder.mayRejectPods).map(\.identity)
+    )
+  }
+
+  /// The objects whose deletion may come early; the pre-delete hooks of a chart may need all its objects.
+  private var movable: [APIObject] {
     let hooked: [String] = chartRemoval.due.filter { $0.event == .before && !$0.hooks.isEmpty }.map(
       \.chart.release
     )
-    return removals.compactMap { removal in
-      guard removal.patch == nil, let live = removal.live, !hooked.contains(live.release) else {
-        return nil
-      }
-      return needed.intersection(live.exclusiveResources).min().map { (live.identity, $0) }
+    return removals.filter { $0.patch == nil }.compactMap(\.live).filter {
+      !hooked.contains($0.release)
     }
   }
 
@@ -141,7 +155,8 @@ package struct ObjectComparison: Sendable {
         withoutKind.append(object)
       case .refused(let refusal, let fault, let found):
         let isEarly = prerequisites.mayAccept(found.object, isForbidden: refusal.isForbidden)
-        let getsRoom: Bool = refusal.isInvalid && !predecessors(of: found.object).isEmpty
+        let getsRoom: Bool = refusal.isTaken && !predecessors(of: found.object).isEmpty
+        if getsRoom { needingRoom.append((found.object, fault)) }
         if isEarly || getsRoom || tooNew.contains(found.object.identity) {
           pending[stage]?.append(found)
           if refusal.isForbidden { forbidden.append(found.object) }

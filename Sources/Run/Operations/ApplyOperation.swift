@@ -90,7 +90,7 @@ package struct ApplyOperation: Sendable {
       try session.createState()
       if verifies { try session.state.record(hasPendingChecks: true) }
       if intent == .up { try recordStart(of: plan) }
-      try history.record()
+      try history.record(after: scope)
       if let files, scope == .everything { try history.record(files) }
       if compares, !intent.followsRestore, earlier.isEmpty, course.readyPods == nil,
         found.survey.running?.nodes != nil
@@ -103,7 +103,7 @@ package struct ApplyOperation: Sendable {
     do { try await applier.run(steps) } catch {
       return try await run(await self.course(after: error, course, found.survey))
     }
-    try history.record()
+    try history.record(after: scope)
     if let note = plan.announcement {
       await session.events(.note(note))
       course.earlier.append(plan)
@@ -122,11 +122,14 @@ package struct ApplyOperation: Sendable {
     }
     if !course.failedWorkers.isEmpty {
       try record(Array(course.failedWorkers.values))
-    } else if intent != .renew, try session.state.read().unfinishedRun != nil {
+    } else if intent != .renew, case let record = try session.state.read(),
+      record.unfinishedRun != nil,
+      scope == .everything || record.pendingRollouts == nil
+    {
       try session.state.update { $0.unfinishedRun = nil }
     }
     if intent == .up, scope == .everything, found.survey.restore?.phase == .started,
-      leftOut.summary == nil
+      leftOut.reasons.isEmpty
     {
       try session.state.update { $0.restore?.phase = .ended }
     }

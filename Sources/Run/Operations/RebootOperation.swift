@@ -32,8 +32,9 @@ package struct RebootOperation: Sendable {
       let comparison = FinalComparison(found.clients, session.surveyor, timeout: timeout)
       let ready: Replicas? = try await comparison.readyPods(without: found.survey.skipped.keys)
       try await Applier(found, session.surveyor, timeout: timeout).run(plan.steps)
-      _ = try await comparison.regressions(since: ready)
-      return LeftOut(leftovers: try await comparison.recordedWorkloads(settles: true))
+      let regressions: [Failure] = try await comparison.regressions(since: ready)
+      _ = try await comparison.recordedWorkloads(settles: true)
+      return LeftOut(leftovers: regressions)
     }
   }
 }

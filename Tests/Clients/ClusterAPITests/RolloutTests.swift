@@ -77,11 +77,14 @@ import Values
     #expect(Workload(object, spec["paused"] == nil ? .statefulSet : .deployment).missing == missing)
   }
 
-  @Test(arguments: [(2, 5, false), (2, 60, true), (600, 5, true)])
+  @Test(arguments: [(2, 5, false), (2, 60, true), (40, 60, false), (40, 80, true), (900, 5, true)])
   func aPodBetweenTwoCrashesDoesNotWork(lastRun: Int64, age: Int64, works: Bool) {
     func time(_ seconds: Int64) -> JSONValue { .string(Timestamp(seconds: seconds).description) }
     let container: JSONValue = [
-      "lastState": ["terminated": ["startedAt": time(0), "finishedAt": time(lastRun)]],
+      "lastState": [
+        "terminated": ["startedAt": time(0), "finishedAt": time(lastRun), "reason": "OOMKilled"]
+      ],
+      "restartCount": 5,
       "state": ["running": ["startedAt": time(1000)]],
     ]
     let ready: JSONValue = ["type": "Ready", "status": "True"]

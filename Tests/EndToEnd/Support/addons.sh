@@ -84,7 +84,7 @@ addons_work() {
   check "plan shows a changed object" refuses 2 "~ deployment/web" "$kubewright" plan -f "$spec" --detailed-exitcode
   check "up rolls out a changed object" "$kubewright" up -f "$spec" --yes --no-verify
   sed -i 's/replicas: 2/replicas: many/' "$work/web.yaml"
-  check "up reports where an object is that the API server rejects" refuses 2 "$work/web.yaml:" \
+  check "up reports where an object is that the API server rejects" refuses 1 "$work/web.yaml:" \
     "$kubewright" up -f "$spec" --yes
   write_manifest three
   sed -i 's/busybox:1/busybox:none/' "$work/web.yaml"

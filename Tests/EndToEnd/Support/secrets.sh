@@ -116,7 +116,7 @@ check_secrets() {
   check "status, report, explain and the bundle" keep_reports
   echo 73194286 >>"$work/forbidden"
   sed -i 's/^stringData: .*/stringData: {b: 73194286}/' "$work/objects.yaml"
-  check "the API server rejects a Secret" refuses 2 'secret/planted' keep rejected plan -f "$planted"
+  check "the API server rejects a Secret" refuses 1 'secret/planted' keep rejected plan -f "$planted"
   sed -i 's/^{/{refuse: true, /' "$work/values.yaml"
   check "a chart rejects a password" refuses 2 'is too weak' keep weak plan -f "$planted"
   echo "password: *$(password star)" >"$work/values.yaml"

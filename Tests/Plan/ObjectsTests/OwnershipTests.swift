@@ -83,6 +83,35 @@ struct OwnershipTests {
     #expect(removal(of: held)?.finalizerLosses.map(\.kind) == [.finalizer])
   }
 
+  @Test(arguments: [("spec.ports[0].nodePort", true), ("spec.selector", false)])
+  func aPredecessorGoesFirstOnlyForWhatItHolds(field: String, isAccepted: Bool) throws {
+    let ports: JSONValue = ["kind": "Service", "spec": ["ports": [["nodePort": 30080]]]]
+    let successor = try Self.manifest(
+      "{apiVersion: v1, kind: Service, metadata: {name: b}, spec: {ports: [{nodePort: 30080}]}}"
+    )
+    let scope = ComparisonScope(
+      wanted: [.addons: [successor]],
+      pruning: .now(except: []),
+      method: .serverSide
+    )
+    var orphans = Orphans()
+    let list: JSONValue = ["items": [Self.live(owns: "object").merging(ports)]]
+    orphans.removals = ObjectRemoval.all(in: list, of: GroupKind("Service"), Self.resource, scope)
+    let refusal = ApplyResult.Refusal(status: 422, message: "no", field: field)
+    let refused = scope.dryRun(of: successor, Self.resource, isSupported: true).outcome(
+      .refused(refusal),
+      creation: nil
+    )
+    let found = ObjectComparison(
+      scope.withParent(nil),
+      outcomes: [.unchanged, refused],
+      tooNew: [],
+      orphans
+    )
+    #expect(found.faults.isEmpty == isAccepted)
+    #expect(found.predecessors(of: successor).map(\.resource) == ["the node port 30080"])
+  }
+
   private func outcome(of object: APIObject, over live: JSONValue, _ refusal: ApplyResult.Refusal)
     -> ObjectDryRun.Outcome
   {

@@ -322,7 +322,7 @@ import Values
       moves.warnings == [
         "these pods have no controller, so they stay on their node and may restart: x/alone",
         "these pods lose the data in their emptyDir volumes: x/cache",
-        "these pods may not leave their node now, and the drain waits for them: x/web (its budget)",
+        "these pods may not leave their node now, and the drain waits for them unless --tolerate names their workload: x/web (its budget)",
         "the other nodes have too little room for the pods of a: some will wait until their node is back",
       ]
     )

@@ -77,6 +77,8 @@ struct RestoreCommand: ConsoleCommand {
   @Flag(name: .shortAndLong, help: "Replace the cluster's data without asking.")
   var yes = false
 
+  @OptionGroup var tolerated: TolerateOption
+
   var restartFlag: String? { again ? "--again" : nil }
 
   func validate() throws {
@@ -149,7 +151,7 @@ struct RestoreCommand: ConsoleCommand {
   ) async throws {
     try await spec.session(console, addresses: .restoring(backup: folder)) { session in
       let operation = RestoreOperation(
-        session,
+        session.tolerating(tolerated.names),
         from: input,
         timeout: spec.healthLimit,
         mayContinue: !again

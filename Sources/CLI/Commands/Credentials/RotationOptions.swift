@@ -40,7 +40,7 @@ struct RotationOptions: ParsableArguments {
       try await console.agrees(to: $0, yes)
     }
     guard let result else { return }
-    await console.say(success(result.secrets))
     try await result.outcome.report(.text, console)
+    await console.say(success(result.secrets))
   }
 }

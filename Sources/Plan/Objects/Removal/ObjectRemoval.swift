@@ -111,12 +111,17 @@ extension ObjectRemoval {
       "metadata": .object(metadata),
     ]
     withdrawal = APIObject(empty, reason: change.reason)
+    if live.isSecret {
+      change.losses = [
+        Loss(.deletedSecret, change.name, detail: "the keys that only the spec has set")
+      ]
+    }
   }
 
   /// Only takes the object out of the ApplySet.
   mutating func keep() {
     let loss = live?.groupKind.holdsOthersData == true ? " with all it contains" : ""
-    (change.action, withdrawal) = (.update, nil)
+    (change.action, change.losses, withdrawal) = (.update, [], nil)
     change.summary =
       "kept, but no longer managed; `kubectl delete \(change.name)` deletes it\(loss)"
     patch = ["metadata": ["labels": .object([ApplySet.memberLabel: .null])]]

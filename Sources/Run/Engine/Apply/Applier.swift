@@ -90,8 +90,7 @@ package struct Applier: Sendable {
     let failures: [Failure] = Failures(in: error).failures
     guard !failures.isEmpty,
       failures.allSatisfy({ [.step, .deadline, .invalidInput].contains($0.kind) }),
-      let nodes = try? await gate.nodes(of: survey.workers),
-      !survey.bringsNetwork || !nodes.values.contains(where: \.lacksNetwork)
+      (try? await WorkloadHealth(survey: survey, gate: gate).hasNetwork(found.objects)) == true
     else { return error }
     return ApplicationFailures(failures: failures)
   }
@@ -206,6 +205,13 @@ package struct Applier: Sendable {
     case .objects(let step) where stage == .nodes:
       let nodes: NodeApplier = try nodeApplier()
       try await clients.withAnyAPI { try await nodes.apply(step.changes, $0, events: events) }
+    case .objects(let step)
+    where noted.hasOpenRollouts && step.changes.contains(where: \.followsRollouts):
+      await events(
+        .note(
+          "warning: \(ShortList.of(step.changes.map(\.name))) must wait until their successors run"
+        )
+      )
     case .objects(let step):
       if case .apply(let changes) = step {
         try await setPendingRollouts { $0.union(changes.workloads) }
@@ -300,10 +306,13 @@ package struct Applier: Sendable {
       let isWhole: Bool = found.objects.spec.scope == .everything && found.objects.manifests != nil
       let changed: [String] =
         isWhole ? try state.read().pendingRollouts ?? [] : (survey.objects[.addons] ?? []).workloads
-      try await workloads.awaitRollouts(of: found.objects, changed: Set(changed))
-      try await setPendingRollouts {
-        $0.subtracting(Set(changed).subtracting(found.objects.held.identities))
-      }
+      noted.hasOpenRollouts = try await !workloads.awaitRollouts(
+        of: found.objects,
+        changed: Set(changed)
+      )
+      let done: [String] =
+        noted.hasOpenRollouts ? [] : changed.filter { !found.objects.held.identities.contains($0) }
+      try await setPendingRollouts { $0.subtracting(done) }
       await found.objects.reportRefusedPods(to: gate.events)
     }
   }

@@ -25,7 +25,11 @@ extension Observed {
         record.uncheckedServices = all.isEmpty ? nil : all
       }
     case .applied, .restored:
-      try state.update { $0.forgetChangedWorkers() }
+      try state.update { record in
+        record.forgetChangedWorkers()
+        // These were about the data that the restore has replaced.
+        if milestone == .restored { (record.pendingRollouts, record.replicas) = (nil, nil) }
+      }
       if let etcd = survey.etcd { try state.record(etcd: etcd.recordWhenDone(survey.cluster)) }
       try recordNodes(at: milestone, in: state)
     case .renewed:

@@ -62,7 +62,7 @@ struct PodMoves: Sendable, Equatable {
     )
     warn("lose the data in their emptyDir volumes", moving.filter(\.hasLocalData).map(\.title))
     warn(
-      "may not leave their node now, and the drain waits for them",
+      "may not leave their node now, and the drain waits for them unless --tolerate names their workload",
       moving.compactMap { pod in blocked[pod.title].map { "\(pod.title) (\($0))" } }
     )
     guard var free = room else { return }

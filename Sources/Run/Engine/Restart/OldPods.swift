@@ -25,7 +25,8 @@ struct OldPods {
   /// The workloads that lacked pods before the restart: `NAMESPACE/NAME`.
   var broken: Set<String> = []
 
-  /// Returns the UIDs of the StatefulSets with a pod on an absent node, or for which no node fits.
+  /// Returns the UIDs of the StatefulSets with a pod on an absent node, or for which no node fits; and
+  /// those of all controllers with a pod that needs its cordoned node.
   ///
   /// They may have no pod to spare, and their controller starts none behind the missing one.
   func strandedSets() async throws -> Set<String> {
@@ -36,7 +37,8 @@ struct OldPods {
         return isAbsent && pod.controller?.kind == "StatefulSet" ? pod.controller?.uid : nil
       }
     }
-    return Set(owners.compactMap(\.self))
+    let pinned: [String?] = try await clients.podsNeedingCordonedNodes().map(\.controller?.uid)
+    return Set((owners + pinned).compactMap(\.self))
   }
 
   /// Warns about the pods from before `mark` that nothing would replace.
@@ -68,10 +70,12 @@ struct OldPods {
         .step,
         "these pods do not \(purpose.rawValue) yet, and would lose the API with the next step: "
           + WorkloadRestart.list(endangered, by: ", "),
-        why: "their StatefulSets cannot restart while another of their pods has no working node",
-        remedy: "do not delete them: they may not come back. Repair or replace that node, then run "
+        why:
+          "their workloads cannot restart while a pod has no working node, or needs a cordoned one",
+        remedy:
+          "do not delete them: they may not come back. Repair, replace or uncordon that node, then run "
           + "the same command again; until then, the former credentials still work\n  "
-          + "for a StatefulSet that does not use the API, add --tolerate NAMESPACE/NAME"
+          + "for a workload that does not use the API, add --tolerate NAMESPACE/NAME"
       )
     }
     let replaced: [String] = old.filter { $0.fate == .replaceable }.map(\.title)

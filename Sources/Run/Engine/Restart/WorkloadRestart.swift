@@ -84,7 +84,9 @@ package struct WorkloadRestart: Sendable {
     let begun = found.flatMap(\.marks).filter { $0.hasSuffix(" \(key)") }.min()
     let mark = begun ?? "\(Timestamp.now()) \(key)"
     for index in found.indices
-    where stranded.contains(found[index].uid) && found[index].podMark != mark {
+    where stranded.contains(found[index].uid) && found[index].podMark != mark
+      && found[index].obstacle == nil
+    {
       found[index].obstacle = "one of its pods has no working node"
     }
     // What was broken at the start holds up nothing; what breaks on the way does.
@@ -140,7 +142,7 @@ package struct WorkloadRestart: Sendable {
     let all: [RestartedWorkload] = try await unlessDown { try await workloads(clients) } ?? []
     return all.filter { $0.available > 0 && !tolerated.contains($0.name) }.compactMap { workload in
       workload.obstacle.map {
-        "\(workload.title) does not restart by itself (\($0)), so the run stops until its pods are new; if they do not use the API, add --tolerate \(workload.name)"
+        "\(workload.title) does not restart by itself (\($0)), so the run may stop at its pods; if they do not use the API, add --tolerate \(workload.name)"
       }
     }
   }

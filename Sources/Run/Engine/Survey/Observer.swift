@@ -58,6 +58,17 @@ package struct Observer: Sendable {
     if !applicationFailures.isEmpty, survey.release != cluster.kubernetes.version {
       throw Failures(applicationFailures)
     }
+    if scope == .infrastructure, intent == .up, !cluster.allCharts.isEmpty,
+      let release = survey.release, release.minor != cluster.kubernetes.version.minor
+    {
+      throw Failure(
+        .state,
+        "the spec has an upgrade from \(release), which must include its charts",
+        remedy: Remedy(
+          "run `kubewright up` first, or \(.setRelease(release.minor)); then \(.runAgain)"
+        )
+      )
+    }
     let clients = controlPlane.clients
     if intent == .up, let running = survey.release {
       try await ChartRenderer(charts, version: cluster.kubernetes.version, beside: manifests ?? [])

@@ -19,11 +19,10 @@ struct BetweenHosts: Sendable {
   let state: StateFolder
   let events: EventSink
   let inputs: SurveyInputs
-  let tolerated: Set<String>
 
   init(_ clients: ClusterClients, _ surveyor: Surveyor) {
     (self.clients, state, events) = (clients, surveyor.state, surveyor.events)
-    (inputs, tolerated) = (surveyor.inputs, surveyor.tolerated)
+    inputs = surveyor.inputs
   }
 
   private var timeout: Duration { .seconds(clients.cluster.upgrade.between.timeout) }
@@ -47,7 +46,7 @@ struct BetweenHosts: Sendable {
             continue
           }
           lags.append(
-            Lag(name: "\(workload.namespace)/\(workload.name)", text: "\(workload): \(problem)")
+            Lag(name: "", text: "\(workload): \(problem)")
           )
         }
         return lags
@@ -108,7 +107,6 @@ struct BetweenHosts: Sendable {
       """
     try await WorkloadWait(
       timeout: timeout,
-      tolerated: tolerated,
       events: events,
       followsOption: false,
       leastPause: .seconds(3)

@@ -64,7 +64,7 @@ package struct FinalComparison: Sendable {
     var found: [Failure] = []
     let known: [Failure] = survey.leaving?.remaining ?? []
     // An API server enters the service `kubernetes` some seconds after its start, and leaves it likewise.
-    let loop = WorkloadWait(timeout: min(timeout, .seconds(30)), events: surveyor.events)
+    let loop = WorkloadWait(timeout: min(timeout, .seconds(60)), events: surveyor.events)
     let stall: WorkloadWait.Stall? = try await loop.stall(until: "the cluster matches the spec") {
       found = try await differences(survey)
       let new: [Failure] = found.filter { failure in !known.contains { $0.host == failure.host } }

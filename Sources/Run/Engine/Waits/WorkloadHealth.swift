@@ -16,6 +16,8 @@ struct NotedHealth {
   var counted: [String] = []
   /// The hosts whose nodes the API has not deleted.
   var undeleted: [String] = []
+  /// Whether the last wait for rollouts has ended with a warning.
+  var hasOpenRollouts: Bool = false
   var watches = WatchBaseline.uncounted
   /// The nodes whose kubelets the last change has restarted.
   var restarted: Set<String> = []
@@ -97,33 +99,51 @@ struct WorkloadHealth {
   }
 
   /// Waits for the workloads that runs have changed and for the cluster's own; warns of the others.
+  /// - Returns: false if the first may not run, because a worker is left out.
   /// - Throws: `Failure` (`deadline`) with the pod, its problem and a remedy.
-  func awaitRollouts(of objects: ObjectReader, changed: Set<String>) async throws {
+  func awaitRollouts(of objects: ObjectReader, changed: Set<String>) async throws -> Bool {
     guard try await !gate.lacksNetwork(survey.workers) else {
       let how =
         survey.cluster.isHybrid
         ? " for hybrid nodes in the cluster, such as Cilium"
         : ", by hand or in spec.charts (network.cni.type is none)"
-      return await gate.events(
-        .note("the nodes become Ready after you install a pod network\(how)")
-      )
+      await gate.events(.note("the nodes become Ready after you install a pod network\(how)"))
+      // Workloads cannot run before, and the predecessors of none do.
+      return true
     }
     // All workers may have been left out.
-    guard !survey.workers.isEmpty || survey.skipped.isEmpty else { return }
+    guard !survey.workers.isEmpty || survey.skipped.isEmpty else { return false }
     let (awaited, others) = try await objects.workloads(changed: changed)
-    let skipped: Set<String> = objects.spec.skippedNodes
-    func watch(_ objects: [APIObject]) -> RolloutWatch {
-      RolloutWatch(.anyServer(gate.clients), objects, without: skipped, gate.workloads)
+    let main: RolloutWatch = watch(awaited, objects)
+    let hasRolledOut: Bool = try await main.wait(until: "add-ons and manifests run")
+    if hasRolledOut, !main.isEmpty { await gate.events(.gatePassed(Stage.addons.rawValue)) }
+    var rest: RolloutWatch = watch(others, objects)
+    if let lags = try? await rest.look().lags, !lags.isEmpty {
+      let list: String = lags.prefix(10).map(\.text).joined(separator: "; ")
+      await gate.events(
+        .note("warning: this run has not changed these workloads, which are not ready: \(list)")
+      )
     }
-    if try await watch(awaited).wait(until: "add-ons and manifests run") {
-      await gate.events(.gatePassed(Stage.addons.rawValue))
-    }
-    var rest: RolloutWatch = watch(others)
-    guard let lags = try? await rest.look().lags, !lags.isEmpty else { return }
-    let list: String = lags.prefix(10).map(\.text).joined(separator: "; ")
-    await gate.events(
-      .note("warning: this run has not changed these workloads, which are not ready: \(list)")
+    return hasRolledOut
+  }
+
+  /// Whether the pod network that the spec brings has rolled out, and serves the nodes.
+  func hasNetwork(_ objects: ObjectReader) async throws -> Bool {
+    let nodes: [String: NodeStatus] = try await gate.nodes(of: survey.workers)
+    guard survey.bringsNetwork else { return true }
+    var network: RolloutWatch = watch(objects.network, objects)
+    return try await network.look().lags.isEmpty && !nodes.values.contains(where: \.lacksNetwork)
+  }
+
+  private func watch(_ objects: [APIObject], _ reader: ObjectReader) -> RolloutWatch {
+    var watch = RolloutWatch(
+      .anyServer(gate.clients),
+      objects,
+      without: reader.spec.skippedNodes,
+      gate.workloads
     )
+    watch.leavingNodes = Set(survey.departures.map(\.host.name))
+    return watch
   }
 }
 

@@ -194,7 +194,7 @@ package struct RestoreOperation: Sendable {
     case .declined: return .declined
     case .applied(let plan, let checks, let left), .unchanged(let plan, let checks, let left):
       // People repeat a command that has failed, and that must discard no write.
-      if left.summary == nil, checks.allSatisfy(\.passed) {
+      if left.reasons.isEmpty, checks.allSatisfy(\.passed) {
         try session.state.update { $0.restore?.phase = .ended }
         await session.events(
           .note("the data is back, and the restore of \(record.stamp) is complete")

@@ -14,9 +14,18 @@ struct SpecHistory {
   }
 
   /// Records that the user has agreed to the session's spec, with the addresses of its hosts.
-  func record() throws {
+  ///
+  /// A plan for the infrastructure has not applied the rest, so it counts only if the hosts are others.
+  func record(after scope: PlanScope = .everything) throws {
     guard let text = session.specText else { return }
     let (known, chosen) = (try session.state.read(), session.addresses.chosen)
+    if scope == .infrastructure, known.chosenAddresses == chosen, let agreed = known.agreedSpec,
+      let hosts = SpecReader.read(text: agreed, file: "").unchecked?.hosts,
+      hosts.map(\.name) == session.cluster.hosts.map(\.name),
+      hosts.map(\.roles) == session.cluster.hosts.map(\.roles)
+    {
+      return
+    }
     guard known.agreedSpec != text || known.chosenAddresses != chosen else { return }
     try session.state.update { record in
       let before: ClusterSpec? = record.agreedSpec.flatMap {

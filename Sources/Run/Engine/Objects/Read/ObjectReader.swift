@@ -151,19 +151,26 @@ package struct ObjectReader: Sendable {
       return ([], [])
     }
     let desired = try await clients.withAnyAPI { try await planned($0) }
-    let network: Set<String> = Set(releases.filter(\.isPodNetwork).map(\.spec.release))
     func isAwaited(_ object: APIObject) -> Bool {
-      let isAgent: Bool =
-        bringsNetwork && object.kind == "DaemonSet"
-        && object.content["spec"]?["template"]?["spec"]?["hostNetwork"] == true
-      return changed.contains(object.identity)
-        || spec.scope == .everything
-          && (!object.isFromUser || isAgent || network.contains(object.release))
+      changed.contains(object.identity)
+        || spec.scope == .everything && (!object.isFromUser || isNetwork(object))
     }
     let all: [APIObject] = desired.order.awaited.filter {
       !desired.held.identities.contains($0.identity)
     }
     return (all.filter(isAwaited), all.filter { !isAwaited($0) })
+  }
+
+  /// The objects of the pod network, as far as the spec brings it.
+  var network: [APIObject] { ((manifests ?? []) + releases.flatMap(\.objects)).filter(isNetwork) }
+
+  /// Without a preset, only the host's network tells its agents from other workloads.
+  private func isNetwork(_ object: APIObject) -> Bool {
+    if let preset = releases.first(where: \.isPodNetwork) {
+      return object.release == preset.spec.release
+    }
+    return bringsNetwork && object.kind == "DaemonSet"
+      && object.content["spec"]?["template"]?["spec"]?["hostNetwork"] == true
   }
 
   /// Warns of refused pods that no step waits for, such as those that a chart's operator starts.

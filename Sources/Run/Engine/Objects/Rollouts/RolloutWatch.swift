@@ -19,6 +19,10 @@ struct RolloutWatch {
   private let secrets: [Sensitive]
   private var history = PodHistory()
   private var latest = Rollouts()
+  /// No rollout waits for its pods there.
+  var leavingNodes: Set<String> = []
+
+  var isEmpty: Bool { workloads.isEmpty }
 
   init(_ access: Access, _ objects: [APIObject], without nodes: Set<String>, _ loop: WorkloadWait) {
     (self.access, skippedNodes, self.loop) = (access, nodes, loop)
@@ -40,11 +44,10 @@ struct RolloutWatch {
     }
   }
 
-  /// Waits until the workloads run; returns false if there are none, or after a warning.
+  /// Waits until the workloads run; returns false after a warning.
   /// - Throws: `Failure` (`deadline`) with the pod, its problem and a remedy.
   @discardableResult
   func wait(until what: String) async throws -> Bool {
-    guard !workloads.isEmpty else { return false }
     var watch: Self = self
     guard var stall = try await loop.stall(until: what, { try await watch.look() }) else {
       return true
@@ -58,8 +61,8 @@ struct RolloutWatch {
 
   mutating func look() async throws -> WorkloadWait.Look {
     guard !workloads.isEmpty else { return WorkloadWait.Look(lags: []) }
-    let (workloads, skippedNodes) = (workloads, skippedNodes)
-    latest = try await withAPI { try await Rollouts(of: workloads, without: skippedNodes, $0) }
+    let (workloads, nodes) = (workloads, skippedNodes.union(leavingNodes))
+    latest = try await withAPI { try await Rollouts(of: workloads, without: nodes, $0) }
     history.note(latest.pods + latest.networkPods, counts: latest.counts, at: Time.now)
     let causes: [String] =
       latest.unfinished.isEmpty ? [] : refusals + history.problems.map(\.description)
