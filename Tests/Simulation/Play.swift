@@ -241,10 +241,10 @@ struct Play {
     )
     self.extent = self.extent ?? extent
     if outcome != .killed, command != .renew {
-      await world.checkMatch(
-        with: cluster,
-        forgotten: command.isRestore ? Set(Simulation.hosts) : forgotten
-      )
+      if command.isRestore {
+        forgotten.formUnion(Simulation.hosts.filter { roles[$0] == nil && outcome == .applied })
+      }
+      await world.checkMatch(with: cluster, forgotten: forgotten)
     }
     if case .broken(let invariant, let error) = outcome {
       violate(invariant, "\(command): \(error)")

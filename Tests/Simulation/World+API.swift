@@ -170,7 +170,7 @@ extension World {
     }
   }
 
-  /// Comes after a run that would exit with 0; a restore leaves the `forgotten` hosts alone.
+  /// Comes after a run that would exit with 0; a restore leaves the nodes of `forgotten` hosts alone.
   func checkMatch(with cluster: ClusterSpec, forgotten: Set<String>) {
     guard hasMatched else { return }
     guard
@@ -196,7 +196,8 @@ extension World {
     ]
     for (role, found) in parts {
       let wanted = Set(cluster.hosts(with: role).map(\.name))
-      guard wanted != Set(found).subtracting(forgotten.subtracting(wanted)) else { continue }
+      guard wanted != Set(found).subtracting(role == .worker ? forgotten.subtracting(wanted) : [])
+      else { continue }
       violate(.successMatches, "\(role.rawValue): \(found.sorted())")
     }
   }

@@ -90,7 +90,7 @@ struct OwnershipTests {
       "{apiVersion: v1, kind: Service, metadata: {name: b}, spec: {ports: [{nodePort: 30080}]}}"
     )
     let scope = ComparisonScope(
-      wanted: [.addons: [successor]],
+      wanted: [:],
       pruning: .now(except: []),
       method: .serverSide
     )
@@ -104,7 +104,7 @@ struct OwnershipTests {
     )
     let found = ObjectComparison(
       scope.withParent(nil),
-      outcomes: [.unchanged, refused],
+      outcomes: [refused],
       tooNew: [],
       orphans
     )

@@ -21,8 +21,6 @@ package struct KnownHost: Sendable, Equatable, Codable {
   package var roles: [Role]
   /// Whether the user has agreed to remove it, and that is not done.
   package var isLeaving = false
-  /// Whether a run has ended, and left it in the cluster although the spec lacks it; nil if none has.
-  var hasRemained: Bool?
   /// The ID of its machine; nil until a run has found or given one.
   package var machine: String?
 

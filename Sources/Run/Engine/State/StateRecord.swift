@@ -54,6 +54,8 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package private(set) var baselines: [String: Baseline]?
   /// The ready pods before each drain, until they are back; nil if there is none.
   var replicas: [Replicas]?
+  /// The nodes, and the addresses of API servers, that `up` has left outside the spec; nil if none.
+  var strays: [String]?
   /// The identities of the workloads that runs have changed, until they run; nil if there is none.
   package var pendingRollouts: [String]?
   /// The workers whose services have not worked since kube-proxy began to leave; nil if none.
@@ -80,7 +82,7 @@ package struct StateRecord: Sendable, Equatable, Codable {
 
   /// Whether a run has left something over, which may be resolved by now.
   package var hasLeftovers: Bool {
-    replicas != nil || pendingRollouts != nil || hosts.contains { $0.hasRemained == true }
+    replicas != nil || pendingRollouts != nil || strays != nil
   }
 
   package var unfinishedRestore: RestoreRecord? { restore?.phase == .ended ? nil : lastRestore }

@@ -61,36 +61,34 @@ package struct FinalComparison: Sendable {
   /// Returns how nodes, API servers and members of etcd differ from the spec, besides skipped hosts.
   package func hosts(after survey: Survey) async throws -> [Failure] {
     guard applies else { return [] }
-    var found: [Failure] = []
+    var (found, strays): ([Failure], [String]) = ([], [])
     let known: [Failure] = survey.leaving?.remaining ?? []
     // An API server enters the service `kubernetes` some seconds after its start, and leaves it likewise.
     let loop = WorkloadWait(timeout: min(timeout, .seconds(60)), events: surveyor.events)
     let stall: WorkloadWait.Stall? = try await loop.stall(until: "the cluster matches the spec") {
-      found = try await differences(survey)
+      let (nodes, servers) = try await members()
+      found = self.strays(try state.formerHosts(in: survey), nodes, servers)
+      strays = found.compactMap(\.host)
+      found += try await gaps(survey, nodes, servers)
       let new: [Failure] = found.filter { failure in !known.contains { $0.host == failure.host } }
       return WorkloadWait.Look(
         lags: new.map { Lag(name: "", text: "\($0.host ?? ""): \($0.what)") }
       )
     }
     if let stall, stall.lags.isEmpty { throw stall.failure }
-    var hosts: [KnownHost] = try state.knownHosts()
-    let former: [String] = try state.formerHosts(of: survey.cluster).map(\.name)
-    for (index, host) in hosts.enumerated() {
-      hosts[index].hasRemained =
-        former.contains(host.name) && found.contains { $0.host == host.name } ? true : nil
+    if try state.read().strays ?? [] != strays {
+      try state.update { $0.strays = strays.isEmpty ? nil : strays }
     }
-    if try hosts != state.knownHosts() { try state.record(knownHosts: hosts) }
     return found.map { failure in known.first { $0.host == failure.host } ?? failure }
   }
 
   /// Returns the recorded hosts that still stay in the cluster.
   package func recordedHosts() async throws -> [Failure] {
-    let hosts: [KnownHost] = try state.formerHosts(of: clients.cluster).filter {
-      $0.hasRemained == true
-    }
-    guard !hosts.isEmpty else { return [] }
+    guard let recorded = try state.read().strays else { return [] }
     let (nodes, servers) = try await members()
-    return Self.remaining(hosts, nodes, servers)
+    return strays(try state.formerHosts(of: surveyor.cluster), nodes, servers).filter {
+      $0.host.map(recorded.contains) == true
+    }
   }
 
   /// Returns the recorded workloads that are still not ready; with `settles`, the record loses the rest.
@@ -131,13 +129,15 @@ package struct FinalComparison: Sendable {
     }
   }
 
-  private func differences(_ survey: Survey) async throws -> [Failure] {
-    let (nodes, servers) = try await members()
+  private func gaps(_ survey: Survey, _ nodes: [String], _ servers: [IPAddress]) async throws
+    -> [Failure]
+  {
     func failure(_ host: String, _ what: String) -> Failure {
       Failure(.step, host: host, what, remedy: "see `kubewright status`")
     }
-    var found: [Failure] = Self.remaining(try state.formerHosts(in: survey), nodes, servers)
-    found += survey.workers.filter { !nodes.contains($0) }.map { failure($0, "has no node") }
+    var found: [Failure] = survey.workers.filter { !nodes.contains($0) }.map {
+      failure($0, "has no node")
+    }
     let unlisted: [HostSpec] = survey.working.hosts(with: .controlPlane).filter {
       !$0.nodeIPs.all.contains(where: servers.contains)
     }
@@ -161,15 +161,29 @@ package struct FinalComparison: Sendable {
       .map { failure(TerminalText.escape($0.name), "is a member of etcd, but not in the spec") }
   }
 
-  private static func remaining(_ hosts: [KnownHost], _ nodes: [String], _ servers: [IPAddress])
+  /// Nodes that no spec has had may stay, but an API server has the cluster's keys.
+  private func strays(_ previous: [KnownHost], _ nodes: [String], _ servers: [IPAddress])
     -> [Failure]
   {
-    hosts.compactMap { host in
-      if servers.contains(host.nodeIP) {
+    let own: [IPAddress] = surveyor.cluster.hosts.flatMap(\.nodeIPs.all)
+    // The user may manage the list of servers.
+    let others: [IPAddress] =
+      servers.contains(where: own.contains) ? servers.filter { !own.contains($0) } : []
+    let known: [Failure] = previous.compactMap { host in
+      if others.contains(host.nodeIP) {
         return host.remains("its API server still runs, with the cluster's keys")
       }
       return nodes.contains(host.name) ? host.remains("it still has a node") : nil
     }
+    return known
+      + others.filter { !previous.map(\.nodeIP).contains($0) }.map {
+        Failure(
+          .state,
+          host: "\($0)",
+          "is not in the spec, but runs an API server of the cluster",
+          remedy: "put it into the spec, or run `systemctl disable --now kube-apiserver` there"
+        )
+      }
   }
 
   private static func failures(_ lags: [Lag]) -> [Failure] {
