@@ -70,8 +70,8 @@ enum CoreDNS: Addon {
           "strategy": [
             "rollingUpdate": [
               "maxSurge": 1,
-              // If every node has a pod, a restart in the same revision must free one first.
-              "maxUnavailable": !isAlone && replicas == nodes ? 1 : 0,
+              // A restart in the same revision must free a node if the others are cordoned or down.
+              "maxUnavailable": isAlone ? 0 : 1,
             ]
           ],
           "template": [

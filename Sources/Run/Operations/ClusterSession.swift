@@ -53,7 +53,7 @@ package struct ClusterSession: Sendable {
         fleet: connections,
         events: events
       )
-      former = connect(try state.formerLogins(of: addresses.spec))
+      former = connect(try state.previousLogins(of: addresses.spec))
     } catch {
       await connections.close()
       throw error

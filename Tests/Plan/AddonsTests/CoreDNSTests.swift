@@ -117,7 +117,7 @@ import Values
 
   /// A restart keeps the revision, so its first new pod needs a node without an old one, or may
   /// share it.
-  @Test(arguments: [(1, 0, false), (2, 1, true), (3, 0, true), (33, 0, true)])
+  @Test(arguments: [(1, 0, false), (2, 1, true), (3, 1, true), (33, 1, true)])
   func aRestartFindsRoom(workers: Int, unavailable: Int, staysApart: Bool) throws {
     let spec = try object("Deployment", in: cluster(workers: workers))["spec"]
     #expect(spec?["strategy"]?["rollingUpdate"]?["maxUnavailable"]?.integer == unavailable)

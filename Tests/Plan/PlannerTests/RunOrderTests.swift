@@ -68,6 +68,23 @@ import Foundation
     }
   }
 
+  @Test(arguments: [true, false]) func kubeconfigsMayEndWithAControlPlane(hasEndpoint: Bool) {
+    var survey = survey([Self.change(Resources.Unit.kind, "kube-apiserver.service", .remove)])
+    var cluster = survey.cluster
+    cluster.controlPlane.endpoint = hasEndpoint ? Endpoint(host: "api.example") : nil
+    survey = survey.with(cluster)
+    #expect(survey.endingServers == (hasEndpoint ? [] : ["a"]))
+  }
+
+  @Test(arguments: [true, false]) func aDeletionFollowsTheRollouts(follows: Bool) throws {
+    var removal = ObjectChange(action: .remove, name: "deployment/old", summary: "", reason: "")
+    (removal.turn, removal.followsRollouts) = (.removals, follows)
+    var survey = survey([])
+    survey.objects = [.addons: [removal]]
+    let words = try steps(survey).filter { $0.contains("rolled out") || $0.hasPrefix("remove") }
+    #expect(words.first?.contains("rolled out") == follows)
+  }
+
   private static let proxyCases: [([String], [String], String)] = [
     (["a", "b"], [], "change a, check a, change b, check b"),
     // A run has failed or was interrupted after the first node.

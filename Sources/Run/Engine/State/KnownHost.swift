@@ -107,7 +107,7 @@ extension StateFolder {
   /// Returns the logins of the hosts that have left the spec, as this machine can use them.
   ///
   /// Another operator may have recorded a key that is not here. Then a key of the spec takes its place.
-  package func formerLogins(of cluster: ClusterSpec) throws -> [HostSpec] {
+  package func previousLogins(of cluster: ClusterSpec) throws -> [HostSpec] {
     let present: [SSHSpec] = cluster.hosts.compactMap(\.ssh)
     return try formerHosts(of: cluster).map { known in
       var host: HostSpec = known.spec
