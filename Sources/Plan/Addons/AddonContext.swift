@@ -8,8 +8,8 @@ import Values
 package struct AddonContext: Sendable {
   package var cluster: ClusterSpec
   package var pki: PKIBundle
-  /// Nodes without a name server for names outside the cluster.
-  package var nodesWithoutResolver: Set<String>
+  /// Whether each node has a name server for names outside the cluster, as far as that is known.
+  package var hasNameServer: [String: Bool]
   /// Nodes that lose their files at every boot.
   package var nodesWithoutDisk: Set<String>
   /// An image with busybox that every node has or can pull.
@@ -20,14 +20,14 @@ package struct AddonContext: Sendable {
   package init(
     cluster: ClusterSpec,
     pki: PKIBundle,
-    nodesWithoutResolver: Set<String> = [],
+    hasNameServer: [String: Bool] = [:],
     nodesWithoutDisk: Set<String>,
     shellImage: String,
     absent: Set<String> = []
   ) {
     self.cluster = cluster
     self.pki = pki
-    self.nodesWithoutResolver = nodesWithoutResolver
+    self.hasNameServer = hasNameServer
     self.nodesWithoutDisk = nodesWithoutDisk
     self.shellImage = shellImage
     self.absent = absent

@@ -20,9 +20,12 @@ enum CoreDNS: Addon {
   static func objects(_ context: AddonContext) -> [APIObject] {
     let cluster = context.cluster
     let minor = cluster.kubernetes.version.minor
-    let lacking: Set<String> = context.nodesWithoutResolver
+    let takers: [String] = cluster.workers(tolerating: Taint.controlPlaneKeys).map(\.name)
+    let lacking: Set<String> = Set(takers.filter { context.hasNameServer[$0] == false })
+    // All of DNS must not depend on a minority of the nodes.
     let resolves: Bool =
-      lacking.isEmpty || nodes(in: cluster, without: context.absent.union(lacking)) > 0
+      takers.count { context.hasNameServer[$0] == true && !context.absent.contains($0) }
+      >= lacking.count
     let corefile = Corefile.text(cluster, hasNameServers: resolves)
     // CoreDNS does not start on a node whose resolv.conf it needs, and which has no name server.
     let needsNode: Bool = corefile != Corefile.text(cluster, hasNameServers: false)

@@ -73,9 +73,7 @@ package struct SpecObjects: Sendable {
       AddonContext(
         cluster: cluster,
         pki: pki,
-        nodesWithoutResolver: Set(
-          workers.filter { facts[$0.name]?.hasNameServer == false }.map(\.name)
-        ),
+        hasNameServer: facts.compactMapValues(\.hasNameServer),
         nodesWithoutDisk: Set(workers.filter { $0.losesDisk(by: facts[$0.name]) }.map(\.name)),
         shellImage: ShellImage.best(of: shellImages),
         absent: absent

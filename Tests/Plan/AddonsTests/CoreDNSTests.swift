@@ -94,12 +94,15 @@ import Values
   }
 
   @Test(
-    arguments: [([], true, []), (["w2"], true, ["w2"]), (["w0", "w1", "w2"], false, [])]
-      as [(Set<String>, Bool, [String])]
+    arguments: [
+      ([:], true, []), (["w0": true, "w1": true, "w2": false], true, ["w2"]),
+      (["w0": true, "w1": false], true, ["w1"]),
+      (["w0": true, "w1": false, "w2": false], false, []), (["w0": false], false, []),
+    ] as [([String: Bool], Bool, [String])]
   )
-  func oneBrokenResolverEndsNoForwarding(lacking: Set<String>, forwards: Bool, avoided: [String]) {
+  func oneBrokenResolverEndsNoForwarding(known: [String: Bool], forwards: Bool, avoided: [String]) {
     var context = AddonContext.sample(AddonsSpec())
-    context.nodesWithoutResolver = lacking
+    context.hasNameServer = known
     let objects = CoreDNS.objects(context)
     let corefile = objects.first { $0.kind == "ConfigMap" }?.content["data"]?["Corefile"]?.string
     #expect(corefile?.contains("forward") == forwards)

@@ -44,7 +44,8 @@ struct ResolverConflicts {
       Conflict(
         .doubtful,
         "has no name server for the DNS pods",
-        why: "they run only on nodes that have one",
+        why:
+          "they avoid this node; if most nodes have none, no pod resolves names outside the cluster",
         remedy: Self.remedy
       )
     ]
