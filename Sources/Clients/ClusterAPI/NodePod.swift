@@ -139,7 +139,9 @@ package struct NodePod: Sendable, Equatable {
       .reduce(NodeRoom()) { $0 + NodeRoom($1["resources"]?["requests"]) }
   }
 
-  /// A kubelet forgets crashes after ten minutes. One or two longer runs may have ended with their node.
+  /// A kubelet forgets crashes after ten minutes.
+  ///
+  /// One or two longer runs may have ended with their node.
   private static func proof(of container: JSONValue) -> Timestamp? {
     func time(_ value: JSONValue?) -> Timestamp? { value?.string.flatMap(Timestamp.init(rfc3339:)) }
     let last: JSONValue? = container["lastState"]?["terminated"]

@@ -95,7 +95,7 @@ struct NodeDrain: Sendable {
     }
   }
 
-  /// If the node `stays`, its kubelet only restarts. Then it suffices that no container runs.
+  /// If the node `stays`, its kubelet only restarts, and it suffices that no container runs.
   ///
   /// `pinned` has the claims that only this node serves, if it stays cordoned. Pods that need the node
   /// could not come back then, so they stay, and only their budgets must agree.

@@ -8,7 +8,7 @@ import Spec
 import Values
 import Verify
 
-/// Plans a rotation, asks once, and takes its steps. An interrupted run continues.
+/// Plans a rotation, asks once, and takes its steps; an interrupted run continues.
 package struct RotationOperation: Sendable {
   package struct Result: Sendable {
     /// That of the last update of the hosts, with what the final comparison has found.
@@ -95,7 +95,7 @@ package struct RotationOperation: Sendable {
     }
   }
 
-  /// A new rotation needs hosts that match the spec. An interrupted one shows how they differ.
+  /// A new rotation needs hosts that match the spec, and an interrupted one shows how they differ.
   private func plan() async throws -> (RotationPlan, Observed?) {
     var (expired, begun): ([AuthorityName], [AuthorityName]) = ([], [])
     let phase: RotationPhase

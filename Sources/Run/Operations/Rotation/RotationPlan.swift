@@ -16,7 +16,7 @@ package enum Rotation: Sendable, Equatable {
   case certificates([LeafName])
 }
 
-/// One step of a rotation. A change of the state directory reaches the hosts with the next `rollOut`.
+/// One step of a rotation; a change of the state directory reaches the hosts with the next `rollOut`.
 enum RotationStep: Sendable, Equatable {
   enum RollOut: Sendable {
     case usual
