@@ -77,7 +77,10 @@ final class ChartCluster: Sendable {
     var survey = Survey(cluster)
     survey.running = RunningCluster()
     survey = survey.adding(warnings: releases.flatMap(\.warnings))
-    survey.objects = try await ComparisonReader(api: api).changes(of: desired).lines
+    let found = try await ComparisonReader(api: api).changes(of: desired)
+    // The command line shows these, and exits with 1.
+    guard found.held.reasons.isEmpty else { throw Failures(found.held.reasons) }
+    survey.objects = found.lines
     return (survey, desired)
   }
 
