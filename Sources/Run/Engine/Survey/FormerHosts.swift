@@ -79,7 +79,9 @@ struct FormerHosts {
   {
     // Restored data has the nodes of the original cluster.
     guard survey.restore == nil else { return false }
-    guard facts.listening.contains(where: { $0.program == "kubelet" }) else { return true }
+    guard facts.listening.contains(where: { $0.port == 10250 || $0.program == "kubelet" }) else {
+      return true
+    }
     let node: JSONValue? = try await clients.withAnyAPI {
       try await $0.get("/api/v1/nodes/\(host.name)")
     }
