@@ -9,8 +9,8 @@ extension Simulation {
   ///
   /// With `isRollingOut`, the last `up` has changed the crashing Deployment, so every later one fails.
   package static func inMess(_ steps: [Step], isRollingOut: Bool) async -> Result {
-    await inScratch { folder in
-      var tidy = Play(folder: "\(folder)/tidy")
+    await inScratch { directory in
+      var tidy = Play(folder: "\(directory)/tidy")
       tidy.settings.hasApplications = true
       let all: Set<Role> = [.etcd, .controlPlane, .worker]
       let beginning: [Step] = [
@@ -20,7 +20,7 @@ extension Simulation {
       ]
       for step in beginning { await tidy.take(step) }
       // The copy is also a second operator, in another directory.
-      var messy = await tidy.copy(in: "\(folder)/messy")
+      var messy = await tidy.copy(in: "\(directory)/messy")
       await messy.world.makeMess(cordoning: "b")
       messy.settings.hasStuckRollout = isRollingOut
       if isRollingOut {

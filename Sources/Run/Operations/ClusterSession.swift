@@ -44,7 +44,7 @@ package struct ClusterSession: Sendable {
       : spec
     let connections = connect(released.hosts)
     let addresses: HostAddresses
-    let former: Fleet
+    let previous: Fleet
     do {
       addresses = try await HostAddresses.find(
         for: released,
@@ -53,7 +53,7 @@ package struct ClusterSession: Sendable {
         fleet: connections,
         events: events
       )
-      former = connect(try state.previousLogins(of: addresses.spec))
+      previous = connect(try state.previousLogins(of: addresses.spec))
     } catch {
       await connections.close()
       throw error
@@ -69,7 +69,7 @@ package struct ClusterSession: Sendable {
         cluster: cluster,
         state: state,
         fleet: fleet,
-        former: former,
+        former: previous,
         artifacts: artifacts,
         events: events,
         artifactEvents: artifactEvents,
@@ -82,11 +82,11 @@ package struct ClusterSession: Sendable {
     do {
       let result = try await body(session)
       await fleet.close()
-      await former.close()
+      await previous.close()
       return result
     } catch {
       await fleet.close()
-      await former.close()
+      await previous.close()
       throw error
     }
   }

@@ -122,8 +122,8 @@ package struct Observer: Sendable {
       }
       survey = survey.followed(by: next, objects: changed)
     }
-    let former = FormerHosts(state: state, fleet: surveyor.former, clients: clients)
-    survey = survey.with(try await former.leaving(survey))
+    let removed = FormerHosts(state: state, fleet: surveyor.former, clients: clients)
+    survey = survey.with(try await removed.leaving(survey))
     survey = try await Consequences(clients: clients).added(to: survey)
     return Observed(
       survey: survey,

@@ -79,25 +79,28 @@ struct HostGate {
     guard !open.isEmpty else { return }
     let what: String =
       "\(ShortList.of(open.keys.sorted())) \(open.count == 1 ? "is" : "are") no worse than before"
-    var harms: [String: [Lag]] = [:]
+    var regressions: [String: [Lag]] = [:]
     let stall: WorkloadWait.Stall? = try await gate.workloads.stall(until: what) {
-      harms = try await compare(&open)
-      let passed: [String] = open.keys.filter { harms[$0] == nil }
+      regressions = try await compare(&open)
+      let passed: [String] = open.keys.filter { regressions[$0] == nil }
       try forget(passed)
       for host in passed { open[host] = nil }
-      return WorkloadWait.Look(lags: Self.lines(harms))
+      return WorkloadWait.Look(lags: Self.lines(regressions))
     }
     if let stall {
-      guard !harms.isEmpty else { throw stall.failure }
+      guard !regressions.isEmpty else { throw stall.failure }
       try state.update { record in
-        for (host, found) in harms {
+        for (host, found) in regressions {
           var baseline: Baseline? = baselines[host]
           baseline?.harms = found.map { gate.clients.cluster.redacting($0.text) }
           record.set(baseline: baseline, of: host)
         }
       }
       try? await state.share()
-      throw stop(at: harms, after: harms.keys.min().flatMap { baselines[$0]?.change } ?? .spec)
+      throw stop(
+        at: regressions,
+        after: regressions.keys.min().flatMap { baselines[$0]?.change } ?? .spec
+      )
     }
     await gate.events(.gatePassed(what))
   }
@@ -113,9 +116,9 @@ struct HostGate {
   /// Returns the hosts that have a baseline, whose nodes stay cordoned.
   func held() throws -> Set<String> { Set((try state.read().baselines ?? [:]).keys) }
 
-  /// Returns the harms of the hosts that have some; the diagnosis is slower, so it comes second.
+  /// Returns the regressions of the hosts that have some; the diagnosis is slower, so it comes second.
   private func compare(_ open: inout [String: HostComparison]) async throws -> [String: [Lag]] {
-    var harms: [String: [Lag]] = [:]
+    var regressions: [String: [Lag]] = [:]
     for (host, comparison) in open where !comparison.daemonSets.isEmpty {
       let (node, names): (String, [String]) = (gate.nodeName(of: host), comparison.daemonSets)
       let (pods, lacking, bootID) = try await gate.clients.withAnyAPI { api in
@@ -127,13 +130,18 @@ struct HostGate {
         }
         return (pods, lacking, bootID)
       }
-      harms[host] = open[host]?.harms(among: pods, lacking: lacking, bootID: bootID, at: Time.now)
+      regressions[host] = open[host]?.harms(
+        among: pods,
+        lacking: lacking,
+        bootID: bootID,
+        at: Time.now
+      )
     }
-    let rest: [String] = open.keys.filter { harms[$0, default: []].isEmpty }
+    let rest: [String] = open.keys.filter { regressions[$0, default: []].isEmpty }
     for (host, faults) in try await faults(of: rest) {
-      harms[host] = open[host]?.harms(among: faults)
+      regressions[host] = open[host]?.harms(among: faults)
     }
-    return harms.filter { !$0.value.isEmpty }
+    return regressions.filter { !$0.value.isEmpty }
   }
 
   private func faults(of hosts: [String]) async throws -> [String: [HostFault]] {
@@ -147,15 +155,15 @@ struct HostGate {
     return found
   }
 
-  private static func lines(_ harms: [String: [Lag]]) -> [Lag] {
-    harms.sorted { $0.key < $1.key }.flatMap { host, found in
+  private static func lines(_ regressions: [String: [Lag]]) -> [Lag] {
+    regressions.sorted { $0.key < $1.key }.flatMap { host, found in
       found.map { Lag(name: $0.name, text: TerminalText.escape("\(host): \($0.text)")) }
     }
   }
 
-  private func stop(at harms: [String: [Lag]], after change: Baseline.Change) -> Failure {
-    let hosts: String = ShortList.of(harms.keys.sorted())
-    let lags: [Lag] = Self.lines(harms)
+  private func stop(at regressions: [String: [Lag]], after change: Baseline.Change) -> Failure {
+    let hosts: String = ShortList.of(regressions.keys.sorted())
+    let lags: [Lag] = Self.lines(regressions)
     let back: String =
       switch change {
       case .reboot: "undo the update on the host, or boot its former kernel"
@@ -165,7 +173,7 @@ struct HostGate {
       }
     var failure: Failure = Failure(
       .deadline,
-      "\(hosts) \(harms.count == 1 ? "is" : "are") worse than before, so no other host follows",
+      "\(hosts) \(regressions.count == 1 ? "is" : "are") worse than before, so no other host follows",
       why: gate.clients.cluster.redacting(lags.prefix(10).map(\.text).joined(separator: "\n"))
     )
     failure.recommend(
