@@ -168,6 +168,12 @@ package struct ObjectComparison: Sendable {
     }
   }
 
+  /// Adds the warnings of the dry runs about objects that change.
+  package mutating func add(_ found: [ServerWarnings]) {
+    let changing: [Pending] = pending.values.flatMap { $0 }
+    warnings += found.compactMap { $0.message(among: changing) }
+  }
+
   package mutating func revoke(_ keys: SharedKeys, otherSubjects: [JSONValue]?) {
     let found: [String] = keys.adjust(&removals, otherSubjects: otherSubjects)
     warnings += found

@@ -100,6 +100,9 @@ package struct ApplyOperation: Sendable {
     }
     let applier = Applier(found, session.surveyor, timeout: timeout)
     course.moved = found.survey.formerAddresses
+    if let release = plan.former {
+      await applier.journal.add(.upgrade, subject: release.description, detail: plan.version)
+    }
     do { try await applier.run(steps) } catch {
       return try await run(await self.course(after: error, course, found.survey))
     }

@@ -13,16 +13,29 @@ package struct ClusterReport: Sendable {
     package var connection: String?
   }
 
-  /// A run that changed hosts.
+  /// A command that has run steps.
   package struct Run: Sendable {
+    package enum Result: Sendable, Equatable {
+      /// The command's last line.
+      case succeeded(String)
+      /// The command's last line, or the step that failed.
+      case failed(String)
+      /// The command was killed or still runs, or it is from a version that recorded no results.
+      case unknown(completedSteps: Bool)
+    }
+
     package var start: String
     package var hosts: [String] = []
+    /// The number of changes on hosts.
     package var changes = 0
     /// The units that it has started, restarted, reloaded or removed.
     package var units: Set<String> = []
-    package var errors: [String] = []
-    /// Whether it came to its end.
-    package var isComplete = false
+    /// The API objects that it has changed.
+    package var objects: [String] = []
+    package var removedHosts: [String] = []
+    /// The releases before and after an upgrade.
+    package var upgrade: (from: String, to: String)?
+    package var result = Result.unknown(completedSteps: false)
   }
 
   /// A setting that the CIS benchmark asks for.

@@ -10,6 +10,8 @@ extension ClusterSession {
   /// The lock of the state folder, once the running operation has it.
   private final class Claim: Sendable {
     let lock = Mutex<FileLock?>(nil)
+    /// The last version of the shared state that the operation has stored.
+    let storedVersion = Mutex<Int?>(nil)
   }
 
   @TaskLocal private static var claim: Claim?
@@ -31,9 +33,26 @@ extension ClusterSession {
     let claim = Claim()
     defer { claim.lock.withLock { $0 = nil } }
     if createsState || state.exists { try claim.lock.withLock { $0 = try state.lock() } }
-    return try await Self.$claim.withValue(claim) {
-      try await OperatorLock.with(self, readsFirst: readsFirst, body)
+    let outcome: Swift.Result<Result, any Error>
+    do {
+      outcome = .success(
+        try await Self.$claim.withValue(claim) {
+          try await OperatorLock.with(self, readsFirst: readsFirst, body)
+        }
+      )
+    } catch {
+      outcome = .failure(error)
     }
+    if let version = claim.storedVersion.withLock({ $0 }) { await announce(storedVersion: version) }
+    return try outcome.get()
+  }
+
+  /// Reports a new version of the shared state; `exclusively` reports only its last one, at its end.
+  func announce(storedVersion version: Int) async {
+    guard let claim = Self.claim else {
+      return await events(.note("stored version \(version) of the shared state"))
+    }
+    claim.storedVersion.withLock { $0 = version }
   }
 
   /// Creates and locks the state folder inside `exclusively`, unless that has happened.

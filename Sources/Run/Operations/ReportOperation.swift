@@ -80,28 +80,23 @@ package struct ReportOperation: Sendable {
   }
 
   /// The last ten runs, from the entries of the journal.
+  ///
+  /// A timer's runs would displace all others, so a successful run that began no stage counts only
+  /// after a run that did not succeed.
   static func runs(_ entries: [Journal.Entry]) -> [ClusterReport.Run] {
-    var order: [String] = []
-    var runs: [String: ClusterReport.Run] = [:]
-    for entry in entries {
-      if runs[entry.run] == nil { order.append(entry.run) }
-      let start = text(of: Date(timeIntervalSince1970: entry.time))
-      var run = runs[entry.run] ?? ClusterReport.Run(start: start)
-      switch entry.event {
-      case "ok":
-        run.changes += 1
-        if let id = ResourceID(entry.subject ?? ""), id.kind == Resources.Unit.kind {
-          run.units.insert(id.name)
-        }
-      case "fail":
-        run.errors.append("\(entry.host ?? ""): \(entry.subject ?? "") \(entry.detail ?? "")")
-      case "done": run.isComplete = true
-      default: break
+    let groups: [String: [Journal.Entry]] = Dictionary(grouping: entries, by: \.run)
+    let idle: Set<String> = [Journal.Event.done.rawValue, Journal.Event.succeeded.rawValue]
+    var runs: [ClusterReport.Run] = []
+    for id in entries.map(\.run).distinct {
+      guard let own = groups[id], let first = own.first else { continue }
+      var run = ClusterReport.Run(start: text(of: Date(timeIntervalSince1970: first.time)))
+      for entry in own { run.add(entry) }
+      if case .succeeded? = runs.last?.result, own.allSatisfy({ idle.contains($0.event) }) {
+        continue
       }
-      if let host = entry.host, !run.hosts.contains(host) { run.hosts.append(host) }
-      runs[entry.run] = run
+      runs.append(run)
     }
-    return order.suffix(10).reversed().compactMap { runs[$0] }
+    return runs.suffix(10).reversed()
   }
 
   /// The settings of the first control plane and the first worker.
@@ -129,5 +124,29 @@ package struct ReportOperation: Sendable {
   /// `2026-01-31 12:00 UTC`.
   private static func text(of date: Date) -> String {
     String(date.ISO8601Format().prefix(16)).replacing("T", with: " ") + " UTC"
+  }
+}
+
+extension ClusterReport.Run {
+  fileprivate mutating func add(_ entry: Journal.Entry) {
+    let subject: String = entry.subject ?? ""
+    if let host = entry.host, !hosts.contains(host) { hosts.append(host) }
+    switch Journal.Event(rawValue: entry.event) {
+    case .ok:
+      changes += 1
+      if let id = ResourceID(subject), id.kind == Resources.Unit.kind { units.insert(id.name) }
+    case .object: objects.append(subject)
+    case .removed: removedHosts.append(entry.host ?? "")
+    case .upgrade: upgrade = (upgrade?.from ?? subject, entry.detail ?? "")
+    case .fail:
+      guard case .unknown = result else { return }
+      result = .failed("\(entry.host ?? ""): \(subject) \(entry.detail ?? "")")
+    case .stage, .done:
+      guard case .unknown = result else { return }
+      result = .unknown(completedSteps: entry.event == Journal.Event.done.rawValue)
+    case .succeeded: result = .succeeded(subject)
+    case .failed: result = .failed(subject + (entry.detail.map { ": \($0)" } ?? ""))
+    case .reboot, nil: break
+    }
   }
 }

@@ -34,6 +34,11 @@ package struct ReportPage {
 
   private func text(_ text: String) -> String { MarkupText.escape(text) }
 
+  /// Returns a message whose commands, which are in backticks, appear as code.
+  private func prose(_ message: String) -> String {
+    text(message).replacing(#/`([^`]+)`/#) { "<code>\($0.output.1)</code>" }
+  }
+
   private var head: [String] {
     let count = report.hosts.count
     let problems = report.problems
@@ -44,13 +49,13 @@ package struct ReportPage {
     ]
       + (problems.isEmpty
         ? [#"<p class="state good">Everything works and matches the spec.</p>"#]
-        : [#"<ul class="state bad">"#] + problems.map { "<li>\(text($0))</li>" } + ["</ul>"])
+        : [#"<ul class="state bad">"#] + problems.map { "<li>\(prose($0))</li>" } + ["</ul>"])
       + ["</header>"]
   }
 
   private var safety: [String] {
     guard let safety = report.hosts.first?.safety else { return [] }
-    return ["<section>", "<h2>Backups</h2>", "<p>\(text(safety.text))</p>", "</section>"]
+    return ["<section>", "<h2>Backups</h2>", "<p>\(prose(safety.text))</p>", "</section>"]
   }
 
   // MARK: What talks to what
@@ -83,30 +88,40 @@ package struct ReportPage {
 
   // MARK: Tables
 
-  private func section(_ title: String, _ columns: [String], _ rows: [[String]]) -> [String] {
+  private func section(
+    _ title: String,
+    _ columns: [String],
+    _ rows: [[String]],
+    note: String? = nil,
+    isCollapsed: Bool = false
+  ) -> [String] {
     guard !rows.isEmpty else { return [] }
     // Phones show the heading in each cell.
     let body = rows.map { row in
       "<tr>" + zip(columns, row).map { #"<td data-heading="\#($0)">\#($1)</td>"# }.joined()
         + "</tr>"
     }
-    return [
-      "<section>", "<h2>\(title)</h2>", #"<div class="wide"><table>"#,
-      "<thead><tr>" + columns.map { "<th>\($0)</th>" }.joined() + "</tr></thead>",
-    ] + body + ["</table></div>", "</section>"]
+    let heading: String =
+      "<thead><tr>" + columns.map { "<th>\($0)</th>" }.joined() + "</tr></thead>"
+    var table: [String] = [#"<div class="wide"><table>"#, heading] + body + ["</table></div>"]
+    if isCollapsed {
+      table = ["<details><summary>Show \(rows.count) rows</summary>"] + table + ["</details>"]
+    }
+    let remark: [String] = note.map { ["<p>\(prose($0))</p>"] } ?? []
+    return ["<section>", "<h2>\(title)</h2>"] + remark + table + ["</section>"]
   }
 
   private func mark(_ text: String, isGood: Bool) -> String {
-    #"<span class="\#(isGood ? "good" : "bad")">\#(self.text(text))</span>"#
+    #"<span class="\#(isGood ? "good" : "bad")">\#(prose(text))</span>"#
   }
 
   private var findings: [String] {
-    func lines(_ all: [String]) -> String { all.map(text).joined(separator: "<br>") }
+    func lines(_ all: [String]) -> String { all.map(prose).joined(separator: "<br>") }
     return section(
       "Findings",
       ["Finding", "Evidence", "Remedies"],
       report.findings.map {
-        [text("\($0.severity.rawValue): \($0.title)"), lines($0.evidence), lines($0.remedies)]
+        [prose("\($0.severity.rawValue): \($0.title)"), lines($0.evidence), lines($0.remedies)]
       }
     )
   }
@@ -155,7 +170,7 @@ package struct ReportPage {
   private var difference: [String] {
     guard let difference = report.difference else { return [] }
     return [
-      "<section>", "<h2>Differences from the spec</h2>", "<pre>\(text(difference))</pre>",
+      "<section>", "<h2>Differences from the spec</h2>", "<pre>\(prose(difference))</pre>",
       "</section>",
     ]
   }
@@ -163,19 +178,38 @@ package struct ReportPage {
   private var runs: [String] {
     section(
       "Last changes",
-      ["Started", "Changes", "Units", "Hosts", "Result"],
-      report.runs.map { run in
-        [
-          text(run.start), "\(run.changes)",
-          text(run.units.sorted().joined(separator: ", ").replacing(".service", with: "")),
-          text(run.hosts.sorted().joined(separator: ", ")),
-          mark(
-            run.errors.first ?? (run.isComplete ? "complete" : "interrupted"),
-            isGood: run.errors.isEmpty && run.isComplete
-          ),
+      ["Started", "Changes", "Units and objects", "Hosts", "Result"],
+      report.runs.map { (run: ClusterReport.Run) -> [String] in
+        let units: [String] = run.units.sorted().map { $0.replacing(".service", with: "") }
+        let names: [String] = units + (run.objects.isEmpty ? [] : [ShortList.of(run.objects)])
+        return [
+          text(run.start), text(changes(of: run)), text(names.joined(separator: ", ")),
+          text(run.hosts.sorted().joined(separator: ", ")), result(of: run),
         ]
-      }
+      },
+      note: "Only runs from this state directory are listed. `state pull` does not add other runs."
     )
+  }
+
+  private func changes(of run: ClusterReport.Run) -> String {
+    var parts: [String] = []
+    if let upgrade = run.upgrade { parts.append("upgrade from \(upgrade.from) to \(upgrade.to)") }
+    if run.changes > 0 { parts.append("\(run.changes) on hosts") }
+    let objects: Int = run.objects.count
+    if objects > 0 { parts.append("\(objects) API object\(objects == 1 ? "" : "s")") }
+    if !run.removedHosts.isEmpty {
+      parts.append("reset \(ShortList.of(run.removedHosts.sorted()))")
+    }
+    return parts.isEmpty ? "no files, units or objects" : parts.joined(separator: ", ")
+  }
+
+  private func result(of run: ClusterReport.Run) -> String {
+    switch run.result {
+    case .succeeded(let line): mark(line, isGood: true)
+    case .failed(let line): mark(line, isGood: false)
+    case .unknown(let completedSteps):
+      completedSteps ? "steps completed, no result recorded" : "no result recorded"
+    }
   }
 
   private var settings: [String] {
@@ -185,9 +219,11 @@ package struct ReportPage {
       report.settings.map { setting in
         [
           "<code>\(text(setting.name))</code>", "<code>\(text(setting.value))</code>",
-          text(setting.reason), text(setting.checks),
+          prose(setting.reason), text(setting.checks),
         ]
-      }
+      },
+      note: "These are the values for the spec, not the results of a benchmark run.",
+      isCollapsed: true
     )
   }
 }

@@ -14,7 +14,12 @@ import Testing
     ),
     ("one ` alone does not quote", "one ` alone does not\n  quote"),
     ("Apply this long plan? [y/N] ", "Apply this long\n  plan? [y/N] "),
-    ("log:\n    a line of a journal stays", "log:\n    a line of a journal stays"),
+    ("error:\n    forbids hostNetwork=true", "error:\n    forbids\n      hostNetwork=true"),
+    ("error\n  add:\n    ip route add 10.0.0.0/8", "error\n  add:\n    ip route add 10.0.0.0/8"),
+    (
+      "error:\n    lacks:\n    -A INPUT -p tcp -j LOG",
+      "error:\n    lacks:\n    -A INPUT -p tcp -j LOG"
+    ),
     ("remove it: kubectl delete node node-1", "remove it:\n  kubectl delete node node-1"),
     ("read (journalctl -u ssh) now", "read\n  (journalctl -u ssh)\n  now"),
     ("", ""),

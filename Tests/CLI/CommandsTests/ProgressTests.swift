@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import Testing
+import Values
 import Verify
 
 @testable import Commands
@@ -66,5 +67,16 @@ import Verify
     #expect(throws: Never.self) {
       _ = try KubewrightCommand.parseAsRoot(words + ["--tolerate", "kube-system/agent"])
     }
+  }
+
+  @Test func aDiagnosisWithoutFindingsNamesANextStep() {
+    let checks = Diagnosed(error: ChecksFailed(description: "timeout"), findings: [])
+    #expect(checks.text.contains("no further cause") && checks.text.contains("--timeout"))
+    #expect(checks.cause == "the cluster did not pass its checks")
+    var failure = Failure(.step, host: "a", "etcd failed", why: "a log")
+    #expect(Diagnosed(error: failure, findings: []).text.contains("support-bundle"))
+    #expect(Diagnosed(error: failure, findings: []).cause == "a: etcd failed")
+    failure.remedy = "start etcd"
+    #expect(Diagnosed(error: failure, findings: []).text == "the diagnosis found no further cause")
   }
 }

@@ -86,4 +86,10 @@ import Testing
     }
     #expect(lines == ["a", "a", "a: HTTP 500", "b"].map { "waiting until \($0)" })
   }
+
+  @Test(arguments: [(1, "50 %, 11 s left"), (3, "50 %")])
+  func anEstimateEndsWhenProgressStops(seconds: Int, text: String) {
+    let line = StatusLine(text: "a", meter: Meter(done: 1, total: 2, elapsed: .seconds(10)))
+    #expect(line.aged(at: line.updated + .seconds(seconds)).meter?.text == text)
+  }
 }

@@ -161,6 +161,12 @@ struct ReviewTests {
     var plan = Self.plan([:])
     Addition.reset.add(to: &plan)
     #expect(ReplacedSpec(text, hosts: hosts).warning(of: plan, in: history)?.prefix(18) == start)
+    let sure: String? = ReplacedSpec(text, hosts: hosts).warning(
+      of: plan,
+      in: history,
+      isCurrent: true
+    )
+    #expect((sure != nil) == (start == "this spec is older"))
   }
 
   @Test func aSavedPlanDoesNotUndoANewerSpec() {
@@ -195,5 +201,25 @@ struct ReviewTests {
     let files = Dictionary(uniqueKeysWithValues: (0..<4000).map { ("/file/\($0)", "text") })
     let text = PlanMarkdown.render(Self.plan(files), .changes, reasons: false)
     #expect(text.count < 65_536 && text.contains(" more lines\n"))
+  }
+
+  @Test func markdownHasNoDiffHeaders() {
+    let text: String = PlanMarkdown.render(Self.plan(["/a": "++ b\n"]), .changes, reasons: false)
+    let marked = text.split(separator: "\n").filter { $0.hasPrefix("+") || $0.hasPrefix("-") }
+    #expect(marked == ["+        ++ b"])
+  }
+
+  @Test func theQuestionShowsTheDiffsOfThePlan() {
+    let plan: ClusterPlan = Self.plan(["/a": "replicas: 2\n"])
+    #expect(PlanText.proposal(plan, isVerbose: false).contains("+replicas: 2"))
+  }
+
+  @Test(arguments: [("-a: (hidden)\n", true), ("-(2 hidden lines)\n", true), ("-a: 1\n", false)])
+  func hiddenValuesAreExplained(diff: String, isExplained: Bool) {
+    let object = ObjectChange(action: .update, name: "a", summary: "", diff: diff, reason: "")
+    var plan = Self.plan([:])
+    plan.stages = [PlannedStage(stage: .addons, objects: [object])]
+    #expect(PlanText.render(plan, .changes).contains("could contain a password") == isExplained)
+    #expect(!PlanText.render(plan, .brief).contains("could contain a password"))
   }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Components
 import Manifests
 import Planner
 import Releases
@@ -157,7 +158,7 @@ import Values
       let events: EventSink = { event in
         guard case .note(let note) = event else { return }
         #expect(note.contains(#"warns: would violate PodSecurity "baseline"; odd"#))
-        #expect(note.contains("podSecurity: privileged") && !note.contains("correct-horse"))
+        #expect(note.contains("from the manifest") && !note.contains("correct-horse"))
         warned()
       }
       try await ObjectApplication(
@@ -167,5 +168,87 @@ import Values
       )
       .apply(pending, KubernetesAPI(client: client))
     }
+  }
+
+  @Test func everyStalledWorkloadIsExplained() async throws {
+    let unscheduled: JSONValue = [
+      "type": "PodScheduled", "reason": "Unschedulable", "message": "no CPU",
+    ]
+    let pulling: JSONValue = ["image": "typo", "state": ["waiting": ["reason": "ErrImagePull"]]]
+    let states: [String: JSONValue] = [
+      "large": ["conditions": [unscheduled]], "wrong": ["containerStatuses": [pulling]],
+    ]
+    let workloads: [APIObject] = states.keys.sorted().map { name in
+      let labels: JSONValue = ["matchLabels": ["app": .string(name)]]
+      let patch: JSONValue = [
+        "metadata": ["name": .string(name)], "spec": ["selector": labels],
+        "status": ["desiredNumberScheduled": 2],
+      ]
+      return APIObject(Self.agent.merging(patch), reason: "")
+    }
+    let client = SecureClient(base: "https://test") { _, query, _ in
+      var answer: JSONValue = ["items": []]
+      if query == "/apis/apps/v1" {
+        answer = ["resources": [["name": "daemonsets", "kind": "DaemonSet", "namespaced": true]]]
+      }
+      for workload in workloads {
+        if query.hasSuffix("/daemonsets/\(workload.name)") { answer = workload.content }
+        guard query.contains("app%3D\(workload.name)") else { continue }
+        let pods: [JSONValue] = [1, 2].map { (index: Int) -> JSONValue in
+          let metadata: JSONValue = [
+            "name": .string("\(workload.name)-\(index)"), "namespace": "net",
+          ]
+          return ["metadata": metadata, "status": states[workload.name] ?? [:]]
+        }
+        answer = ["items": .array(pods)]
+      }
+      return SecureClient.Reply(status: 200, body: answer.encoded)
+    }
+    let loop = WorkloadWait(timeout: .seconds(30), events: { _ in })
+    let watch = RolloutWatch(.server(KubernetesAPI(client: client)), workloads, without: [], loop)
+    let found = await #expect(throws: Failure.self) {
+      try await Time.$source.withValue(JumpingTime()) { try await watch.wait(until: "all run") }
+    }
+    let why: String = try #require(found?.why)
+    #expect(
+      why.contains("net/wrong-1 cannot pull typo")
+        && why.contains("net/large-1 has no node: no CPU")
+    )
+    #expect(!why.contains("-2 "))
+  }
+
+  /// `labels` are those that the same plan gives the namespace.
+  @Test(
+    arguments: [
+      ("default", "{}", "move the workload to its own Namespace"),
+      ("net", "{}", "add the Namespace net to the manifests"),
+      ("net", "{pod-security.kubernetes.io/enforce: privileged}", nil),
+    ] as [(String, String, String?)]
+  )
+  func aPlanHasTheWarningsOfItsDryRuns(namespace: String, labels: String, advice: String?)
+    async throws
+  {
+    let text: String = """
+      {apiVersion: v1, kind: Namespace, metadata: {name: net, labels: \(labels)}}
+      ---
+      {apiVersion: v1, kind: Pod, metadata: {name: agent, namespace: \(namespace)}}
+      """
+    let kinds: JSONValue = [
+      ["name": "pods", "kind": "Pod", "namespaced": true],
+      ["name": "namespaces", "kind": "Namespace", "namespaced": false],
+    ]
+    let client = SecureClient(base: "https://test") { method, query, body in
+      guard method != "GET" else {
+        let answer: JSONValue = ["resources": kinds]
+        return SecureClient.Reply(status: query == "/api/v1" ? 200 : 404, body: answer.encoded)
+      }
+      let headers: [String] = query.contains("/pods") ? [#"299 - "would violate PodSecurity""#] : []
+      return SecureClient.Reply(status: 200, body: body ?? [], warningHeaders: headers)
+    }
+    let objects: [APIObject] = ManifestReader.read(text: text, file: "m.yaml").objects
+    let scope = ComparisonScope(wanted: [.addons: objects], pruning: .none, method: .serverSide)
+    let found = try await ComparisonReader(api: KubernetesAPI(client: client)).comparison(in: scope)
+    #expect(found.pending[.addons]?.count == 2)
+    #expect(found.warnings.map { $0.contains(advice ?? "") } == (advice == nil ? [] : [true]))
   }
 }

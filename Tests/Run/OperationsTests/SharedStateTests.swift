@@ -49,6 +49,7 @@ import Foundation
   /// Runs `body` for an operator with a state folder of their own.
   private func with<Result: Sendable>(
     _ person: String,
+    events: @escaping EventSink = { _ in },
     _ body: (ClusterSession) async throws -> Result
   ) async throws -> Result {
     try scratch.write("", to: "\(person)/cluster.yaml")
@@ -59,7 +60,7 @@ import Foundation
       artifacts: ArtifactStore(cache: "\(scratch.path)/artifacts"),
       needsRelease: false,
       fleet: { hosts in Fleet(members: hosts.map { Fleet.Member(spec: $0, transport: host) }) },
-      events: { _ in },
+      events: events,
       artifactEvents: { _ in },
       body
     )
@@ -179,7 +180,7 @@ import Foundation
     try FileManager.default.removeItem(atPath: alice.pki + "/certs")
     _ = try await PKIStore(directory: alice.pki).ensure(cluster: cluster)
     try alice.record(hasPendingChecks: true)
-    await Journal(folder: alice, run: "1").add("done")
+    await Journal(in: alice, run: "1").add(.done)
     _ = try alice.setAside()
     #expect(try await ofRoot() == "")
 
@@ -188,6 +189,25 @@ import Foundation
     try await Command.run("ln", hard, alice.path)
     try await alice.locked {}
     #expect(try await Command.run("stat", "-c", "%u", soft, hard).output == "0\n0\n")
+  }
+
+  @Test func `a run reports only the last version that it stores`() async throws {
+    _ = try await share()
+    try await confirmation { reported in
+      let events: EventSink = { event in
+        guard case .note(let note) = event else { return }
+        #expect(note == "stored version 3 of the shared state")
+        reported()
+      }
+      try await with("alice", events: events) { session in
+        try await session.exclusively {
+          for isPending in [true, false] {
+            try session.state.record(hasPendingChecks: isPending)
+            try await session.state.share()
+          }
+        }
+      }
+    }
   }
 
   @Test func `a host of another owner gets no state`() async throws {

@@ -38,7 +38,7 @@ import Testing
           hosts: ["a"],
           changes: 3,
           units: ["containerd.service", "kubelet.service"],
-          isComplete: true
+          result: .succeeded("up succeeded")
         )
       ],
       settings: [],
@@ -100,5 +100,19 @@ import Testing
     let page = ReportPage(report(problem: "<script>alert('x')</script>")).html
     #expect(!page.contains("<script"))
     #expect(page.contains("&lt;script&gt;"))
+  }
+
+  @Test func theHistoryShowsWhatARunPrinted() {
+    var report = report(problem: "run `kubewright up`")
+    report.runs[0].upgrade = ("v1.33.4", "v1.34.3")
+    report.runs[0].objects = ["deployment/web"]
+    report.runs[0].result = .failed("up failed")
+    report.runs.append(.init(start: "", result: .unknown(completedSteps: true)))
+    let page: String = ReportPage(report).html
+    #expect(page.contains(">upgrade from v1.33.4 to v1.34.3, 3 on hosts, 1 API object<"))
+    #expect(page.contains(#"<span class="bad">up failed</span>"#))
+    #expect(page.contains(#""Result">steps completed, no result recorded<"#))
+    #expect(page.contains("Only runs from this state directory"))
+    #expect(page.contains("<code>kubewright up</code>") && !page.contains("`"))
   }
 }

@@ -31,7 +31,7 @@ struct UpCommand: ConsoleCommand {
   @Flag(help: "Skip the checks at the end, and those on nodes that kube-proxy leaves.")
   var noVerify = false
 
-  @Flag(name: .shortAndLong, help: "List each change of new hosts, and show how files change.")
+  @Flag(name: .shortAndLong, help: "List each change of new hosts, instead of an overview.")
   var verbose = false
 
   @Option(

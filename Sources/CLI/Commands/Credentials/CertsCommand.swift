@@ -94,7 +94,9 @@ private struct RenewCommand: ConsoleCommand {
         timeout: spec.healthLimit,
         verifies: false,
         approval: Approval(allowsLosses: !options.losses.noDestroy) {
-          try await console.agrees(to: $0, true)
+          // A timer's log needs no diffs of certificates.
+          await console.show(plan: PlanText.render($0, .brief))
+          return true
         }
       ).run()
       guard case .unchanged(_, _, let leftOut) = outcome, leftOut.summary == nil else {

@@ -10,10 +10,18 @@ enum LineBreaks {
     "chmod",
   ]
 
-  /// Breaks a message, except for the quoted logs and files in it, which are indented by four.
+  /// Breaks a message, except for the commands and files in it, which users copy.
+  ///
+  /// Those are indented by four, below a remedy or below an indented line that ends with a colon.
+  /// The reasons right below an error or a finding have the same indent, and do break.
   static func message(_ text: String, columns: Int?) -> String {
-    lines(of: text).map { indent(of: $0) >= 4 ? $0 : hanging($0, columns: columns) }
-      .joined(separator: "\n")
+    var isReason: Bool = false
+    return lines(of: text).map { (line: String) -> String in
+      let depth: Int = indent(of: line)
+      let breaks: Bool = depth < 4 || isReason
+      isReason = depth == 0 ? !line.isEmpty : depth >= 4 && isReason && !line.hasSuffix(":")
+      return breaks ? hanging(line, columns: columns) : line
+    }.joined(separator: "\n")
   }
 
   /// Returns the lines of a plan, each with its breaks.

@@ -46,14 +46,28 @@ actor Console {
     redraw()
   }
 
-  /// Notes what runs now, for `breakSilence`.
+  /// Notes what runs now, for `breakSilence`; on a terminal, it replaces an outdated status line.
+  ///
+  /// It begins no status line, because ssh may ask a question while it connects.
   func continues(_ text: String) {
-    if !live { activity = text }
+    if !live {
+      activity = text
+    } else if statusLine != nil {
+      status(text)
+    }
   }
 
-  /// Without a terminal, says what runs after each long silence, until the task is cancelled.
+  /// Shows that the run is alive, until the task is cancelled.
+  ///
+  /// On a terminal, the clock of the status line keeps moving. A log gets a line after each long
+  /// silence.
   func breakSilence() async {
-    while !live, (try? await Task.sleep(for: .seconds(1))) != nil {
+    while (try? await Task.sleep(for: .seconds(1))) != nil {
+      if let line = statusLine, !Prompt.isAsking {
+        statusLine = line.aged(at: .now)
+        clear()
+        redraw()
+      }
       guard let text = activity, .now - lastLogged >= Self.longestSilence else { continue }
       log("  " + text)
       activity = text
@@ -82,7 +96,7 @@ actor Console {
 
   /// Writes a result to standard output; `replacing`: in place of what a terminal shows.
   func out(_ text: String, replacing: Bool = false, isGood: Bool? = nil) {
-    clear()
+    endStatus()
     activity = nil
     // Moves the cursor to the top, and clears what is below.
     if replacing, isatty(STDOUT_FILENO) == 1 { control("\u{1B}[H\u{1B}[J", STDOUT_FILENO) }
@@ -112,12 +126,7 @@ actor Console {
 
   /// Shows a plan that the user is about to confirm: an overview of new hosts unless `isVerbose`.
   func propose(_ plan: ClusterPlan, isVerbose: Bool = false) {
-    guard plan.restored == nil else { return show(plan: RestoreText.render(plan)) }
-    let isShort = PlanOverview.suits(plan) && !isVerbose
-    show(
-      plan: isShort
-        ? PlanOverview.render(plan) : PlanText.render(plan, isVerbose ? .changes : .brief)
-    )
+    show(plan: PlanText.proposal(plan, isVerbose: isVerbose))
   }
 
   /// Removes the status line, and writes a last permanent one.
@@ -149,7 +158,7 @@ actor Console {
         remedy: "pass \(flag)"
       )
     }
-    clear()
+    endStatus()
     write(
       LineBreaks.message("\(question) [y/N] ", columns: Terminal.errorColumns),
       to: STDERR_FILENO

@@ -23,7 +23,9 @@ extension ConsoleCommand {
 
   func run() async throws {
     let name: String? = Self.runName.map { dryRun ? "the dry run of \($0)" : $0 }
-    try await execute(name, restartFlag: restartFlag) { try await run($0) }
+    try await CommandRun.$current.withValue(dryRun ? nil : CommandRun()) {
+      try await execute(name, restartFlag: restartFlag) { try await run($0) }
+    }
   }
 }
 
@@ -48,18 +50,26 @@ func execute<Result: Sendable>(
   }
   let heartbeat = Task { await console.breakSilence() }
   defer { heartbeat.cancel() }
+  // The report shows the same result as the last line.
+  func end(_ result: String, isGood: Bool, cause: String? = nil) async {
+    let line: String? = runName.map { "\($0) \(result)" }
+    if let line { await CommandRun.current?.end(line, isGood: isGood, cause: cause) }
+    await console.finish(line, isGood: isGood)
+  }
   do {
     let result = try await Interrupts.value(of: work, lastWords: interrupted)
-    await console.finish(runName.map { "\($0) succeeded" }, isGood: true)
+    await end("succeeded", isGood: true)
     return result
   } catch is Declined {
     await console.say("nothing was changed")
+    if let runName { await CommandRun.current?.end("\(runName) was declined", isGood: false) }
     throw ExitCode(1)
   } catch let code as ExitCode {
-    await console.finish(runName.map { "\($0) failed" }, isGood: false)
+    await end("failed", isGood: false)
     throw code
   } catch {
     if work.isCancelled || error is CancellationError {
+      if let runName { await CommandRun.current?.end("\(runName) was interrupted", isGood: false) }
       await console.say(interrupted)
       throw ExitCode(130)
     }
@@ -68,9 +78,10 @@ func execute<Result: Sendable>(
     if !(found.error is ChecksFailed), incomplete == nil {
       await console.say("error: \(found.error)")
     }
-    if !found.findings.isEmpty { await console.say(found.findings.text) }
-    let end: String = incomplete.map { "\($0.achieved), but the problems above remain" } ?? "failed"
-    await console.finish(runName.map { "\($0) \(end)" }, isGood: false)
+    if error is Diagnosed { await console.say(found.text) }
+    let result: String =
+      incomplete.map { "\($0.achieved), but the problems above remain" } ?? "failed"
+    await end(result, isGood: false, cause: found.cause)
     throw ExitCode(exitCode(of: found.error))
   }
 }

@@ -16,8 +16,8 @@ struct Meter: Sendable {
   var text: String {
     if let unit { return "\(done) of \(total) \(unit) done" }
     let percent = "\(Int(share * 100)) %"
-    // The first moments tell too little.
-    guard let elapsed, elapsed >= .seconds(2), share >= 0.02, share < 1 else { return percent }
+    // The first moments tell too little, and verifying and unpacking follow the last bytes.
+    guard let elapsed, elapsed >= .seconds(2), share >= 0.02, share < 0.95 else { return percent }
     let left = elapsed * ((1 - share) / share)
     return "\(percent), \(left.components.seconds + 1) s left"
   }

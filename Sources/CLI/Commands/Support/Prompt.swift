@@ -1,15 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Platform
+import Synchronization
 import Values
 
 /// Questions on the terminal, which Ctrl-C ends.
 enum Prompt {
+  private static let openQuestions = Mutex<Int>(0)
+
+  /// Whether the terminal shows a question for a password, which the status line must not erase.
+  static var isAsking: Bool { openQuestions.withLock { $0 > 0 } }
+
   /// Asks for a password, which the terminal does not show; returns nil without a terminal.
   /// - Throws: `CancellationError` after Ctrl-C.
   static func secret(_ question: String) throws -> Sensitive? {
     var before = termios()
     guard tcgetattr(STDIN_FILENO, &before) == 0 else { return nil }
+    openQuestions.withLock { $0 += 1 }
+    defer { openQuestions.withLock { $0 -= 1 } }
     _ = question.withCString { write(STDERR_FILENO, $0, strlen($0)) }
     var hidden = before
     hidden.c_lflag &= ~tcflag_t(ECHO)

@@ -40,7 +40,15 @@ enum Terminal {
 /// It must not wrap: only one line can be erased.
 struct StatusLine {
   let text: String
-  let meter: Meter?
+  var meter: Meter?
+  var updated = ContinuousClock.now
+
+  /// Returns the line without its estimate if the work has stopped reporting progress.
+  func aged(at now: ContinuousClock.Instant) -> Self {
+    var line: Self = self
+    if now - updated >= .seconds(3) { line.meter?.elapsed = nil }
+    return line
+  }
 
   /// Returns the line after `prefix`, shorter than `columns`; the bar appears if there is room.
   func rendered(after prefix: String, columns: Int) -> String {

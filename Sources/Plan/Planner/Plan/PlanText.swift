@@ -62,8 +62,30 @@ package enum PlanText {
       lines += HostLines(upgrade.hosts, detail).text
       lines += objectLines(upgrade.objects, detail, reasons: reasons) + [""]
     }
+    if lines.contains(where: hasHiddenValues) { lines += [hiddenValues, ""] }
     lines += [summary(plan)] + ending(plan)
     return lines.joined(separator: "\n") + "\n"
+  }
+
+  /// Returns the plan that the user confirms, with the same diffs as `kubewright plan`.
+  ///
+  /// New hosts get an overview unless `isVerbose`.
+  package static func proposal(_ plan: ClusterPlan, isVerbose: Bool) -> String {
+    guard plan.restored == nil else { return RestoreText.render(plan) }
+    return PlanOverview.suits(plan) && !isVerbose
+      ? PlanOverview.render(plan) : render(plan, .changes)
+  }
+
+  private static let hiddenValues: String =
+    "note: previous values are hidden where they could contain a password: in a chart's data, "
+    + "arguments and variables, beside a secret, and in files that others have edited"
+
+  /// Whether a diff has the markers of `ObjectMask` or of the previous text of a file.
+  private static func hasHiddenValues(_ text: String) -> Bool {
+    text.split(separator: "\n").contains { line in
+      line.hasPrefix("        -")
+        && ["(hidden)", " hidden line)", " hidden lines)"].contains { line.contains($0) }
+    }
   }
 
   /// The list of what cannot be undone, which stands right above the question.

@@ -22,8 +22,8 @@ package enum PlanMarkdown {
     let longest = longest - (parts + ending).joined().utf8.count
     var text = PlanText.render(changes, detail, reasons: reasons)
     if text.utf8.count > longest { text = PlanText.render(changes, .brief) }
-    let lines = text.split(separator: "\n", omittingEmptySubsequences: false).dropFirst(2)
-      .dropLast()
+    let all: [Substring] = text.split(separator: "\n", omittingEmptySubsequences: false)
+    let lines: [Substring] = withoutDiffHeaders(Array(all.dropFirst(2).dropLast()))
     var size = 0
     let shown = lines.map(marked).prefix { line in
       size += line.utf8.count + 1
@@ -42,6 +42,19 @@ package enum PlanMarkdown {
     let rest = losses.count > 100 ? ["… and \(losses.count - 100) more"] : []
     let lines = losses.prefix(100).map { "- \($0)" } + rest
     return ["**\(Loss.heading)**", fenced(lines.joined(separator: "\n"), as: "diff")]
+  }
+
+  /// Removes `--- NAME` and `+++ NAME`, which would look like changes; the line above has the name.
+  private static func withoutDiffHeaders(_ lines: [Substring]) -> [Substring] {
+    func starts(_ index: Int, with text: String) -> Bool {
+      lines.indices.contains(index) && lines[index].hasPrefix("        " + text)
+    }
+    // An empty new file has no hunk.
+    func isHeader(_ index: Int) -> Bool {
+      starts(index, with: "--- ") && starts(index + 1, with: "+++ ")
+        && (starts(index + 2, with: "@@ ") || starts(index, with: "--- /dev/null"))
+    }
+    return lines.indices.filter { !isHeader($0) && !isHeader($0 - 1) }.map { lines[$0] }
   }
 
   /// Moves a leading sign to the first column, where it colors the line.

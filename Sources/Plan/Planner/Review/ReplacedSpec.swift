@@ -27,14 +27,17 @@ package struct ReplacedSpec: Sendable, Equatable, Codable {
 
   /// Returns a warning if this spec, for which `plan` was made, is older than the one applied last.
   ///
-  /// An old spec with edits of its own shows only by the hosts that it lacks.
-  package func warning(of plan: ClusterPlan, in history: [Self]) -> String? {
+  /// An old spec with edits of its own shows only by the hosts that it lacks. A spec that `isCurrent`
+  /// has all other settings of the spec that was applied last, so the hosts are no sign of its age.
+  package func warning(of plan: ClusterPlan, in history: [Self], isCurrent: Bool = false) -> String?
+  {
     guard !plan.isEmpty else { return nil }
     if let same = history.last(where: { $0.text == text }) {
       return "this spec is older than the one that was applied last: it was replaced at "
         + "\(same.time), and this plan undoes the edits since then"
     }
-    guard !plan.leaving.isEmpty, let alike = history.last(where: { $0.hosts == hosts }) else {
+    guard !isCurrent, !plan.leaving.isEmpty, let alike = history.last(where: { $0.hosts == hosts })
+    else {
       return nil
     }
     return "this spec may be older than the one that was applied last: it has the hosts that the "

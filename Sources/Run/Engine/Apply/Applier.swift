@@ -21,7 +21,7 @@ package struct Applier: Sendable {
   private let found: Observed
   private let fleet: Fleet
   private let surveyor: Surveyor
-  private let journal: Journal
+  package let journal: Journal
   package let gate: Gate
 
   /// `timeout` is the time limit of each wait.
@@ -32,7 +32,7 @@ package struct Applier: Sendable {
       members: surveyor.fleet.members + surveyor.former.members,
       width: surveyor.fleet.width
     ).guarded(by: found.survey)
-    journal = Journal(folder: surveyor.state, run: String(Int(Date().timeIntervalSince1970)))
+    journal = Journal.current(in: surveyor.state)
     var gate: Gate = Gate(
       clients: found.objects.clients,
       timeout: timeout,
@@ -142,12 +142,12 @@ package struct Applier: Sendable {
       await events(.phase("remove \(hosts.joined(separator: ", "))"))
     case .begin(let changes):
       await events(.stageBegan(stage, hosts: hosts, steps: changes))
-      await journal.add("stage", stage: stage.rawValue)
+      await journal.add(.stage, stage: stage.rawValue)
     case .record(let milestone):
       // The next run deletes a node that this one could not.
       try found.record(milestone, hosts.filter { !noted.undeleted.contains($0) }, in: state)
       try await state.share()
-      if [.applied, .restored, .renewed].contains(milestone) { await journal.add("done") }
+      if [.applied, .restored, .renewed].contains(milestone) { await journal.add(.done) }
     case .identify: try await changer.identify(hosts)
     case .download(let binaries):
       let delivery = makeDelivery(resolved, events: events)
@@ -201,10 +201,14 @@ package struct Applier: Sendable {
       try await drainer.uncordon(hosts.filter { !held.contains($0) }.map(gate.nodeName))
     case .patchNodes:
       let nodes: NodeApplier = try nodeApplier()
-      _ = try await clients.withAnyAPI { try await nodes.patch($0, events: events) }
+      _ = try await clients.withAnyAPI {
+        try await nodes.patch($0, events: journal.recordingObjects(events))
+      }
     case .objects(let step) where stage == .nodes:
       let nodes: NodeApplier = try nodeApplier()
-      try await clients.withAnyAPI { try await nodes.apply(step.changes, $0, events: events) }
+      try await clients.withAnyAPI {
+        try await nodes.apply(step.changes, $0, events: journal.recordingObjects(events))
+      }
     case .objects(let step)
     where noted.hasOpenRollouts && step.changes.contains(where: \.followsRollouts):
       await events(
@@ -216,7 +220,7 @@ package struct Applier: Sendable {
       if case .apply(let changes) = step {
         try await setPendingRollouts { $0.union(changes.workloads) }
       }
-      try await objects.run(step, gate)
+      try await objects.run(step, gate, events: journal.recordingObjects(events))
       if stage == .objects { await events(.gatePassed(stage.rawValue)) }
     case .postpone: break
     case .renewSecrets: try await objects.renewSecrets()
@@ -243,7 +247,9 @@ package struct Applier: Sendable {
     case .awaitWorkloads(let workloads): try await between.wait(for: workloads, before: hosts)
     case .awaitCommand(let command): try await between.wait(for: command, before: hosts)
     case .updatePackages: try await rebooter.updatePackages(of: hosts)
-    case .reboot(let isIfNeeded): try await rebooter.reboot(hosts, isIfNeeded: isIfNeeded)
+    case .reboot(let isIfNeeded):
+      try await rebooter.reboot(hosts, isIfNeeded: isIfNeeded)
+      for host in hosts { await journal.add(.reboot, host: host) }
     case .recordReboots(let request, let pending):
       try state.update { $0.reboot = RebootRecord(request, pending: pending, after: $0.reboot) }
       try await state.share()

@@ -110,7 +110,7 @@ struct HostChanger: Sendable {
       guard event.phase != .begin else { return }
       await reports.add(event)
       await journal.add(
-        event.phase == .ok ? "ok" : "fail",
+        event.phase == .ok ? .ok : .fail,
         host: plan.host,
         stage: stage.rawValue,
         subject: event.id.description,
@@ -172,6 +172,7 @@ struct HostChanger: Sendable {
           remedy: Remedy("fix the cause, then \(.runAgain)")
         )
       }
+      await journal.add(.removed, host: host)
       await events(.note("\(host): everything is removed"))
     }
   }

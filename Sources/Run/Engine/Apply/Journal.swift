@@ -24,28 +24,65 @@ package actor Journal {
     package var detail: String?
   }
 
+  /// The values of `Entry.event`.
+  package enum Event: String, Sendable {
+    case stage
+    /// A resource on a host has changed, or its change has failed.
+    case ok, fail
+    /// An API object has changed.
+    case object
+    /// A host was reset.
+    case removed
+    /// A host has had its turn in a reboot.
+    case reboot
+    /// An upgrade begins, from the release in `subject` to the release in `detail`.
+    case upgrade
+    /// All steps of a plan are complete; checks and further plans may follow.
+    case done
+    /// The command has ended: `subject` is its last line, and `detail` names its error.
+    case succeeded, failed
+  }
+
   private let path: String
   private let run: String
 
   /// If the state folder is not writable, entries are dropped.
-  package init(folder: StateFolder, run: String) {
-    path = folder.path + "/journal.jsonl"
+  package init(in state: StateFolder, run: String) {
+    path = state.path + "/journal.jsonl"
     self.run = run
   }
 
+  /// Returns the journal of the running command, which all its plans share.
+  static func current(in state: StateFolder) -> Journal {
+    (CommandRun.current ?? CommandRun()).journal(in: state)
+  }
+
+  /// Returns a sink that passes events on, and records each completed step as a changed API object.
+  nonisolated func recordingObjects(_ events: @escaping EventSink) -> EventSink {
+    { event in
+      if case .stepDone(let host, let step) = event {
+        await self.add(.object, subject: host == "api" ? step : "node/\(host)")
+      }
+      await events(event)
+    }
+  }
+
   package func add(
-    _ event: String,
+    _ event: Event,
     host: String? = nil,
     stage: String? = nil,
     subject: String? = nil,
     detail: String? = nil
   ) {
-    let descriptor = open(path, O_WRONLY | O_CREAT | O_APPEND | O_NOFOLLOW | O_CLOEXEC, 0o600)
+    // The file's existence means that hosts were changed, which a result alone does not show.
+    let creation: Int32 = [.succeeded, .failed].contains(event) ? 0 : O_CREAT
+    let descriptor = open(path, O_WRONLY | creation | O_APPEND | O_NOFOLLOW | O_CLOEXEC, 0o600)
     guard descriptor >= 0 else { return }
     defer { close(descriptor) }
     if lseek(descriptor, 0, SEEK_END) == 0 { StateOwner.keep(path) }
     var entry: [String: JSONValue] = [
-      "time": .number(Date().timeIntervalSince1970), "run": .string(run), "event": .string(event),
+      "time": .number(Date().timeIntervalSince1970), "run": .string(run),
+      "event": .string(event.rawValue),
     ]
     entry["host"] = host.map(JSONValue.string)
     entry["stage"] = stage.map(JSONValue.string)

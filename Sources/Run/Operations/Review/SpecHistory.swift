@@ -66,11 +66,27 @@ struct SpecHistory {
     {
       plan.warnings += DeferredChanges.warnings(from: before, to: session.cluster)
     }
-    guard let warning = current.warning(of: plan, in: record.replacedSpecs ?? []) else {
+    let isCurrent: Bool = Self.onlyRemovesHosts(
+      session.specText ?? "",
+      from: record.agreedSpec ?? ""
+    )
+    guard
+      let warning = current.warning(of: plan, in: record.replacedSpecs ?? [], isCurrent: isCurrent)
+    else {
       return plan
     }
     plan.warnings.insert(warning, at: 0)
     plan.rollback = warning
     return plan
+  }
+
+  /// Whether the spec `text` differs from the spec `applied` only by the hosts that it lacks.
+  static func onlyRemovesHosts(_ text: String, from applied: String) -> Bool {
+    guard let spec = SpecReader.read(text: text, file: "").unchecked,
+      var rest = SpecReader.read(text: applied, file: "").unchecked
+    else { return false }
+    let names: Set<String> = Set(spec.hosts.map(\.name))
+    rest.hosts.removeAll { !names.contains($0.name) }
+    return rest == spec
   }
 }

@@ -152,7 +152,7 @@ package struct SharedState: Sendable {
       return await session.events(Self.unshared)
     }
     try state.record(shared: SharedRecord(version: version, digest: digest, key: record.key))
-    await session.events(.note("stored version \(version) of the shared state"))
+    await session.announce(storedVersion: version)
   }
 
   /// Makes these hosts set aside a state whose passphrase is lost.

@@ -73,7 +73,7 @@ struct HookRun: Sendable {
         for refused in await RefusedPods.all(in: hook.object.namespace ?? "default", api)
         where refused.workload.identity == hook.object.identity {
           failure.why = refused.description(hiding: hook.object.secrets)
-          failure.remedy = refused.remedy
+          failure.remedy = refused.remedy(among: [])
         }
         throw failure
       }

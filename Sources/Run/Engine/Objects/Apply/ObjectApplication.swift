@@ -81,14 +81,7 @@ struct ObjectApplication: Sendable {
   }
 
   private func report(_ warnings: [String], about object: APIObject) async {
-    // Users cannot change Kubewright's own objects, except for the level of a namespace.
-    guard object.isFromUser || object.kind == "Namespace" else { return }
-    var failure = object.failure("the API server warns", why: warnings.joined(separator: "; "))
-    failure.why = failure.why.map { TerminalText.escape($0) }
-    if warnings.contains(where: { $0.hasPrefix("would violate PodSecurity") }) {
-      let remedy = RefusedPods.podSecurityRemedy(in: object.namespace ?? "default")
-      failure.remedy = "if its pods are refused, \(remedy)"
-    }
-    await events(.note("warning: \(failure)"))
+    guard let message = ServerWarnings(warnings, about: object).message else { return }
+    await events(.note("warning: \(message)"))
   }
 }

@@ -7,6 +7,7 @@ import Objects
 import Planner
 import Releases
 import Spec
+import Synchronization
 import Values
 
 /// Reads from one API server what the comparison of objects needs; it writes only as dry runs.
@@ -77,18 +78,21 @@ struct ComparisonReader: Sendable {
     let (resources, isSupported) = (served, try await supportsDryRuns)
     async let unwanted = members(scope, resources)
     // A large definition of a kind keeps an API server busy for a second.
-    let outcomes = try await objects.concurrentMap(limit: KubernetesAPI.requestLimit) {
+    let results = try await objects.concurrentMap(limit: KubernetesAPI.requestLimit) {
       1 + $0.content.encoded.count / 16_384
-    } _: { object -> ObjectDryRun.Outcome in
-      guard let resource = resources[object] else { return .unknownKind(object) }
+    } _: { object -> (outcome: ObjectDryRun.Outcome, warnings: [String]) in
+      guard let resource = resources[object] else { return (.unknownKind(object), []) }
       return try await outcome(of: scope.dryRun(of: object, resource, isSupported: isSupported))
     }
+    let outcomes: [ObjectDryRun.Outcome] = results.map(\.outcome)
     var tooNew: Set<String> = []
     for identity in ObjectComparison.schemaErrors(among: outcomes)
     where try await isOlder(than: scope.minor) { tooNew.insert(identity) }
     var orphans: Orphans = try await unwanted
     if let handover = scope.handover { try await addCharts(to: &orphans, handover) }
-    let found = ObjectComparison(scope, outcomes: outcomes, tooNew: tooNew, orphans)
+    var compared = ObjectComparison(scope, outcomes: outcomes, tooNew: tooNew, orphans)
+    compared.add(zip(results, objects).map { ServerWarnings($0.warnings, about: $1) })
+    let found: ObjectComparison = compared
     var data = StoredDataReader(api: api)
     return try await data.answering { try found.addingLosses(from: $0) }
   }
@@ -107,26 +111,32 @@ struct ComparisonReader: Sendable {
     return running.minor < minor
   }
 
-  private func outcome(of dryRun: ObjectDryRun) async throws -> ObjectDryRun.Outcome {
+  private func outcome(of dryRun: ObjectDryRun) async throws -> (
+    outcome: ObjectDryRun.Outcome, warnings: [String]
+  ) {
     var dryRun = dryRun
     do {
       dryRun.note(present: try await api.get(dryRun.path))
     } catch let failure as Failure where failure.isServerError {
-      return dryRun.outcome(unreadable: failure)
+      return (dryRun.outcome(unreadable: failure), [])
     }
-    let result = try await send(dryRun.request)
-    return dryRun.outcome(result, creation: try await send(dryRun.creation(after: result)))
+    let (result, warnings) = try await send(dryRun.request)
+    let (creation, others) = try await send(dryRun.creation(after: result))
+    return (dryRun.outcome(result, creation: creation), warnings + others)
   }
 
-  private func send(_ request: ObjectDryRun.Request?) async throws -> ApplyResult? {
-    guard let request else { return nil }
-    return try await api.apply(
+  private func send(_ request: ObjectDryRun.Request?) async throws -> (ApplyResult?, [String]) {
+    guard let request else { return (nil, []) }
+    let warnings = Mutex<[String]>([])
+    let result: ApplyResult = try await api.apply(
       request.object,
       at: request.path,
       present: request.present,
       by: request.method,
-      isDryRun: true
+      isDryRun: true,
+      warn: { found in warnings.withLock { $0 = found } }
     )
+    return (result, warnings.withLock { $0 })
   }
 
   private func members(_ scope: ComparisonScope, _ resources: APIResources) async throws

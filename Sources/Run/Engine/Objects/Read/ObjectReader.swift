@@ -185,7 +185,9 @@ package struct ObjectReader: Sendable {
     for refused in (found ?? []).joined() {
       let objects = releases.flatMap(\.everything) + (manifests ?? [])
       let what = refused.description(hiding: objects.flatMap(\.secrets))
-      await events(.note("warning: \(Failure(.step, what, remedy: refused.remedy))"))
+      await events(
+        .note("warning: \(Failure(.step, what, remedy: refused.remedy(among: objects)))")
+      )
     }
   }
 

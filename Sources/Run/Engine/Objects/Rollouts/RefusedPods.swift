@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Manifests
+import Objects
 import Values
 
 /// A workload whose controller cannot create its pods, so that only an event has the reason.
@@ -49,14 +50,14 @@ struct RefusedPods: Sendable {
     TerminalText.escape("\(workload.title) gets no pods: \(Redactor(secrets).redact(message))")
   }
 
-  var remedy: String {
-    message.contains("violates PodSecurity")
-      ? Self.podSecurityRemedy(in: workload.namespace ?? "default")
-      : "remove the cause; Kubernetes then tries again by itself"
-  }
-
-  static func podSecurityRemedy(in namespace: String) -> String {
-    "set `podSecurity: privileged` for the chart in spec.charts, or run `kubectl label --overwrite "
-      + "namespace \(namespace) pod-security.kubernetes.io/enforce=privileged`"
+  /// A workload that is not among the spec's `objects` comes from the operator of a chart.
+  func remedy(among objects: [APIObject]) -> String {
+    guard message.contains("violates PodSecurity") else {
+      return "remove the cause; Kubernetes then tries again by itself"
+    }
+    return ServerWarnings.podSecurityRemedy(
+      in: workload.namespace ?? "default",
+      isFromChart: !objects.contains { $0.identity == workload.identity && $0.release.isEmpty }
+    )
   }
 }

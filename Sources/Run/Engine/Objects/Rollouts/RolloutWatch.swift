@@ -87,26 +87,37 @@ struct RolloutWatch {
     return newest == nil ? pods : pods.filter { version($0) == newest }
   }
 
-  /// Returns the failure with the worst problem, the log of its pod, and a remedy.
+  /// Returns the failure with the worst problem of each workload, the logs of those pods, and remedies.
   private func explained(_ failure: Failure) async throws -> Failure {
-    var failure = failure
-    if let refused = latest.refused.first { failure.remedy = refused.remedy }
-    guard let found = history.problems.first else { return failure }
-    // The log of another chart's pod may have secrets that are unknown here.
-    let showsLog = latest.pods.contains { $0["metadata"]?["name"]?.string == found.pod }
-    let (worst, details) = try await withAPI { api in
-      let worst = found.told(by: try await api.event(about: found) ?? found.message)
-      return (worst, try await api.details(of: worst))
+    var lines: [String] = latest.unfinished.map(\.text) + refusals
+    var seen: Set<String?> = []
+    var worst: [PodProblem] = []
+    for found in history.problems {
+      let owner: String? = latest.owners["\(found.namespace)/\(found.pod)"]
+      guard seen.insert(owner).inserted else { continue }
+      // The log of another chart's pod may have secrets that are unknown here.
+      let showsLog: Bool = owner != nil && worst.count < Self.mostDetails
+      let problem: PodProblem = try await withAPI { api in
+        found.told(by: try await api.event(about: found) ?? found.message)
+      }
+      lines.append(problem.description)
+      if showsLog { lines += try await withAPI { try await $0.details(of: problem) } }
+      worst.append(problem)
     }
-    let lines: [String] =
-      latest.unfinished.map(\.text) + refusals + [worst.description] + (showsLog ? details : [])
-    failure.why = Redactor(secrets).redact(
-      lines.joined(separator: "\n")
-    )
-    // Pods that only wait may need those that are refused.
-    if worst.isLasting || latest.refused.isEmpty { failure.remedy = history.remedy(for: worst) }
+    var remedies: [String] =
+      worst.filter(\.isLasting).map(history.remedy)
+      + latest.refused.map { $0.remedy(among: workloads) }
+    // Pods that only wait may need those that fail or are refused.
+    if remedies.isEmpty { remedies = worst.map(history.remedy) }
+    guard !remedies.isEmpty else { return failure }
+    var failure: Failure = failure
+    failure.why = Redactor(secrets).redact(lines.joined(separator: "\n"))
+    failure.remedy = remedies.distinct.prefix(Self.mostDetails).joined(separator: "\n  ")
     return failure
   }
+
+  /// How many logs and remedies one error shows.
+  private static let mostDetails: Int = 5
 }
 
 extension APIObject {

@@ -10,6 +10,8 @@ struct Rollouts: Sendable {
   private(set) var unfinished: [Lag] = []
   /// The pods of those that are not complete.
   private(set) var pods: [JSONValue] = []
+  /// The identity of the workload of each of those pods, by `NAMESPACE/NAME`.
+  private(set) var owners: [String: String] = [:]
   private(set) var refused: [RefusedPods] = []
   /// The pods that may bring the pod network, while the others wait for it.
   private(set) var networkPods: [JSONValue] = []
@@ -46,6 +48,9 @@ struct Rollouts: Sendable {
       guard let reason = state.reason else { continue }
       unfinished.append(Lag(name: workload.workloadName, text: reason))
       pods += state.pods
+      for problem in state.pods.compactMap(PodProblem.init) {
+        owners["\(problem.namespace)/\(problem.pod)"] = workload.identity
+      }
       waiting[workload.namespace ?? "default", default: []].insert(workload.identity)
     }
     for (namespace, identities) in waiting.sorted(by: { $0.key < $1.key }) {
