@@ -14,7 +14,7 @@ struct SSHDiagnosis: Sendable {
   var identity: IdentityFile?
 
   /// The lines of the log without debugging messages.
-  private var lines: [String] {
+  var lines: [String] {
     log.split(whereSeparator: \.isNewline).map { String($0).trimmed }.filter { line in
       !line.isEmpty && !Self.chatter.contains { line.hasPrefix($0) }
     }
@@ -25,28 +25,28 @@ struct SSHDiagnosis: Sendable {
     "debug", "OpenSSH_", "Authenticated to", "Transferred:", "Bytes per second:",
   ]
 
-  private var messages: String { lines.suffix(12).joined(separator: "\n") }
+  var messages: String { lines.suffix(12).joined(separator: "\n") }
 
   /// Returns the text after `prefix` in all lines that contain it.
-  private func details(_ prefix: String) -> [String] {
+  func details(_ prefix: String) -> [String] {
     log.split(whereSeparator: \.isNewline).compactMap { line in
       line.firstRange(of: prefix).map { String(line[$0.upperBound...]).trimmed }
     }
   }
 
-  private func says(_ phrases: String...) -> Bool {
+  func says(_ phrases: String...) -> Bool {
     lines.contains { line in phrases.contains { line.contains($0) } }
   }
 
   /// Whether an sshd closed the connection before the login, as it does with too many at once.
   var isDropped: Bool {
-    keyFailure == nil && loginFailure == nil && networkFailure == nil
+    keyFailure == nil && jumpFailure == nil && loginFailure == nil && networkFailure == nil
       && says("kex_exchange_identification", "ssh_exchange_identification")
   }
 
   /// Explains why the connection failed.
   var failure: Failure {
-    keyFailure ?? loginFailure ?? networkFailure ?? settingsFailure
+    keyFailure ?? jumpFailure ?? loginFailure ?? networkFailure ?? settingsFailure
       ?? Failure(
         .unreachable,
         host: host,
@@ -68,7 +68,7 @@ struct SSHDiagnosis: Sendable {
     )
   }
 
-  private static func ifSlow(beyond limit: Duration) -> String {
+  static func ifSlow(beyond limit: Duration) -> String {
     "; if it is only slow, pass \(MinimumTimeout.option(beyond: limit))"
   }
 
@@ -186,7 +186,7 @@ struct SSHDiagnosis: Sendable {
   }
 
   /// The offered keys, and ssh's messages about others.
-  private var tried: String {
+  var tried: String {
     var text: [String] = []
     let offered = details("Offering public key: ")
     for key in offered where !text.contains("offered \(key)") { text.append("offered \(key)") }

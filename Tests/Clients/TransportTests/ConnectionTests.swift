@@ -260,6 +260,30 @@ struct ConnectionTests {
     #expect(server.connections == 1)
   }
 
+  @Test("an error names the hop that has failed", arguments: ["login", "stranger"])
+  func failedHop(key: String) async throws {
+    let hop = try await SSHServer()
+    let hopHosts = try hop.scratch.write(
+      "[127.0.0.1]:\(hop.port) \(try hop.scratch.text(of: "host.pub"))",
+      to: "hop-hosts"
+    )
+    let destination = try server.destination(
+      identity: key == "login" ? "stranger" : "login",
+      jump: "root@gate:\(hop.port)",
+      configuration: """
+        Host gate
+          HostName 127.0.0.1
+          IdentityFile \(hop.scratch.path)/\(key)
+          UserKnownHostsFile \(hopHosts)
+        """
+    )
+    let failure = try await failure(destination)
+    let subject: String = key == "login" ? "the host" : "the jump host"
+    #expect(failure.what == "\(subject) does not let root@127.0.0.1 log in")
+    #expect(failure.remedy?.contains("ssh.identityFile") == (key == "login"))
+    #expect(hop.connections == (key == "login" ? 1 : 0))
+  }
+
   @Test("a forward uses the same connection, until close")
   func forwarded() async throws {
     let target = try await SSHServer()

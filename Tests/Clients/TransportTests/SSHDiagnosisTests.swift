@@ -95,6 +95,58 @@ struct SSHDiagnosisTests {
     #expect(what(unknown + behind) == "the host key of root@192.0.2.1 is not known")
   }
 
+  private static let hop =
+    "debug1: Setting implicit ProxyCommand from ProxyJump: ssh -v -W x gate\n"
+  private static let login = "Authenticated to gate ([192.0.2.9]:22) using \"publickey\".\n"
+  private static let closed = "channel 0: open failed: connect failed: Connection refused"
+
+  /// The log before the end of the connection, the error, and the only key of the spec that it names.
+  static let hops: [(log: String, what: String, key: String?)] = [
+    (
+      "ssh: Could not resolve hostname gate: Name or service not known",
+      "cannot resolve the name of the jump host gate", "ssh.jump"
+    ),
+    (
+      "ssh: connect to host gate port 22: Connection refused",
+      "cannot connect to the jump host gate port 22", "ssh.jump"
+    ),
+    ("Connection timed out during banner exchange", "the jump host does not answer", nil),
+    (
+      "me@gate: Permission denied (publickey).", "the jump host does not let me@gate log in",
+      "ssh.jump"
+    ),
+    (
+      "Received disconnect from 192.0.2.9 port 22:2: Too many authentication failures",
+      "the jump host does not let the user log in", "ssh.jump"
+    ),
+    (
+      "Unable to negotiate with 192.0.2.9 port 22: no matching host key type found.",
+      "the jump host and this ssh have no algorithm in common", nil
+    ),
+    (
+      login + "channel 0: open failed: administratively prohibited: open failed",
+      "the jump host does not forward connections to root@192.0.2.1", nil
+    ),
+    (login + closed, "the jump host cannot connect to root@192.0.2.1", "ssh.address"),
+    (hop + login + closed, "the jump host cannot connect to the next jump host", "ssh.jump"),
+    (
+      login + "root@192.0.2.1: Permission denied (publickey).",
+      "the host does not let root@192.0.2.1 log in", "ssh.identityFile"
+    ),
+  ]
+
+  @Test(arguments: hops, lost)
+  func theHintFitsTheHop(example: (log: String, what: String, key: String?), end: String) {
+    let log: String = Self.hop + example.log + "\n" + end
+    let diagnosis = SSHDiagnosis(log: log, host: "h1", destination: "root@192.0.2.1")
+    let remedy: String = diagnosis.failure.remedy ?? ""
+    let keys: [String] = ["ssh.jump", "ssh.address", "ssh.identityFile"].filter {
+      remedy.contains($0)
+    }
+    #expect(diagnosis.failure.what == example.what)
+    #expect(keys.first == example.key && keys.count < 2 && !diagnosis.isDropped)
+  }
+
   @Test func aKeyOfTheSpecIsCorrectedThere() {
     let diagnosis = SSHDiagnosis(
       log: "Offending ED25519 key in /run/known_hosts:1\r\n"

@@ -2,6 +2,7 @@
 
 import Artifacts
 import Engine
+import Planner
 import Spec
 import TestSupport
 import Testing
@@ -172,7 +173,7 @@ import Values
     ("ssh: a, nodeInterface: wg0", ["a": "eth0=192.0.2.1/24"], "on its nodeInterface wg0"),
     ("ssh: a", ["a": "flannel.1=10.1.0.0/32"], "has no address that only this host has"),
     ("ssh: a, kubelet: {flags: {node-ip: 10.0.0.1}}", ["a": "eth0=192.0.2.1/24"], "does not fit"),
-    ("ssh: a", ["b": ""], "set its nodeIP"),
+    ("ssh: a", ["b": ""], "no route to host"),
   ])
   func refuses(host: String, machines: [String: String], message: String) async throws {
     do {
@@ -181,6 +182,19 @@ import Values
     } catch {
       #expect("\(error)".contains(message))
     }
+  }
+
+  @Test(arguments: [(true, "worker", true), (true, "etcd", false), (false, "worker", false)])
+  func theHintAboutNodeIPNeedsAHostThatARunLeavesOut(isRunning: Bool, role: String, hints: Bool)
+    async throws
+  {
+    try await up(["ssh: a"], on: ["a": Self.twoLinks])
+    if isRunning { try state.record(etcd: EtcdRecord(.running)) }
+    let failures = await #expect(throws: Failures.self) {
+      _ = try await self.up(["ssh: a", "ssh: b, roles: [\(role)]"], on: [:])
+    }
+    let failure: Failure = try #require(failures?.failures.first)
+    #expect(failure.host == "b" && (failure.remedy ?? "").contains("set its nodeIP") == hints)
   }
 
   @Test(arguments: [AddressLookup.unneeded, .recorded, .assumed])

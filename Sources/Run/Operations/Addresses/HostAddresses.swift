@@ -59,7 +59,15 @@ struct HostAddresses: Sendable {
     }
     let answers = try await fleet.each(of: asked.map(\.name)) { try await $0.networks() }
     let failures = answers.failures()
-    let faults = asked.compactMap { fault(failures[$0.name], isRecorded: former[$0.name] != nil) }
+    // A run leaves out a new worker of a running cluster, and needs every other new host.
+    let isRunning: Bool = lookup == .usual && (record.etcd.isFormed || record.eks != nil)
+    let faults = asked.compactMap { host in
+      fault(
+        failures[host.name],
+        isRecorded: former[host.name] != nil,
+        isOptional: isRunning && host.roles == [.worker]
+      )
+    }
     guard faults.isEmpty || lookup == .available else { throw Failures(faults) }
 
     let networks = answers.compactMapValues { try? $0.get() }
@@ -115,9 +123,10 @@ struct HostAddresses: Sendable {
   }
 
   /// A host that is down keeps its recorded address.
-  private static func fault(_ failure: Failure?, isRecorded: Bool) -> Failure? {
+  private static func fault(_ failure: Failure?, isRecorded: Bool, isOptional: Bool) -> Failure? {
     guard var silence = failure, silence.isSilence else { return failure }
     if isRecorded { return nil }
+    guard isOptional else { return silence }
     let other = "to continue without an answer, set its nodeIP in the spec"
     silence.remedy = silence.remedy.map { "\($0); \(other)" } ?? other
     return silence
