@@ -11,7 +11,8 @@ package enum DesiredState {
   /// The kubelet starts before what its first pods can wait for. Up to 1.23 it first looks for
   /// Docker, which takes 5 s on hosts without it.
   static let components: [any Component.Type] = [
-    HTTPProxy.self, SystemPreparation.self, TimeService.self, Etcd.self, EtcdSnapshots.self,
+    HTTPProxy.self, SystemPreparation.self, DataMounts.self, TimeService.self, Etcd.self,
+    EtcdSnapshots.self,
     APIServer.self, AppArmor.self,
     ControllerManager.self, Scheduler.self, LocalLoadBalancer.self, PodFootprint.self,
     VPCNetwork.self, EKSPodSettings.self, UnmanagedInterfaces.self,

@@ -24,7 +24,8 @@ extension Evidence {
   /// Causes come before their consequences.
   static var rules: [any Rule.Type] {
     [
-      StateMissing.self, CertificatesDue.self, HostUnreachable.self, AddressLost.self,
+      StateMissing.self, CertificatesDue.self, DiskMissing.self, HostUnreachable.self,
+      AddressLost.self,
       ClockWrong.self, DiskReadOnly.self, DiskFull.self, MemoryLow.self, HostConflicts.self,
       ServiceMissing.self, CertificateExpired.self, EtcdStray.self, EtcdDataMissing.self,
       EtcdDamaged.self, EtcdDown.self, EtcdQuorum.self, EtcdIsolated.self, EtcdAlarm.self,

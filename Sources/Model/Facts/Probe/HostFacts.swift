@@ -145,6 +145,8 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var newestSnapshot: HostSnapshot?
   /// The releases for which it keeps the snapshot from before the upgrade; nil if there are none.
   package var upgradeSnapshots: [KubernetesVersion]?
+  /// The mounts and links of the data directories; nil if there are none, or in earlier records.
+  package var disks: DataDisks?
 
   package init(
     hostname: String,

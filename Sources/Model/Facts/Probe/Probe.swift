@@ -117,6 +117,8 @@ package enum Probe {
       "static_pods": staticPods, "program_folders": programFolders,
       "keepalived_configuration": [keepalivedConfiguration], "network_script": [networkScript],
       "snapshot_folder": [HostSnapshot.folder], "silent_systemd": [String(silentSystemd)],
+      "data_directories": DataDisks.directories, "data_services": DataDisks.services,
+      "accept_disks": [DataDisks.acceptance],
     ]
     let settings = lists.sorted { $0.key < $1.key }.map { name, words in
       "\(name)=\(Shell.quote(words.joined(separator: " ")))"
@@ -129,6 +131,7 @@ package enum Probe {
       \(Shell.library(PackageResources.host_sh))
       \(Shell.library(PackageResources.filters_sh))
       \(storageFunctions)
+      \(Shell.library(PackageResources.disks_sh))
       \(Shell.library(PackageResources.setup_sh))
       \(Shell.library(PackageResources.system_sh))
       \(Shell.library(PackageResources.reboot_sh))

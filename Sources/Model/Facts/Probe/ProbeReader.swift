@@ -30,6 +30,7 @@ struct ProbeReader {
   private var setup = HostSetup()
   private var system = SystemSettings()
   private var reboot = RebootReader()
+  private var disks = DiskReader()
 
   private static let dockerConfiguration = "/etc/docker/daemon.json"
 
@@ -213,6 +214,7 @@ struct ProbeReader {
     default:
       setup.read(key, value)
       system.read(key, value)
+      disks.read(key, words)
     }
   }
 
@@ -288,6 +290,7 @@ struct ProbeReader {
     facts.architecture = architecture
     facts.setup = setup
     facts.system = system
+    facts.disks = disks.result
     facts.rebootReasons = reboot.reasons(running: facts.kernel)
     facts.hasNameServer = !setup.podResolvers.allSatisfy(HostSetup.isLocal)
     if runsSystemd { facts.initSystem = "systemd" }

@@ -120,6 +120,7 @@ main() {
   virtualization
   ! mounted_at / || printf 'root-fs %s\n' "$mount_type"
   file_systems
+  data_disks
   read_only
   swaps
   for name in $tools; do

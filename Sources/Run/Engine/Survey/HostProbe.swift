@@ -37,10 +37,14 @@ package struct HostProbe: Sendable {
   ///
   /// A broken host must not keep others from their new certificates. New clusters need all their
   /// hosts, and the planner decides which changes are safe without a server.
-  /// - Throws: `Failures` if another host does not answer.
-  func skipped(by answers: Fleet.Outcomes<ProbeResult>, for intent: Intent = .up) throws -> [String:
+  /// - Throws: `Failures` if another host does not answer, or has lost a disk.
+  func skipped(by probed: Fleet.Outcomes<ProbeResult>, for intent: Intent = .up) throws -> [String:
     Failure]
   {
+    // A backup only reads, and must not wait for a disk.
+    let losses: [String: Failure] = intent == .backUp ? [:] : lostDisks(probed)
+    var answers: Fleet.Outcomes<ProbeResult> = probed
+    for (host, loss) in losses { answers[host] = .failure(loss) }
     let isRunning = answers.values.contains {
       (try? $0.get())?.facts.manifestCluster == cluster.name
     }
@@ -48,7 +52,11 @@ package struct HostProbe: Sendable {
     var (skipped, others) = ([String: Failure](), [Failure]())
     for host in cluster.hosts {
       let isOptional = isRunning && host.roles == [.worker]
+      // A restore needs every server, so its error is the loss with its remedy.
+      let isSpared = isOptional || servers.contains(host.name) && [.up, .renew].contains(intent)
       switch answers[host.name] {
+      case .failure(let failure) where losses[host.name] != nil && isSpared:
+        skipped[host.name] = failure
       case .failure(let failure) where failure.isSilence && isOptional: skipped[host.name] = failure
       case .failure(let failure) where failure.isSilence && servers.contains(host.name):
         skipped[host.name] = Outage.leavingOut(failure)
@@ -63,6 +71,19 @@ package struct HostProbe: Sendable {
     }
     guard others.isEmpty else { throw Failures(others) }
     return skipped
+  }
+
+  /// Returns the hosts on which a data directory has lost its file system.
+  private func lostDisks(_ answers: Fleet.Outcomes<ProbeResult>) -> [String: Failure] {
+    // A run replaces a damaged record; until then, fstab still tells.
+    let recorded: [String: HostFacts] = (try? state.facts()) ?? [:]
+    var losses: [String: Failure] = [:]
+    for host in cluster.hosts {
+      guard let facts = try? answers[host.name]?.get().facts else { continue }
+      losses[host.name] =
+        HostDisks(of: host, in: cluster, facts: facts, recorded: recorded[host.name]).loss
+    }
+    return losses
   }
 
   /// Returns the hosts that get no new address and no new server, if any control plane answers.

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Facts
+import Spec
+import Values
+
+/// A data directory has lost its file system, or got it only after its service had started.
+///
+/// It needs no sample: without /var/lib, a host does not know its own identity.
+enum DiskMissing: Rule {
+  static let name: String = "disk-missing"
+
+  static func findings(in evidence: Evidence) -> [Finding] {
+    evidence.hosts.compactMap { host -> Finding? in
+      guard let facts = host.facts else { return nil }
+      let disks = HostDisks(
+        of: host.spec,
+        in: evidence.cluster,
+        facts: facts,
+        recorded: host.recordedFacts
+      )
+      guard let failure = disks.loss ?? disks.lateMount else { return nil }
+      var finding = Finding(failure, about: .host(host.name))
+      // These would recommend `up`, which leaves the host out.
+      finding.explains = [.machine(host.name, what: HostDrift.name), .link(host.name)]
+      return finding
+    }
+  }
+}
