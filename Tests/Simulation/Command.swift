@@ -9,6 +9,8 @@ package enum Command: Sendable, Equatable {
   case upWithPlan
   /// `up --no-destroy`.
   case upWithoutDestroying
+  /// `up --rebuild`.
+  case rebuild(String)
   case replaceAuthority(AuthorityName)
   case replaceSecretsKey
   /// The key that signs the tokens of service accounts.
@@ -33,7 +35,9 @@ package enum Command: Sendable, Equatable {
 
   var withoutAgain: Command { if case .again(let restore) = self { restore } else { self } }
 
-  var isUp: Bool { [.up, .upWithPlan, .upWithoutDestroying].contains(self) }
+  var rebuilds: [String] { if case .rebuild(let host) = self { [host] } else { [] } }
+
+  var isUp: Bool { [.up, .upWithPlan, .upWithoutDestroying].contains(self) || !rebuilds.isEmpty }
 
   var isRestore: Bool {
     if case .restoreFrom = withoutAgain { true } else { withoutAgain == .restoreBackup }

@@ -164,7 +164,8 @@ struct Play {
   mutating func run(_ command: Command, _ faults: World.Faults, as step: Step) async {
     switch command {
     case .upWithPlan: await applySavedPlan(faults, as: step)
-    case .up, .upWithoutDestroying, .replaceAuthority, .replaceSecretsKey, .replaceTokenKey:
+    case .up, .upWithoutDestroying, .rebuild, .replaceAuthority, .replaceSecretsKey,
+      .replaceTokenKey:
       await up(step, faults, command)
     case .recover: await recover(faults, as: step)
     case .reboot: await reboot(faults, as: step)

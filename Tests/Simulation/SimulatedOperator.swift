@@ -247,13 +247,13 @@ struct SimulatedOperator {
       if review.isCurrent { await world.agree(to: review.plan) }
       let saved = try await ReviewedPlan(review.saved, from: "plan.json", for: session)
       return try await apply(.up, session, Approval(of: saved, show: { _ in }))
-    case .up, .upWithoutDestroying, .renew:
+    case .up, .upWithoutDestroying, .rebuild, .renew:
       let approval = Approval(allowsLosses: command != .upWithoutDestroying) {
         Self.review?.read($0)
         onAgreement()
         return await world.agree(to: $0)
       }
-      return try await apply(command.isUp ? .up : .renew, session, approval)
+      return try await apply(command.isUp ? .up : .renew, session, approval, command.rebuilds)
     case .replaceAuthority(let name): try await rotate(.authority(name), session)
     case .replaceSecretsKey: try await rotate(.secretsKey, session)
     case .replaceTokenKey: try await rotate(.tokenKey, session)
@@ -281,7 +281,12 @@ struct SimulatedOperator {
     return .applied
   }
 
-  private func apply(_ intent: Intent, _ session: ClusterSession, _ approval: Approval) async throws
+  private func apply(
+    _ intent: Intent,
+    _ session: ClusterSession,
+    _ approval: Approval,
+    _ rebuilds: [String] = []
+  ) async throws
     -> Outcome
   {
     let operation = ApplyOperation(
@@ -291,7 +296,7 @@ struct SimulatedOperator {
       verifies: false,
       approval: approval
     )
-    let outcome = try await operation.run()
+    let outcome = try await operation.run(rebuilding: rebuilds)
     await world.note(outcome)
     return if case .unchanged = outcome { .unchanged } else { .applied }
   }

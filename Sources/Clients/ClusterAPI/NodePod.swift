@@ -33,6 +33,8 @@ package struct NodePod: Sendable, Equatable {
   /// Kubelets of 1.20 keep its record up to a minute longer, until they clean up its sandbox. Source:
   /// kubernetes/kubernetes issue 97288.
   package let hasEnded: Bool
+  /// How long its containers may take to end.
+  package let gracePeriod: Duration
   /// Whether services send requests to it.
   package let isReady: Bool
   /// When that last changed: `2026-01-31T12:00:00Z`.
@@ -111,6 +113,7 @@ package struct NodePod: Sendable, Equatable {
     workload = Self.workload(of: controller?["name"]?.string ?? name, metadata)
     isFinished = ["Succeeded", "Failed"].contains(pod["status"]?["phase"]?.string)
     isLeaving = metadata?["deletionTimestamp"] != nil
+    gracePeriod = .seconds(spec?["terminationGracePeriodSeconds"]?.integer ?? 30)
     // Sidecars are init containers that keep running.
     let containers = ["containerStatuses", "initContainerStatuses"]
       .flatMap { pod["status"]?[$0]?.array ?? [] }

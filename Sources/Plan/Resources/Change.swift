@@ -40,6 +40,8 @@ package struct Change: Sendable, Equatable, Encodable {
   package var preparation: String = ""
   /// Whether a kubelet gets a limit of pods with which it may reject those that it has.
   package var changesPodLimit: Bool = false
+  /// Whether the service starts after the run has discarded the state of its node.
+  package var isRebuild: Bool = false
 
   /// A unified diff of the contents, if they are text without secrets.
   package var diff: String? { contents?.diff }

@@ -30,6 +30,8 @@ package struct ApplyOperation: Sendable {
     /// Why the run goes on without manifests and charts.
     var failedApplications: [Failure] = []
     var readyPods: Replicas?
+    /// Only the first plan gets these; the state directory lists the rebuilds that it leaves over.
+    var rebuilds: [String] = []
   }
 
   private let session: ClusterSession
@@ -52,10 +54,12 @@ package struct ApplyOperation: Sendable {
     (self.scope, self.verifies, self.approval) = (scope, verifies, approval)
   }
 
-  package func run() async throws -> Outcome {
+  /// The run also discards the state of the workers `rebuilds`.
+  package func run(rebuilding rebuilds: [String] = []) async throws -> Outcome {
+    try session.requireWorkers(toRebuild: rebuilds)
     if intent == .up { await approval.begin(with: try? await NamedContents(of: session.cluster)) }
     return try await session.exclusively(createsState: false, readsFirst: true) {
-      try await run(Course())
+      try await run(Course(rebuilds: rebuilds))
     }
   }
 
@@ -69,6 +73,7 @@ package struct ApplyOperation: Sendable {
     )
     (observer.moved, observer.failed) = (course.moved, course.failedWorkers)
     observer.applicationFailures = course.failedApplications
+    (observer.rebuilds, course.rebuilds) = (previous.rebuilds, [])
     observer.naming = await approval.naming
     let found = try await observer.observe()
     let history = SpecHistory(session: session)

@@ -98,6 +98,21 @@ package struct ClusterSession: Sendable {
     return session
   }
 
+  /// Checks that `--rebuild` names only workers.
+  /// - Throws: `Failure` (`invalidInput`) for another name.
+  package func requireWorkers(toRebuild names: [String]) throws {
+    try requireHosts(names)
+    let workers: [String] = cluster.hosts(with: .worker).map(\.name)
+    guard let other = names.first(where: { !workers.contains($0) }) else { return }
+    throw Failure(
+      .invalidInput,
+      "cannot rebuild \(other), because it does not have the role worker",
+      why: "--rebuild repairs only the runtime, the kubelet and the pod network",
+      remedy:
+        "run `kubewright up` without --rebuild, which repairs the files and services of servers"
+    )
+  }
+
   /// Checks that the spec has these hosts.
   /// - Throws: `Failure` (`invalidInput`) for another name.
   package func requireHosts(_ names: [String]) throws {

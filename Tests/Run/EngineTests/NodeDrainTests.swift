@@ -63,6 +63,12 @@ import Values
             if name == "pinned" {
               return pod.merging(["spec": ["nodeSelector": ["kubernetes.io/hostname": "a"]]])
             }
+            if name == "stuck" {
+              return pod.merging(["metadata": ["deletionTimestamp": "2026-01-01T00:00:00Z"]])
+            }
+            if name == "ready" {
+              return pod.merging(["status": ["conditions": [["type": "Ready", "status": "True"]]]])
+            }
             if name == "crashing" {
               return pod.merging([
                 "status": [
@@ -148,6 +154,19 @@ import Values
       try await drainer.run(staying)
     }
     #expect((drained != nil) == leaves && server.state.pods.isEmpty == leaves)
+  }
+
+  /// The kubelet reports Ready, and never ends the pod `stuck`. Budgets protect the other two.
+  @Test(arguments: [("stuck", true), ("unready", true), ("ready", false)], [false, true])
+  func onlyARebuildContinuesWithBrokenPods(row: (pod: String, passes: Bool), isRebuild: Bool) async
+  {
+    let server = Server(pods: [row.pod], kept: ["unready", "ready"])
+    let drainer = drain(server, timeout: .seconds(300))
+    let request = Drain(nodes: ["a": isRebuild ? .rebuild : .restart], leaving: [])
+    let drained = try? await Time.$source.withValue(JumpingTime()) {
+      try await drainer.run(request)
+    }
+    #expect((drained != nil) == (row.passes && isRebuild))
   }
 
   @Test(arguments: [true, false]) func aPodStaysIfItCouldNotComeBack(wasOpen: Bool) async throws {

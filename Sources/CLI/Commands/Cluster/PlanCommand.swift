@@ -39,6 +39,7 @@ struct PlanCommand: AsyncParsableCommand {
   var save: String?
 
   @OptionGroup var losses: LossOption
+  @OptionGroup var rebuilt: RebuildOption
 
   @Flag(help: "Leave out how files change.")
   var brief = false
@@ -86,11 +87,11 @@ struct PlanCommand: AsyncParsableCommand {
       try session.requireHosts(host)
       var plan: ClusterPlan
       if let save {
-        let result = try await PlanOperation(session).save()
+        let result = try await PlanOperation(session, rebuilding: rebuilt.hosts).save()
         try result.saved.write(to: save)
         plan = result.plan
       } else {
-        plan = try await PlanOperation(session).run()
+        plan = try await PlanOperation(session, rebuilding: rebuilt.hosts).run()
       }
       // A plan with changes may be what resolves the leftovers.
       let meetsDamage =

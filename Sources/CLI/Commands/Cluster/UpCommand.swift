@@ -44,6 +44,7 @@ struct UpCommand: ConsoleCommand {
   var planFile: String?
 
   @OptionGroup var tolerated: TolerateOption
+  @OptionGroup var rebuilt: RebuildOption
 
   func run(_ console: Console) async throws {
     let saved = try planFile.map { (file: $0, plan: try SavedPlan(file: $0)) }
@@ -65,7 +66,9 @@ struct UpCommand: ConsoleCommand {
         verifies: !noVerify,
         approval: approval
       )
-      let outcome = try await operation.run()
+      let outcome = try await operation.run(
+        rebuilding: rebuilt.hosts + (saved?.plan.rebuiltHosts ?? [])
+      )
       try await outcome.report(output, console)
       guard case .applied(let plan, _, _) = outcome else { return }
       if !plan.credentials.isEmpty,

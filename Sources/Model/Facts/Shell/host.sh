@@ -316,7 +316,9 @@ docker_driver() {
   [ -e "$file" ] || return 0
   ask_systemd is-active docker.service
   if [ "$answer" = active ]; then
-    driver=$(docker info -f '{{.CgroupDriver}}' 2>/dev/null)
+    # A frozen Docker never answers.
+    limit=$(command -v timeout)
+    driver=$(${limit:+timeout 15} docker info -f '{{.CgroupDriver}}' 2>/dev/null)
   fi
   [ -n "$driver" ] || grep -q : "$file" || return 0
   [ -n "$driver" ] || driver=$(sed -n 's/.*native\.cgroupdriver=\([a-z]*\).*/\1/p' "$file")

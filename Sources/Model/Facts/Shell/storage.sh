@@ -44,7 +44,8 @@ file_types() {
 docker_overlays() {
   command -v docker >/dev/null 2>&1 || return 0
   [ "$(systemctl is-active docker.service 2>/dev/null)" = active ] || return 0
-  case $(docker info -f '{{.Driver}}' 2>/dev/null) in
+  limit=$(command -v timeout)
+  case $(${limit:+timeout 15} docker info -f '{{.Driver}}' 2>/dev/null) in
     overlay* | '') return 0 ;;
   esac
   return 1

@@ -26,6 +26,8 @@ package enum Disruption: Sendable {
   case sandbox
   /// The host stops being a node.
   case lostRole
+  /// The state of the runtime, the kubelet and the pod network is discarded.
+  case rebuild
 
   /// The fields of the kubelet's configuration that disrupt pods, unless they are set for the first
   /// time.
@@ -37,7 +39,7 @@ package enum Disruption: Sendable {
 extension Change {
   package var disruptions: [Disruption] {
     (staleState == nil ? [] : [.resourceManagers]) + (changesPodLimit ? [.podLimit] : [])
-      + ofResource
+      + (isRebuild ? [.rebuild] : []) + ofResource
   }
 
   private var ofResource: [Disruption] {

@@ -35,6 +35,8 @@ package struct HostPlan: Sendable, Equatable, Encodable {
       .subtracting(startsKubelet ? [.runtimeSource] : [])
   }
 
+  var rebuilds: Bool { changes.contains(where: \.isRebuild) }
+
   static let proxyUnit = ResourceID(kind: Unit.kind, name: "\(KubeProxy.name).service")
 
   var proxyAction: Change.Action? { action(of: KubeProxy.name) }

@@ -12,6 +12,8 @@ package struct HostState: Sendable {
   package var observed: [ResourceID: Observation]
   /// All changes of the host in the order to apply them, removals first.
   package var changes: [Change]
+  /// nil unless the run discards the state of the host's node.
+  package private(set) var rebuild: Rebuild?
   /// The removals that wait for a service.
   var removals: [ResourceID: ServiceFiles.Removal] = [:]
 
@@ -74,7 +76,8 @@ extension HostState {
     _ manifest: [ManifestEntry],
     podLimit: Int? = nil,
     policies: [String] = [],
-    editsManagers: Bool = false
+    editsManagers: Bool = false,
+    rebuild: Rebuild? = nil
   ) {
     let files = ServiceFiles(desired, observed, manifest)
     let wanted = files.desired.map {
@@ -82,11 +85,11 @@ extension HostState {
     }
     let changes = HostScript.changes(
       desired: wanted.map(\.resource),
-      observed: observed,
+      observed: rebuild?.remains(of: observed) ?? observed,
       manifest: manifest
-    )
+    ).map { rebuild?.marking($0) ?? $0 }
     self.init(host: host, desired: wanted, observed: observed, changes: changes)
-    removals = files.removals
+    (removals, self.rebuild) = (files.removals, rebuild)
     if observed[Planner.kubeletUnit]?.exists == true {
       self.changes = changes.map { FormerLeases.keeping(in: $0) }
     }

@@ -53,6 +53,7 @@ struct PlanMeaning {
       controlPlane,
       Deed("leaves", "leave", " the cluster").line(plan.leaving.map(\.host)),
       grouped(membership),
+      Deed("is", "are", " rebuilt").line(plan.rebuiltHosts),
       grouped(upkeep),
       Deed("reboots", "reboot", isIfNeeded ? " if needed" : "").line(rebooted),
       Deed("is", "are", " drained first").line(drained.distinct),

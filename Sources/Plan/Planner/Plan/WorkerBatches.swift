@@ -13,6 +13,7 @@ import Values
 ///
 /// Nodes that are down change together, so that none waits for another whose repair fails. They
 /// come before any new setting reaches a working node, because that setting may have broken them.
+/// Rebuilds come before all of these, one host at a time.
 struct WorkerBatches {
   typealias Host = (state: HostState, plan: HostPlan)
 
@@ -25,12 +26,14 @@ struct WorkerBatches {
     ]
 
   func batches(of hosts: [Host]) -> [[HostPlan]] {
-    let staying: [Host] = hosts.filter { !$0.plan.removesKubelet }
+    let staying: [Host] = hosts.filter { !$0.plan.removesKubelet && !$0.plan.rebuilds }
+    let rebuilt: [[HostPlan]] = hosts.map(\.plan).filter(\.rebuilds).map { [$0] }
     let together: [HostPlan] = staying.filter { !mayFail($0) || isDown($0) }.map(\.plan)
     let rolling: [Host] = staying.filter { mayFail($0) && !isDown($0) }
     let hasDown: Bool = staying.contains(where: isDown)
     func isEarly(_ host: Host) -> Bool { hasDown && host.state.keepsSettings(in: host.plan) }
-    return groups(of: rolling.filter(isEarly).map(\.plan)) + (together.isEmpty ? [] : [together])
+    let repairs: [[HostPlan]] = rebuilt + groups(of: rolling.filter(isEarly).map(\.plan))
+    return repairs + (together.isEmpty ? [] : [together])
       + groups(of: rolling.filter { !isEarly($0) }.map(\.plan))
       + groups(of: hosts.map(\.plan).filter(\.removesKubelet))
   }

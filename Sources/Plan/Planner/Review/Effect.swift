@@ -120,6 +120,7 @@ private struct ReleaseEffects {
     case .leavesPods: each("stay without a drain", "\(release) pods of ")
     case .runs(let command): [.run(command)]
     case .rebootsHosts: each("reboot", "system of ")
+    case .rebuildsNodes: each("rebuild", "node of ")
     case .wipesHosts: each("remove", Effect.hostPrefix)
     case .restartsWorkloads: [Effect(.disruption, "restart", "all workloads")]
     case .replacesCredentials: [Effect(.upkeep, "replace", "credentials")]

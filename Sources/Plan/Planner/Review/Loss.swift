@@ -116,7 +116,7 @@ extension ClusterPlan {
   func derivedLosses(_ survey: Survey) -> [Loss] {
     let hosts: [HostPlan] = stages.flatMap(\.hosts) + later.flatMap(\.hosts)
     let objects: [ObjectChange] = stages.flatMap(\.objects) + later.flatMap(\.objects)
-    var all: [Loss] = Removal(survey).losses
+    var all: [Loss] = Removal(survey).losses + survey.rebuildLosses
     all += survey.etcd?.losses ?? []
     for part in hosts { all += part.losses(by: survey.manifests[part.host] ?? []) }
     return (all + objects.flatMap(\.losses)).distinct

@@ -34,6 +34,8 @@ package struct SavedPlan: Sendable, Equatable, Codable {
   package let files: Seal?
   /// The files that were applied last when it was saved.
   package var formerFiles: Seal?
+  /// The hosts that `--rebuild` has named; nil if there are none.
+  package let rebuiltHosts: [String]?
   /// The hosts whose changes it does not show; nil if there are none.
   private let unseenHosts: [String]?
   /// What happens to each thing, by its name.
@@ -45,6 +47,7 @@ package struct SavedPlan: Sendable, Equatable, Codable {
     first.add(plan)
     second.add(again)
     (cluster, self.spec, self.files, items) = (plan.cluster, spec, files, first.items)
+    rebuiltHosts = plan.rebuiltHosts.isEmpty ? nil : plan.rebuiltHosts
     unseenHosts = plan.unseenHosts.isEmpty ? nil : plan.unseenHosts.sorted()
     for (name, item) in items where second.items[name] != item {
       items[name] = Effect.Item(action: item.action)

@@ -33,7 +33,7 @@ extension Survey {
     let begun = stage == .workers ? changedWorkers : []
     // Nodes that leave are all cordoned before the first one is drained.
     let drained = Set(leftDrained).subtracting(batch.hosts(where: \.removesKubelet))
-    let isRepair = !drained.union(broken + begun).isDisjoint(with: hosts)
+    let isRepair = !drained.union(broken + begun + rebuiltHosts).isDisjoint(with: hosts)
     return isRepair ? [] : cluster.upgrade.between.steps(before: hosts)
   }
 

@@ -9,6 +9,8 @@ package struct Drain: Sendable, Equatable {
     case upgrade(Minor)
     /// The kubelet or the runtime may end pods when it restarts.
     case restart
+    /// The kubelet may be unable to end its pods.
+    case rebuild
     case reboot
     case lostRole
     case reset

@@ -26,7 +26,8 @@ package struct Drains {
 
   private func need(of plan: HostPlan, at release: KubernetesVersion) -> DrainChoice.Need? {
     let reasons: [(Disruption, Drain.Reason)] = [
-      (.lostRole, .lostRole), (.podLimit, .restart), (.cgroupDriver, .restart),
+      (.lostRole, .lostRole), (.rebuild, .rebuild), (.podLimit, .restart),
+      (.cgroupDriver, .restart),
       (.runtimeSource, .restart), (.resourceManagers, .restart), (.sandbox, .restart),
       (.kubeletRelease, .upgrade(release.minor)),
     ]
@@ -47,7 +48,9 @@ package struct Drains {
     choice.expectBack(Array(workers.prefix { $0 != batch.first?.host }))
     // The run first waits for those that the last one has changed.
     let awaited = Set(survey.changedWorkers).subtracting(workers)
-    choice.expectBack(survey.workers.filter(awaited.contains))
+    if !batch.contains(where: \.rebuilds) {
+      choice.expectBack(survey.workers.filter(awaited.contains))
+    }
     if batch.contains(where: \.removesKubelet) { choice.expectAsInSpec(survey.workers) }
     return choice
   }

@@ -130,7 +130,7 @@ extension Survey {
   }
 
   /// Whether nothing there can get worse; an adopted host counts as a member from the start.
-  func isNew(_ host: String) -> Bool {
+  package func isNew(_ host: String) -> Bool {
     facts[host].map { $0.manifestCluster == nil } == true
   }
 
@@ -141,6 +141,7 @@ extension Survey {
 
   /// Whether a change of these hosts may be what brings a service or the API back.
   func repairs(_ hosts: [String]) -> Bool {
+    if rebuiltHosts.contains(where: hosts.contains) { return true }
     guard let nodes = running?.nodes ?? nodes else { return eks == nil }
     let broken: [String] = nodes.filter { !$0.isReady }.map(\.name) + (etcd?.unhealthy ?? [])
     return hosts.contains { broken.contains(nodeName(of: $0)) }

@@ -14,6 +14,8 @@ package enum Impact: Sendable, Equatable {
   /// It runs the user's command on this machine.
   case runs(String)
   case rebootsHosts
+  /// It ends all pods of nodes, and deletes their containers and images.
+  case rebuildsNodes
   case wipesHosts
   case restartsWorkloads
   case replacesCredentials
@@ -38,6 +40,7 @@ extension Step.Action {
     case .podsStay(let obstacle): .leavesPods(obstacle)
     case .awaitCommand(let command): .runs(command)
     case .updatePackages, .reboot: .rebootsHosts
+    case .discardState: .rebuildsNodes
     case .reset: .wipesHosts
     case .restore: .replacesData
     }

@@ -48,7 +48,7 @@ extension Planner {
         "kubeconfigs that name \($0) stop working: run `kubewright kubeconfig --merge` afterwards, and renew those of other people"
       }
     }
-    plan.warnings += Drains(survey).warnings(plan.announcedSteps)
+    plan.warnings += survey.rebuildWarnings + Drains(survey).warnings(plan.announcedSteps)
     plan.warnings += OutageChecks(survey)?.warnings(of: plan) ?? []
     if survey.isPartial, plan.next != .done, intent == .up {
       plan.warnings.append(

@@ -162,7 +162,9 @@ struct RunOrder {
     survey.etcd?.steps(before: batch, in: stage)
     if stage == .workers { on(hosts, .record(.changing)) }
     on(losingProxy, .record(.losingProxy))
+    on(batch.hosts(where: \.rebuilds), .discardState)
     on(hosts, .change(batch))
+    on(batch.hosts(where: \.rebuilds), .record(.rebuilt))
     survey.etcd?.steps(after: batch, in: stage)
     parts.awaitHealth(of: batch, in: stage)
     on(nodes, .wait(.readyAgain))

@@ -70,7 +70,8 @@ struct RunParts {
   /// If a change has broken the first worker, the next run must not break another.
   func awaitLastRun(before stage: PlannedStage) -> [Step] {
     let bringsNews: Bool = stage.hosts.contains { plan in
-      plan.restartsNode && survey.hosts.first { $0.host == plan.host }?.isRestored(by: plan) != true
+      plan.restartsNode && !plan.rebuilds
+        && survey.hosts.first { $0.host == plan.host }?.isRestored(by: plan) != true
     }
     guard bringsNews else { return [] }
     // Those that are patched may wait for their pod subnets.

@@ -39,6 +39,8 @@ package struct Step: Sendable, Equatable {
     case noteReplicas(isRepair: Bool)
     /// Writes to the state folder how the hosts are, for the condition `noWorse`.
     case noteBaseline(Baseline.Change)
+    /// Stops the services of nodes and discards their state. The next `change` starts them.
+    case discardState
     case change([HostPlan])
     case wait(Condition)
     /// Uncordons the nodes that Kubewright has cordoned, unless they still have a baseline.
@@ -104,6 +106,8 @@ package struct Step: Sendable, Equatable {
     case unchanged
     /// These workers are about to change.
     case changing
+    /// The rebuild of these workers is complete.
+    case rebuilt
     /// kube-proxy is about to leave these workers.
     case losingProxy
     /// Their services need no more check.
@@ -143,6 +147,8 @@ extension Step: Encodable {
     case .cordon: ("cordon", "cordon")
     case .drain: ("drain", "drain")
     case .podsStay(let obstacle): ("podsStay", "pods stay, because \(obstacle.rawValue)")
+    case .discardState:
+      ("discardState", "discard the state of the runtime, kubelet and pod network")
     case .change: ("change", "change")
     case .wait(let condition): ("wait", "wait until \(condition.rawValue)")
     case .uncordon: ("uncordon", "uncordon")

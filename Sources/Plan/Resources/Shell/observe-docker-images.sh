@@ -8,8 +8,10 @@ docker_runs() {
     [ "$(systemctl is-active docker.service 2>/dev/null)" = active ]
 }
 
+# docker_images: a frozen Docker never answers.
 docker_images() {
-  docker_runs && docker images --format '{{.Repository}}:{{.Tag}}' 2>/dev/null
+  limit=$(command -v timeout)
+  docker_runs && ${limit:+timeout 30} docker images --format '{{.Repository}}:{{.Tag}}' 2>/dev/null
 }
 
 # has_image REFERENCE LIST

@@ -178,7 +178,15 @@ package struct Applier: Sendable {
         step
       )
     case .cordon: try await drainer.cordon(hosts.map(gate.nodeName))
-    case .drain(let drain): noted.nodes.formUnion(try await drainer.run(drain))
+    case .drain(let drain):
+      do { noted.nodes.formUnion(try await drainer.run(drain)) } catch let failure as Failure
+        where failure.kind == .deadline && drain.nodes.values.contains(.rebuild)
+      {
+        // Otherwise every later `up` would fail at the same disruption budget.
+        try state.update { $0.setRebuilds { $0.subtracting(hosts) } }
+        throw failure
+      }
+    case .discardState: try await changer.discardState(of: hosts)
     case .podsStay: break
     case .noteHealth: try await noted.add(hosts, gate)
     case .noteReplicas(let isRepair):

@@ -29,6 +29,27 @@ struct HostChanger: Sendable {
     try await tolerateFailedScripts(outcomes)
   }
 
+  func discardState(of hosts: [String]) async throws {
+    _ = try await fleet.all(of: hosts) { member in
+      let host: String = member.spec.name
+      guard let rebuild = survey.hosts.first(where: { $0.host == host })?.rebuild else { return }
+      await events(.stepBegan(host: host, activity: "discarding the state of its node"))
+      let warnings: String = try await member.run(
+        rebuild.script,
+        under: survey.hostGuard(for: host),
+        or: "cannot discard the state of its node",
+        remedy:
+          "fix the cause or reboot the host, then run `kubewright up`, which finishes the rebuild",
+        events: events
+      )
+      for line in warnings.split(separator: "\n") {
+        await events(.note("warning: \(host): \(TerminalText.escape(String(line)))"))
+      }
+      await journal.add(.ok, host: host, stage: Stage.workers.rawValue, subject: "rebuild")
+      await events(.stepDone(host: host, step: "discarded the state of its node"))
+    }
+  }
+
   func shareNodes(with hosts: [String]) async throws {
     let script: String = NodeLists.script(from: survey.hosts.flatMap(\.desired))
     let outcomes: Fleet.Outcomes<Void> = try await fleet.each(of: hosts) { member in

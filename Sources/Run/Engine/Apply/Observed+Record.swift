@@ -16,8 +16,10 @@ extension Observed {
         try state.record(facts, of: host)
       }
       try controlPlane?.save(survey, in: state)
+      try recordRebuilds(in: state)
       try recordNodes(at: milestone, in: state)
     case .changing: try state.update { $0.add(changedWorkers: hosts) }
+    case .rebuilt: try state.update { $0.setRebuilds { $0.subtracting(hosts) } }
     case .losingProxy, .servicesChecked:
       try state.update { record in
         let others = (record.uncheckedServices ?? []).filter { !hosts.contains($0) }
@@ -40,6 +42,13 @@ extension Observed {
     case .leaving: try state.recordLeaving(hosts)
     case .left: try state.forgetHosts(hosts)
     }
+  }
+
+  /// An unfinished rebuild ends if its host was reset or replaced, or is no longer a worker.
+  private func recordRebuilds(in state: StateFolder) throws {
+    guard try !survey.rebuiltHosts.isEmpty || state.read().rebuilds != nil else { return }
+    let workers: [String] = survey.names(with: .worker).filter { !survey.isNew($0) }
+    try state.update { $0.setRebuilds { $0.intersection(workers).union(survey.rebuiltHosts) } }
   }
 
   /// Old labels and taints stay on record until they are removed from the nodes.

@@ -72,8 +72,8 @@ struct NodeDrain: Sendable {
     let keepsPods: Bool = reason.stays && node.isCordonedByOthers
     let pinned: Set<String>? = keepsPods ? try await clients.claims(boundTo: [node.name]) : nil
     try await clients.withAnyAPI { try await $0.cordon(node) }
-    try await awaitDeparture(from: node.name, stays: reason.stays, pinned: pinned)
-    if !reason.stays, node.ready { try await awaitVolumes(of: node.name) }
+    try await awaitDeparture(from: node.name, for: reason, pinned: pinned)
+    if !reason.stays || reason == .rebuild, node.ready { try await awaitVolumes(of: node.name) }
     await events(.stepDone(host: node.name, step: "drained"))
   }
 
@@ -99,7 +99,14 @@ struct NodeDrain: Sendable {
   ///
   /// `pinned` has the claims that only this node serves, if it stays cordoned. Pods that need the node
   /// could not come back then, so they stay, and only their budgets must agree.
-  private func awaitDeparture(from node: String, stays: Bool, pinned: Set<String>?) async throws {
+  ///
+  /// Before a rebuild, the node may be Ready and still unable to end a pod, so each pod gets only its
+  /// grace period. The rebuild is the repair of pods that are not ready, so no budget keeps those.
+  private func awaitDeparture(from node: String, for reason: Drain.Reason, pinned: Set<String>?)
+    async throws
+  {
+    let (stays, isRebuild): (Bool, Bool) = (reason.stays, reason == .rebuild)
+    var deadlines: [String: Duration] = [:]
     // Some pods may run on cordoned nodes, so that their successors come back.
     var first: Set<String>?
     let loop = WorkloadWait(
@@ -118,12 +125,16 @@ struct NodeDrain: Sendable {
           let remains: Bool = !pod.isLeaving && pinned.map(pod.needsNode) == true
           let why: String? = pod.isLeaving ? nil : try await api.evict(pod, isDryRun: remains)
           // A budget protects nothing in a pod that crashes.
-          if let why, !pod.isCrashing, !tolerated.contains(pod.workload) {
+          let isBroken: Bool = pod.isCrashing || isRebuild && !pod.isReady
+          if let why, !isBroken, !tolerated.contains(pod.workload) {
             kept.append(Lag(name: pod.workload, text: "\(pod.title): \(why)"))
           } else if !remains {
             if why != nil {
               try await api.delete("/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)")
             }
+            let deadline: Duration = deadlines[pod.uid] ?? Time.now + pod.gracePeriod + .seconds(10)
+            deadlines[pod.uid] = deadline
+            if isRebuild, Time.now >= deadline { continue }
             ending.append(Lag(name: "", text: "\(pod.title) is terminating"))
           }
         }

@@ -60,6 +60,8 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package var pendingRollouts: [String]?
   /// The workers whose services have not worked since kube-proxy began to leave; nil if none.
   package var uncheckedServices: [String]?
+  /// The workers whose rebuild the user has agreed to, until it is complete; nil if there is none.
+  package private(set) var rebuilds: [String]?
   /// nil unless a `kubewright reboot` is unfinished.
   package var reboot: RebootRecord?
   /// The last restore that was not undone; read it through `lastRestore`.
@@ -109,6 +111,11 @@ package struct StateRecord: Sendable, Equatable, Codable {
   }
 
   package mutating func forgetChangedWorkers() { changedWorkers = [] }
+
+  mutating func setRebuilds(_ change: (Set<String>) -> Set<String>) {
+    let next: [String] = change(Set(rebuilds ?? [])).sorted()
+    rebuilds = next.isEmpty ? nil : next
+  }
 
   package mutating func set(baseline: Baseline?, of host: String) {
     var all: [String: Baseline] = baselines ?? [:]

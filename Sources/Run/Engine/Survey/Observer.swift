@@ -24,6 +24,8 @@ package struct Observer: Sendable {
   /// The workers on which this run has failed, and which it leaves out from now on.
   package var failed: [String: Failure] = [:]
   package var scope: PlanScope = .everything
+  /// The workers to rebuild, besides those whose rebuild an earlier run has left unfinished.
+  package var rebuilds: [String] = []
   /// Why the run leaves out manifests and charts from now on.
   package var applicationFailures: [Failure] = []
 
@@ -316,6 +318,7 @@ package struct Observer: Sendable {
     let nodes: [RunningCluster.Node] = intent == .up ? survey.running?.nodes ?? [] : []
     let limits: [String: Int?] = Dictionary(nodes.map { ($0.name, $0.maxPods) }) { $1 }
     let edited: [String] = try state.read().editedKubelets(among: cluster.hosts)
+    let rebuilt: [String: Rebuild] = try await rebuilds(among: wanted, survey)
     return try await hosts.concurrentMap { host in
       HostState(
         host,
@@ -324,8 +327,31 @@ package struct Observer: Sendable {
         survey.manifests[host] ?? [],
         podLimit: limits[host, default: nil],
         policies: survey.facts[host]?.setup?.managerPolicies ?? [],
-        editsManagers: edited.contains(host)
+        editsManagers: edited.contains(host),
+        rebuild: rebuilt[host]
       )
+    }
+  }
+
+  /// Returns the rebuilds of this run; a new host has no state to discard.
+  private func rebuilds(among desired: [String: [StagedResource]], _ survey: Survey) async throws
+    -> [String: Rebuild]
+  {
+    guard intent == .up else { return [:] }
+    let named: [String] = try rebuilds + (state.read().rebuilds ?? [])
+    let hosts: [String] = survey.workers.filter { named.contains($0) && !survey.isNew($0) }
+    guard !hosts.isEmpty else { return [:] }
+    return try await surveyor.fleet.all(of: hosts) { member -> Rebuild in
+      let name: String = member.spec.name
+      var rebuild: Rebuild = Rebuild(
+        of: member.spec,
+        desired: (desired[name] ?? []).map(\.resource),
+        facts: survey.facts[name]
+      )
+      guard let script = rebuild.riskScript else { return rebuild }
+      let answer: String = try await member.output(of: script, within: .seconds(60))
+      rebuild.losesOtherNamespaces = answer.split(separator: "\n").contains { $0 == Rebuild.risk }
+      return rebuild
     }
   }
 

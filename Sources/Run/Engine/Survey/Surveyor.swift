@@ -81,12 +81,13 @@ package struct Surveyor: Sendable {
   package func plan(
     for intent: Intent = .up,
     in scope: PlanScope = .everything,
-    naming: MemberNaming = .archive
+    naming: MemberNaming = .archive,
+    rebuilding rebuilds: [String] = []
   ) async throws
     -> ClusterPlan
   {
     var reader = observer(for: intent, in: scope)
-    reader.naming = naming
+    (reader.naming, reader.rebuilds) = (naming, rebuilds)
     return try Planner.plan(try await reader.observe().survey, for: intent)
   }
 

@@ -8,13 +8,20 @@ import Values
 /// Makes the plan of `up` for review, and changes nothing.
 package struct PlanOperation: Sendable {
   private let session: ClusterSession
+  private let rebuilds: [String]
 
-  package init(_ session: ClusterSession) {
-    self.session = session
+  /// The plan also discards the state of the workers `rebuilds`.
+  package init(_ session: ClusterSession, rebuilding rebuilds: [String] = []) {
+    (self.session, self.rebuilds) = (session, rebuilds)
+  }
+
+  private func makePlan(naming: MemberNaming) async throws -> ClusterPlan {
+    try session.requireWorkers(toRebuild: rebuilds)
+    return try await session.surveyor.plan(naming: naming, rebuilding: rebuilds)
   }
 
   package func run() async throws -> ClusterPlan {
-    try await annotated(session.surveyor.plan())
+    try await annotated(makePlan(naming: .archive))
   }
 
   /// Adds what only the record of earlier runs can tell.
@@ -28,9 +35,9 @@ package struct PlanOperation: Sendable {
   package func save() async throws -> (plan: ClusterPlan, saved: SavedPlan) {
     // Before the plan, so that a file which changes meanwhile does not count as reviewed.
     let files = try await NamedContents(of: session.cluster).seal(key: session.sealKey)
-    let first = try await session.surveyor.plan(naming: .content)
+    let first = try await makePlan(naming: .content)
     let plan = try await annotated(first)
-    let again = plan.isEmpty ? plan : try await session.surveyor.plan(naming: .content)
+    let again = plan.isEmpty ? plan : try await makePlan(naming: .content)
     let spec = Digest(of: session.specText ?? "")
     var saved = SavedPlan(plan, again: again, spec: spec, files: files)
     saved.formerFiles = try session.state.read().agreedFiles?.hidden(by: session.sealKey)

@@ -1,0 +1,182 @@
+# shellcheck shell=sh disable=SC2154 # `Rebuild` sets $state
+# SPDX-License-Identifier: Apache-2.0
+# Discards the state of a node's runtime, kubelet and pod network. Warnings go to descriptor 3.
+
+refuse() {
+  printf '%s\n' "$1" >&2
+  return 1
+}
+
+warn() { printf '%s\n' "$1" >&3; }
+
+# thaw UNIT...: a frozen process may hold a lock, and cannot be killed in a freezer of cgroup v1.
+thaw() {
+  for name; do
+    systemctl thaw "$name"
+    systemctl kill -s CONT "$name"
+  done
+  find /sys/fs/cgroup/freezer/kubepods* -name freezer.state | while read -r file; do echo THAWED >"$file"; done
+  return 0
+} 2>/dev/null
+
+# repair_packages MANAGER NAME...: reinstalls the packages whose binaries or units are damaged.
+repair_packages() {
+  manager=$1
+  shift
+  for package; do
+    if [ "$manager" = apt ]; then dpkg --verify "$package"; else rpm -V "$package"; fi 2>/dev/null \
+      | grep -Eq '^(missing|..5)[^ ]* +/(.*/)?(s?bin|libexec|systemd/system)/' || continue
+    case $manager in
+      apt) run_apt --reinstall "$package" ;;
+      zypper) online zypper -n install --force "$package" ;;
+      *) online "$manager" -y reinstall "$package" ;;
+    esac >/dev/null 2>&1 || warn "files of the package $package have changed, and $manager cannot reinstall it"
+  done
+}
+
+# stop_units NAME...: `systemctl stop` fails for a unit whose file is missing.
+stop_units() {
+  docker_state=$(systemctl is-active docker.service)
+  for name; do
+    systemctl stop "$name" || [ "$(systemctl is-active "$name")" != active ] || return 1
+  done
+}
+
+# resume_docker: some packages of Docker stop together with containerd.
+resume_docker() {
+  [ "$docker_state" != active ] || systemctl --no-block start docker.service || warn 'cannot start Docker again'
+}
+
+# empty_directories PATH...: each path stays, because it may be a mount point or a link to a disk. Mounts
+# below it, such as volumes, are unmounted first.
+empty_directories() {
+  for directory; do
+    if [ -d "$directory" ]; then
+      # One umount may propagate to a later entry of the list.
+      unmount_below "$directory" 2>/dev/null || unmount_below "$directory" || return 1
+      for inside in "$directory"/* "$directory"/.[!.]* "$directory"/..?*; do
+        [ "${inside##*/}" = lost+found ] || remove_tree "$inside" || return 1
+      done
+    elif [ ! -L "$directory" ]; then
+      rm -f "$directory" || return 1
+    fi
+  done
+}
+
+# discard_kubelet DIRECTORY: settings, keys and the data of storage drivers stay.
+discard_kubelet() {
+  empty_directories "$1/pods" "$1"/plugins/kubernetes.io* "$1/device-plugins" "$1/image_manager" \
+    /var/lib/dockershim /var/lib/cri-dockerd && rm -f "$1"/*_state
+}
+
+# discard_leases: podman and nerdctl use the same plugins for networks whose files sort later.
+discard_leases() {
+  for network in kubewright $(for file in /etc/cni/net.d/[0-7]*; do
+    tr ',{' '\n' <"$file" | sed -n 's/^[[:space:]]*"name": *"\([A-Za-z0-9][A-Za-z0-9_.-]*\)".*/\1/p' | head -n 1
+  done 2>/dev/null); do
+    empty_directories "/var/lib/cni/networks/$network" && rm -f "/var/lib/cni/results/$network"-* || return 1
+    drop_rules "*name: ?\"$network?\" id: *" || return 1
+  done
+  empty_directories /var/lib/cni/flannel
+}
+
+# discard_containerd BINARY ROOT STATE keep|lose: the last word says what may happen to other namespaces if
+# the database is damaged.
+discard_containerd() {
+  for base in "$2" "$3"; do
+    empty_directories "$base"/io.containerd.runtime.*/k8s.io "$base"/io.containerd.sandbox.*/k8s.io \
+      "$base/io.containerd.grpc.v1.cri" || return 1
+  done
+  empty_directories /run/containerd/runc/k8s.io /run/containerd/runsc/k8s.io || return 1
+  with_own_containerd "$1" "$2" "$3" empty_namespace
+  case $?:$4 in
+    0:*) return 0 ;;
+    1:keep)
+      ! shows_other_users "$2" "$3" || refuse "containerd's database is damaged, and other software has \
+containers or images in it; the next plan lists their loss" || return 1
+      ;;
+  esac
+  # The database goes first: files without records do no damage.
+  empty_directories "$2/io.containerd.metadata.v1.bolt" "$2/io.containerd.snapshotter.v1.overlayfs" \
+    "$2/io.containerd.snapshotter.v1.native" "$2/io.containerd.content.v1.content" "$2/tmpmounts"
+}
+
+# with_own_containerd BINARY ROOT STATE FUNCTION: the service may not start before its files are repaired,
+# and its CRI plugin would load the pods again.
+with_own_containerd() {
+  # The daemon of an interrupted run still locks the database.
+  daemon=$(cat "$state/tmp/containerd.pid" 2>/dev/null)
+  ! grep -qsF "$state/tmp/containerd.toml" "/proc/${daemon:-none}/cmdline" || kill -9 "$daemon"
+  has_database "$2" || return 1
+  socket=$state/tmp/containerd.sock
+  cat >"$state/tmp/containerd.toml" <<END || return 1
+version = 2
+disabled_plugins = ["io.containerd.grpc.v1.cri", "io.containerd.internal.v1.opt", "io.containerd.internal.v1.restart",
+  "io.containerd.monitor.container.v1.restart", "io.containerd.nri.v1.nri"]
+END
+  "$1" --config "$state/tmp/containerd.toml" --root "$2" --state "$3" --address "$socket" >/dev/null 2>&1 3>&- &
+  daemon=$! tries=30 result=1
+  echo "$daemon" >"$state/tmp/containerd.pid"
+  while [ "$tries" -gt 0 ] && kill -0 "$daemon" 2>/dev/null; do
+    if own_ctr version >/dev/null 2>&1; then
+      "$4" >/dev/null
+      result=$?
+      break
+    fi
+    tries=$((tries - 1))
+    sleep 1
+  done
+  { kill -9 "$daemon"; wait "$daemon"; } 2>/dev/null
+  rm -f "$socket" "$socket.ttrpc" "$state/tmp/containerd.toml" "$state/tmp/containerd.pid"
+  return "$result"
+}
+
+own_ctr() { ask_containerd "$socket" --timeout 300s "$@"; }
+
+# empty_namespace: removes all of k8s.io. Returns 2, and removes nothing, if there is no other namespace.
+empty_namespace() {
+  names=$(own_ctr namespaces list -q) || return 1
+  case $names in '' | k8s.io) return 2 ;; esac
+  for kind in containers images leases content; do
+    names=$(own_ctr "$kind" list -q) || return 1
+    [ "$kind" = containers ] && keep=--keep-snapshot || keep=''
+    # shellcheck disable=SC2086 # a list of names
+    [ -z "$names" ] || own_ctr "$kind" rm $keep $names || return 1
+  done
+  # A new snapshot shows that the snapshotter works. The garbage collection removes the unused ones.
+  own_ctr snapshots rm kubewright 2>/dev/null
+  own_ctr snapshots prepare kubewright && own_ctr snapshots rm kubewright \
+    && own_ctr leases create --id kubewright && own_ctr leases rm --sync kubewright || return 1
+}
+
+# discard_docker IMAGE...: images have no owner, so the store stays if it has other containers.
+discard_docker() {
+  store=/var/lib/docker
+  others=$(grep -Ls io.kubernetes.pod.uid "$store"/containers/*/config.v2.json)
+  if [ -z "$others" ]; then
+    empty_directories "$store/containers" "$store/image" "$store/overlay2" "$store/vfs" "$store/buildkit" || return 1
+  fi
+  systemctl reset-failed docker.service 2>/dev/null
+  if systemctl start docker.service && remove_docker_pods; then
+    for image; do docker rmi -f "$image" >/dev/null 2>&1; done
+  else
+    warn "Docker cannot remove the containers of pods, so the kubelet will"
+  fi
+  return 0
+}
+
+# discard_crio DRIVER IMAGE...: likewise; podman shares the store. CRI-O removes dead pods when it starts.
+discard_crio() {
+  store=/var/lib/containers/storage driver=$1
+  shift
+  # With this file, CRI-O may delete the whole store if it was killed.
+  rm -f /var/lib/crio/clean.shutdown.supported || return 1
+  records=$(cat "$store"/*-containers/*containers.json 2>/dev/null)
+  if [ "$(printf %s "$records" | grep -o '"layer":' | wc -l)" -gt "$(printf %s "$records" | grep -o '"pod-name' | wc -l)" ]; then
+    for image; do remove_crio_image "$image" "$driver"; done
+    return 0
+  fi
+  for base in /run/containers/storage "$store"; do
+    empty_directories "$base/$driver-containers" "$base/$driver-images" "$base/$driver-layers" "$base/$driver" || return 1
+  done
+}

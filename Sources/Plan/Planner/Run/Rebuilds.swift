@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Values
+
+extension Survey {
+  /// The workers whose state this run discards.
+  package var rebuiltHosts: [String] { hosts.filter { $0.rebuild != nil }.map(\.host) }
+
+  var rebuildWarnings: [String] {
+    guard !rebuiltHosts.isEmpty else { return [] }
+    return [
+      "the rebuild of \(HostLines.names(rebuiltHosts)) discards containers and images: pods that "
+        + "stay restart with empty emptyDir volumes, and images are loaded or pulled again"
+    ]
+  }
+
+  var rebuildLosses: [Loss] {
+    hosts.compactMap { host -> Loss? in
+      guard let rebuild = host.rebuild, rebuild.losesOtherNamespaces else { return nil }
+      return Loss(
+        .deletedData,
+        "\(host.host):\(rebuild.containerdRoot)",
+        detail: "the containers and images of other software, if containerd's database is "
+          + "damaged; containerd does not answer"
+      )
+    }
+  }
+}
+
+extension ClusterPlan {
+  var rebuiltHosts: [String] { steps.filter { $0.action == .discardState }.flatMap(\.hosts) }
+}
