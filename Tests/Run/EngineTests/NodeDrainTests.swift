@@ -156,7 +156,7 @@ import Values
     #expect((drained != nil) == leaves && server.state.pods.isEmpty == leaves)
   }
 
-  /// The kubelet reports Ready, and never ends the pod `stuck`. Budgets protect the other two.
+  /// A Ready kubelet never ends the pod `stuck`, and budgets protect the other two pods.
   @Test(arguments: [("stuck", true), ("unready", true), ("ready", false)], [false, true])
   func onlyARebuildContinuesWithBrokenPods(row: (pod: String, passes: Bool), isRebuild: Bool) async
   {
