@@ -102,7 +102,8 @@ import Values
       #expect(outcome.exitCode == 0, "\(script): \(outcome.error)")
       return outcome.output
     }
-    // OSPF takes a few seconds.
+    #expect(try await output(0, "ip route show 10.212.1.2").contains("via 10.212.0.1"))
+    // After a repair, OSPF takes a few seconds.
     func reaches(_ machine: Int, _ address: String) async throws -> Bool {
       try await outcome(
         machine,
@@ -114,7 +115,7 @@ import Values
     )
     #expect(try await output(0, "cat /etc/arista-release").hasPrefix("Arista vEOS-lab"))
     #expect(try await outcome(0, "command -v apt-get || command -v dpkg").exitCode != 0)
-    #expect(try await reaches(0, "10.212.1.2"))
+    #expect(try await outcome(0, "ping -q -c 1 -W 5 10.212.1.2").exitCode == 0)
     #expect(
       try await output(1, "vtysh -c 'show ip ospf neighbor' | grep -c Full/-") == "1\n"
     )

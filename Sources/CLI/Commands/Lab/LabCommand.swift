@@ -70,6 +70,7 @@ struct TopologyOptions: ParsableArguments {
         switch event {
         case .began(let host, let what):
           await console.log("\(host.map { "\($0): " } ?? "")\(what)")
+        case .warning(let host, let text): await console.say("warning: \(host): \(text)")
         case .detail(let text): await console.status(text)
         case .finished(let host, let what, let duration):
           let seconds = duration.components.seconds

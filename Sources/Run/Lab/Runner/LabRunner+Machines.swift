@@ -58,6 +58,37 @@ extension LabRunner {
     }
   }
 
+  /// Waits until OSPF has converged, because sshd answers earlier.
+  ///
+  /// A configuration may keep routers apart on purpose, so a missing route is only a warning.
+  func waitForRoutes() async throws {
+    let cut: [String] = topology.links.flatMap(\.ends).filter {
+      TextFile.exists(folder.directory(of: $0.machine).cut($0.interface))
+    }.map(\.description)
+    let routes: ExpectedRoutes = ExpectedRoutes(topology: topology, down: Set(cut))
+    // With OSPF's default timers, the election on a broadcast link alone takes 40 s.
+    let deadline: ContinuousClock.Instant = .now + .seconds(90)
+    for machine in topology.machines {
+      var missing: [IPAddress] = routes.addresses(for: machine)
+      while !missing.isEmpty {
+        // sshd may run in the management VRF.
+        let table: String = try await shell.command(
+          ["nsenter", "-t", "1", "-n", "ip", "-4", "route", "show"],
+          on: machine
+        ).run("list the routes", host: machine.name)
+        missing = ExpectedRoutes.missing(missing, in: table)
+        guard let first = missing.first else { break }
+        guard ContinuousClock.now < deadline else {
+          let text: String = "OSPF has no route to \(first); compare the routers' areas and timers"
+          await progress(.warning(host: machine.name, text))
+          break
+        }
+        await progress(.detail("\(machine.name): waiting for OSPF's route to \(first)"))
+        try await Task.sleep(for: .milliseconds(300))
+      }
+    }
+  }
+
   /// Waits until `isDone`, and fails if the machine's process ends or it is too slow.
   func wait(for machine: Machine, isDone: () async throws -> Bool) async throws {
     let directory = folder.directory(of: machine.name)

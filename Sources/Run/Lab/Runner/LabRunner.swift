@@ -46,7 +46,7 @@ package struct LabRunner: Sendable {
   var shell: LabShell { LabShell(folder: folder) }
   var fabric: Fabric { Fabric(names: names, topology: topology) }
 
-  /// Starts the hosts that are not running, and waits until all hosts answer.
+  /// Starts the hosts that are not running, and waits until all answer and have their routes.
   /// - Throws: `Failure`: `preflight` if this computer already uses the management network,
   ///   `locked` while another process changes the lab, `step` or `deadline` with the console of a
   ///   host that does not start.
@@ -79,6 +79,7 @@ package struct LabRunner: Sendable {
           try await group.waitForAll()
         }
       }
+      try await waitForRoutes()
       return try topology.machines.map(host)
     }
   }
@@ -207,6 +208,8 @@ package enum LabEvent: Sendable {
   case began(host: String?, String)
   /// A line about the current step; the next one replaces it.
   case detail(String)
+  /// The lab runs, but not as its topology suggests.
+  case warning(host: String, String)
   /// A step succeeded.
   case finished(host: String?, String, Duration)
 }
