@@ -49,7 +49,9 @@ extension APIObject {
   }
 
   /// What only one object can have at a time, so that a successor cannot start beside it.
-  package var exclusiveResources: Set<String> {
+  ///
+  /// `shared` has the claims that pods on several nodes can mount.
+  package func exclusiveResources(sharing shared: Set<String>) -> Set<String> {
     let spec: JSONValue? = content["spec"]
     func ports(_ all: [JSONValue], _ key: String, _ name: String) -> [String] {
       all.compactMap { port in port[key]?.integer.flatMap { $0 > 0 ? "\(name) \($0)" : nil } }
@@ -59,7 +61,7 @@ extension APIObject {
         .filter { !["", "None"].contains($0) }.map { "the address \($0)" }
       return Set(addresses + ports((spec?["ports"]?.array ?? []), "nodePort", "the node port"))
     }
-    let pod: JSONValue? = kind == "Pod" ? spec : spec?["template"]?["spec"]
+    let pod: JSONValue? = podSpec
     let declared: [JSONValue] = (pod?["containers"]?.array ?? []).flatMap {
       $0["ports"]?.array ?? []
     }
@@ -71,11 +73,18 @@ extension APIObject {
         ? ["the host's network in \(namespace ?? "default")"]
         : ports(declared, "containerPort", "the host port")
     }
-    all += (pod?["volumes"]?.array ?? []).compactMap { volume in
-      volume["persistentVolumeClaim"]?["claimName"]?.string.map {
-        "the claim \(namespace ?? "default")/\($0)"
-      }
+    return Set(all + claims.subtracting(shared).map { "the claim \($0)" })
+  }
+
+  /// The claims that its pods mount, as `NAMESPACE/NAME`.
+  package var claims: Set<String> {
+    let names: [String] = (podSpec?["volumes"]?.array ?? []).compactMap {
+      $0["persistentVolumeClaim"]?["claimName"]?.string
     }
-    return Set(all)
+    return Set(names.map { "\(namespace ?? "default")/\($0)" })
+  }
+
+  private var podSpec: JSONValue? {
+    kind == "Pod" ? content["spec"] : content["spec"]?["template"]?["spec"]
   }
 }

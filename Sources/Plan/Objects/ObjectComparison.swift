@@ -37,6 +37,7 @@ package struct ObjectComparison: Sendable {
   package private(set) var removals: [ObjectRemoval] = []
   /// The kinds whose removals are not known.
   package private(set) var unreadable: [UnreadableKind] = []
+  private var sharedClaims: Set<String> = []
   package private(set) var warnings: [String] = []
   package private(set) var chartRemoval = ChartRemoval()
   /// The objects that the API server does not take, with the reason.
@@ -77,7 +78,7 @@ package struct ObjectComparison: Sendable {
   ) {
     defer { add(outcomes, in: scope.compared.map(\.stage), tooNew: tooNew) }
     guard case .now(_, let charts) = scope.pruning, let handover = scope.handover else { return }
-    unreadable = orphans.unreadable
+    (unreadable, sharedClaims) = (orphans.unreadable, orphans.sharedClaims)
     warnings = unreadable.map(\.warning)
     chartRemoval = ChartRemoval(orphans, besides: scope.all, charts, handover)
     let jobs = scope.runs.stale(besides: scope.all).map {
@@ -111,10 +112,13 @@ package struct ObjectComparison: Sendable {
 
   /// Returns the deletions that must come before `object`, each with what both objects need.
   func predecessors(of object: APIObject) -> [(identity: String, resource: String)] {
-    let needed: Set<String> = removals.isEmpty ? [] : object.exclusiveResources
+    let needed: Set<String> =
+      removals.isEmpty ? [] : object.exclusiveResources(sharing: sharedClaims)
     guard !needed.isEmpty else { return [] }
     return movable.compactMap { live in
-      needed.intersection(live.exclusiveResources).min().map { (live.identity, $0) }
+      needed.intersection(live.exclusiveResources(sharing: sharedClaims)).min().map {
+        (live.identity, $0)
+      }
     }
   }
 

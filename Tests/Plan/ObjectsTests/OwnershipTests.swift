@@ -112,6 +112,25 @@ struct OwnershipTests {
     #expect(found.predecessors(of: successor).map(\.resource) == ["the node port 30080"])
   }
 
+  @Test(arguments: [("ReadWriteOnce", true), ("ReadWriteMany", false), ("ReadOnlyMany", false)])
+  func aPredecessorStaysIfItsClaimCanBeShared(mode: String, goesFirst: Bool) throws {
+    let volumes: JSONValue = ["volumes": [["persistentVolumeClaim": ["claimName": "data"]]]]
+    let previous = Self.live(owns: "object").merging([
+      "kind": "Pod", "metadata": ["namespace": "shop"], "spec": volumes,
+    ])
+    let successor = APIObject(previous.merging(["metadata": ["name": "b"]]), reason: "")
+    let scope = ComparisonScope(wanted: [:], pruning: .now(except: []), method: .serverSide)
+    var orphans = Orphans()
+    let list: JSONValue = ["items": [previous]]
+    orphans.removals = ObjectRemoval.all(in: list, of: GroupKind("Pod"), Self.resource, scope)
+    #expect(
+      orphans.claimPaths.map(\.path) == ["/api/v1/namespaces/shop/persistentvolumeclaims/data"]
+    )
+    orphans.claims["shop/data"] = ["spec": ["accessModes": [.string(mode)]]]
+    let found = ObjectComparison(scope.withParent(nil), outcomes: [], tooNew: [], orphans)
+    #expect(found.predecessors(of: successor).isEmpty != goesFirst)
+  }
+
   private func outcome(of object: APIObject, over live: JSONValue, _ refusal: ApplyResult.Refusal)
     -> ObjectDryRun.Outcome
   {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Manifests
 package import Releases
 package import Values
 
@@ -13,5 +14,29 @@ package struct Orphans: Sendable {
   /// The stored delete hooks by release, with their Secret and the time of Helm's last revision.
   package var hooks: [String: (stored: DeleteHooks, secret: JSONValue, revised: String?)] = [:]
 
+  /// The live claims that `removals` mount, by `NAMESPACE/NAME`.
+  package var claims: [String: JSONValue] = [:]
+
   package init() {}
+
+  /// The API path of each claim that `removals` mount.
+  package var claimPaths: [(claim: String, path: String)] {
+    Set(removals.compactMap(\.live).flatMap(\.claims)).sorted().compactMap { claim in
+      guard let names = claim.wholeMatch(of: #/([a-z0-9-]+)/([a-z0-9.-]+)/#)?.output else {
+        return nil
+      }
+      return (claim, "/api/v1/namespaces/\(names.1)/persistentvolumeclaims/\(names.2)")
+    }
+  }
+
+  /// The claims that a successor can mount while its predecessor runs.
+  var sharedClaims: Set<String> {
+    Set(
+      claims.filter { _, claim in
+        (claim["spec"]?["accessModes"]?.array ?? []).contains {
+          $0 == "ReadWriteMany" || $0 == "ReadOnlyMany"
+        }
+      }.keys
+    )
+  }
 }

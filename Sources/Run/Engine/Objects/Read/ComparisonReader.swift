@@ -159,6 +159,7 @@ struct ComparisonReader: Sendable {
     var orphans = Orphans()
     orphans.removals = found.flatMap(\.removals)
     orphans.unreadable = found.compactMap(\.unreadable)
+    for (claim, path) in orphans.claimPaths { orphans.claims[claim] = try await api.get(path) }
     return orphans
   }
 
