@@ -86,12 +86,17 @@ private struct RecoverCommand: ConsoleCommand {
         timeout: arguments.spec.healthLimit,
         mayEndSharing: lostPassphrase
       )
-      let advice: String? = try await operation.run { plan in
+      let result = try await operation.run { plan in
         await console.out(plan: plan.text)
         if !dryRun { try await console.require("Recover \(session.cluster.name)?", yes) }
         return !dryRun
       }
-      if let advice { await console.out(message: advice) }
+      guard let (advice, leftOut) = result else { return }
+      await console.out(message: advice)
+      guard let summary = leftOut.summary else { return }
+      await leftOut.show(console)
+      await console.say("error: \(summary)")
+      throw Incomplete(achieved: "has taken the cluster back")
     }
   }
 }

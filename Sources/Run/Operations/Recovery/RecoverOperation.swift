@@ -25,9 +25,11 @@ package struct RecoverOperation: Sendable {
     (self.session, self.timeout, self.mayEndSharing) = (session, timeout, mayEndSharing)
   }
 
-  /// Returns what is left for the user to do; nil, without a change, unless the user `agrees`.
+  /// Returns what is left for the user to do, and what is left over; nil, without a change, unless the user `agrees`.
   /// - Throws: `Failure` or `Failures`; running it again continues.
-  package func run(agrees: (RecoveryPlan) async throws -> Bool) async throws -> String? {
+  package func run(agrees: (RecoveryPlan) async throws -> Bool) async throws -> (
+    advice: String, leftOut: LeftOut
+  )? {
     // No plan has more than credentials and this command, so none needs another question.
     var agreement: Agreement = .procedure
     if let command = session.cluster.upgrade.between.command { agreement.add(command: command) }
@@ -52,11 +54,12 @@ package struct RecoverOperation: Sendable {
         // It throws if a silent host's member works.
         _ = try await observer.servers(of: survey)
       }
+      let ready: Replicas? = try await steps.readyPods()
       try await rotate(&steps)
       try await steps.withdrawFormerAuthorities()
       try await steps.saveEtcd()
       try state.update { $0.recovery = nil }
-      return plan.advice
+      return (plan.advice, LeftOut(leftovers: try await steps.leftovers(since: ready)))
     }
   }
 

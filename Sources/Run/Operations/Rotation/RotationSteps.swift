@@ -47,6 +47,11 @@ struct RotationSteps: Sendable {
     try requireNo(Outage(cluster, answers.failures().filter(\.value.isSilence)))
   }
 
+  /// Counts the ready pods on the hosts that take part; nil if the API does not answer.
+  func readyPods() async throws -> Replicas? {
+    try await FinalComparison(try await clients(), session.surveyor).readyPods(without: absent)
+  }
+
   /// Returns the workloads that have lost pods since they were `ready`, and the hosts that runs have left.
   func leftovers(since ready: Replicas?) async throws -> [Failure] {
     let comparison = FinalComparison(try await clients(), session.surveyor, timeout: timeout)
