@@ -1,0 +1,162 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Draws faults from general classes. The targets come from what a lab cluster has, not from a list of known faults."""
+
+import json
+import shlex
+from dataclasses import dataclass, field
+
+HOSTS = ["node-1", "node-2", "node-3"]
+WORKERS = HOSTS[1:]
+SERVICES = "containerd kubelet kube-proxy kube-scheduler kube-controller-manager kube-apiserver etcd"
+
+
+@dataclass
+class Fault:
+    title: str
+    host: str | None
+    # Shell scripts for the host; without a host, arguments of kubectl.
+    inject: str
+    undo: str
+    # A finding that has one of these words has named the component.
+    names: list = field(default_factory=list)
+    # Whether it touches nothing that the cluster uses.
+    outside: bool = False
+    # The objects that `undo` creates again.
+    objects: str | None = None
+
+
+def file(rng, lab):
+    """etcd's data is left out: its loss needs a restore, which other scenarios test."""
+    host = rng.choice(HOSTS + WORKERS)
+    roots = ["/etc/kubernetes", "/usr/local/bin", "/etc/systemd/system/kube*"]
+    if host in WORKERS:
+        roots += ["/etc/cni", "/opt/cni/bin", "/etc/containerd", "/var/lib/cni", "/var/log/pods", "/etc/resolv.conf"]
+        roots += [
+            "/var/lib/kubelet/*",
+            "/var/lib/containerd/*",
+            "/run/containerd",
+            "/usr/bin/containerd* /usr/sbin/runc",
+        ]
+    else:
+        roots += ["/etc/etcd"]
+    path = rng.choice(sorted(lab.on(host, f"find {rng.choice(roots)} -maxdepth 2 ! -type l").split()) or ["/etc/hosts"])
+    verb = rng.choice(["delete", "truncate"])
+    quoted = shlex.quote(path)
+    inject = f"mkdir -p /var/tmp/saved; tar -cSf /var/tmp/saved/files -P --one-file-system {quoted}; "
+    if verb == "delete":
+        inject += f"rm -rf --one-file-system {quoted}"
+    else:
+        # A binary that runs cannot be written.
+        inject += (
+            f'find {quoted} -xdev -type f -exec sh -c \': >"$0" || {{ rm "$0"; : >"$0"; chmod 755 "$0"; }}\' {{}} \';\''
+        )
+    undo = "tar -xf /var/tmp/saved/files -P --unlink-first --recursive-unlink || tar -xf /var/tmp/saved/files -P"
+    # Many files are read only at a start.
+    restart = f"; systemctl daemon-reload; for unit in {SERVICES}; do systemctl try-restart --no-block $unit; done"
+    if rng.random() < 0.5:
+        return Fault(f"{verb} {path}", host, inject, undo, [path.split("/")[-1]])
+    undo += f"; systemctl daemon-reload; for unit in {SERVICES}; do systemctl -q is-enabled $unit && systemctl restart --no-block $unit; done"
+    return Fault(f"{verb} {path}, and restart", host, inject + restart, undo, [path.split("/")[-1]])
+
+
+def api_object(rng, lab):
+    kind = rng.choice(
+        ["clusterrolebindings", "clusterroles", "rolebindings", "roles", "serviceaccounts", "configmaps", "services"]
+        + ["deployments", "endpointslices", "leases", "nodes", "servicecidrs", "priorityclasses"]
+    )
+    items = json.loads(lab.kubectl(f"get {kind} -n kube-system -o json"))["items"]
+    items.sort(key=lambda item: item["metadata"]["name"])
+    # A label selector or a loop with a mistake deletes many.
+    items = rng.sample(items, rng.choice([1, max(1, len(items) // 4), len(items)]))
+    names = [item["metadata"]["name"] for item in items]
+    for item in items:
+        for key in ["uid", "resourceVersion"]:
+            del item["metadata"][key]
+    title = f"delete {kind} {names[0]}" + (f" and {len(names) - 1} more" if names[1:] else "")
+    saved = json.dumps({"apiVersion": "v1", "kind": "List", "items": items})
+    inject = f"delete {kind} -n kube-system --wait=false {shlex.join(names)}"
+    return Fault(title, None, inject, "create -f -", [name.split(":")[-1] for name in names], objects=saved)
+
+
+def destination(rng, lab):
+    """Returns a network, and whether the cluster does not use it."""
+    subnets = lab.kubectl("get nodes -o jsonpath={.items[*].spec.podCIDR}").split()
+    used = subnets + ["10.244.0.0/16", "10.96.0.0/12"] + [f"{lab.network}.{number}/32" for number in (11, 12, 13)]
+    chosen = rng.choice(used + ["198.51.100.0/24", "203.0.113.0/24"])
+    return chosen, chosen not in used
+
+
+def route(rng, lab):
+    network, outside = destination(rng, lab)
+    base, length = network.split("/")
+    # A longer prefix wins against the cluster's own route.
+    target = f"{base}/{min(32, int(length) + 1)}"
+    words = rng.choice([f"blackhole {target}", f"unreachable {target}", f"{target} via {lab.network}.99"])
+    return Fault(
+        f"add the route {words}", rng.choice(HOSTS), f"ip route add {words}", f"ip route del {words}", outside=outside
+    )
+
+
+def rule(rng, lab):
+    network, outside = destination(rng, lab)
+    words = f"pref {rng.randrange(100, 9000)} to {network} {rng.choice(['prohibit', 'blackhole', 'lookup 52'])}"
+    inject = f"ip route replace default via {lab.network}.99 table 52; ip rule add {words}"
+    undo = f"ip rule del {words}; ip route flush table 52"
+    return Fault(f"add the rule {words}", rng.choice(HOSTS), inject, undo, outside=outside)
+
+
+def packet_filter(rng, lab):
+    network, outside = destination(rng, lab)
+    match = f"{rng.choice(['-s', '-d'])} {network}"
+    if rng.random() < 0.5:
+        port = rng.choice(["udp 53", "tcp 53", "tcp 443", "tcp 6443", "tcp 10250", "tcp 2379", "tcp 25", "udp 69"])
+        match, outside = "-p {} --dport {}".format(*port.split()), port in ("tcp 25", "udp 69")
+    table, chain = rng.choice(
+        [
+            ("filter", "INPUT"),
+            ("filter", "OUTPUT"),
+            ("filter", "FORWARD"),
+            ("raw", "PREROUTING"),
+            ("mangle", "POSTROUTING"),
+        ]
+    )
+    words = f"{chain} {match} -j {rng.choice(['DROP', 'REJECT']) if table == 'filter' else 'DROP'}"
+    # The lab's own logins go on.
+    words = words.replace(" -j", f" -m iprange ! --src-range {lab.network}.1 ! --dst-range {lab.network}.1 -j")
+    inject, undo = (f"iptables -w -t {table} {option} {words}" for option in ("-I", "-D"))
+    return Fault(f"add the filter {table} {chain} {match}", rng.choice(HOSTS), inject, undo, outside=outside)
+
+
+def unmount(rng, lab):
+    host = rng.choice(WORKERS)
+    points = lab.on(host, "findmnt -rn -o TARGET").split()
+    roots = [
+        root
+        for root in ["/var/lib/kubelet", "/var/lib/containerd", "/run/netns", "/run/containerd"]
+        if any(point.startswith(root) for point in points)
+    ]
+    root = rng.choice(roots)
+    point = rng.choice(sorted(point for point in points if point.startswith(root)))
+    return Fault(f"unmount {point}", host, f"umount -l {shlex.quote(point)}", "mount -a", [point])
+
+
+def fill_disk(rng, lab):
+    """The disk is a sparse file, so the fault takes no space from the machine."""
+    percent = rng.choice([50, 97, 100])
+    size = f'$(($(stat -f -c "(%a - %b * {100 - percent} / 100) * %S" /var/lib)))'
+    inject = f"findmnt -n -o SOURCE /var/lib | grep -q /dev/loop && mkdir /var/lib/filler && fallocate -l {size} /var/lib/filler/a"
+    return Fault(
+        f"fill /var/lib to {percent} %", rng.choice(HOSTS), inject, "rm -rf /var/lib/filler", outside=percent == 50
+    )
+
+
+def freeze(rng, lab):
+    host = rng.choice(HOSTS)
+    rows = [row.split(None, 1) for row in lab.on(host, "ps -e -o pid= -o comm=").splitlines()]
+    # Nobody could log in without these.
+    name = rng.choice(sorted({name for _, name in rows} - {"systemd", "sshd", "sshd-session", "sh", "ps", "bash"}))
+    pid = rng.choice([pid for pid, other in rows if other == name])
+    return Fault(f"freeze {name}", host, f"kill -STOP {pid}", f"kill -CONT {pid}", [name])
+
+
+CLASSES = [file, file, file, api_object, api_object, route, rule, packet_filter, unmount, fill_disk, freeze]
