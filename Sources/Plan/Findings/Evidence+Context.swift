@@ -6,7 +6,9 @@ import Spec
 extension Evidence {
   /// The hosts whose changes may explain what is broken.
   package var suspects: [String] {
-    Array(Set(findings.filter { $0.severity == .broken }.flatMap(suspects))).sorted()
+    let broken: [Finding] = findings.filter { $0.severity == .broken }
+    return Set(broken.flatMap(suspects) + (broken.contains(where: mayBeBlocked) ? pathEnds : []))
+      .sorted()
   }
 
   /// Whether nothing is broken, and no service is starting.
@@ -25,8 +27,8 @@ extension Evidence {
   func completing(_ findings: [Finding]) -> [Finding] {
     let byName: [String: HostEvidence] = Dictionary(hosts.map { ($0.name, $0) }) { $1 }
     var (described, rebuilt): (Set<String>, Set<String>) = ([], [])
-    return findings.compactMap { found -> Finding? in
-      var finding: Finding = withoutCircle(found)
+    return addingBlocks(to: findings).compactMap { found -> Finding? in
+      var finding: Finding = checkingRemedies(of: found)
       guard finding.severity == .broken else {
         return finding.rule == HostDrift.name && described.contains(finding.host ?? "")
           ? nil : finding
@@ -36,25 +38,29 @@ extension Evidence {
           !finding.evidence.contains($0)
         }
         finding.evidence += lines.map { Finding.line(name == finding.host ? $0 : "\(name): \($0)") }
+        if let command = byName[name]?.changes.resumeCommand {
+          finding.remedies.insert("on \(name), run `\(command)`", at: 0)
+        }
       }
-      guard let repair = finding.repair else { return finding }
-      if let name = finding.host, byName[name]?.spec.roles == [.worker] {
-        if rebuilt.insert(name).inserted { finding.remedies.append(Remedies.rebuild(name)) }
-      } else if finding.remedies == [repair] {
-        // An `up` that finds nothing to change succeeds, so no record says that it has been tried.
+      if let host = finding.host.flatMap({ byName[$0] }), isRebuilt(finding, on: host) {
+        if rebuilt.insert(host.name).inserted { finding.remedies += Remedies.rebuild(host.name) }
+      }
+      if finding.remedies.allSatisfy({ $0 == finding.repair }) {
         finding.remedies.append(Remedies.bundle)
       }
       return finding
     }
   }
 
-  private func withoutCircle(_ found: Finding) -> Finding {
-    guard found.severity == .broken, let repair = found.repair, unrepaired.contains(found.host)
-    else { return found }
-    var finding: Finding = found
-    finding.evidence.append("the last `up` has not repaired it")
-    finding.remedies.removeAll { $0 == repair }
-    if finding.remedies.isEmpty { finding.remedies = [Remedies.bundle] }
-    return finding
+  /// Whether `up --rebuild` replaces the broken part.
+  private func isRebuilt(_ finding: Finding, on host: HostEvidence) -> Bool {
+    guard host.spec.roles.contains(.worker) else { return false }
+    switch finding.subject {
+    case .pods: return true
+    case .node, .link: return finding.repair != nil
+    case .service(let program, _):
+      return !(["etcd", "kube-apiserver", "keepalived"] + LeaderMissing.programs).contains(program)
+    default: return false
+    }
   }
 }

@@ -76,7 +76,9 @@ extension Evidence {
     ServiceDown.name, ServerDown.name, EtcdDown.name, EtcdDataMissing.name,
   ]
   /// The rules whose remedies need no run.
-  private static let manual: Set<String> = [ClockWrong.name, DiskFull.name, DiskReadOnly.name]
+  private static let manual: Set<String> = [
+    ClockWrong.name, DiskFull.name, DiskReadOnly.name, DiskMissing.name,
+  ]
   /// The rules for faults of machines, on which a restore can fail.
   private static let obstacles: Set<String> = manual.union([
     HostUnreachable.name, AddressLost.name, MemoryLow.name,

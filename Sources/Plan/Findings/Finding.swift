@@ -30,6 +30,8 @@ package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible 
   package internal(set) var log: String?
   /// The one of its remedies that is nothing but another `up`.
   let repair: String?
+  /// What must be true for some of its remedies to help, by their texts.
+  let premises: [String: Premise]
   /// Whether it hides its consequences although it is advice.
   var isPassing: Bool = false
 
@@ -43,12 +45,14 @@ package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible 
     log: String? = nil,
     explains: [Part] = [],
     repair: String? = nil,
-    remedies: [String?]
+    remedies: [String?],
+    assuming premises: [String: Premise] = [:]
   ) {
     (self.severity, self.subject, host) = (severity, subject, subject.host)
     self.what = TerminalText.escape(what)
     self.evidence = evidence.flatMap { $0.split(separator: "\n") }.map(Self.line)
     self.repair = repair.map { TerminalText.escape($0) }
+    self.premises = premises.merging(self.repair.map { [$0: .upRepairs] } ?? [:]) { $1 }
     self.remedies = ([repair] + remedies).compactMap(\.self).flatMap { $0.split(separator: "\n  ") }
       .map { TerminalText.escape(String($0)) }
     (self.log, self.explains) = (log, explains)

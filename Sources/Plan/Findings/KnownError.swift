@@ -16,6 +16,12 @@ struct KnownError {
     "(in go.etcd.io/bbolt/",
   ]
 
+  /// What containerd says if the files of layers that it has recorded are gone.
+  static let ofImageStore: [String] = [
+    "failed to stat parent", "failed to get reader from content store",
+    "overlayfs/snapshots/",
+  ]
+
   private static let all = [
     Self(
       texts: ["address already in use"],
@@ -41,6 +47,10 @@ struct KnownError {
         + "/var/lib/cni/networks` there, and \(Remedies.up)"
     ),
     Self(
+      texts: ofImageStore,
+      remedy: "containerd's files and records disagree: \(Remedies.rebuildCommand("HOST"))"
+    ),
+    Self(
       texts: ["no IP addresses available in range"],
       remedy: "free the addresses that no pod has: on the host, run `systemctl stop kubelet; "
         + "pods=$(cat /proc/mounts /proc/[0-9]*/cgroup | grep -Eo '[0-9a-f]{64}'); "
@@ -63,6 +73,8 @@ struct KnownError {
 
   static func remedies(for finding: Finding) -> [String] {
     let evidence = finding.evidence.joined(separator: "\n")
-    return all.filter { $0.matches(evidence, of: finding.log) }.map(\.remedy)
+    return all.filter { $0.matches(evidence, of: finding.log) }.map {
+      $0.remedy.replacing("HOST", with: finding.host ?? "HOST")
+    }
   }
 }

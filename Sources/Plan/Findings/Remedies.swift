@@ -10,12 +10,16 @@ enum Remedies {
   static let bundle: String =
     "look for the cause in the logs that `kubewright support-bundle` collects"
 
-  /// A reset keeps the programs and data that the host had before, and so may keep the fault.
-  static func rebuild(_ host: String) -> String {
-    "as a last resort, run `kubewright reset --host \(host)`, install the host's system again if "
-      + "that is not enough, and run `kubewright up`: its pods move or end, and its images and "
-      + "local volumes are lost"
+  /// Returns the remedies for a worker that do not depend on the cause.
+  static func rebuild(_ host: String) -> [String] {
+    [
+      "\(rebuildCommand(host)), which drains the node and installs it again",
+      "as a last resort, run `kubewright reset --host \(host)`, install the host's system again, and "
+        + "\(up); its local volumes are lost",
+    ]
   }
+
+  static func rebuildCommand(_ host: String) -> String { "run `kubewright up --rebuild \(host)`" }
 
   static func restart(_ unit: String) -> String { "on the host, run `systemctl restart \(unit)`" }
 

@@ -30,13 +30,17 @@ extension Evidence {
       ServiceMissing.self, CertificateExpired.self, EtcdStray.self, EtcdDataMissing.self,
       EtcdDamaged.self, EtcdDown.self, EtcdQuorum.self, EtcdIsolated.self, EtcdAlarm.self,
       EtcdFull.self, EtcdMembers.self, EtcdSlow.self, SnapshotFailed.self, ServiceStarting.self,
-      ServerDown.self, APIUnreachable.self, ServiceDown.self, NodeCutOff.self, TokenKeyChanged.self,
-      LeaderMissing.self, KernelSetting.self, ConntrackFull.self, NodeNotJoined.self,
+      ServerDown.self, APIUnreachable.self, ServiceDown.self, PermissionsMissing.self,
+      NodeCutOff.self, TokenKeyChanged.self,
+      LeaderMissing.self, ControllerIdle.self, KernelSetting.self, ConntrackFull.self,
+      NodeNotJoined.self,
       NodeMissing.self, AgentDown.self, NodeNotReady.self, NodePressure.self,
-      NetworkUnavailable.self, RulesMissing.self, ProxyUnsynced.self, KubeletUnreachable.self,
-      SandboxFails.self, SystemPodDown.self, PodsStuck.self, NodeCordoned.self, WebhookDown.self,
+      NetworkUnavailable.self, RulesMissing.self, RouteDiverted.self, ProxyUnsynced.self,
+      KubeletUnreachable.self,
+      SandboxFails.self, PodsNotStarted.self, SystemPodDown.self, PodsStuck.self, NodeCordoned.self,
+      WebhookDown.self,
       PodsRejected.self, AddonMissing.self, AddonDown.self, ExtensionDown.self, TrafficFails.self,
-      NamespaceStuck.self, InputChanged.self, HostDrift.self,
+      ChecksFail.self, NamespaceStuck.self, InputChanged.self, HostDrift.self,
     ]
   }
 

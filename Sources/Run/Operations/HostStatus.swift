@@ -31,6 +31,9 @@ package struct HostStatus: Encodable, Sendable {
   /// That of the cluster, and so the same for all hosts; nil on EKS, and without a cluster.
   package var safety: Safety?
 
+  /// What `status` could not check in the cluster, and so the same for all hosts.
+  package var unchecked: [String]?
+
   /// Says that the host needs a reboot, and why.
   package var rebootNote: String? {
     rebootReasons.map { "\(name) needs a reboot: \($0.joined(separator: "; "))." }

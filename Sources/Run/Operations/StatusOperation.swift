@@ -31,18 +31,27 @@ package struct StatusOperation: Sendable {
     if evidence.activity == .idle, evidence.api.value != nil {
       evidence.leftovers = await session.leftovers(withHosts: true)
     }
+    // A run that is in progress changes the plan.
+    if evidence.activity == .idle { try await reader().addPlan(to: &evidence) }
     let findings = evidence.findings
     let safety: Safety? =
       evidence.outdatedKeys != nil ? nil : session.state.safety(of: session.cluster, evidence.hosts)
-    let hosts = evidence.hosts.map { HostStatus($0, node: nodes[$0.name], findings, safety) }
+    var hosts = evidence.hosts.map { HostStatus($0, node: nodes[$0.name], findings, safety) }
+    for index in hosts.indices where !evidence.unchecked.isEmpty {
+      hosts[index].unchecked = evidence.unchecked.map { TerminalText.escape($0) }
+    }
     return (hosts, findings)
   }
 
   /// Reads only what `Safety` needs; nil if it does not apply, or cannot be read.
   package func safety() async -> Safety? {
-    guard let members = try? await EvidenceReader(session.surveyor, limit: limit).members()
+    guard let members = try? await reader().members()
     else { return nil }
     return session.state.safety(of: session.cluster, members)
+  }
+
+  private func reader() throws -> EvidenceReader {
+    try EvidenceReader(session.surveyor, limit: limit)
   }
 
   /// --timeout is for whole stages, and far too long for one answer.
@@ -57,11 +66,12 @@ package struct StatusOperation: Sendable {
     }
     // Other operations are unfinished because of the error, and do not change the remedies.
     evidence.unfinished = ((try? session.unfinishedOperations()) ?? []).filter(\.isRestore)
+    try? await reader().addPlan(to: &evidence)
     return evidence.findings.explaining(error)
   }
 
   private func read() async throws -> (evidence: Evidence, nodes: [String: NodeStatus]) {
-    var found = try await EvidenceReader(session.surveyor, limit: limit).read(withTrials: true)
+    var found = try await reader().read(withTrials: true)
     if let record = try? session.state.read(), let hosts = record.unfinishedRun?.failedHosts {
       // A wait for all nodes names none of them.
       found.evidence.unrepaired = hosts.isEmpty ? Set(record.changedWorkers + [nil]) : Set(hosts)

@@ -2,6 +2,7 @@
 
 import Engine
 import Facts
+import Findings
 import PKI
 import Spec
 import Transport
@@ -72,7 +73,28 @@ package struct VerifyOperation: Sendable {
     reasons += strays.sorted { $0.key < $1.key }.map {
       Check(area: "etcd", subject: "\($0) cluster ID", passed: false, detail: $1)
     }
+    record(checks + reasons, hosts: hosts, skipped: skipped)
     return checks + reasons
+  }
+
+  /// Keeps failed checks for `status`; `hosts` has the name of each node's host.
+  private func record(_ checks: [Check], hosts: [String: String], skipped: Set<String>) {
+    let failed: [Check] = checks.filter { !$0.passed }
+    guard !failed.isEmpty else {
+      // Checks without a host prove nothing about it.
+      guard session.state.failedChecks?.host.map(skipped.contains) != true else { return }
+      return session.state.record(failedChecks: nil)
+    }
+    let common: (name: String, count: Int)? = checks.commonNode
+    session.state.record(
+      failedChecks: FailedChecks(
+        count: failed.count,
+        host: common.flatMap { hosts[$0.name] },
+        involving: common?.count ?? 0,
+        examples: failed.prefix(3).map { session.cluster.redacting("\($0.subject): \($0.detail)") },
+        time: .now()
+      )
+    )
   }
 
   /// Returns the host's own reasons why its node is not Ready.

@@ -12,12 +12,22 @@ package struct Check: Sendable, Equatable, Codable {
   package var passed: Bool
   /// What was found, or why the check failed.
   package var detail: String
+  /// The nodes that take part in it.
+  package var nodes: [String] = []
+
+  private enum CodingKeys: CodingKey { case area, subject, passed, detail }
 
   package init(area: String, subject: String, passed: Bool, detail: String) {
     self.area = area
     self.subject = subject
     self.passed = passed
     self.detail = detail
+  }
+
+  func involving(_ names: String?...) -> Self {
+    var check: Self = self
+    check.nodes = (nodes + names.compactMap(\.self)).distinct
+    return check
   }
 
   /// Returns a message of a pod or a kubelet as one line of a readable length.
@@ -48,6 +58,20 @@ package struct Check: Sendable, Equatable, Codable {
       let why = failure.why.map { "\(failure.what): \($0)" } ?? failure.what
       return Check(area: area, subject: subject, passed: false, detail: why)
     }
+  }
+}
+
+extension [Check] {
+  /// The node that most failed checks involve, and their number; nil if no node stands out.
+  package var commonNode: (name: String, count: Int)? {
+    let failed: [Check] = filter { !$0.passed }
+    let counts: [String: Int] = Dictionary(
+      failed.flatMap(\.nodes).map { ($0, 1) },
+      uniquingKeysWith: +
+    )
+    guard let most = counts.values.max(), most * 2 > failed.count else { return nil }
+    let names: [String] = counts.filter { $0.value == most }.map(\.key)
+    return names.count == 1 ? (names[0], most) : nil
   }
 }
 

@@ -31,6 +31,9 @@ struct PodReport {
     /// Sends a request to the ingress controller; the answer is its HTTP status.
     case ingress
 
+    /// The node at the other end.
+    var node: String? { if case .pod(let node) = self { node } else { nil } }
+
     /// Whether it is asked for each IP family.
     var isOfFamily: Bool {
       switch self {

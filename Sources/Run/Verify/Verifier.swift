@@ -57,7 +57,7 @@ package struct Verifier: Sendable {
     )
     checks += try await control.etcd(besides: others)
     let nodes = try await control.nodes(besides: others)
-    checks += nodes
+    checks += nodes.map { $0.involving($0.subject) }
     let ready = Set(nodes.filter(\.passed).map(\.subject))
     for host in cluster.hosts(with: .worker) where ready.contains(host.name) {
       // EKS's own DaemonSets recognize hybrid nodes by these labels.

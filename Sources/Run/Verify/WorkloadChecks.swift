@@ -56,7 +56,7 @@ struct WorkloadChecks: Sendable {
     let containers = try await onWorkers { [pods] _, host in
       try await NodeContainers.check(node: host.name) {
         try await pods.clients.withAnyAPI { try await NodeContainers.of(host.name, $0) }
-      }
+      }.involving(host.name)
     }
     async let scheduled = { [self] in try await scheduling() }()
     let network = try await network(servers)
@@ -104,7 +104,8 @@ struct WorkloadChecks: Sendable {
         questions(to: peers(of: index)) + (isOutside ? [.outside] : []),
         others: peers(of: index).map(\.name).filter { $0 != host.name }
       )
-      return (whole.map { [log($0, on: host)] } ?? []) + ofPod + ofHost
+      let all: [Check] = (whole.map { [log($0, on: host)] } ?? []) + ofPod + ofHost
+      return all.map { $0.involving(host.name) }
     }
     let policies = PolicyChecks(
       cluster: cluster,
@@ -130,7 +131,7 @@ struct WorkloadChecks: Sendable {
         subject: "on \(node)",
         passed: servers[node] != nil,
         detail: servers[node].map { "running, \($0)" } ?? "\(problem); \(untried)"
-      )
+      ).involving(node)
     }
     guard let pull = unpulled.first.flatMap({ problems[$0] as? PullFailure }) else { return checks }
     let subject = "on \(ShortList.of(unpulled))"
@@ -279,7 +280,11 @@ struct WorkloadChecks: Sendable {
       let ports: [OpenPort] = own + cluster.presetPorts.filter { $0.clients == .tunnelEnds }
       let tunnel: [String] = ports.map { "\($0.range())/\($0.transport)" }
       func checks(_ part: PodReport, _ asked: [PodReport.Question], _ source: String) -> [Check] {
-        part.checks(of: asked, from: source, tunnel: tunnel)
+        asked.flatMap { question in
+          part.checks(of: [question], from: source, tunnel: tunnel).map {
+            $0.involving(question.node)
+          }
+        }
           + [address.check(part, peers: others, from: source)].compactMap(\.self)
       }
       let second = cluster.network.byFamily.dropFirst().flatMap { network in

@@ -33,10 +33,11 @@ soon() {
 follow() {
   satisfies -r ".[0].remedies[${1:-0}] | match(\"\`([^\`]+)\`\"; \"g\").captures[0].string" "$work/findings.json" \
     >"$work/commands" || return 1
+  place=$(jq -r ".[0] | (.remedies[${1:-0}] | capture(\"^on (?<host>node-[0-9]+),\")) // . | .host" "$work/findings.json")
   while read -r command; do
     case $command in
       kubewright\ * | kubectl\ *) eval "$command" ;;
-      *) on "$(jq -r '.[0].host' "$work/findings.json")" sh -c "$command" ;;
+      *) on "$place" sh -c "$command" ;;
     esac </dev/null || return 1
   done <"$work/commands"
 }

@@ -44,9 +44,8 @@ struct ContextTests {
     var patient = Patient()
     sickness.harm(&patient)
     patient.evidence.unrepaired = ["a", "b", "c", nil]
-    let undone = [ServiceMissing.name, AddonMissing.name, EtcdAlarm.name]
     for finding in patient.findings
-    where finding.severity == .broken && !undone.contains(finding.rule) {
+    where finding.severity == .broken && finding.rule != EtcdAlarm.name {
       #expect(finding.remedies.first?.hasPrefix("run `kubewright up`") == false)
     }
   }
@@ -71,11 +70,12 @@ struct ContextTests {
 
   @Test func onlyAWorkerIsRebuiltAndOnlyItsOwnFailureCounts() {
     var patient = Patient(workers: ["b"])
-    for host in ["b", "c"] { patient.say(host, "unit kubelet.service failed unknown") }
+    patient.say("a", "unit kube-scheduler.service failed unknown")
+    patient.say("b", "unit kubelet.service failed unknown")
     patient.evidence.unrepaired = ["b"]
     let remedies = patient.findings.map(\.remedies)
-    #expect(remedies.map { $0.last?.contains("reset --host") } == [true, false])
-    #expect(remedies.map { $0.first?.contains("kubewright up") } == [false, true])
+    #expect(remedies.map { $0.joined().contains("up --rebuild") } == [false, true])
+    #expect(remedies.map { $0.first?.contains("kubewright up") } == [true, false])
   }
 
   @Test(arguments: [("10.9.0.1", 1), ("10.0.0.53", 0), ("127.0.0.1", 0), ("10.96.0.10", 0)])

@@ -138,6 +138,16 @@ struct Patient {
     }
   }
 
+  mutating func failChecks(on host: String) {
+    evidence.failedChecks = FailedChecks(
+      count: 13,
+      host: host,
+      involving: 13,
+      examples: [],
+      time: Timestamp(seconds: 0)
+    )
+  }
+
   var findings: [Finding] {
     var evidence = evidence
     if let api { evidence.api = .given(api) }

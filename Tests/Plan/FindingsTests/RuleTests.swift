@@ -183,7 +183,7 @@ struct RuleTests {
     Case("node-not-ready b") { $0["b"].node?.isReady = false },
     Case("network-rules-missing b", b: "network FORWARD lacks a rule"),
     Case("proxy-unsynced b") { $0["b"].lacksServiceRules = true },
-    Case("kubelet-unreachable b") { $0["b"].node?.proxyError = "timeout" },
+    Case("kubelet-unreachable b") { $0["b"].node?.proxyError = Failure(.deadline, "timeout") },
     Case("sandbox-fails b") { for name in ["a", "b"] { $0.stick(name, ["hostUsers": false]) } },
     Case("sandbox-fails b?") { $0.stick("shop", ["setHostnameAsFQDN": true]) },
     Case("") { $0["b"].node = NodeEvidence(object("FDPressure", "True")) },
@@ -234,6 +234,26 @@ struct RuleTests {
     Case("addon-down?") {
       $0.loseDNS(on: nil)
       $0.api?.addons[0].isOurs = false
+    },
+    Case("permissions-missing") {
+      let cluster = $0.evidence.cluster
+      $0.api?.missingPermissions = Permission.all(in: cluster, hasDNS: true)
+      $0.api?.ignoredDeployments = ["shop/web"]
+    },
+    Case("controller-idle") { $0.api?.ignoredDeployments = ["shop/web"] },
+    Case("controller-idle") { $0.api?.ignoredPods = ["shop/web-1"] },
+    Case("pods-not-started b") { $0["b"].node?.waitingPods = ["shop/web-1"] },
+    Case("route-diverted b") {
+      $0["c"].node = NodeEvidence(["spec": ["podCIDR": "10.244.2.0/24"]])
+      $0.say("b", "diverted 10.244.2.2 10.244.2.2 dev vpn0 table 52")
+    },
+    // No node has that subnet.
+    Case("", b: "diverted 10.244.9.2 RTNETLINK answers: Invalid argument"),
+    Case("checks-failed b") { $0.failChecks(on: "b") },
+    Case("checks-failed") { $0.failChecks(on: "gone") },
+    Case("service-down b") {
+      $0.failChecks(on: "b")
+      $0.say("b", "unit kubelet.service failed unknown")
     },
     Case("pods-rejected") { $0.api?.podError = "failed calling webhook" },
     Case("traffic-fails c") {

@@ -81,6 +81,7 @@ struct StatusCommand: ConsoleCommand {
         if release == nil, !onlyFindings { release = await operation.release(hosts) }
         var notes: [String] = hosts.compactMap(\.rebootNote) + (release?.notes(at: .now()) ?? [])
         if let safety = hosts.first?.safety { notes.append(safety.text) }
+        for gap in hosts.first?.unchecked ?? [] { await console.say("not checked: \(gap)") }
         for note in notes where !onlyFindings { await console.say(note) }
         guard watch else {
           guard onlyFindings || hosts.allSatisfy(\.isHealthy), !findings.isBroken else {

@@ -97,6 +97,9 @@ struct CheckReport {
 
   private var summary: String {
     let failed = checks.count { !$0.passed }
-    return "\(checks.count - failed) checks passed, \(failed) failed\n"
+    let common: String? = checks.commonNode.flatMap { node, count in
+      failed > 1 ? "; \(count == failed ? "all " : "")\(count) involve \(node)" : nil
+    }
+    return "\(checks.count - failed) checks passed, \(failed) failed\(common ?? "")\n"
   }
 }

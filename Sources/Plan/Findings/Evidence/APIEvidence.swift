@@ -19,6 +19,13 @@ package struct APIEvidence: Sendable {
   /// The names of the NetworkPolicy objects that close kube-system.
   package var closingPolicies: [String] = []
 
+  /// The permissions that the cluster's own components lack.
+  package var missingPermissions: [Permission] = []
+  /// The Deployments, as `NAMESPACE/NAME`, on which no controller acts.
+  package var ignoredDeployments: [String] = []
+  /// The pods that the scheduler has not looked at.
+  package var ignoredPods: [String] = []
+
   package init() {}
 
   /// An admission webhook in the cluster, without whose answer the API rejects a write.

@@ -25,6 +25,12 @@ package struct Evidence: Sendable {
   package var unrepaired: Set<String?> = []
   /// Made only if nothing else is broken.
   package var trials: [Trial] = []
+  /// The checks of `verify` that failed last.
+  package var failedChecks: FailedChecks?
+  /// Read only if a broken finding recommends `up`; nil if there is no plan.
+  package var planned: PlannedChanges?
+  /// What `status` could not check, each with the reason.
+  package var unchecked: [String] = []
 
   package init(_ cluster: ClusterSpec, hosts: [HostEvidence]) {
     (self.cluster, self.hosts) = (cluster, hosts)

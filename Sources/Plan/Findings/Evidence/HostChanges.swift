@@ -12,6 +12,10 @@ package struct HostChanges: Sendable {
   private var packages: [String] = []
   private var failedUnits: [String] = []
   private var kernelErrors: [String] = []
+  /// The processes that a signal has stopped.
+  private var frozen: [(id: Int, name: String)] = []
+  /// The lines for `TrafficBlock`.
+  private(set) var network: [[String]] = []
 
   /// Reads the untrusted lines of the script, without their first word.
   package init(_ lines: [String] = []) {
@@ -25,9 +29,16 @@ package struct HostChanges: Sendable {
         packages.append("\(words[2]) (\(HostSnapshot.age(max(0, Int(words[1]) ?? 0))) ago)")
       case ("failed", 2): failedUnits.append(words[1])
       case ("kernel", 2...): kernelErrors.append(words.dropFirst().joined(separator: " "))
+      case ("frozen", 3...): if let id = Int(words[1]), id > 1 { frozen.append((id, words[2])) }
+      case ("network", 3...): network.append(Array(words.dropFirst()))
       default: continue
       }
     }
+  }
+
+  /// The command that lets the stopped processes continue.
+  var resumeCommand: String? {
+    frozen.isEmpty ? nil : "kill -CONT " + frozen.map { String($0.id) }.joined(separator: " ")
   }
 
   /// Returns lines of evidence; `known` are the units that others name.
@@ -35,6 +46,7 @@ package struct HostChanges: Sendable {
     let lists: [(title: String, items: [String])] = [
       ("changed since the last `up`", edited + sysctls), ("drop-ins of others", dropIns),
       ("changed packages", packages),
+      ("processes that a signal has stopped", frozen.map { "\($0.name) (\($0.id))" }),
       ("other failed units", failedUnits.filter { !known.contains($0) }),
     ]
     return lists.filter { !$0.items.isEmpty }.map { "\($0.title): \($0.items.brief)" }

@@ -14,6 +14,8 @@ package struct HostEvidence: Sendable {
   package var node: NodeEvidence?
   /// Whether its kube-proxy has written no rules since it started.
   package var lacksServiceRules = false
+  /// Whether its kubelet has renewed its lease since the login failed.
+  package var renewsLease: Bool = false
   /// Says which other etcd cluster its data is from.
   package var strayData: String?
   /// Why it has not joined its EKS cluster.
@@ -112,7 +114,10 @@ package struct NodeEvidence: Sendable {
   /// The messages of conditions such as DiskPressure.
   var pressures: [String: String] = [:]
   /// Why the API server gets no answer from the kubelet.
-  package var proxyError: String?
+  package var proxyError: Failure?
+  package var subnets: [CIDR] = []
+  /// The pods that only wait for the kubelet, while it starts no other pod either.
+  package var waitingPods: [String] = []
   /// The pod network's message in the condition NetworkUnavailable.
   let networkError: String?
   /// When its readiness last changed, in seconds since 1970.
@@ -125,6 +130,10 @@ package struct NodeEvidence: Sendable {
   /// Reads the conditions of a Node object.
   package init(_ node: JSONValue) {
     since = node.readinessChange
+    let listed: [JSONValue] = node["spec"]?["podCIDRs"]?.array ?? []
+    subnets =
+      (listed + [node["spec"]?["podCIDR"]].compactMap(\.self))
+      .compactMap { $0.string.flatMap(CIDR.init) }.distinct
     networkError = node.conditions(with: "True").first { $0["type"] == "NetworkUnavailable" }
       .map { $0["message"]?.string ?? "" }
     for condition in node.conditions(with: "True") {

@@ -3,7 +3,7 @@
 import Components
 import Facts
 package import Spec
-import Values
+package import Values
 
 extension HostSample {
   private static let home: String = "home=/var/lib/kubewright\n"
@@ -30,6 +30,9 @@ extension HostSample {
       folders += [
         "kubelet", host.runtime.engine == .crio ? "containers" : host.runtime.engine.rawValue,
       ].map { "/var/lib/\($0)" }
+      if cluster.manages(.podNetwork) {
+        others += cluster.network.podCIDRs.all.map { "pod_routes \($0)" } + ["sandboxes"]
+      }
       // The kubelets of EKS renew their own certificates, and may reach the API through a proxy.
       if cluster.manages(.keys) {
         certificates.append("/var/lib/kubelet/pki/kubelet.crt")
@@ -57,9 +60,15 @@ extension HostSample {
   }
 
   /// Returns a script whose lines `HostChanges` reads, each after the word `changed`.
-  package static func script(forChangesOn host: HostSpec, in cluster: ClusterSpec) -> String {
+  package static func script(
+    forChangesOn host: HostSpec,
+    in cluster: ClusterSpec,
+    towards addresses: [IPAddress] = []
+  ) -> String {
     let units: [String] = cluster.services(on: host).map(\.unit)
     return home + Shell.library(PackageResources.changes_sh)
       + "\n\(Shell.command(["changes"] + units))\n"
+      + (addresses.isEmpty
+        ? "" : Shell.command(["network_state"] + addresses.map(\.description)) + "\n")
   }
 }

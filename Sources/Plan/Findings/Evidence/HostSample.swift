@@ -2,7 +2,7 @@
 
 package import Facts
 import PKI
-import Values
+package import Values
 
 #if canImport(FoundationEssentials)
 import FoundationEssentials
@@ -36,6 +36,16 @@ package struct HostSample: Sendable {
     let freeInodePercent: Int
   }
 
+  /// The network namespace of a pod.
+  package struct Sandbox: Sendable {
+    package let process: Int
+    package let namespace: String
+    package let addresses: [IPAddress]
+  }
+
+  package private(set) var sandboxes: [Sandbox] = []
+  /// The addresses of pods for which the kernel chooses no route of the main table, with its answer.
+  private(set) var divertedRoutes: [(address: IPAddress, answer: String)] = []
   package private(set) var units: [String: Unit] = [:]
   /// When the newest snapshot of etcd was made; 0 without one, and nil if the host keeps none.
   package private(set) var snapshotTime: Int?
@@ -49,6 +59,8 @@ package struct HostSample: Sendable {
   private(set) var lastCopy: (time: Int, hasKeys: Bool)?
   /// One for each file system.
   private(set) var disks: [Disk] = []
+  /// Where the whole file system of each device is mounted.
+  private(set) var roots: [String: String] = [:]
   private(set) var freeMemoryMiB: Int?
   private(set) var sysctls: [String: Int] = [:]
   /// The active units that have started a moment ago, and not after repeated failures.
@@ -88,6 +100,14 @@ package struct HostSample: Sendable {
     case ("time", 1): time = numbers.first ?? time
     case ("memory", 1): freeMemoryMiB = numbers.first.map { $0 >> 10 }
     case ("sysctl", 2): sysctls[words[0].replacing("/", with: ".")] = numbers.first
+    case ("sandbox", 3...):
+      let addresses: [IPAddress] = words.dropFirst(2).compactMap(IPAddress.init)
+      guard let process = Int(words[0]), process > 1 else { return }
+      sandboxes.append(Sandbox(process: process, namespace: words[1], addresses: addresses))
+    case ("diverted", 2...):
+      guard let address = IPAddress(words[0]) else { return }
+      divertedRoutes.append((address, words.dropFirst().joined(separator: " ")))
+    case ("root", 2): roots[words[0]] = words[1]
     case ("young", 1): youngUnits.insert(words[0])
     case ("link", 2): link = (words[0], Reply(rawValue: words[1]) ?? .unknown)
     case ("network", _): networkGap = words.joined(separator: " ")

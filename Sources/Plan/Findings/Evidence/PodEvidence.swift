@@ -78,7 +78,7 @@ package struct SystemPod: Sendable {
   }
 }
 
-/// A connection that a worker has tried into the pod network.
+/// A connection that a worker, or one of its pods, has tried into the pod network.
 package struct Trial: Sendable {
   package let source: String
   /// Such as `the DNS pod at 10.244.1.2:53`.
@@ -86,8 +86,16 @@ package struct Trial: Sendable {
   /// The host of a pod; nil for a service.
   let host: String?
   let works: Bool
+  let address: IPAddress?
 
-  package init(from source: String, to target: String, on host: String?, works: Bool) {
+  package init(
+    from source: String,
+    to target: String,
+    on host: String?,
+    at address: IPAddress? = nil,
+    works: Bool
+  ) {
+    self.address = address
     (self.source, self.target, self.host, self.works) = (source, target, host, works)
   }
 }

@@ -50,6 +50,36 @@ packages() {
   done
 }
 
+# frozen: prints the stopped processes. One with a terminal is a job that its user has suspended.
+frozen() {
+  cat /proc/[0-9]*/stat | sed -n 's/^\([0-9]*\) (\(.*\)) T [0-9]* [0-9]* [0-9]* 0 .*/frozen \1 \2/p' | head -n 10
+}
+
+# filters BINARY: prints the rules that have dropped packets, except those of Kubernetes, Kubewright and pod networks.
+filters() {
+  timeout 5 "$1-save" -c | grep -Eiv 'kube|cali|cilium|flannel|docker|CNI-' | awk -v binary="$1" '
+    /^[*]/ { table = substr($0, 2) }
+    /^\[[1-9].* -j (DROP|REJECT)/ { sub(/^[^ ]* -A /, ""); print "filter", binary, table, $0 }' | head -n 20
+}
+
+# network_state ADDRESS...: prints what can keep packets from these addresses.
+network_state() {
+  {
+    filters iptables
+    filters ip6tables
+    for family in -4 -6; do ip $family rule show | head -n 20 | sed "s/^/rule $family /"; done
+    ip neigh show | sed -n '/FAILED\|INCOMPLETE/s/^\([^ ]*\) .*/silent \1/p' | head -n 40
+    for address; do
+      case $address in *:*) family=-6 ;; *) family=-4 ;; esac
+      case $(ip route get "$address" | head -n 1) in
+        *' table local '*) ;;
+        '' | *' table '*) echo "diverted $address" ;;
+      esac
+      ip $family route show match "$address" | sed '/^default/d; s/^/route /'
+    done
+  } 2>/dev/null </dev/null | tr '\t' ' ' | sort -u | sed 's/^/changed network /'
+}
+
 # changes UNIT...
 changes() {
   {
@@ -57,6 +87,7 @@ changes() {
     drop_ins "$@"
     sysctls
     packages
+    frozen
     # A newer systemd puts a bullet before the name, and systemd 197 lacks --plain.
     systemctl list-units --failed --no-legend --full | head -n 20 \
       | LC_ALL=C sed 's/^[^A-Za-z0-9]* //; s/ .*//; s/^/failed /'

@@ -127,7 +127,12 @@ disks() {
     [ -d "$path" ] || continue
     access=rw
     [ -w "$path" ] || access=ro
-    printf 'disk %s %s %s %s\n' "$path" "$(stat -L -c %d "$path")" $access "$(stat -f -c '%S %b %a %c %d' "$path")"
+    device=$(stat -L -c %d "$path")
+    printf 'disk %s %s %s %s\n' "$path" "$device" $access "$(stat -f -c '%S %b %a %c %d' "$path")"
+    # The files that fill a file system may be anywhere below its root. Linux numbers devices as in makedev(3).
+    awk -v device="$device" '$4 == "/" && split($3, part, ":") {
+      if (part[1] * 256 + part[2] % 256 + int(part[2] / 256) * 1048576 == device) { print "root", device, $5; exit }
+    }' /proc/self/mountinfo
   done
 }
 
@@ -147,6 +152,39 @@ network() {
   said=$(timeout "$limit" "$script" check 2>/dev/null </dev/null)
   [ $? != 1 ] || printf 'network %s\n' "$(echo "$said" | head -n 1)"
 }
+
+# pod_routes NETWORK: prints the routes in a network of pods that the kernel does not choose, with its answer.
+pod_routes() {
+  case $1 in *:*) family=-6 ;; *) family=-4 ;; esac
+  routes=$(ip $family route show root "$1")
+  # Only a rule or a route that discards packets can win, so most hosts need no question for each subnet.
+  ip $family rule show | grep -Evq 'from all lookup (local|main|default) *$' \
+    || echo "$routes" | grep -q '^[a-z]* ' || return 0
+  echo "$routes" | sed 's/^[a-z]* //; s,[/ ].*,,' | sort -u | head -n 500 | while read -r address; do
+    # The first address of a subnet may be a broadcast address.
+    case $address in *.0) address=${address%0}2 ;; *::) address=${address}2 ;; esac
+    if choice=$(ip route get "$address" 2>&1); then
+      case $choice in *' table local '*) continue ;; *' table '*) ;; *) continue ;; esac
+    fi
+    printf 'diverted %s %s\n' "$address" "$(echo "$choice" | head -n 1)"
+  done | head -n 20
+} 2>/dev/null
+
+# sandboxes: prints the process, namespace and addresses of some pods that have no VPN or firewall of their own.
+sandboxes() {
+  own=$(readlink /proc/1/ns/net)
+  grep -lx -e pause -e coredns /proc/[0-9]*/comm | while read -r name; do
+    process=${name%/comm}
+    [ "$(readlink "$process/ns/net")" != "$own" ] || continue
+    if grep -Eq '^ *(tun[0-9]|tap|wg)' "$process/net/dev" || grep -q . "$process/net/ip_tables_names"; then continue; fi
+    uid=$(sed -n 's/.*pod\([0-9a-f_-]\{36\}\).*/\1/p' "$process/cgroup" | head -n 1 | tr _ -)
+    set -- /var/log/pods/*_"$uid"
+    [ -d "$1" ] || continue
+    logs=${1##*/}
+    printf 'sandbox %s %s %s\n' "${process#/proc/}" "${logs%%_*}" \
+      "$(nsenter -t "${process#/proc/}" -n ip -o addr show scope global | sed 's/.* inet6\{0,1\} //; s,/.*,,' | xargs)"
+  done | head -n 6
+} 2>/dev/null
 
 machine() {
   printf 'time %s\n' "$(date +%s)"

@@ -15,6 +15,14 @@ struct APIReader: Sendable {
     var api = APIEvidence()
     /// By node name.
     var nodes: [String: Node] = [:]
+    /// What the API has not told, each with the reason.
+    var unchecked: [String] = []
+
+    /// Returns the items of an optional answer, and notes a missing one.
+    fileprivate mutating func take<Item>(_ what: String, _ answer: Answer<[Item]>) -> [Item] {
+      if let why = answer.error { unchecked.append("\(what) (\(why))") }
+      return answer.value ?? []
+    }
   }
 
   let api: KubernetesAPI
@@ -48,17 +56,48 @@ struct APIReader: Sendable {
     }
     var reading = Reading(api: try await addons(pods))
     let known: Set<String> = Set(reading.api.addons.map(\.name))
-    reading.api.addons += try await deployments.filter { !known.contains($0.name) }
-    reading.api.expiries = try await expiries
-    reading.api.leases = Dictionary(try await leases) { $1 }
-    reading.api.deadWebhooks = try await webhooks
-    reading.api.deadExtensions = try await extensions
-    reading.api.stuckNamespaces = try await namespaces
+    let renewals: [(String, Int)] = reading.take("leases", try await leases)
+    // This machine's clock may be ahead, and would make new objects look old.
+    let now: Timestamp = min(
+      .now(),
+      renewals.map { Timestamp(seconds: Int64($0.1)) }.max() ?? .now()
+    )
+    let outcomes: OutcomeReader = OutcomeReader(api: api, limit: limit)
+    let (hasServers, hasDNS): (Bool, Bool) = (cluster.manages(.servers), known.contains("coredns"))
+    async let permissions = optional {
+      hasServers ? try await outcomes.missing(of: Permission.all(in: cluster, hasDNS: hasDNS)) : []
+    }
+    async let ignored = optional {
+      hasServers ? try await outcomes.ignoredDeployments(at: now) : []
+    }
+    async let waiting = optional { try await outcomes.waitingPods(on: running, at: now) }
+    let others: [APIEvidence.Addon] = reading.take(
+      "Deployments of the system",
+      try await deployments
+    )
+    reading.api.addons += others.filter { !known.contains($0.name) }
+    reading.api.expiries = reading.take("certificates of charts", try await expiries)
+    reading.api.leases = Dictionary(renewals) { $1 }
+    reading.api.deadWebhooks = reading.take("webhooks", try await webhooks)
+    reading.api.deadExtensions = reading.take("API services", try await extensions)
+    reading.api.stuckNamespaces = reading.take("namespaces", try await namespaces)
+    reading.api.missingPermissions = reading.take("permissions", try await permissions)
+    reading.api.ignoredDeployments = reading.take("controllers", try await ignored)
     for node in try await nodes { reading.nodes[node.status.name] = node }
-    let reported: PodReader.Warnings = try await warnings.first ?? PodReader.Warnings()
+    for pod in reading.take("pending pods", try await waiting) {
+      if let node = pod.node {
+        reading.nodes[node]?.evidence.waitingPods.append(pod.name)
+      } else if hasServers {
+        reading.api.ignoredPods.append(pod.name)
+      }
+    }
+    let reported: PodReader.Warnings =
+      reading.take("events", try await warnings).first ?? PodReader.Warnings()
     for (node, pod) in reported.pods { reading.nodes[node]?.evidence.stuckPods.append(pod) }
     for (node, text) in reported.nodes { reading.nodes[node]?.evidence.warnings.append(text) }
-    for (node, pod) in try await systemPods { reading.nodes[node]?.evidence.systemPods.append(pod) }
+    for (node, pod) in reading.take("DaemonSets", try await systemPods) {
+      reading.nodes[node]?.evidence.systemPods.append(pod)
+    }
     return reading
   }
 
@@ -73,7 +112,7 @@ struct APIReader: Sendable {
       clients.cluster.manages(.allNodes) ? Set(names) : []
     )
     for node in nodes { reading.nodes[node.status.name] = node }
-    for (node, pod) in try await warnings.flatMap(\.pods) {
+    for (node, pod) in try await (warnings.value ?? []).flatMap(\.pods) {
       reading.nodes[node]?.evidence.stuckPods.append(pod)
     }
     return reading
@@ -81,9 +120,9 @@ struct APIReader: Sendable {
 
   /// An operator of EKS may be allowed to read nodes alone, and a long list may take too long.
   private func optional<Item: Sendable>(_ read: @escaping @Sendable () async throws -> [Item])
-    async throws -> [Item]
+    async throws -> Answer<[Item]>
   {
-    try await Answer(within: limit * 2, read).value ?? []
+    try await Answer(within: limit * 2, read)
   }
 
   private static func node(_ object: JSONValue) -> Node {
@@ -111,9 +150,10 @@ struct APIReader: Sendable {
     try await all.concurrentMap(limit: KubernetesAPI.requestLimit) { found in
       guard found.status.ready, running.contains(found.status.name) else { return found }
       var node = found
-      node.evidence.proxyError = try await Answer(within: limit) {
+      let answer: Answer<String> = try await Answer(within: limit) {
         try await api.text("/api/v1/nodes/\(found.status.name)/proxy/healthz/ping")
-      }.error
+      }
+      if case .failed(let failure) = answer { node.evidence.proxyError = failure }
       return node
     }
   }

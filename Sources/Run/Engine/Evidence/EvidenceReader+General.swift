@@ -2,7 +2,7 @@
 
 import ClusterAPI
 import Facts
-import Findings
+package import Findings
 import Planner
 import Spec
 import Values
@@ -36,21 +36,70 @@ extension EvidenceReader {
 
   /// With a known fault or a service that starts, the trials would only show consequences.
   func addTrials(to evidence: inout Evidence, _ clients: ClusterClients) async throws {
-    guard var api = evidence.api.value, evidence.isCalm,
-      let server = evidence.hosts.first(where: { $0.server.value != nil })?.name
-    else { return }
+    guard var api = evidence.api.value else { return }
+    let server: String? = evidence.hosts.first { $0.server.value != nil }?.name
+    guard evidence.isCalm, let server else {
+      let why: String =
+        evidence.isCalm ? "the control plane is not Kubewright's" : "other faults come first"
+      return evidence.unchecked.append("admission and pod traffic, because \(why)")
+    }
     let known: Evidence = evidence
-    let found = try await Answer(within: limit * 12) {
+    let answer = try await Answer(within: limit * 12) {
       try await clients.withAPI(of: server) { api in
-        let trials: Trials = Trials(api: api, fleet: surveyor.fleet, limit: limit)
-        async let error: String? = trials.podError()
-        return (connections: try await trials.connections(in: known), error: try await error)
+        async let error: String? = OutcomeReader(api: api, limit: limit).podError()
+        let traffic: TrafficTrials = TrafficTrials(api: api, fleet: surveyor.fleet)
+        return (traffic: try await traffic.run(in: known), error: try await error)
       }
-    }.value
-    guard let found else { return }
-    (evidence.trials, api.closingPolicies) = found.connections
+    }
+    guard let found = answer.value else {
+      return evidence.unchecked.append("admission and pod traffic (\(answer.error ?? ""))")
+    }
+    (evidence.trials, api.closingPolicies) = (found.traffic.trials, found.traffic.policies)
     api.podError = found.error.map(cluster.redacting)
+    evidence.unchecked += found.traffic.unchecked
     evidence.api = .given(api)
+  }
+
+  /// Finds out whether the machines run that do not answer, but have a Ready node.
+  ///
+  /// A node stays Ready for most of a minute after its machine stops. Only a renewal proves more.
+  func addLeases(to evidence: inout Evidence, _ clients: ClusterClients) async throws {
+    let hosts: [HostEvidence] = evidence.hosts
+    let silent: [Int] = hosts.indices.filter {
+      hosts[$0].fault != nil && hosts[$0].node?.isReady == true
+    }
+    let renews: [Bool] = try await silent.concurrentMap(limit: 64) { index in
+      // A kubelet renews its lease every 10 s.
+      try await Answer(within: .seconds(12)) {
+        try await clients.withAnyAPI { api in
+          let node: String = nodeName(hosts[index].name)
+          guard let first = try await api.leaseRenewal(of: node) else { return false }
+          while try await api.leaseRenewal(of: node) == first {
+            try await Task.sleep(for: .seconds(1))
+          }
+          return true
+        }
+      }.value ?? false
+    }
+    for (index, found) in zip(silent, renews) { evidence.hosts[index].renewsLease = found }
+  }
+
+  /// Adds what `up` would change, if a finding recommends it.
+  package func addPlan(to evidence: inout Evidence) async throws {
+    guard evidence.recommendsUp, surveyor.cluster.kubernetes.version != .unspecified else { return }
+    let answer: Answer<ClusterPlan> = try await Answer(within: limit * 8) {
+      try await surveyor.silenced.plan()
+    }
+    guard let plan = answer.value else {
+      let why: Substring = (answer.error ?? "").prefix { $0 != "\n" }
+      return evidence.unchecked.append("whether `kubewright up` would help (\(why))")
+    }
+    evidence.planned = PlannedChanges(
+      hosts: plan.stages.flatMap(\.hosts).filter { !$0.changes.isEmpty }.map(\.host),
+      skipped: plan.skippedHosts,
+      // A later plan may repair what this one cannot read yet.
+      hasObjects: plan.stages.contains { !$0.objects.isEmpty } || plan.next != .done
+    )
   }
 
   /// Reads only the logs that the findings so far ask for, and the changes beside broken parts.
@@ -58,18 +107,19 @@ extension EvidenceReader {
     let wanted = Dictionary(grouping: evidence.findings.filter { $0.log != nil }) { $0.host ?? "" }
     let answering: Set<String> = Set(evidence.hosts.filter { $0.sample != nil }.map(\.name))
     let names: Set<String> = answering.intersection(evidence.suspects + wanted.keys)
+    let addresses: [IPAddress] = evidence.trafficAddresses
     let found = try await surveyor.fleet.each(of: Array(names)) { member in
       let units = (wanted[member.spec.name] ?? []).compactMap(\.log).distinct
       let script: String =
         HostSample.script(forLogsOf: units)
-        + HostSample.script(forChangesOn: member.spec, in: cluster)
+        + HostSample.script(forChangesOn: member.spec, in: cluster, towards: addresses)
       return Redactor(ClusterSecrets(of: cluster, state: surveyor.state).values).redact(
         try await member.output(of: script)
       )
     }
     for (index, host) in evidence.hosts.enumerated() {
       var lines: [String: [String]] = [:]
-      for line in ((try? found[host.name]?.get()) ?? "").split(separator: "\n").prefix(600) {
+      for line in ((try? found[host.name]?.get()) ?? "").split(separator: "\n").prefix(900) {
         let parts = line.split(separator: " ", maxSplits: 1).map(String.init)
         if parts.count == 2 { lines[parts[0], default: []].append(parts[1]) }
       }

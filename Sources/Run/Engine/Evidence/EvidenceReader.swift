@@ -54,8 +54,10 @@ package struct EvidenceReader: Sendable {
     if let clients = login.value {
       nodes = try await addAPI(to: &evidence, clients)
       try await addJoinFaults(to: &evidence, clients)
+      try await addLeases(to: &evidence, clients)
       if withTrials { try await addTrials(to: &evidence, clients) }
     }
+    evidence.failedChecks = surveyor.state.failedChecks
     try await addLogs(to: &evidence)
     return (evidence, nodes)
   }
@@ -97,7 +99,7 @@ package struct EvidenceReader: Sendable {
     return evidence.faultsByHost
   }
 
-  private func nodeName(_ host: String) -> String { facts[host]?.nodeName ?? host }
+  func nodeName(_ host: String) -> String { facts[host]?.nodeName ?? host }
 
   private func hosts(_ clients: ClusterClients?) async throws -> [HostEvidence] {
     async let strays = EtcdObserver(cluster: cluster, state: surveyor.state, fleet: surveyor.fleet)
@@ -173,7 +175,7 @@ package struct EvidenceReader: Sendable {
     }
     if case .failed(let failure) = answer { evidence.api = .failed(failure) }
     guard let reading = answer.value else { return [:] }
-    evidence.api = .given(reading.api)
+    (evidence.api, evidence.unchecked) = (.given(reading.api), reading.unchecked)
     var nodes: [String: NodeStatus] = [:]
     for (index, name) in names.enumerated() {
       evidence.hosts[index].node = reading.nodes[name]?.evidence

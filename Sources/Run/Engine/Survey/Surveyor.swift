@@ -31,8 +31,8 @@ package struct Surveyor: Sendable {
   /// The hosts that have left the spec, as far as they are known.
   package let former: Fleet
   package let artifacts: ArtifactStore
-  let events: EventSink
-  package let artifactEvents: @Sendable (ArtifactEvent) async -> Void
+  private(set) var events: EventSink
+  package private(set) var artifactEvents: @Sendable (ArtifactEvent) async -> Void
   private let simulated: SurveyInputs?
   let followed = FollowedServers()
   /// The workloads, as `NAMESPACE/NAME`, and the findings that may get worse in this run.
@@ -52,6 +52,14 @@ package struct Surveyor: Sendable {
     (self.cluster, self.state, self.fleet, self.former) = (cluster, state, fleet, former)
     (self.artifacts, self.events, self.artifactEvents) = (artifacts, events, artifactEvents)
     simulated = inputs
+  }
+
+  /// The same without progress and notes.
+  var silenced: Self {
+    var silent: Self = self
+    silent.events = { _ in }
+    silent.artifactEvents = { _ in }
+    return silent
   }
 
   var inputs: SurveyInputs {
@@ -80,13 +88,12 @@ package struct Surveyor: Sendable {
   /// Reads everything, and returns what a run would do.
   package func plan(
     for intent: Intent = .up,
-    in scope: PlanScope = .everything,
     naming: MemberNaming = .archive,
     rebuilding rebuilds: [String] = []
   ) async throws
     -> ClusterPlan
   {
-    var reader = observer(for: intent, in: scope)
+    var reader = observer(for: intent)
     (reader.naming, reader.rebuilds) = (naming, rebuilds)
     return try Planner.plan(try await reader.observe().survey, for: intent)
   }

@@ -6,7 +6,13 @@ enum AddonMissing: Rule {
 
   static func findings(in evidence: Evidence) -> [Finding] {
     (evidence.api.value?.missingObjects ?? []).map {
-      Finding(.broken, .object(title: $0), "\($0) does not exist", remedies: [Remedies.up])
+      Finding(
+        .broken,
+        .object(title: $0),
+        "\($0) does not exist",
+        repair: Remedies.up,
+        remedies: []
+      )
     }
   }
 }

@@ -17,7 +17,8 @@ enum EtcdDataMissing: HostRule {
         "etcd's data is not in /var/lib/etcd",
         remedies: ["if it is on a disk of its own, mount that"]
           + (evidence.hasQuorum(without: host.name)
-            ? [Remedies.rejoin] : Remedies.restore(evidence))
+            ? [Remedies.rejoin] : Remedies.restore(evidence)),
+        assuming: [Remedies.rejoin: .upRepairs]
       )
     ]
   }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Values
+
 /// A file system with data of the cluster runs out of space or inodes.
 enum DiskFull: HostRule {
   static let name = "disk-full"
@@ -15,7 +17,8 @@ enum DiskFull: HostRule {
       guard free < (evicts ? 15 : 10) else { return nil }
       let isInodes = disk.freeInodePercent < disk.freePercent
       let isFull = isInodes ? disk.freeInodes < 16 : disk.freeMiB < 64 && free < 1
-      let search = "du -x \(isInodes ? "--inodes" : "-m") -d 2 \(disk.path) | sort -n | tail"
+      let root: String = Shell.quote(sample.roots[disk.device] ?? disk.path)
+      let search = "du -x \(isInodes ? "--inodes" : "-m") -d 3 \(root) | sort -n | tail"
       return Finding(
         isFull || evicts ? .broken : .advice,
         .machine(host.name, what: disk.path),

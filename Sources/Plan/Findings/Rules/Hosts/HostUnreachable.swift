@@ -10,7 +10,7 @@ enum HostUnreachable: Rule {
   static func findings(in evidence: Evidence) -> [Finding] {
     evidence.hosts.compactMap { host in
       guard let failure = host.fault else { return nil }
-      let works = host.node?.isReady == true
+      let works = host.node?.isReady == true && !host.renewsLease
       let subject = Part.machine(host.name, what: "login")
       let isVital = evidence.api.error != nil && host.spec.roles.contains(.controlPlane)
       let members = evidence.hosts(with: .etcd)
@@ -19,6 +19,13 @@ enum HostUnreachable: Rule {
       let needsRestore =
         host.spec.roles.contains(.etcd)
         && (isMinorityLeft || !EtcdQuorum.findings(in: evidence).isEmpty)
+      let start: String = "start the machine, or repair its network; then run `kubewright up`"
+      let moved: String =
+        "if it has another address now, correct ssh.address in the spec, and run `kubewright up`"
+      let lost: String =
+        needsRestore
+        ? "if it is lost, so is etcd's quorum: put another in its place in the spec, and use `kubewright restore`"
+        : "if it is lost, put another in its place or take it out of the spec, and run `kubewright up`"
       return Finding(
         .broken,
         subject,
@@ -27,12 +34,8 @@ enum HostUnreachable: Rule {
           failure.what, failure.why, works ? "its node was Ready at its last report" : nil,
         ].compactMap(\.self),
         explains: [.host(host.name)],
-        remedies: [
-          "start the machine, or repair its network; then run `kubewright up`", failure.remedy,
-          needsRestore
-            ? "if it is lost, so is etcd's quorum: put another in its place in the spec, and use `kubewright restore`"
-            : "if it is lost, put another in its place or take it out of the spec, and run `kubewright up`",
-        ]
+        remedies: [start, moved, failure.remedy, lost],
+        assuming: [start: .machineIsDown, moved: .machineRuns, lost: .machineIsDown]
       )
     }
   }

@@ -19,7 +19,8 @@ enum ServiceMissing: HostRule {
         .service(program: first.program, host.name),
         "lacks \(missing.map(\.program).joined(separator: ", "))",
         explains: missing.map { .service(program: $0.program, host.name) },
-        remedies: [Remedies.up]
+        repair: Remedies.up,
+        remedies: []
       )
     ]
   }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Values
+
 /// `kubectl logs` and `exec` need the way from the API server to the kubelet.
 enum KubeletUnreachable: HostRule {
   static let name = "kubelet-unreachable"
@@ -7,18 +9,18 @@ enum KubeletUnreachable: HostRule {
   static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
     -> [Finding]
   {
-    guard let why = host.node?.proxyError else { return [] }
+    guard let error = host.node?.proxyError else { return [] }
+    let open: String = "open its port 10250 for the control planes"
     return [
       Finding(
         .broken,
         .node(host.name),
         "the API server does not reach its kubelet, so logs and exec fail",
-        evidence: [why],
+        evidence: [error.why ?? error.what],
         log: "kubelet.service",
-        remedies: [
-          "open its port 10250 for the control planes",
-          Remedies.up + ", which restores its certificate",
-        ]
+        repair: Remedies.up + ", which restores certificates and permissions",
+        remedies: [open],
+        assuming: [open: .kubeletPortIsClosed]
       )
     ]
   }

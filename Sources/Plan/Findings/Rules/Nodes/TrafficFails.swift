@@ -2,7 +2,7 @@
 
 import Values
 
-/// Workers do not reach the DNS pods, or the services of DNS and the API.
+/// Workers or their pods do not reach other pods, or the services of DNS and the API.
 enum TrafficFails: Rule {
   static let name: String = "traffic-fails"
 

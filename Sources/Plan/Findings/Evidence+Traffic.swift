@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+package import Values
+
+/// Looks for the filter or the route behind the findings that lost packets would explain.
+extension Evidence {
+  private static let trafficRules: Set<String> = [
+    NodeCutOff.name, KubeletUnreachable.name, TrafficFails.name, RouteDiverted.name,
+    RulesMissing.name, ProxyUnsynced.name, EtcdIsolated.name, APIUnreachable.name,
+    LeaderMissing.name, ControllerIdle.name, AddonDown.name, NodeNotReady.name, ChecksFail.name,
+  ]
+
+  func mayBeBlocked(_ finding: Finding) -> Bool {
+    // A service without a log is only stopped.
+    let waitsForPeer: Bool =
+      [ServerDown.name, EtcdDown.name].contains(finding.rule) && finding.log != nil
+    return finding.severity == .broken && (waitsForPeer || Self.trafficRules.contains(finding.rule))
+  }
+
+  /// The hosts at the other ends of connections that fail.
+  var pathEnds: [String] {
+    let failed: [String] = trials.filter { !$0.works }.flatMap { [$0.source, $0.host] }
+      .compactMap(\.self)
+    let servers: [HostEvidence] = hosts.filter { $0.spec.roles != [.worker] }
+    return Array((servers.map(\.name) + failed + hosts.map(\.name)).distinct.prefix(12))
+  }
+
+  /// The addresses for which the hosts' kernels are asked which route they choose.
+  package var trafficAddresses: [IPAddress] {
+    let names: [String] = suspects
+    let ends: [HostEvidence] = hosts.filter { names.contains($0.name) }
+    let pods: [IPAddress] = ends.flatMap { $0.node?.subnets ?? [] }.compactMap { $0.address(at: 2) }
+    let all: [IPAddress] =
+      trials.filter { !$0.works }.compactMap(\.address).prefix(12)
+      + [cluster.network.apiServiceAddress] + ends.flatMap(\.spec.nodeIPs.all) + pods
+    return Array(all.distinct.prefix(48))
+  }
+
+  /// Puts what blocks traffic on any host before the first finding that it may explain.
+  func addingBlocks(to findings: [Finding]) -> [Finding] {
+    guard let index = findings.firstIndex(where: mayBeBlocked) else { return findings }
+    let subnets: [CIDR] = hosts.flatMap { $0.node?.subnets ?? [] }
+    var (all, others): ([Finding], [Finding]) = (findings, [])
+    for host in hosts {
+      let blocks: [TrafficBlock] = Array(
+        TrafficBlock.all(in: host.changes.network, of: cluster, subnets: subnets).prefix(3)
+      )
+      guard !blocks.isEmpty else { continue }
+      var finding: Finding = Finding(
+        .broken,
+        .machine(host.name, what: "traffic"),
+        "blocks traffic of the cluster",
+        evidence: blocks.map(\.what),
+        remedies: blocks.map {
+          "on \(host.name), exclude the cluster from it, or remove it with `\($0.command)`"
+        }
+      )
+      finding.rule = "traffic-blocked"
+      if host.name == all[index].host {
+        all[index].evidence += finding.evidence
+        all[index].remedies.insert(contentsOf: finding.remedies, at: 0)
+      } else {
+        others.append(finding)
+      }
+    }
+    all.insert(contentsOf: others, at: all[index] == findings[index] ? index : index + 1)
+    return all
+  }
+}

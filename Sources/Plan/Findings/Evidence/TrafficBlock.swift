@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+import Values
+
+/// A filter, a routing rule or a route of other software that stops traffic of the cluster.
+struct TrafficBlock: Sendable, Equatable {
+  let what: String
+  /// The command that removes it.
+  let command: String
+
+  /// The ports of DNS, the API and its Service, etcd, the kubelet, and the tunnels between nodes.
+  private static let ports: [Int] = [53, 443, 2379, 2380, 4789, 8472, 10250, 51820]
+
+  /// Reads the untrusted lines of the script `network_state`, split into words.
+  static func all(in lines: [[String]], of cluster: ClusterSpec, subnets: [CIDR]) -> [Self] {
+    // A command for root must not have other characters.
+    let plain: [[String]] = lines.filter { words in
+      words.allSatisfy {
+        $0.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) || "./:,!_-".contains($0) }
+      }
+    }
+    func rows(_ kind: String) -> [[String]] {
+      plain.filter { $0.first == kind }.map { Array($0.dropFirst()) }
+    }
+    let nodes: [CIDR] = cluster.hosts.flatMap(\.nodeIPs.all).map { CIDR(only: $0) }
+    let used: [CIDR] = nodes + cluster.network.podCIDRs.all + cluster.network.serviceCIDRs.all
+    // With another pod network, its own routes and rules would look like obstacles.
+    let routed: [CIDR] = cluster.manages(.podNetwork) ? subnets : []
+    let diverted: [IPAddress] = rows("diverted").compactMap { $0.first.flatMap(IPAddress.init) }
+      .filter { address in
+        (nodes + routed + cluster.network.serviceCIDRs.all).contains { $0.contains(address) }
+      }
+    let silent: [String] = rows("silent").compactMap(\.first)
+    let found: [Self?] =
+      rows("filter").map { filter($0, used, ports + [cluster.controlPlane.port]) }
+      + rows("rule").map { rule($0, diverted) }
+      + rows("route").map { route($0, diverted, routed, nodes, silent) }
+    return found.compactMap(\.self).reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+  }
+
+  private static func network(_ word: String) -> CIDR? {
+    CIDR(word) ?? IPAddress(word).map { CIDR(only: $0) }
+  }
+
+  /// Reads `BINARY TABLE CHAIN MATCH...`; a rule for all traffic is a firewall's last rule.
+  private static func filter(_ words: [String], _ used: [CIDR], _ ports: [Int]) -> Self? {
+    guard words.count > 3, ["iptables", "ip6tables"].contains(words[0]) else { return nil }
+    func values(_ options: [String]) -> [String] {
+      words.indices.dropFirst().dropLast().filter {
+        options.contains(words[$0]) && words[$0 - 1] != "!"
+      }.map { words[$0 + 1] }
+    }
+    let networks: [CIDR] = values(["-s", "-d"]).compactMap(network)
+    let named: [Int] = values(["--dport", "--dports", "--ports"])
+      .flatMap { $0.split(separator: ",") }.compactMap { Int($0) }
+    guard !networks.isEmpty || !named.isEmpty,
+      networks.allSatisfy({ network in used.contains { $0.overlaps(network) } }),
+      named.isEmpty || named.contains(where: ports.contains)
+    else { return nil }
+    let rule: String = words.dropFirst(2).joined(separator: " ")
+    return Self(
+      what: "a rule in the table \(words[1]) has dropped packets: \(rule)",
+      command: "\(words[0]) -w -t \(words[1]) -D \(rule)"
+    )
+  }
+
+  /// Reads `FAMILY PRIORITY: SELECTOR... ACTION`.
+  private static func rule(_ words: [String], _ diverted: [IPAddress]) -> Self? {
+    guard words.count > 2, ["-4", "-6"].contains(words[0]), let priority = Int(words[1].dropLast()),
+      !words.contains("main"), !words.contains("local"), priority < 32766,
+      !words.contains("fwmark") || words.contains("not")
+    else { return nil }
+    let target: CIDR? = words.drop { $0 != "to" }.dropFirst().first.flatMap(network)
+    let family: IPAddress.Family = words[0] == "-6" ? .ipv6 : .ipv4
+    guard diverted.contains(where: { $0.family == family && target?.contains($0) != false }) else {
+      return nil
+    }
+    return Self(
+      what:
+        "a routing rule comes before the main table: \(words.dropFirst().joined(separator: " "))",
+      command: "ip \(words[0]) rule del pref \(priority)"
+    )
+  }
+
+  /// Reads a line of `ip route`.
+  private static func route(
+    _ words: [String],
+    _ diverted: [IPAddress],
+    _ subnets: [CIDR],
+    _ nodes: [CIDR],
+    _ silent: [String]
+  ) -> Self? {
+    let discards: Bool = ["blackhole", "unreachable", "prohibit"].contains(words.first ?? "")
+    let head: [String] = Array(words.prefix(discards ? 2 : 1))
+    guard let target = head.last.flatMap(network) else { return nil }
+    let gateway: String? = words.drop { $0 != "via" }.dropFirst().first
+    // The cluster's own routes lead to whole subnets, through nodes that may be down.
+    let splitsSubnet: Bool = subnets.contains {
+      $0.contains(target.base) && $0.prefix < target.prefix
+    }
+    let endsNowhere: Bool =
+      gateway.map { silent.contains($0) && network($0).map(nodes.contains) == false } == true
+    guard splitsSubnet || endsNowhere || discards && diverted.contains(where: target.contains)
+    else {
+      return nil
+    }
+    return Self(
+      what: "a route leads elsewhere: \(words.joined(separator: " "))",
+      command: "ip route del "
+        + (head + (gateway.map { ["via", $0] } ?? [])).joined(separator: " ")
+    )
+  }
+}

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// What must be true for a remedy to help.
+enum Premise: Sendable {
+  /// The plan of `up` changes the broken part.
+  case upRepairs
+  case kubeletPortIsClosed
+  case machineIsDown
+  case machineRuns
+}
+
+/// What the plan of `up` would change.
+package struct PlannedChanges: Sendable {
+  let hosts: Set<String>
+  /// The hosts that the plan leaves out.
+  let skipped: Set<String>
+  let hasObjects: Bool
+
+  package init(hosts: [String], skipped: [String], hasObjects: Bool) {
+    (self.hosts, self.skipped, self.hasObjects) = (Set(hosts), Set(skipped), hasObjects)
+  }
+
+  func reach(_ part: Part) -> Bool {
+    guard let host = part.host else { return hasObjects || !hosts.isEmpty }
+    switch part {
+    // Nodes also depend on objects such as role bindings and Services.
+    case .node, .pods, .link: return hosts.contains(host) || hasObjects && !skipped.contains(host)
+    default: return hosts.contains(host)
+    }
+  }
+}
+
+extension Evidence {
+  private enum Verdict {
+    case plausible
+    /// `why` becomes a line of evidence.
+    case refuted(why: String?)
+  }
+
+  /// Whether a broken finding recommends `up`, so that the plan is needed to check that advice.
+  package var recommendsUp: Bool {
+    findings.contains { $0.severity == .broken && $0.premises.values.contains(.upRepairs) }
+  }
+
+  /// Removes the remedies whose premise the evidence contradicts.
+  func checkingRemedies(of found: Finding) -> Finding {
+    var finding: Finding = found
+    for remedy in found.remedies {
+      guard let premise = found.premises[remedy],
+        case .refuted(let why) = verdict(on: premise, of: found)
+      else { continue }
+      finding.remedies.removeAll { $0 == remedy }
+      if let why, !finding.evidence.contains(why) { finding.evidence.append(why) }
+    }
+    return finding
+  }
+
+  private func verdict(on premise: Premise, of finding: Finding) -> Verdict {
+    let host: HostEvidence? = hosts.first { $0.name == finding.host }
+    switch premise {
+    case .upRepairs:
+      guard finding.severity == .broken else { return .plausible }
+      if unrepaired.contains(finding.host) {
+        return .refuted(why: "the last `up` has not repaired it")
+      }
+      return planned?.reach(finding.subject) == false
+        ? .refuted(why: "the plan of `up` has no change that repairs it") : .plausible
+    case .kubeletPortIsClosed:
+      // The API server passes on the kubelet's status, and reports a closed port with 5xx.
+      return host?.node?.proxyError?.kind.isAccessDenied == true
+        ? .refuted(why: "the kubelet answers, so its port is open") : .plausible
+    case .machineIsDown:
+      return host?.renewsLease == true
+        ? .refuted(why: "its kubelet has just renewed its lease, so the machine runs") : .plausible
+    case .machineRuns: return host?.renewsLease == true ? .plausible : .refuted(why: nil)
+    }
+  }
+}

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+import Values
+
+/// A component runs and may hold its lease, but the API forbids its work.
+enum PermissionsMissing: Rule {
+  static let name: String = "permissions-missing"
+
+  static func findings(in evidence: Evidence) -> [Finding] {
+    let missing: [Permission] = evidence.api.value?.missingPermissions ?? []
+    guard !missing.isEmpty else { return [] }
+    let server: String = evidence.hosts.first { $0.server.value != nil }?.name ?? "a control plane"
+    let restart: String =
+      "on \(server), run `systemctl restart kube-apiserver`, which creates the built-in roles and "
+      + "bindings again"
+    // CoreDNS has the only role in the list that `up` applies.
+    let isBuiltIn: Bool = missing.contains { $0.component != "coredns" }
+    return [
+      Finding(
+        .broken,
+        .object(title: name),
+        "permissions are missing for \(missing.map(\.component).brief)",
+        evidence: missing.prefix(3).map {
+          "\($0.user) may not \($0.verb) \($0.resource.drop { $0 != "/" }.dropFirst())"
+        },
+        explains: [.scheduling] + LeaderMissing.programs.map { .leader(program: $0) },
+        repair: isBuiltIn ? nil : Remedies.up + ", which restores its role",
+        remedies: [isBuiltIn ? restart : nil]
+      )
+    ]
+  }
+}

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Findings
+import Spec
+import Values
+
+/// Asks whether the API server, the controllers, the scheduler and the kubelets do their jobs.
+///
+/// It stores nothing in the cluster.
+struct OutcomeReader: Sendable {
+  let api: KubernetesAPI
+  let limit: Duration
+
+  /// Returns the server's own error at a dry run; a policy that denies the pod is no fault.
+  func podError() async throws -> String? {
+    let pod: JSONValue = [
+      "apiVersion": "v1", "kind": "Pod", "metadata": ["generateName": "kubewright-status-"],
+      "spec": [
+        "securityContext": ["runAsNonRoot": true, "seccompProfile": ["type": "RuntimeDefault"]],
+        "containers": [
+          [
+            "name": "main", "image": "registry.k8s.io/pause:3.10",
+            "securityContext": [
+              "allowPrivilegeEscalation": false, "capabilities": ["drop": ["ALL"]],
+            ],
+          ]
+        ],
+      ],
+    ]
+    // A mute webhook may have 30 s, so the server must give up before this client does.
+    let answer: Answer<JSONValue> = try await Answer(within: limit + .seconds(10)) {
+      try await api.create(pod, in: "/api/v1/namespaces/default/pods?dryRun=All&timeout=8s")
+    }
+    guard case .failed(let failure) = answer, failure.isServerError else { return nil }
+    return failure.why
+  }
+
+  func missing(of permissions: [Permission]) async throws -> [Permission] {
+    try await permissions.concurrentMap(limit: 16) { permission -> Permission? in
+      let answer: JSONValue = try await api.create(
+        permission.review,
+        in: "/apis/authorization.k8s.io/v1/subjectaccessreviews"
+      )
+      return answer["status"]?["allowed"] == true ? nil : permission
+    }.compactMap(\.self)
+  }
+
+  /// Returns those of the first 500 Deployments on which the controller manager has not acted in time.
+  func ignoredDeployments(at now: Timestamp) async throws -> [String] {
+    let list: JSONValue? = try await api.get("/apis/apps/v1/deployments?limit=500")
+    let suspects: [JSONValue] = (list?["items"]?.array ?? []).filter { deployment in
+      let metadata: JSONValue? = deployment["metadata"]
+      let edits: [JSONValue] = (metadata?["managedFields"]?.array ?? []).compactMap { $0["time"] }
+      return deployment.awaitsController
+        && (edits + [metadata?["creationTimestamp"]]).allSatisfy { WaitingPod.isOld($0, at: now) }
+    }
+    guard !suspects.isEmpty else { return [] }
+    // Some edits, such as a new scale, leave no time.
+    try await Task.sleep(for: .seconds(2))
+    return try await Array(suspects.prefix(8)).concurrentMap { suspect -> String? in
+      let names: [String] = ["namespace", "name"].map { suspect["metadata"]?[$0]?.string ?? "" }
+      let again: JSONValue? = try await api.get(
+        "/apis/apps/v1/namespaces/\(names[0].percentEncoded)/deployments/\(names[1].percentEncoded)"
+      )
+      let isSame: Bool =
+        again?["metadata"]?["resourceVersion"] == suspect["metadata"]?["resourceVersion"]
+      return isSame ? names.joined(separator: "/") : nil
+    }.compactMap(\.self)
+  }
+
+  /// Returns the pods that wait only for the scheduler, or for one of `nodes`.
+  func waitingPods(on nodes: Set<String>, at now: Timestamp) async throws -> [WaitingPod] {
+    let pending: [WaitingPod] = try await pods(with: "status.phase=Pending").compactMap {
+      WaitingPod($0, at: now)
+    }
+    let suspects: [String] = pending.compactMap(\.node).filter(nodes.contains).distinct
+    let delayed: [[WaitingPod]] = try await Array(suspects.prefix(20)).concurrentMap(limit: 8) {
+      name in
+      async let node: JSONValue? = api.get("/api/v1/nodes/\(name.percentEncoded)")
+      let pods: [JSONValue] = try await pods(with: "spec.nodeName=\(name)")
+      let found: JSONValue = try await node ?? .null
+      return pending.filter { $0.node == name && $0.isDelayed(by: found, with: pods, at: now) }
+    }
+    return pending.filter { $0.node == nil } + delayed.joined()
+  }
+
+  /// The version 0 lets the API server answer from its cache, instead of reading all pods in etcd.
+  private func pods(with field: String) async throws -> [JSONValue] {
+    try await api.get("/api/v1/pods?fieldSelector=\(field.percentEncoded)&resourceVersion=0")?[
+      "items"
+    ]?.array ?? []
+  }
+}

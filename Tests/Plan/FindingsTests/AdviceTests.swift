@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+import Testing
+import Values
+
+@testable import Findings
+
+/// Advice is checked against the plan and the evidence before it is printed.
+struct AdviceTests {
+  private static func recommendsUp(_ finding: Finding) -> Bool {
+    finding.remedies.contains { $0.hasPrefix("run `kubewright up`") }
+  }
+
+  @Test(arguments: RuleTests.cases + RuleTests.general)
+  func anEmptyPlanIsNeverRecommended(_ sickness: RuleTests.Case) {
+    var patient = Patient()
+    sickness.harm(&patient)
+    patient.evidence.planned = PlannedChanges(hosts: [], skipped: [], hasObjects: false)
+    for finding in patient.findings
+    where finding.severity == .broken && finding.rule != EtcdAlarm.name {
+      #expect(!Self.recommendsUp(finding) && !finding.remedies.isEmpty)
+    }
+  }
+
+  @Test(arguments: [(["b"], false, true), (["c"], false, false), ([], true, false)])
+  func upRepairsAServiceOnlyIfItChangesItsHost(hosts: [String], hasObjects: Bool, helps: Bool)
+    throws
+  {
+    var patient = Patient()
+    patient.say("b", "unit kubelet.service failed unknown")
+    #expect(patient.evidence.recommendsUp)
+    patient.evidence.planned = PlannedChanges(hosts: hosts, skipped: [], hasObjects: hasObjects)
+    #expect(Self.recommendsUp(try #require(patient.findings.first)) == helps)
+  }
+
+  @Test(arguments: [(Failure.Kind.forbidden, false), (.unauthenticated, false), (.deadline, true)])
+  func aKubeletThatAnswersHasAnOpenPort(kind: Failure.Kind, blamesPort: Bool) {
+    var patient = Patient()
+    patient["b"].node?.proxyError = Failure(kind, "no")
+    #expect(patient.findings.text.contains("open its port") == blamesPort)
+  }
+
+  @Test(arguments: [true, false]) func aFreshLeaseProvesThatTheMachineRuns(renews: Bool) {
+    var patient = Patient()
+    patient["b"].answer = .failed(Failure(.unreachable, "no route"))
+    patient["b"].renewsLease = renews
+    let text = patient.findings.text
+    #expect(text.contains("fix: if it has another address now, correct ssh.address") == renews)
+    #expect(
+      text.contains("start the machine") != renews && text.contains("if it is lost") != renews
+    )
+  }
+
+  @Test func lostLayersLeadToARebuild() {
+    var patient = Patient()
+    let pod = StuckPod(
+      [:],
+      reason: "FailedCreatePodSandBox",
+      message: "failed to stat parent: no file"
+    )
+    patient["b"].node?.stuckPods = [pod]
+    #expect(
+      patient.findings.first?.remedies.first?.hasSuffix("`kubewright up --rebuild b`") == true
+    )
+  }
+
+  @Test func aFullDiskIsSearchedFromItsRoot() {
+    var patient = Patient()
+    patient.say("b", "disk /var/lib/kubelet 7 rw 4096 1000000 0 0 0\nroot 7 /var")
+    #expect(patient.findings.text.contains("du -x -m -d 3 /var |"))
+  }
+
+  @Test func aStoppedProcessComesFirst() {
+    var patient = Patient()
+    patient["b"].node?.waitingPods = ["shop/web-1"]
+    patient["b"].changes = HostChanges([
+      "frozen 77 dbus-daemon", "frozen 1 systemd", "frozen $(x) y",
+    ])
+    #expect(patient.findings.first?.remedies.first == "on b, run `kill -CONT 77`")
+  }
+
+  @Test(
+    arguments: [
+      (
+        ["filter iptables raw PREROUTING -p udp -m udp --dport 53 -j DROP"],
+        "iptables -w -t raw -D PREROUTING -p udp -m udp --dport 53 -j DROP"
+      ),
+      (
+        ["filter iptables filter INPUT -s 10.0.0.2/32 -j REJECT"],
+        "iptables -w -t filter -D INPUT -s 10.0.0.2/32 -j REJECT"
+      ),
+      (["filter iptables filter INPUT -j REJECT"], nil),
+      (["filter iptables filter INPUT -s 198.51.100.7/32 -p tcp --dport 443 -j DROP"], nil),
+      (["filter iptables filter INPUT ! -s 10.0.0.0/24 -j DROP"], nil),
+      (["filter iptables filter INPUT -p tcp --dport 25 -j DROP"], nil),
+      (["filter iptables filter INPUT -s 10.0.0.2/32 -m comment --comment $(reboot) -j DROP"], nil),
+      (["rule -4 5270: from all lookup 52", "diverted 10.244.2.2"], "ip -4 rule del pref 5270"),
+      (["rule -4 5270: from all lookup 52"], nil),
+      (["rule -4 5210: from all fwmark 0x80000/0xff0000 unreachable", "diverted 10.244.2.2"], nil),
+      (["rule -4 300: from all to 192.0.2.0/24 prohibit", "diverted 10.244.2.2"], nil),
+      (["rule -4 32766: from all lookup main", "diverted 10.244.2.2"], nil),
+      (["route blackhole 10.0.0.2", "diverted 10.0.0.2"], "ip route del blackhole 10.0.0.2"),
+      (["route blackhole 10.244.0.0/16"], nil),
+      (["route 10.244.2.0/25 via 10.0.0.9 dev eth0"], "ip route del 10.244.2.0/25 via 10.0.0.9"),
+      (
+        ["route 10.0.0.2 via 10.0.0.9 dev eth0", "silent 10.0.0.9"],
+        "ip route del 10.0.0.2 via 10.0.0.9"
+      ),
+      (["route 10.244.2.0/24 via 10.0.0.3 dev eth0", "silent 10.0.0.3"], nil),
+    ] as [([String], String?)]
+  )
+  func onlyWhatNamesTheClusterBlocksIt(lines: [String], command: String?) throws {
+    let words = lines.map { $0.split(separator: " ").map(String.init) }
+    let subnet = try #require(CIDR("10.244.2.0/24"))
+    let found = TrafficBlock.all(in: words, of: Patient().evidence.cluster, subnets: [subnet])
+    #expect(found.map(\.command) == [command].compactMap(\.self))
+  }
+
+  @Test(arguments: [
+    ("a", ["traffic-blocked a", "kubelet-unreachable b"]), ("b", ["kubelet-unreachable b"]),
+  ])
+  func aBlockAtEitherEndComesFirst(host: String, found: [String]) {
+    var patient = Patient()
+    patient[host].changes = HostChanges([
+      "network filter iptables raw OUTPUT -p tcp --dport 10250 -j DROP"
+    ])
+    #expect(patient.findings.isEmpty)
+    patient["b"].node?.proxyError = Failure(.deadline, "no answer")
+    #expect(patient.findings.map { "\($0.rule) \($0.host ?? "")" } == found)
+    #expect(patient.findings.first?.remedies.first?.contains("iptables -w -t raw -D") == true)
+  }
+}
