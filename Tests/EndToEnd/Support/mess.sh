@@ -31,7 +31,10 @@ write_applications() {
   echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {color: blue}}' >"$work/apps/settings.yaml"
 }
 
-write_crashing() { write_workload crashing Deployment crashing "$(template crashing 'exit 1')"; }
+# crashes NAME: like `template`. Without a probe, Kubernetes would count the pod as ready for the moment that it runs.
+crashes() { template "$1" 'exit 1' '' '"readinessProbe": {"tcpSocket": {"port": 1}}'; }
+
+write_crashing() { write_workload crashing Deployment crashing "$(crashes crashing)"; }
 
 has_ready() { api GET "$apps/$1" | satisfies ".status.readyReplicas == $2"; }
 
