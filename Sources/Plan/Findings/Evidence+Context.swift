@@ -43,7 +43,7 @@ extension Evidence {
         }
       }
       if let host = finding.host.flatMap({ byName[$0] }), isRebuilt(finding, on: host) {
-        if rebuilt.insert(host.name).inserted { finding.remedies += Remedies.rebuild(host.name) }
+        if rebuilt.insert(host.name).inserted { finding.remedies += Remedies.rebuild(host.spec) }
       }
       if finding.remedies.allSatisfy({ $0 == finding.repair }) {
         finding.remedies.append(Remedies.bundle)

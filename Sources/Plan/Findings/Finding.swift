@@ -91,7 +91,8 @@ extension [Finding] {
   package func explaining(_ error: String) -> Self {
     let undone = [ServiceMissing.name, AddonMissing.name, StateMissing.name, HostDrift.name]
     let causes = filter { !undone.contains($0.rule) }
-    return causes.filter { $0.severity == .broken || !causes.isBroken }.compactMap { finding in
+    let isBroken: Bool = causes.filter { $0.rule != ChecksFail.name }.isBroken
+    return causes.filter { $0.severity == .broken || !isBroken }.compactMap { finding in
       var finding = finding
       if finding.evidence.allSatisfy({ error.contains($0) }) { finding.evidence = [] }
       let isNew = !([finding.what] + finding.remedies).allSatisfy { error.contains($0) }

@@ -6,6 +6,8 @@ import Values
 enum Premise: Sendable {
   /// The plan of `up` changes the broken part.
   case upRepairs
+  /// The same for work that a failed `up` may not have reached.
+  case upInstalls
   case kubeletPortIsClosed
   case machineIsDown
   case machineRuns
@@ -41,7 +43,10 @@ extension Evidence {
 
   /// Whether a broken finding recommends `up`, so that the plan is needed to check that advice.
   package var recommendsUp: Bool {
-    findings.contains { $0.severity == .broken && $0.premises.values.contains(.upRepairs) }
+    findings.contains {
+      $0.severity == .broken
+        && $0.premises.values.contains { $0 == .upRepairs || $0 == .upInstalls }
+    }
   }
 
   /// Removes the remedies whose premise the evidence contradicts.
@@ -60,9 +65,9 @@ extension Evidence {
   private func verdict(on premise: Premise, of finding: Finding) -> Verdict {
     let host: HostEvidence? = hosts.first { $0.name == finding.host }
     switch premise {
-    case .upRepairs:
+    case .upRepairs, .upInstalls:
       guard finding.severity == .broken else { return .plausible }
-      if unrepaired.contains(finding.host) {
+      if premise == .upRepairs, unrepaired.contains(finding.host) {
         return .refuted(why: "the last `up` has not repaired it")
       }
       return planned?.reach(finding.subject) == false

@@ -11,11 +11,15 @@ enum Remedies {
     "look for the cause in the logs that `kubewright support-bundle` collects"
 
   /// Returns the remedies for a worker that do not depend on the cause.
-  static func rebuild(_ host: String) -> [String] {
-    [
-      "\(rebuildCommand(host)), which drains the node and installs it again",
-      "as a last resort, run `kubewright reset --host \(host)`, install the host's system again, and "
-        + "\(up); its local volumes are lost",
+  static func rebuild(_ host: HostSpec) -> [String] {
+    let rebuild: String =
+      "\(rebuildCommand(host.name)), which drains the node and installs it again"
+    // A new system would also lose etcd's data.
+    guard host.roles == [.worker] else { return [rebuild] }
+    return [
+      rebuild,
+      "as a last resort, run `kubewright reset --host \(host.name)`, install the host's system again, "
+        + "and \(up); its local volumes are lost",
     ]
   }
 

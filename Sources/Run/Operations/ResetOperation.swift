@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
+import Findings
 import PKI
 import Planner
 import Spec
@@ -68,6 +69,9 @@ package struct ResetOperation: Sendable {
     let event: EtcdRecord.Event = .reset(hosts, all: all, elsewhere: elsewhere)
     try session.state.record(etcd: try session.state.etcd().after(event))
     try session.state.forgetHosts(hosts)
+    if all || session.state.failedChecks?.host.map(hosts.contains) == true {
+      session.state.record(failedChecks: nil)
+    }
     guard all else { return }
     try session.state.update { ($0.unfinishedRun, $0.reboot) = (nil, nil) }
     // A new cluster must not trust the CAs of a lost folder.

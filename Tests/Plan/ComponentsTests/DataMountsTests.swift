@@ -99,6 +99,11 @@ struct DataMountsTests {
     #expect(loss(before, now)?.what == what)
   }
 
+  @Test func aDiskThatNoRunHasSeenMayBeAStaleEntry() {
+    let remedy: String = loss(nil, Self.disks([], fstab: ["/var/lib"]))?.remedy ?? ""
+    #expect(remedy.hasPrefix("if the host has always run without that disk"))
+  }
+
   @Test func anotherMachineMayHaveOtherDisks() {
     #expect(loss(Self.disks([Self.kubelet]), nil, machine: "new") == nil)
   }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Spec
+import TestSupport
+import TestTraits
 import Testing
 import Values
 
@@ -65,6 +67,46 @@ struct AdviceTests {
     )
   }
 
+  @Test(.needsLinux) func theEndOfAnAllowListBlocksNothing() async throws {
+    let rules = """
+      *filter
+      [9:0] -A INPUT -s 10.0.0.0/24 -j ACCEPT
+      [9:0] -A INPUT -p tcp --dport 2379 -j DROP
+      [9:0] -A FORWARD -j KUBE-FORWARD
+      [0:0] -A FORWARD -p tcp --dport 53 -j DROP
+      [9:0] -A FORWARD -p udp --dport 53 -j DROP
+      """
+    let evidence = Patient().evidence
+    let script =
+      HostSample.script(forChangesOn: evidence.hosts[0].spec, in: evidence.cluster)
+      .replacing(/\nchanges [^\n]*\n$/, with: "\n")
+      + "timeout() { echo \(Shell.quote(rules)); }; filters iptables"
+    let output = try await Command.run(["dash", "-c", script]).output
+    #expect(output == "filter iptables filter FORWARD -p udp --dport 53 -j DROP\n")
+  }
+
+  @Test(arguments: ["b", "c"]) func aMemberOfEtcdGetsNoNewSystem(host: String) {
+    var patient = Patient(workers: ["b"])
+    patient.say(host, "unit kubelet.service failed unknown")
+    #expect(patient.findings.text.contains("up --rebuild \(host)"))
+    #expect(patient.findings.text.contains("reset --host") == (host == "b"))
+  }
+
+  @Test func aFailedRunStillHasToFinishItsWork() {
+    var patient = Patient()
+    patient.api?.missingObjects = ["service/kube-dns"]
+    patient.evidence.unrepaired = [nil]
+    patient.evidence.planned = PlannedChanges(hosts: [], skipped: [], hasObjects: true)
+    #expect(patient.findings.map(Self.recommendsUp) == [true])
+  }
+
+  @Test func adviceExplainsFailedChecks() {
+    var patient = Patient()
+    patient.failChecks(on: "b")
+    patient.say("c", "disk /x 1 rw 4096 1000000 50000 0 0")
+    #expect(patient.findings.explaining("").map(\.rule) == ["checks-failed", "disk-full"])
+  }
+
   @Test func aFullDiskIsSearchedFromItsRoot() {
     var patient = Patient()
     patient.say("b", "disk /var/lib/kubelet 7 rw 4096 1000000 0 0 0\nroot 7 /var")
@@ -96,6 +138,9 @@ struct AdviceTests {
       (["filter iptables filter INPUT -p tcp --dport 25 -j DROP"], nil),
       (["filter iptables filter INPUT -s 10.0.0.2/32 -m comment --comment $(reboot) -j DROP"], nil),
       (["rule -4 5270: from all lookup 52", "diverted 10.244.2.2"], "ip -4 rule del pref 5270"),
+      (["filter iptables filter INPUT ! -s 10.0.0.0/24 -p tcp --dport 2379 -j DROP"], nil),
+      (["filter iptables filter INPUT -i wan0 -p tcp --dport 2379 -j DROP"], nil),
+      (["rule -4 100: from 192.0.2.5 lookup 100", "diverted 10.244.2.2"], nil),
       (["rule -4 5270: from all lookup 52"], nil),
       (["rule -4 5210: from all fwmark 0x80000/0xff0000 unreachable", "diverted 10.244.2.2"], nil),
       (["rule -4 300: from all to 192.0.2.0/24 prohibit", "diverted 10.244.2.2"], nil),

@@ -44,8 +44,9 @@ struct ContextTests {
     var patient = Patient()
     sickness.harm(&patient)
     patient.evidence.unrepaired = ["a", "b", "c", nil]
+    let undone = [ServiceMissing.name, AddonMissing.name, EtcdAlarm.name]
     for finding in patient.findings
-    where finding.severity == .broken && finding.rule != EtcdAlarm.name {
+    where finding.severity == .broken && !undone.contains(finding.rule) {
       #expect(finding.remedies.first?.hasPrefix("run `kubewright up`") == false)
     }
   }

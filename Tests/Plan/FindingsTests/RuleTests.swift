@@ -236,8 +236,7 @@ struct RuleTests {
       $0.api?.addons[0].isOurs = false
     },
     Case("permissions-missing") {
-      let cluster = $0.evidence.cluster
-      $0.api?.missingPermissions = Permission.all(in: cluster, hasDNS: true)
+      $0.api?.missingPermissions = Permission.all(of: nil, hasDNS: true)
       $0.api?.ignoredDeployments = ["shop/web"]
     },
     Case("controller-idle") { $0.api?.ignoredDeployments = ["shop/web"] },

@@ -65,6 +65,7 @@ struct WaitingPodTests {
 
   @Test(
     arguments: [
+      (["conditions": [["status": "False", "reason": "ReplicaSetCreateError"]]], false),
       ([:], true), (status("NewReplicaSetCreated"), true),
       (status("NewReplicaSetCreated", "FailedCreate"), false),
       (status("NewReplicaSetCreated").merging(["replicas": 1]), false),

@@ -120,6 +120,20 @@ import Values
     #expect(plan.losses.map(\.name) == (loses ? ["b:/var/lib/containerd"] : []))
   }
 
+  @Test func dockersImagesAreALoss() {
+    var survey = survey(rebuilding: [])
+    var host = survey.cluster.hosts[1]
+    host.runtime.engine = .docker
+    survey.hosts[1] = HostState(
+      "b",
+      [],
+      [:],
+      [],
+      rebuild: Rebuild(of: host, desired: [], facts: nil)
+    )
+    #expect(survey.rebuildLosses.map(\.name) == ["b:/var/lib/docker"])
+  }
+
   @Test func aSavedPlanAllowsOnlyItsOwnRebuild() throws {
     let plan = try Planner.plan(survey(rebuilding: ["b"]), for: .up)
     let saved = SavedPlan(plan, again: plan, spec: Digest(of: ""))

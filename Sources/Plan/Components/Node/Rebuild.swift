@@ -51,6 +51,15 @@ package struct Rebuild: Sendable {
       """
   }
 
+  /// The store of a runtime that cannot tell the images of pods from others.
+  package var sharedImageStore: String? {
+    switch host.runtime.engine {
+    case .containerd: nil
+    case .docker: "/var/lib/docker"
+    case .crio: "/var/lib/containers/storage"
+    }
+  }
+
   package static let risk: String = "risk"
 
   /// Returns the state that the resources will have after `script`.

@@ -91,6 +91,10 @@ discard_containerd() {
   with_own_containerd "$1" "$2" "$3" empty_namespace
   case $?:$4 in
     0:*) return 0 ;;
+    3:*)
+      ! shows_other_users "$2" "$3" || refuse "containerd cannot remove the containers and images of pods, and \
+other software uses it too; check its binaries, its snapshotter and the free space" || return 1
+      ;;
     1:keep)
       ! shows_other_users "$2" "$3" || refuse "containerd's database is damaged, and other software has \
 containers or images in it; the next plan lists their loss" || return 1
@@ -102,14 +106,15 @@ containers or images in it; the next plan lists their loss" || return 1
 }
 
 # with_own_containerd BINARY ROOT STATE FUNCTION: the service may not start before its files are repaired,
-# and its CRI plugin would load the pods again.
+# and its CRI plugin would load the pods again. Returns 1 for a damaged database, and 3 for other faults.
 with_own_containerd() {
   # The daemon of an interrupted run still locks the database.
   daemon=$(cat "$state/tmp/containerd.pid" 2>/dev/null)
   ! grep -qsF "$state/tmp/containerd.toml" "/proc/${daemon:-none}/cmdline" || kill -9 "$daemon"
   has_database "$2" || return 1
-  socket=$state/tmp/containerd.sock
-  cat >"$state/tmp/containerd.toml" <<END || return 1
+  command -v "$1" >/dev/null || return 3
+  socket=$state/tmp/containerd.sock snapshots=$2/io.containerd.snapshotter.v1.overlayfs/metadata.db
+  cat >"$state/tmp/containerd.toml" <<END || return 3
 version = 2
 disabled_plugins = ["io.containerd.grpc.v1.cri", "io.containerd.internal.v1.opt", "io.containerd.internal.v1.restart",
   "io.containerd.monitor.container.v1.restart", "io.containerd.nri.v1.nri"]
@@ -124,6 +129,7 @@ END
       break
     fi
     tries=$((tries - 1))
+    [ "$tries" -gt 0 ] || result=3
     sleep 1
   done
   { kill -9 "$daemon"; wait "$daemon"; } 2>/dev/null
@@ -141,12 +147,13 @@ empty_namespace() {
     names=$(own_ctr "$kind" list -q) || return 1
     [ "$kind" = containers ] && keep=--keep-snapshot || keep=''
     # shellcheck disable=SC2086 # a list of names
-    [ -z "$names" ] || own_ctr "$kind" rm $keep $names || return 1
+    [ -z "$names" ] || own_ctr "$kind" rm $keep $names || return 3
   done
+  [ ! -e "$snapshots" ] || own_ctr snapshots list || return 1
   # A new snapshot shows that the snapshotter works. The garbage collection removes the unused ones.
   own_ctr snapshots rm kubewright 2>/dev/null
   own_ctr snapshots prepare kubewright && own_ctr snapshots rm kubewright \
-    && own_ctr leases create --id kubewright && own_ctr leases rm --sync kubewright || return 1
+    && own_ctr leases create --id kubewright && own_ctr leases rm --sync kubewright || return 3
 }
 
 # discard_docker IMAGE...: images have no owner, so the store stays if it has other containers.

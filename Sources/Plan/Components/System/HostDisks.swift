@@ -66,12 +66,18 @@ package struct HostDisks {
     }
     let below: [String] = affected.map(\.path).filter { !points.contains($0) }
     if !below.isEmpty { why.append("the missing data is that of \(Self.list(below))") }
+    // No run has seen these disks, so the data that is in use may never have been on them.
+    let stale: String =
+      points.contains(where: before.isMounted)
+      ? ""
+      : "if the host has always run without that disk, remove its entry: a mount would hide the present data\n  "
     return Failure(
       .preflight,
       host: host,
       "\(Self.list(points)) \(points.count == 1 ? "is" : "are") not mounted",
       why: why.joined(separator: "\n"),
-      remedy: mounting(points, for: affected) + "\n  if the disk is gone for good, remove it from "
+      remedy: stale + mounting(points, for: affected)
+        + "\n  if the disk is gone for good, remove it from "
         + "/etc/fstab, \(Self.accepting)"
     )
   }

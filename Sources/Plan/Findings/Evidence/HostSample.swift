@@ -39,7 +39,8 @@ package struct HostSample: Sendable {
   /// The network namespace of a pod.
   package struct Sandbox: Sendable {
     package let process: Int
-    package let namespace: String
+    /// nil if the host does not tell.
+    package let namespace: String?
     package let addresses: [IPAddress]
   }
 
@@ -103,7 +104,9 @@ package struct HostSample: Sendable {
     case ("sandbox", 3...):
       let addresses: [IPAddress] = words.dropFirst(2).compactMap(IPAddress.init)
       guard let process = Int(words[0]), process > 1 else { return }
-      sandboxes.append(Sandbox(process: process, namespace: words[1], addresses: addresses))
+      sandboxes.append(
+        Sandbox(process: process, namespace: words[1] == "-" ? nil : words[1], addresses: addresses)
+      )
     case ("diverted", 2...):
       guard let address = IPAddress(words[0]) else { return }
       divertedRoutes.append((address, words.dropFirst().joined(separator: " ")))

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import Spec
 package import Values
 
 /// A permission without which one of the cluster's own components cannot work.
@@ -23,10 +22,10 @@ package struct Permission: Sendable {
   ]
 
   /// Returns one permission for each component; `hasDNS` tells whether Kubewright runs CoreDNS.
-  package static func all(in cluster: ClusterSpec, hasDNS: Bool) -> [Self] {
+  package static func all(of release: KubernetesVersion?, hasDNS: Bool) -> [Self] {
     var accounts: [(account: String, verb: String, resource: String)] = ofControllers
     // Both controllers run by default from 1.20 on.
-    if cluster.kubernetes.version >= KubernetesVersion(1, 20, 0) {
+    if let release, release >= KubernetesVersion(1, 20, 0) {
       accounts += [
         ("endpointslice-controller", "create", "discovery.k8s.io/endpointslices"),
         ("root-ca-cert-publisher", "create", "/configmaps"),

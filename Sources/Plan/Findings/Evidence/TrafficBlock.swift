@@ -54,7 +54,10 @@ struct TrafficBlock: Sendable, Equatable {
     let networks: [CIDR] = values(["-s", "-d"]).compactMap(network)
     let named: [Int] = values(["--dport", "--dports", "--ports"])
       .flatMap { $0.split(separator: ",") }.compactMap { Int($0) }
-    guard !networks.isEmpty || !named.isEmpty,
+    // These rules keep outsiders away.
+    let isBorder: Bool =
+      words.contains("-i") || zip(words, words.dropFirst()).contains { $0 == "!" && $1 == "-s" }
+    guard !isBorder, !networks.isEmpty || !named.isEmpty,
       networks.allSatisfy({ network in used.contains { $0.overlaps(network) } }),
       named.isEmpty || named.contains(where: ports.contains)
     else { return nil }
@@ -69,7 +72,10 @@ struct TrafficBlock: Sendable, Equatable {
   private static func rule(_ words: [String], _ diverted: [IPAddress]) -> Self? {
     guard words.count > 2, ["-4", "-6"].contains(words[0]), let priority = Int(words[1].dropLast()),
       !words.contains("main"), !words.contains("local"), priority < 32766,
-      !words.contains("fwmark") || words.contains("not")
+      !words.contains("fwmark") || words.contains("not"),
+      // The kernel was asked about packets without a source or an interface.
+      words.drop(while: { $0 != "from" }).dropFirst().first == "all", !words.contains("iif"),
+      !words.contains("oif")
     else { return nil }
     let target: CIDR? = words.drop { $0 != "to" }.dropFirst().first.flatMap(network)
     let family: IPAddress.Family = words[0] == "-6" ? .ipv6 : .ipv4

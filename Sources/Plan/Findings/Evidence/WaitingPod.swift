@@ -37,7 +37,9 @@ package struct WaitingPod: Sendable {
     name = "\(metadata?["namespace"]?.string ?? "")/\(metadata?["name"]?.string ?? "")"
     guard let node = spec?["nodeName"]?.string else {
       // A scheduler that has tried, and a scheduling gate, leave this condition.
-      guard scheduled == nil, spec?["schedulerName"] == "default-scheduler" else { return nil }
+      guard scheduled == nil, spec?["schedulerName"] == "default-scheduler",
+        spec?["resourceClaims"] == nil
+      else { return nil }
       awaited = .scheduler
       return
     }
@@ -82,6 +84,9 @@ package struct WaitingPod: Sendable {
     let hasSimpleVolumes: Bool = (spec?["volumes"]?.array ?? []).allSatisfy { volume in
       volume["emptyDir"] != nil || volume["downwardAPI"] != nil
         || volume["name"]?.string?.hasPrefix("kube-api-access-") == true
+        // Before Kubernetes 1.21, the token is in a Secret.
+        || volume["name"]?.string?.hasPrefix("\(spec?["serviceAccountName"]?.string ?? "")-token-")
+          == true
     }
     // A container counts as being created until its postStart hook has ended.
     let hasHook: Bool = (spec?["containers"]?.array ?? []).contains {
@@ -106,7 +111,10 @@ extension JSONValue {
     let (generation, status): (Int, JSONValue?) = (
       self["metadata"]?["generation"]?.integer ?? 0, self["status"]
     )
-    guard self["metadata"]?["deletionTimestamp"] == nil else { return false }
+    let isRefused: Bool = conditions(with: "False").contains {
+      $0["reason"] == "ReplicaSetCreateError"
+    }
+    guard self["metadata"]?["deletionTimestamp"] == nil, !isRefused else { return false }
     if status?["observedGeneration"]?.integer ?? 0 < generation { return true }
     // A quota or a policy that refuses the pods leaves the condition ReplicaFailure.
     let reasons: [JSONValue?] = conditions(with: "True").map { $0["reason"] }

@@ -56,10 +56,12 @@ frozen() {
 }
 
 # filters BINARY: prints the rules that have dropped packets, except those of Kubernetes, Kubewright and pod networks.
+# A rule after an ACCEPT in its chain ends a list of allowed clients, and protects the host.
 filters() {
   timeout 5 "$1-save" -c | grep -Eiv 'kube|cali|cilium|flannel|docker|CNI-' | awk -v binary="$1" '
     /^[*]/ { table = substr($0, 2) }
-    /^\[[1-9].* -j (DROP|REJECT)/ { sub(/^[^ ]* -A /, ""); print "filter", binary, table, $0 }' | head -n 20
+    / -j (ACCEPT|RETURN)/ { allows[table, $3] = 1 }
+    /^\[[1-9].* -j (DROP|REJECT)/ && !allows[table, $3] { sub(/^[^ ]* -A /, ""); print "filter", binary, table, $0 }' | head -n 20
 }
 
 # network_state ADDRESS...: prints what can keep packets from these addresses.

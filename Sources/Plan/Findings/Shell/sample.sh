@@ -179,7 +179,8 @@ sandboxes() {
     if grep -Eq '^ *(tun[0-9]|tap|wg)' "$process/net/dev" || grep -q . "$process/net/ip_tables_names"; then continue; fi
     uid=$(sed -n 's/.*pod\([0-9a-f_-]\{36\}\).*/\1/p' "$process/cgroup" | head -n 1 | tr _ -)
     set -- /var/log/pods/*_"$uid"
-    [ -d "$1" ] || continue
+    # Before Kubernetes 1.14, the name of this directory lacks the namespace.
+    [ -d "$1" ] || set -- /-
     logs=${1##*/}
     printf 'sandbox %s %s %s\n' "${process#/proc/}" "${logs%%_*}" \
       "$(nsenter -t "${process#/proc/}" -n ip -o addr show scope global | sed 's/.* inet6\{0,1\} //; s,/.*,,' | xargs)"

@@ -17,7 +17,13 @@ extension Survey {
 
   var rebuildLosses: [Loss] {
     hosts.compactMap { host -> Loss? in
-      guard let rebuild = host.rebuild, rebuild.losesOtherNamespaces else { return nil }
+      guard let rebuild = host.rebuild else { return nil }
+      if let store = rebuild.sharedImageStore {
+        let detail: String =
+          "all images, also those built there, unless other software has containers"
+        return Loss(.deletedData, "\(host.host):\(store)", detail: detail)
+      }
+      guard rebuild.losesOtherNamespaces else { return nil }
       return Loss(
         .deletedData,
         "\(host.host):\(rebuild.containerdRoot)",

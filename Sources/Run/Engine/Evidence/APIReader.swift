@@ -65,7 +65,8 @@ struct APIReader: Sendable {
     let outcomes: OutcomeReader = OutcomeReader(api: api, limit: limit)
     let (hasServers, hasDNS): (Bool, Bool) = (cluster.manages(.servers), known.contains("coredns"))
     async let permissions = optional {
-      hasServers ? try await outcomes.missing(of: Permission.all(in: cluster, hasDNS: hasDNS)) : []
+      hasServers
+        ? try await outcomes.missing(of: Permission.all(of: api.release(), hasDNS: hasDNS)) : []
     }
     async let ignored = optional {
       hasServers ? try await outcomes.ignoredDeployments(at: now) : []

@@ -68,7 +68,7 @@ struct TrafficTrials: Sendable {
     let pods: [String: [HostSample.Sandbox]] = Dictionary(
       sources.map { host in
         let free: [HostSample.Sandbox] = (host.sample?.sandboxes ?? []).filter {
-          !guarded.contains($0.namespace)
+          (guarded.isEmpty || $0.namespace != nil && !guarded.contains($0.namespace))
             && $0.addresses.contains(where: cluster.network.podCIDR.contains)
         }
         return (host.name, Array(free.prefix(2)))

@@ -10,8 +10,8 @@ enum AddonMissing: Rule {
         .broken,
         .object(title: $0),
         "\($0) does not exist",
-        repair: Remedies.up,
-        remedies: []
+        remedies: [Remedies.up],
+        assuming: [Remedies.up: .upInstalls]
       )
     }
   }

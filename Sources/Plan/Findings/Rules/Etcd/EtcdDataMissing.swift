@@ -18,7 +18,7 @@ enum EtcdDataMissing: HostRule {
         remedies: ["if it is on a disk of its own, mount that"]
           + (evidence.hasQuorum(without: host.name)
             ? [Remedies.rejoin] : Remedies.restore(evidence)),
-        assuming: [Remedies.rejoin: .upRepairs]
+        assuming: [Remedies.rejoin: .upInstalls]
       )
     ]
   }

@@ -19,8 +19,8 @@ enum ServiceMissing: HostRule {
         .service(program: first.program, host.name),
         "lacks \(missing.map(\.program).joined(separator: ", "))",
         explains: missing.map { .service(program: $0.program, host.name) },
-        repair: Remedies.up,
-        remedies: []
+        remedies: [Remedies.up],
+        assuming: [Remedies.up: .upInstalls]
       )
     ]
   }

@@ -18,7 +18,9 @@ enum ChecksFail: Rule {
         host.map(Part.pods) ?? .object(title: name),
         "\(checks.count) of the checks at \(checks.time) failed\(common)",
         evidence: checks.examples,
-        remedies: ["if the cause is gone, run `kubewright verify`, which clears this finding"]
+        remedies: [
+          "if the cause is gone, run `kubewright verify`, which clears this finding; slow hosts need a longer --timeout"
+        ]
       )
     ]
   }
