@@ -7,6 +7,8 @@ from dataclasses import dataclass, field
 
 HOSTS = ["node-1", "node-2", "node-3"]
 WORKERS = HOSTS[1:]
+# Only workers have pods, so most faults in the network of node-1 change nothing.
+MOSTLY_WORKERS = HOSTS + 3 * WORKERS
 SERVICES = "containerd kubelet kube-proxy kube-scheduler kube-controller-manager kube-apiserver etcd"
 
 
@@ -27,7 +29,7 @@ class Fault:
 
 def file(rng, lab):
     """etcd's data is left out: its loss needs a restore, which other scenarios test."""
-    host = rng.choice(HOSTS + WORKERS)
+    host = rng.choice(MOSTLY_WORKERS)
     roots = ["/etc/kubernetes", "/usr/local/bin", "/etc/systemd/system/kube*"]
     if host in WORKERS:
         roots += ["/etc/cni", "/opt/cni/bin", "/etc/containerd", "/var/lib/cni", "/var/log/pods", "/etc/resolv.conf"]
@@ -53,7 +55,7 @@ def file(rng, lab):
     undo = "tar -xf /var/tmp/saved/files -P --unlink-first --recursive-unlink || tar -xf /var/tmp/saved/files -P"
     # Many files are read only at a start.
     restart = f"; systemctl daemon-reload; for unit in {SERVICES}; do systemctl try-restart --no-block $unit; done"
-    if rng.random() < 0.5:
+    if rng.random() < 0.25:
         return Fault(f"{verb} {path}", host, inject, undo, [path.split("/")[-1]])
     undo += f"; systemctl daemon-reload; for unit in {SERVICES}; do systemctl -q is-enabled $unit && systemctl restart --no-block $unit; done"
     return Fault(f"{verb} {path}, and restart", host, inject + restart, undo, [path.split("/")[-1]])
@@ -93,7 +95,7 @@ def route(rng, lab):
     target = f"{base}/{min(32, int(length) + 1)}"
     words = rng.choice([f"blackhole {target}", f"unreachable {target}", f"{target} via {lab.network}.99"])
     return Fault(
-        f"add the route {words}", rng.choice(HOSTS), f"ip route add {words}", f"ip route del {words}", outside=outside
+        f"add the route {words}", rng.choice(MOSTLY_WORKERS), f"ip route add {words}", f"ip route del {words}", outside=outside
     )
 
 
@@ -102,7 +104,7 @@ def rule(rng, lab):
     words = f"pref {rng.randrange(100, 9000)} to {network} {rng.choice(['prohibit', 'blackhole', 'lookup 52'])}"
     inject = f"ip route replace default via {lab.network}.99 table 52; ip rule add {words}"
     undo = f"ip rule del {words}; ip route flush table 52"
-    return Fault(f"add the rule {words}", rng.choice(HOSTS), inject, undo, outside=outside)
+    return Fault(f"add the rule {words}", rng.choice(MOSTLY_WORKERS), inject, undo, outside=outside)
 
 
 def packet_filter(rng, lab):
@@ -124,7 +126,7 @@ def packet_filter(rng, lab):
     # The lab's own logins go on.
     words = words.replace(" -j", f" -m iprange ! --src-range {lab.network}.1 ! --dst-range {lab.network}.1 -j")
     inject, undo = (f"iptables -w -t {table} {option} {words}" for option in ("-I", "-D"))
-    return Fault(f"add the filter {table} {chain} {match}", rng.choice(HOSTS), inject, undo, outside=outside)
+    return Fault(f"add the filter {table} {chain} {match}", rng.choice(MOSTLY_WORKERS), inject, undo, outside=outside)
 
 
 def unmount(rng, lab):

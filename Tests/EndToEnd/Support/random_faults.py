@@ -132,8 +132,13 @@ class Lab:
         return False
 
     def status(self):
-        """Returns the exit code, and the broken findings."""
-        result = self.kubewright(["status", "--findings", "-o", "json"])
+        """Returns the exit code, and the broken findings. While a service starts, the advice is to wait a minute."""
+        end = time.monotonic() + 60
+        while True:
+            result = self.kubewright(["status", "--findings", "-o", "json"])
+            if result.returncode != 0 or "service-starting" not in result.stdout or time.monotonic() > end:
+                break
+            time.sleep(5)
         return result.returncode, [
             finding for finding in json.loads(result.stdout or "[]") if finding["severity"] == "broken"
         ]
@@ -170,7 +175,8 @@ def follow(lab, findings):
         ]
         remedy = next((remedy for remedy in remedies if remedy not in tried), None)
         if remedy is None:
-            return False
+            # After an outage of the API, its clients may pause for a minute before they connect again.
+            return bool(tried) and lab.works()
         tried.append(remedy)
         host, commands = remedy
         for command in commands:
@@ -222,7 +228,8 @@ def try_fault(lab, fault, score):
     # Stale files would damage a repaired host.
     if not results.get("repaired") or not fault.undo.startswith("tar"):
         apply(lab, fault, fault.undo)
-    if fault.outside and works:
+    # Only the undo of a file restarts services.
+    if works and code == 0 and not fault.undo.startswith("tar"):
         return
     if (
         not (results.get("repaired") or lab.works())
