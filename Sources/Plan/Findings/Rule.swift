@@ -39,7 +39,8 @@ extension Evidence {
       KubeletUnreachable.self,
       SandboxFails.self, PodsNotStarted.self, SystemPodDown.self, PodsStuck.self, NodeCordoned.self,
       WebhookDown.self,
-      PodsRejected.self, AddonMissing.self, AddonDown.self, ExtensionDown.self, TrafficFails.self,
+      PodsRejected.self, ServiceNetworkDeleted.self, AddonMissing.self, AddonDown.self,
+      ExtensionDown.self, TrafficFails.self,
       ChecksFail.self, NamespaceStuck.self, InputChanged.self, HostDrift.self,
     ]
   }

@@ -239,6 +239,7 @@ struct RuleTests {
       $0.api?.missingPermissions = Permission.all(of: nil, hasDNS: true)
       $0.api?.ignoredDeployments = ["shop/web"]
     },
+    Case("service-network-deleted") { $0.api?.hasDeletedServiceNetwork = true },
     Case("controller-idle") { $0.api?.ignoredDeployments = ["shop/web"] },
     Case("controller-idle") { $0.api?.ignoredPods = ["shop/web-1"] },
     Case("pods-not-started b") { $0["b"].node?.waitingPods = ["shop/web-1"] },

@@ -25,6 +25,8 @@ package struct APIEvidence: Sendable {
   package var ignoredDeployments: [String] = []
   /// The pods that the scheduler has not looked at.
   package var ignoredPods: [String] = []
+  /// Whether all ServiceCIDR objects are being deleted.
+  package var hasDeletedServiceNetwork: Bool = false
 
   package init() {}
 
