@@ -170,7 +170,7 @@ let package = Package(
     .target(
       name: "Verify",
       dependencies: [
-        "Values", "Spec", "Facts", "Components", "PKI", "Transport", "ClusterAPI", "Engine",
+        "Values", "Spec", "Facts", "Components", "PKI", "Transport", "ClusterAPI", "Engine", "YAML",
       ],
       plugins: ["Embed"]
     ),
@@ -195,7 +195,7 @@ let package = Package(
     // The state of a cluster as a web page, and as metrics.
     .target(
       name: "Report",
-      dependencies: ["Values", "Catalog", "ClusterAPI", "Operations", "Findings"],
+      dependencies: ["Values", "Catalog", "ClusterAPI", "Operations", "Findings", "Verify"],
       plugins: ["Embed"]
     ),
     // Machines to try it all on, from a topology file, on one computer.
@@ -354,7 +354,7 @@ let package = Package(
     ),
     .testTarget(
       name: "ChartsTests",
-      dependencies: ["Values", "Manifests", "Spec", "Charts", "Releases"]
+      dependencies: ["Values", "Manifests", "Spec", "Charts", "Releases", "TestSupport"]
     ),
     .testTarget(
       name: "AWSTests",

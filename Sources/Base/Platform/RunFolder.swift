@@ -39,7 +39,9 @@ package final class RunFolder: Sendable {
   private init() throws {
     let wanted = getenv("TMPDIR").map { String(cString: $0) } ?? ""
     // The path of a control socket and ssh's suffix must fit into sun_path (108 bytes).
-    let base = wanted.hasPrefix("/") && wanted.utf8.count <= 60 ? wanted : "/tmp"
+    // ssh also expands `%` and `${` in paths, and splits a list of files at spaces.
+    let isPlain: Bool = wanted.utf8.allSatisfy { $0 > 0x20 && !"%$\"'\\".utf8.contains($0) }
+    let base = wanted.hasPrefix("/") && wanted.utf8.count <= 60 && isPlain ? wanted : "/tmp"
     Self.removeAbandoned(in: base)
     var template = Array("\(base)/\(Self.prefix)XXXXXX".utf8CString)
     guard mkdtemp(&template) != nil else {

@@ -37,6 +37,14 @@ package struct Digest: Sendable, Hashable, TextCodable {
 
   package init?(text: String) { self.init(hex: text) }
 
+  /// Splits `PATH@sha256:HEX`; any other text is a path as a whole.
+  package static func split(from text: String) -> (path: String, digest: Digest?) {
+    guard let mark = text.ranges(of: "@sha256:").last,
+      let digest = Digest(hex: String(text[mark.upperBound...]))
+    else { return (text, nil) }
+    return (String(text[..<mark.lowerBound]), digest)
+  }
+
   private init(finished: SHA256.Digest) {
     hex = finished.withUnsafeBytes { Hex.encode($0) }
   }

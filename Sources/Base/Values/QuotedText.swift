@@ -3,7 +3,7 @@
 extension String {
   /// The text as a JSON string, which YAML and TOML read as the same text.
   package var jsonQuoted: String {
-    if utf8.allSatisfy({ $0 > UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\") && $0 != 0x7f }) {
+    if utf8.allSatisfy({ $0 > UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\") && $0 < 0x7f }) {
       return "\"" + self + "\""
     }
     var quoted = "\""
@@ -13,7 +13,9 @@ extension String {
       case "\\": quoted += "\\\\"
       case "\n": quoted += "\\n"
       case "\t": quoted += "\\t"
-      case "\u{0}"..."\u{1f}", "\u{7f}":
+      // YAML reads these as line breaks, or refuses them.
+      case "\u{0}"..."\u{1f}", "\u{7f}"..."\u{9f}", "\u{2028}", "\u{2029}", "\u{feff}", "\u{fffe}",
+        "\u{ffff}":
         let digits = String(scalar.value, radix: 16)
         quoted += "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
       default: quoted.unicodeScalars.append(scalar)

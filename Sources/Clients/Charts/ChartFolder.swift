@@ -37,16 +37,30 @@ package enum ChartFolder {
   }
 
   /// Returns the sorted paths of the files below `folder`, also behind links, as Helm finds them.
+  /// - Throws: `Failure` (`invalidInput`) if links form a cycle.
   package static func files(in folder: String) throws -> [String] {
+    try files(in: folder, below: [])
+  }
+
+  private static func files(in folder: String, below parents: [String]) throws -> [String] {
+    try Task.checkCancellation()
     let manager = FileManager.default
-    guard manager.fileExists(atPath: folder) else { return [] }
+    guard let real = RealPath.of(folder) else { return [] }
+    guard !parents.contains(real) else {
+      throw Failure(
+        .invalidInput,
+        "the links in a chart form a cycle: \(folder) leads back to \(real)",
+        remedy: "remove the link"
+      )
+    }
     let names: [String]
     do { names = try manager.contentsOfDirectory(atPath: folder) } catch {
       throw Failure(.invalidInput, "cannot read \(folder)", why: Failure.reason(of: error))
     }
     return try names.sorted().flatMap { name -> [String] in
       guard name != ".git", let kind = PathKind(at: "\(folder)/\(name)") else { return [] }
-      return kind == .folder ? try files(in: "\(folder)/\(name)").map { "\(name)/\($0)" } : [name]
+      guard kind == .folder else { return [name] }
+      return try files(in: "\(folder)/\(name)", below: parents + [real]).map { "\(name)/\($0)" }
     }
   }
 

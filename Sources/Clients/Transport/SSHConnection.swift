@@ -85,7 +85,11 @@ actor SSHConnection {
       )
     }
     let folder = try PrivateFolder()
-    let arguments = SSHArguments(destination: destination, folder: folder.path, limits: limits)
+    let arguments = SSHArguments(
+      destination: destination.withPlainPaths(in: folder.path),
+      folder: folder.path,
+      limits: limits
+    )
     let working = getcwd(nil, 0)
     defer { free(working) }
     try folder.write(
@@ -258,5 +262,22 @@ actor SSHConnection {
     var bytes = [UInt8](repeating: 0, count: 256 << 10)
     let count = (try? bytes.withUnsafeMutableBytes { try file.read(into: $0) }) ?? 0
     return String(decoding: bytes[..<count], as: UTF8.self)
+  }
+}
+
+extension SSHDestination {
+  /// Returns the destination with links in `directory` for the paths in which ssh would expand `%` or `${`.
+  fileprivate func withPlainPaths(in directory: String) -> Self {
+    func plain(_ path: String?, as name: String, suffixes: [String] = [""]) -> String? {
+      guard let path, let real = RealPath.of(path) else { return path }
+      let used: String = path.hasPrefix("/") ? path : real
+      guard used.contains("%") || used.contains("${") else { return path }
+      for suffix in suffixes { _ = symlink(used + suffix, "\(directory)/\(name)\(suffix)") }
+      return "\(directory)/\(name)"
+    }
+    var copy: Self = self
+    copy.identityFile = plain(identityFile, as: "identity", suffixes: ["", ".pub", "-cert.pub"])
+    copy.configFile = plain(configFile, as: "included")
+    return copy
   }
 }

@@ -14,7 +14,7 @@ package enum PKIProfile {
     for host in cluster.hosts {
       if host.roles.contains(.etcd) { leaves += etcd(host, cluster) }
       if host.roles.contains(.controlPlane) { leaves += controlPlane(host, cluster) }
-      if host.roles.contains(.worker) { leaves += kubelet(host) }
+      if host.roles.contains(.worker) { leaves += kubelet(host, cluster) }
     }
     if !cluster.hosts(with: .etcd).isEmpty {
       leaves.append(
@@ -131,18 +131,30 @@ package enum PKIProfile {
     ]
   }
 
-  private static func kubelet(_ host: HostSpec) -> [LeafRequest] {
+  private static func kubelet(_ host: HostSpec, _ cluster: ClusterSpec) -> [LeafRequest] {
+    // With such a name, a worker could pose as the API. API servers connect to the node's address.
+    let hasAPIName: Bool =
+      !host.roles.contains(.controlPlane) && apiNames(of: cluster).contains(host.name)
     let node = LeafSubject("system:node:\(host.name)", organizations: ["system:nodes"])
     return [
       LeafRequest(
         name: .kubeletServer(host: host.name),
         authority: .cluster,
         subject: node,
-        names: unique([.dns(host.name)] + host.nodeIPs.all.map(SubjectName.address)),
+        names: unique(
+          (hasAPIName ? [] : [.dns(host.name)]) + host.nodeIPs.all.map(SubjectName.address)
+        ),
         usages: [.server]
       ),
       client(.kubeletClient(host: host.name), .cluster, node),
     ]
+  }
+
+  private static func apiNames(of cluster: ClusterSpec) -> [String] {
+    [
+      "kubernetes", "kubernetes.default", "kubernetes.default.svc",
+      "kubernetes.default.svc.\(cluster.network.dnsDomain)", "localhost",
+    ] + [cluster.controlPlane.endpoint?.host].compactMap(\.self) + cluster.controlPlane.extraSANs
   }
 
   private static let loopback = IPAddress(raw: 0x7F00_0001)

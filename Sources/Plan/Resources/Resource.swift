@@ -68,7 +68,7 @@ package indirect enum Resource: Sendable, Equatable {
 
   /// Returns the resource with what a host may keep of its present state.
   package func keeping(_ observed: Observation?) -> Resource {
-    if case .file(let file) = self, !file.former.isEmpty {
+    if case .file(let file) = self, !file.former.isEmpty || file.previousMode != nil {
       .file(file.keeping(observed))
     } else {
       self

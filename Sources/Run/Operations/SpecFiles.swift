@@ -84,7 +84,7 @@ package struct SpecFiles: Sendable {
     for source in cluster.artifacts.sources {
       switch source {
       case .folder(let path): checkSource(path, isFolder: true)
-      case .bundle(let path): checkSource(path, isFolder: false)
+      case .bundle(let path): checkSource(Digest.split(from: path).path, isFolder: false)
       case .published, .mirror, .build: break
       }
     }

@@ -59,6 +59,18 @@ import Foundation
     #expect(failure?.what.contains("is incomplete") == true && failure?.remedy == "copy it again")
   }
 
+  @Test func onlyTheBundleWithTheDigestOfTheSpecOpens() async throws {
+    let scratch = try Scratch()
+    let path = try await Self.bundle(in: scratch.path)
+    let store = ArtifactStore(cache: "\(scratch.path)/other")
+    let right = "\(path)@sha256:\(try LocalFile.digest(of: path))"
+    #expect(try await store.opened([.bundle(right)], for: Self.release).count == 1)
+    let failure = await #expect(throws: Failure.self) {
+      _ = try await store.opened([.bundle("\(path)@sha256:\(Digest(of: ""))")], for: Self.release)
+    }
+    #expect(failure?.what.hasSuffix("is not the one that the spec names") == true)
+  }
+
   @Test func aChangedBundleIsRefused() async throws {
     let scratch = try Scratch()
     let path = try await Self.bundle(in: scratch.path)

@@ -34,6 +34,15 @@ struct ConnectionTests {
 
   private struct Reached: Error {}
 
+  @Test("ssh expands nothing in the path of a key", arguments: ["feature%2Fx", "${x}"])
+  func oddPaths(directory: String) async throws {
+    try server.scratch.write(server.scratch.text(of: "login"), to: "\(directory)/id")
+    let transport = transport(try server.destination(identity: "\(directory)/id"))
+    let result = try await transport.run(script: "echo reached", deadline: .seconds(120)) { _ in }
+    await transport.close()
+    #expect(result.standardOutput == "reached\n")
+  }
+
   @Test("all runs share one connection, with one session each")
   func shared() async throws {
     let transport = try server.transport()

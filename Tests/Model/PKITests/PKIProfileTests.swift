@@ -15,6 +15,18 @@ struct PKIProfileTests {
     try #require(PKIProfile.leaves(for: cluster).first { $0.name == name })
   }
 
+  @Test(arguments: [("kubernetes", false), ("api.example.org", false), ("c", true)])
+  func `a worker gets no certificate for a name of the API`(name: String, isNamed: Bool) throws {
+    let cluster = ClusterSpec.sample(
+      [("a", [.etcd, .controlPlane]), (name, [.worker])],
+      extraSANs: ["api.example.org"]
+    )
+    let leaf = try #require(
+      PKIProfile.leaves(for: cluster).first { $0.name == .kubeletServer(host: name) }
+    )
+    #expect(leaf.names.contains(.dns(name)) == isNamed)
+  }
+
   @Test func `a host has only the leaves of its roles`() {
     #expect(
       PKIProfile.leaves(for: cluster).map(\.name.description) == [

@@ -71,11 +71,33 @@ struct UserPreparationTests {
     (HostFileSpec(path: "/x", content: "a", mode: 0o755), false, "0755"),
     (HostFileSpec(path: "/x", from: "/me/text", isSecret: true), true, "0600"),
     (HostFileSpec(path: "/x", from: "/me/key"), true, "0600"),
+    (HostFileSpec(path: "/x", content: "    client-key-data: LS0tLS1CRUdJTg=="), true, "0600"),
+    (HostFileSpec(path: "/x", content: "DB_PASSWORD=changeme", mode: 0o640), true, "0640"),
+    (HostFileSpec(path: "/x", content: "PrivateKey = yAnz5TF+lXXJte14tji3"), true, "0600"),
+    (HostFileSpec(path: "/x", content: "pass = \"$uper secret\""), true, "0600"),
+    (HostFileSpec(path: "/x", content: "machine a login b password hunter2"), true, "0600"),
+    (HostFileSpec(path: "/x", content: "passwd: systemd files\npassword: call us"), false, "0644"),
+    (HostFileSpec(path: "/x", content: "proxy=http://u:pw@proxy:3128"), true, "0600"),
+    (HostFileSpec(path: "/x", content: "passwd: files\n# password=example"), false, "0644"),
+    (HostFileSpec(path: "/x", content: "PasswordAuthentication no\ntoken: /run/t"), false, "0644"),
+    (
+      HostFileSpec(path: "/x", content: "MIIBdzCCAR2gAwIBAgIBADAKBggqhkjOPQQDAjAjMSEwHwYDVQQDDBhr"),
+      false, "0644"
+    ),
   ])
   func secretsAreHidden(spec: HostFileSpec, isSecret: Bool, mode: String) throws {
     let file = try #require(try Self.resources { $0.files = [spec] }.file("/x"))
     #expect((file.content != .open(file.bytes)) == isSecret)
     #expect(file.mode.description == mode)
+  }
+
+  @Test(arguments: [(false, "0644"), (true, "0600")])
+  func anExistingFileKeepsItsModeUnlessTheSpecCallsItASecret(isSecret: Bool, mode: String) throws {
+    let spec = HostFileSpec(path: "/x", content: "password=changeme", isSecret: isSecret)
+    let file = try #require(try Self.resources { $0.files = [spec] }.file("/x"))
+    #expect(
+      file.keeping(Observation(exists: true, attributes: ["mode": "0644"])).mode.description == mode
+    )
   }
 
   @Test(arguments: [(true, "clear", "0600"), (false, "encrypted", "0644")])

@@ -24,6 +24,14 @@ package struct Redactor: Sendable {
     return String(decoding: kept + bytes[end...], as: UTF8.self)
   }
 
+  /// Whether a file has a password or a token outside its comments.
+  package static func findsCredential(in file: [UInt8]) -> Bool {
+    !file.contains(0)
+      && file.split(separator: 0x0A).contains { line in
+        line.first { $0 > 0x20 } != UInt8(ascii: "#") && SecretShapes.hasCredential(Array(line))
+      }
+  }
+
   /// Whether the value of a field or a variable is a secret, as that of `DB_PASSWORD` is.
   package static func namesSecret(_ name: String) -> Bool { SecretShapes.namesSecret(name) }
 }

@@ -45,6 +45,44 @@ struct SecretShapes {
     return found
   }
 
+  /// Whether a line of a configuration file has a login or a token.
+  ///
+  /// Random text alone does not count, because certificates and public keys consist of it.
+  static func hasCredential(_ line: [UInt8]) -> Bool {
+    let shapes = Self(text: line)
+    let words: [ArraySlice<UInt8>] = line.split(whereSeparator: { !isWordByte($0) })
+    let isNetrc: Bool = words.first.map { bytes("machine login").contains(Array($0)) } == true
+    return words.contains { word in
+      if word.count >= 20, prefixes.contains(where: word.starts) { return true }
+      if shapes.enclosed(after: word.indices) != nil { return true }
+      let isName: Bool =
+        shapes.ends(word.indices, in: fieldNames + bytes("presharedkey"))
+        || word.elementsEqual("pass".utf8)
+      let sign: Int = shapes.skip(from: word.endIndex) { $0 == 0x20 || $0 == 0x22 || $0 == 0x27 }
+      let isAssigned: Bool = shapes[sign] == 0x3D || shapes[sign] == 0x3A
+      return isName && (isAssigned || isNetrc)
+        && shapes.isCredential(from: isAssigned ? sign + 1 : sign)
+    }
+  }
+
+  /// A path, a variable, a switch or a sentence is no credential.
+  private func isCredential(from index: Int) -> Bool {
+    var start: Int = skip(from: index) { $0 == 0x20 }
+    let quote: UInt8? = self[start] == 0x22 || self[start] == 0x27 ? self[start] : nil
+    if quote != nil { start += 1 }
+    let end: Int = skip(from: start) { quote == nil ? $0 > 0x20 : $0 != quote }
+    guard end - start >= 4 else { return false }
+    let value: [UInt8] = Array(text[start..<end])
+    let isVariable: Bool = value[0] == 0x24 && !value[1].isLowercaseLetter
+    let isSentence: Bool = quote == nil && self[skip(from: end) { $0 == 0x20 }].isLowercaseLetter
+    return value[0] != 0x2F && !isVariable && !isSentence && !Self.ordinaryValues.contains(value)
+  }
+
+  /// Switches, and what nsswitch.conf has after `passwd:`.
+  private static let ordinaryValues: [[UInt8]] = bytes(
+    "true false none null required enabled files compat systemd ldap"
+  )
+
   /// Whether the value of a field or a variable with this name is a secret.
   static func namesSecret(_ name: String) -> Bool {
     let shapes = Self(text: Array(name.utf8))

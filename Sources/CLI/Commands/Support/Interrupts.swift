@@ -5,6 +5,8 @@ import Platform
 import Synchronization
 
 /// Handles Ctrl-C: the first one cancels the work, and the second one ends the program.
+///
+/// SIGTERM and SIGHUP cancel the work too, and end the program if the work does not stop in time.
 final class Interrupts: Sendable {
   private let first = Mutex<ContinuousClock.Instant?>(nil)
   /// It has a thread of its own, which runs even if the work occupies all others.
@@ -25,7 +27,7 @@ final class Interrupts: Sendable {
       signal(number, SIG_IGN)
       let source = DispatchSource.makeSignalSource(signal: number, queue: interrupts.queue)
       source.setEventHandler {
-        if number == SIGINT { interrupts.noteKey() }
+        if number == SIGINT { interrupts.noteKey() } else { interrupts.endSoon() }
         // Cancelling runs handlers, which may take their time.
         DispatchQueue(label: "cancel").async { work.cancel() }
       }
@@ -34,6 +36,13 @@ final class Interrupts: Sendable {
     }
     defer { for source in sources { source.cancel() } }
     return try await work.value
+  }
+
+  private func endSoon() {
+    queue.asyncAfter(deadline: .now() + 8) { [lastWords] in
+      Self.say(lastWords)
+      _exit(130)
+    }
   }
 
   private func noteKey() {

@@ -25,7 +25,7 @@ struct PassphraseOptions: ParsableArguments {
   /// Returns a new passphrase, which the user types twice.
   func new() throws -> Sensitive {
     let passphrase = try read("new passphrase: ")
-    guard passphrase.reveal().count >= Self.shortest else {
+    guard passphrase.revealText().count >= Self.shortest else {
       throw Failure(.invalidInput, "the passphrase has fewer than \(Self.shortest) characters")
     }
     // Nobody could type it later.

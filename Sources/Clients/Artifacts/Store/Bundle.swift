@@ -16,6 +16,11 @@ import Foundation
 struct Bundle: Sendable {
   /// Absolute.
   let path: String
+  /// The digest that the spec expects; the list inside only shows damage.
+  private let digest: Digest?
+
+  /// `path` may end with `@sha256:HEX`.
+  init(path: String) { (self.path, digest) = Digest.split(from: path) }
 
   private struct Item: Codable {
     var path: String
@@ -53,8 +58,17 @@ struct Bundle: Sendable {
       throw Failure(.artifact, "cannot read the bundle \(path)", remedy: "correct its path")
     }
     let place = "\(cache)/bundles/\(Digest(of: path).short)"
-    let folder = "\(place)/\(status.size)-\(status.modified)"
+    let folder = "\(place)/\(status.size)-\(status.modified)" + (digest.map { "-\($0)" } ?? "")
     if LocalFile.exists(folder) { return folder }
+    if let digest, case let found = try LocalFile.digest(of: path), found != digest {
+      throw Failure(
+        .artifact,
+        "the bundle \(path) is not the one that the spec names",
+        why: "its digest is sha256:\(found)",
+        remedy:
+          "copy it again; only if you have written a new bundle, change the digest in the spec"
+      )
+    }
     // Only the latest copy of a bundle stays.
     try LocalFile.remove(place)
     let part = "\(place)/part"

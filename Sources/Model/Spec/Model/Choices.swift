@@ -225,7 +225,8 @@ extension Codec where Value == ArtifactsSpec.Source {
         Pair(
           key: "bundle",
           doc: "A file that `kubewright artifacts bundle` wrote, relative to this file: all that "
-            + "hosts need, for places without a network.",
+            + "hosts need, for places without a network. With `FILE@sha256:HEX`, the file must have "
+            + "that digest.",
           codec: .path("a file", example: "my-cluster.tar"),
           make: { .bundle($0) },
           get: { if case .bundle(let path) = $0 { path } else { nil } }

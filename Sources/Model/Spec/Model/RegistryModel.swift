@@ -114,6 +114,10 @@ private enum RegistrySyntax {
 
   /// The host with its port, and what follows the first slash.
   static func parts(of text: String) throws(ParseError) -> (host: String, path: String) {
+    // Other errors quote the text.
+    if text.contains("@") {
+      throw ParseError("has a login or a digest: give only the host, and set `login` in its entry")
+    }
     if let end = text.firstRange(of: "://") {
       throw ParseError(
         text.hasPrefix("http://")

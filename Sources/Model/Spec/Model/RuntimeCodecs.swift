@@ -97,7 +97,32 @@ extension Codec where Value == String {
 
   /// An absolute path on the host; it stands in configuration files and command lines.
   static func hostPath(example: String) -> Self {
-    word("an absolute path", example: example, pattern: "^/[A-Za-z0-9._/+-]+$", maximumLength: 1024)
+    text("an absolute path", example: example, pattern: "^/[A-Za-z0-9._/+-]+$", maximumLength: 1024)
+    {
+      (text) throws(ParseError) in
+      guard text.utf8.count > 1, text.hasPrefix("/"),
+        text.utf8.allSatisfy({ $0.isLetter || $0.isDigit || "._/+-".utf8.contains($0) })
+      else { return nil }
+      let parts: [Substring] = text.split(separator: "/").filter { $0 != "." }
+      guard !parts.contains("..") else { throw ParseError("has `..`: write the path without it") }
+      // Kubewright sets the mode of a directory that the spec names.
+      guard !systemDirectories.contains(parts.joined(separator: "/")) else {
+        throw ParseError("is a directory of the system: choose another path, such as \(example)")
+      }
+      return text
+    }
+  }
+
+  private static var systemDirectories: [String] {
+    [
+      "", "bin", "boot", "dev", "etc", "etc/cni", "etc/etcd", "etc/ssh", "etc/ssl", "etc/systemd",
+      "etc/systemd/system", "usr/share", "var/cache", "etc/kubernetes", "etc/kubernetes/pki",
+      "home", "lib",
+      "lib64",
+      "opt", "proc", "root", "run", "sbin", "sys", "tmp", "usr", "usr/bin", "usr/lib", "usr/local",
+      "usr/local/bin", "usr/sbin", "var", "var/lib", "var/lib/etcd", "var/lib/kubelet", "var/log",
+      "var/run", "var/tmp",
+    ]
   }
 
   /// A quantity without a sign (apimachinery/pkg/api/resource).

@@ -85,7 +85,7 @@ enum SystemModel {
       "The file's permissions, in quotes."
     },
     .defaulted("secret", \.isSecret, .bool, change: .applied) {
-      "Whether plans hide the contents. They always hide a file with a private key."
+      "Whether plans hide the contents. They always hide a file that looks like a secret."
     },
     .conditional("decrypt", \.decrypts, .bool, none: true, absent: "`true`", change: .applied) {
       "Whether the host gets the clear text, as a secret, if `from` is encrypted with SOPS."

@@ -23,7 +23,7 @@ package struct SpecResult: Sendable, Equatable {
   /// Another error, such as a key of a newer Kubewright, could change certificates or kubeconfigs.
   package var forRenewal: ClusterSpec? {
     let isUsable = diagnostics.filter { $0.severity == .error }.allSatisfy {
-      $0.keyPath.contains(".flags.") || $0.keyPath.contains(".config.")
+      [".flags.", ".config.", ".staticPodPath", ".runtime."].contains(where: $0.keyPath.contains)
     }
     return isUsable ? unchecked : nil
   }

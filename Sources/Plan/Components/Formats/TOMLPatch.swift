@@ -53,7 +53,9 @@ struct TOMLPatch {
     case .array(let items): "[\(items.map(text(of:)).joined(separator: ", "))]"
     case .object:
       "{\(value.entries.map { "\(name($0.key)) = \(text(of: $0.value))" }.joined(separator: ", "))}"
-    case .null, .bool, .number, .largeInteger, .string: String(value.json.dropLast())
+    // JSON allows this control character, and TOML does not.
+    case .null, .bool, .number, .largeInteger, .string:
+      String(value.json.dropLast()).replacing("\u{7f}", with: "\\u007f")
     }
   }
 }

@@ -87,7 +87,5 @@ enum Flannel: PodNetworkFiles {
     ["apiGroups": [""], "resources": ["nodes"], "verbs": ["get", "list", "watch"]],
     // It records in its own node how others reach it. NodeRestriction forbids other nodes.
     ["apiGroups": [""], "resources": ["nodes/status"], "verbs": ["patch"]],
-    // Releases before 0.13 read their own pod.
-    ["apiGroups": [""], "resources": ["pods"], "verbs": ["get"]],
   ]
 }

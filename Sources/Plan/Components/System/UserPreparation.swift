@@ -57,12 +57,19 @@ struct UserPreparation {
   private mutating func add(_ spec: HostFileSpec) throws {
     try checkPath(spec.path)
     let (bytes, isSecret) = try context.userFiles.contents(of: spec)
+    let cluster: ClusterSpec = context.cluster
+    let logins = cluster.registries.map(\.login) + [cluster.network.httpProxy?.login]
+    let passwords: [String] = (logins.compactMap(\.self) + cluster.chartLogins).map(\.passwordFile)
+    let looksSecret: Bool =
+      !isSecret
+      && (spec.from.map(passwords.contains) == true || Redactor.findsCredential(in: bytes))
     var file = File(
       path: spec.path,
-      content: isSecret ? .secret(Sensitive(bytes)) : .open(bytes),
-      mode: spec.mode ?? (isSecret ? 0o600 : 0o644),
+      content: isSecret || looksSecret ? .secret(Sensitive(bytes)) : .open(bytes),
+      mode: spec.mode ?? (isSecret || looksSecret ? 0o600 : 0o644),
       reason: Self.reason
     )
+    if looksSecret, spec.mode == nil { file.previousMode = 0o644 }
     file.decryptedFrom = try context.userFiles.encryptedDigest(of: spec)
     // A folder or a mount of a component must be there before the files in it.
     let folders = wanted.indices.filter {

@@ -9,6 +9,13 @@ enum DecryptedFiles {
   static func warnings(of hosts: [HostState]) -> [String] {
     var found: [(host: String, text: String)] = []
     for host in hosts {
+      for case .file(let file) in host.desired.map(\.resource) where file.mode == file.previousMode
+      {
+        let text: String =
+          "every user can read \(file.path), which looks like a secret; set `mode` in its entry of "
+          + "system.files to \"0600\", or to \"\(file.mode)\" if that is intended"
+        found.append((host.host, text))
+      }
       for staged in host.desired {
         guard case .file(let file) = staged.resource, let encrypted = file.decryptedFrom,
           host.changes.contains(where: { $0.id == file.id })

@@ -24,6 +24,8 @@ package struct File: Sendable, Equatable {
   ///
   /// So a new format restarts no program of a cluster that exists.
   package var former: [Content] = []
+  /// A more open mode that a host may keep, because a program without root may read the file.
+  package var previousMode: FileMode?
   /// Whether it has a certificate that Kubewright renews, or the key of one.
   package var isCredential = false
   /// The digest of the encrypted file whose clear text it has.
@@ -127,12 +129,12 @@ extension File: HostResource {
     return differences.isEmpty ? nil : change(.update, differences.summary, contents: contents)
   }
 
-  /// Returns the file with its former contents, if the host still has these.
+  /// Returns the file with its previous contents and mode, if the host still has these.
   package func keeping(_ observed: Observation?) -> File {
     let kept = former.first { observed?["sha256"] == Self.digest(of: $0).hex }
-    guard let kept else { return self }
     var file = self
-    file.content = kept
+    if let kept { file.content = kept }
+    if let previousMode, observed?["mode"] == previousMode.description { file.mode = previousMode }
     return file
   }
 

@@ -13,6 +13,7 @@ extension UserFiles {
     var faults: [Failure] = []
     for file in files {
       do throws(Failure) {
+        try Self.requireNoClusterKey(file)
         let stored = try UserFile.bytes(
           file.path,
           limit: .smallFile,
@@ -34,5 +35,20 @@ extension UserFiles {
     }
     guard faults.isEmpty else { throw Failures(faults) }
     self.init(contents, decrypted: decrypted)
+  }
+
+  /// The certificates in a state directory are public.
+  private static func requireNoClusterKey(_ file: NamedFile) throws(Failure) {
+    let parts: [Substring] = (RealPath.of(file.path) ?? "").split(separator: "/")
+    let inner: ArraySlice<Substring> = parts.drop { $0 != ".kubewright" }.dropFirst(2)
+    guard inner.contains(where: { $0 == "pki" || $0 == "admin.conf" || $0 == "shared.json" }),
+      parts.last?.hasSuffix(".crt") == false
+    else { return }
+    throw Failure(
+      .invalidInput,
+      "\(file.key) names \(file.path), which has keys of a cluster",
+      why: "these keys must not leave the state directory",
+      remedy: "for a kubeconfig with fewer rights, run `kubewright kubeconfig --user NAME`"
+    )
   }
 }

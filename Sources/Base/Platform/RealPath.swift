@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package enum RealPath {
+  /// Returns the absolute path without links; nil if nothing can be reached at `path`.
+  package static func of(_ path: String) -> String? {
+    guard !path.utf8.contains(0), let resolved = realpath(path, nil) else { return nil }
+    defer { free(resolved) }
+    return String(cString: resolved)
+  }
+}
