@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Findings
+package import Verify
 
 /// The state of a cluster at one time, for `kubewright report`.
 package struct ClusterReport: Sendable {
@@ -38,14 +39,6 @@ package struct ClusterReport: Sendable {
     package var result = Result.unknown(completedSteps: false)
   }
 
-  /// A setting that the CIS benchmark asks for.
-  package struct Setting: Sendable {
-    package var name: String
-    package var value: String
-    package var reason: String
-    package var checks: String
-  }
-
   package var name: String
   package var version: String
   /// `2026-01-31 12:00 UTC`.
@@ -58,7 +51,7 @@ package struct ClusterReport: Sendable {
   package var difference: String?
   /// The newest comes first.
   package var runs: [Run]
-  package var settings: [Setting]
+  package var cisChecks: [CISCheck]
   /// The end of life of the release, and a newer patch.
   package var releaseNotes: [String] = []
   package var findings: [Finding] = []

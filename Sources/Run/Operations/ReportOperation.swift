@@ -40,7 +40,7 @@ package struct ReportOperation: Sendable {
       certificates: certificates,
       difference: try await difference(),
       runs: Self.runs(Journal.recent(in: session.state.path)),
-      settings: try await settings(),
+      cisChecks: try await VerifyOperation(session).cisChecks(),
       releaseNotes: await status.release(hosts)?.notes(at: .now()) ?? [],
       findings: findings
     )
@@ -97,28 +97,6 @@ package struct ReportOperation: Sendable {
       runs.append(run)
     }
     return runs.suffix(10).reversed()
-  }
-
-  /// The settings of the first control plane and the first worker.
-  private func settings() async throws -> [ClusterReport.Setting] {
-    let cluster = session.cluster
-    let hosts = [cluster.hosts(with: .controlPlane), cluster.hosts(with: .worker)]
-      .compactMap { $0.first?.name }
-    var settings: [ClusterReport.Setting] = []
-    for context in try await session.surveyor.draft(of: hosts).contexts {
-      for (name, value, reason) in try Explain.checkedSettings(for: context)
-      where !settings.contains(where: { $0.name == name }) {
-        settings.append(
-          ClusterReport.Setting(
-            name: name,
-            value: value,
-            reason: reason.why,
-            checks: reason.cis ?? ""
-          )
-        )
-      }
-    }
-    return settings
   }
 
   /// `2026-01-31 12:00 UTC`.

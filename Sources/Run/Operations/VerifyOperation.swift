@@ -21,6 +21,12 @@ package struct VerifyOperation: Sendable {
     self.timeout = timeout ?? session.minimumTimeout.limit(Verifier.defaultTimeout)
   }
 
+  /// Compares the running programs and the files of all hosts with the CIS benchmark.
+  package func cisChecks() async throws -> [CISCheck] {
+    await session.events(.phase("read the settings of the hosts"))
+    return try await CISCheck.all(of: session.cluster, session.fleet)
+  }
+
   /// Checks the cluster that the state folder describes.
   /// - Throws: `Failure` (`state`) if there is none.
   package func run() async throws -> [Check] {

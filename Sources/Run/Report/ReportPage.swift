@@ -4,6 +4,7 @@ import ClusterAPI
 import Findings
 package import Operations
 import Values
+import Verify
 
 /// A report as one HTML page that needs no other file.
 package struct ReportPage {
@@ -25,7 +26,7 @@ package struct ReportPage {
     \(String(decoding: PackageResources.report_css, as: UTF8.self))</style>
     </head>
     <body>
-    \([head, findings, safety, map, hosts, difference, runs, certificates, settings].joined().joined(separator: "\n"))
+    \([head, findings, safety, map, hosts, difference, runs, certificates, benchmark].joined().joined(separator: "\n"))
     </body>
     </html>
 
@@ -212,17 +213,21 @@ package struct ReportPage {
     }
   }
 
-  private var settings: [String] {
-    section(
-      "Settings that the CIS benchmark asks for",
-      ["Setting", "Value", "Purpose", "Checks"],
-      report.settings.map { setting in
+  private var benchmark: [String] {
+    let checks: [CISCheck] = report.cisChecks
+    return section(
+      "CIS benchmark",
+      ["Check", "Verdict", "Hosts", "Value", "Fix"],
+      (checks.filter { $0.verdict != .pass } + checks.filter { $0.verdict == .pass }).map { check in
         [
-          "<code>\(text(setting.name))</code>", "<code>\(text(setting.value))</code>",
-          prose(setting.reason), text(setting.checks),
+          text("\(check.id) \(check.description)"),
+          mark(check.verdict.rawValue, isGood: check.verdict == .pass)
+            + text(check.exception.map { ", on purpose: \($0)" } ?? ""),
+          text(ShortList.of(check.hosts)), "<code>\(text(check.seen))</code>",
+          check.verdict == .fail ? "<code>\(text(check.fix))</code>" : "",
         ]
       },
-      note: "These are the values for the spec, not the results of a benchmark run.",
+      note: checks.summary + ".",
       isCollapsed: true
     )
   }

@@ -41,7 +41,7 @@ import Testing
           result: .succeeded("up succeeded")
         )
       ],
-      settings: [],
+      cisChecks: [],
       findings: problem.map { [Finding(.broken, .host("a"), $0, evidence: [$0], remedies: [$0])] }
         ?? []
     )

@@ -12,7 +12,7 @@ struct ReportCommand: ConsoleCommand {
     abstract: "Write a web page about the cluster, for people who look after it.",
     discussion: """
       The page shows hosts, certificates, differences from the spec, the last changes, and the \
-      settings that the CIS benchmark asks for. It is one file without secrets.
+      results of the CIS benchmark. It is one file without secrets.
       """
   )
 

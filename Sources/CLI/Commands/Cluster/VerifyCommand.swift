@@ -3,6 +3,7 @@
 import ArgumentParser
 import Findings
 import Operations
+import Values
 import Verify
 
 struct VerifyCommand: ConsoleCommand {
@@ -19,15 +20,40 @@ struct VerifyCommand: ConsoleCommand {
   @Flag(name: .shortAndLong, help: "List the checks that passed too.")
   var verbose = false
 
+  @Flag(help: "Check the hosts against the CIS Kubernetes Benchmark instead; it starts no pod.")
+  var cis: Bool = false
+
   func run(_ console: Console) async throws {
     try await arguments.spec.session(console) { session in
       let operation = VerifyOperation(session, timeout: arguments.spec.wait)
+      guard !cis else { return try await show(try await operation.cisChecks(), console) }
       try await CheckReport(try await operation.run(), isVerbose: verbose).print(console, output)
       let findings = await StatusOperation(session).findings(explaining: "")
       if findings.isBroken {
         await console.say("\n`kubewright status` finds more:" + findings.text)
       }
     }
+  }
+
+  private func show(_ checks: [CISCheck], _ console: Console) async throws {
+    let hasPassed: Bool = !checks.contains(where: \.needsAttention)
+    if output == .json {
+      await console.out(try jsonText(checks))
+    } else {
+      let blocks: [String] = checks.map { check in
+        let verdict: String = check.verdict == .pass ? "pass" : check.verdict.rawValue.uppercased()
+        let details: [String?] = [
+          "\(ShortList.of(check.hosts)): \(check.seen)",
+          check.exception.map { "on purpose: \($0)" },
+          check.verdict == .fail ? "fix: \(check.fix)" : nil,
+        ]
+        return "\(verdict)  \(check.id)  \(check.description)\n"
+          + details.compactMap(\.self).map { "      \($0)\n" }.joined()
+      }
+      await console.out(blocks.joined() + "\n")
+      await console.out(checks.summary + "\n", isGood: hasPassed)
+    }
+    guard hasPassed else { throw ExitCode(1) }
   }
 }
 

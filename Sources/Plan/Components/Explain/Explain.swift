@@ -46,15 +46,6 @@ package enum Explain {
     return lines
   }
 
-  /// Returns the settings of a host that the CIS benchmark asks for.
-  /// - Throws: the errors of `DesiredState`.
-  package static func checkedSettings(
-    for context: HostContext
-  ) throws -> [(name: String, value: String, reason: FlagReason)] {
-    let host = ExplainedHost(context: context, resources: try DesiredState.resources(for: context))
-    return host.settings.filter { $0.reason.cis != nil }
-  }
-
   /// `since 1.19, deprecated in 1.21, up to 1.23 (source)`.
   static func history(_ record: FlagRecord) -> String {
     var parts = [record.first.map { "since \($0)" } ?? "in every version from 1.11 on"]

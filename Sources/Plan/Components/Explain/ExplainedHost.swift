@@ -121,20 +121,6 @@ struct ExplainedHost {
     (.scheduler, Layout.schedulerConfig),
   ]
 
-  /// All flags and fields with their values.
-  var settings: [(name: String, value: String, reason: FlagReason)] {
-    Self.programs.flatMap { program in
-      Self.arguments(in: text("/\(program).service") ?? "").compactMap { flag, value in
-        reason(for: flag, of: program).map { ("\(program) --\(flag)", value, $0) }
-      }
-    }
-      + Self.configurations.flatMap { kind, path in
-        Self.fields(in: text(path) ?? "").filter { !$0.value.isEmpty }.compactMap { field in
-          reason(for: field, of: kind).map { ("\(kind.rawValue) \(field.name)", field.value, $0) }
-        }
-      }
-  }
-
   func flag(_ name: String, of asked: String?) -> [String] {
     Self.programs.filter { asked == nil || asked == $0 }.flatMap { program -> [String] in
       guard let unit = text("/\(program).service") else { return [] }
