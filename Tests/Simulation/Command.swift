@@ -15,6 +15,8 @@ package enum Command: Sendable, Equatable {
   case replaceSecretsKey
   /// The key that signs the tokens of service accounts.
   case replaceTokenKey
+  /// `revoke --host`; without hosts, `revoke --operator`.
+  case revoke([String])
   /// Reboots all hosts.
   case reboot
   /// Renews the certificates that are due, with the spec that was agreed to last.
@@ -46,6 +48,7 @@ package enum Command: Sendable, Equatable {
   /// Whether it is a rotation or a restore, which writes what the spec says without a list.
   var isProcedure: Bool {
     if case .replaceAuthority = self { return true }
+    if case .revoke = self { return true }
     return isRestore || [.replaceSecretsKey, .replaceTokenKey, .recover].contains(self)
   }
 }

@@ -116,7 +116,9 @@ struct Expectation {
       let follows = name == "configmap/kubewright -n kube-system" || name.hasPrefix("node/")
       return command.isProcedure || hasAgreed && follows
     // A restore brings back nodes whose hosts are gone.
-    case .deleted(let name): return command.isRestore && name.hasPrefix("node/")
+    case .deleted(let name):
+      if case .revoke(let hosts) = command { return hosts.contains { name == "node/\($0)" } }
+      return command.isRestore && name.hasPrefix("node/")
     case .wiped, .rebooted, .lost, .evicted, .ran: return false
     }
   }

@@ -48,6 +48,7 @@ package enum Invariant: String, Sendable, CaseIterable {
   case rebootsOnce = "`reboot` reboots each host once, however it is interrupted"
   case kubeconfigWritten = "`reboot` has a kubeconfig for the command of `upgrade.between`"
   case lostAuthoritiesEnd = "after `state recover`, no service trusts a CA of the lost folder"
+  case revokedKeysEnd = "after `revoke`, no service of the spec trusts a CA that the holder had"
   case successMatches =
     "with exit code 0, nodes, members of etcd and API servers are those of the spec"
   case applicationsBlockNothing = "a broken application changes no outcome for hosts or credentials"

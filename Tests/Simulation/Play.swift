@@ -34,6 +34,8 @@ struct Play {
   var strangers = 0
   /// The CAs whose keys were in a state folder that is lost.
   var lostAuthorities: Set<Int> = []
+  /// The CAs for which a revoked holder has a key.
+  var revokedAuthorities: Set<Int> = []
   /// The specs of all runs so far.
   var specs: [ClusterSpec] = []
   /// The writes that a backup or a restore has made sure of.
@@ -167,6 +169,7 @@ struct Play {
     case .up, .upWithoutDestroying, .rebuild, .replaceAuthority, .replaceSecretsKey,
       .replaceTokenKey:
       await up(step, faults, command)
+    case .revoke(let hosts): await revoke(hosts, faults, as: step)
     case .recover: await recover(faults, as: step)
     case .reboot: await reboot(faults, as: step)
     case .renew: await renew(faults, as: step)

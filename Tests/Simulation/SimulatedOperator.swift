@@ -257,6 +257,8 @@ struct SimulatedOperator {
     case .replaceAuthority(let name): try await rotate(.authority(name), session)
     case .replaceSecretsKey: try await rotate(.secretsKey, session)
     case .replaceTokenKey: try await rotate(.tokenKey, session)
+    case .revoke(let hosts):
+      try await rotate(.revocation(hosts: hosts, includesOperator: hosts.isEmpty), session)
     case .reboot:
       try await RebootOperation(session, RebootRequest(), timeout: Self.timeout).run { plan in
         await world.agree(to: plan)

@@ -40,6 +40,9 @@ extension World {
       guard let answer = try answerEtcd(bare, sent, on: host) else { return Self.reply(404, [:]) }
       return Self.reply(answer["error"] == nil ? 200 : 412, answer)
     }
+    if bare.hasSuffix("/subjectaccessreviews") {
+      return Self.reply(201, ["status": ["allowed": true]])
+    }
     let isDryRun =
       APIRequest.of(path)?.query["dryRun"] != nil || sent?["deleteOptions"]?["dryRun"] != nil
     if method != "GET", !isDryRun { try Fuse.pass() }
@@ -207,6 +210,8 @@ extension World {
     guard !derived.registered.contains(SIMD2(store, clock.hour)) else { return }
     defer { derived.registered.insert(SIMD2(store, clock.hour)) }
     for host in hosts.values where isReady(host) {
+      // The kubelet of a control plane uses the API server on its host, which needs etcd.
+      if host.runs("kube-apiserver"), self.store(of: host) == nil { continue }
       let path = "/api/v1/nodes/\(host.name)"
       guard etcds[store].objects[path] == nil else { continue }
       etcds[store].objects[path] = [

@@ -47,6 +47,12 @@ import Testing
     Case("a new CA for etcd", three, run(.replaceAuthority(.etcd))),
     Case("a new key for secrets", one + [.roles("d", all), .up], run(.replaceSecretsKey)),
     Case("a new key for tokens", one + [.roles("d", all), .up], run(.replaceTokenKey)),
+    Case(
+      "a worker is revoked",
+      one + [.roles("d", [])],
+      run(.revoke(["d"])),
+      after: [.succeeds(.revoke(["d"]))]
+    ),
     Case("a recovery", one + [.loseFolder], run(.recover)),
     Case(
       "a recovery with expired certificates and a dead member",

@@ -39,7 +39,8 @@ package struct KubewrightCommand: AsyncParsableCommand {
       CommandGroup(
         name: "Keys",
         subcommands: [
-          CertsCommand.self, SecretsCommand.self, TokensCommand.self, StateCommand.self,
+          CertsCommand.self, SecretsCommand.self, TokensCommand.self, RevokeCommand.self,
+          StateCommand.self,
         ]
       ),
       CommandGroup(name: "Binaries", subcommands: [ArtifactsCommand.self]),

@@ -50,6 +50,10 @@ package struct EncryptedFile: Sendable {
       self.header = header
       bytes = Array(key.data)
     }
+
+    package func opens(with passphrase: Sensitive) throws -> Bool {
+      try AgeHeader(Array(header.utf8))?.fileKey(passphrase: passphrase) != nil
+    }
   }
 
   /// Writes the file `source` here, with mode 0600.

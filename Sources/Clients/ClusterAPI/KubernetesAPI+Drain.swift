@@ -37,6 +37,21 @@ extension KubernetesAPI {
     return TerminalText.escape(answer?["details"]?["causes"]?[0]?["message"]?.string ?? message)
   }
 
+  /// Deletes a pod without waiting for its kubelet; a successor with the same name stays.
+  package func deleteAtOnce(_ pod: NodePod) async throws {
+    let path: String = "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)"
+    let options: JSONValue = ["gracePeriodSeconds": 0, "preconditions": ["uid": .string(pod.uid)]]
+    let reply = try await send(
+      "DELETE",
+      path,
+      body: options.encoded,
+      contentType: "application/json"
+    )
+    guard reply.succeeded || [404, 409].contains(reply.status) else {
+      throw refused("DELETE", path, reply)
+    }
+  }
+
   /// Returns the volumes that the kubelet of a node has not released yet.
   package func volumesInUse(on node: String) async throws -> [String] {
     let status = try await get("/api/v1/nodes/\(node)")?["status"]

@@ -33,7 +33,11 @@ extension ClusterSession {
         )
       )
     }
-    if state.hasAuthorities { found += try rotations() }
+    if let revocation = record.revocation {
+      found.append(.rotation(of: "the keys of a revoked holder", command: revocation.command))
+    } else if state.hasAuthorities {
+      found += try rotations()
+    }
     // Restores and rotations apply the spec too.
     if found.isEmpty, let run = record.unfinishedRun {
       found.append(.up(upgradingTo: run.upgrade?.description))

@@ -11,7 +11,7 @@ package struct ClusterSession: Sendable {
   package let cluster: ClusterSpec
   /// The text that `cluster` was read from, with the hosts of `hostsFrom`; nil in simulations.
   package let specText: String?
-  package let state: StateFolder
+  package private(set) var state: StateFolder
   package let fleet: Fleet
   package private(set) var surveyor: Surveyor
   package let events: EventSink
@@ -96,6 +96,10 @@ package struct ClusterSession: Sendable {
     var session: Self = self
     session.surveyor.tolerated = Set(names)
     return session
+  }
+
+  mutating func distrust(_ hosts: Set<String>) {
+    (state.distrusted, surveyor.state.distrusted) = (hosts, hosts)
   }
 
   /// Checks that `--rebuild` names only workers.

@@ -23,24 +23,28 @@ struct RotationOptions: ParsableArguments {
     _ session: ClusterSession,
     _ spec: SpecOptions,
     _ console: Console,
+    passphrase: PassphraseOptions? = nil,
     success: (Int) -> String
   ) async throws {
-    let operation = RotationOperation(
+    var operation = RotationOperation(
       session.tolerating(tolerated.names),
       rotation,
       timeout: spec.healthLimit,
       allowsLosses: !losses.noDestroy
     )
+    if let passphrase { operation.newPassphrase = { try passphrase.new() } }
     let result: RotationOperation.Result? = try await operation.run { plan in
       await console.show(plan: plan.text, isResult: dryRun)
-      if losses.noDestroy { try plan.pending?.requireNoLosses() }
+      if losses.noDestroy { try plan.requireNoLosses() }
       if !dryRun { try await console.require("Apply this plan?", yes) }
       return !dryRun
     } agreesToMore: {
       try await console.agrees(to: $0, yes)
     }
     guard let result else { return }
-    try await result.outcome.report(.text, console)
+    let manualSteps: String = result.plan.manualSteps
+    if !manualSteps.isEmpty { await console.out(plan: manualSteps) }
+    try await result.outcome.report(.text, console, achieved: "has replaced the credentials")
     await console.say(success(result.secrets))
   }
 }

@@ -51,3 +51,27 @@ extension HostSpec {
     return roles.union(HostService.all().filter { units.contains($0.unit) }.map(\.role))
   }
 }
+
+extension ClusterSpec {
+  /// Returns a warning for each host that reports addresses which the other hosts do not admit yet.
+  package func newSourceWarnings(facts: [String: HostFacts], recorded: [String: HostFacts])
+    -> [String]
+  {
+    guard hosts.count > 1, closesPorts || facts.values.contains(where: \.hasFirewall) else {
+      return []
+    }
+    return hosts.compactMap { host -> String? in
+      guard facts[host.name]?.manifestCluster == name, recorded[host.name] != nil else {
+        return nil
+      }
+      func sources(_ facts: [String: HostFacts]) -> [CIDR] {
+        ClusterSources(hosts: [host], facts: facts, others: [], network: network).nodes
+      }
+      let known: [CIDR] = sources(recorded)
+      let new: [String] = sources(facts).filter { !known.contains($0) }.map(\.description)
+      guard !new.isEmpty else { return nil }
+      return "\(host.name) reports new addresses, and the firewalls of all hosts will admit them: "
+        + ShortList.of(new)
+    }
+  }
+}

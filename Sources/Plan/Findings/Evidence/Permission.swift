@@ -10,7 +10,9 @@ package struct Permission: Sendable {
   /// `GROUP/RESOURCE`, with a subresource after another slash; the core group is empty.
   let resource: String
 
-  /// Source: Kubernetes' plugin/pkg/auth/authorizer/rbac/bootstrappolicy. All exist since 1.11.
+  /// All of these exist since Kubernetes 1.11.
+  ///
+  /// Source: plugin/pkg/auth/authorizer/rbac/bootstrappolicy of Kubernetes.
   private static let ofControllers: [(account: String, verb: String, resource: String)] = [
     ("deployment-controller", "create", "apps/replicasets"),
     ("replicaset-controller", "create", "/pods"), ("daemon-set-controller", "create", "/pods"),
@@ -38,6 +40,14 @@ package struct Permission: Sendable {
     ]
     users += accounts.map { ($0, "system:serviceaccount:kube-system:\($0)", $1, $2) }
     return users.map { Self(component: $0, user: $1, verb: $2, resource: $3) }
+  }
+
+  /// The paths of the ClusterRole and of its binding, unless it is a permission of an add-on.
+  package var builtInObjects: [String] {
+    let name: String = user == "system:\(component)" ? user : "system:controller:\(component)"
+    return ["clusterroles", "clusterrolebindings"].map {
+      "/apis/rbac.authorization.k8s.io/v1/\($0)/\(name)"
+    }
   }
 
   /// The SubjectAccessReview that asks for it; the API server does not store it.

@@ -48,18 +48,28 @@ extension HostState {
 
   /// Returns the state with the restarts that bring back a node which somebody has deleted.
   func registeringAgain() -> HostState {
+    restarting(
+      Self.registering,
+      summary: "the cluster does not have its node",
+      reason: "A node registers only when its services start."
+    )
+  }
+
+  /// Returns the state with the restart that brings back Kubernetes' own roles and bindings.
+  func restoringBuiltInRoles() -> HostState {
+    restarting(
+      [ResourceID(kind: Unit.kind, name: "\(APIServer.name).service")],
+      summary: "built-in roles or bindings are missing",
+      reason: "An API server creates them only when it starts."
+    )
+  }
+
+  private func restarting(_ units: Set<ResourceID>, summary: String, reason: String) -> HostState {
     var state = self
-    for id in desired.map(\.resource.id) where Self.registering.contains(id) {
+    for id in desired.map(\.resource.id) where units.contains(id) {
       guard !changes.contains(where: { $0.id == id && $0.action != .update }) else { continue }
       state.changes.removeAll { $0.id == id }
-      state.changes.append(
-        Change(
-          id: id,
-          action: .restart,
-          summary: "the cluster does not have its node",
-          reason: "A node registers only when its services start."
-        )
-      )
+      state.changes.append(Change(id: id, action: .restart, summary: summary, reason: reason))
     }
     return state
   }

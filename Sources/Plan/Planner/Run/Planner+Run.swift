@@ -77,9 +77,11 @@ extension Planner {
   static func differences(_ survey: Survey, for intent: Intent = .up) -> ClusterPlan {
     let (cluster, etcd) = (survey.cluster, survey.etcd)
     let postponed = etcd?.postponed ?? []
+    let server: String? =
+      survey.servers?.lacksBuiltInRoles == true ? survey.running?.answeringServer : nil
+    let all: [HostState] = survey.hosts.map { $0.host == server ? $0.restoringBuiltInRoles() : $0 }
     let hosts: [HostState] =
-      survey.hosts.filter { survey.isHeld($0.host) }
-      + survey.hosts.filter { !survey.isHeld($0.host) }
+      all.filter { survey.isHeld($0.host) } + all.filter { !survey.isHeld($0.host) }
     var plan = ClusterPlan(
       cluster: cluster.name,
       version: cluster.kubernetes.version.description,

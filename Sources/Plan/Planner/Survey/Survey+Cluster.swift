@@ -23,6 +23,8 @@ extension Survey {
     package var hasExpiredCA: Bool
     /// Whether nodes use an endpoint that does not lead to the API.
     package var isEndpointBroken: Bool
+    /// Whether somebody has deleted a role or a binding that a component of Kubernetes needs.
+    package var lacksBuiltInRoles: Bool = false
 
     package init(
       running: RunningCluster?,

@@ -251,6 +251,8 @@ package struct Applier: Sendable {
     case .deleteNode(let node, let machine):
       if await !remover.delete(node, of: hosts.joined(), machine: machine) {
         noted.undeleted += hosts
+      } else if try state.knownHosts().contains(where: { hosts.contains($0.name) }) {
+        try state.update { $0.noteRemoved(hosts) }
       }
     case .awaitWorkloads(let workloads): try await between.wait(for: workloads, before: hosts)
     case .awaitCommand(let command): try await between.wait(for: command, before: hosts)

@@ -121,17 +121,29 @@ extension Survey {
     let gone = running?.nodes == nil ? [] : recorded.keys.sorted().filter { !present.contains($0) }
     // Recorded hosts lose their subnets last, because their machines may come back.
     let known = Set(record.hosts.map(\.name))
+    // While no API server answers, the recorded nodes keep their routes.
+    let last: [RunningCluster.Node] = (isInstalled ? record.otherNodes : []).map {
+      RunningCluster.Node(name: $0.name, address: $0.address, podSubnet: $0.podSubnet)
+    }
+    let reported: ReportedNodes = ReportedNodes(
+      running?.nodes ?? last,
+      in: cluster,
+      recorded: recorded,
+      addresses: Dictionary(record.hosts.map { ($0.name, $0.nodeIP) }) { $1 },
+      removed: state.distrusted.union((record.removedHosts ?? [:]).keys)
+    )
     let pods = try PodSubnets.allocate(
       for: cluster,
-      recorded: recorded.merging(running?.podSubnets ?? [:]) { $1 },
+      recorded: reported.subnets,
       gone: gone.filter { !known.contains($0) } + gone.filter(known.contains)
     )
-    let nodes = running?.nodes?.compactMap { node -> OtherNode? in
-      guard let address = node.address else { return nil }
-      return OtherNode(name: node.name, address: address, podSubnet: node.podSubnet)
+    let moved: [String] = reported.others.filter { node in
+      record.otherNodes.contains { $0.name == node.name && $0.address != node.address }
+    }.map {
+      "the node \(TerminalText.escape($0.name)) reports the new address \($0.address), and the routes "
+        + "and firewalls of all hosts will use it"
     }
-    // While no API server answers, the recorded nodes keep their routes.
-    let others = cluster.otherNodes(in: nodes ?? (isInstalled ? record.otherNodes : []))
-    return with(Subnets(pods: pods, otherNodes: others))
+    return with(Subnets(pods: pods, otherNodes: reported.others))
+      .adding(warnings: reported.warnings + moved)
   }
 }

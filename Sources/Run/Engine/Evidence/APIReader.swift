@@ -66,7 +66,10 @@ struct APIReader: Sendable {
     let (hasServers, hasDNS): (Bool, Bool) = (cluster.manages(.servers), known.contains("coredns"))
     async let permissions = optional {
       hasServers
-        ? try await outcomes.missing(of: Permission.all(of: api.release(), hasDNS: hasDNS)) : []
+        ? try await api.missing(of: Permission.all(of: api.release(), hasDNS: hasDNS)) : []
+    }
+    async let networks = optional {
+      hasServers ? try await api.list("/apis/networking.k8s.io/v1/servicecidrs") : []
     }
     async let ignored = optional {
       hasServers ? try await outcomes.ignoredDeployments(at: now) : []
@@ -83,6 +86,9 @@ struct APIReader: Sendable {
     reading.api.deadExtensions = reading.take("API services", try await extensions)
     reading.api.stuckNamespaces = reading.take("namespaces", try await namespaces)
     reading.api.missingPermissions = reading.take("permissions", try await permissions)
+    let ranges: [JSONValue] = reading.take("ServiceCIDR objects", try await networks)
+    reading.api.hasDeletedServiceNetwork =
+      !ranges.isEmpty && ranges.allSatisfy { $0["metadata"]?["deletionTimestamp"] != nil }
     reading.api.ignoredDeployments = reading.take("controllers", try await ignored)
     for node in try await nodes { reading.nodes[node.status.name] = node }
     for pod in reading.take("pending pods", try await waiting) {

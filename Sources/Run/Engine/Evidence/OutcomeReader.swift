@@ -36,16 +36,6 @@ struct OutcomeReader: Sendable {
     return failure.why
   }
 
-  func missing(of permissions: [Permission]) async throws -> [Permission] {
-    try await permissions.concurrentMap(limit: 16) { permission -> Permission? in
-      let answer: JSONValue = try await api.create(
-        permission.review,
-        in: "/apis/authorization.k8s.io/v1/subjectaccessreviews"
-      )
-      return answer["status"]?["allowed"] == true ? nil : permission
-    }.compactMap(\.self)
-  }
-
   /// Returns those of the first 500 Deployments on which the controller manager has not acted in time.
   func ignoredDeployments(at now: Timestamp) async throws -> [String] {
     let list: JSONValue? = try await api.get("/apis/apps/v1/deployments?limit=500")

@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Components
+import Findings
 import Values
 
 /// A worker keeps its rights as long as it has a node, so that its services work during a drain.
@@ -32,5 +33,32 @@ extension KubernetesAPI {
     let all: [JSONValue] = try await get(path)?["subjects"]?.array ?? []
     let others: [JSONValue] = all.filter { $0["name"]?.string != user }
     return others.count == all.count ? nil : others
+  }
+}
+
+extension KubernetesAPI {
+  /// - Throws: `Failure` if the API refuses the dry run of a new ClusterRole or of its binding.
+  func tryCreatingRoles() async throws {
+    let metadata: JSONValue = ["generateName": "kubewright-trial-"]
+    let objects: [String: JSONValue] = [
+      "clusterroles": ["metadata": metadata],
+      "clusterrolebindings": [
+        "metadata": metadata, "roleRef": ["kind": "ClusterRole", "name": "view"],
+      ],
+    ]
+    for (kind, object) in objects {
+      try await create(object, in: "/apis/rbac.authorization.k8s.io/v1/\(kind)?dryRun=All")
+    }
+  }
+
+  /// Returns the permissions that access reviews deny; the API server stores none of these.
+  func missing(of permissions: [Permission]) async throws -> [Permission] {
+    try await permissions.concurrentMap(limit: 16) { permission -> Permission? in
+      let answer: JSONValue = try await create(
+        permission.review,
+        in: "/apis/authorization.k8s.io/v1/subjectaccessreviews"
+      )
+      return answer["status"]?["allowed"] == true ? nil : permission
+    }.compactMap(\.self)
   }
 }

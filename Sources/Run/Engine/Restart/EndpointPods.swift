@@ -9,10 +9,16 @@ import Values
 /// Their kubeconfig is a file that no rotation changes. Without the API, they give up the address.
 package enum EndpointPods {
   /// - Throws: `Failure` (`state`) if the spec has an endpoint, and such pods are not `tolerated`.
-  package static func requireNone(_ clients: ClusterClients, tolerated: Set<String>) async throws {
+  package static func requireNone(
+    _ clients: ClusterClients,
+    tolerated: Set<String>,
+    absentNodes: Set<String> = []
+  ) async throws {
     guard let endpoint = clients.cluster.controlPlane.endpoint else { return }
     let found: [String?] = try await clients.withAnyAPI { api in
-      try await api.skim("/api/v1/pods") { mayHoldEndpoint($0) ? NodePod($0).title : nil }
+      try await api.skim("/api/v1/pods") {
+        mayHoldEndpoint($0) && !absentNodes.contains(NodePod($0).node) ? NodePod($0).title : nil
+      }
     }
     let pods: [String] = found.compactMap(\.self).filter { !tolerated.contains($0) }
     guard !pods.isEmpty else { return }

@@ -19,7 +19,7 @@ struct OldPods {
   let purpose: WorkloadRestart.Purpose
   let absentNodes: Set<String>
   let tolerated: Set<String>
-  /// Whether old pods have lost the API already.
+  /// Whether old pods have lost the API already, or may lose it.
   let isRepair: Bool
   let events: EventSink
   /// The workloads that lacked pods before the restart: `NAMESPACE/NAME`.

@@ -16,6 +16,15 @@ package struct WorkloadRestart: Sendable {
   package enum Purpose: String, Sendable {
     case newCA = "trust the new CA"
     case newTokens = "have new tokens"
+    case newCAAndTokens = "have the new CA and new tokens"
+
+    fileprivate func credentials(in pki: PKIBundle) -> String {
+      switch self {
+      case .newCA: pki.authority(.cluster)
+      case .newTokens: pki.serviceAccountPublicKey
+      case .newCAAndTokens: pki.authority(.cluster) + pki.serviceAccountPublicKey
+      }
+    }
   }
 
   private let clients: ClusterClients
@@ -25,7 +34,9 @@ package struct WorkloadRestart: Sendable {
   /// The nodes that are down; their pods start anew when they return.
   package var absentNodes: Set<String> = []
   /// The workloads that need neither room in their budget nor a complete rollout.
-  var tolerated: Set<String> = []
+  package var tolerated: Set<String> = []
+  /// Whether the run goes on although pods lose the API because their StatefulSet lacks a node.
+  package var isUrgent: Bool = false
   /// Whether workloads may lack pods just because they have not restarted.
   var isRepair: Bool = false
   var between: BetweenHosts?
@@ -71,15 +82,12 @@ package struct WorkloadRestart: Sendable {
       purpose: purpose,
       absentNodes: absentNodes,
       tolerated: tolerated,
-      isRepair: isRepair,
+      isRepair: isRepair || isUrgent,
       events: events
     )
     let stranded: Set<String> = try await old.strandedSets()
     var found: [RestartedWorkload] = try await Self.workloads(clients)
-    let credential = clients.pki.map { pki in
-      Digest(of: purpose == .newCA ? pki.authority(.cluster) : pki.serviceAccountPublicKey).short
-    }
-    let key = credential ?? ""
+    let key: String = clients.pki.map { Digest(of: purpose.credentials(in: $0)).short } ?? ""
     // An interrupted run has restarted some already.
     let begun = found.flatMap(\.marks).filter { $0.hasSuffix(" \(key)") }.min()
     let mark = begun ?? "\(Timestamp.now()) \(key)"
@@ -151,7 +159,7 @@ package struct WorkloadRestart: Sendable {
   private func awaitClients() async throws {
     guard let serverAge else { return }
     // For tokens, servers restart twice and kube-proxy does not, so it may make two long pauses.
-    let pauses: Duration = ClientEvidence.backoff * (purpose == .newTokens ? 2 : 1)
+    let pauses: Duration = ClientEvidence.backoff * (purpose == .newCA ? 1 : 2)
     let rest: Duration = min(pauses, timeout) - serverAge
     let poll: Poll = Poll(until: Step.Condition.nodesFollow.rawValue, timeout: rest, events)
     _ = try await poll.again("up to \(pauses.components.seconds) s", after: rest)
@@ -276,7 +284,14 @@ package struct WorkloadRestart: Sendable {
       let path: String = "/api/v1/namespaces/\(workload.namespace)/pods"
       let pods = try await api.list(path) { pod -> (pod: NodePod, isNew: Bool)? in
         let metadata: JSONValue? = pod["metadata"]
-        guard metadata?["ownerReferences"]?[0]?["uid"]?.string == workload.uid else { return nil }
+        // A pod that waits for room names its node only here.
+        let affinity: JSONValue? = pod["spec"]?["affinity"]?["nodeAffinity"]
+        let term: JSONValue? = affinity?["requiredDuringSchedulingIgnoredDuringExecution"]?[
+          "nodeSelectorTerms"
+        ]?[0]
+        guard metadata?["ownerReferences"]?[0]?["uid"]?.string == workload.uid,
+          !absentNodes.contains(term?["matchFields"]?[0]?["values"]?[0]?.string ?? "")
+        else { return nil }
         return (
           NodePod(pod),
           metadata?["annotations"]?[RestartedWorkload.annotation]?.string == workload.podMark

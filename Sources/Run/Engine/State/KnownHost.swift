@@ -102,7 +102,9 @@ extension StateRecord {
 
 extension StateFolder {
   /// The hosts of this and of earlier specs, sorted by name.
-  package func knownHosts() throws -> [KnownHost] { try read().hosts }
+  package func knownHosts() throws -> [KnownHost] {
+    try read().hosts.filter { !distrusted.contains($0.name) }
+  }
 
   /// Returns the logins of the hosts that have left the spec, as this machine can use them.
   ///
@@ -206,6 +208,11 @@ extension StateFolder {
     let former: [KnownHost] = try formerHosts(in: survey)
     try record(knownHosts: former.filter { $0.machine.map(staying.contains) != true } + hosts)
     if isDone { try update { $0.forgetAdoptedKubelets(except: Array(survey.skipped.keys)) } }
+    let removed: [String: RemovedHost] = try read().removedHosts ?? [:]
+    let rest: [String: RemovedHost] = removed.filter { gone in
+      !hosts.contains { $0.name == gone.key }
+    }
+    if rest != removed { try update { $0.removedHosts = rest.isEmpty ? nil : rest } }
   }
 
   /// Records that the user has agreed to remove these hosts.
@@ -219,6 +226,7 @@ extension StateFolder {
 
   package func forgetHosts(_ names: [String]) throws {
     try update { record in
+      record.noteRemoved(names)
       record.hosts.removeAll { names.contains($0.name) }
       // The agreed spec may still have these hosts, so timers need their addresses.
       for name in names { record.chosenAddresses?[name]?.source = nil }

@@ -18,6 +18,8 @@ import Foundation
 package struct StateFolder: Sendable {
   package let path: String
   package var records: any RecordStore
+  /// The hosts that this run is about to revoke, and never contacts.
+  package var distrusted: Set<String> = []
 
   /// - Parameters:
   ///   - specPath: the cluster.yaml; the folder is next to it.

@@ -70,6 +70,12 @@ package struct StateRecord: Sendable, Equatable, Codable {
   private var formerRestore: RestoreRecord?
   /// nil unless a `state recover` is unfinished.
   package var recovery: RecoveryPhase?
+  /// nil unless a `revoke` is unfinished.
+  package var revocation: RevocationRecord?
+  /// The hosts that have left the cluster, by name; nil if there is none.
+  package internal(set) var removedHosts: [String: RemovedHost]?
+  /// The name, SSH address and host key of each revoked host; nil if there is none.
+  var revokedLogins: [String]?
   /// The last version of the shared state that a recovery has ended; a host may return with it.
   package var abandonedVersion: Int?
   /// Set where workers once shared keys, so that the programs of that time refuse the record.

@@ -125,6 +125,8 @@ package struct HostProbe: Sendable {
   private func read(_ member: Fleet.Member) async throws -> ProbeResult {
     var probe = try await member.access.probe()
     try await findAdoptedData(of: member, &probe.facts)
+    // Other hosts open their firewalls for servers. A damaged record must not block a reset.
+    if (try? state.read())?.mayServe(member.spec) == false { probe.facts.serverUnits = nil }
     // The file of an adopted cluster may have another form.
     if probe.facts.tokenKey != nil,
       probe.manifest.firstRange(of: APIServer.tokenKeysPath) == nil

@@ -193,6 +193,7 @@ package struct Observer: Sendable {
   func records() throws -> Survey {
     if intent != .reset { try cluster.requireAddresses() }
     let (sharedVersion, etcd, stored) = try (state.sharedVersion(), state.etcd(), state.read())
+    if intent != .reset { try stored.requireUnrevoked(cluster.hosts) }
     let record = Survey.Record(
       folder: state.path,
       lacksKeys: cluster.manages(.keys) && !state.hasAuthorities,
@@ -267,7 +268,10 @@ package struct Observer: Sendable {
     if intent != .renew {
       try await surveyor.fleet.requireFreeVirtualIP(of: cluster, facts: survey.facts)
     }
-    let warnings: [String] = intent == .up ? try await surveyor.fleet.checkPorts(survey) : []
+    let warnings: [String] =
+      intent == .up
+      ? try await surveyor.fleet.checkPorts(survey)
+        + cluster.newSourceWarnings(facts: survey.facts, recorded: (try? state.facts()) ?? [:]) : []
     machines.manifests = try probes.filter { survey.skipped[$0.key] == nil }
       .mapValues { try Manifest.parse($0.manifest).entries }
     return survey.with(machines).adding(warnings: warnings)

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Artifacts
+import ClusterAPI
 import Facts
+import Findings
 import Planner
 import Spec
 import Values
@@ -23,11 +25,14 @@ struct ServerObserver: Sendable {
       .observe(facts, clients, events)
     let reader = ClusterReader(cluster: cluster, facts: facts, fleet: fleet, clients: clients)
     async let connections: Void = reader.connect()
-    let running: RunningCluster? = try await reader.read(
+    var running: RunningCluster? = try await reader.read(
       recorded: hosts.etcdRecord.release,
       isRestored: intent == .startRestored
     )
-    let servers = Survey.Servers(running: running, hasExpiredCA: hasExpiredCA)
+    let revoked: Set<String> = try state.revokedHosts(outside: cluster)
+    running?.nodes?.removeAll { revoked.contains($0.name) }
+    var servers = Survey.Servers(running: running, hasExpiredCA: hasExpiredCA)
+    if intent == .up { servers.lacksBuiltInRoles = try await lacksBuiltInRoles(running) }
     var survey: Survey = hosts.with(servers)
     try Refusal.check(.runningCluster, of: survey, for: intent)
     // A restore has a step of its own for lost nodes.
@@ -44,6 +49,26 @@ struct ServerObserver: Sendable {
     survey = try Planner.routed(survey, through: patches, for: intent)
     try await connections
     return try Planner.planningEtcd(survey, members: await members)
+  }
+
+  /// A role that exists may deny the work on purpose, and no restart would change that.
+  private func lacksBuiltInRoles(_ running: RunningCluster?) async throws -> Bool {
+    // Dry runs exist from Kubernetes 1.13 on.
+    guard let server = running?.answeringServer, let release = running?.releases.values.min(),
+      release >= KubernetesVersion(1, 13, 0)
+    else { return false }
+    let needed: [Permission] = Permission.all(of: release, hasDNS: false)
+    return try await unlessDown {
+      try await clients.withAPI(of: server) { api -> Bool in
+        let denied: [Permission] = try await api.missing(of: needed)
+        for path in denied.flatMap(\.builtInObjects) where try await api.get(path) == nil {
+          // An API server exits if a webhook keeps it from creating them, so this must succeed first.
+          try await api.tryCreatingRoles()
+          return true
+        }
+        return false
+      }
+    } ?? false
   }
 
   /// Tries the endpoint, and warns of servers and nodes that the spec does not have.

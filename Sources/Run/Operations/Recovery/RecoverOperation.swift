@@ -76,7 +76,8 @@ package struct RecoverOperation: Sendable {
     throw Failure(
       .state,
       "\(state.path) has keys, so there is nothing to recover",
-      remedy: "if somebody has copied them, run `kubewright certs rotate-ca`; if they are damaged "
+      remedy:
+        "if somebody has copied them, run `kubewright revoke --operator`; if they are damaged "
         + "or outdated, move that folder away, and run the same command again"
     )
   }

@@ -5,7 +5,7 @@ import Engine
 import PKI
 import Planner
 import Spec
-import Values
+package import Values
 import Verify
 
 /// Plans a rotation, asks once, and takes its steps; an interrupted run continues.
@@ -15,12 +15,18 @@ package struct RotationOperation: Sendable {
     package let outcome: ApplyOperation.Outcome
     /// How many secrets a new key encrypts.
     package let secrets: Int
+    package let plan: RotationPlan
   }
 
-  private let session: ClusterSession
+  private var session: ClusterSession
   private let rotation: Rotation
   private let timeout: Duration
   private let allowsLosses: Bool
+
+  /// Asks for the new passphrase of the shared state, if the plan replaces its key.
+  package var newPassphrase: @Sendable () throws -> Sensitive = {
+    throw Failure(.internalError, "this run has no passphrase")
+  }
 
   private var store: any CredentialStore { session.surveyor.store }
 
@@ -45,28 +51,46 @@ package struct RotationOperation: Sendable {
     agreesToMore: @escaping ApplyOperation.Consent
   ) async throws -> Result? {
     try requireSupport()
-    return try await session.exclusively {
+    var operation: Self = self
+    if case .revocation(let hosts, _) = rotation {
+      operation.session = try session.distrusting(hosts)
+    }
+    return try await operation.runLocked(agrees, agreesToMore)
+  }
+
+  private func runLocked(
+    _ agrees: (RotationPlan) async throws -> Bool,
+    _ agreesToMore: @escaping ApplyOperation.Consent
+  ) async throws -> Result? {
+    try await session.exclusively {
       let checks = RotationSteps(session, timeout: timeout, agrees: agreesToMore)
       if case .certificates = rotation {} else { try await checks.requireServers() }
       let (plan, found) = try await self.plan()
       guard try await agrees(plan) else { return nil }
-      if !allowsLosses { try plan.pending?.requireNoLosses() }
-      let steps = RotationSteps(
+      if !allowsLosses { try plan.requireNoLosses() }
+      var steps = RotationSteps(
         session,
         timeout: timeout,
         agreement: plan.agreement,
         allowsLosses: allowsLosses,
         agrees: agreesToMore
       )
+      if let revocation = plan.revocation {
+        // A worker that is down must not keep the holder in the cluster.
+        (steps.revoked, steps.absent) = (
+          revocation.record.hosts, Set(plan.pending?.skippedHosts ?? [])
+        )
+      }
       var ready: Replicas?
       if let found {
         ready = try await FinalComparison(found.clients, session.surveyor).readyPods(
-          without: found.survey.skipped.keys
+          without: found.survey.skipped.keys + steps.revoked
         )
       }
       var (last, secrets): (ApplyOperation.Outcome, Int) = (.declined, 0)
       for step in plan.steps { try await take(step, steps, &last, &secrets) }
-      return Result(outcome: last.adding(try await steps.leftovers(since: ready)), secrets: secrets)
+      last = last.adding(try await steps.leftovers(since: ready))
+      return Result(outcome: last, secrets: secrets, plan: plan)
     }
   }
 
@@ -93,6 +117,20 @@ package struct RotationOperation: Sendable {
     guard session.state.hasAuthorities else {
       throw Failure(.state, "\(session.state.path) has no keys", remedy: MissingKeys.remedy)
     }
+    switch rotation {
+    case .revocation, .certificates: return
+    case .authority, .secretsKey, .tokenKey:
+      // Only `certs rotate-ca` gets past an expired CA.
+      guard let revocation = try session.state.read().revocation,
+        try store.expiredAuthorities(isReplaced: false).isEmpty,
+        try store.expiredAuthorities(isReplaced: true).isEmpty
+      else { return }
+      throw Failure(
+        .state,
+        "a revocation is unfinished, and replaces keys itself",
+        remedy: "run `\(revocation.command)` first"
+      )
+    }
   }
 
   /// A new rotation needs hosts that match the spec, and an interrupted one shows how they differ.
@@ -107,8 +145,11 @@ package struct RotationOperation: Sendable {
     case .secretsKey: phase = try store.encryptionKeyRotation()
     case .tokenKey: phase = try store.tokenKeyRotation()
     case .certificates: phase = .none
+    case .revocation(let hosts, let includesOperator):
+      let revocation = try await session.revocation(of: hosts, includesOperator: includesOperator)
+      return try await observing(RotationPlan(revocation, of: session.cluster), for: .up)
     }
-    var plan = RotationPlan(
+    let plan = RotationPlan(
       rotation,
       of: session.cluster,
       at: phase,
@@ -116,7 +157,13 @@ package struct RotationOperation: Sendable {
       begun: begun
     )
     guard expired.isEmpty else { return (plan, nil) }
-    let intent: Intent = plan.continues ? .up : .rotate
+    return try await observing(plan, for: plan.continues ? .up : .rotate)
+  }
+
+  private func observing(_ draft: RotationPlan, for intent: Intent) async throws -> (
+    RotationPlan, Observed?
+  ) {
+    var plan: RotationPlan = draft
     let found: Observed = try await session.surveyor.observer(for: intent, in: .infrastructure)
       .observe()
     plan.pending = try SpecHistory(session: session).warning(
@@ -128,7 +175,30 @@ package struct RotationOperation: Sendable {
         tolerated: session.surveyor.tolerated
       )
     }
+    if let hosts = plan.revocation?.record.hosts {
+      plan.warnings += try await warnings(aboutRevoking: hosts, found)
+    }
     return (plan, found)
+  }
+
+  private func warnings(aboutRevoking hosts: [String], _ found: Observed) async throws -> [String] {
+    let names: Set<String> = Set(session.cluster.hosts.map(\.name))
+    let others: [String] = (found.survey.running?.nodes ?? []).map { TerminalText.escape($0.name) }
+      .filter { !names.contains($0) }
+    let cutOff: [String] = found.survey.skipped.keys.sorted() + others
+    let nodes: RevokedNodes = RevokedNodes(hosts, found.clients, events: session.events)
+    let returning: [String] = (try? await nodes.workloadsThatMayReturn()) ?? []
+    let lists: [(text: String, names: [String])] = [
+      (
+        "these nodes get no new certificates, and lose the API until `kubewright up` reaches them",
+        cutOff
+      ),
+      (
+        "these workloads tolerate every taint, so their pods may return to a revoked node until the run ends",
+        returning
+      ),
+    ]
+    return lists.filter { !$0.names.isEmpty }.map { "\($0.text): \(ShortList.of($0.names))" }
   }
 
   private func take(
@@ -172,6 +242,16 @@ package struct RotationOperation: Sendable {
       )
     case .withdrawAuthorities: try await steps.withdrawFormerAuthorities()
     case .saveEtcd: try await steps.saveEtcd()
+    case .record(let revocation?):
+      try session.state.record(revocation: revocation)
+      try await SharedState(session).push()
+    case .record(nil): try session.state.update { $0.revocation = nil }
+    case .replaceSharedKey:
+      try await change { try SharedState(session).replaceKey(passphrase: newPassphrase()) }
+    case .isolateNodes:
+      await session.events(.note(words))
+      try await steps.revokedNodes().isolate()
+    case .deleteNodes: try await steps.revokedNodes().delete()
     }
   }
 }

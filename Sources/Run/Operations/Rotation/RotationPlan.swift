@@ -14,6 +14,8 @@ package enum Rotation: Sendable, Equatable {
   /// The key that signs the tokens of service accounts.
   case tokenKey
   case certificates([LeafName])
+  /// Everything that these hosts have, or a copy of the state directory.
+  case revocation(hosts: [String], includesOperator: Bool)
 }
 
 /// One step of a rotation; a change of the state directory reaches the hosts with the next `rollOut`.
@@ -41,6 +43,11 @@ enum RotationStep: Sendable, Equatable {
   case rollOut(RollOut)
   case restartWorkloads(WorkloadRestart.Purpose, isRepair: Bool)
   case withdrawAuthorities, saveEtcd
+  /// nil ends the revocation.
+  case record(RevocationRecord?)
+  case replaceSharedKey
+  case isolateNodes([String])
+  case deleteNodes([String])
 
   /// It has no default, so that every new step must say what it does.
   var effect: (impact: Impact, words: String) {
@@ -50,8 +57,10 @@ enum RotationStep: Sendable, Equatable {
     case .requireOwnNodes: (.reads, "check that all nodes that work are in the spec")
     case .requireLastingEndpoint: (.reads, "check that no static pod holds the endpoint")
     case .trust(let name): (.replacesCredentials, "everything trusts a new \(name.rawValue) CA too")
-    case .sign: (.replacesCredentials, "the new CA signs all certificates")
-    case .distrust: (.replacesCredentials, "nothing trusts the old CA any more")
+    case .sign(let name):
+      (.replacesCredentials, "the new \(name.rawValue) CA signs all certificates")
+    case .distrust(let all):
+      (.replacesCredentials, "nothing trusts the old CA any more: \(names(all))")
     case .replaceExpired(let all):
       (
         .replacesCredentials,
@@ -78,6 +87,11 @@ enum RotationStep: Sendable, Equatable {
     case .withdrawAuthorities:
       (.replacesCredentials, "remove CAs that are no longer trusted from the API")
     case .saveEtcd: (.listed, "save a snapshot of etcd")
+    case .record: (.listed, "")
+    case .replaceSharedKey: (.replacesCredentials, "encrypt the shared state with a new passphrase")
+    case .isolateNodes(let hosts):
+      (.evictsPods, "delete all pods of \(ShortList.of(hosts)), and keep new pods away")
+    case .deleteNodes(let hosts): (.listed, "delete the node of \(ShortList.of(hosts))")
     }
   }
 }
@@ -94,6 +108,16 @@ package struct RotationPlan: Sendable {
   /// How the hosts differ from the spec and the credentials; nil while an expired CA hides that.
   package internal(set) var pending: ClusterPlan?
   var warnings: [String] = []
+  private(set) var revocation: Revocation?
+
+  init(_ revocation: Revocation, of cluster: ClusterSpec) {
+    rotation = .revocation(
+      hosts: revocation.record.hosts,
+      includesOperator: revocation.record.includesOperator
+    )
+    (self.cluster, steps, continues) = (cluster, revocation.steps, revocation.continues)
+    self.revocation = revocation
+  }
 
   /// `expired` are the CAs to replace first, and `begun` those that a run has replaced since they expired.
   init(
@@ -153,6 +177,7 @@ package struct RotationPlan: Sendable {
     case .certificates(let leaves):
       self.steps = [.reissue(leaves), .rollOut(.renewal)]
       return
+    case .revocation: break
     }
     self.steps = steps + [.withdrawAuthorities, .saveEtcd]
   }
@@ -167,8 +192,30 @@ package struct RotationPlan: Sendable {
     return agreement
   }
 
-  package var text: String {
-    let numbered: [String] = steps.enumerated().map { "  \($0 + 1). \($1.effect.words)" }
+  /// - Throws: `Failure` (`state`) if the plan destroys something.
+  package func requireNoLosses() throws {
+    try pending?.requireNoLosses()
+    guard let hosts = revocation?.record.hosts, !hosts.isEmpty else { return }
+    throw Failure(
+      .state,
+      "the cluster would lose the pods and local volumes of \(ShortList.of(hosts))",
+      remedy: "run the command without --no-destroy"
+    )
+  }
+
+  /// What only the user can replace; empty for a rotation.
+  package var manualSteps: String {
+    guard let lines = revocation?.manualSteps else { return "" }
+    return (["Only you can replace these"] + lines.map { "  * \($0)" }).joined(separator: "\n")
+      + "\n"
+  }
+
+  package var text: String { summary + (revocation == nil ? "" : "\n" + manualSteps) }
+
+  private var summary: String {
+    let numbered: [String] = steps.map(\.effect.words).filter { !$0.isEmpty }.enumerated().map {
+      "  \($0 + 1). \($1)"
+    }
     let notes: [String?] = [
       continues ? "This continues an interrupted run." : nil, RotationSteps.commandNotice(cluster),
     ]
@@ -198,6 +245,7 @@ package struct RotationPlan: Sendable {
       case .tokenKey:
         ["Replaces all tokens of service accounts, also those used outside the cluster."]
       case .certificates: ["Renews certificates, for the same keys."]
+      case .revocation: revocation?.meaning ?? []
       }
     if case .certificates = rotation { return own }
     return own + single

@@ -17,6 +17,8 @@ struct RotationSteps: Sendable {
   private let allowsLosses: Bool
   /// The hosts that the user has agreed to leave out.
   var absent: Set<String> = []
+  /// The hosts outside the spec whose nodes hold up nothing.
+  var revoked: [String] = []
 
   var store: any CredentialStore { session.surveyor.store }
 
@@ -80,6 +82,10 @@ struct RotationSteps: Sendable {
     }
   }
 
+  func revokedNodes() async throws -> RevokedNodes {
+    RevokedNodes(revoked, try await clients(), events: session.events)
+  }
+
   func withdrawFormerAuthorities() async throws {
     try await clients().withdrawFormerAuthorities()
   }
@@ -137,7 +143,11 @@ struct RotationSteps: Sendable {
 
   /// Checks that the API's endpoint outlives the former kubeconfigs.
   func requireLastingEndpoint() async throws {
-    try await EndpointPods.requireNone(clients(), tolerated: session.surveyor.tolerated)
+    try await EndpointPods.requireNone(
+      clients(),
+      tolerated: session.surveyor.tolerated,
+      absentNodes: Set(revoked)
+    )
   }
 
   /// Checks that new certificates would reach all nodes that work.
@@ -207,7 +217,9 @@ struct RotationSteps: Sendable {
     let changed: Set<String> = Set(reached.map(\.name)).subtracting(skipped)
     let down: [NodeStatus] = try await clients.withAnyAPI { try await $0.nodes() }
       .filter { !$0.ready && !changed.contains($0.name) }
-    restart.absentNodes = absent.union(down.map(\.name))
+    restart.absentNodes = absent.union(revoked + down.map(\.name))
+    restart.isUrgent = try session.state.read().revocation != nil
+    restart.tolerated.formUnion(try await revokedNodes().workloadsThatMayReturn())
     try await restart.run()
   }
 

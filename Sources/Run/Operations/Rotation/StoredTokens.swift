@@ -27,7 +27,10 @@ struct StoredTokens: Sendable {
   func renew() async throws {
     await session.events(.phase("renew the tokens in secrets"))
     let clients = try await session.surveyor.recordedControlPlane().clients
-    let key = clients.pki.map { Digest(of: $0.serviceAccountPublicKey).hex } ?? ""
+    // A revoked holder could set a mark that consists of public values.
+    let isRevoking: Bool = try session.state.read().revocation != nil
+    let salt: String = isRevoking ? clients.pki?.leaves[.admin]?.certificate ?? "" : ""
+    let key = clients.pki.map { Digest(of: $0.serviceAccountPublicKey + salt).hex } ?? ""
     var before: Int?
     var poll = Poll(until: "all secrets have new tokens", timeout: timeout, session.events)
     while true {

@@ -86,6 +86,24 @@ package struct SharedState: Sendable {
     try await push()
   }
 
+  /// Makes the next version, and all later ones, unreadable with the previous key and passphrase.
+  /// - Throws: `Failure` (`invalidInput`) for the previous passphrase.
+  func replaceKey(passphrase: Sensitive) throws {
+    guard var record = try state.shared() else { return }
+    guard
+      try !JSONDecoder().decode(EncryptedFile.Key.self, from: record.key).opens(with: passphrase)
+    else {
+      throw Failure(
+        .invalidInput,
+        "the new passphrase of the shared state is the same as the previous one",
+        remedy: "choose another passphrase, which the revoked operator does not know"
+      )
+    }
+    record.key = try JSONEncoder().encode(EncryptedFile.Key(passphrase: passphrase))
+    record.digest = Digest(of: "")
+    try state.record(shared: record)
+  }
+
   /// Stores a new version on the hosts, if anything has changed since the last one.
   /// - Throws: `Failure` (`state`) if somebody else has stored one since.
   package func push() async throws { try await push(sparing: SilentHosts()) }

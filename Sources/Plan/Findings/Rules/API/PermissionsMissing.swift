@@ -25,7 +25,7 @@ enum PermissionsMissing: Rule {
           "\($0.user) may not \($0.verb) \($0.resource.drop { $0 != "/" }.dropFirst())"
         },
         explains: [.scheduling] + LeaderMissing.programs.map { .leader(program: $0) },
-        repair: isBuiltIn ? nil : Remedies.up + ", which restores its role",
+        repair: Remedies.up + ", which restores missing roles and bindings",
         remedies: [isBuiltIn ? restart : nil]
       )
     ]

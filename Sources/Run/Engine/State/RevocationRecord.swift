@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Planner
+package import Spec
+import Values
+
+/// A `kubewright revoke` that has not come to its end.
+package struct RevocationRecord: Sendable, Equatable, Codable {
+  /// Each stage changes the keys, and then brings the keys to the hosts.
+  package enum Stage: String, Sendable, Codable, CaseIterable {
+    case isolating, trusting, signingServers, switching, signing, distrusting
+  }
+
+  package var hosts: [String]
+  package var includesOperator: Bool
+  /// Whether a holder has more than the certificates of a worker.
+  package var replacesAllKeys: Bool
+  /// The stage that has begun last.
+  package var stage: Stage = .isolating
+  /// Whether the stages run once more, because a holder may have the keys of an unfinished rotation.
+  package var repeats: Bool = false
+
+  package init(hosts: [String], includesOperator: Bool, replacesAllKeys: Bool) {
+    (self.hosts, self.includesOperator) = (hosts, includesOperator)
+    self.replacesAllKeys = replacesAllKeys
+  }
+
+  package var command: String {
+    (["kubewright revoke"] + hosts.map { "--host \($0)" }
+      + (includesOperator ? ["--operator"] : []))
+      .joined(separator: " ")
+  }
+}
+
+/// A host that has left the cluster; its certificates are still valid.
+package struct RemovedHost: Sendable, Equatable, Codable {
+  package let roles: [Role]
+  fileprivate let login: String
+}
+
+extension StateRecord {
+  mutating func noteRemoved(_ names: [String]) {
+    for host in hosts where names.contains(host.name) {
+      let removed: RemovedHost = RemovedHost(roles: host.roles, login: host.spec.login)
+      removedHosts = (removedHosts ?? [:]).merging([host.name: removed]) { $1 }
+    }
+  }
+
+  /// Whether a host may run etcd or an API server, whatever the host itself reports.
+  func mayServe(_ host: HostSpec) -> Bool {
+    host.roles != [.worker] || hosts.isEmpty || etcd.initialClusters[host.name] != nil
+      || hosts.contains { $0.name == host.name && $0.roles != [.worker] }
+  }
+
+  /// Refuses an outdated spec, with which a run would send new keys to a revoked machine.
+  func requireUnrevoked(_ specs: [HostSpec]) throws {
+    let logins: [String] = revokedLogins ?? []
+    guard let host = specs.first(where: { logins.contains($0.login) }) else { return }
+    throw Failure(
+      .state,
+      host: host.name,
+      "was revoked, and must not get new keys",
+      why: "the spec has the host with the same name and login as before `kubewright revoke`",
+      remedy:
+        "use the newest spec; to use the machine again, install its system anew, and give the "
+        + "host another name or set its new ssh.hostKey"
+    )
+  }
+}
+
+extension HostSpec {
+  fileprivate var login: String {
+    [name, ssh?.address, ssh?.port.map(String.init), ssh?.hostKey].compactMap(\.self)
+      .joined(separator: " ")
+  }
+}
+
+extension StateFolder {
+  /// Returns the hosts whose reports no run may believe, although their certificates still work.
+  package func revokedHosts(outside cluster: ClusterSpec) throws -> Set<String> {
+    distrusted.union(try read().revocation?.hosts ?? []).subtracting(cluster.hosts.map(\.name))
+  }
+
+  /// Records how far a revocation has come, and forgets the logins of its hosts.
+  package func record(revocation: RevocationRecord) throws {
+    try update { record in
+      record.revocation = revocation
+      record.noteRemoved(revocation.hosts)
+      let logins: [String] = revocation.hosts.compactMap { record.removedHosts?[$0]?.login }
+      if !logins.isEmpty {
+        record.revokedLogins = Set((record.revokedLogins ?? []) + logins).sorted()
+      }
+    }
+    try forgetHosts(revocation.hosts)
+  }
+}

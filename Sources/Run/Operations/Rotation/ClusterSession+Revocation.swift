@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Engine
+import PKI
+import Planner
+import Spec
+import Values
+
+extension ClusterSession {
+  /// Finds out what the holders have, from the record; the hosts themselves are never asked.
+  /// - Throws: `Failure` for an unknown host, and if the keys cannot be replaced now.
+  func revocation(of hosts: [String], includesOperator: Bool) async throws -> Revocation {
+    let (record, store): (StateRecord, any CredentialStore) = (try state.read(), surveyor.store)
+    let expired: [AuthorityName] =
+      try store.expiredAuthorities(isReplaced: false) + store.expiredAuthorities(isReplaced: true)
+    let earlier: String? =
+      record.recovery == nil
+      ? expired.first.map { "certs rotate-ca \($0.rawValue)" } : "state recover"
+    if let earlier {
+      throw Failure(
+        .state,
+        "the CAs of \(cluster.name) are lost or have expired",
+        remedy: "run `kubewright \(earlier)` first"
+      )
+    }
+    var hasServer: Bool = false
+    for name in hosts where record.revocation?.hosts.contains(name) != true {
+      if try await roles(of: name, in: record) != [.worker] { hasServer = true }
+    }
+    let wanted: RevocationRecord = RevocationRecord(
+      hosts: hosts.distinct,
+      includesOperator: includesOperator,
+      replacesAllKeys: hasServer || includesOperator
+    )
+    return try Revocation(
+      wanted,
+      unfinished: record.revocation,
+      of: cluster,
+      isShared: try state.shared() != nil
+    ) { key in
+      switch key {
+      case .authority(let name): try store.rotation(of: name)
+      case .secrets: try store.encryptionKeyRotation()
+      case .tokens: try store.tokenKeyRotation()
+      }
+    }
+  }
+
+  private func roles(of name: String, in record: StateRecord) async throws -> [Role] {
+    let removed: [String: RemovedHost] = record.removedHosts ?? [:]
+    if let roles = record.hosts.first(where: { $0.name == name })?.roles ?? removed[name]?.roles {
+      return record.etcd.initialClusters[name] == nil ? roles : roles + [.etcd]
+    }
+    let clients: ClusterClients = try await surveyor.recordedControlPlane().clients
+    // A node without a record may have had any role.
+    if try await clients.nodes([name]).count == 1 { return Role.allCases }
+    let known: [String] = Set(record.hosts.map(\.name) + removed.keys).sorted()
+    throw Failure(
+      .invalidInput,
+      "the cluster has no record of a host '\(TerminalText.escape(name))'",
+      why: "it knows \(ShortList.of(known))",
+      remedy: "correct the name; or run `kubewright revoke --operator`, which replaces all keys"
+    )
+  }
+
+  /// Returns a session that never contacts these hosts.
+  /// - Throws: `Failure` (`invalidInput`) if the spec has one of them.
+  func distrusting(_ hosts: [String]) throws -> Self {
+    if let host = cluster.hosts.first(where: { hosts.contains($0.name) }) {
+      throw Failure(
+        .invalidInput,
+        "the spec still has \(host.name), so the host would get the new keys",
+        remedy:
+          "remove the host from the spec, and run the same command again instead of `kubewright up`"
+      )
+    }
+    var session: Self = self
+    session.distrust(Set(hosts))
+    return session
+  }
+}

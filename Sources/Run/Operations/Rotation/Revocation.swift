@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+import Engine
+import PKI
+import Spec
+import Values
+
+/// Orders the rotations that lock out a stolen host or state directory, so that they share restarts.
+///
+/// etcd gets its new CA first. That ends the API server of a revoked host, which would otherwise see
+/// new tokens, and write Secrets with the previous key.
+struct Revocation: Sendable {
+  enum Key: Hashable, Sendable {
+    case authority(AuthorityName)
+    case secrets, tokens
+  }
+
+  private(set) var record: RevocationRecord
+  /// Whether an interrupted run has begun to revoke the same holders.
+  let continues: Bool
+  private let cluster: ClusterSpec
+  private let replacesSharedKey: Bool
+  private let isShared: Bool
+  /// The keys to replace, and how far their rotations have come.
+  private let phases: [Key: RotationPhase]
+
+  /// `wanted` names the holders of this command, which join those of an `unfinished` one.
+  init(
+    _ wanted: RevocationRecord,
+    unfinished: RevocationRecord?,
+    of cluster: ClusterSpec,
+    isShared: Bool,
+    phase: (Key) throws -> RotationPhase
+  ) rethrows {
+    var all: RevocationRecord = wanted
+    if let unfinished {
+      all.hosts = (unfinished.hosts + wanted.hosts).distinct
+      all.includesOperator = unfinished.includesOperator || wanted.includesOperator
+      all.replacesAllKeys = unfinished.replacesAllKeys || wanted.replacesAllKeys
+    }
+    var found: [Key: RotationPhase] = [:]
+    for key in Self.keys(of: cluster, all: all.replacesAllKeys) { found[key] = try phase(key) }
+    all.repeats = found.values.contains { $0 != .none }
+    continues =
+      unfinished?.hosts == all.hosts && unfinished?.includesOperator == all.includesOperator
+    record = continues ? unfinished ?? all : all
+    replacesSharedKey = isShared && all.includesOperator && unfinished?.includesOperator != true
+    (self.cluster, self.isShared, phases) = (cluster, isShared, found)
+  }
+
+  /// Before Kubernetes 1.21, a new key for tokens would cut all pods off from the API.
+  private static func keys(of cluster: ClusterSpec, all: Bool) -> [Key] {
+    guard all else { return [.authority(.cluster)] }
+    return AuthorityName.allCases.map(Key.authority)
+      + (cluster.secretsEncryption.provider == .identity ? [] : [.secrets])
+      + (Catalog.standard.has(.boundTokens, at: cluster.kubernetes.version.minor) ? [.tokens] : [])
+  }
+
+  /// A stage is on record before it changes a key, so the phases of the keys tell what is left of it.
+  var steps: [RotationStep] {
+    let stages: [RevocationRecord.Stage] = RevocationRecord.Stage.allCases
+    let hosts: [String] = record.hosts
+    var (left, next): ([Key: RotationPhase], RevocationRecord) = (phases, record)
+    var steps: [RotationStep] = (replacesSharedKey ? [.replaceSharedKey] : []) + [.record(record)]
+    if !hosts.isEmpty { steps.append(.isolateNodes(hosts)) }
+    steps += Self.steps(of: record.stage, &left)
+    var rest: [(RevocationRecord.Stage, repeats: Bool)] =
+      stages.drop { $0 != record.stage }.dropFirst().map { ($0, record.repeats) }
+    if record.repeats { rest += stages.dropFirst().map { ($0, false) } }
+    for (stage, repeats) in rest {
+      (next.stage, next.repeats) = (stage, repeats)
+      steps += [.record(next)] + Self.steps(of: stage, &left)
+    }
+    if !hosts.isEmpty { steps.append(.deleteNodes(hosts)) }
+    return steps + [.withdrawAuthorities, .saveEtcd, .record(nil)]
+  }
+
+  private static func steps(of stage: RevocationRecord.Stage, _ phases: inout [Key: RotationPhase])
+    -> [RotationStep]
+  {
+    let servers: [AuthorityName] = AuthorityName.allCases.filter {
+      $0 != .cluster && phases[.authority($0)] != nil
+    }
+    let hasTokens: Bool = phases[.tokens] != nil
+    func advance(_ key: Key, from phase: RotationPhase, _ steps: RotationStep...) -> [RotationStep]
+    {
+      guard phases[key] == phase else { return [] }
+      phases[key] = phase == .none ? .trusted : phase == .trusted ? .signing : RotationPhase.none
+      return steps
+    }
+    var steps: [RotationStep] = []
+    switch stage {
+    case .isolating: steps = [.requireLastingEndpoint, .rollOut(.usual)]
+    case .trusting:
+      for name in [.cluster] + servers {
+        steps += advance(.authority(name), from: .none, .trust(name))
+      }
+      steps += advance(.secrets, from: .none, .addSecretsKey)
+      steps += advance(.tokens, from: .none, .addTokenKey)
+      steps.append(.rollOut(.toAllWorkers))
+    case .signingServers:
+      for name in servers { steps += advance(.authority(name), from: .trusted, .sign(name)) }
+      if !servers.isEmpty { steps.append(.rollOut(.usual)) }
+    case .switching:
+      for name in servers { steps += advance(.authority(name), from: .signing, .distrust([name])) }
+      steps += advance(.secrets, from: .trusted, .useSecretsKey)
+      steps += advance(.tokens, from: .trusted, .useTokenKey)
+      if !servers.isEmpty { steps += [.rollOut(.usual), .requireOwnServers] }
+      steps.append(.restartWorkloads(hasTokens ? .newCAAndTokens : .newCA, isRepair: false))
+    case .signing:
+      steps += advance(.secrets, from: .signing, .rewriteSecrets, .removeSecretsKey)
+      steps += advance(.tokens, from: .signing, .removeTokenKey)
+      steps += advance(.authority(.cluster), from: .trusted, .sign(.cluster))
+      steps.append(.rollOut(.toAllWorkers))
+    case .distrusting:
+      steps =
+        advance(.authority(.cluster), from: .signing, .distrust([.cluster]))
+      steps.append(.rollOut(.usual))
+      // Until now, the holder could have read these tokens, which never expire.
+      if hasTokens { steps.append(.renewStoredTokens) }
+    }
+    return steps
+  }
+
+  // MARK: Text
+
+  var meaning: [String] {
+    let holders: [String] = record.hosts + (record.includesOperator ? ["a state directory"] : [])
+    let keys: [String?] = [
+      record.replacesAllKeys ? "all CAs" : "the cluster CA",
+      phases[.secrets] == nil ? nil : "the key for Secrets",
+      phases[.tokens] == nil ? nil : "the key for tokens",
+      replacesSharedKey ? "the key of the shared state" : nil,
+    ]
+    let lines: [String?] = [
+      "Revokes the credentials of \(holders.joined(separator: ", ")).",
+      "Replaces \(keys.compactMap(\.self).joined(separator: ", ")).",
+      "Everybody needs a new kubeconfig afterwards.",
+      record.hosts.isEmpty
+        ? nil
+        : "Never contacts \(ShortList.of(record.hosts)). Pods there are deleted without a drain, and "
+          + "their local volumes are lost.",
+      cluster.pki.userAuthorities.map {
+        "Needs new CAs in \($0), such as ca.next.crt, whose keys the holder has never had."
+      },
+      continues && record.includesOperator
+        ? "If another copy was stolen after this run began, run the command again afterwards."
+        : nil,
+      record.repeats
+        ? "Finishes an earlier rotation first, whose keys the holder may have, so workloads restart twice."
+        : nil,
+    ]
+    return lines.compactMap(\.self)
+  }
+
+  var manualSteps: [String] {
+    let (isServer, isOperator): (Bool, Bool) = (record.replacesAllKeys, record.includesOperator)
+    let hosts: String = ShortList.of(record.hosts)
+    let lines: [(applies: Bool, text: String)] = [
+      (
+        isOperator,
+        "SSH keys and sudo passwords that the holder had, on all hosts. Do this first: root on a host can read the new keys."
+      ),
+      (
+        !record.hosts.isEmpty,
+        "SSH keys, passwords and VPN keys that work from \(hosts). Also take the machine off the network."
+      ),
+      (
+        isServer && cluster.etcd.snapshots.copy != nil,
+        "The credentials of the bucket for etcd.snapshots.copy."
+      ),
+      (
+        true,
+        isServer
+          ? "The values of all Secrets, including the passwords that charts have generated."
+          : "The values of the Secrets that pods on \(hosts) have used."
+      ),
+      (
+        phases[.tokens] != nil,
+        "Copies of the tokens in Secrets; pods that mount one need a restart."
+      ),
+      (true, "The logins of registries and proxies, and the secret files that the spec names."),
+      (
+        isServer && phases[.tokens] == nil,
+        "The key for tokens, which stays valid: upgrade to Kubernetes 1.21 or later, and run `kubewright tokens rotate-key`."
+      ),
+      (
+        isServer && isShared && !isOperator,
+        "The passphrase of the shared state, if somebody can guess it: run `kubewright revoke --operator`."
+      ),
+      (
+        isServer,
+        "Bindings, webhooks and workloads that the holder has created as an administrator; the audit log lists them."
+      ),
+      (true, "Your backups, which have the revoked keys: run `kubewright backup`."),
+    ]
+    return lines.filter(\.applies).map(\.text)
+  }
+}
