@@ -93,7 +93,7 @@ import Values
         --encryption-provider-config=\(keys) >/dev/null 2>&1 &
       server=$!
       until grep -qzx api /proc/$server/cmdline; do sleep 0.1; done
-      systemctl() { case $3 in kube-apiserver.service) echo "Key=$server" ;; *) echo Key=0 ;; esac; }
+      systemctl() { case $4 in kube-apiserver.service) echo "Key=$server" ;; *) echo Key=0 ;; esac; }
       \(CISCheck.script)
       kill $server
       """
