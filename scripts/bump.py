@@ -50,6 +50,7 @@ PARTS = [
     Part("flannel", "flannelVersion", "flannel-io/flannel", follows_minors=True),  # its SECURITY.md
     Part("flannel-cni-plugin", "flannelPluginVersion", "flannel-io/cni-plugin"),
     Part("kube-router", "kubeRouterVersion", "cloudnativelabs/kube-router"),
+    Part("crictl", "crictlVersion", "kubernetes-sigs/cri-tools"),
     Part("aws-iam-authenticator", "iamAuthenticatorVersion", "kubernetes-sigs/aws-iam-authenticator"),
     Part("ecr-credential-provider", "ecrCredentialProviderVersion"),
     Part("kata", "kataVersion", "kata-containers/kata-containers"),

@@ -100,6 +100,7 @@ class Sites:
             "flannel": self.flannel,
             "flannel-cni-plugin": self.flannel_plugin,
             "kube-router": self.kube_router,
+            "crictl": self.crictl,
             "kata": self.kata,
             "gvisor": self.gvisor,
             "helm": self.helm,
@@ -215,6 +216,15 @@ class Sites:
         }
         yield from ((f"{base}/{name}", body) for name, body in archives.items())
         yield f"{base}/checksums.txt", digest_list(archives)
+
+    def crictl(self, version: str) -> Entries:
+        base = github("kubernetes-sigs/cri-tools", version)
+        body = functools.partial(pack, (("crictl", Path("/bin/false")),))
+        for architecture in ARCHITECTURES:
+            name = f"crictl-{version}-linux-{architecture}.tar.gz"
+            yield f"{base}/{name}", body
+            for algorithm in ("sha256", "sha512"):
+                yield f"{base}/{name}.{algorithm}", bare_digest(body, algorithm, "\n")
 
     def kata(self, version: str) -> Entries:
         base = github("kata-containers/kata-containers", version)

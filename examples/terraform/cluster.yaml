@@ -6,7 +6,7 @@ metadata: {name: terraform}
 spec:
   kubernetes: {version: v1.36.3}
   hostsFrom: {file: hosts.json}
-  hostDefaults: {ssh: {user: ubuntu}}
+  hostDefaults: {ssh: {user: ubuntu, hostKey: accept-new}}
   groups:
     control: {roles: [etcd, control-plane, worker]}
     workers: {roles: [worker]}

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Values
+
 /// Turns JSON into YAML with the same values on the same lines.
 ///
 /// Most JSON is YAML. These parts are not, and kubectl reads them: objects that follow each other
@@ -11,10 +13,17 @@ struct JSONStream {
   private var copy: EditedCopy
   private var index = 0
 
-  /// Returns nil if the text does not look like JSON objects.
+  /// Returns nil if the text is no JSON array, and does not look like JSON objects.
   static func yaml(_ text: UnsafeBufferPointer<UInt8>) -> [UInt8]? {
     guard let base = text.baseAddress else { return nil }
     var stream = Self(text: base, count: text.count, copy: EditedCopy(of: text))
+    if text.first(where: { $0 > 0x20 }) == UInt8(ascii: "[") {
+      guard JSONValue.parse(Array(text)) != nil else { return nil }
+      var owesLine: Bool = false
+      // At this depth, no brace ends the rewriting.
+      _ = stream.object(depth: 1, owesLine: &owesLine)
+      return stream.copy.finished()
+    }
     return stream.rewrite() ? stream.copy.finished() : nil
   }
 
@@ -39,8 +48,8 @@ struct JSONStream {
   }
 
   /// Moves to the brace that closes an object; `owesLine`: whether to remove one line break.
-  private mutating func object(owesLine: inout Bool) -> Bool {
-    var depth = 0
+  private mutating func object(depth: Int = 0, owesLine: inout Bool) -> Bool {
+    var depth: Int = depth
     while index < count {
       let byte = text[index]
       if byte == 0x22 {
@@ -54,6 +63,8 @@ struct JSONStream {
       } else if byte == 0x23 || byte == 0x25 || byte == 0x27 {
         // Comments, directives and single quotes are YAML, and can contain braces.
         return false
+      } else if byte == 0x09 {
+        copy.replace(index..<index + 1, with: " ")
       } else if byte == 0x0A, owesLine {
         copy.replace((text[index - 1] == 0x0D ? index - 1 : index)..<index + 1, with: " ")
         owesLine = false

@@ -31,7 +31,10 @@ package struct KubewrightCommand: AsyncParsableCommand {
           AdoptCommand.self, VersionsCommand.self,
         ]
       ),
-      CommandGroup(name: "Diagnosis", subcommands: [LogsCommand.self, SupportBundleCommand.self]),
+      CommandGroup(
+        name: "Diagnosis",
+        subcommands: [LogsCommand.self, ExecCommand.self, SupportBundleCommand.self]
+      ),
       CommandGroup(
         name: "Data",
         subcommands: [BackupCommand.self, RestoreCommand.self, EtcdCommand.self]

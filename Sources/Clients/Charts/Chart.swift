@@ -104,8 +104,8 @@ package struct Chart: Sendable {
         faults.append(failure)
       }
       var files: [ValuesFile] = []
-      for path in spec.values {
-        do { files.append(try reader.read(path)) } catch let failure as Failure {
+      for source in spec.values {
+        do { files.append(try reader.read(source)) } catch let failure as Failure {
           faults.append(failure)
         }
       }

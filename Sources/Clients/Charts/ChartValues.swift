@@ -32,6 +32,17 @@ struct ChartValues: Sendable {
     self.variables = variables
   }
 
+  /// - Throws: `Failure` (`invalidInput`) with the position of the mistake.
+  func read(_ source: ChartSpec.ValuesSource) throws -> ValuesFile {
+    switch source {
+    case .file(let path): return try read(path)
+    case .inline(let node):
+      do { return ValuesFile(try expanded(node)) } catch let fault as YAMLFault {
+        throw Failure(.invalidInput, "\(fault.diagnostic.position): \(fault.diagnostic.message)")
+      }
+    }
+  }
+
   /// Returns the values of a file.
   /// - Throws: `Failure` (`invalidInput`) with the position of the mistake.
   func read(_ path: String) throws -> ValuesFile {

@@ -90,7 +90,7 @@ struct Helm: Sendable {
       .outcome(input: String(decoding: chart.values.encoded, as: UTF8.self))
     guard outcome.exitCode == 0 else {
       let reason = Redactor(chart.values.passwords).redact(Self.reason(outcome))
-      let files = chart.spec.values.joined(separator: ", ")
+      let files = chart.spec.values.map(\.place).joined(separator: ", ")
       throw Failure(
         .invalidInput,
         "cannot render the chart \(chart.spec.name)",

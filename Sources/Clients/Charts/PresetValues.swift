@@ -20,6 +20,7 @@ struct PresetValues: Sendable {
     case noProxy
     case nftables
     case oneNode
+    case hostPorts
 
     func holds(for cluster: ClusterSpec) -> Bool {
       let network = cluster.network
@@ -30,6 +31,7 @@ struct PresetValues: Sendable {
       case .onlyIPv6: network.isIPv6 && !network.isDualStack
       case .noProxy: network.proxyMode == .none
       case .nftables: network.proxyMode == .nftables
+      case .hostPorts: cluster.addons.ingress == .traefikOnHostPorts
       case .oneNode: cluster.workers(tolerating: Taint.controlPlaneKeys).count < 2
       }
     }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Platform
 package import Values
 
 /// Reaches a host with this machine's ssh client: one connection for each host, a session per run.
@@ -16,17 +17,20 @@ package struct OpenSSHTransport: Transport {
   /// Creates the transport, which connects at the first use.
   ///
   /// `askPassword` gets the host's name if sudo needs a password, and returns nil if there is none.
+  /// `onFirstUse` gets the fingerprint of a key that `accept-new` trusts.
   package init(
     host: String,
     destination: SSHDestination,
     minimumTimeout: MinimumTimeout = .standard,
+    onFirstUse: @escaping @Sendable (String) async -> Void = { _ in },
     askPassword: @escaping @Sendable (String) async throws -> Sensitive?
   ) {
     self.host = host
     connection = SSHConnection(
       host: host,
       destination: destination,
-      limits: SSHLimits(minimumTimeout)
+      limits: SSHLimits(minimumTimeout),
+      onFirstUse: onFirstUse
     )
     shell = RootShell(
       host: host,
@@ -65,6 +69,16 @@ package struct OpenSSHTransport: Transport {
   /// Connects, and returns the key in known_hosts that has verified the host; nil if none has.
   package func verifiedHostKey() async throws -> String? {
     VerifiedHostKey.find(inLog: SSHConnection.readLog(try await connection.arguments().log))
+  }
+
+  /// Returns the text of a `HostKeyRule` that needs no answer from the host; nil for known_hosts.
+  package func pinnedHostKey() async throws -> String? {
+    try await connection.pinned()?.description
+  }
+
+  /// Runs the user's login shell on the terminal of this process, and returns its exit code.
+  package func openShell() async throws -> Int32 {
+    try await LocalCommand(["ssh"] + connection.arguments().shell).runInForeground()
   }
 
   package func close() async {

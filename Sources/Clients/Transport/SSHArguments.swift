@@ -47,44 +47,44 @@ struct SSHArguments: Sendable {
       """
   }
 
-  /// Returns the known_hosts file for a pinned key, or nil if no key is pinned.
-  ///
-  /// The key is valid for every name, so ports and HostKeyAlias do not matter.
-  /// - Throws: `Failure` (`invalidInput`) if it is not a public key.
-  func knownHosts(host: String) throws -> String? {
-    guard let pin = destination.hostKey else { return nil }
-    let fields = pin.split(whereSeparator: { $0 == " " || $0 == "\t" })
-    guard fields.count >= 2, pin.utf8.allSatisfy({ $0 >= 32 || $0 == 9 }),
-      fields[0].utf8.allSatisfy({ Self.isWord($0) || "-.@".utf8.contains($0) }),
-      fields[1].utf8.allSatisfy({ Self.isWord($0) || "+/=".utf8.contains($0) })
-    else {
-      throw Failure(
-        .invalidInput,
-        host: host,
-        "ssh.hostKey is not a public key",
-        why: pin,
-        remedy: "copy the line from the host's /etc/ssh/ssh_host_ed25519_key.pub"
-      )
-    }
-    return "* \(fields[0]) \(fields[1])\n"
-  }
-
   /// The arguments that open the connection.
   ///
   /// ssh returns after the login, and leaves a master that serves the control socket. With -v, our
   /// log file has what `SSHDiagnosis` needs.
   var master: [String] {
-    var words = [
+    var words: [String] = [
       "-F", configFile, "-v", "-f", "-N", "-T", "-M", "-S", socket,
       "-o", "ControlPersist=\(Self.persistence)", "-o", "ClearAllForwardings=yes",
       "-o", "ForwardAgent=no", "-o", "ForwardX11=no", "-o", "RemoteCommand=none",
     ]
-    if destination.hostKey != nil {
-      words += [
-        "-o", "UserKnownHostsFile=\(knownHostsFile)", "-o", "GlobalKnownHostsFile=/dev/null",
-        "-o", "CheckHostIP=no", "-o", "VerifyHostKeyDNS=no",
-      ]
-    }
+    if destination.hostKey != nil { words += ownKnownHosts }
+    return words + target
+  }
+
+  /// Returns the arguments with which ssh writes the host's key to `knownHostsFile`.
+  ///
+  /// ssh offers no credentials, and opens no session. The options do not reach jump hosts, whose
+  /// keys are verified as usual.
+  func scan(algorithms: String?) -> [String] {
+    let options: [String] =
+      [
+        "StrictHostKeyChecking=no", "HashKnownHosts=no", "PreferredAuthentications=none",
+        "ControlMaster=no", "ControlPath=none", "ClearAllForwardings=yes", "ForwardAgent=no",
+        "ForwardX11=no", "RemoteCommand=none",
+      ] + (algorithms.map { ["HostKeyAlgorithms=\($0)"] } ?? [])
+    return ["-F", configFile, "-v", "-N", "-T"] + options.flatMap { ["-o", $0] } + ownKnownHosts
+      + target
+  }
+
+  private var ownKnownHosts: [String] {
+    [
+      "-o", "UserKnownHostsFile=\(knownHostsFile)", "-o", "GlobalKnownHostsFile=/dev/null",
+      "-o", "CheckHostIP=no", "-o", "VerifyHostKeyDNS=no",
+    ]
+  }
+
+  private var target: [String] {
+    var words: [String] = []
     if let port = destination.port { words += ["-p", "\(port)"] }
     if let user = destination.user { words += ["-l", user] }
     if let file = destination.identityFile { words += ["-i", file, "-o", "IdentitiesOnly=yes"] }
@@ -102,8 +102,14 @@ struct SSHArguments: Sendable {
   /// Without a master, ssh would open a new connection that ignores the master's options. The proxy
   /// command makes it fail instead.
   func session(command: String) -> [String] {
-    ["-F", "/dev/null", "-S", socket, "-o", "ControlMaster=no", "-o", "ProxyCommand=false", "-T"]
-      + ["--", destination.address, command]
+    overMaster + ["-T", "--", destination.address, command]
+  }
+
+  /// The arguments of the user's login shell.
+  var shell: [String] { overMaster + ["--", destination.address] }
+
+  private var overMaster: [String] {
+    ["-F", "/dev/null", "-S", socket, "-o", "ControlMaster=no", "-o", "ProxyCommand=false"]
   }
 
   /// Returns the arguments that make the master forward a port.
@@ -115,14 +121,5 @@ struct SSHArguments: Sendable {
   var display: String {
     (destination.user.map { $0 + "@" } ?? "") + destination.address
       + (destination.port.map { " port \($0)" } ?? "")
-  }
-
-  private static func isWord(_ byte: UInt8) -> Bool {
-    switch byte {
-    case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-      UInt8(ascii: "0")...UInt8(ascii: "9"):
-      true
-    default: false
-    }
   }
 }

@@ -26,10 +26,17 @@ actor SSHConnection {
   /// Finds the connection to a switch's default VRF; its value is nil on other hosts.
   private var inner: Task<SSHConnection?, any Error>?
 
-  /// How often to try again if an sshd has too many logins at once.
-  private static let retries = 5
+  /// The rule with the key itself. It outlasts the connection, so a key is trusted only once.
+  private var pin: Task<HostKeyRule?, any Error>?
+  private let onFirstUse: @Sendable (String) async -> Void
 
-  init(host: String, destination: SSHDestination, limits: SSHLimits) {
+  init(
+    host: String,
+    destination: SSHDestination,
+    limits: SSHLimits,
+    onFirstUse: @escaping @Sendable (String) async -> Void = { _ in }
+  ) {
+    self.onFirstUse = onFirstUse
     self.host = host
     self.limits = limits
     self.destination = destination
@@ -52,7 +59,7 @@ actor SSHConnection {
       let task =
         opening
         ?? Task { [host, destination, limits] in
-          try await Self.open(destination, host: host, limits: limits)
+          try await Self.open(destination, pin: try await pinned(), host: host, limits: limits)
         }
       opening = task
       let result = await withTaskCancellationHandler {
@@ -70,11 +77,48 @@ actor SSHConnection {
     }
   }
 
-  private static func open(
-    _ destination: SSHDestination,
-    host: String,
-    limits: SSHLimits
-  ) async throws -> Live {
+  /// Returns the rule for the host's key, after asking the host if the rule lacks the key.
+  func pinned() async throws -> HostKeyRule? {
+    guard let text = destination.hostKey else { return nil }
+    guard let rule = HostKeyRule(text) else {
+      throw Failure(
+        .invalidInput,
+        host: host,
+        "ssh.hostKey is not a public key",
+        why: text,
+        remedy: "copy the line from the host's /etc/ssh/ssh_host_ed25519_key.pub"
+      )
+    }
+    guard rule.knownHostsLine == nil else { return rule }
+    let task: Task<HostKeyRule?, any Error> =
+      pin
+      ?? Task { [host, destination, limits, onFirstUse] in
+        let (arguments, directory) = try Self.prepare(destination, host: host, limits: limits)
+        let key: String =
+          try await HostKeyScan(arguments: arguments, directory: directory, host: host).key(
+            for: rule
+          )
+        if rule == .firstUse { await onFirstUse(HostKeyRule.fingerprint(ofKey: key) ?? key) }
+        return .key(key)
+      }
+    pin = task
+    do {
+      return try await withTaskCancellationHandler {
+        try await task.value
+      } onCancel: {
+        task.cancel()
+      }
+    } catch {
+      // A new host that answers later in the run would get a trust that no plan has shown.
+      if pin == task, rule != .firstUse || error is CancellationError { pin = nil }
+      throw error
+    }
+  }
+
+  /// Writes the configuration of ssh to a new directory.
+  private static func prepare(_ destination: SSHDestination, host: String, limits: SSHLimits) throws
+    -> (SSHArguments, PrivateFolder)
+  {
     // ssh ignores included files that are missing.
     if let file = destination.configFile, !file.hasPrefix("~"), access(file, R_OK) != 0 {
       throw Failure(
@@ -96,16 +140,21 @@ actor SSHConnection {
       arguments.configuration(workingFolder: working.map { String(cString: $0) } ?? "/"),
       to: arguments.configFile
     )
-    if let known = try arguments.knownHosts(host: host) {
-      try folder.write(known, to: arguments.knownHostsFile)
-    }
+    return (arguments, folder)
+  }
+
+  private static func open(
+    _ destination: SSHDestination,
+    pin: HostKeyRule?,
+    host: String,
+    limits: SSHLimits
+  ) async throws -> Live {
+    let (arguments, folder) = try prepare(destination, host: host, limits: limits)
+    if let line = pin?.knownHostsLine { try folder.write(line, to: arguments.knownHostsFile) }
     var attempt = 1
     while true {
-      let (status, diagnosis) = try await JumpHosts.shared.open(through: destination.jump) {
-        try await login(arguments, folder, host: host)
-      }
-      guard let status else { throw diagnosis.timedOut }
-      if status.isSuccess, let hold = ControlSocket(path: arguments.socket) {
+      let (status, diagnosis) = try await start(arguments.master, arguments, folder, host: host)
+      if status?.isSuccess == true, let hold = ControlSocket(path: arguments.socket) {
         // Without free descriptors, swift-subprocess ends this process.
         guard OpenFileLimit.hasRoom(above: hold.descriptor) else {
           throw Failure(
@@ -118,14 +167,25 @@ actor SSHConnection {
         }
         return Live(arguments: arguments, folder: folder, hold: hold)
       }
-      guard diagnosis.isDropped, attempt <= retries else { throw diagnosis.failure }
-      try await Task.sleep(for: .milliseconds(Int.random(in: 100...500) * attempt))
+      try await diagnosis.waitForRetry(after: status, attempt: attempt)
       attempt += 1
     }
   }
 
-  /// Starts the master, and returns its exit status, or nil if it took too long.
+  /// Runs ssh with `words`, and returns its exit status, or nil if it took too long.
+  static func start(
+    _ words: [String],
+    _ arguments: SSHArguments,
+    _ folder: PrivateFolder,
+    host: String
+  ) async throws -> (TerminationStatus?, SSHDiagnosis) {
+    try await JumpHosts.shared.open(through: arguments.destination.jump) {
+      try await login(words, arguments, folder, host: host)
+    }
+  }
+
   private static func login(
+    _ words: [String],
     _ arguments: SSHArguments,
     _ folder: PrivateFolder,
     host: String
@@ -134,7 +194,7 @@ actor SSHConnection {
     try folder.write("", to: arguments.log)
     let log = try FileDescriptor.open(arguments.log, .writeOnly, options: [.append, .closeOnExec])
     let status = try await SSHClient.run(
-      arguments.master,
+      words,
       host: host,
       timeout: arguments.limits.login,
       error: .fileDescriptor(
@@ -159,6 +219,7 @@ actor SSHConnection {
     let arguments = try await connected().arguments
     // The login has arrived at that address, so this sshd is in the right namespace.
     guard address != destination.address else { return self }
+    let hostKey: String? = try await pinned()?.description
     let task: Task<SSHConnection?, any Error> =
       inner
       ?? Task { [host, destination, limits] in
@@ -169,6 +230,7 @@ actor SSHConnection {
         }
         guard status.isSuccess else { return nil }
         var nested: SSHDestination = destination
+        nested.hostKey = hostKey
         nested.proxyCommand = ["ssh"] + arguments.session(command: DefaultVRF.server)
         return SSHConnection(host: host, destination: nested, limits: limits)
       }
@@ -233,6 +295,7 @@ actor SSHConnection {
   /// Ends the master and its forwards, even if the caller was cancelled.
   func close() async {
     opening?.cancel()
+    pin?.cancel()
     if let nested = try? await inner?.value { await nested.close() }
     inner = nil
     guard let ended = live else { return }

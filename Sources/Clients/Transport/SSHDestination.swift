@@ -10,7 +10,7 @@ package struct SSHDestination: Sendable, Equatable {
   package var user: String?
   /// A private key file; if nil, the agent and the ssh configuration decide.
   package var identityFile: String?
-  /// The only accepted host key, `ssh-ed25519 AAAA…`; if nil, known_hosts decides.
+  /// The text of a `HostKeyRule`; if nil, known_hosts decides.
   package var hostKey: String?
   /// `user@host:port`, as for `ssh -J`.
   package var jump: String?

@@ -102,24 +102,45 @@ struct SSHDiagnosis: Sendable {
     return "-p \(match.output.2) \(Shell.quote(String(match.output.1)))"
   }
 
+  /// The key that the last host has shown, alone or in a certificate.
+  private var shown: String? {
+    let line: String? = details("debug1: Server host ").last
+    return line?.firstMatch(of: /: (\S+?)(?:-cert-v01@openssh.com)? (SHA256:[^\s,]+)/)
+      .map { "the host's key is \($0.output.1) \($0.output.2)" }
+  }
+
+  var otherThanPinned: Failure {
+    Failure(
+      .unreachable,
+      host: host,
+      "the host key of \(destination) is not the one in ssh.hostKey, or the one on record",
+      why: shown,
+      remedy: "if the host was reinstalled, compare the fingerprint on its console "
+        + "(ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub), and write it to the host's "
+        + "ssh.hostKey; otherwise somebody may intercept the connection"
+    )
+  }
+
   private var keyFailure: Failure? {
-    let key = details("Server host key: ").last
-    let shown = key.map { "the host's key is \($0)" }
     let jumpHost = jumpHost
+    if jumpHost == nil, says("Host key verification failed"),
+      let reason = lines.last(where: { $0.hasPrefix("Certificate invalid") })
+    {
+      return Failure(
+        .unreachable,
+        host: host,
+        "ssh rejects the host certificate of \(destination)",
+        why: reason,
+        remedy: "sign a current certificate that has ssh.address among its principals"
+      )
+    }
+    if isPinned, jumpHost == nil, says("Host key verification failed", "requested strict checking")
+    {
+      return otherThanPinned
+    }
     let subject = jumpHost.map { "the jump host \($0)" } ?? destination
     if says("REMOTE HOST IDENTIFICATION HAS CHANGED", "has changed and you have requested strict") {
       let place = lines.first { $0.hasPrefix("Offending") }
-      if isPinned, jumpHost == nil {
-        return Failure(
-          .unreachable,
-          host: host,
-          "the host key of \(subject) is not the one in ssh.hostKey",
-          why: shown,
-          remedy: "if the host was reinstalled, compare the fingerprint on its console "
-            + "(ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub), and write its new key to "
-            + "ssh.hostKey; otherwise somebody may intercept the connection"
-        )
-      }
       return Failure(
         .unreachable,
         host: host,
@@ -141,12 +162,16 @@ struct SSHDiagnosis: Sendable {
         why: shown ?? messages,
         remedy: "compare the fingerprint on the host's console "
           + "(ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub), then"
-          + (jumpHost == nil ? " set ssh.hostKey if you have a spec, or: " : ": ")
+          + (jumpHost == nil ? Self.waysToTrust : ": ")
           + "ssh-keyscan -H \(scanTarget) >>~/.ssh/known_hosts"
       )
     }
     return nil
   }
+
+  private static let waysToTrust: String =
+    " write it to ssh.hostKey if you have a spec; `ssh.hostKey: accept-new` trusts hosts that are new to a cluster, "
+    + "and StrictHostKeyChecking in ssh_config has no effect; or: "
 
   private var loginFailure: Failure? {
     // A host that does not answer has another problem first.
@@ -158,7 +183,7 @@ struct SSHDiagnosis: Sendable {
         host: host,
         "ssh cannot read the key that ssh.identityFile names",
         why: line,
-        remedy: "correct ssh.identityFile in the spec"
+        remedy: "correct ssh.identityFile in the spec, or pass --identity-file"
       )
     }
     if says("Permission denied ("), let fault = identity?.fault(log: lines, host: host) {

@@ -26,7 +26,7 @@ enum VerifiedHostKey {
     else { return nil }
     for line in known.split(whereSeparator: \.isNewline) {
       let words = line.split(whereSeparator: \.isWhitespace)
-      guard words.count >= 3, let fingerprint = fingerprint(of: words[2]),
+      guard words.count >= 3, let fingerprint = HostKeyRule.fingerprint(ofKey: String(words[2])),
         shown == "\(words[1]) \(fingerprint)"
       else { continue }
       return "\(words[1]) \(words[2])"
@@ -36,14 +36,6 @@ enum VerifiedHostKey {
 
   private static func rest(of line: Substring, after prefix: String) -> String? {
     line.hasPrefix(prefix) ? String(line.dropFirst(prefix.count)) : nil
-  }
-
-  /// Returns the fingerprint of a key as ssh prints it: `SHA256:` and Base64 without padding.
-  private static func fingerprint(of key: Substring) -> String? {
-    guard let bytes = Data(base64Encoded: String(key)),
-      let digest = Hex.decode(Digest(of: bytes).hex.utf8)
-    else { return nil }
-    return "SHA256:" + Data(digest).base64EncodedString().filter { $0 != "=" }
   }
 
   private static func text(of file: String) -> String? {

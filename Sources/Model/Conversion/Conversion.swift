@@ -46,7 +46,7 @@ package struct Conversion: Sendable {
     throws
   {
     guard let kind = Self.tools.first(where: { $0.recognizes(inputs) }) else {
-      for input in inputs where input.mayBeYAML { _ = try input.yaml() }
+      for input in inputs where input.mayBeYAML && !input.hasAnotherSyntax { _ = try input.yaml() }
       throw Self.unknown(inputs)
     }
     guard choices.tool == nil || kind is Rancher.Type else {
@@ -86,8 +86,14 @@ package struct Conversion: Sendable {
     let cluster = choices.name ?? own ?? "my-cluster"
     if let name = tool.name, own == cluster { draft.ledger.carry(name, as: .string(cluster)) }
     draft.leaveOut(tool.name, "the cluster's name is \(cluster)")
-    var spec = draft.spec(root: root) { spec in
+    func check(_ spec: JSONValue) -> [Diagnostic] {
       Task.isCancelled ? [] : SpecReader.allErrors(in: SpecText.text(name: cluster, spec: spec))
+    }
+    var spec: JSONValue = draft.spec(root: root, check: check)
+    // Only the flags that the spec has kept need their files.
+    if !draft.namedHostFiles.isEmpty {
+      for file in draft.namedHostFiles { file.add(to: &draft) }
+      spec = draft.spec(root: root, check: check)
     }
     try Task.checkCancellation()
     let hosts: [JSONValue] = (spec["hosts"]?.array ?? []).map { host in

@@ -41,6 +41,13 @@ extension Draft {
     case "apiVersion":
       same(field, as: "kubelet.config.k8s.io/v1beta1", "kubeproxy.config.k8s.io/v1alpha1")
     case "kind": same(field, as: "KubeletConfiguration", "KubeProxyConfiguration")
+    case "serverTLSBootstrap" where field.isTrue:
+      same(field, as: true)
+      remark(
+        field,
+        routine: "kubelets' certificates",
+        "`kubewright up` gives each kubelet a signed serving certificate"
+      )
     case "featureGates":
       for (gate, value) in field.members { set(gate: gate, value.node.value, from: value) }
     case "metricsBindAddress" where ["0.0.0.0", "0.0.0.0:10249"].contains(field.text):

@@ -1,10 +1,61 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Spec
 import Values
 
 extension Draft {
   static let hosts = SpecPath("hosts")
+
+  var hostPaths: [SpecPath] {
+    var paths: [SpecPath] = []
+    while has(Self.hosts[paths.count]["name"]) { paths.append(Self.hosts[paths.count]) }
+    return paths
+  }
+
+  func roles(of host: SpecPath) -> [Role] {
+    (value(at: host["roles"])?.array ?? []).compactMap { Role(rawValue: $0.string ?? "") }
+  }
+
+  /// Gives the role etcd to the hosts that the URLs of an external etcd name, and to no other.
+  mutating func set(externalEtcd source: Source?) {
+    let urls: [Source] = source?["endpoints"]?.items ?? []
+    let members: [SpecPath] = urls.compactMap { url -> SpecPath? in
+      let authority: Substring = (url.text ?? "").split(separator: "/").dropFirst().first ?? ""
+      guard let address = SSHSpec(argument: String(authority))?.address.lowercased() else {
+        return nil
+      }
+      return hostPaths.first { host in
+        [host["nodeIP"], host["ssh"]["address"], host["name"]].contains {
+          value(at: $0)?.string?.lowercased() == address
+        }
+      }
+    }
+    let empty: String = "Kubewright installs its own etcd, which starts empty"
+    guard !urls.isEmpty, members.count == urls.count else {
+      return leaveOut(source, "\(empty): add hosts with `roles: [etcd]`")
+    }
+    for host in hostPaths {
+      let all: [Role] =
+        (members.contains(host) ? [.etcd] : []) + roles(of: host).filter { $0 != .etcd }
+      set(host["roles"], .strings(all.map(\.rawValue)), .kept)
+    }
+    for url in urls { warn(url, "this host gets the role etcd; \(empty)") }
+    leaveOut(source, Self.ownWay)
+  }
+
+  /// Sets the container runtime of a host or a group.
+  mutating func set(engine: String, of host: SpecPath, from source: Source?) {
+    let release: String = value(at: SpecPath("kubernetes", "version"))?.string ?? ""
+    guard engine == RuntimeEngine.docker.rawValue, let minor = KubernetesVersion(release)?.minor,
+      !Catalog.standard.has(.dockershim, at: minor)
+    else { return set(host["runtime"]["engine"], .string(engine), from: source) }
+    ledger.omit(
+      source,
+      "the host gets containerd; for Docker, set `runtime.engine: docker`, and put cri-dockerd into "
+        + "a directory of artifacts.sources"
+    )
+  }
 
   /// Sets how to reach a host that the user names on the command line.
   mutating func set(ssh login: SSHSpec, of host: SpecPath) {

@@ -87,6 +87,7 @@ extension Draft {
     for (key, value) in chart.entries { set(path[key], value, .kept) }
     for port in preset.ports {
       switch port {
+      case .exposed: break
       case .tcp(let number, _): add(Self.network["clusterPorts"], "\(number)/tcp")
       case .udp(let number, _), .tunnel(let number, _):
         add(Self.network["clusterPorts"], "\(number)/udp")

@@ -31,9 +31,9 @@ extension Draft {
       let values = flags.filter { $0.name == flag.name }.map(\.value)
       let value = values.count > 1 ? .strings(values) : Self.scalar(flag.value)
       set(program["flags"][flag.name], value, from: flag.source)
-      // A program does not start without a file that it must read.
-      if flag.value.hasPrefix("/"), flag.name.contains(/file|conf/) {
-        warn(flag.source, "names a file on the old hosts: add it to system.files if it is yours")
+      if let file = NamedHostFile(flag, of: program) {
+        warn(flag.source, "names a file on the old hosts")
+        namedHostFiles.append(file)
       }
     }
   }
@@ -61,6 +61,8 @@ extension Draft {
       let key = flag.name.hasPrefix("enable") ? "admissionPlugins" : "disabledAdmissionPlugins"
       for name in flag.list { add(Self.controlPlane[key], .string(name), from: flag.source) }
     case "service-node-port-range": set(nodePorts: flag.value, from: flag.source)
+    case "audit-log-path" where !ToolPaths.warnings(in: flag.value).isEmpty:
+      warn(flag.source, "the audit log moves to /var/log/kubernetes/audit")
     case "audit-policy-file": setFile(SpecPath("audit", "policyFile"), flag)
     default:
       guard let path = Self.keysOfFlags[flag.name] else { return false }

@@ -30,6 +30,7 @@ struct Draft {
   private(set) var files: [String: String] = [:]
   /// The names of those among them that have nothing of the user's, and so are not private.
   var publicFiles: Set<String> = []
+  var namedHostFiles: [NamedHostFile] = []
 
   // MARK: Carried over
 
@@ -112,6 +113,8 @@ struct Draft {
     guard !Secrets.isSecret(new.value, at: new.path) else {
       return drop(new, "it holds a secret, which does not belong into spec.\(new.path)")
     }
+    let text: String = new.value.string.flatMap { files[$0] } ?? new.value.flow
+    for warning in ToolPaths.warnings(in: text) { warn(new.sources.first, warning) }
     guard !new.isItem, let own = slotsOfPaths[new.path], let first = own.first else {
       slotsOfPaths[new.path, default: []].append(slots.count)
       return slots.append([new])

@@ -59,6 +59,12 @@ package struct InputFile: Sendable {
     pathInFolder == nil || [".yaml", ".yml", ".json"].contains { path.hasSuffix($0) }
   }
 
+  /// Whether it looks like INI or TOML, so that an error of the YAML parser would mislead.
+  var hasAnotherSyntax: Bool {
+    ![".yaml", ".yml", ".json"].contains { path.hasSuffix($0) }
+      && text.contains(/(?m)^(?:\[[\w.:"-]+\]\s*$|[\w.-]+ *=)/)
+  }
+
   /// - Throws: `Failure` (`invalidInput`).
   func yaml() throws -> [YAMLNode] {
     var documents: [YAMLNode] = []

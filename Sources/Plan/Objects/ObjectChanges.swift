@@ -141,7 +141,7 @@ extension ObjectChange {
 
   fileprivate static func completing(_ release: Release) -> Self {
     let (spec, isNew) = (release.spec, release.state.operation == .install)
-    let chart = spec.version.map { "\(spec.chart) \($0)" } ?? spec.chart
+    let chart: String = spec.origin
     return ObjectChange(
       action: isNew ? .create : .update,
       name: spec.title,

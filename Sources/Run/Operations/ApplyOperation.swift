@@ -77,7 +77,11 @@ package struct ApplyOperation: Sendable {
     observer.naming = await approval.naming
     let found = try await observer.observe()
     let history = SpecHistory(session: session)
-    let plan = try history.warning(in: Planner.plan(found.survey, for: intent, after: earlier))
+    var plan: ClusterPlan =
+      try history.warning(in: Planner.plan(found.survey, for: intent, after: earlier))
+    if intent == .up, scope == .everything, earlier.isEmpty {
+      plan = try await history.warningOfOldCheckout(in: plan)
+    }
     let comparison = FinalComparison(found.clients, session.surveyor, timeout: timeout)
     let steps = plan.steps.filter { verifies || $0.action != .wait(.servicesWork) }
     if steps.count < plan.steps.count {
@@ -96,7 +100,7 @@ package struct ApplyOperation: Sendable {
       if verifies { try session.state.record(hasPendingChecks: true) }
       if intent == .up { try recordStart(of: plan) }
       try history.record(after: scope)
-      if let files, scope == .everything { try history.record(files) }
+      if let files, scope == .everything { try await history.record(files) }
       if compares, !intent.followsRestore, earlier.isEmpty, course.readyPods == nil,
         found.survey.running?.nodes != nil
       {

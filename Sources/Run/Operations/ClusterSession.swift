@@ -18,6 +18,8 @@ package struct ClusterSession: Sendable {
   /// Raises the time limits of the checks, as it does those of the fleet's connections.
   package let minimumTimeout: MinimumTimeout
   let addresses: HostAddresses
+  /// The fingerprint of each SSH host key that this session trusts first, by host name.
+  let newHostKeys: [String: String]
 
   /// Runs `body` with a session, and closes its connections however `body` ends.
   ///
@@ -42,12 +44,14 @@ package struct ClusterSession: Sendable {
       needsRelease
       ? try await spec.released(state: state, artifacts: artifacts, progress: artifactEvents)
       : spec
-    let connections = connect(released.hosts)
+    var keys: HostKeys = try HostKeys(of: released, state: state)
+    let connections = connect(keys.spec.hosts)
     let addresses: HostAddresses
     let previous: Fleet
     do {
+      if lookup.asksHosts { try await keys.askNewHosts(in: connections) }
       addresses = try await HostAddresses.find(
-        for: released,
+        for: keys.spec,
         lookup,
         state: state,
         fleet: connections,
@@ -77,7 +81,8 @@ package struct ClusterSession: Sendable {
       ),
       events: events,
       minimumTimeout: minimumTimeout,
-      addresses: addresses
+      addresses: addresses,
+      newHostKeys: keys.trusted
     )
     do {
       let result = try await body(session)

@@ -5,8 +5,8 @@ import Planner
 import Values
 
 extension Redactor {
-  /// The keys of a spec whose values are files and commands of the user.
-  private static let freeText: Set = ["content", "copy", "command"]
+  /// The keys of a spec whose values are files, commands and chart values of the user.
+  private static let freeText: Set = ["content", "copy", "command", "values"]
 
   /// Returns a spec without the values that can hold any secret.
   static func withoutFreeText(_ spec: JSONValue) -> JSONValue {

@@ -147,7 +147,7 @@ package struct Verifier: Sendable {
     let limit = max(timeout, .seconds(15))
     var checks: [Check] = []
     // Traefik comes first, so that the test service cannot take the address that it waits for.
-    if cluster.addons.ingress == .traefik {
+    if cluster.addons.ingress != IngressType.none {
       let check =
         IngressCheck(pods: pods, nodes: nodes, hasLoadBalancer: pool != nil, timeout: limit)
       checks.append(try await check.run())

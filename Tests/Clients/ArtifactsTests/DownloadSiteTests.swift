@@ -59,7 +59,7 @@ import Values
   func everyDownloadOfTheCatalogHasEvidence(architecture: Architecture) {
     let releases = DownloadSite.official.releasesOfCatalog(for: architecture)
       .filter { $0.names[0].family != .kubernetes }
-    #expect(Set(releases.map { $0.names[0].family }).count == 12)
+    #expect(Set(releases.map { $0.names[0].family }).count == 13)
     for release in releases {
       #expect(Catalog.standard.publication(of: release.url) != nil, "\(release.url)")
       // Their publishers serve no checksums.

@@ -156,7 +156,8 @@ struct SSHDiagnosisTests {
       isPinned: true
     )
     #expect(
-      diagnosis.failure.what == "the host key of root@192.0.2.1 is not the one in ssh.hostKey"
+      diagnosis.failure.what
+        == "the host key of root@192.0.2.1 is not the one in ssh.hostKey, or the one on record"
     )
   }
 

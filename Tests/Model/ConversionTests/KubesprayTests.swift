@@ -100,7 +100,7 @@ struct KubesprayTests {
   func warnsOnlyOfFeaturesThatAreOn(isOn: Bool) throws {
     let variables = "enable_nodelocaldns: false, kube_ovn_a: 1, ntp_a: 1, ntp_enabled: \(isOn)"
     let paths = try Conversion([Self.listing(variables)]).lost
-    #expect(paths.sorted() == (isOn ? ["all.vars['ntp_a']", "all.vars['ntp_enabled']"] : []))
+    #expect(paths.sorted() == (isOn ? ["all.vars['ntp_a']"] : []))
   }
 
   @Test(arguments: [

@@ -86,9 +86,14 @@ struct RancherTests {
   }
 
   @Test(arguments: [
-    (RancherTool.k3s, "{addons.storage: local-path, hosts.1.roles: [worker]}", "ServiceLB"),
     (
-      RancherTool.rke2, "{addons.storage: null, hosts.2.roles.0: etcd, hosts.3.roles: [worker]}",
+      RancherTool.k3s,
+      "{addons.storage: local-path, addons.ingress: traefik-host-ports, hosts.1.roles: [worker]}",
+      "ServiceLB"
+    ),
+    (
+      RancherTool.rke2,
+      "{addons.storage: null, addons.ingress: traefik, hosts.2.roles.0: etcd, hosts.3.roles: [worker]}",
       "ingress-nginx"
     ),
   ])
@@ -99,7 +104,6 @@ struct RancherTests {
       network.serviceCIDR: 10.43.0.0/16
       network.cni.type: flannel
       network.policy: kube-router
-      addons.ingress: traefik
       addons.metrics: metrics-server
       etcd.snapshots.keep: 5
       hostDefaults: {system: {swap: keep}}

@@ -65,7 +65,7 @@ struct HostsFromTests {
     let whole = "[\(Self.second)]"
     #expect(Self.read(whole, keys: keys).spec != nil)
     let others = [
-      "{}", "[]", "null", "\n", #"{"hosts": {"value": []}}"#, #"{"hosts": null}"#,
+      "{}", "null", "\n", #"{"hosts": null}"#,
       "- \(Self.second)", whole + whole,
     ]
     for file in (0..<whole.count).map({ String(whole.prefix($0)) }) + others {

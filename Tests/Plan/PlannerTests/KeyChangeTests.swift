@@ -163,7 +163,9 @@ struct KeyChangeTests {
         case .record(let inner), .list(.record(let inner), _), .oneOrList(.record(let inner)):
           found = refused(inner, in: key == "spec" ? "" : "\(key).")
         default:
-          let hasNoAnswer = ["apiVersion", "kind", "hostDefaults", "groups", "hosts.group"]
+          let hasNoAnswer = [
+            "apiVersion", "kind", "extends", "hostDefaults", "groups", "hosts.group",
+          ]
           #expect(field.change != .ofKeys || hasNoAnswer.contains(key), "\(key)")
         }
         switch field.change {

@@ -165,7 +165,7 @@ private struct SmallCharts {
       #expect(try await cluster.plan([chart]) == [])
     }
     var chosen = try cilium("1.21.0")
-    chosen.values = [try cluster.scratch.write("upgradeCompatibility: null", to: "v")]
+    chosen.values = [.file(try cluster.scratch.write("upgradeCompatibility: null", to: "v"))]
     try await cluster.up([chosen])
     #expect(try await defaults() == "1.21")
   }

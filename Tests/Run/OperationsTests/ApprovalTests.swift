@@ -124,9 +124,9 @@ import Foundation
       let own = try await NamedContents(of: session.cluster)
       let (seal, spec) = (try own.seal(key: session.sealKey), Digest(of: session.specText ?? ""))
       var saved = SavedPlan(Self.plan(), again: Self.plan(), spec: spec, files: seal)
-      try SpecHistory(session: session).record(own)
+      try await SpecHistory(session: session).record(own)
       _ = try await ReviewedPlan(saved, from: "p", for: session)
-      try SpecHistory(session: session).record(newer)
+      try await SpecHistory(session: session).record(newer)
       let failure = await #expect(throws: Failure.self) {
         try await ReviewedPlan(saved, from: "p", for: session)
       }

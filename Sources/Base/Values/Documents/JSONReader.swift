@@ -13,6 +13,18 @@ extension JSONValue {
     var reader = JSONReader(bytes, unwanted: keys)
     return reader.whole()
   }
+
+  /// Returns the offset of the first byte that is not JSON; nil if the bytes are JSON.
+  package static func offsetOfFault(in bytes: [UInt8]) -> Int? {
+    var reader: JSONReader = JSONReader(bytes, unwanted: [])
+    guard reader.whole() == nil else { return nil }
+    let end: Int = min(reader.position, bytes.count)
+    // A trailing comma shows only at the bracket after it.
+    guard end < bytes.count, "]}".utf8.contains(bytes[end]),
+      let last = bytes[..<end].lastIndex(where: { $0 > 0x20 }), bytes[last] == UInt8(ascii: ",")
+    else { return end }
+    return last
+  }
 }
 
 /// A reader of JSON (RFC 8259).
@@ -21,7 +33,7 @@ extension JSONValue {
 /// because it has to guess the type of each value.
 private struct JSONReader {
   private let bytes: [UInt8]
-  private var position = 0
+  private(set) var position = 0
   private let unwanted: [String]
 
   init(_ bytes: [UInt8], unwanted: [String]) {

@@ -74,10 +74,9 @@ struct BackupCommand: ConsoleCommand {
     let spec = arguments.spec
     try await spec.session(console, needsRelease: false, addresses: .available, onlyReads: true) {
       session in
-      let secret = try passphrase.new()
       let name = "\(session.cluster.name)-\(Timestamp.now().basic).backup"
       let path = output.map { isFolder ? "\($0)/\(name)" : $0 } ?? name
-      try await BackupOperation(session, spec: spec.path).run(to: path, passphrase: secret)
+      try await BackupOperation(session, spec: spec.path).run(to: path, passphrase: passphrase.new)
       await console.out(path)
       guard let keep else { return }
       let folder = output ?? "."

@@ -23,7 +23,7 @@ struct KubeconfigCommand: ConsoleCommand {
 
         kubewright kubeconfig --merge                  # adds a context to ~/.kube/config
         kubewright kubeconfig > my-cluster.kubeconfig  # a file for KUBECONFIG
-        kubewright kubeconfig --user ada --group developers --hours 8 > ada.kubeconfig
+        kubewright kubeconfig --user ada --group dev > ada.kubeconfig
         kubewright kubeconfig --oidc > team.conf       # has no credentials
       """
   )

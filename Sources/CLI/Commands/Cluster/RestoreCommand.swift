@@ -135,7 +135,12 @@ struct RestoreCommand: ConsoleCommand {
       guard keysOnly else { return try await restoreBackup() }
       try await spec.session(console, needsRelease: false, addresses: .unneeded) { session in
         try await session.state.locked {
-          try ClusterBackup.bringKeys(from: folder, to: session.state, for: session.cluster.hosts)
+          try ClusterBackup.bringKeys(
+            from: folder,
+            to: session.state,
+            for: session.cluster.hosts,
+            keepsMachines: true
+          )
         }
         await console.say("the keys are back in \(session.state.path); see `kubewright plan`")
       }

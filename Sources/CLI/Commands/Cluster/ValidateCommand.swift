@@ -21,9 +21,18 @@ struct ValidateCommand: ConsoleCommand {
   )
   var allowMissing = false
 
+  @Flag(name: .customLong("print"), help: "Print the spec, merged with its bases and its hosts.")
+  var printsSpec: Bool = false
+
   func run(_ console: Console) async throws {
     let spec = arguments.spec
-    let cluster = try await spec.read(console, showsWarnings: true, allowsMissing: allowMissing)
+    let loaded: SpecSource.Loaded =
+      try await spec.load(console, showsWarnings: true, allowsMissing: allowMissing)
+    if printsSpec { await console.out(loaded.text) }
+    var cluster: ClusterSpec = loaded.spec
+    for index in cluster.hosts.indices where spec.identityFile != nil {
+      cluster.hosts[index].ssh?.identityFile = spec.identityFile
+    }
     let files = try await SpecFiles(of: cluster, allowsMissing: allowMissing)
     for warning in files.warnings { await console.say("warning: \(warning)") }
     guard files.faults.isEmpty else { throw Failures(files.faults) }

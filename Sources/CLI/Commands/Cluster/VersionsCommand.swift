@@ -37,8 +37,9 @@ struct VersionsCommand: ConsoleCommand {
 
   private static func cells(_ row: ComponentVersion) -> [String] {
     let installed: String? = row.installed.isEmpty ? nil : row.installed.joined(separator: ",")
+    let patch: String = row.confirmed || row.newestPatch != row.spec ? row.newestPatch : "unknown"
     let cells: [String?] = [
-      row.name, installed, row.spec, row.newestPatch, row.nextMinor, row.endOfLife, row.change,
+      row.name, installed, row.spec, patch, row.nextMinor, row.endOfLife, row.change,
     ]
     return cells.map { $0 ?? "-" }
   }

@@ -6,12 +6,6 @@ import Platform
 import Spec
 import Values
 
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
-
 /// Completes names from local files.
 ///
 /// It connects nowhere, decrypts nothing and prints no errors.
@@ -67,16 +61,12 @@ enum Completions {
 
   private static func spec(at path: String) -> ClusterSpec? {
     guard let written = text(at: path) else { return nil }
-    let result = SpecReader.read(text: written, file: path)
+    let source: SpecSource = SpecSource(path: path)
+    let result: SpecResult = source.parse(written)
     guard let pending = result.pending else { return result.forRenewal }
-    let file: String = ClusterSpec.resolved(
-      pending.hostsFile,
-      besideSpec: path.hasPrefix("/")
-        ? path : "\(FileManager.default.currentDirectoryPath)/\(path)",
-      home: ProcessInfo.processInfo.environment["HOME"] ?? "/root"
-    )
+    let file: String = source.resolved(pending.hostsFile)
     guard let hosts = text(at: file), !SpecFile.isEncrypted(at: file) else { return nil }
-    return SpecReader.read(text: written, file: path, hosts: (hosts, file)).forRenewal
+    return source.parse(written, hosts: (hosts, file)).forRenewal
   }
 
   /// Reads only a regular file: a pipe or a terminal would block the shell.

@@ -46,7 +46,7 @@ enum FittedTable {
     var text: String = starts[0] + "\n"
     for (line, row) in zip(starts, rows).dropFirst() {
       text += line + "\n"
-      for (name, value) in zip(heading, row).dropFirst(kept) where !value.isEmpty {
+      for (name, value) in zip(heading, row).dropFirst(kept) where !["", "-"].contains(value) {
         text += cell(value, after: "  \(name.lowercased()): ", indent: 4, columns)
       }
     }

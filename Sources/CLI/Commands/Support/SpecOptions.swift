@@ -24,7 +24,14 @@ struct SpecOptions: ParsableArguments {
     help: ArgumentHelp("Read the spec from this file (default: cluster.yaml).", valueName: "file"),
     completion: .file()
   )
-  var file: String?
+  var files: [String] = []
+
+  @Option(
+    name: .shortAndLong,
+    help: ArgumentHelp("Log in with this SSH key instead of the spec's.", valueName: "file"),
+    completion: .file()
+  )
+  var identityFile: String?
 
   @Option(
     help: ArgumentHelp("Use this SSH configuration instead of ~/.ssh/config.", valueName: "file")
@@ -46,7 +53,10 @@ struct SpecOptions: ParsableArguments {
   @Option(name: .customLong("patience"), help: .hidden)
   var formerSeconds: Int?
 
+  var file: String? { files.last }
   var path: String { file ?? "cluster.yaml" }
+
+  private var source: SpecSource { SpecSource(path: path) }
 
   /// The value of --timeout; more than a week would overflow ssh's settings.
   var wait: Duration? { (seconds ?? formerSeconds).map { .seconds(min(max(0, $0), 7 * 86_400)) } }
@@ -66,67 +76,30 @@ struct SpecOptions: ParsableArguments {
   func read(_ console: Console, showsWarnings: Bool = false, allowsMissing: Bool = false)
     async throws -> ClusterSpec
   {
-    let text = try text()
-    if allowsMissing, let pending = SpecReader.read(text: text, file: path).pending {
-      let file = hostsFile(of: pending)
-      let isEncrypted = SpecFile.isEncrypted(at: file)
-      if isEncrypted || access(file, F_OK) != 0 && errno == ENOENT {
-        let why = isEncrypted ? "is encrypted" : "does not exist"
-        await console.say(
-          "warning: the hosts and the rules between keys are not checked: \(file) \(why)"
-        )
-        return pending.partial.resolvingPaths(besideSpec: absolutePath, home: home)
-      }
-    }
-    return try await read(text, console, showsWarnings: showsWarnings).spec
+    try await load(console, showsWarnings: showsWarnings, allowsMissing: allowsMissing).spec
   }
 
-  private func text() throws -> String {
-    try UserFile.text(
-      path,
-      limit: .spec,
-      what: "spec",
-      remedy: "create one with `kubewright init > cluster.yaml`, or name yours with -f FILE"
-    )
-  }
-
-  private var absolutePath: String {
-    path.hasPrefix("/") ? path : "\(FileManager.default.currentDirectoryPath)/\(path)"
-  }
-
-  private var home: String { ProcessInfo.processInfo.environment["HOME"] ?? "/root" }
-
-  private func hostsFile(of pending: PendingSpec) -> String {
-    ClusterSpec.resolved(pending.hostsFile, besideSpec: absolutePath, home: home)
-  }
-
-  /// Returns the spec, and a text of it that needs no file of hosts.
-  private func read(_ text: String, _ console: Console, showsWarnings: Bool) async throws
-    -> (spec: ClusterSpec, text: String)
+  /// Like `read`, and also returns the spec as one text.
+  func load(_ console: Console, showsWarnings: Bool, allowsMissing: Bool) async throws
+    -> SpecSource.Loaded
   {
-    var result = SpecReader.read(text: text, file: path)
-    var secretFile: String?
-    if let pending = result.pending {
-      let file = hostsFile(of: pending)
-      let hosts = try AnsibleInventory.advisingExport {
-        try SpecFile(
-          file,
-          limit: .spec,
-          what: "file of hosts",
-          remedy: "write it again, or correct spec.hostsFrom.file; if it is lost, "
-            + "`kubewright restore BACKUP -f NEW.yaml` writes a spec with the backup's hosts"
-        )
-      }
-      result = SpecReader.read(text: text, file: path, hosts: (try hosts.text(), file))
-      if hosts.isEncrypted { secretFile = file }
+    try await checkOptions(console)
+    let text: String = try source.text()
+    if allowsMissing, let partial = await source.withoutHosts(text, console) { return partial }
+    return try await source.read(text, console, showsWarnings: showsWarnings)
+  }
+
+  private func checkOptions(_ console: Console) async throws {
+    if Set(files).count > 1 {
+      await console.say(
+        "warning: only the last -f counts, which is \(path); to merge specs, name the base in its "
+          + "key `extends` (docs/environments.md)"
+      )
     }
-    for diagnostic in result.diagnostics where showsWarnings || diagnostic.severity == .error {
-      let shown = diagnostic.position.file == secretFile ? diagnostic.withoutContent : diagnostic
-      await console.say(shown.description)
-    }
-    guard let spec = result.spec, !result.diagnostics.contains(where: { $0.severity == .error })
-    else { throw ExitCode(2) }
-    return (spec.resolvingPaths(besideSpec: absolutePath, home: home), result.resolvedText ?? text)
+    guard let identityFile, var fault = IdentityFile(identityFile).fault else { return }
+    fault.what = "ssh cannot load \(identityFile), which --identity-file names"
+    if access(identityFile, R_OK) != 0 { fault.remedy = "correct the path" }
+    throw fault
   }
 
   /// Reads the spec, and runs `body` with its cluster.
@@ -145,14 +118,15 @@ struct SpecOptions: ParsableArguments {
     isUp: Bool = false,
     _ body: (ClusterSession) async throws -> Result
   ) async throws -> Result {
-    let written = try self.text()
-    let found: (spec: ClusterSpec, text: String)
+    try await checkOptions(console)
+    let written: String = try source.text()
+    let found: SpecSource.Loaded
     do {
-      found = try await read(written, console, showsWarnings: showsWarnings)
+      found = try await source.read(written, console, showsWarnings: showsWarnings)
     } catch let failure as Failure where onlyReads {
-      guard let agreed = try agreedText(insteadOf: written) else { throw failure }
+      guard let agreed = try source.agreedText(insteadOf: written) else { throw failure }
       await console.say("warning: \(failure.what); continuing with the spec that was applied last")
-      found = try await read(agreed, console, showsWarnings: false)
+      found = try await source.read(agreed, console, showsWarnings: false)
     }
     let (spec, text) = found
     return try await session(spec, text: text, console, needsRelease: needsRelease, addresses) {
@@ -165,7 +139,8 @@ struct SpecOptions: ParsableArguments {
     _ console: Console,
     _ body: (ClusterSession) async throws -> Result
   ) async throws -> Result {
-    let state = StateFolder(besideSpec: path, cluster: try await clusterName(console))
+    try await checkOptions(console)
+    let state = StateFolder(besideSpec: path, cluster: try await source.clusterName(console))
     guard let text = try state.read().agreedSpec else {
       throw Failure(
         .state,
@@ -173,43 +148,10 @@ struct SpecOptions: ParsableArguments {
         remedy: state.hasAuthorities ? "run `kubewright up` once" : state.waysToGetKeys
       )
     }
-    var spec = try await read(agreed: text, console)
+    var spec = try await source.read(agreed: text, console)
     (spec.manifests, spec.charts, spec.usesCharts) = ([], [], false)
     return try await session(spec, text: text, console, needsRelease: true, .recorded) {
       try await $0.diagnosing(body)
-    }
-  }
-
-  /// Reads a spec that was valid when it was applied; the rules may be stricter now.
-  private func read(agreed text: String, _ console: Console) async throws -> ClusterSpec {
-    guard let spec = SpecReader.read(text: text, file: path).forRenewal else {
-      return try await read(text, console, showsWarnings: false).spec
-    }
-    return spec.resolvingPaths(besideSpec: absolutePath, home: home)
-  }
-
-  /// Returns the spec that was applied last, if `text` has an encrypted file of hosts.
-  private func agreedText(insteadOf text: String) throws -> String? {
-    guard let pending = SpecReader.read(text: text, file: path).pending,
-      SpecFile.isEncrypted(at: hostsFile(of: pending))
-    else { return nil }
-    return try StateFolder(besideSpec: path, cluster: pending.partial.name).read().agreedSpec
-  }
-
-  /// Returns the name in the spec; if an edit has made that invalid, the only state folder's.
-  private func clusterName(_ console: Console) async throws -> String {
-    let text = try text()
-    let result = SpecReader.read(text: text, file: path)
-    if let spec = result.pending?.partial ?? result.forRenewal { return spec.name }
-    let states = URL(filePath: path).deletingLastPathComponent().path + "/.kubewright"
-    let names = ((try? FileManager.default.contentsOfDirectory(atPath: states)) ?? [])
-      .filter { FileManager.default.fileExists(atPath: "\(states)/\($0)/state.json") }
-    do {
-      return try await read(text, console, showsWarnings: false).spec.name
-    } catch {
-      guard let name = names.first, names.count == 1 else { throw error }
-      await console.say("continuing with the spec that was last applied to \(name)")
-      return name
     }
   }
 
@@ -231,14 +173,14 @@ struct SpecOptions: ParsableArguments {
       needsRelease: needsRelease,
       addresses: addresses,
       minimumTimeout: minimumTimeout,
-      fleet: { fleet($0, passwords) },
+      fleet: { fleet($0, passwords, console) },
       events: { await progress.show($0) },
       artifactEvents: { await progress.show($0) },
       body
     )
   }
 
-  func fleet(_ hosts: [HostSpec], _ passwords: SudoPasswords) -> Fleet {
+  func fleet(_ hosts: [HostSpec], _ passwords: SudoPasswords, _ console: Console? = nil) -> Fleet {
     Fleet(
       members: hosts.map { host in
         guard let ssh = host.ssh else {
@@ -259,12 +201,13 @@ struct SpecOptions: ParsableArguments {
               address: ssh.address,
               port: ssh.port,
               user: ssh.user,
-              identityFile: ssh.identityFile,
+              identityFile: identityFile ?? ssh.identityFile,
               hostKey: ssh.hostKey,
               jump: ssh.jump,
               configFile: sshConfig
             ),
             minimumTimeout: minimumTimeout,
+            onFirstUse: { await console?.log("\(host.name): trusting the new SSH host key \($0)") },
             askPassword: passwords.ask
           )
         )
@@ -288,7 +231,7 @@ struct SpecArguments: ParsableArguments {
 
   var spec: SpecOptions {
     var options = options
-    options.file = options.file ?? argument
+    if let argument { options.files = [argument] }
     return options
   }
 }
@@ -305,47 +248,6 @@ func cacheFolder() -> String {
 /// The path of the running program; nil on macOS, whose programs hosts cannot run.
 private func ownProgram() -> String? {
   try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
-}
-
-/// Asks for sudo passwords, only if a host needs one.
-///
-/// The question says which hosts may get the answer: all hosts of the spec, so that nobody types the
-/// same password for each. Any other host has a question of its own.
-actor SudoPasswords {
-  private let hosts: [String]
-  private let question: @Sendable (String) throws -> Sensitive?
-  private var answers: [String: Sensitive] = [:]
-
-  init(
-    of hosts: [HostSpec],
-    question: @escaping @Sendable (String) throws -> Sensitive? = Prompt.secret
-  ) {
-    self.hosts = hosts.map(\.name)
-    self.question = question
-  }
-
-  nonisolated var ask: @Sendable (String) async throws -> Sensitive? {
-    { host in try await self.password(for: host) }
-  }
-
-  private func password(for host: String) throws -> Sensitive? {
-    if let answer = answers[host] { return answer }
-    let sharing = hosts.contains(host) ? hosts : [host]
-    let others = sharing.filter { $0 != host }
-    let scope =
-      others.isEmpty ? "" : ", and for these if they ask: \(others.joined(separator: ", "))"
-    let answer = try question("sudo password for \(host)\(scope)\npassword: ")
-    guard answer != nil || isatty(STDIN_FILENO) == 1 else {
-      throw Failure(
-        .unreachable,
-        host: host,
-        "sudo asks for a password, but standard input is not a terminal",
-        remedy: "run the command in a terminal, or allow this user to use sudo without a password"
-      )
-    }
-    for name in sharing { answers[name] = answer }
-    return answer
-  }
 }
 
 /// The option that replaces the facts of hosts that cannot be contacted.

@@ -13,12 +13,15 @@ struct UnknownCommand: CustomStringConvertible {
     "apply": "up", "create": "up", "deploy": "up", "install": "up", "join": "up", "start": "up",
     "delete": "reset", "destroy": "reset", "down": "reset", "remove": "reset", "uninstall": "reset",
     "check": "verify", "test": "verify", "diff": "plan", "preview": "plan", "config": "kubeconfig",
-    "get": "status", "ps": "status", "certs check-expiration": "certs list",
+    "ssh": "exec", "shell": "exec", "run": "exec", "get": "status", "ps": "status",
+    "certs check-expiration": "certs list",
   ]
 
   /// Commands of other tools that have no counterpart here.
   private static let advice: [String: String] = [
     "upgrade": "set spec.kubernetes.version and run `kubewright up`",
+    "token": "machines need no token: add them to spec.hosts, and run `kubewright up`; "
+      + "for a user, see `kubewright kubeconfig --help`",
     "rollback": "undo the edit of the spec and run `kubewright up`; "
       + "to go back to an earlier minor or earlier data, see `kubewright restore --help`",
   ]

@@ -21,7 +21,7 @@ extension DownloadSite {
         needed: ArtifactName.hostPrograms.filter { $0.family != .image }
           + [
             .kubectl, .kubeadm, .flanneld, .flannelPlugin, .iamAuthenticator, .kata, .gvisor,
-            .containerd, .runc, .kubeRouter,
+            .containerd, .runc, .kubeRouter, .crictl,
           ]
       )
       if !request.cloudProviderVersion.isEmpty { request.needed.append(.ecrCredentialProvider) }

@@ -129,6 +129,8 @@ struct DownloadSite: Sendable {
         list: "checksums.txt",
         member: name.rawValue
       )
+    case .crictl:
+      return asset("crictl-\(version)-linux-\(architecture).tar.gz", member: name.rawValue)
     case .authenticator:
       return asset(
         "aws-iam-authenticator_\(request.authenticatorVersion)_linux_\(architecture)",

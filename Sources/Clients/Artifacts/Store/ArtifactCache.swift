@@ -178,6 +178,7 @@ struct ArtifactCache: Sendable {
       case .flannel: "flannel-\(version)"
       case .flannelPlugin: "flannel-cni-plugin-\(version)"
       case .kubeRouter: "kube-router-\(version)"
+      case .crictl: "crictl-\(version)"
       case .image: version.fileNameSafe
       case .authenticator: "aws-iam-authenticator-\(version)"
       case .cloudProvider: "cloud-provider-aws-\(version)"

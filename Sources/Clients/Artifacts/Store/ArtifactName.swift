@@ -34,6 +34,7 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   package static let flanneld = Self("flanneld")
   package static let flannelPlugin = Self("flannel")
   package static let kubeRouter = Self("kube-router")
+  package static let crictl: Self = Self("crictl")
   package static let containerd = Self("containerd")
   package static let runcShim = Self("containerd-shim-runc-v2")
   package static let ctr = Self("ctr")
@@ -71,7 +72,9 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
 
   /// Whether a file in a folder of the user wins over a download, wherever the folder stands.
   var prefersFolders: Bool {
-    [.flannel, .flannelPlugin, .kubeRouter, .kata, .gvisor, .containerd, .runc].contains(family)
+    [.flannel, .flannelPlugin, .kubeRouter, .crictl, .kata, .gvisor, .containerd, .runc].contains(
+      family
+    )
   }
 
   /// Artifacts that are released together, under one version.
@@ -86,6 +89,7 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
     /// flannel-io/cni-plugin.
     case flannelPlugin
     case kubeRouter
+    case crictl
     case image
     /// kubernetes-sigs/aws-iam-authenticator.
     case authenticator
@@ -110,6 +114,7 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
     case .flannel: .flannel
     case .flannelPlugin: .flannelPlugin
     case .kubeRouter: .kubeRouter
+    case .crictl: .crictl
     case .iamAuthenticator: .authenticator
     case .ecrCredentialProvider: .cloudProvider
     case .kata, .legacyKata: .kata

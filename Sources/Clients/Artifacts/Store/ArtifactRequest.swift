@@ -113,6 +113,7 @@ package struct ArtifactRequest: Sendable, Equatable {
     case .flannel: "v" + release(.flannel)
     case .flannelPlugin: "v" + release(.flannelPlugin)
     case .kubeRouter: "v" + release(.kubeRouter)
+    case .crictl: "v" + release(.crictl)
     case .image: name == .pause ? pauseReference : BusyboxImage.reference
     case .authenticator: "v" + authenticatorVersion
     case .cloudProvider: "v" + cloudProviderVersion

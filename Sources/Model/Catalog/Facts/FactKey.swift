@@ -26,6 +26,8 @@ package enum FactKey: String, Sendable, CaseIterable {
   case flannelPluginVersion
   /// The release of kube-router.
   case kubeRouterVersion
+  /// The release of cri-tools, which has crictl.
+  case crictlVersion
   /// The oldest containerd that serves the CRI that the kubelet needs: `1.6.0`.
   case containerdMinimum
   /// The containerd that Kubewright installs from its project.

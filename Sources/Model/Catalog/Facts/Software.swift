@@ -12,6 +12,7 @@ package enum Software: String, Sendable, CaseIterable {
   case flannel
   case flannelPlugin = "flannel-cni-plugin"
   case kubeRouter = "kube-router"
+  case crictl
   case iamAuthenticator = "aws-iam-authenticator"
   case ecrCredentialProvider = "ecr-credential-provider"
   case kata
@@ -37,7 +38,7 @@ package enum Software: String, Sendable, CaseIterable {
     case .containerd: ["containerd", "containerd-shim-runc-v2", "ctr"]
     case .flannel: ["flanneld"]
     case .flannelPlugin: ["flannel"]
-    case .runc, .kubeRouter, .iamAuthenticator, .ecrCredentialProvider: [rawValue]
+    case .runc, .kubeRouter, .crictl, .iamAuthenticator, .ecrCredentialProvider: [rawValue]
     case .kata: ["kata-static.tar.zst"]
     case .legacyKata: ["kata-static.tar.xz"]
     case .gvisor: ["gvisor.tar.zstd"]
@@ -56,6 +57,7 @@ package enum Software: String, Sendable, CaseIterable {
     case .flannel: .flannelVersion
     case .flannelPlugin: .flannelPluginVersion
     case .kubeRouter: .kubeRouterVersion
+    case .crictl: .crictlVersion
     case .iamAuthenticator: .iamAuthenticatorVersion
     case .ecrCredentialProvider: .ecrCredentialProviderVersion
     case .kata: .kataVersion
@@ -76,6 +78,7 @@ package enum Software: String, Sendable, CaseIterable {
     case .flannel: "flannel-io/flannel"
     case .flannelPlugin: "flannel-io/cni-plugin"
     case .kubeRouter: "cloudnativelabs/kube-router"
+    case .crictl: "kubernetes-sigs/cri-tools"
     case .iamAuthenticator: "kubernetes-sigs/aws-iam-authenticator"
     case .kata, .legacyKata: "kata-containers/kata-containers"
     case .helm: "helm/helm"

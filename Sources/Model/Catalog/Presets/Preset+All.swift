@@ -152,6 +152,18 @@ extension Preset {
         workload: ("Deployment", "traefik")
       ),
     ],
-    outages: [Outage(kind: "Deployment", name: "traefik", effect: "its routes stop answering")]
+    outages: [
+      Outage(kind: "Deployment", name: "traefik", effect: "its routes stop answering"),
+      Outage(kind: "DaemonSet", name: "traefik", effect: "the ports 80 and 443 stop answering"),
+    ]
   )
+
+  /// The level `baseline` of Pod Security forbids host ports.
+  package static let traefikOnHostPorts: Preset = {
+    var preset: Preset = traefik
+    preset.isPrivileged = true
+    preset.ports = [.exposed(80, "HTTP"), .exposed(443, "HTTPS")]
+    preset.releases[1].workload = ("DaemonSet", "traefik")
+    return preset
+  }()
 }

@@ -14,7 +14,7 @@ package struct Preset: Sendable {
   /// Whether its namespace must admit privileged pods.
   package var isPrivileged = false
   /// In the order of their installation.
-  package let releases: [Release]
+  package var releases: [Release]
   /// The ports of workers that hosts and pods connect to.
   package var ports: [Port] = []
   /// Whether it can take the place of kube-proxy.
@@ -93,6 +93,8 @@ package struct Preset: Sendable {
     case udp(Int, String)
     /// UDP without authentication, which only hosts may send.
     case tunnel(Int, String)
+    /// TCP for clients outside the cluster.
+    case exposed(Int, String)
   }
 
   /// What its pods leave on a node, for `reset` to remove.

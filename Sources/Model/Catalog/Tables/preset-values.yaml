@@ -102,3 +102,12 @@ values:
 release: traefik
 when: ipv6
 values: {service: {spec: {ipFamilyPolicy: PreferDualStack}}}
+---
+# A new pod cannot start while the previous one has the ports.
+release: traefik
+when: hostPorts
+values:
+  deployment: {kind: DaemonSet}
+  updateStrategy: {rollingUpdate: {maxUnavailable: 1, maxSurge: 0}}
+  ports: {web: {hostPort: 80}, websecure: {hostPort: 443}}
+  service: {spec: {type: ClusterIP}}

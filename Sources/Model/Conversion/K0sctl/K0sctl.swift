@@ -70,6 +70,7 @@ struct K0sctl: Tool {
       hosts.convert(host, into: &draft)
     }
     draft.leaveOut(config?["workerProfiles"], "no host uses it")
+    draft.set(externalEtcd: config?["storage"]?["etcd"]?["externalCluster"])
     draft.remarkOnNames(at: root)
     addresses(&draft)
     for leaf in root.leaves + (own?.leaves ?? []) where draft.ledger.isSettled(leaf) {
@@ -197,7 +198,6 @@ struct K0sctl: Tool {
     for key in ["type", "kine"] {
       draft.leaveOut(storage?[key], "Kubewright keeps the data in etcd")
     }
-    draft.leaveOut(storage?["etcd"]?["externalCluster"], "add hosts with `roles: [etcd]`")
     draft.set(flags: draft.flags(in: storage?["etcd"]?["extraArgs"]), of: SpecPath("etcd"))
   }
 

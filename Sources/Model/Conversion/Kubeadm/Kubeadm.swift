@@ -50,6 +50,7 @@ struct Kubeadm: Tool {
     kubelet(&draft)
     for phase in first("InitConfiguration")?["skipPhases"]?.items ?? [] { skip(phase, &draft) }
     hosts.convert(into: &draft, logins: choices.logins)
+    draft.set(externalEtcd: cluster?["etcd"]?["external"])
   }
 
   /// API servers listen on `bindPort`, whatever port the endpoint has.
@@ -105,7 +106,6 @@ struct Kubeadm: Tool {
     let etcd = cluster?["etcd"]?["local"]
     draft.set(flags: draft.flags(in: etcd?["extraArgs"]), of: SpecPath("etcd"))
     draft.leaveOut(etcd?["dataDir"], "mount the disk at /var/lib/etcd instead")
-    draft.leaveOut(cluster?["etcd"]?["external"], "add hosts with `roles: [etcd]`")
     let periods = [
       ("caCertificateValidityPeriod", "authorityHours"), ("certificateValidityPeriod", "leafHours"),
     ]

@@ -171,7 +171,7 @@ struct KubeadmHosts {
     case "/run/containerd/containerd.sock": draft.same(socket, as: .string(text))
     case "/run/crio/crio.sock": draft.set(path["runtime"]["engine"], "crio", from: socket)
     case "/run/dockershim.sock", "/run/cri-dockerd.sock":
-      draft.set(path["runtime"]["engine"], "docker", from: socket)
+      draft.set(engine: "docker", of: path, from: socket)
     default: draft.leaveOut(socket, "the socket follows from the host's runtime.engine")
     }
   }

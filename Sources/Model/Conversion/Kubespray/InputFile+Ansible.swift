@@ -11,7 +11,8 @@ extension InputFile {
   /// Whether it is an inventory with kubespray's groups, which Ansible must read first.
   package var isKubesprayInventory: Bool {
     let name = pathInFolder ?? ""
-    let group = /(?m)^[ \t]*\[kube[-_]node(?::children)?\]|\bkube[-_]node["']?:\s/
+    let group =
+      /(?m)^[ \t]*\[kube[-_](?:node|control_plane|master)(?::children)?\]|\bkube[-_](?:node|control_plane)["']?:\s/
     return !name.contains("/") && (mayBeYAML || name.hasSuffix(".ini") || !name.contains("."))
       && text.contains(group.wordBoundaryKind(.simple)) && listing == nil && !has(group: "")
   }
@@ -39,8 +40,21 @@ extension InputFile {
     return AnsibleInventory(root)
   }
 
+  /// Whether the user has named it beside an inventory, as for `ansible-playbook -e @FILE`.
+  var hasExtraVariables: Bool {
+    pathInFolder == nil && listing == nil && !isKubesprayInventory && !variables.isEmpty
+      && !has(group: "")
+  }
+
+  /// Whether Ansible skips it, because a directory of variables has the same name.
+  func isHidden(among files: [InputFile]) -> Bool {
+    func depth(_ file: InputFile) -> Int { (file.pathInFolder ?? "").split(separator: "/").count }
+    return depth(self) == 2 && files.contains { depth($0) > 2 && $0.owner == owner }
+  }
+
   /// The group or host whose variables it has.
   var owner: AnsibleVariables.Owner? {
+    if hasExtraVariables { return .group("all") }
     let parts = (pathInFolder ?? "").split(separator: "/").map { String($0) }
     guard parts.count > 1, Self.variableFolders.contains(parts[0]) else { return nil }
     // In the folder of a group, Ansible skips files such as all.yml.bak.

@@ -15,6 +15,12 @@ extension Kubespray {
     "kube_apiserver_disable_admission_plugins": "disable-admission-plugins",
     "kube_feature_gates": "feature-gates", "cloud_provider": "cloud-provider",
   ]
+  private static let tls: Names = [
+    "tls_min_version": "tls-min-version", "tls_cipher_suites": "tls-cipher-suites",
+  ]
+  private static let gatePrefixes: [String] = [
+    "kube_apiserver", "kube_controller", "kube_scheduler", "kube_proxy", "kubelet",
+  ]
   private static let oidc: Names = [
     "kube_oidc_url": "oidc-issuer-url", "kube_oidc_client_id": "oidc-client-id",
     "kube_oidc_ca_file": "oidc-ca-file", "kube_oidc_username_claim": "oidc-username-claim",
@@ -23,7 +29,7 @@ extension Kubespray {
   ]
   private static let audit: Names = [
     "audit_log_maxage": "audit-log-maxage", "audit_log_maxbackups": "audit-log-maxbackup",
-    "audit_log_maxsize": "audit-log-maxsize",
+    "audit_log_maxsize": "audit-log-maxsize", "audit_log_path": "audit-log-path",
   ]
   private static let controllerManager: Names = [
     "kube_controller_node_monitor_grace_period": "node-monitor-grace-period",
@@ -54,7 +60,20 @@ extension Kubespray {
     ]
     for (ours, theirs, named) in programs {
       let extra = draft.flags(in: self["kube_kubeadm_\(theirs)_extra_args"])
-      for list in [named, extra] { draft.set(flags: list, of: Draft.controlPlane[ours]) }
+      for list in [named + flags(Self.tls), extra] {
+        draft.set(flags: list, of: Draft.controlPlane[ours])
+      }
+    }
+    for source in Self.gatePrefixes.compactMap({ self["\($0)_feature_gates"] })
+    where !source.isEmpty {
+      let gates: [Flag] = source.items.compactMap { item in
+        item.text.map { Flag(name: "feature-gates", value: $0, source: item) }
+      }
+      draft.set(flags: gates, of: Draft.controlPlane["apiServer"])
+      draft.remark(source, "all programs get these gates")
+    }
+    if !isOn("drain_nodes", &draft, usually: true) {
+      draft.set(SpecPath("upgrade", "pods"), "stay")
     }
     draft.set(flags: flags(Self.etcd), of: SpecPath("etcd"))
     if isOn("kube_encrypt_secret_data", &draft) {

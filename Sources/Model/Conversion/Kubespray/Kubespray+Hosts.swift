@@ -23,6 +23,8 @@ extension Kubespray {
     "kubelet_cpu_manager_policy": "cpuManagerPolicy",
     "kubelet_topology_manager_policy": "topologyManagerPolicy",
     "kubelet_seccomp_default": "seccompDefault", "kubelet_event_record_qps": "eventRecordQPS",
+    "kubelet_streaming_connection_idle_timeout": "streamingConnectionIdleTimeout",
+    "tls_min_version": "tlsMinVersion",
   ]
 
   static let clusterGroups: [String] = ["k8s_cluster", "k8s-cluster"]
@@ -165,7 +167,7 @@ extension Kubespray {
     if engine?.text == nil || draft.same(engine, as: "containerd") {
       draft.copy(own["containerd_storage_dir"], to: path["runtime"]["containerd"]["root"])
     } else {
-      draft.copy(engine, to: path["runtime"]["engine"])
+      draft.set(engine: engine?.text ?? "", of: path, from: engine)
     }
     if let swap = own["kubelet_fail_swap_on"], let fails = swap.ansibleBool {
       draft.set(path["system"]["swap"], fails ? "disable" : "keep", from: swap)
@@ -174,6 +176,9 @@ extension Kubespray {
     for (name, field) in Self.kubeletFields {
       guard let text = own[name]?.text else { continue }
       draft.set(config[field], Draft.scalar(text), from: own[name])
+    }
+    if let suites = own["tls_cipher_suites"], !suites.isEmpty {
+      draft.set(config["tlsCipherSuites"], suites.node.value, from: suites)
     }
     for scope in ["kube", "system"] {
       for resource in ["cpu", "memory", "ephemeral-storage", "pid"] {

@@ -22,6 +22,11 @@ extension Kubespray {
     "auto_renew_certificates": false, "etcd_kubeadm_enabled": false, "deploy_netchecker": false,
     "enable_nodelocaldns_secondary": false, "kube_reserved": false, "system_reserved": false,
     "kubernetes_audit_webhook": false, "cilium_deploy_additionally": false,
+    "kube_profiling": false, "ntp_enabled": true, "authorization_modes": ["Node", "RBAC"],
+    "kube_apiserver_service_account_lookup": true, "kube_encryption_resources": ["secrets"],
+    "kube_controller_manager_bind_address": "127.0.0.1", "kube_scheduler_bind_address": "127.0.0.1",
+    "kubelet_authorization_mode_webhook": true, "kubelet_authentication_token_webhook": true,
+    "kubelet_protect_kernel_defaults": true, "kubelet_make_iptables_util_chains": true,
   ]
 
   /// Switches that work although the feature with whose name they begin is off.
@@ -61,7 +66,7 @@ extension Kubespray {
     "loadbalancer_apiserver_healthcheck_port", "loadbalancer_apiserver_port",
     "loadbalancer_apiserver_type", "local_release_dir", "ndots", "remove_anonymous_access",
     "resolvconf_mode", "retry_stagger", "skydns_server", "skydns_server_secondary",
-    "unsafe_show_logs",
+    "unsafe_show_logs", "kubelet_rotate_certificates", "kubelet_rotate_server_certificates",
   ]
 
   /// By the beginnings of the variables.

@@ -36,7 +36,8 @@ struct Kubespray: Tool {
   init(documents: [Source], files: [InputFile]) throws {
     let paths = documents.map(\.position.file)
     guard documents.count == 1, let root = documents.first,
-      let inventory = files.first(where: { $0.path == root.position.file })?.listing
+      let inventory = files.first(where: { $0.path == root.position.file })?.listing?
+        .overriding(with: files.filter(\.hasExtraVariables).flatMap(\.variables))
     else {
       throw Failure(
         .invalidInput,
@@ -116,7 +117,16 @@ struct Kubespray: Tool {
       let place = AnsibleVariables.place(SpecPath(), at: Self.start(of: file))
       if !file.hasPlainVariables {
         draft.ledger.omit(place, "the file is encrypted with Ansible Vault")
-      } else if !owners.contains(owner), !file.variables.isEmpty {
+      } else if file.isHidden(among: files) {
+        guard !files.contains(where: { $0.hasExtraVariables && $0.text == file.text }) else {
+          continue
+        }
+        draft.ledger.omit(
+          place,
+          "Ansible skips the file, because a directory has the same name; if you pass the file "
+            + "with -e, name it with another --from"
+        )
+      } else if !owners.contains(owner), !file.hasExtraVariables, !file.variables.isEmpty {
         draft.ledger.omit(place, "the file applies to no host of the inventory")
       }
     }

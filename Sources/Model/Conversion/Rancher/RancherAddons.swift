@@ -35,7 +35,11 @@ struct RancherAddons {
     case .k3s:
       flannel(&draft)
       set(Self.addons["storage"], "local-path", for: "local-storage", &draft)
-      set(Self.addons["ingress"], "traefik", for: "traefik", &draft)
+      // ServiceLB puts Traefik on the ports 80 and 443 of all nodes.
+      let isTaken: Bool = cluster["https-listen-port"].contains { $0.text == "443" }
+      let ingress: IngressType =
+        off("servicelb").isEmpty && !isTaken ? .traefikOnHostPorts : .traefik
+      set(Self.addons["ingress"], .string(ingress.rawValue), for: "traefik", &draft)
     case .rke2:
       podNetwork(&draft)
       ingress(&draft)
@@ -132,7 +136,8 @@ struct RancherAddons {
     if draft.value(at: Self.addons["ingress"]) == "traefik" {
       draft.warn(
         root,
-        "Traefik does not listen on the hosts' ports 80 and 443: see docs/addons.md"
+        "Traefik does not listen on the hosts' ports 80 and 443: for that, set addons.ingress to "
+          + IngressType.traefikOnHostPorts.rawValue
       )
     }
     if draft.value(at: Self.cni["type"]) == "none", !draft.has(SpecPath("charts")[0]["name"]) {

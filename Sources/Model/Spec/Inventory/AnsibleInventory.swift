@@ -37,7 +37,16 @@ package struct AnsibleInventory: Sendable {
   ]
 
   /// Sorted by name.
-  package let hosts: [Host]
+  package private(set) var hosts: [Host]
+
+  /// Returns the inventory with extra variables, which win over all others; later ones win.
+  package func overriding(with variables: [YAMLEntry]) -> Self {
+    var inventory: Self = self
+    for index in hosts.indices {
+      for entry in variables { inventory.hosts[index].variables[entry.key] = entry.value }
+    }
+    return inventory
+  }
 
   /// Returns nil if the document is not an inventory.
   package init?(_ root: YAMLNode) {

@@ -91,15 +91,26 @@ struct HostsFrom: Sendable {
   )
     -> YAMLNode?
   {
-    let isJSON = JSONValue.parse(Array(text.utf8)) != nil
-    var position = start
+    let fault: Int? = JSONValue.offsetOfFault(in: Array(text.utf8))
+    let isJSON: Bool = fault == nil
+    let lines = text.utf8.prefix(fault ?? 0).split(
+      separator: 0x0A,
+      omittingEmptySubsequences: false
+    )
+    var position = SourcePosition(
+      file: start.file,
+      line: lines.count,
+      column: (lines.last?.count ?? 0) + 1
+    )
     var message =
       "the file is cut off, or is not JSON: write it again, without comments and trailing commas, "
       + "or with `terraform output -json` or `ansible-inventory -i INVENTORY --list`"
     do throws(YAMLFault) {
       let root = try YAMLReader.document(text, file: start.file)
       if let root, isJSON { return root }
-      if root == nil { message = "the file is empty: check the command that writes it" }
+      if root == nil {
+        (position, message) = (start, "the file is empty: check the command that writes it")
+      }
     } catch {
       position = error.diagnostic.position
       if isJSON || error.diagnostic.isAboutALimit { message = error.diagnostic.message }

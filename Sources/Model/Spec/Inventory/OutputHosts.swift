@@ -26,8 +26,12 @@ struct OutputHosts {
       return entry.key == "hosts" || entry.value["value"] != nil
     }
     var found: [YAMLNode] = []
+    // Terraform prints `{}` if it has no outputs at all, so only `[]` or an output can be empty.
+    var mayBeEmpty: Bool =
+      if case .sequence(let items) = root.content { items.isEmpty } else { false }
     if hasOutputs || !named.isEmpty {
       let chosen: [YAMLEntry] = choose(among: outputs, of: root, &context)
+      mayBeEmpty = !chosen.isEmpty && !chosen.contains { KubeOneHosts.outputs.contains($0.key) }
       for output in chosen {
         if KubeOneHosts.outputs.contains(output.key) {
           found += KubeOneHosts(spec: spec).of(output, &context)
@@ -42,7 +46,7 @@ struct OutputHosts {
       // The condition keeps out the answer of a failed request: {"error": "unauthorized"}.
       found = hosts(in: root, group: nil, &context)
     }
-    if found.isEmpty, !context.hasErrors {
+    if found.isEmpty, !mayBeEmpty, !context.hasErrors {
       context.error(
         SpecPath(),
         at: root.position,

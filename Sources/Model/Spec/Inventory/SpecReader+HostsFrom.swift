@@ -58,9 +58,11 @@ extension SpecReader {
 
     root["spec"]?["hostsFrom"] = nil
     // The spec comes from the text that is stored, so a timer or a restore gets exactly the same.
-    let text = YAMLWriter.text(of: inBlocks(root)) ?? ""
+    let text = storedText(of: root)
     let stored = read(text: text, file: "\(root.position.file) with \(file.file)")
     guard var whole = stored.spec else { return stored }
+    // Inline values keep their positions.
+    whole.charts = written.charts
     whole.postponed = PostponedChecks(context: written.postponed.context, firstFromFile: first)
     return SpecResult(spec: whole, unchecked: whole, diagnostics: diagnostics, resolvedText: text)
   }
@@ -103,12 +105,5 @@ extension SpecReader {
       named.keyPath = host + rest.dropFirst(digits.count + 1)
       return named
     }
-  }
-
-  /// In brackets, libyaml would write an empty value as `''`, which is not null.
-  private static func inBlocks(_ node: YAMLNode) -> YAMLNode {
-    var node = node.mapChildren(inBlocks)
-    node.isFlow = false
-    return node
   }
 }

@@ -75,13 +75,14 @@ enum AddonsModel {
     switch type {
     case .none: "Ingress objects have no effect until you install a controller."
     case .traefik: "Traefik, from its chart."
+    case .traefikOnHostPorts: "Traefik on the ports 80 and 443 of each worker, open to everybody."
     }
   }
 
   static let manifests: Field<ClusterSpec> = .defaulted(
     "manifests",
     \.manifests,
-    .distinct(.manifestSource),
+    .distinct(Codec<ManifestSource>.manifestSource.asLocalPath),
     change: .limited("A field that the API server keeps immutable; delete that object first.")
   ) {
     "Kubernetes objects to apply: YAML or JSON files, folders of them, or https URLs with a "

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Values
+import YAML
 
 /// The key `spec.charts`.
 enum ChartModel {
@@ -70,11 +71,14 @@ enum ChartModel {
     .conditional(
       "values",
       \.values,
-      .oneOrList(of: Codec<String>.path("a file", example: "values.yaml")),
+      .oneOrList(of: valuesSource),
       none: [],
       absent: "the chart's defaults",
       change: .limited("A field that the API server keeps immutable; delete that object first.")
-    ) { "Files with the chart's values, relative to this file. Later ones override earlier ones." },
+    ) {
+      "The chart's values, inline or in files that are relative to this file. Later ones override "
+        + "earlier ones."
+    },
     .optional(
       "podSecurity",
       \.podSecurity,
@@ -104,6 +108,34 @@ enum ChartModel {
       "The tool that applies the chart. With another one, `up` hands the objects over to it."
     },
   ]
+
+  private static let valuesSource: Codec<ChartSpec.ValuesSource> = {
+    let file: Codec<String> = .path("a file", example: "values.yaml")
+    return Codec<ChartSpec.ValuesSource>(
+      shape: .either(file.shape, .settings("a mapping", values: [:], example: ["replicas": 2])),
+      read: { node, path, context in
+        guard case .mapping = node.content else {
+          return file.read(node, path, &context).map { .file($0) }
+        }
+        reportDuplicateKeys(in: node, path, &context)
+        return .inline(node)
+      },
+      write: { $0.written }
+    )
+  }()
+
+  private static func reportDuplicateKeys(
+    in node: YAMLNode,
+    _ path: SpecPath,
+    _ context: inout DecodingContext
+  ) {
+    for (index, item) in node.items.enumerated() {
+      reportDuplicateKeys(in: item, path[index], &context)
+    }
+    for entry in node.entries.isEmpty ? [] : context.entries(of: node, path) ?? [] {
+      reportDuplicateKeys(in: entry.value, path[entry.key], &context)
+    }
+  }
 
   private static let login: [Field<RegistryLogin>] = [
     .required("username", \.username, .registryUser, change: .nextRun) {

@@ -25,6 +25,14 @@ enum ClusterModel {
   static let fields: [Field<ClusterSpec>] = [
     .constant("apiVersion", apiVersion, "The version of this format."),
     .constant("kind", kind, "What the file describes."),
+    .layer(
+      BaseSpecs.key,
+      BaseSpecs.codec.shape,
+      "[Base specs](environments.md) that this file changes, relative to this file. Later ones "
+        + "override earlier ones."
+    ) { node, path, context in
+      context.error(path, at: node.position, "works only in a spec that is read from a file")
+    },
     .group(
       "metadata",
       "The cluster's metadata.",

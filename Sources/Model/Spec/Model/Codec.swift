@@ -10,6 +10,13 @@ struct Codec<Value: Sendable>: Sendable {
   let read: @Sendable (YAMLNode, SpecPath, inout DecodingContext) -> Value?
   let write: @Sendable (Value) -> JSONValue
 
+  /// The same for a text that can be a path on the operator's machine.
+  var asLocalPath: Self {
+    guard case .text(var format) = shape else { return self }
+    format.isLocalPath = true
+    return Self(shape: .text(format), read: read, write: write)
+  }
+
   /// The same text for another type.
   func converted<Other: Sendable>(
     to: @escaping @Sendable (Value) -> Other,

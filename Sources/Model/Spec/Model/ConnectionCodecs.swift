@@ -41,25 +41,24 @@ extension Codec where Value == String {
     ) { SSHSyntax.isUser($0) ? $0 : nil }
   }
 
-  /// A public key, kept without its comment.
+  /// A `HostKeyRule`; a public key is kept without its comment.
   static var hostKey: Self {
     text(
-      "a public host key as ssh-keyscan prints it behind the name",
+      "a public host key, its SHA256 fingerprint, `@cert-authority KEY` or `accept-new`",
       example: SSHSyntax.exampleKey,
-      pattern: "^[a-z0-9@.-]+ [A-Za-z0-9+/]+={0,2}( .*)?$",
+      pattern: "^\\S.*$",
       maximumLength: 4096
     ) { (text) throws(ParseError) in
-      if text.hasPrefix("SHA256:") || text.hasPrefix("MD5:") {
-        throw ParseError("is a fingerprint: give the whole key (ssh-keyscan -t ed25519 ADDRESS)")
+      if let rule = HostKeyRule(text) { return rule.description }
+      if text.contains("SHA256:") || text.contains("MD5:") {
+        throw ParseError("is not a whole fingerprint: give SHA256: and its 43 characters")
       }
-      let words = text.split(separator: " ").map(String.init)
-      if words.count >= 3, SSHSyntax.isKey(type: words[1], base64: words[2]) {
-        throw ParseError("begins with the host's name: give only the key's type and the key")
-      }
-      guard words.count >= 2, SSHSyntax.isKey(type: words[0], base64: words[1]) else {
-        return nil
-      }
-      return "\(words[0]) \(words[1])"
+      // A line of known_hosts has a name before the key.
+      var words: [Substring] = text.split(separator: " ")
+      guard words.count >= 3 else { return nil }
+      words.remove(at: text.hasPrefix("@") ? 1 : 0)
+      guard HostKeyRule(words.joined(separator: " ")) != nil else { return nil }
+      throw ParseError("begins with the host's name: give only the key's type and the key")
     }
   }
 
@@ -94,6 +93,7 @@ extension Codec where Value == String {
       !text.isEmpty && !text.hasPrefix("-") && text.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F })
         ? text : nil
     }
+    .asLocalPath
   }
 
   static func url(example: String = "https://mirror.example.com/kubernetes") -> Self {
@@ -169,13 +169,5 @@ enum SSHSyntax {
       rest = rest[..<colon]
     }
     return isHost(String(rest))
-  }
-
-  /// Whether the key is one of the type: its bytes begin with the type's name (RFC 4253, 6.6).
-  static func isKey(type: String, base64: String) -> Bool {
-    guard let bytes = Data(base64Encoded: base64), type != "ssh-dss" else { return false }
-    let name = Array(type.utf8)
-    let header = [0, 0, 0, UInt8(truncatingIfNeeded: name.count)] + name
-    return name.count < 64 && bytes.count > header.count && bytes.starts(with: header)
   }
 }

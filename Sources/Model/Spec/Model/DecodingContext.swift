@@ -5,12 +5,15 @@ import Values
 /// What one pass over a file has found so far.
 struct DecodingContext {
   private(set) var diagnostics: [Diagnostic] = []
-  private var places: [SpecPath: SourcePosition]
+  private(set) var places: [SpecPath: SourcePosition]
   private var broken: Set<SpecPath> = []
   /// Values that rules cannot judge until the hosts' addresses are known.
   var postponed: Set<SpecPath> = []
   /// Where the values of hosts that inherit are written.
   private(set) var origins: [SpecPath: Origin] = [:]
+  var hasBases: Bool = false
+  /// The group of each host that has one, by the index of the host.
+  var groups: [Int: String] = [:]
   /// An error in a value that many hosts inherit is reported once.
   private var said: Set<Diagnostic> = []
 

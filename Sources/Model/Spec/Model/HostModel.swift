@@ -154,7 +154,8 @@ enum HostModel {
       change: .nextRun
     ) { "The private key: a file, relative to this file." },
     .optional("hostKey", \.hostKey, .hostKey, absent: "known_hosts", change: .nextRun) {
-      "The host's public key, as ssh-keyscan prints it after the name. No other is accepted."
+      "[The host keys to accept](hosts.md#ssh-host-keys). The operator's known_hosts then has no "
+        + "effect."
     },
     .optional("jump", \.jump, .jump, absent: "no jump", change: .nextRun) {
       "Jump hosts, as for ssh -J."
@@ -164,7 +165,7 @@ enum HostModel {
 
 extension Field {
   /// A key that is resolved before decoding: the spec's types have only complete hosts.
-  fileprivate static func layer(
+  static func layer(
     _ key: String,
     _ shape: Shape,
     _ doc: String,

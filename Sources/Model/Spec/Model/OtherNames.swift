@@ -64,6 +64,9 @@ enum OtherNames {
   /// Returns where the spec has what `key` means.
   static func place(of key: String) -> String? {
     if let path = paths(for: key).first { return "spec.\(path)" }
+    if ["extends", "include", "includes", "import", "base", "bases"].contains(key) {
+      return "`extends` at the top level of the file"
+    }
     guard setsFlags(key) else { return nil }
     return "`flags` of apiServer, controllerManager or scheduler in spec.controlPlane, of "
       + "spec.etcd, or of a host's kubelet"

@@ -28,7 +28,10 @@ enum RuntimeModel {
       change: .ofKeys
     ) { "How CRI-O is installed and configured." },
     SettingsModel.containerd,
-    handlers
+    handlers,
+    .defaulted("crictl", \.runtime.hasCrictl, .bool, change: .applied) {
+      "Whether a worker gets `crictl`, which lists and inspects its containers."
+    }
   )
 
   private static let crio: [Field<CRIOSpec>] = [

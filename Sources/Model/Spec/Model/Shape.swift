@@ -13,6 +13,7 @@ indirect enum Shape: Sendable {
   case list(Self, minimum: Int)
   /// One item, or a list of them.
   case oneOrList(Self)
+  case either(Self, Self)
   /// One value, or two with a comma between them.
   case perFamily(Self)
   /// Keys of the user's own.
@@ -37,6 +38,8 @@ struct TextFormat: Sendable {
   let pattern: String
   let maximumLength: Int
   var mayBeNumber = false
+  /// Whether it can be a path on the operator's machine, relative to the file that has it.
+  var isLocalPath: Bool = false
 }
 
 /// A word that may be chosen.
@@ -84,7 +87,7 @@ extension Shape {
     case .bool: true
     case .choice(let choices): .string(choices.first?.word ?? "")
     case .list(let item, _): .array([item.example])
-    case .perFamily(let item), .oneOrList(let item): item.example
+    case .perFamily(let item), .oneOrList(let item), .either(let item, _): item.example
     case .map(let keys, let values):
       .ordered([(key: keys.example.flow, value: values.example)])
     case .record(let fields):

@@ -26,7 +26,7 @@ struct ExampleWriter {
   static func text(of spec: ClusterSpec, introduction: String) -> String {
     var writer = Self(
       isExplained: true,
-      hidden: Set(withoutEffect(on: spec) + [HostsFrom.path])
+      hidden: Set(withoutEffect(on: spec) + [HostsFrom.path, SpecPath(BaseSpecs.key)])
     )
     writer.comment(introduction, indent: "")
     writer.comment(

@@ -135,6 +135,8 @@ enum KeyWords {
     case .list(let item, let minimum):
       return "a list\(minimum > 0 ? ", not empty," : "") of: \(value(of: item, at: path))"
     case .oneOrList(let item): return "\(value(of: item, at: path)), or a list of them"
+    case .either(let first, let second):
+      return "\(value(of: first, at: path)), or \(value(of: second, at: path))"
     case .perFamily(let item): return "\(value(of: item, at: path)), or a pair: `IPV4,IPV6`"
     case .map(.text(let keys), .text(let values)):
       return "a mapping of \(keys.noun) to \(values.noun)"

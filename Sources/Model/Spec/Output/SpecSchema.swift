@@ -83,6 +83,8 @@ package enum SpecSchema {
     case .oneOrList(let item):
       let forms = [item, Shape.list(item, minimum: 0)].map { JSONValue.ordered(members(of: $0)) }
       return [("oneOf", .array(forms))]
+    case .either(let first, let second):
+      return [("oneOf", .array([first, second].map { JSONValue.ordered(members(of: $0)) }))]
     case .perFamily(let item):
       let pair = TextFormat(noun: "", example: "", pattern: "^[^,]+,[^,]+$", maximumLength: 253)
       let forms = [members(of: item), members(of: pair)].map { JSONValue.ordered($0) }

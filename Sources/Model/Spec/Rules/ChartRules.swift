@@ -18,6 +18,7 @@ enum ChartRules {
         context.error(
           path["chart"],
           "is missing: only an entry for a preset that the spec turns on needs none"
+            + (context.hasBases ? "; if it should change a chart of a base, correct its name" : "")
         )
       } else if chart.chart.contains("://") {
         context.error(

@@ -4,7 +4,7 @@ import Catalog
 import Values
 
 enum HostRules {
-  static let all = [names, nodeIPs, addresses, labels, noNode]
+  static let all = [names, nodeIPs, addresses, firstUse, labels, noNode]
 
   private static let names = SpecRule("No two hosts have the same name.") { spec, context in
     distinct("name", spec, &context) { $0.name }
@@ -38,6 +38,19 @@ enum HostRules {
           "has no ssh, so it is this machine, like the host at \(position): set ssh for one of them"
         )
       }
+    }
+  }
+
+  private static let firstUse: SpecRule = SpecRule(
+    "`ssh.hostKey: accept-new` does not work with EKS, whose operators share no record of hosts."
+  ) { spec, context in
+    for (path, host) in context.hosts(of: spec, with: "ssh")
+    where spec.isEKS && host.ssh?.trustsFirstKey == true {
+      context.error(
+        path["hostKey"],
+        "Kubewright records no host keys for EKS: give the key, its fingerprint, or a certificate "
+          + "authority"
+      )
     }
   }
 

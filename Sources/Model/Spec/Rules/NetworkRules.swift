@@ -93,6 +93,19 @@ enum NetworkRules {
       )
       return
     }
+    let written: [PerFamily<CIDR>] = pairs(spec, context).filter { context.isWritten($0.path) }.map(
+      \.cidrs
+    )
+    if let pair = written.first, first.second == nil, written.allSatisfy({ $0.second != nil }) {
+      let form: String = pair.first.family == .ipv6 ? "IPV6,IPV4" : "IPV4,IPV6"
+      for (path, host) in hosts where host.nodeIPs.second == nil {
+        context.error(
+          path,
+          "is one address, but the networks have both IP families: write `nodeIP: \(form)`"
+        )
+      }
+      return
+    }
     for (path, networks) in pairs(spec, context) where networks.all.map(\.family) != families {
       context.error(
         path,

@@ -4,7 +4,7 @@ import Catalog
 package import Values
 
 enum PresetRules {
-  static let all = [version, entries, addresses]
+  static let all = [version, entries, hostPorts, addresses]
 
   /// Returns the spec in which the entries for presets have their namespaces.
   static func completed(_ spec: ClusterSpec, _ context: DecodingContext) -> ClusterSpec {
@@ -72,6 +72,29 @@ enum PresetRules {
       } else if preset.isPrivileged, let level = chart.podSecurity, level != .privileged {
         context.error(path["podSecurity"], "refuses the pods of \(preset.title): remove this key")
       }
+    }
+  }
+
+  private static let hostPorts: SpecRule = SpecRule(
+    "With `ingress: traefik-host-ports`, neither the API nor SSH uses the port 80 or 443, and "
+      + "Cilium replaces kube-proxy."
+  ) { spec, context in
+    guard spec.addons.ingress == .traefikOnHostPorts else { return }
+    let used: [(port: Int?, user: String)] =
+      [(spec.controlPlane.port, "the API")]
+      + spec.hosts(with: .worker).map { ($0.ssh?.port, "SSH on \($0.name)") }
+    if let taken = used.first(where: { $0.port == 80 || $0.port == 443 }), let port = taken.port {
+      context.error(
+        .ingress,
+        "Traefik would take port \(port) from \(taken.user): use another port there, or `traefik`"
+      )
+    }
+    // Source: cilium/cilium, Documentation/installation/cni-chaining-portmap.rst.
+    if spec.network.cni == .cilium, spec.network.proxyMode != .none {
+      context.error(
+        .ingress,
+        "Cilium serves host ports only in place of kube-proxy: set network.proxy.mode to none"
+      )
     }
   }
 

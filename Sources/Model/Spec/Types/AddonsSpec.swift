@@ -48,6 +48,7 @@ package struct LoadBalancerSpec: Sendable, Equatable {
 package enum IngressType: String, Sendable, CaseIterable, Codable {
   case none
   case traefik
+  case traefikOnHostPorts = "traefik-host-ports"
 }
 
 /// The source of CPU and memory metrics of nodes and pods.

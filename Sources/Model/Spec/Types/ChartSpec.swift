@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Values
+package import YAML
 
 /// A Helm chart to install, with its release name and its values.
 package struct ChartSpec: Sendable, Equatable {
@@ -15,8 +16,17 @@ package struct ChartSpec: Sendable, Equatable {
   package var version: String?
   /// The digest of the archive in the repository.
   package var digest: Digest?
-  /// The paths of its values files; later ones override earlier ones.
-  package var values: [String]
+  /// Later ones override earlier ones.
+  package var values: [ValuesSource]
+  /// The path of a local chart as the spec has it, once `chart` is absolute.
+  private var written: WrittenPath = WrittenPath()
+
+  /// The spelling of a path makes no difference between two specs.
+  private struct WrittenPath: Equatable {
+    var text: String?
+
+    static func == (_: Self, _: Self) -> Bool { true }
+  }
   /// The level that its namespace enforces; nil: the cluster's.
   package var podSecurity: PodSecurity?
   /// Whether its hooks and later charts wait for its rollout.
@@ -29,6 +39,28 @@ package struct ChartSpec: Sendable, Equatable {
   package var precedesPresets: Bool = false
   /// nil: the names of field managers decide which fields belong to operators.
   package var ignoredFields: [IgnoredFields]?
+
+  package enum ValuesSource: Sendable, Equatable {
+    case file(String)
+    case inline(YAMLNode)
+
+    /// The file, or the place in the spec.
+    package var place: String {
+      switch self {
+      case .file(let path): path
+      case .inline(let node): node.position.description
+      }
+    }
+
+    var written: JSONValue {
+      switch self {
+      case .file(let path): .string(path)
+      case .inline(let node): node.value
+      }
+    }
+
+    package static func == (left: Self, right: Self) -> Bool { left.written == right.written }
+  }
 
   /// Fields of a chart's objects that keep their live values.
   package struct IgnoredFields: Sendable, Equatable {
@@ -80,7 +112,7 @@ package struct ChartSpec: Sendable, Equatable {
     self.chart = chart
     self.version = version
     self.digest = digest
-    self.values = values
+    self.values = values.map(ValuesSource.file)
   }
 
   /// The namespace and the release name, which no two charts share: `kube-system/cilium`.
@@ -92,11 +124,14 @@ package struct ChartSpec: Sendable, Equatable {
   /// Whether `chart` is a folder or an archive; an entry for a preset may leave it empty.
   package var isPath: Bool { repository == nil && !chart.isEmpty }
 
+  /// The chart and its version for plans, which are the same in every checkout.
+  package var origin: String { version.map { "\(chart) \($0)" } ?? written.text ?? chart }
+
   /// Returns the entry after `resolved` has replaced each of its paths.
   func resolvingPaths(_ resolved: (String) -> String) -> Self {
     var entry = self
-    if isPath { entry.chart = resolved(chart) }
-    entry.values = values.map(resolved)
+    if isPath { (entry.chart, entry.written.text) = (resolved(chart), written.text ?? chart) }
+    entry.values = values.map { if case .file(let path) = $0 { .file(resolved(path)) } else { $0 } }
     if let login { entry.login?.passwordFile = resolved(login.passwordFile) }
     return entry
   }

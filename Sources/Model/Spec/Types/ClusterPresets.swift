@@ -28,7 +28,11 @@ extension ClusterSpec {
     var chosen: [(path: SpecPath, preset: Preset)] = []
     if let preset = network.cni.preset { chosen.append((.cniType, preset)) }
     if addons.loadBalancer != nil { chosen.append((.loadBalancer, .metalLB)) }
-    if addons.ingress == .traefik { chosen.append((.ingress, .traefik)) }
+    switch addons.ingress {
+    case .none: break
+    case .traefik: chosen.append((.ingress, .traefik))
+    case .traefikOnHostPorts: chosen.append((.ingress, .traefikOnHostPorts))
+    }
     return chosen
   }
 
@@ -106,6 +110,8 @@ extension OpenPort {
       self.init(ports: number...number, clients: .members, use: "\(title)'s \(use)")
     case .udp(let number, let use):
       self.init(ports: number...number, isUDP: true, clients: .members, use: "\(title)'s \(use)")
+    case .exposed(let number, let use):
+      self.init(ports: number...number, use: "\(title)'s \(use), from its clients")
     case .tunnel(let number, let use):
       self.init(ports: number...number, isUDP: true, clients: .tunnelEnds, use: "\(title)'s \(use)")
     }

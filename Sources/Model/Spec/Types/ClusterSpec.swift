@@ -27,6 +27,7 @@ package struct ClusterSpec: Sendable, Equatable {
   /// In the order of the file.
   package var hosts: [HostSpec]
   var postponed = PostponedChecks()
+  var places: KeyPlaces = KeyPlaces()
 
   package init(
     name: String,

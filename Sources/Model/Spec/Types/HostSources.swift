@@ -1,16 +1,41 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Values
+
+/// The file and line of each key, for a spec that extends others.
+struct KeyPlaces: Sendable, Equatable {
+  fileprivate var positions: [SpecPath: SourcePosition] = [:]
+
+  init(_ context: DecodingContext? = nil) { positions = context?.places ?? [:] }
+
+  /// Positions make no difference between two specs.
+  static func == (_: Self, _: Self) -> Bool { true }
+}
+
 /// Where the values of a host are written: in `hostDefaults`, in its group, or in the host.
 package struct HostSources: Sendable, Equatable {
   /// What holds the value of a key and those inside it, by the keys that lead to it.
   var holders: [[String]: String] = [:]
 
+  package internal(set) var group: String?
+
   static let own = "spec.hosts[]"
 }
 
 extension ClusterSpec {
+  /// Returns a key like `spec.hosts[].labels` with its file and line, if the spec has several files.
+  package func located(_ key: String, on host: HostSpec) -> String {
+    let index: Int = hosts.firstIndex { $0.name == host.name } ?? 0
+    let wanted: String = key.replacing(HostSources.own, with: SpecPath.host(index).description)
+    guard let place = places.positions.first(where: { $0.key.description == wanted })?.value else {
+      return key
+    }
+    return "\(key) (\(place.file):\(place.line))"
+  }
+
   /// Records in each host where its values are written.
   mutating func recordSources(_ context: DecodingContext) {
+    for index in hosts.indices { hosts[index].sources.group = context.groups[index] }
     for (path, origin) in context.origins {
       guard origin.host != nil, case .index(let index)? = path.steps.dropFirst(2).first else {
         continue

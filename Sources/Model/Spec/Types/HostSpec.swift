@@ -69,7 +69,7 @@ package struct SSHSpec: Sendable, Equatable, Codable {
   package var user: String?
   /// A private key file; nil: agent and ssh_config.
   package var identityFile: String?
-  /// `ssh-ed25519 AAAA…`: the only host key accepted; nil: the keys in known_hosts.
+  /// The text of a `HostKeyRule`; nil: the keys in known_hosts.
   package var hostKey: String?
   /// `user@host:port`, as for ssh -J.
   package var jump: String?
@@ -89,6 +89,8 @@ package struct SSHSpec: Sendable, Equatable, Codable {
     self.hostKey = hostKey
     self.jump = jump
   }
+
+  package var trustsFirstKey: Bool { hostKey == HostKeyRule.firstUse.description }
 }
 
 package struct RuntimeSpec: Sendable, Equatable {
@@ -100,6 +102,7 @@ package struct RuntimeSpec: Sendable, Equatable {
   /// Additional runtime handlers.
   package var handlers: [HandlerSpec]
   package var containerd = ContainerdSpec()
+  package var hasCrictl: Bool = false
 
   package init(
     engine: RuntimeEngine = .containerd,

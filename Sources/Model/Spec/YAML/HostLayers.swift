@@ -33,6 +33,7 @@ struct HostLayers {
     root["spec"]?["hosts"]?.content = .sequence(
       hosts.enumerated().map { index, node in
         let (host, group) = layers.host(Layer(path: .host(index), node: node), &context)
+        context.groups[index] = group
         // An unknown name may be meant for any group.
         if let group, unused.remove(group) == nil, layers.groups[group] == nil { unused = [] }
         return host

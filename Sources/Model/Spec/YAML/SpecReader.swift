@@ -13,7 +13,7 @@ package struct SpecResult: Sendable, Equatable {
   package var diagnostics: [Diagnostic]
   /// Set if the spec has `hostsFrom` and no errors so far: read it again with that file.
   package var pending: PendingSpec?
-  /// The spec with the hosts in the place of `hostsFrom`; nil if it has no such key.
+  /// The spec with the content of `extends` and `hostsFrom` in their places; nil without these keys.
   ///
   /// Whatever stores or compares a spec uses this text.
   package var resolvedText: String?
@@ -36,11 +36,13 @@ package enum SpecReader {
 
   /// Reads the text of a file, which may be invalid in any way.
   ///
-  /// Messages call the file `file`. `hosts` is the file that `hostsFrom` names.
+  /// Messages call the file `file`. `hosts` is the file that `hostsFrom` names, and `bases` reads
+  /// the files that `extends` names.
   package static func read(
     text: String,
     file: String,
-    hosts: (text: String, file: String)? = nil
+    hosts: (text: String, file: String)? = nil,
+    bases: BaseFile.Reader? = nil
   ) -> SpecResult {
     let start = SourcePosition(file: file, line: 1, column: 1)
     let root: YAMLNode
@@ -56,8 +58,44 @@ package enum SpecReader {
       return SpecResult(diagnostics: [error.diagnostic])
     }
     var context = DecodingContext(start: start)
+    guard root[BaseSpecs.key] != nil, let bases else { return read(root, hosts: hosts, &context) }
+    guard let merged = BaseSpecs.resolved(root, reader: bases, &context) else {
+      return SpecResult(diagnostics: ordered(context.diagnostics))
+    }
+    context = DecodingContext(start: start)
+    context.hasBases = true
+    var result: SpecResult = read(merged, hosts: hosts, &context)
+    result.resolvedText = result.resolvedText ?? storedText(of: merged)
+    result.spec?.places = KeyPlaces(context)
+    return result
+  }
+
+  private static func read(
+    _ root: YAMLNode,
+    hosts: (text: String, file: String)?,
+    _ context: inout DecodingContext
+  ) -> SpecResult {
     guard let key = root["spec"]?["hostsFrom"] else { return decode(root, &context) }
     return resolve(key, in: root, hosts: hosts, &context)
+  }
+
+  static func storedText(of root: YAMLNode) -> String {
+    // In brackets, libyaml would write an empty value as `''`, which is not null.
+    func inBlocks(_ node: YAMLNode) -> YAMLNode {
+      var node: YAMLNode = node.mapChildren(inBlocks)
+      node.isFlow = false
+      return node
+    }
+    return YAMLWriter.text(of: inBlocks(root)) ?? ""
+  }
+
+  /// Returns a valid `metadata.name`, whatever errors the other keys have.
+  package static func clusterName(in text: String) -> String? {
+    guard let name = (try? YAMLDocument.parse(text, file: ""))?["metadata"]?["name"] else {
+      return nil
+    }
+    var context: DecodingContext = DecodingContext(start: name.position)
+    return Codec<String>.label.read(name, SpecPath(), &context)
   }
 
   /// Returns the errors of a spec without `hostsFrom`, however many there are.

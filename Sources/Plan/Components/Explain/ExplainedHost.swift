@@ -2,6 +2,7 @@
 
 import Catalog
 import Resources
+import Spec
 import Values
 
 /// Finds and describes the resources of one host.
@@ -46,7 +47,9 @@ struct ExplainedHost {
   private func describe(_ resource: Resource, stage: Stage) -> [String] {
     var lines = ["\(resource.id.name) (\(Self.form(of: resource)), stage \(stage.rawValue))"]
     lines.append("  \(resource.reason)")
-    if let key = SpecKeys.key(of: resource, on: context.host) { lines.append("  set by: \(key)") }
+    if let key = SpecKeys.key(of: resource, on: context.host) {
+      lines.append("  set by: \(context.cluster.located(key, on: context.host))")
+    }
     let readers = resources.compactMap { item -> String? in
       guard case .unit(let unit) = item.resource, unit.restartsFor.contains(resource.id) else {
         return nil
@@ -98,13 +101,21 @@ struct ExplainedHost {
   }
 
   private func reason(for flag: String, of program: String) -> FlagReason? {
-    UserSettings(context).key(ofFlag: flag, of: program).map(FlagReason.init(setBy:))
-      ?? FlagReasons.reason(for: flag, of: program)
+    let key: String? = UserSettings(context).key(ofFlag: flag, of: program)
+    return located(key.map(FlagReason.init(setBy:)) ?? FlagReasons.reason(for: flag, of: program))
   }
 
   private func reason(for field: Field, of kind: ConfigKind) -> FlagReason? {
-    UserSettings(context).key(ofField: field.levels, of: kind).map(FlagReason.init(setBy:))
-      ?? FlagReasons.reason(for: field.name, of: kind)
+    let key: String? = UserSettings(context).key(ofField: field.levels, of: kind)
+    return located(
+      key.map(FlagReason.init(setBy:)) ?? FlagReasons.reason(for: field.name, of: kind)
+    )
+  }
+
+  private func located(_ reason: FlagReason?) -> FlagReason? {
+    var result: FlagReason? = reason
+    result?.specKey = reason?.specKey.map { context.cluster.located($0, on: context.host) }
+    return result
   }
 
   private static func inOneLine(_ reason: FlagReason?) -> String {

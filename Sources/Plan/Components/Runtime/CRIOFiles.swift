@@ -54,7 +54,7 @@ package enum CRIOFiles {
         ),
         .file(
           File(
-            path: "/etc/crictl.yaml",
+            path: Crictl.configuration,
             text: "runtime-endpoint: \(CRIO.socket)\nimage-endpoint: \(CRIO.socket)\n",
             reason: "crictl connects to CRI-O by default."
           )

@@ -51,6 +51,8 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
   package var warnings: [String] = []
   /// The one of the warnings which says that a newer spec was applied.
   package var rollback: String?
+  /// The fingerprint of each SSH host key that the run trusts first, by host name.
+  package var newHostKeys: [String: String] = [:]
   /// Whether the operator's own certificate is among the credentials.
   package var renewsAdmin = false
   /// The control planes that end, and that kubeconfigs may name.

@@ -129,9 +129,10 @@ struct PlanMeaning {
     let objects: [ObjectChange] =
       plan.stages.filter { $0.stage != .etcd }.flatMap(\.objects) + plan.later.flatMap(\.objects)
     let others: [ObjectChange] = objects.filter { $0.host.map(new.contains) != true }
+    let noun: String = others.count < objects.count ? "other API object" : "API object"
     let removed: Int = others.count { $0.action == .remove }
     let parts: [(verb: String, count: Int, noun: String)] = [
-      ("applies", others.count - removed, "API object"), ("removes", removed, "API object"),
+      ("applies", others.count - removed, noun), ("removes", removed, noun),
       ("issues", new.isEmpty ? plan.credentials.count : 0, "credential"),
     ]
     let changesEtcd: Bool = plan.stages.contains { $0.stage == .etcd && !$0.objects.isEmpty }

@@ -62,6 +62,7 @@ extension ClusterPlan {
     }
     // It names a time, so a saved plan does not count again after a newer spec.
     if let rollback { effects.append(Effect(.workload, "go back", rollback)) }
+    effects += newHostKeys.map { Effect(.upkeep, "trust", "host key \($0.value) of \($0.key)") }
     effects += leaving.map { Effect(.disruption, "remove", Effect.hostPrefix + $0.host) }
     // Each member's removal is an effect already, and their number rises while one is replaced.
     effects += losses.filter { $0.kind != .fewerMembers }.map {

@@ -56,6 +56,7 @@ package struct SavedPlan: Sendable, Equatable, Codable {
 
   /// Format 1 lists no commands and no losses.
   package var agreement: Agreement {
+    let items: [String: Effect.Item] = items.mapValues(Self.withoutCheckoutPath)
     guard format < 2 else { return Agreement(items: items) }
     return Agreement(items: items.mapValues(Self.converted), blanket: [.consequence])
   }
@@ -65,6 +66,14 @@ package struct SavedPlan: Sendable, Equatable, Codable {
     var continued: Agreement = agreement
     continued.interruptedWithout = Set(unseenHosts ?? [])
     return continued
+  }
+
+  /// Earlier versions named a local chart by its absolute path; `files` covers the chart's content.
+  private static func withoutCheckoutPath(_ item: Effect.Item) -> Effect.Item {
+    guard ["install /", "upgrade to /"].contains(where: (item.summary ?? "").hasPrefix) else {
+      return item
+    }
+    return Effect.Item(action: item.action)
   }
 
   /// Format 1 names a file's contents twice: in `diff`, and at the start of `summary`.

@@ -20,6 +20,7 @@ installed_releases() {
   release runc runc --version
   release flannel flanneld --version
   release kube-router kube-router --version
+  release crictl crictl --version
   release aws-iam-authenticator aws-iam-authenticator version
   release cni-plugins /opt/cni/bin/loopback
   release flannel-cni-plugin /opt/cni/bin/flannel

@@ -51,7 +51,8 @@ package struct ClusterSecrets {
 
   /// Adds the decrypted values of charts and manifests, which events may quote.
   private mutating func addObjects(of cluster: ClusterSpec) {
-    for path in cluster.charts.flatMap(\.values) where SpecFile.isEncrypted(at: path) {
+    for case .file(let path) in cluster.charts.flatMap(\.values)
+    where SpecFile.isEncrypted(at: path) {
       do { values += try Chart.decryptedValues(in: path, of: cluster) } catch {
         unreadable.append(path)
       }

@@ -52,6 +52,25 @@ extension StateRecord {
       || hosts.contains { $0.name == host.name && $0.roles != [.worker] }
   }
 
+  /// Returns the rule for the key of a host that has `accept-new`; nil leaves it to known_hosts.
+  ///
+  /// A machine that the cluster has or has revoked keeps the rule that last verified it.
+  package func hostKey(of host: HostSpec) -> String? {
+    if let known = hosts.first(where: { $0.name == host.name && $0.hasLogin(of: host) }) {
+      return known.ssh.hostKey
+    }
+    var bare: HostSpec = host
+    bare.ssh?.hostKey = nil
+    for login in revokedLogins ?? [] {
+      if login == bare.login { return nil }
+      guard login.hasPrefix(bare.login + " ") else { continue }
+      if let rule = HostKeyRule(String(login.dropFirst(bare.login.count))) {
+        return rule.description
+      }
+    }
+    return host.ssh?.hostKey
+  }
+
   /// Refuses an outdated spec, with which a run would send new keys to a revoked machine.
   func requireUnrevoked(_ specs: [HostSpec]) throws {
     let logins: [String] = revokedLogins ?? []

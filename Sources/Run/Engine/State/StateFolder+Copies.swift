@@ -53,6 +53,20 @@ extension StateFolder {
     try install(record, keysOf: copy)
   }
 
+  /// Takes the backup's record of the hosts whose keys `specs` leave to the record.
+  package func installHostKeys(of copy: StateFolder, for specs: [HostSpec]) throws {
+    let hosts: [KnownHost] = try copy.read().hosts.filter { known in
+      specs.contains {
+        $0.ssh?.trustsFirstKey == true && $0.name == known.name && known.hasLogin(of: $0)
+      }
+    }
+    guard !hosts.isEmpty else { return }
+    try create()
+    try record(
+      knownHosts: read().hosts.filter { old in !hosts.contains { $0.name == old.name } } + hosts
+    )
+  }
+
   private func install(_ record: StateRecord, keysOf copy: StateFolder) throws {
     try create()
     try update { $0 = record }

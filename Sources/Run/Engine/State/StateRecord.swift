@@ -40,6 +40,8 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package var replacedSpecs: [ReplacedSpec]?
   /// The files that the spec named when `up` last changed something.
   package var agreedFiles: SavedPlan.Seal?
+  /// The last git checkout from which `up` has changed something; nil if there was none.
+  package var appliedCommit: AppliedCommit?
   /// Whether a run has changed the cluster, and its checks have not passed since.
   package var hasPendingChecks = false
   /// nil while `etcd.snapshots.copy` is as an earlier Kubewright has installed it, without a trial.
@@ -127,6 +129,20 @@ package struct StateRecord: Sendable, Equatable, Codable {
     var all: [String: Baseline] = baselines ?? [:]
     all[host] = baseline
     baselines = all.isEmpty ? nil : all
+  }
+}
+
+package struct AppliedCommit: Sendable, Equatable, Codable {
+  package let id: String
+  /// The committer's date, in seconds since 1970.
+  package let time: Int
+  /// Whether the checkout also had uncommitted changes.
+  package let isModified: Bool
+
+  package init(id: String, time: Int, isModified: Bool) {
+    self.isModified = isModified
+    self.id = id
+    self.time = time
   }
 }
 

@@ -85,8 +85,10 @@ extension ClusterSpec {
   private var chosenPrograms: [ArtifactName] {
     let usesDocker = hosts(with: .worker).contains { $0.runtime.engine == .docker }
     let hasShim = Catalog.standard.has(.dockershim, at: kubernetes.version.minor)
+    var others: [ArtifactName] = usesDocker && !hasShim ? [.criDockerd] : []
+    if hosts(with: .worker).contains(where: \.runtime.hasCrictl) { others.append(.crictl) }
     return (network.podNetwork?.binaries ?? []).map(ArtifactName.init(rawValue:))
-      + (usesDocker && !hasShim ? [.criDockerd] : [])
+      + others
   }
 }
 

@@ -22,6 +22,8 @@ package enum AddressLookup: Sendable, Equatable {
   case restoring(backup: String?)
   /// The command needs no addresses, and cannot plan or render.
   case unneeded
+
+  var asksHosts: Bool { ![.recorded, .assumed, .unneeded].contains(self) }
 }
 
 /// The one place where hosts without `nodeIP` get their addresses.

@@ -23,7 +23,7 @@ package struct BackupOperation: Sendable {
 
   /// - Throws: `Failure`: `invalidInput` for an EKS cluster, `unreachable` if no member of etcd works,
   ///   `state` if a file cannot be written.
-  package func run(to path: String, passphrase: Sensitive) async throws {
+  package func run(to path: String, passphrase ask: () throws -> Sensitive) async throws {
     guard session.cluster.manages(.servers) else {
       throw Failure(.invalidInput, "Amazon EKS keeps the data of this cluster, and saves it")
     }
@@ -35,6 +35,7 @@ package struct BackupOperation: Sendable {
     try await session.surveyor.observer(for: .backUp).checkKeys(
       with: servers.compactMapValues { try? $0.get().facts }
     )
+    let passphrase: Sensitive = try ask()
     try await session.state.locked(onlyReads: true) {
       try await SecretFolder.with(besideSpec: spec) { folder in
         try AtomicFile.write(

@@ -72,7 +72,12 @@ package struct ClusterBackup: Sendable {
 
   /// Gives a new machine the keys of a running cluster, from an unpacked archive.
   /// - Throws: `Failure` (`state`) if the state folder has keys already.
-  package static func bringKeys(from folder: String, to state: StateFolder, for hosts: [HostSpec])
+  package static func bringKeys(
+    from folder: String,
+    to state: StateFolder,
+    for hosts: [HostSpec],
+    keepsMachines: Bool = false
+  )
     throws
   {
     guard !state.hasAuthorities else {
@@ -82,7 +87,9 @@ package struct ClusterBackup: Sendable {
         remedy: "use them, or move that folder away first"
       )
     }
-    try state.install(backup: StateFolder(unpackedIn: folder), for: hosts)
+    let copy: StateFolder = StateFolder(unpackedIn: folder)
+    if keepsMachines { try state.installHostKeys(of: copy, for: hosts) }
+    try state.install(backup: copy, for: hosts)
   }
 
   private static func tar(_ arguments: [String]) async throws {

@@ -26,7 +26,8 @@ package struct PlanOperation: Sendable {
 
   /// Adds what only the record of earlier runs can tell.
   private func annotated(_ plain: ClusterPlan) async throws -> ClusterPlan {
-    var plan: ClusterPlan = try SpecHistory(session: session).warning(in: plain)
+    let history: SpecHistory = SpecHistory(session: session)
+    var plan: ClusterPlan = try await history.warningOfOldCheckout(in: history.warning(in: plain))
     plan.leftovers += await session.leftovers(withHosts: false).map(\.description)
     return plan
   }

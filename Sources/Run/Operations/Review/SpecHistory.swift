@@ -43,8 +43,30 @@ struct SpecHistory {
     }
   }
 
-  /// Records the files of a plan that begins to run.
-  func record(_ files: NamedContents) throws {
+  private var checkout: GitCheckout? { GitCheckout(containing: session.state.specFolder) }
+
+  /// Returns `plan`, with a warning if the checkout lacks the commit that was applied last.
+  ///
+  /// Unlike the text of the spec, a commit also covers manifests and charts, and an old checkout
+  /// with edits of its own.
+  func warningOfOldCheckout(in plan: ClusterPlan) async throws -> ClusterPlan {
+    guard !plan.isEmpty, plan.rollback == nil, let commit = try session.state.read().appliedCommit,
+      let missing = await checkout?.missingPart(of: commit)
+    else { return plan }
+    let warning: String =
+      "this checkout lacks \(missing), which the last `up` applied, so the plan may undo or delete "
+      + "newer changes; pull or rebase first"
+    var plan: ClusterPlan = plan
+    plan.warnings.insert(warning, at: 0)
+    plan.rollback = warning
+    return plan
+  }
+
+  /// Records the files and the commit of a plan that begins to run.
+  func record(_ files: NamedContents) async throws {
+    if let commit = await checkout?.head(), try session.state.read().appliedCommit != commit {
+      try session.state.update { $0.appliedCommit = commit }
+    }
     let key = session.sealKey
     if let known = try session.state.read().agreedFiles, try files.matches(known, key: key) {
       return
@@ -59,6 +81,10 @@ struct SpecHistory {
   func warning(in plan: ClusterPlan) throws -> ClusterPlan {
     var plan = plan
     plan.warnings.insert(contentsOf: session.addresses.warnings, at: 0)
+    plan.newHostKeys = session.newHostKeys
+    plan.warnings += session.newHostKeys.sorted { $0.key < $1.key }.map {
+      "\($0.key) is trusted on first use; its SSH host key is \($0.value)"
+    }
     let record = try session.state.read()
     guard record.agreedSpec != session.specText else { return plan }
     if !plan.isFirst, let text = record.agreedSpec,

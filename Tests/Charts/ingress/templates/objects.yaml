@@ -27,12 +27,12 @@ apiVersion: v1
 kind: Service
 metadata: {name: traefik, labels: {app.kubernetes.io/name: traefik}}
 spec:
-  type: LoadBalancer
+  type: {{ dig "service" "spec" "type" "LoadBalancer" .Values.AsMap }}
   selector: {app.kubernetes.io/name: traefik}
   ports: [{name: web, port: 80, targetPort: web}]
 ---
 apiVersion: apps/v1
-kind: Deployment
+kind: {{ dig "deployment" "kind" "Deployment" .Values.AsMap }}
 metadata: {name: traefik}
 spec:
   selector: {matchLabels: {app.kubernetes.io/name: traefik}}
@@ -47,6 +47,11 @@ spec:
             - --entryPoints.web.address=:8000
             - --providers.kubernetesingress
             - --global.checkNewVersion=false
-          ports: [{name: web, containerPort: 8000}]
+          ports:
+            - name: web
+              containerPort: 8000
+              {{- with dig "ports" "web" "hostPort" 0 .Values.AsMap }}
+              hostPort: {{ . }}
+              {{- end }}
           readinessProbe: {tcpSocket: {port: web}, periodSeconds: 2}
 {{- end }}

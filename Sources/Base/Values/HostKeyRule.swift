@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+
+#if canImport(FoundationEssentials)
+import FoundationEssentials
+#else
+import Foundation
+#endif
+
+/// The SSH host keys that `ssh.hostKey` accepts.
+package enum HostKeyRule: Sendable, Equatable, CustomStringConvertible {
+  /// `ssh-ed25519 AAAA…`.
+  case key(String)
+  /// `SHA256:…`.
+  case fingerprint(String)
+  /// The public key that signs the host's certificate.
+  case authority(String)
+  /// The key that a new host shows first.
+  case firstUse
+
+  private static let authorityMark: String = "@cert-authority"
+
+  /// Returns nil for any other text; a comment after a key is dropped.
+  package init?(_ text: String) {
+    let words: [String] = text.split { $0 == " " || $0 == "\t" }.map(String.init)
+    guard text.utf8.allSatisfy({ $0 >= 0x20 || $0 == 0x09 }) else { return nil }
+    if words == [Self.firstUse.description] {
+      self = .firstUse
+    } else if let word = words.prefix(2).first(where: {
+      $0.wholeMatch(of: #/SHA256:[A-Za-z0-9+/]{43}/#) != nil
+    }) {
+      // ssh prints the key's type before it, and ssh-keygen the key's size.
+      self = .fingerprint(word)
+    } else if words.first == Self.authorityMark, let key = Self.key(in: words.dropFirst()) {
+      self = .authority(key)
+    } else if let key = Self.key(in: words[...]) {
+      self = .key(key)
+    } else {
+      return nil
+    }
+  }
+
+  /// The bytes of a key begin with the name of its type (RFC 4253, 6.6).
+  private static func key(in words: ArraySlice<String>) -> String? {
+    guard let type = words.first, type != "ssh-dss", let base64 = words.dropFirst().first,
+      let bytes = Data(base64Encoded: base64), type.utf8.count < 64
+    else { return nil }
+    let header: [UInt8] = [0, 0, 0, UInt8(type.utf8.count)] + type.utf8
+    return bytes.count > header.count && bytes.starts(with: header) ? "\(type) \(base64)" : nil
+  }
+
+  package var description: String {
+    switch self {
+    case .key(let text), .fingerprint(let text): text
+    case .authority(let key): "\(Self.authorityMark) \(key)"
+    case .firstUse: "accept-new"
+    }
+  }
+
+  /// The line of known_hosts for any name and port; nil until the host has shown its key.
+  package var knownHostsLine: String? {
+    switch self {
+    case .key(let key): "* \(key)\n"
+    case .authority(let key): "\(Self.authorityMark) * \(key)\n"
+    case .fingerprint, .firstUse: nil
+    }
+  }
+
+  /// Returns the fingerprint of `ssh-ed25519 AAAA…` as ssh prints it.
+  package static func fingerprint(ofKey key: String) -> String? {
+    guard let bytes = Data(base64Encoded: String(key.split(separator: " ").last ?? "")),
+      let digest = Hex.decode(Digest(of: bytes).hex.utf8)
+    else { return nil }
+    return "SHA256:" + Data(digest).base64EncodedString().filter { $0 != "=" }
+  }
+}

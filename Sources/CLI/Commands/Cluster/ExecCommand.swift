@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import Operations
+import Spec
+
+struct ExecCommand: ConsoleCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "exec",
+    abstract: "Run a command on hosts, or open a shell on one host.",
+    usage: "kubewright exec [<options>] [<host> ...] [-- <command> ...]",
+    discussion: """
+      The command runs as root on up to 32 hosts at once, without standard input. A command \
+      that is one argument can use the syntax of the shell. exec exits with 1 unless the command \
+      succeeds on every host.
+
+        kubewright exec -- uptime
+        kubewright exec --role worker -- 'df -h | grep /var'
+        kubewright exec node-1    # a shell, as the user of the spec
+      """
+  )
+
+  @OptionGroup var spec: SpecOptions
+
+  @Argument(
+    help: ArgumentHelp(
+      "Hosts of the spec (default: all); then --, and the command.",
+      valueName: "host"
+    ),
+    completion: Completions.hosts
+  )
+  var words: [String] = []
+
+  @Option(name: .customLong("group"), help: ArgumentHelp("Only its hosts.", valueName: "name"))
+  var groups: [String] = []
+
+  @Option(
+    name: .customLong("role"),
+    help: ArgumentHelp("Only hosts with this role.", valueName: "role")
+  )
+  var roles: [Role] = []
+
+  @Flag(help: "Run on one host at a time, and stop at the first failure.")
+  var serial: Bool = false
+
+  @Option(name: .shortAndLong, help: "Print text or json.")
+  var output: OutputFormat = .text
+
+  /// The parser allows only one list of arguments, and does not tell where `--` was.
+  private var command: [String] { Array(CommandLine.arguments.drop { $0 != "--" }.dropFirst()) }
+  private var names: [String] { words.dropLast(command.count) }
+
+  func validate() throws {
+    guard command.isEmpty, names.count != 1 || output != .text else { return }
+    throw ValidationError("put the command after `--`, or name one host to open a shell")
+  }
+
+  func run(_ console: Console) async throws {
+    let code: Int32 = try await spec.session(
+      console,
+      needsRelease: false,
+      addresses: .unneeded,
+      diagnoses: false,
+      onlyReads: true
+    ) { session in
+      let operation: ExecOperation =
+        try ExecOperation(session, names: names, groups: groups, roles: roles)
+      return command.isEmpty ? try await operation.openShell() : try await run(operation, console)
+    }
+    guard code == 0 else { throw ExitCode(code) }
+  }
+
+  private func run(_ operation: ExecOperation, _ console: Console) async throws -> Int32 {
+    let isText: Bool = output == .text
+    let outcomes: [ExecOperation.Outcome] = try await operation.run(command, isSerial: serial) {
+      host,
+      line in
+      if isText { await console.out("\(host): \(line)") }
+    } onEnd: { outcome in
+      guard isText else { return }
+      for line in outcome.stderr.split(separator: "\n") {
+        await console.say("\(outcome.host): \(line)")
+      }
+      if let error = outcome.error { await console.say("error: \(error)") }
+    }
+    if isText {
+      for (result, hosts) in Dictionary(grouping: outcomes, by: Self.result).sorted(by: {
+        $0.key < $1.key
+      }) {
+        await console.say("\(result): \(hosts.map(\.host).joined(separator: ", "))")
+      }
+    } else {
+      await console.out(try jsonText(outcomes))
+    }
+    return outcomes.allSatisfy { $0.status == .succeeded } ? 0 : 1
+  }
+
+  private static func result(of outcome: ExecOperation.Outcome) -> String {
+    outcome.exitCode.map { "exit code \($0)" } ?? outcome.status.rawValue
+  }
+}
+
+extension Role: ExpressibleByArgument {}

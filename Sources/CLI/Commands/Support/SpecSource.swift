@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import Engine
+import Platform
+import Spec
+import Values
+
+#if canImport(FoundationEssentials)
+import FoundationEssentials
+#else
+import Foundation
+#endif
+
+/// Reads a spec from its file, with its bases and its file of hosts.
+struct SpecSource {
+  /// A spec with absolute paths, and a text of it that needs no other spec and no file of hosts.
+  typealias Loaded = (spec: ClusterSpec, text: String)
+
+  let path: String
+
+  func text() throws -> String {
+    try UserFile.text(
+      path,
+      limit: .spec,
+      what: "spec",
+      remedy: "create one with `kubewright init > cluster.yaml`, or name yours with -f FILE"
+    )
+  }
+
+  private var absolutePath: String {
+    path.hasPrefix("/") ? path : "\(FileManager.default.currentDirectoryPath)/\(path)"
+  }
+
+  private var home: String { ProcessInfo.processInfo.environment["HOME"] ?? "/root" }
+
+  func resolved(_ written: String) -> String {
+    ClusterSpec.resolved(written, besideSpec: absolutePath, home: home)
+  }
+
+  func parse(_ text: String, hosts: (text: String, file: String)? = nil) -> SpecResult {
+    SpecReader.read(text: text, file: path, hosts: hosts) { written in
+      let file: String = resolved(written)
+      var status: stat = stat()
+      // A base is read more than once, and also during shell completion.
+      if stat(file, &status) == 0, status.st_mode & S_IFMT != S_IFREG {
+        throw Failure(.invalidInput, "it is not a regular file")
+      }
+      guard !SpecFile.isEncrypted(at: file) else {
+        throw Failure(.invalidInput, "it is encrypted; keep secrets in files that the spec names")
+      }
+      let text: String = try UserFile.text(file, limit: .spec, what: "base spec", remedy: "")
+      return BaseFile(identity: RealPath.of(file) ?? file, text: text)
+    }
+  }
+
+  /// Returns the spec without any host, if its file of hosts is absent or encrypted.
+  func withoutHosts(_ text: String, _ console: Console) async -> Loaded? {
+    let result: SpecResult = parse(text)
+    guard let pending = result.pending else { return nil }
+    let file: String = resolved(pending.hostsFile)
+    let isEncrypted: Bool = SpecFile.isEncrypted(at: file)
+    guard isEncrypted || access(file, F_OK) != 0 && errno == ENOENT else { return nil }
+    let why: String = isEncrypted ? "is encrypted" : "does not exist"
+    await console.say(
+      "warning: the hosts and the rules between keys are not checked: \(file) \(why)"
+    )
+    let spec: ClusterSpec = pending.partial.resolvingPaths(besideSpec: absolutePath, home: home)
+    return (spec, result.resolvedText ?? text)
+  }
+
+  /// - Throws: `ExitCode(2)` after it has printed the errors of the spec.
+  func read(_ text: String, _ console: Console, showsWarnings: Bool) async throws -> Loaded {
+    var result: SpecResult = parse(text)
+    var secretFile: String?
+    if let pending = result.pending {
+      let file: String = resolved(pending.hostsFile)
+      let hosts: SpecFile = try AnsibleInventory.advisingExport {
+        try SpecFile(
+          file,
+          limit: .spec,
+          what: "file of hosts",
+          remedy: "write it again, or correct spec.hostsFrom.file; if it is lost, "
+            + "`kubewright restore BACKUP -f NEW.yaml` writes a spec with the backup's hosts"
+        )
+      }
+      result = parse(text, hosts: (try hosts.text(), file))
+      if hosts.isEncrypted { secretFile = file }
+    }
+    for diagnostic in result.diagnostics where showsWarnings || diagnostic.severity == .error {
+      let shown: Diagnostic =
+        diagnostic.position.file == secretFile ? diagnostic.withoutContent : diagnostic
+      await console.say(shown.description)
+    }
+    guard let spec = result.spec, !result.diagnostics.contains(where: { $0.severity == .error })
+    else { throw ExitCode(2) }
+    return (spec.resolvingPaths(besideSpec: absolutePath, home: home), result.resolvedText ?? text)
+  }
+
+  /// Reads a spec that was valid when it was applied; the rules may be stricter now.
+  func read(agreed text: String, _ console: Console) async throws -> ClusterSpec {
+    guard let spec = parse(text).forRenewal else {
+      return try await read(text, console, showsWarnings: false).spec
+    }
+    return spec.resolvingPaths(besideSpec: absolutePath, home: home)
+  }
+
+  /// Returns the spec that was applied last, if `text` has an encrypted file of hosts.
+  func agreedText(insteadOf text: String) throws -> String? {
+    guard let pending = parse(text).pending, SpecFile.isEncrypted(at: resolved(pending.hostsFile))
+    else { return nil }
+    return try StateFolder(besideSpec: path, cluster: pending.partial.name).read().agreedSpec
+  }
+
+  /// Returns the name in the spec; if an edit has made the spec invalid, the name of its state.
+  func clusterName(_ console: Console) async throws -> String {
+    let text: String = try text()
+    let result: SpecResult = parse(text)
+    if let spec = result.pending?.partial ?? result.forRenewal { return spec.name }
+    let states: String = URL(filePath: path).deletingLastPathComponent().path + "/.kubewright"
+    let names: [String] = ((try? FileManager.default.contentsOfDirectory(atPath: states)) ?? [])
+      .filter { FileManager.default.fileExists(atPath: "\(states)/\($0)/state.json") }
+    do {
+      return try await read(text, console, showsWarnings: false).spec.name
+    } catch {
+      // Several specs can share a directory, so the only state may be that of another cluster.
+      let written: String? = SpecReader.clusterName(in: text)
+      let isClear: Bool = written == nil && names.count == 1
+      guard let name = names.first(where: { isClear || $0 == written }) else { throw error }
+      await console.say("continuing with the spec that was last applied to \(name)")
+      return name
+    }
+  }
+}

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+import Values
+
+/// A file on the old hosts that a flag names; the program does not start without it.
+struct NamedHostFile {
+  /// The keys of the program: `controlPlane.apiServer`, or the kubelet of a host or a group.
+  let program: SpecPath
+  let flag: Flag
+
+  init?(_ flag: Flag, of program: SpecPath) {
+    guard flag.value.hasPrefix("/"), flag.name.contains(/file|conf/), flag.name != "log-file",
+      !flag.name.hasSuffix("-dir"), flag.name != "resolv-conf",
+      // Each host generates its own files there.
+      !["/run/", "/var/run/", "/proc/", "/sys/"].contains(where: flag.value.hasPrefix)
+    else { return nil }
+    self.program = program
+    self.flag = flag
+  }
+
+  /// Adds an entry of `system.files`, so that `validate` asks for a copy.
+  ///
+  /// Each host gets its own entry, because a host's list would replace that of its group.
+  func add(to draft: inout Draft) {
+    guard draft.has(program["flags"][flag.name]) else { return }
+    let copy: String = "host-files" + flag.value
+    for host in draft.hostPaths where runs(on: host, draft) {
+      draft.add(
+        host["system"]["files"],
+        ["path": .string(flag.value), "from": .string(copy)],
+        from: nil,
+        .kept
+      )
+    }
+    draft.remark(flag.source, "copy that file to \(copy), beside the spec")
+  }
+
+  private func runs(on host: SpecPath, _ draft: Draft) -> Bool {
+    let roles: [Role] = draft.roles(of: host)
+    if program == SpecPath("etcd") { return roles.contains(.etcd) }
+    if program.steps.first == Draft.controlPlane.steps.first {
+      return roles.contains(.controlPlane)
+    }
+    let group: String = draft.value(at: host["group"])?.string ?? ""
+    let holders: [SpecPath] = [host, SpecPath("groups", group), SpecPath("hostDefaults")]
+    return roles.contains(.worker)
+      && (holders.contains { $0["kubelet"] == program } || program == Draft.network["proxy"])
+  }
+}

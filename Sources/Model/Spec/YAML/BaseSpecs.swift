@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+import YAML
+
+/// A file that `extends` names.
+package struct BaseFile: Sendable {
+  /// Reads a path that is written like the other paths of the extending spec.
+  package typealias Reader = @Sendable (_ path: String) throws -> BaseFile
+
+  /// The same for all paths that lead to this file.
+  let identity: String
+  let text: String
+
+  package init(identity: String, text: String) {
+    self.identity = identity
+    self.text = text
+  }
+}
+
+/// Replaces the key `extends` with the content of the files that the key names.
+struct BaseSpecs {
+  private struct Layer {
+    let root: YAMLNode
+    /// The file's directory as a path of the extending spec, with a final slash unless empty.
+    let directory: String
+  }
+
+  static let key: String = "extends"
+  static let codec: Codec<[String]> = .oneOrList(
+    of: Codec<String>.path("a file", example: "base.yaml")
+  )
+  private static let path: SpecPath = SpecPath(key)
+  private static let maximumFiles: Int = 64
+
+  private let reader: BaseFile.Reader
+  /// The directory of the extending spec in messages.
+  private let shownDirectory: String
+  /// Each file once, after the files that it extends.
+  private var layers: [Layer] = []
+  private var visited: Set<String> = []
+
+  /// Returns one document for `root` and its bases; nil after an error.
+  static func resolved(
+    _ root: YAMLNode,
+    reader: @escaping BaseFile.Reader,
+    _ context: inout DecodingContext
+  ) -> YAMLNode? {
+    let file: String = root.position.file
+    var bases: Self = Self(reader: reader, shownDirectory: directory(of: file))
+    bases.add(Layer(root: root, directory: ""), chain: [], &context)
+    guard !context.hasErrors, let first = bases.layers.first else { return nil }
+    var merged: YAMLNode = bases.layers.dropFirst().reduce(first.root) {
+      SpecOverlay.merged($1.root, into: $0)
+    }
+    merged[key] = nil
+    let directories: [String: String] = Dictionary(
+      bases.layers.map { ($0.root.position.file, $0.directory) }
+    ) { first, _ in first }
+    return rebased(merged, .record(ClusterModel.shapes), directories)
+  }
+
+  private mutating func add(
+    _ layer: Layer,
+    chain: [(identity: String, name: String)],
+    _ context: inout DecodingContext
+  ) {
+    defer { layers.append(layer) }
+    let entries: [YAMLEntry] = context.entries(of: layer.root, SpecPath()) ?? []
+    guard let node = entries.first(where: { $0.key == Self.key })?.value else { return }
+    context.note(Self.path, at: node.position)
+    guard let paths = Self.codec.read(node, Self.path, &context), !context.hasErrors else { return }
+    for (written, item) in zip(paths, node.items.isEmpty ? [node] : node.items) {
+      let path: String = Self.path(written, in: layer.directory)
+      let name: String = Self.path(path, in: shownDirectory)
+      func refuse(_ message: String) { context.error(Self.path, at: item.position, message) }
+      let file: BaseFile
+      do { file = try reader(path) } catch {
+        let reason: String? = (error as? Failure).map { $0.why ?? $0.what }
+        refuse("cannot read \(name): \(reason ?? "\(error)")")
+        continue
+      }
+      if let start = chain.firstIndex(where: { $0.identity == file.identity }) {
+        let cycle: String = (chain[start...].map(\.name) + [name]).joined(separator: " -> ")
+        refuse("the files extend each other: \(cycle); remove one of these entries")
+      } else if visited.count >= Self.maximumFiles {
+        refuse("a spec can extend at most \(Self.maximumFiles) files")
+      } else if visited.insert(file.identity).inserted {
+        do throws(YAMLFault) {
+          guard let root = try YAMLDocument.parse(file.text, file: name) else {
+            refuse("\(name) is empty: write its keys, or remove this entry")
+            continue
+          }
+          let base: Layer = Layer(root: root, directory: Self.directory(of: path))
+          add(base, chain: chain + [(file.identity, name)], &context)
+        } catch {
+          context.error(SpecPath(), at: error.diagnostic.position, error.diagnostic.message)
+        }
+      }
+    }
+  }
+
+  private static func directory(of file: String) -> String {
+    file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
+  }
+
+  /// `..` stays, because a directory before it may be a symbolic link.
+  private static func path(_ written: String, in directory: String) -> String {
+    guard !written.hasPrefix("/"), !written.hasPrefix("~/") else { return written }
+    let joined: String = directory + written.trimmingPrefix("./")
+    return joined.isEmpty ? written : joined
+  }
+
+  /// Returns `node` with paths that are relative to the extending spec.
+  private static func rebased(_ node: YAMLNode, _ shape: Shape, _ directories: [String: String])
+    -> YAMLNode
+  {
+    switch (shape, node.content) {
+    case (.text(let format), .scalar(let scalar)) where format.isLocalPath:
+      guard scalar.kind == .text, !scalar.text.isEmpty, !scalar.text.contains("://"),
+        let directory = directories[node.position.file], !directory.isEmpty
+      else { return node }
+      return node.holding(path(scalar.text, in: directory))
+    case (.list(let item, _), .sequence), (.oneOrList(let item), .sequence),
+      (.map(_, let item), .mapping):
+      return node.mapChildren { rebased($0, item, directories) }
+    case (.oneOrList(let item), _), (.either(let item, _), _):
+      return rebased(node, item, directories)
+    case (.record(let fields), .mapping), (.hostKeys(let fields), .mapping),
+      (.wordOrPair(_, let fields), .mapping):
+      var result: YAMLNode = node
+      // With a repository, `chart` is a name.
+      for field in fields where field.key != "chart" || node["repository"] == nil {
+        result[field.key] = node[field.key].map { rebased($0, field.shape, directories) }
+      }
+      return result
+    default: return node
+    }
+  }
+}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Engine
+import Spec
+import Transport
+import Values
+
+/// Gives the hosts with `ssh.hostKey: accept-new` their keys.
+///
+/// It writes nothing: a run records the keys with its hosts, after the user has agreed to the plan.
+struct HostKeys: Sendable {
+  private(set) var spec: ClusterSpec
+  /// The fingerprint of each key that is trusted for the first time, by host name.
+  private(set) var trusted: [String: String] = [:]
+  /// The hosts of the cluster whose keys are only in the known_hosts of an operator so far.
+  private var unrecorded: [String] = []
+
+  /// Takes the keys that are on record.
+  init(of spec: ClusterSpec, state: StateFolder) throws {
+    self.spec = spec
+    guard !newHosts.isEmpty else { return }
+    let record: StateRecord = try state.read()
+    for (index, host) in spec.hosts.enumerated() where host.ssh?.trustsFirstKey == true {
+      self.spec.hosts[index].ssh?.hostKey = record.hostKey(of: host)
+      if record.hosts.contains(where: {
+        $0.name == host.name && $0.hasLogin(of: host) && $0.ssh.hostKey == nil
+      }) {
+        unrecorded.append(host.name)
+      }
+    }
+  }
+
+  private var newHosts: [String] {
+    spec.hosts.filter { $0.ssh?.trustsFirstKey == true }.map(\.name)
+  }
+
+  /// Asks the other hosts; a host that does not answer fails again at its first use.
+  mutating func askNewHosts(in fleet: Fleet) async throws {
+    let answers: Fleet.Outcomes<String?> = try await fleet.each(of: newHosts + unrecorded) {
+      member in
+      guard let ssh = member.transport as? OpenSSHTransport else { return nil }
+      if let key = try await ssh.pinnedHostKey() { return key }
+      return try await ssh.verifiedHostKey()
+    }
+    for (index, host) in spec.hosts.enumerated() {
+      guard case .success(let key?)? = answers[host.name] else { continue }
+      spec.hosts[index].ssh?.hostKey = key
+      if !unrecorded.contains(host.name) {
+        trusted[host.name] = HostKeyRule.fingerprint(ofKey: key)
+      }
+    }
+  }
+}

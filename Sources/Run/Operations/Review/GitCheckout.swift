@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Engine
+import Platform
+import Values
+
+/// The git repository that contains a spec.
+struct GitCheckout: Sendable {
+  private let directory: String
+
+  /// Returns nil if no repository contains `path`.
+  init?(containing path: String) {
+    guard let real = RealPath.of(path.isEmpty ? "/" : path) else { return nil }
+    let parts: [Substring] = real.split(separator: "/")
+    let parents: [String] = (0...parts.count).map { parts.prefix($0).map { "/\($0)" }.joined() }
+    guard parents.contains(where: { PathKind(at: "\($0)/.git") != nil }) else { return nil }
+    directory = real
+  }
+
+  /// Returns nil if git is missing or fails, or if there is no commit yet.
+  func head() async -> AppliedCommit? {
+    let words: [Substring] =
+      await git("rev-list", "-1", "--timestamp", "HEAD", "--")?.split(
+        whereSeparator: \.isWhitespace
+      )
+      ?? []
+    guard words.count == 2, let time = Int(words[0]) else { return nil }
+    let changes: String = await git("status", "--porcelain") ?? ""
+    return AppliedCommit(id: String(words[1]), time: time, isModified: !changes.isEmpty)
+  }
+
+  /// Returns what this checkout is known to lack of `commit`; nil if it lacks nothing.
+  func missingPart(of commit: AppliedCommit) async -> String? {
+    guard commit.id.utf8.allSatisfy(\.isHexDigit), let head = await head() else { return nil }
+    let name: String = "the commit \(commit.id.prefix(12))"
+    if head.id == commit.id {
+      return commit.isModified && !head.isModified ? "the uncommitted changes to \(name)" : nil
+    }
+    guard await git("merge-base", "--is-ancestor", commit.id, "HEAD") == nil else { return nil }
+    // A shallow clone, as in CI, has no history to search.
+    let isShallow: Bool = await git("rev-parse", "--is-shallow-repository") == "true\n"
+    return !isShallow || head.time < commit.time ? name : nil
+  }
+
+  private func git(_ words: String...) async -> String? {
+    let command: LocalCommand = LocalCommand(
+      ["git"] + words,
+      environment: ["GIT_NO_LAZY_FETCH": "1", "GIT_OPTIONAL_LOCKS": "0"],
+      folder: directory
+    )
+    guard let outcome = try? await command.outcome(), outcome.exitCode == 0 else { return nil }
+    return outcome.output
+  }
+}
