@@ -26,7 +26,7 @@ actor SSHConnection {
   /// Finds the connection to a switch's default VRF; its value is nil on other hosts.
   private var inner: Task<SSHConnection?, any Error>?
 
-  /// The rule with the key itself. It outlasts the connection, so a key is trusted only once.
+  /// The rule with the key itself; it outlasts the connection, so a key is trusted only once.
   private var pin: Task<HostKeyRule?, any Error>?
   private let onFirstUse: @Sendable (String) async -> Void
 
