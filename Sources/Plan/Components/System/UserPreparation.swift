@@ -60,8 +60,9 @@ struct UserPreparation {
     let cluster: ClusterSpec = context.cluster
     let logins = cluster.registries.map(\.login) + [cluster.network.httpProxy?.login]
     let passwords: [String] = (logins.compactMap(\.self) + cluster.chartLogins).map(\.passwordFile)
+    // A file that stays encrypted shows no password.
     let looksSecret: Bool =
-      !isSecret
+      !isSecret && SOPSFormat(of: String(decoding: bytes, as: UTF8.self)) == nil
       && (spec.from.map(passwords.contains) == true || Redactor.findsCredential(in: bytes))
     var file = File(
       path: spec.path,
