@@ -28,7 +28,7 @@ package struct KubewrightCommand: AsyncParsableCommand {
           RenderCommand.self, PlanCommand.self, UpCommand.self, StatusCommand.self,
           VerifyCommand.self, ReportCommand.self, KubeconfigCommand.self, RebootCommand.self,
           ResetCommand.self,
-          AdoptCommand.self, VersionsCommand.self,
+          AdoptCommand.self, VersionsCommand.self, MaintainCommand.self,
         ]
       ),
       CommandGroup(

@@ -69,6 +69,8 @@ package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible 
     TerminalText.escape(text.count <= 320 ? "\(text)" : "\(text.prefix(120))…\(text.suffix(199))")
   }
 
+  package var isAboutMaintenance: Bool { rule == MaintenanceStopped.name }
+
   package var title: String { (host.map { "\($0): " } ?? "") + what }
 
   package var description: String {

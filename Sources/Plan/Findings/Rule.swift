@@ -42,6 +42,7 @@ extension Evidence {
       PodsRejected.self, ServiceNetworkDeleted.self, AddonMissing.self, AddonDown.self,
       ExtensionDown.self, TrafficFails.self,
       ChecksFail.self, NamespaceStuck.self, InputChanged.self, HostDrift.self,
+      MaintenanceStopped.self, MachineWaiting.self,
     ]
   }
 

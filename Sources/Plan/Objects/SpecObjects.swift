@@ -128,7 +128,10 @@ package struct SpecObjects: Sendable {
   package func wanted(_ manifests: [APIObject]?, hasForeignDNS: Bool, keeping: [String] = []) throws
     -> [Stage: [APIObject]]
   {
-    let own = ClusterObjects.all(cluster, keeping: keeping).map {
+    let access: [ClusterObject] = cluster.openGroups.flatMap { group in
+      addons.flatMap { JoinAccess(group, of: cluster, pki: $0.pki) }?.objects ?? []
+    }
+    let own = (ClusterObjects.all(cluster, keeping: keeping) + access).map {
       APIObject($0.content, reason: $0.reason)
     }
     // On EKS the operator may lack permission for the ConfigMap that lists the kinds of our

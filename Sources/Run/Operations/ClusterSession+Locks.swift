@@ -33,6 +33,14 @@ extension ClusterSession {
     let claim = Claim()
     defer { claim.lock.withLock { $0 = nil } }
     if createsState || state.exists { try claim.lock.withLock { $0 = try state.lock() } }
+    // Otherwise the run would remove a machine that has just joined.
+    guard try isCurrent() else {
+      throw Failure(
+        .locked,
+        "another run has changed this cluster in the meantime",
+        remedy: Remedy("\(.runAgain)")
+      )
+    }
     let outcome: Swift.Result<Result, any Error>
     do {
       outcome = .success(

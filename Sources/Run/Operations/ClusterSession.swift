@@ -8,11 +8,12 @@ import Values
 
 /// The spec, the state folder and the connections that every operation uses.
 package struct ClusterSession: Sendable {
-  package let cluster: ClusterSpec
+  /// The spec, with the members of its open groups and its last automatic patch.
+  package private(set) var cluster: ClusterSpec
   /// The text that `cluster` was read from, with the hosts of `hostsFrom`; nil in simulations.
   package let specText: String?
   package private(set) var state: StateFolder
-  package let fleet: Fleet
+  package private(set) var fleet: Fleet
   package private(set) var surveyor: Surveyor
   package let events: EventSink
   /// Raises the time limits of the checks, as it does those of the fleet's connections.
@@ -47,6 +48,7 @@ package struct ClusterSession: Sendable {
     var keys: HostKeys = try HostKeys(of: released, state: state)
     let connections = connect(keys.spec.hosts)
     let addresses: HostAddresses
+    let cluster: ClusterSpec
     let previous: Fleet
     do {
       if lookup.asksHosts { try await keys.askNewHosts(in: connections) }
@@ -57,13 +59,15 @@ package struct ClusterSession: Sendable {
         fleet: connections,
         events: events
       )
-      previous = connect(try state.previousLogins(of: addresses.spec))
+      cluster = spec.needsMaintenance ? try state.read().completing(addresses.spec) : addresses.spec
+      previous = connect(try state.previousLogins(of: cluster))
     } catch {
       await connections.close()
       throw error
     }
-    let cluster = addresses.spec
-    let fleet = connections.updating(cluster.hosts)
+    let members: [Fleet.Member] = cluster.members.isEmpty ? [] : connect(cluster.members).members
+    let fleet: Fleet = Fleet(members: connections.members + members, width: connections.width)
+      .updating(cluster.hosts)
     let session = ClusterSession(
       cluster: cluster,
       specText: text,
@@ -101,6 +105,27 @@ package struct ClusterSession: Sendable {
     var session: Self = self
     session.surveyor.tolerated = Set(names)
     return session
+  }
+
+  /// Returns a session for `other`, whose additional hosts have their connections in `more`.
+  func with(_ other: ClusterSpec, adding more: [Fleet.Member] = []) -> Self {
+    let names: Set<String> = Set(other.hosts.map(\.name)).subtracting(more.map(\.spec.name))
+    var session: Self = self
+    session.cluster = other
+    session.fleet = Fleet(
+      members: fleet.members.filter { names.contains($0.spec.name) } + more,
+      width: fleet.width
+    ).updating(other.hosts)
+    session.surveyor = surveyor.with(other, fleet: session.fleet)
+    return session
+  }
+
+  /// Whether the record has the members and the patch with which this session began.
+  func isCurrent() throws -> Bool {
+    guard cluster.needsMaintenance else { return true }
+    var now: ClusterSpec = try state.read().completing(cluster)
+    now.hosts.removeAll { $0.membership != nil && state.distrusted.contains($0.name) }
+    return now.members == cluster.members && now.kubernetes == cluster.kubernetes
   }
 
   mutating func distrust(_ hosts: Set<String>) {

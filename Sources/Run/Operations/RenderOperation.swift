@@ -105,7 +105,12 @@ package struct RenderOperation: Sendable {
     of host: String,
     mode: FileMode
   ) throws -> String {
-    let path = "\(folder)/hosts/\(host)/\(name)"
+    try write(bytes, to: "hosts/\(host)/\(name)", mode: mode)
+  }
+
+  /// The same for a path below the output directory.
+  package func write(_ bytes: [UInt8], to name: String, mode: FileMode) throws -> String {
+    let path = "\(folder)/\(name)"
     let parent = String(path[..<(path.lastIndex(of: "/") ?? path.endIndex)])
     do {
       try FileManager.default.createDirectory(

@@ -31,9 +31,10 @@ package struct UserDataOperation: Sendable {
     guard cluster.isEKS, !cluster.isHybrid else {
       throw Failure(
         .invalidInput,
-        "only EC2 instances that join an EKS cluster can do so by user data",
-        why: "other hosts need keys, and every process on an instance can read its user data",
-        remedy: "run `kubewright up` to set up these hosts over SSH"
+        "only open groups, and EC2 instances that join an EKS cluster, have user data",
+        remedy: cluster.isEKS
+          ? "run `kubewright up` to set up these hosts over SSH"
+          : "give a group of workers the key `join` (docs/open-groups.md)"
       )
     }
     let registryFiles = try RegistryFiles(readFor: cluster.registries)

@@ -154,3 +154,12 @@ struct Patient {
     return evidence.findings
   }
 }
+
+extension Patient {
+  mutating func maintain(_ change: (inout MaintenanceEvidence) -> Void) {
+    var found = MaintenanceEvidence()
+    found.silentSeconds = 0
+    change(&found)
+    evidence.maintenance = found
+  }
+}

@@ -267,6 +267,11 @@ struct RuleTests {
     Case("input-changed b?", b: "replaced containerd.service /usr/bin/containerd"),
     Case("host-drift b?", b: "gone /opt/cni/bin/portmap"),
     Case("host-drift b?", b: "stopped chrony.service"),
+    Case("") { $0.maintain { $0.silentSeconds = 300 } },
+    Case("maintenance-stopped") { $0.maintain { $0.silentSeconds = 301 } },
+    Case("maintenance-stopped") { $0.maintain { $0.errors = ["groups": "no login"] } },
+    Case("maintenance-stopped") { $0.maintain { $0.halt = "a check fails" } },
+    Case("machine-waiting?") { $0.maintain { $0.refusals = ["the group is full"] } },
     Case("service-down b", b: "gone /a\nunit kubelet.service failed unknown"),
     Case("service-starting b?, service-starting b?") {
       $0.say(

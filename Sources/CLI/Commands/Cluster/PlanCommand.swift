@@ -4,6 +4,7 @@ import ArgumentParser
 import Engine
 import Operations
 import Planner
+import Spec
 import Values
 
 struct PlanCommand: AsyncParsableCommand {
@@ -93,6 +94,12 @@ struct PlanCommand: AsyncParsableCommand {
       } else {
         plan = try await PlanOperation(session, rebuilding: rebuilt.hosts).run()
       }
+      var pool: PoolPlan = PoolPlan()
+      if !session.cluster.openGroups.isEmpty, !plan.isFirst, host.isEmpty {
+        // The plan above reports an API that is down.
+        pool = (try? await arguments.spec.pool(session, console).plan()) ?? pool
+        plan.warnings += pool.lines + pool.notes.map(\.text)
+      }
       // A plan with changes may be what resolves the leftovers.
       let meetsDamage =
         plan.meetsDamage || detailedExitcode && plan.isEmpty && !plan.leftovers.isEmpty
@@ -108,7 +115,7 @@ struct PlanCommand: AsyncParsableCommand {
       }
       if losses.noDestroy { try plan.requireNoLosses() }
       guard !meetsDamage else { throw ExitCode(1) }
-      return !plan.isEmpty
+      return !plan.isEmpty || pool.changesMembers
     }
   }
 }

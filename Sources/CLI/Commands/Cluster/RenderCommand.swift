@@ -3,6 +3,7 @@
 import ArgumentParser
 import Engine
 import Operations
+import Spec
 import Values
 
 struct RenderCommand: ConsoleCommand {
@@ -15,8 +16,9 @@ struct RenderCommand: ConsoleCommand {
       from --facts, or else from the hosts. The output holds secrets. If the state folder has no \
       keys yet, those in the output are samples, and are not kept.
 
-      With --format cloud-init, DIR/hosts/NAME/user-data makes EC2 instances workers of an EKS \
-      cluster: at every boot, they run `kubewright up` for themselves. They fetch the static program \
+      With --format cloud-init, DIR/groups/NAME has the user data of each group with `join`, for \
+      cloud-init and as plain sh. For EKS, DIR/hosts/NAME/user-data makes EC2 instances \
+      workers: at every boot, they run `kubewright up` for themselves. They fetch the static program \
       (scripts/static builds it) from a mirror of the spec or from --program, and check its digest.
       """
   )
@@ -76,6 +78,13 @@ struct RenderCommand: ConsoleCommand {
         )
       }
       return await console.out("\(output)/hosts: \(counted(result.hosts, "host"))")
+    }
+    guard session.cluster.openGroups.isEmpty else {
+      for (name, text) in try await JoinDataOperation(session).run() {
+        let path: String = try operation.write(Array(text.utf8), to: name, mode: 0o600)
+        await console.out("\(path): \(text.utf8.count) bytes")
+      }
+      return await console.say("warning: these files hold a token: do not commit or publish them")
     }
     for (host, text) in try await UserDataOperation(session).run(program, facts: facts.read()) {
       let path = try operation.write(Array(text.utf8), "user-data", of: host, mode: 0o600)

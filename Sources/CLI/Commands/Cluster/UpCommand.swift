@@ -49,36 +49,72 @@ struct UpCommand: ConsoleCommand {
   func run(_ console: Console) async throws {
     let saved = try planFile.map { (file: $0, plan: try SavedPlan(file: $0)) }
     try await arguments.spec.session(console, showsWarnings: true, isUp: true) { session in
-      let approval =
-        if let (file, plan) = saved {
-          Approval(
-            of: try await ReviewedPlan(plan, from: file, for: session),
-            allowsLosses: !losses.noDestroy
-          ) { await console.propose($0, isVerbose: verbose) }
-        } else {
-          Approval(allowsLosses: !losses.noDestroy) {
-            try await console.agrees(to: $0, yes, isVerbose: verbose)
-          }
-        }
-      let operation = ApplyOperation(
-        session.tolerating(tolerated.names),
-        timeout: arguments.spec.healthLimit,
-        verifies: !noVerify,
-        approval: approval
-      )
-      let outcome = try await operation.run(
-        rebuilding: rebuilt.hosts + (saved?.plan.rebuiltHosts ?? [])
-      )
-      try await outcome.report(output, console)
-      guard case .applied(let plan, _, _) = outcome else { return }
-      if !plan.credentials.isEmpty,
-        let reminder = try await CertificatesOperation(session).reminder()
+      // A saved plan admits no machine, and an edit of the spec must reach the cluster first.
+      let pool: PoolOperation = arguments.spec.pool(session, console)
+      guard saved == nil, pool.isReady else {
+        try await apply(saved, session, console)
+        if saved == nil, pool.isReady { try await changeMembers(pool, console) }
+        return
+      }
+      var failure: (any Error)?
+      do { try await changeMembers(pool, console) } catch let error
+        where error is Failure || error is Failures
       {
-        await console.say(reminder)
+        // The plan that follows may be the repair.
+        await console.say("warning: open groups stay as they are: \(error)")
+      } catch let error as Incomplete { failure = error }
+      try await pool.withMembers { try await apply(saved, $0, console) }
+      if let failure { throw failure }
+    }
+  }
+
+  private func changeMembers(_ pool: PoolOperation, _ console: Console) async throws {
+    let failed: [PoolNote] = try await pool.run { plan in
+      guard !losses.noDestroy || plan.removals.isEmpty else {
+        await console.say("warning: --no-destroy leaves the members of open groups as they are")
+        return false
       }
-      if plan.isFirst, let safety = await StatusOperation(session).safety() {
-        await console.say(safety.text)
+      await console.say((["Open groups"] + plan.lines.map { "  \($0)" }).joined(separator: "\n"))
+      return yes ? true : try await console.confirm("Change the members?", flag: "--yes")
+    }
+    guard !failed.isEmpty else { return }
+    throw Incomplete(description: failed.map(\.text).joined(separator: "\n"))
+  }
+
+  private func apply(
+    _ saved: (file: String, plan: SavedPlan)?,
+    _ session: ClusterSession,
+    _ console: Console
+  ) async throws {
+    let approval =
+      if let (file, plan) = saved {
+        Approval(
+          of: try await ReviewedPlan(plan, from: file, for: session),
+          allowsLosses: !losses.noDestroy
+        ) { await console.propose($0, isVerbose: verbose) }
+      } else {
+        Approval(allowsLosses: !losses.noDestroy) {
+          try await console.agrees(to: $0, yes, isVerbose: verbose)
+        }
       }
+    let operation = ApplyOperation(
+      session.tolerating(tolerated.names),
+      timeout: arguments.spec.healthLimit,
+      verifies: !noVerify,
+      approval: approval
+    )
+    let outcome = try await operation.run(
+      rebuilding: rebuilt.hosts + (saved?.plan.rebuiltHosts ?? [])
+    )
+    try await outcome.report(output, console)
+    guard case .applied(let plan, _, _) = outcome else { return }
+    if !plan.credentials.isEmpty,
+      let reminder = try await CertificatesOperation(session).reminder()
+    {
+      await console.say(reminder)
+    }
+    if plan.isFirst, let safety = await StatusOperation(session).safety() {
+      await console.say(safety.text)
     }
   }
 }

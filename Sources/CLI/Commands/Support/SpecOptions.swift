@@ -135,12 +135,14 @@ struct SpecOptions: ParsableArguments {
   }
 
   /// Runs `body` with the spec that the user last agreed to apply, without its manifests and charts.
+  ///
+  /// A service that `isUnattended` prefers the files in the shared state to those beside the spec.
   func agreedSession<Result: Sendable>(
     _ console: Console,
+    isUnattended: Bool = false,
     _ body: (ClusterSession) async throws -> Result
   ) async throws -> Result {
-    try await checkOptions(console)
-    let state = StateFolder(besideSpec: path, cluster: try await source.clusterName(console))
+    let state: StateFolder = try await self.state(console)
     guard let text = try state.read().agreedSpec else {
       throw Failure(
         .state,
@@ -148,11 +150,27 @@ struct SpecOptions: ParsableArguments {
         remedy: state.hasAuthorities ? "run `kubewright up` once" : state.waysToGetKeys
       )
     }
-    var spec = try await source.read(agreed: text, console)
+    var spec = try await source.read(agreed: text, console) {
+      isUnattended ? SavedFiles.kept($0, in: state) : nil
+    }
     (spec.manifests, spec.charts, spec.usesCharts) = ([], [], false)
     return try await session(spec, text: text, console, needsRelease: true, .recorded) {
-      try await $0.diagnosing(body)
+      isUnattended ? try await body($0) : try await $0.diagnosing(body)
     }
+  }
+
+  func state(_ console: Console) async throws -> StateFolder {
+    try await checkOptions(console)
+    return StateFolder(besideSpec: path, cluster: try await source.clusterName(console))
+  }
+
+  /// Returns the connections to machines that the spec does not list.
+  func connect(_ console: Console) -> PoolOperation.Connect {
+    { [self] in fleet($0, SudoPasswords(of: $0), console) }
+  }
+
+  func pool(_ session: ClusterSession, _ console: Console) -> PoolOperation {
+    PoolOperation(session, timeout: healthLimit, connect: connect(console))
   }
 
   private func session<Result: Sendable>(

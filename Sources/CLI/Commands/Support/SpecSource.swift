@@ -98,11 +98,15 @@ struct SpecSource {
   }
 
   /// Reads a spec that was valid when it was applied; the rules may be stricter now.
-  func read(agreed text: String, _ console: Console) async throws -> ClusterSpec {
+  ///
+  /// `kept` returns the file to use in place of one that the spec names.
+  func read(agreed text: String, _ console: Console, kept: (String) -> String?) async throws
+    -> ClusterSpec
+  {
     guard let spec = parse(text).forRenewal else {
       return try await read(text, console, showsWarnings: false).spec
     }
-    return spec.resolvingPaths(besideSpec: absolutePath, home: home)
+    return spec.resolvingPaths { kept($0) ?? resolved($0) }
   }
 
   /// Returns the spec that was applied last, if `text` has an encrypted file of hosts.

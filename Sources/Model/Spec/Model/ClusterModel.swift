@@ -45,6 +45,7 @@ enum ClusterModel {
       "The desired cluster.",
       kubernetes,
       LifecycleModel.upgrade,
+      MaintenanceModel.maintenance,
       controlPlane,
       NetworkModel.network,
       PKIModel.pki,

@@ -14,6 +14,8 @@ struct DecodingContext {
   var hasBases: Bool = false
   /// The group of each host that has one, by the index of the host.
   var groups: [Int: String] = [:]
+  /// The groups that have `join`, without their templates.
+  var openGroups: [OpenGroup] = []
   /// An error in a value that many hosts inherit is reported once.
   private var said: Set<Diagnostic> = []
 
@@ -84,6 +86,9 @@ struct DecodingContext {
     broken.insert(path)
     error(path, at: position, message, allowed: allowed, suggestion: suggestion)
   }
+
+  /// Adds a diagnostic of another pass over the same file.
+  mutating func add(_ diagnostic: Diagnostic) { diagnostics.append(diagnostic) }
 
   /// The value at `path` works, but hardly as was meant.
   mutating func warning(_ path: SpecPath, _ message: String) {

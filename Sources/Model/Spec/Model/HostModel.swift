@@ -29,9 +29,13 @@ enum HostModel {
 
   static let groups = Field<ClusterSpec>.layer(
     "groups",
-    .map(keys: groupName.shape, values: defaults.shape(ClusterModel.start).shape),
+    .map(
+      keys: groupName.shape,
+      values: .hostKeys(sharedFields.map { $0.shape(start) } + [MaintenanceModel.joinShape])
+    ),
     "Keys that several hosts share, by the name of their group. Mappings merge, lists replace, "
-      + "and `null` removes what a host would inherit."
+      + "and `null` removes what a host would inherit. A group of workers can also have "
+      + "[`join`](#specgroupsnamejoin)."
   )
 
   static let groupName = Codec<String>.word(

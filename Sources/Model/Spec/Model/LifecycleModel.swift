@@ -99,7 +99,7 @@ extension Codec where Value == WorkloadName {
 }
 
 extension Codec where Value == String {
-  fileprivate static func command(example: String) -> Self {
+  static func command(example: String) -> Self {
     text("a shell command", example: example, pattern: "\\S", maximumLength: 4096) {
       $0.allSatisfy(\.isWhitespace) ? nil : $0
     }

@@ -90,6 +90,11 @@ private struct Page {
       case .record(let fields), .oneOrList(.record(let fields)):
         section("`\(inner)`", path: inner, fields)
       case .list(.record(let fields), _): section("`\(inner)[]`", path: "\(inner)[]", fields)
+      case .map(_, .hostKeys(let keys)):
+        let path: String = "\(inner).NAME.\(MaintenanceModel.joinKey)"
+        for key in keys where key.key == MaintenanceModel.joinKey {
+          if case .record(let fields) = key.shape { section("`\(path)`", path: path, fields) }
+        }
       default: break
       }
     }

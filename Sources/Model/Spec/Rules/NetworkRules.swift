@@ -211,7 +211,8 @@ enum NetworkRules {
     if spec.network.nodePrefixes.second != nil, !spec.network.isDualStack {
       context.error(nodePrefix, "two lengths need two pod networks: give one, or a pair as podCIDR")
     }
-    for network in spec.network.byFamily { checkSubnets(network, spec.hosts.count, &context) }
+    let count: Int = spec.hosts.count + spec.openGroups.reduce(0) { $0 + $1.maximum }
+    for network in spec.network.byFamily { checkSubnets(network, count, &context) }
   }
 
   private static let tunnels = SpecRule("The pod network `vxlan` carries only IPv4.") {

@@ -27,7 +27,7 @@ enum RoleRules {
   private static let workers = SpecRule("A cluster without workers causes a warning.") {
     spec,
     context in
-    guard count(.worker, spec, context) == 0 else { return }
+    guard count(.worker, spec, context) == 0, spec.openGroups.isEmpty else { return }
     context.warning(hosts, "no host has the role worker: no pod will run")
   }
 

@@ -19,7 +19,7 @@ struct SpecRule: Sendable {
     + HostRules.all + SystemRules.all + RoleRules.all + CRIORules.all + HandlerRules.all
     + AdmissionRules.all + SettingNameRules.all + SettingValueRules.all
     + SuppliedBinaryRules.all + RegistryRules.all + AddonRules.all + ChartRules.all
-    + PresetRules.all + AccessRules.all + SecurityRules.all
+    + PresetRules.all + AccessRules.all + SecurityRules.all + MaintenanceRules.all
 }
 
 extension ClusterSpec {

@@ -24,8 +24,10 @@ package struct ClusterSpec: Sendable, Equatable {
   package var charts: [ChartSpec] = []
   /// False for an operation that must work without any chart, also those of presets.
   package var usesCharts = true
-  /// In the order of the file.
+  /// In the order of the file; a session adds the members of open groups.
   package var hosts: [HostSpec]
+  package var openGroups: [OpenGroup] = []
+  package var maintenance: MaintenanceSpec = MaintenanceSpec()
   var postponed = PostponedChecks()
   var places: KeyPlaces = KeyPlaces()
 
@@ -348,8 +350,16 @@ extension ClusterSpec {
 
   /// Returns the spec with absolute paths.
   package func resolvingPaths(besideSpec file: String, home: String) -> Self {
-    func resolved(_ path: String) -> String { Self.resolved(path, besideSpec: file, home: home) }
+    resolvingPaths { Self.resolved($0, besideSpec: file, home: home) }
+  }
+
+  /// Returns the spec with each local path replaced.
+  package func resolvingPaths(_ resolved: (String) -> String) -> Self {
     var spec = self
+    if let service = maintenance.service {
+      spec.maintenance.service?.identityFile = resolved(service.identityFile)
+      spec.maintenance.service?.passphraseFile = resolved(service.passphraseFile)
+    }
     spec.pki.userAuthorities = pki.userAuthorities.map(resolved)
     spec.audit.policyFile = audit.policyFile.map(resolved)
     if let login = network.httpProxy?.login {
@@ -377,12 +387,21 @@ extension ClusterSpec {
         spec.registries[index].login?.passwordFile = resolved(login.passwordFile)
       }
     }
-    for index in hosts.indices {
-      spec.hosts[index].ssh?.identityFile = hosts[index].ssh?.identityFile.map(resolved)
-      for (number, file) in hosts[index].system.files.enumerated() {
-        spec.hosts[index].system.files[number].from = file.from.map(resolved)
-      }
+    spec.hosts = hosts.map { $0.resolvingPaths(resolved) }
+    for (index, group) in openGroups.enumerated() {
+      spec.openGroups[index].template = group.template.resolvingPaths(resolved)
     }
     return spec
+  }
+}
+
+extension HostSpec {
+  fileprivate func resolvingPaths(_ resolved: (String) -> String) -> Self {
+    var host: Self = self
+    host.ssh?.identityFile = ssh?.identityFile.map(resolved)
+    for (index, file) in system.files.enumerated() {
+      host.system.files[index].from = file.from.map(resolved)
+    }
+    return host
   }
 }

@@ -20,6 +20,8 @@ package struct HostSpec: Sendable, Equatable {
   package var sources = HostSources()
   package var annotations: [String: String] = [:]
   package var kubelet = ProgramSettings()
+  /// nil for a host of the file.
+  package var membership: Membership?
 
   package init(
     name: String,

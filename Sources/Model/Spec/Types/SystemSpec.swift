@@ -76,7 +76,7 @@ package struct NamedFile: Sendable, Hashable {
 extension ClusterSpec {
   /// Local files that are copied to hosts, each once.
   package var namedFiles: [NamedFile] {
-    let files = hosts.flatMap { host in
+    let files = (listedHosts + openGroups.map(\.template)).flatMap { host in
       host.system.files.compactMap { file in
         file.from.map {
           NamedFile(
@@ -93,6 +93,8 @@ extension ClusterSpec {
     let others = [
       (audit.policyFile, "spec.audit.policyFile"),
       (network.httpProxy?.login?.passwordFile, "spec.network.httpProxy.login.passwordFile"),
+      (maintenance.service?.identityFile, "spec.maintenance.service.identityFile"),
+      (maintenance.service?.passphraseFile, "spec.maintenance.service.passphraseFile"),
     ].compactMap { path, key in path.map { NamedFile(path: $0, key: key) } }
     var seen: Set<String> = []
     return (files + authorities + others).filter {

@@ -39,7 +39,7 @@ struct HostLayers {
         return host
       }
     )
-    for name in unused {
+    for name in unused where spec["groups"]?[name]?[MaintenanceModel.joinKey] == nil {
       context.warning(groupsPath[name], "has no effect: no host has `group: \(name)`")
     }
     return root
@@ -59,7 +59,16 @@ struct HostLayers {
         path,
         &context
       )
-      groups[entry.key] = checked(Layer(path: path, node: entry.value), &context)
+      var node: YAMLNode = entry.value
+      if let join = node[MaintenanceModel.joinKey] {
+        node[MaintenanceModel.joinKey] = nil
+        context.note(path[MaintenanceModel.joinKey], at: join.position)
+        if var group = MaintenanceModel.join.read(join, path[MaintenanceModel.joinKey], &context) {
+          group.name = entry.key
+          context.openGroups.append(group)
+        }
+      }
+      groups[entry.key] = checked(Layer(path: path, node: node), &context)
     }
   }
 

@@ -98,6 +98,21 @@ package enum SpecReader {
     return Codec<String>.label.read(name, SpecPath(), &context)
   }
 
+  /// Returns `text` with another `spec.kubernetes.version`; nil if the text does not set that key.
+  package static func text(_ text: String, withVersion version: KubernetesVersion) -> String? {
+    let root: YAMLNode? = try? YAMLDocument.parse(text, file: "")
+    guard let node = root?["spec"]?["kubernetes"]?["version"], let old = node.text, !old.isEmpty
+    else { return nil }
+    var lines: [String] = text.utf8.split(separator: 0x0A, omittingEmptySubsequences: false)
+      .map { String(decoding: $0, as: UTF8.self) }
+    let index: Int = node.position.line - 1
+    guard lines.indices.contains(index),
+      let range = lines[index].dropFirst(max(0, node.position.column - 1)).firstRange(of: old)
+    else { return nil }
+    lines[index].replaceSubrange(range, with: version.description)
+    return lines.joined(separator: "\n")
+  }
+
   /// Returns the errors of a spec without `hostsFrom`, however many there are.
   package static func allErrors(in text: String) -> [Diagnostic] {
     guard let root = try? YAMLDocument.parse(text, file: "") else {
@@ -108,14 +123,22 @@ package enum SpecReader {
     return context.diagnostics.filter { $0.severity == .error }.sorted { $0.position < $1.position }
   }
 
-  static func decode(_ root: YAMLNode, _ context: inout DecodingContext) -> SpecResult {
+  /// Decodes a spec, and checks the rules between its keys.
+  static func checked(_ root: YAMLNode, _ context: inout DecodingContext) -> ClusterSpec? {
     var spec = ClusterModel.codec.read(HostLayers.resolved(root, &context), SpecPath(), &context)
       .map { NetworkRules.completed(ControlPlaneRules.completed($0, &context), context) }
     spec = spec.map { PresetRules.completed($0, context) }
     spec?.recordSources(context)
+    spec?.openGroups = context.openGroups
     for rule in SpecRule.all {
       if let spec { rule.check(spec, &context) }
     }
+    return spec
+  }
+
+  static func decode(_ root: YAMLNode, _ context: inout DecodingContext) -> SpecResult {
+    var spec: ClusterSpec? = checked(root, &context)
+    spec?.openGroups = GroupTemplates.completed(context.openGroups, in: root, &context)
     if spec?.lacksAddresses == true { spec?.postponed.context = context }
     let diagnostics = ordered(context.diagnostics)
     let hasErrors = diagnostics.contains { $0.severity == .error }

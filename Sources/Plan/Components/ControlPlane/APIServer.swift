@@ -127,7 +127,9 @@ package enum APIServer: Component {
   /// Authentication, authorization and admission.
   private static func authority(_ context: HostContext) -> [Flag] {
     let disabled = Admission.disabled(context.cluster)
-    return Authentication.flags(context) + [
+    let tokens: [Flag] =
+      context.cluster.openGroups.isEmpty ? [] : [.set("enable-bootstrap-token-auth", "true")]
+    return Authentication.flags(context) + tokens + [
       .set("client-ca-file", "\(Layout.pki)/ca.crt"),
       .set("authorization-mode", "Node,RBAC"),
       .set("enable-admission-plugins", Admission.plugins(context.cluster).joined(separator: ",")),

@@ -24,6 +24,15 @@ package enum NodeLists {
     }
   }
 
+  /// Returns those of a host's resources that depend on the set of nodes.
+  package static func resources(among desired: [StagedResource]) -> Set<ResourceID> {
+    var found: Set<ResourceID> = [ResourceID(kind: ManagedBlock.kind, name: "/etc/hosts")]
+    for case .unit(let unit) in desired.map(\.resource) where unit.name == PodRoutes.unit {
+      found.formUnion([unit.id] + unit.dependsOn)
+    }
+    return found
+  }
+
   /// Returns a script that installs the lists among `desired`, the resources of other hosts.
   package static func script(from desired: [StagedResource]) -> String {
     var lines: [String] = ["set -e", Shell.library(PackageResources.share_list_sh)]

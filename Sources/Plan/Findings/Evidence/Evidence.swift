@@ -29,6 +29,8 @@ package struct Evidence: Sendable {
   package var failedChecks: FailedChecks?
   /// Read only if a broken finding recommends `up`; nil if there is no plan.
   package var planned: PlannedChanges?
+  /// nil if it was not read.
+  package var maintenance: MaintenanceEvidence?
   /// What `status` could not check, each with the reason.
   package var unchecked: [String] = []
 

@@ -7,6 +7,8 @@ package enum Intent: Sendable, CaseIterable {
   case rotate
   /// Certificates that are due are renewed, and nothing else changes.
   case renew
+  /// Machines join open groups, and the other hosts only learn the present set of nodes.
+  case admit
   case backUp
   case reset
   case reboot

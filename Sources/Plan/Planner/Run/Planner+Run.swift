@@ -35,6 +35,7 @@ extension Planner {
       if survey.isPartial, earlier.isEmpty { plan.next = .afterRepair }
     case .renew:
       plan.steps = (plan.isEmpty ? order.addonCredentials : order.renewal) + order.awaitEndpoint
+    case .admit: plan.steps = order.admission
     case _ where plan.isEmpty: plan.steps = order.noChanges
     default:
       plan.steps = order.changes

@@ -26,7 +26,7 @@ package struct Refusal: Sendable {
 
   static let all: [Self] = [
     // A restore is the way out if etcd has lost its quorum too.
-    Self(.answers, [.up, .renew, .reboot]) {
+    Self(.answers, [.up, .renew, .reboot, .admit]) {
       list($0.recovery == .lockedOut ? Recovery.unfinished : nil)
     },
     Self(.answers, [.rotate]) { list($0.recovery == nil ? nil : Recovery.unfinished) },
@@ -65,7 +65,7 @@ package struct Refusal: Sendable {
     Self(.hosts, changing) { ProfileChecks.storageFaults(of: $0.cluster, facts: $0.facts) },
     Self(.hosts, changing) { VirtualIPConflicts(cluster: $0.cluster, facts: $0.facts).faults },
     Self(.hosts, changing) { $0.formerEndpointFaults },
-    Self(.hosts, [.renew], Renewal.clockFaults),
+    Self(.hosts, [.renew, .admit], Renewal.clockFaults),
     Self(.hosts, changing.union([.renew]), KeyChecks.outdatedState),
     Self(.keys, [.reboot], KeyChecks.outdatedState),
     Self(.keys, unrestored.union([.reboot, .renew])) {
@@ -119,6 +119,7 @@ package struct Refusal: Sendable {
     Self(.plan, [.reset]) { Removal($0).faults },
     Self(.plan, [.up], UpgradeChecks.etcdFaults),
     Self(.plan, [.renew], Renewal.unfinishedRun),
+    Self(.plan, [.admit], Admittance.faults),
     Self(changing) { survey, plan in try survey.etcd?.requireStart(in: plan) },
     Self([.recover], ofPlan: Recovery.requireOnlyCredentials),
     Self(changing.union([.renew]).subtracting([.recover])) { survey, plan in

@@ -116,7 +116,7 @@ package enum Renewal {
     ]
   }
 
-  private static func unfinishedWork(_ survey: Survey) -> String? {
+  static func unfinishedServers(_ survey: Survey) -> String? {
     let isUpgrading = survey.release.map { $0 != survey.cluster.kubernetes.version } ?? false
     if isUpgrading || !survey.route.isEmpty { return "an upgrade is unfinished" }
     if let etcd = survey.etcd {
@@ -124,6 +124,11 @@ package enum Renewal {
       if etcd.record.phase != .running { return "etcd has not started since a setup or a restore" }
       if !etcd.changes.isEmpty { return "a change of etcd is due" }
     }
+    return nil
+  }
+
+  private static func unfinishedWork(_ survey: Survey) -> String? {
+    if let why = unfinishedServers(survey) { return why }
     // A new kubeconfig may name a server that the host does not have yet.
     for host in survey.hosts where !host.changes.isEmpty {
       if let unit = services(of: host).first(where: { host.observed[$0]?.exists != true }) {

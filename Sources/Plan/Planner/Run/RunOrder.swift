@@ -84,6 +84,23 @@ struct RunOrder {
     addonCredentials
   }
 
+  /// Waits only for the new nodes, so that a broken one elsewhere holds up no join.
+  @StepList var admission: [Step] {
+    let newcomers: [String] = survey.workers.filter(survey.newcomers.contains)
+    Step.Action.record(.agreed)
+    survey.identification
+    for stage in stages where stage.stage != .addons {
+      (transfers.steps(before: stage.stage) + steps(of: stage)).within(stage.stage)
+    }
+    on(newcomers, .wait(.ready))
+    on(survey.cluster.network.proxyMode == .none ? [] : newcomers, .wait(.proxySynced))
+    Step.Action.record(.admitted)
+    for stage in stages where stage.stage == .addons {
+      steps(of: stage.objects).within(.addons)
+      Step.Action.wait(.rolledOut)
+    }
+  }
+
   /// Nothing tells whether an interrupted renewal has come this far, so each one does it.
   @StepList var addonCredentials: [Step] {
     if survey.cluster.addons.metrics != .none { Step.Action.renewSecrets }

@@ -117,6 +117,8 @@ package struct Step: Sendable, Equatable {
     case restored
     /// A renewal has ended. It leaves what an interrupted `up` has recorded.
     case renewed
+    /// The machines that join open groups are nodes, and the other hosts know them.
+    case admitted
     case leaving
     case left
   }

@@ -147,7 +147,9 @@ package struct Applier: Sendable {
       // The next run deletes a node that this one could not.
       try found.record(milestone, hosts.filter { !noted.undeleted.contains($0) }, in: state)
       try await state.share()
-      if [.applied, .restored, .renewed].contains(milestone) { await journal.add(.done) }
+      if [.applied, .restored, .renewed, .admitted].contains(milestone) {
+        await journal.add(.done)
+      }
     case .identify: try await changer.identify(hosts)
     case .download(let binaries):
       let delivery = makeDelivery(resolved, events: events)

@@ -39,6 +39,15 @@ extension Observed {
         $0.forgetChangedWorkers()
         $0.add(changedWorkers: survey.changedWorkers)
       }
+    case .admitted:
+      try state.update { record in
+        record.forgetChangedWorkers()
+        record.add(changedWorkers: survey.changedWorkers.filter { !survey.newcomers.contains($0) })
+        for index in record.hosts.indices where survey.facts[record.hosts[index].name] != nil {
+          record.hosts[index].membership?.phase = .joined
+        }
+        record.set(outdatedHosts: survey.skipped.keys)
+      }
     case .leaving: try state.recordLeaving(hosts)
     case .left: try state.forgetHosts(hosts)
     }

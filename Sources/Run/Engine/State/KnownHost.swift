@@ -23,6 +23,8 @@ package struct KnownHost: Sendable, Equatable, Codable {
   package var isLeaving = false
   /// The ID of its machine; nil until a run has found or given one.
   package var machine: String?
+  /// nil for a host of the file.
+  package var membership: Membership?
 
   /// nil for the machine that runs Kubewright, which resets itself only if asked.
   package init?(_ host: HostSpec) {
@@ -31,6 +33,7 @@ package struct KnownHost: Sendable, Equatable, Codable {
     self.ssh = ssh
     nodeIP = host.nodeIP
     roles = Role.allCases.filter(host.roles.contains)
+    membership = host.membership
   }
 
   package var spec: HostSpec {

@@ -36,12 +36,18 @@ package struct RevocationRecord: Sendable, Equatable, Codable {
 package struct RemovedHost: Sendable, Equatable, Codable {
   package let roles: [Role]
   fileprivate let login: String
+  /// The open group that it was a member of.
+  package let group: String?
 }
 
 extension StateRecord {
   mutating func noteRemoved(_ names: [String]) {
     for host in hosts where names.contains(host.name) {
-      let removed: RemovedHost = RemovedHost(roles: host.roles, login: host.spec.login)
+      let removed: RemovedHost = RemovedHost(
+        roles: host.roles,
+        login: host.spec.login,
+        group: host.membership?.group
+      )
       removedHosts = (removedHosts ?? [:]).merging([host.name: removed]) { $1 }
     }
   }

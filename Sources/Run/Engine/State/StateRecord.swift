@@ -80,6 +80,10 @@ package struct StateRecord: Sendable, Equatable, Codable {
   var revokedLogins: [String]?
   /// The last version of the shared state that a recovery has ended; a host may return with it.
   package var abandonedVersion: Int?
+  /// The hosts that have not learned of the last change of open groups; nil if there is none.
+  package private(set) var outdatedHosts: [String]?
+  /// nil until `kubewright maintain` has begun a patch or a reboot.
+  package var patching: PatchRecord?
   /// Set where workers once shared keys, so that the programs of that time refuse the record.
   package var usesNodeKeys: Bool?
 
@@ -116,6 +120,10 @@ package struct StateRecord: Sendable, Equatable, Codable {
 
   package mutating func add(changedWorkers names: some Sequence<String>) {
     changedWorkers = Set(changedWorkers).union(names).sorted()
+  }
+
+  package mutating func set(outdatedHosts names: some Collection<String>) {
+    outdatedHosts = names.isEmpty ? nil : names.sorted()
   }
 
   package mutating func forgetChangedWorkers() { changedWorkers = [] }

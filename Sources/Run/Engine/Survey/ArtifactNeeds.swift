@@ -20,7 +20,7 @@ extension ClusterSpec {
       pins: pins,
       needed: (manages(.servers) ? ArtifactName.hostPrograms + etcdTools : workerPrograms)
         + chosenPrograms + runtimes(for: architecture, facts: facts)
-        + policyPrograms(for: architecture)
+        + policyPrograms(for: architecture) + servicePrograms(for: architecture, facts: facts)
     )
   }
 
@@ -52,6 +52,15 @@ extension ClusterSpec {
       hosts.contains(where: ProjectContainerd.isUsed) ? ProjectContainerd.programs : []
     return (containerd + HandlerArchive.allCases.filter(used.contains).map(\.rawValue))
       .map(ArtifactName.init(rawValue:))
+  }
+
+  private func servicePrograms(for architecture: Architecture, facts: [String: HostFacts]?)
+    -> [ArtifactName]
+  {
+    guard let host = maintenance.service?.host,
+      facts == nil || facts?[host]?.architecture == architecture
+    else { return [] }
+    return [.kubewright]
   }
 
   /// kube-router has no build for 32-bit x86, so such hosts are not workers.

@@ -53,7 +53,8 @@ package struct HostProbe: Sendable {
     for host in cluster.hosts {
       let isOptional = isRunning && host.roles == [.worker]
       // A restore needs every server, so its error is the loss with its remedy.
-      let isSpared = isOptional || servers.contains(host.name) && [.up, .renew].contains(intent)
+      let isSpared =
+        isOptional || servers.contains(host.name) && [.up, .renew, .admit].contains(intent)
       switch answers[host.name] {
       case .failure(let failure) where losses[host.name] != nil && isSpared:
         skipped[host.name] = failure

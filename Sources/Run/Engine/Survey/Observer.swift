@@ -36,6 +36,7 @@ package struct Observer: Sendable {
   /// - Throws: `Failure` or `Failures`.
   package func observe() async throws -> Observed {
     guard intent != .renew else { return try await observeCredentials() }
+    guard intent != .admit else { return try await observeNewcomers() }
     guard scope == .everything else { return try await observe([], []) }
     let named: (manifests: [APIObject]?, charts: [Chart])
     do {
@@ -151,6 +152,25 @@ package struct Observer: Sendable {
     return Observed(survey: survey, objects: objects, controlPlane: controlPlane)
   }
 
+  /// Reads the machines that join and the servers, and on other workers only the lists of nodes.
+  private func observeNewcomers() async throws -> Observed {
+    let (found, controlPlane) = try await hostsAndControlPlane()
+    var survey: Survey = found.advanced()
+    let files: RegistryFiles = try RegistryFiles(readFor: cluster.registries)
+    let wanted: [String: [StagedResource]] = try await desired(survey, controlPlane, files, naming)
+    survey = survey.with(hosts: try await resources(wanted, survey))
+    let new: [HostState] = survey.hosts.filter { survey.newcomers.contains($0.host) }
+    try Refusal.check(.resources, of: survey.with(hosts: new), for: intent)
+    survey = Admittance.narrowed(survey)
+    var objects: ObjectReader = try objectReader(survey, [], [], controlPlane.clients)
+    let all: [Stage: [ObjectChange]] = try await changes(&objects, survey, known: nil)
+    survey = survey.with(
+      Survey.Comparison(changes: Admittance.narrowed(all, in: survey), scope: .infrastructure)
+    )
+    survey = try await Consequences(clients: controlPlane.clients).added(to: survey)
+    return Observed(survey: survey, objects: objects, controlPlane: controlPlane)
+  }
+
   func resources(in scope: HostContext.Scope, _ survey: Survey, _ controlPlane: any ControlPlane)
     async throws -> [HostState]
   {
@@ -255,7 +275,9 @@ package struct Observer: Sendable {
     where cluster.hosts.contains(where: { $0.name == known.name && $0.nodeIP != known.nodeIP }) {
       addresses[known.name] = known.nodeIP
     }
-    let answers = try await surveyor.probe.each()
+    let answers = try await surveyor.probe.each(
+      cluster.hosts.map(\.name).filter { failed[$0] == nil }
+    )
     let probes = answers.compactMapValues { try? $0.get() }
     var machines = Survey.Machines(facts: probes.mapValues(\.facts), formerAddresses: addresses)
     try Refusal.check(.answers, of: survey.with(machines), for: intent)
@@ -303,8 +325,10 @@ package struct Observer: Sendable {
     await events(.phase("observe"))
     let seen = try await surveyor.fleet.all(of: Array(desired.keys)) { member in
       let host = member.spec.name
+      let all: [StagedResource] = desired[host] ?? []
       let answer = try await member.access.observe(
-        (desired[host] ?? []).map(\.resource),
+        (intent == .admit ? Admittance.observed(of: all, on: host, in: survey) : all)
+          .map(\.resource),
         survey.eks.map { ConnectionCheck(of: host, $0) }
       )
       await events(.hostDone(phase: "observe", host: host))
@@ -341,8 +365,8 @@ package struct Observer: Sendable {
   private func rebuilds(among desired: [String: [StagedResource]], _ survey: Survey) async throws
     -> [String: Rebuild]
   {
-    guard intent == .up else { return [:] }
-    let named: [String] = try rebuilds + (state.read().rebuilds ?? [])
+    guard intent == .up || intent == .admit else { return [:] }
+    let named: [String] = try rebuilds + (intent == .up ? state.read().rebuilds ?? [] : [])
     let hosts: [String] = survey.workers.filter { named.contains($0) && !survey.isNew($0) }
     guard !hosts.isEmpty else { return [:] }
     return try await surveyor.fleet.all(of: hosts) { member -> Rebuild in

@@ -54,6 +54,20 @@ package struct Surveyor: Sendable {
     simulated = inputs
   }
 
+  /// Returns a surveyor for the same cluster with other hosts, or another release.
+  package func with(_ cluster: ClusterSpec, fleet: Fleet) -> Self {
+    Self(
+      cluster: cluster,
+      state: state,
+      fleet: fleet,
+      former: former,
+      artifacts: artifacts,
+      events: events,
+      artifactEvents: artifactEvents,
+      inputs: simulated
+    )
+  }
+
   /// The same without progress and notes.
   var silenced: Self {
     var silent: Self = self

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Engine
+package import Engine
 import Platform
 import Spec
 import Values
@@ -85,12 +85,13 @@ package struct SavedFiles {
 
 extension SavedFiles {
   /// Puts the spec that was applied last and its files into `folder`, if hosts send the shared state
-  /// elsewhere; returns the warnings of `save`.
+  /// elsewhere or a service needs them; returns the warnings of `save`.
   ///
   /// The record has that spec and a seal of the files, so each applied change makes a new version.
   static func saveAgreed(of state: StateFolder, in folder: String) throws -> [String] {
     guard let text = try state.read().agreedSpec,
-      SpecReader.read(text: text, file: "").unchecked?.etcd.snapshots.copiesState == true
+      let cluster = SpecReader.read(text: text, file: "").unchecked,
+      cluster.etcd.snapshots.copiesState || cluster.needsMaintenance
     else { return [] }
     try AtomicFile.write(Array(text.utf8), to: "\(folder)/\(ClusterBackup.spec)", isSynced: false)
     let spec: String = "\(state.specFolder)/\(ClusterBackup.spec)"
@@ -107,6 +108,12 @@ extension SavedFiles {
     guard access("\(folder)/\(name)", F_OK) == 0 else { return }
     try FileManager.default.copyItem(atPath: "\(folder)/\(name)", toPath: "\(state.path)/\(name)")
     StateOwner.keep("\(state.path)/\(name)")
+  }
+
+  /// Returns the copy that the shared state has of a file of the spec; nil if it has none.
+  package static func kept(_ path: String, in state: StateFolder) -> String? {
+    let copy: String = Self(in: state.path, besideSpec: "").copy(path)
+    return access(copy, F_OK) == 0 ? URL(filePath: copy).path : nil
   }
 
   /// Makes the next version read the files beside the spec again.

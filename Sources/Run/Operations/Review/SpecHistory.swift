@@ -10,7 +10,7 @@ struct SpecHistory {
   let session: ClusterSession
 
   private var current: ReplacedSpec {
-    ReplacedSpec(session.specText ?? "", hosts: session.cluster.hosts.map(\.name))
+    ReplacedSpec(session.specText ?? "", hosts: session.cluster.listedHosts.map(\.name))
   }
 
   /// Records that the user has agreed to the session's spec, with the addresses of its hosts.
@@ -21,8 +21,8 @@ struct SpecHistory {
     let (known, chosen) = (try session.state.read(), session.addresses.chosen)
     if scope == .infrastructure, known.chosenAddresses == chosen, let agreed = known.agreedSpec,
       let hosts = SpecReader.read(text: agreed, file: "").unchecked?.hosts,
-      hosts.map(\.name) == session.cluster.hosts.map(\.name),
-      hosts.map(\.roles) == session.cluster.hosts.map(\.roles)
+      hosts.map(\.name) == session.cluster.listedHosts.map(\.name),
+      hosts.map(\.roles) == session.cluster.listedHosts.map(\.roles)
     {
       return
     }
@@ -38,6 +38,7 @@ struct SpecHistory {
         record.replacedSpecs = ReplacedSpec(former, hosts: hosts)
           .added(to: record.replacedSpecs ?? [], by: current)
       }
+      if session.cluster.maintenance.patches == nil { record.patching = nil }
       record.agreedSpec = text
       record.chosenAddresses = chosen
     }
@@ -86,12 +87,15 @@ struct SpecHistory {
       "\($0.key) is trusted on first use; its SSH host key is \($0.value)"
     }
     let record = try session.state.read()
+    plan.warnings += session.patchWarnings(record)
     guard record.agreedSpec != session.specText else { return plan }
-    if !plan.isFirst, let text = record.agreedSpec,
-      let before = SpecReader.read(text: text, file: "").unchecked
-    {
+    let before: ClusterSpec? = record.agreedSpec.flatMap {
+      SpecReader.read(text: $0, file: "").unchecked
+    }
+    if !plan.isFirst, let before {
       plan.warnings += DeferredChanges.warnings(from: before, to: session.cluster)
     }
+    plan.warnings += session.maintenanceWarnings(after: before, record)
     let isCurrent: Bool = Self.onlyRemovesHosts(
       session.specText ?? "",
       from: record.agreedSpec ?? ""

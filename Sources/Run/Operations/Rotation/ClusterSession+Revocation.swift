@@ -67,7 +67,7 @@ extension ClusterSession {
   /// Returns a session that never contacts these hosts.
   /// - Throws: `Failure` (`invalidInput`) if the spec has one of them.
   func distrusting(_ hosts: [String]) throws -> Self {
-    if let host = cluster.hosts.first(where: { hosts.contains($0.name) }) {
+    if let host = cluster.listedHosts.first(where: { hosts.contains($0.name) }) {
       throw Failure(
         .invalidInput,
         "the spec still has \(host.name), so the host would get the new keys",
@@ -75,7 +75,9 @@ extension ClusterSession {
           "remove the host from the spec, and run the same command again instead of `kubewright up`"
       )
     }
-    var session: Self = self
+    var rest: ClusterSpec = cluster
+    rest.hosts.removeAll { hosts.contains($0.name) }
+    var session: Self = rest.hosts.count == cluster.hosts.count ? self : with(rest)
     session.distrust(Set(hosts))
     return session
   }

@@ -248,6 +248,7 @@ package struct RotationPlan: Sendable {
       case .revocation: revocation?.meaning ?? []
       }
     if case .certificates = rotation { return own }
-    return own + single
+    let replacesCA: Bool = revocation != nil || rotation == .authority(.cluster)
+    return own + (replacesCA ? cluster.userDataNotice : []) + single
   }
 }

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+import YAML
+
+/// The keys `spec.maintenance` and `spec.groups.NAME.join`.
+enum MaintenanceModel {
+  static let joinKey: String = "join"
+
+  static let join: Codec<OpenGroup> = .record(start: OpenGroup(), joinFields)
+
+  static let joinShape: FieldShape = Field<HostSpec>.layer(
+    joinKey,
+    join.shape,
+    "Lets machines [join the group on their own](open-groups.md)."
+  ).shape(HostModel.start)
+
+  private static let joinFields: [Field<OpenGroup>] = [
+    .required(
+      "networks",
+      \.networks,
+      .list(of: .network(example: "10.0.1.0/24"), minimum: 1, identity: \.description),
+      change: .nextRun
+    ) { "The networks in which new machines must have their addresses." },
+    .required("max", \.maximum, .integer(0...5000, example: 10), change: .applied) {
+      "The number of members above which no machine is admitted."
+    },
+    .defaulted("removeAfter", \.removeAfter, .integer(1...43200), change: .nextRun) {
+      "Minutes of silence after which a member is removed."
+    },
+    .conditional(
+      "authorizedKeys",
+      \.authorizedKeys,
+      .distinct(publicKey),
+      none: [],
+      absent: "the public key of `ssh.identityFile`",
+      change: .nextRun
+    ) { "The SSH keys that the user data authorizes: those of the operators and of the service." },
+    .optional(
+      "providerID",
+      \.providerID,
+      .command(example: "echo metal://$(cat /etc/machine-id)"),
+      absent: "nodes have none",
+      change: .nextRun
+    ) { "Runs on each machine, and prints the provider ID for a cloud's controller." },
+  ]
+
+  private static let publicKey: Codec<String> = .text(
+    "a public SSH key",
+    example: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA",
+    pattern: "^[a-z0-9@.-]+ [A-Za-z0-9+/=]+( .*)?$",
+    maximumLength: 4096
+  ) { text in
+    if case .key(let key)? = HostKeyRule(text) { key } else { nil }
+  }
+
+  static let maintenance: Field<ClusterSpec> = .group(
+    "maintenance",
+    "The [unattended service](maintenance.md), `kubewright maintain`.",
+    .optional(
+      "patches",
+      \.maintenance.patches,
+      .record(start: PatchSpec(), patches),
+      absent: "only `up` changes the release",
+      change: .applied
+    ) { "Installs new patch releases of the running minor, and reboots hosts that need it." },
+    .optional(
+      "service",
+      \.maintenance.service,
+      .record(start: MaintenanceServiceSpec(), service),
+      absent: "you run the service on a machine of your choice",
+      change: .applied
+    ) { "Installs the service on a control plane, which then has the keys of the CAs." }
+  )
+
+  private static let window: Codec<WeeklyWindow> = .text(
+    "days and hours in UTC",
+    example: "Sat,Sun 02:00-06:00",
+    pattern: "^(Mon|Tue|Wed|Thu|Fri|Sat|Sun)(,(Mon|Tue|Wed|Thu|Fri|Sat|Sun))* "
+      + "([01][0-9]|2[0-3]):[0-5][0-9]-([01][0-9]|2[0-3]):[0-5][0-9]$"
+  ) { WeeklyWindow($0) }
+
+  private static let patches: [Field<PatchSpec>] = [
+    .required("window", \.window, window, change: .applied) {
+      "When an upgrade or a reboot may start."
+    },
+    .defaulted("minimumAge", \.minimumAge, .integer(0...365), change: .applied) {
+      "Days from when the service first sees a release until it installs the release."
+    },
+    .defaulted("reboot", \.reboots, .bool, change: .applied) {
+      "Whether to reboot hosts whose updates need it."
+    },
+  ]
+
+  private static let service: [Field<MaintenanceServiceSpec>] = [
+    .required("host", \.host, .nodeName, change: .applied) { "The name of a control plane." },
+    .required(
+      "identityFile",
+      \.identityFile,
+      .path("a private key's file", example: "keys/maintenance"),
+      change: .applied
+    ) { "An SSH key without a passphrase that all hosts accept. The host gets a copy." },
+    .required(
+      "passphraseFile",
+      \.passphraseFile,
+      .path("a file", example: "keys/passphrase"),
+      change: .applied
+    ) { "The passphrase of the shared state. The host gets a copy." },
+  ]
+}

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+import YAML
+
+/// Finds the settings of the members of open groups, by reading the spec with one member of each.
+///
+/// So every rule for hosts applies to a group before a machine joins it.
+enum GroupTemplates {
+  /// Returns `groups` with their templates, and reports the errors that a member would cause.
+  static func completed(
+    _ groups: [OpenGroup],
+    in root: YAMLNode,
+    _ context: inout DecodingContext
+  ) -> [OpenGroup] {
+    guard !groups.isEmpty, !context.hasErrors,
+      case .sequence(let hosts)? = root["spec"]?["hosts"]?.content
+    else { return groups }
+    var sample: YAMLNode = root
+    let members: [YAMLNode] = groups.compactMap { group in
+      root["spec"]?["groups"]?[group.name].map { member(of: group.name, written: $0) }
+    }
+    for group in groups { sample["spec"]?["groups"]?[group.name]?[MaintenanceModel.joinKey] = nil }
+    sample["spec"]?["hosts"]?.content = .sequence(hosts + members)
+    var scratch: DecodingContext = DecodingContext(start: root.position)
+    let found: [HostSpec] = SpecReader.checked(sample, &scratch)?.hosts ?? []
+    for diagnostic in scratch.diagnostics where diagnostic.severity == .error {
+      context.add(diagnostic)
+    }
+    guard found.count == hosts.count + groups.count else { return groups }
+    return zip(groups, found.dropFirst(hosts.count)).map { group, template in
+      if template.roles != [.worker] {
+        context.error(
+          SpecPath("spec", "groups", group.name, "roles"),
+          "must be [worker] in a group with `join`"
+        )
+      }
+      var whole: OpenGroup = group
+      whole.template = template
+      return whole
+    }
+  }
+
+  private static func member(of name: String, written group: YAMLNode) -> YAMLNode {
+    func node(_ content: YAMLNode.Content) -> YAMLNode {
+      YAMLNode(position: group.position, content: content)
+    }
+    func text(_ value: String) -> YAMLNode { node(.scalar(YAMLScalar(value, .doubleQuoted))) }
+    func mapping(_ pairs: [(String, YAMLNode)]) -> YAMLNode {
+      node(.mapping(pairs.map { YAMLEntry(key: $0, keyPosition: group.position, value: $1) }))
+    }
+    let login: [(String, YAMLNode)] = [
+      ("address", text("\(name).invalid")), ("hostKey", text(HostKeyRule.firstUse.description)),
+    ]
+    let own: [(String, YAMLNode)] = [
+      ("name", text("a-member-of-\(name)")), ("group", text(name)),
+      ("ssh", mapping(login)),
+    ]
+    let roles: [(String, YAMLNode)] = [("roles", node(.sequence([text(Role.worker.rawValue)])))]
+    return mapping(own + (group["roles"] == nil ? roles : []))
+  }
+}

@@ -1,0 +1,54 @@
+# SPDX-License-Identifier: Apache-2.0
+# Posts the name, address and SSH host key of this machine to the API.
+# shellcheck shell=sh
+
+set -eu
+cd /etc/kubewright-join
+posted=/run/kubewright-join.posted
+
+stop() {
+  echo "kubewright: $1" >&2
+  exit 1
+}
+
+# A node announces itself at boot and every ten minutes, because the cluster may have removed it.
+if [ -e /etc/systemd/system/kubelet.service ] && [ -e $posted ] && [ $(($(date +%s) - $(cat $posted))) -lt 600 ]; then
+  exit 0
+fi
+
+read -r group <group
+read -r servers <servers
+name=$(uname -n | tr '[:upper:]' '[:lower:]')
+key=
+for type in ed25519 ecdsa rsa; do
+  file=/etc/ssh/ssh_host_${type}_key.pub
+  [ -n "$key" ] || [ ! -s "$file" ] || key=$(cut -d ' ' -f 1,2 "$file")
+done
+[ -n "$key" ] || stop "this machine has no SSH host key yet"
+provider=$(sh ./provider) || stop "the command of join.providerID has failed"
+case $name$provider in
+  *[!A-Za-z0-9._:/@-]*) stop "the name '$name' or the provider ID '$provider' has an invalid character" ;;
+esac
+
+request() { curl -q -gsS -K curlrc --cacert ca.crt --connect-timeout 5 --max-time 20 -o /dev/null "$@"; }
+
+for server in $servers; do
+  address=$(request --noproxy '*' -w '%{local_ip}' "$server/version") || continue
+  # Kubewright reads this over SSH, so nobody else can announce the machine.
+  echo "$group $name $address $provider" >announced.new
+  mv announced.new announced
+  id=$(echo "$name $address $key $provider" | cksum | cut -d ' ' -f 1)
+  status=$(request --noproxy '*' -w '%{http_code}' -H 'Content-Type: application/json' \
+    -d "{\"metadata\": {\"name\": \"machine-$id\"}, \"data\": {\"name\": \"$name\", \"address\": \"$address\",
+      \"hostKey\": \"$key\", \"providerID\": \"$provider\"}}" \
+    "$server/api/v1/namespaces/kubewright-join-$group/configmaps") || continue
+  case $status in
+    201 | 409)
+      date +%s >$posted
+      exit 0
+      ;;
+    401) echo "kubewright: $server rejects the token; render the user data again" >&2 ;;
+    *) echo "kubewright: $server answers with HTTP $status" >&2 ;;
+  esac
+done
+stop "cannot announce this machine; the timer tries again"

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// What `kubewright maintain` has reported.
+package struct MaintenanceEvidence: Sendable {
+  /// nil if the service has never run.
+  package var silentSeconds: Int64?
+  /// The last error of each job that fails, by the job's name.
+  package var errors: [String: String] = [:]
+  /// Why automatic patches have halted.
+  package var halt: String?
+  /// A sentence for each machine that is not admitted.
+  package var refusals: [String] = []
+  /// A sentence for each member that waits for a person, by name.
+  package var held: [String: String] = [:]
+
+  package init() {}
+}

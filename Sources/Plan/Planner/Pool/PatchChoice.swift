@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+/// The patch releases that the service has seen, each with the time of its first sight.
+///
+/// Mirrors do not tell when a release was published, so its age counts from that time.
+package struct PatchChoice: Sendable, Equatable, Codable {
+  private var firstSeen: [String: Int64] = [:]
+
+  package init() {}
+
+  /// Notes the `newest` release of the source; a later release has been withdrawn.
+  package mutating func note(_ newest: KubernetesVersion, at now: Timestamp) {
+    firstSeen = firstSeen.filter { seen in
+      KubernetesVersion(seen.key).map { $0.minor == newest.minor && $0 <= newest } ?? false
+    }
+    firstSeen[newest.description] = firstSeen[newest.description] ?? now.seconds
+  }
+
+  /// Returns the newest release after `running`, of the same minor, that is `days` old.
+  package func release(after running: KubernetesVersion, days: Int, at now: Timestamp)
+    -> KubernetesVersion?
+  {
+    firstSeen.filter { now.seconds - $0.value >= Int64(days) * 86_400 }.keys
+      .compactMap { KubernetesVersion($0) }.filter { $0.minor == running.minor && $0 > running }
+      .max()
+  }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Spec
+package import Values
+
+/// What happens to the members of open groups, and to the machines that have announced themselves.
+package struct PoolPlan: Sendable, Equatable {
+  /// The machines to set up, including members whose join was interrupted.
+  package var joining: [HostSpec] = []
+  /// Why each member is removed, by name.
+  package var removals: [String: String] = [:]
+  package var notes: [PoolNote] = []
+
+  package init() {}
+
+  package var changesMembers: Bool { !joining.isEmpty || !removals.isEmpty }
+
+  package var lines: [String] {
+    joining.map {
+      "\($0.name) at \($0.nodeIP) waits to join the group \($0.membership?.group ?? "")"
+    }
+      + removals.sorted { $0.key < $1.key }.map { "\($0.key) leaves its group: \($0.value)" }
+  }
+}
+
+/// Why a machine is not admitted, or a member is not removed.
+package struct PoolNote: Sendable, Equatable, Codable {
+  package enum Kind: String, Sendable, Codable {
+    case refused
+    /// Its join has failed, and is not repeated for some minutes.
+    case failed
+    /// It is gone, and a person must remove it.
+    case held
+  }
+
+  package let kind: Kind
+  package let machine: String
+  package let reason: String
+  /// In seconds since 1970.
+  package let time: Int64
+
+  package init(_ kind: Kind, _ machine: String, _ reason: String, at time: Timestamp) {
+    self.kind = kind
+    self.machine = machine
+    self.reason = String(reason.prefix(600))
+    self.time = time.seconds
+  }
+
+  package var text: String {
+    switch kind {
+    case .refused: "the machine \(machine) was refused: \(reason)"
+    case .failed: "the machine \(machine) could not join: \(reason)"
+    case .held: "the member \(machine) is gone, but stays in the cluster: \(reason)"
+    }
+  }
+}
+
+/// The state of a Node object.
+package struct PoolNode: Sendable, Equatable {
+  package let address: IPAddress?
+  /// nil while its kubelet reports.
+  package let silentSince: Timestamp?
+
+  package init(address: IPAddress?, silentSince: Timestamp?) {
+    self.address = address
+    self.silentSince = silentSince
+  }
+}

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Spec
+package import Values
+
+/// Decides which machines join open groups, and which members leave.
+///
+/// Callers ask only the machines by SSH that the policy names, and then get the plan.
+package struct PoolPolicy: Sendable {
+  /// What a login at the announced address, with the announced host key, has shown.
+  package enum Answer: Sendable, Equatable {
+    case confirmed(isInstalled: Bool)
+    case failed(String)
+  }
+
+  private let cluster: ClusterSpec
+  private let nodes: [String: PoolNode]
+  private let now: Timestamp
+
+  /// `cluster` includes the members.
+  package init(_ cluster: ClusterSpec, nodes: [String: PoolNode], at now: Timestamp) {
+    self.cluster = cluster
+    self.nodes = nodes
+    self.now = now
+  }
+
+  private func isSilent(_ member: HostSpec) -> Bool {
+    nodes[member.name].map { $0.silentSince != nil } ?? true
+  }
+
+  /// Whether a member has repeated its announcement.
+  package func isKnown(_ machine: Announcement) -> Bool {
+    cluster.members.contains(where: machine.isFrom)
+  }
+
+  /// Returns why a machine is refused without a login.
+  package func refusal(of machine: Announcement) -> String? {
+    let address: IPAddress = machine.address
+    guard
+      cluster.openGroup(machine.group)?.networks.contains(where: { $0.contains(address) }) == true
+    else { return "its address is not in join.networks of the group \(machine.group)" }
+    let inner: [CIDR] = cluster.network.podCIDRs.all + cluster.network.serviceCIDRs.all
+    if address.isLoopback || address.isLinkLocal || inner.contains(where: { $0.contains(address) })
+      || [cluster.controlPlane.virtualIP, cluster.controlPlane.endpoint?.address].contains(address)
+    {
+      return "its address is reserved for pods, services or the API"
+    }
+    for host in cluster.hosts {
+      if let id = machine.providerID, host.membership?.providerID == id,
+        !conflicts(host, with: machine)
+      {
+        return "\(host.name) has the same provider ID"
+      }
+      guard conflicts(host, with: machine) else { continue }
+      // Another key at a member's address, or its key at another, proves that it has left that place.
+      let isReplaced: Bool =
+        host.membership != nil && isSilent(host)
+        && (host.nodeIP == address || host.ssh?.hostKey == machine.hostKey)
+      if !isReplaced {
+        return "the host \(host.name) at \(host.nodeIP) has the same name or address"
+      }
+    }
+    let hosts: Set<String> = Set(cluster.hosts.map(\.name))
+    // A node with both is the machine's own, as after a restore without the state directory.
+    let other: String? = nodes.filter {
+      !hosts.contains($0.key) && ($0.key == machine.name) != ($0.value.address == address)
+    }.keys.min()
+    return other.map { "the node \(TerminalText.escape($0)) has the same name or address" }
+  }
+
+  private func conflicts(_ host: HostSpec, with machine: Announcement) -> Bool {
+    host.name == machine.name || host.nodeIPs.all.contains(machine.address)
+      || host.ssh?.address == machine.address.description
+  }
+
+  /// The members that are removed unless they answer by SSH.
+  package var suspects: [HostSpec] {
+    cluster.members.filter { member in
+      guard let membership = member.membership, membership.phase == .joined else { return false }
+      guard let node = nodes[member.name] else { return true }
+      let minutes: Int = cluster.openGroup(membership.group)?.removeAfter ?? 0
+      return node.silentSince.map { now.seconds - $0.seconds >= Int64(minutes) * 60 } ?? false
+    }
+  }
+
+  /// The members that may be removed, and whose volumes matter.
+  package var silentMembers: [String] { cluster.members.filter(isSilent).map(\.name) }
+
+  /// `answers` are those of the machines without a `refusal`, the oldest announcement first.
+  package func plan(
+    answers: [(machine: Announcement, answer: Answer)],
+    unreachable: Set<String>,
+    withVolumes: Set<String>
+  ) -> PoolPlan {
+    var plan: PoolPlan = PoolPlan()
+    for member in suspects where unreachable.contains(member.name) {
+      if nodes[member.name] == nil {
+        plan.removals[member.name] = "its node was deleted, and it does not answer"
+      } else if let reason = hold(of: member, withVolumes) {
+        plan.notes.append(PoolNote(.held, member.name, reason, at: now))
+      } else {
+        plan.removals[member.name] = "it has been silent for too long"
+      }
+    }
+    var admitted: [HostSpec] = []
+    for (machine, answer) in answers {
+      guard let group = cluster.openGroup(machine.group) else { continue }
+      let replaced: [String] = cluster.members.filter { conflicts($0, with: machine) }.map(\.name)
+      let staying: [HostSpec] =
+        cluster.members.filter { plan.removals[$0.name] == nil && !replaced.contains($0.name) }
+        + admitted
+      let reason: String
+      if case .failed(let why) = answer {
+        reason = why
+      } else if let holder = replaced.first(where: withVolumes.contains) {
+        reason = "it would replace \(holder), which has local volumes"
+      } else if let twin = admitted.first(where: {
+        conflicts($0, with: machine)
+          || machine.providerID != nil && $0.membership?.providerID == machine.providerID
+      }) {
+        reason = "\(twin.name) at \(twin.nodeIP) has the same name, address or provider ID"
+      } else if staying.count(where: { $0.membership?.group == group.name }) >= group.maximum {
+        reason = "the group \(group.name) is full (join.max is \(group.maximum))"
+      } else {
+        for name in replaced { plan.removals[name] = "\(machine.title) has replaced it" }
+        let returns: Bool = answer == .confirmed(isInstalled: true) && nodes[machine.name] == nil
+        let moves: Bool = answer == .confirmed(isInstalled: true) && !replaced.isEmpty
+        admitted.append(machine.host(in: group, phase: returns || moves ? .returning : .joining))
+        continue
+      }
+      plan.notes.append(PoolNote(.refused, machine.title, reason, at: now))
+    }
+    plan.joining =
+      cluster.members.filter { $0.membership?.phase != .joined && plan.removals[$0.name] == nil }
+      + admitted
+    return plan
+  }
+
+  /// Returns why a member that is gone waits for a person.
+  private func hold(of member: HostSpec, _ withVolumes: Set<String>) -> String? {
+    if withVolumes.contains(member.name) { return "it has local volumes" }
+    let group: [HostSpec] = cluster.members.filter {
+      $0.membership?.group == member.membership?.group && nodes[$0.name] != nil
+    }
+    guard 2 * group.count(where: isSilent) > group.count else { return nil }
+    return "more than half of its group is silent, which may be a network partition"
+  }
+}

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Components
+package import Planner
+package import Spec
+package import Values
+
+/// Reads and writes the objects of open groups.
+package struct PoolClient: Sendable {
+  /// A ConfigMap in the namespace of a group.
+  package struct Posting: Sendable {
+    package let title: String
+    package let content: Result<Announcement, Failure>
+    fileprivate let path: String
+    fileprivate let created: String
+    fileprivate let hasFinalizers: Bool
+  }
+
+  private let clients: ClusterClients
+
+  package init(_ clients: ClusterClients) {
+    self.clients = clients
+  }
+
+  /// Returns the announcements, the oldest first.
+  package func postings(of groups: [OpenGroup]) async throws -> [Posting] {
+    var found: [Posting] = []
+    for group in groups {
+      found += try await clients.withAnyAPI { try await Self.postings(of: group, $0) }
+    }
+    return found.sorted { ($0.created, $0.path) < ($1.created, $1.path) }
+  }
+
+  private static func postings(of group: OpenGroup, _ api: KubernetesAPI) async throws -> [Posting]
+  {
+    let collection: String = "/api/v1/namespaces/\(JoinAccess.namespace(of: group.name))/configmaps"
+    // Each can have 1 MiB, so the pages are small. The quota limits their number.
+    let query: String = "?limit=8&fieldSelector=metadata.name%21%3Dkube-root-ca.crt"
+    var found: [Posting] = []
+    var rest: String = ""
+    repeat {
+      let page: JSONValue? = try await api.get(
+        collection + query + (rest.isEmpty ? "" : "&continue=\(rest.percentEncoded)")
+      )
+      for item in page?["items"]?.array ?? [] {
+        let name: String = item["metadata"]?["name"]?.string ?? ""
+        let content: Result<Announcement, Failure>
+        do throws(Failure) { content = .success(try Announcement(item["data"], in: group)) } catch {
+          content = .failure(error)
+        }
+        found.append(
+          Posting(
+            title: (try? content.get())?.title ?? Excerpt.quoted(name),
+            content: content,
+            path: "\(collection)/\(name.percentEncoded)",
+            created: item["metadata"]?["creationTimestamp"]?.string ?? "",
+            hasFinalizers: item["metadata"]?["finalizers"] != nil
+          )
+        )
+      }
+      rest = page?["metadata"]?["continue"]?.string ?? ""
+    } while !rest.isEmpty
+    return found
+  }
+
+  package func delete(_ postings: [Posting]) async throws {
+    for posting in postings {
+      try await clients.withAnyAPI { api in
+        if posting.hasFinalizers {
+          _ = try? await api.merge(["metadata": ["finalizers": .null]], into: posting.path)
+        }
+        try await api.delete(posting.path)
+      }
+    }
+  }
+
+  package func nodes() async throws -> [String: PoolNode] {
+    let pairs: [(String, PoolNode)] = try await clients.withAnyAPI { api in
+      try await api.skim("/api/v1/nodes") { node -> (String, PoolNode) in
+        let status: NodeStatus = NodeStatus(node)
+        let silence: JSONValue? = node["status"]?["conditions"]?.array.first {
+          $0["type"] == "Ready" && $0["status"] == "Unknown"
+        }
+        return (
+          status.name,
+          PoolNode(
+            address: status.internalIP.flatMap { IPAddress($0) },
+            silentSince: silence?["lastTransitionTime"]?.string.flatMap { Timestamp(rfc3339: $0) }
+          )
+        )
+      }
+    }
+    return Dictionary(pairs) { $1 }
+  }
+
+  /// Returns those of `nodes` without which a volume would be lost.
+  package func nodesWithVolumes(among nodes: [String]) async throws -> Set<String> {
+    guard try await !clients.volumes(strandedWithout: Set(nodes)).isEmpty else { return [] }
+    var found: Set<String> = []
+    for node in nodes where try await !clients.volumes(strandedWithout: [node]).isEmpty {
+      found.insert(node)
+    }
+    // A volume that only these nodes share holds all of them.
+    let rest: Set<String> = Set(nodes).subtracting(found)
+    return try await clients.volumes(strandedWithout: rest).isEmpty ? found : Set(nodes)
+  }
+
+  /// Deletes a node, and takes its name out of the bindings of workers.
+  package func deleteNode(_ name: String) async throws {
+    _ = try await clients.withAnyAPI { try await Remover.delete(name, of: nil, $0) }
+  }
+}

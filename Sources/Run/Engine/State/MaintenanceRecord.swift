@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Spec
+package import Values
+
+#if canImport(FoundationEssentials)
+import FoundationEssentials
+#else
+import Foundation
+#endif
+
+/// What `kubewright maintain` has done about patches and reboots.
+package struct PatchRecord: Sendable, Equatable, Codable {
+  package enum Phase: String, Sendable, Codable {
+    case idle, upgrading, rebooting
+    /// A run has failed, and no other starts until a person resumes them.
+    case halted
+  }
+
+  package var phase: Phase = .idle
+  /// The last release that it has begun to install.
+  package var release: KubernetesVersion?
+  /// The digest of the spec from which the last run began.
+  package var spec: Digest?
+  /// Why it has halted.
+  package var reason: String?
+
+  package init() {}
+}
+
+extension StateRecord {
+  /// Returns `spec` with the members of its open groups, and the last automatic patch.
+  ///
+  /// A host of the file wins over a member with the same name or address.
+  package func completing(_ spec: ClusterSpec) -> ClusterSpec {
+    var whole: ClusterSpec = spec
+    let listed: [HostSpec] = spec.listedHosts
+    let members: [HostSpec] = hosts.compactMap { known in
+      guard let membership = known.membership, !known.isLeaving,
+        !listed.contains(where: { $0.name == known.name || $0.nodeIP == known.nodeIP })
+      else { return nil }
+      return spec.openGroup(membership.group)?.member(
+        known.name,
+        at: known.nodeIP,
+        hostKey: known.ssh.hostKey,
+        providerID: membership.providerID,
+        phase: membership.phase
+      )
+    }
+    whole.hosts = listed + members
+    let version: KubernetesVersion = spec.kubernetes.version
+    if spec.maintenance.patches != nil, let patch = patching?.release, patch.minor == version.minor
+    {
+      whole.kubernetes.version = max(patch, version)
+    }
+    return whole
+  }
+}
+
+extension StateFolder {
+  /// Forgets members whose nodes are deleted; the hosts of `cluster` still have routes to them.
+  package func forgetMembers(_ names: [String], of cluster: ClusterSpec) throws {
+    try update { record in
+      record.set(outdatedHosts: cluster.hosts.map(\.name).filter { !names.contains($0) })
+      // Groups can lose thousands of members, so one is remembered until its subnet is reused.
+      let subnets: Set<String> = Set(record.podSubnets.keys)
+      let kept: [String: RemovedHost] = (record.removedHosts ?? [:]).filter {
+        $0.value.group == nil || subnets.contains($0.key)
+      }
+      record.removedHosts = kept.isEmpty ? nil : kept
+      for name in names { record.managedNodeLabels[name] = nil }
+      record.setRebuilds { $0.subtracting(names) }
+    }
+    try forgetHosts(names)
+    for name in names { try? FileManager.default.removeItem(atPath: "\(path)/facts/\(name).json") }
+  }
+}

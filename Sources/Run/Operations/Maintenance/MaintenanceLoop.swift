@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Engine
+import Findings
+import Planner
+import Spec
+package import Values
+
+/// Runs the jobs of `kubewright maintain` when they are due; it outlives the sessions.
+package actor MaintenanceLoop {
+  private enum Job: String, CaseIterable {
+    case state, certificates, groups, patches
+
+    /// The time from one run to the next, also after a failure.
+    var interval: Duration {
+      switch self {
+      case .state, .groups: .seconds(30)
+      case .certificates: .seconds(3600)
+      case .patches: .seconds(900)
+      }
+    }
+  }
+
+  private let timeout: Duration
+  private let passphrase: Sensitive?
+  private let connect: PoolOperation.Connect
+  private var lastRuns: [Job: Duration] = [:]
+  private var errors: [String: String] = [:]
+
+  /// `passphrase` is that of the shared state, and `timeout` the time limit of each wait.
+  package init(timeout: Duration, passphrase: Sensitive?, connect: @escaping PoolOperation.Connect)
+  {
+    self.timeout = timeout
+    self.passphrase = passphrase
+    self.connect = connect
+  }
+
+  /// Whether the last run of a job has failed.
+  package var hasErrors: Bool { !errors.isEmpty }
+
+  /// Makes all jobs due, because another spec was applied.
+  package func reset() { lastRuns = lastRuns.filter { $0.key == .certificates } }
+
+  /// Runs jobs until the session is outdated, and then returns false; with `once`, it returns true
+  /// when each job has run.
+  package func serve(_ session: ClusterSession, once: Bool) async throws -> Bool {
+    let clients: ClusterClients = try await session.surveyor.recordedControlPlane().clients
+    let heartbeat: Task<Void, any Error> = Task {
+      while !once {
+        try? await report(Timestamp.now().seconds, as: .heartbeat, clients)
+        try? await report(errors, as: .errors, clients)
+        try await Time.sleep(for: .seconds(60))
+      }
+    }
+    defer { heartbeat.cancel() }
+    let keys: Digest = try session.state.digest()
+    while true {
+      for job in Job.allCases {
+        let isDue: Bool = lastRuns[job].map { Time.now - $0 >= job.interval } ?? true
+        if !isDue {
+          guard job == .groups, await hasAnnouncements(session, clients) else { continue }
+        }
+        await run(job, isDue: isDue, session, clients)
+        try Task.checkCancellation()
+        // The run of an operator can also change the keys, the spec or the members.
+        guard try session.state.digest() == keys else { return false }
+      }
+      if once { return true }
+      // An idle connection to the API closes after 3 seconds.
+      try await Time.sleep(for: .seconds(2))
+    }
+  }
+
+  private func report(
+    _ value: some Encodable & Sendable,
+    as key: MaintenanceStatus.Key,
+    _ clients: ClusterClients
+  )
+    async throws
+  {
+    try await MaintenanceStatus.write(value, as: key, to: clients)
+  }
+
+  private func hasAnnouncements(_ session: ClusterSession, _ clients: ClusterClients) async
+    -> Bool
+  {
+    guard errors[Job.groups.rawValue] == nil else { return false }
+    return (try? await PoolClient(clients).postings(of: session.cluster.openGroups))?.isEmpty
+      == false
+  }
+
+  private func run(_ job: Job, isDue: Bool, _ session: ClusterSession, _ clients: ClusterClients)
+    async
+  {
+    let previous: String? = errors[job.rawValue]
+    do {
+      try await perform(job, isDue: isDue, session, clients)
+      errors[job.rawValue] = nil
+      if isDue { lastRuns[job] = Time.now }
+    } catch {
+      guard !Task.isCancelled else { return }
+      // An operator has the lock, or has stored a newer state: the job is due again soon.
+      let activity: Activity? = try? await session.activity()
+      let isPassing: Bool = (error as? Failure)?.kind == .locked || activity == .outdated
+      lastRuns[job] = Time.now - job.interval + min(job.interval, .seconds(isPassing ? 10 : 600))
+      lastRuns[.state] = job == .state ? lastRuns[.state] : nil
+      if !isPassing { errors[job.rawValue] = String("\(error)".prefix(2000)) }
+      await session.events(
+        .note("\(isPassing ? "postponed" : "error in") \(job.rawValue): \(error)")
+      )
+      if isPassing { try? await Time.sleep(for: .seconds(5)) }
+    }
+    if errors[job.rawValue] != previous { try? await report(errors, as: .errors, clients) }
+  }
+
+  private func perform(
+    _ job: Job,
+    isDue: Bool,
+    _ session: ClusterSession,
+    _ clients: ClusterClients
+  )
+    async throws
+  {
+    switch job {
+    case .state: try await pull(session)
+    case .groups:
+      let pool: PoolOperation = PoolOperation(session, timeout: timeout, connect: connect)
+      guard !session.cluster.openGroups.isEmpty else { return }
+      _ = try await pool.run(clients, retries: isDue) { _ in true }
+    case .certificates:
+      let approval: Approval = Approval(allowsLosses: false) { plan in
+        await session.events(.follows(plan))
+        return true
+      }
+      _ = try await ApplyOperation(
+        session,
+        for: .renew,
+        timeout: timeout,
+        verifies: false,
+        approval: approval
+      ).run()
+    case .patches: try await PatchOperation(session, timeout: timeout).run(clients)
+    }
+  }
+
+  private func pull(_ session: ClusterSession) async throws {
+    guard try session.state.shared() != nil, try await session.activity() == .outdated else {
+      return
+    }
+    guard let passphrase else {
+      throw Failure(
+        .state,
+        "another operator has changed the cluster",
+        remedy: "pass --passphrase-file, so that the service can pull the shared state"
+      )
+    }
+    let version: Int = try await SharedState(session).pull(passphrase: passphrase)
+    await session.events(.note("pulled version \(version) of the shared state"))
+  }
+}

@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Planner
+import Spec
+import TestSupport
+import Testing
+import Values
+
+#if canImport(FoundationEssentials)
+import FoundationEssentials
+#else
+import Foundation
+#endif
+
+/// A cluster with the control plane `server` at 10.0.0.1, and the open group `pool`.
+private struct Pool {
+  var cluster: ClusterSpec
+  var nodes: [String: PoolNode] = [:]
+  var now = Timestamp(seconds: 1_000_000)
+
+  init(maximum: Int = 3) {
+    let server = HostSpec(name: "server", ssh: nil, nodeIP: Self.address(1), roles: [.controlPlane])
+    cluster = ClusterSpec(
+      name: "c",
+      kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 3)),
+      controlPlane: ControlPlaneSpec(),
+      hosts: [server]
+    )
+    var group = OpenGroup()
+    group.name = "pool"
+    group.networks = [CIDR(base: Self.address(0), prefix: 24)]
+    group.maximum = maximum
+    cluster.openGroups = [group]
+  }
+
+  var group: OpenGroup { cluster.openGroups[0] }
+  var policy: PoolPolicy { PoolPolicy(cluster, nodes: nodes, at: now) }
+
+  static func address(_ number: Int) -> IPAddress { IPAddress(raw: 0x0A00_0000 + UInt32(number)) }
+
+  static func key(_ number: Int) -> String {
+    "ssh-ed25519 " + Data([0, 0, 0, 11] + "ssh-ed25519\(number)".utf8).base64EncodedString()
+  }
+
+  func machine(_ name: String, _ number: Int, key: Int? = nil) throws -> Announcement {
+    let data: JSONValue = [
+      "name": .string(name), "address": .string(Self.address(number).description),
+      "hostKey": .string(Self.key(key ?? number)),
+    ]
+    return try Announcement(data, in: group)
+  }
+
+  mutating func add(_ machine: Announcement, silentFor minutes: Int64? = nil) {
+    cluster.hosts.append(machine.host(in: group, phase: .joined))
+    let since = minutes.map { now.advanced(bySeconds: -60 * $0) }
+    nodes[machine.name] = PoolNode(address: machine.address, silentSince: since)
+  }
+
+  func plan(_ machines: [Announcement] = [], volumes: Set<String> = []) -> PoolPlan {
+    policy.plan(
+      answers: machines.map { ($0, .confirmed(isInstalled: false)) },
+      unreachable: Set(policy.silentMembers),
+      withVolumes: volumes
+    )
+  }
+}
+
+struct PoolPolicyTests {
+  @Test(arguments: [
+    ("name", "$(id)"), ("name", "localhost"), ("name", "UPPER"), ("address", "example.com"),
+    ("hostKey", "accept-new"), ("hostKey", "ssh-ed25519 AAAA"), ("labels", "role=admin"),
+    ("providerID", "aws:///zone/i-1"), ("name", String(repeating: "a", count: 5000)),
+  ])
+  func aMalformedAnnouncementIsRefused(key: String, value: String) throws {
+    var fields: [String: JSONValue] = [
+      "name": "a", "address": "10.0.0.2", "hostKey": .string(Pool.key(2)),
+    ]
+    #expect(try Announcement(.object(fields), in: Pool().group).name == "a")
+    fields[key] = .string(value)
+    #expect(throws: Failure.self) { try Announcement(.object(fields), in: Pool().group) }
+  }
+
+  @Test(arguments: [
+    ("new", 9, 9, nil), ("new", 300, 9, "not in join.networks"), ("server", 9, 9, "host server"),
+    ("new", 1, 9, "host server"), ("live", 9, 9, "host live"), ("new", 2, 9, "host live"),
+    ("silent", 9, 9, "host silent"), ("silent", 3, 9, nil), ("silent", 9, 3, nil),
+    ("foreign", 9, 9, "node foreign"), ("new", 4, 9, "node foreign"), ("foreign", 4, 9, nil),
+  ])
+  func namesAndAddressesOfLiveHostsAreNotTaken(name: String, number: Int, key: Int, words: String?)
+    throws
+  {
+    var pool = Pool()
+    pool.add(try pool.machine("live", 2))
+    pool.add(try pool.machine("silent", 3), silentFor: 1)
+    pool.nodes["foreign"] = PoolNode(address: Pool.address(4), silentSince: nil)
+    let refusal = pool.policy.refusal(of: try pool.machine(name, number, key: key))
+    #expect(words.map { refusal?.contains($0) == true } ?? (refusal == nil), "\(refusal ?? "")")
+  }
+
+  @Test func aForgedAnnouncementTakesNoRoom() throws {
+    let pool = Pool(maximum: 1)
+    let plan = pool.policy.plan(
+      answers: [
+        (try pool.machine("forged", 2), .failed("no login")),
+        (try pool.machine("first", 3), .confirmed(isInstalled: false)),
+        (try pool.machine("second", 4), .confirmed(isInstalled: false)),
+      ],
+      unreachable: [],
+      withVolumes: []
+    )
+    #expect(plan.joining.map(\.name) == ["first"])
+    #expect(plan.notes.map(\.reason) == ["no login", "the group pool is full (join.max is 1)"])
+  }
+
+  @Test func departures() throws {
+    var pool = Pool()
+    pool.add(try pool.machine("live", 2))
+    pool.add(try pool.machine("gone", 3), silentFor: 30)
+    #expect(Array(pool.plan().removals.keys) == ["gone"])
+    #expect(pool.policy.plan(answers: [], unreachable: [], withVolumes: []).removals.isEmpty)
+    #expect(pool.plan(volumes: ["gone"]).notes.map(\.kind) == [.held])
+    #expect(pool.plan([try pool.machine("new", 3, key: 9)], volumes: ["gone"]).joining.isEmpty)
+    pool.add(try pool.machine("recent", 4), silentFor: 29)
+    #expect(pool.plan().removals.isEmpty, "two of three are silent")
+    pool.nodes["gone"] = nil
+    #expect(Array(pool.plan().removals.keys) == ["gone"], "somebody has deleted its node")
+  }
+
+  /// Draws machines that start and end, reused addresses, partitions, and an operator who deletes nodes.
+  @Test(arguments: 0..<50 as Range<UInt64>)
+  func randomHistories(seed: UInt64) throws {
+    var random = SeededGenerator(seed: seed)
+    var pool = Pool(maximum: 5)
+    var running: [Announcement] = []
+    var cutOff: [Announcement] = []
+    for step in 0..<120 {
+      let number = Int.random(in: 2...12, using: &random)
+      switch step < 100 ? Int.random(in: 0..<6, using: &random) : 3 {
+      case 0, 1:
+        guard !running.contains(where: { $0.address == Pool.address(number) }) else { break }
+        running.append(try pool.machine("m\(number)", number, key: 100 + step))
+      case 2: running.removeAll { $0.address == Pool.address(number) }
+      case 3: cutOff = []
+      case 4: cutOff = running.filter { _ in number > 6 || Bool.random(using: &random) }
+      default: break
+      }
+      pool.now = pool.now.advanced(bySeconds: 1200)
+      let reachable = running.filter { !cutOff.contains($0) }
+      let live = pool.cluster.members.filter { member in
+        reachable.contains { $0.hostKey == member.ssh?.hostKey }
+      }.map(\.name)
+      for member in pool.cluster.members {
+        let since = pool.nodes[member.name]?.silentSince ?? pool.now
+        pool.nodes[member.name] =
+          PoolNode(address: member.nodeIP, silentSince: live.contains(member.name) ? nil : since)
+      }
+      let deleted = pool.policy.silentMembers.filter { step >= 100 || $0 == "m\(number)" }
+      for name in deleted { pool.nodes[name] = nil }
+      let new = reachable.filter { !pool.policy.isKnown($0) && pool.policy.refusal(of: $0) == nil }
+      let plan = pool.plan(new)
+      #expect(!plan.removals.keys.contains(where: live.contains))
+      let timed = plan.removals.keys.filter { name in
+        !deleted.contains(name) && !plan.joining.contains { $0.name == name }
+      }
+      #expect(timed.count <= live.count, "a partition must not empty the group")
+      pool.cluster.hosts.removeAll { plan.removals[$0.name] != nil }
+      for name in plan.removals.keys { pool.nodes[name] = nil }
+      for machine in new where plan.joining.contains(where: { $0.name == machine.name }) {
+        pool.add(machine)
+      }
+      let members = pool.cluster.members
+      #expect(members.count <= 5 && Set(members.map(\.nodeIP)).count == members.count)
+    }
+    #expect(pool.cluster.members.count == min(5, running.count))
+  }
+
+  @Test func onlyAnOldEnoughPatchOfTheSameMinorIsChosen() {
+    func day(_ number: Int64) -> Timestamp { Timestamp(seconds: number * 86_400) }
+    func release(_ patch: Int) -> KubernetesVersion { KubernetesVersion(1, 34, patch) }
+    var choice = PatchChoice()
+    choice.note(release(2), at: day(0))
+    choice.note(release(2), at: day(3))
+    choice.note(release(3), at: day(5))
+    #expect(choice.release(after: release(1), days: 7, at: day(6)) == nil)
+    #expect(choice.release(after: release(1), days: 7, at: day(7)) == release(2))
+    #expect(choice.release(after: release(1), days: 7, at: day(12)) == release(3))
+    #expect(choice.release(after: release(4), days: 7, at: day(12)) == nil)
+    #expect(choice.release(after: KubernetesVersion(1, 33, 1), days: 7, at: day(12)) == nil)
+    choice.note(release(2), at: day(12))
+    #expect(choice.release(after: release(1), days: 7, at: day(12)) == release(2), "3 is withdrawn")
+  }
+}
