@@ -4,6 +4,8 @@ import Values
 
 /// Puts operations before the faults, and hides the faults that are only their unfinished work.
 extension Evidence {
+  static let runningRule: String = "operation-running"
+
   package var findings: [Finding] {
     let all: [Finding] = faults
     let stop: UnfinishedOperation? = unfinished.first(where: \.stopsCluster)
@@ -48,7 +50,7 @@ extension Evidence {
     case .running(let person):
       let what: String = "a run \(person.map { "of \($0)" } ?? "on this machine") is in progress"
       let remedy: String = "wait until it ends before you repair anything"
-      return [Self.finding("operation-running", .advice, what, remedy: remedy)]
+      return [Self.finding(Self.runningRule, .advice, what, remedy: remedy)]
     case .outdated:
       let what: String = "another operator has changed the cluster, and may not have finished"
       let remedy: String = "run `kubewright state pull`, and then `kubewright status` again"

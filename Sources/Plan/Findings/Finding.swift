@@ -71,6 +71,8 @@ package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible 
 
   package var isAboutMaintenance: Bool { rule == MaintenanceStopped.name }
 
+  package var isAboutAnotherRun: Bool { rule == Evidence.runningRule }
+
   package var title: String { (host.map { "\($0): " } ?? "") + what }
 
   package var description: String {

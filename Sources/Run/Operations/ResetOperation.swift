@@ -31,7 +31,22 @@ package struct ResetOperation: Sendable {
 
   /// Returns the hosts from which something was removed; nil if the user declined.
   package func run() async throws -> [String]? {
-    try await session.exclusively { try await remove() }
+    try await session.exclusively {
+      // No edit of the spec can remove a member of an open group that is lost.
+      let members: [String] = hosts.isEmpty ? session.cluster.members.map(\.name) : []
+      let lost: [String] = try await session.fleet.silent(among: members).sorted()
+      guard !lost.isEmpty else { return try await remove() }
+      let names: String = ShortList.of(lost)
+      await session.events(
+        .note("warning: these members do not answer, and keep their files: \(names)")
+      )
+      var rest: ClusterSpec = session.cluster
+      rest.hosts.removeAll { lost.contains($0.name) }
+      let others: Self = Self(session.with(rest), hosts: [], losesKeys: losesKeys, agrees: agrees)
+      guard let removed = try await others.remove() else { return nil }
+      try session.state.forgetHosts(lost)
+      return removed
+    }
   }
 
   private func remove() async throws -> [String]? {

@@ -44,6 +44,8 @@ struct OpenGroupTests {
     ("join: {max: 3}", "pool", "", "is missing"),
     ("join: {networks: ['fd00::/64'], max: 3}", "pool", "", "IP family"),
     ("join: {networks: [192.0.2.0/24], max: 300}", "pool", "", "301"),
+    ("join: {networks: [10.244.0.0/24], max: 3}", "pool", "", "for pods or services"),
+    (join, "pool", "maintenance: {patches: {window: 'Sat 02:00-02:05'}}", "30 minutes"),
     (join, "Big_Pool", "", "lower-case"),
     (join, "pool", "maintenance: {patches: {window: Sat 2-6}}", "days and hours"),
     (

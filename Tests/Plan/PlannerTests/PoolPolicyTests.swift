@@ -126,6 +126,35 @@ struct PoolPolicyTests {
     #expect(Array(pool.plan().removals.keys) == ["gone"], "somebody has deleted its node")
   }
 
+  @Test func onlyAMemberWithoutANodeOrAKubeletJoinsAgain() throws {
+    var pool = Pool()
+    let machine = try pool.machine("m", 2)
+    func phases(isInstalled: Bool) -> [Membership.Phase?] {
+      let answers = [(machine, PoolPolicy.Answer.confirmed(isInstalled: isInstalled))]
+      let plan = pool.policy.plan(answers: answers, unreachable: [], withVolumes: [])
+      #expect(plan.removals.isEmpty)
+      return plan.joining.map { $0.membership?.phase }
+    }
+    #expect(phases(isInstalled: true) == [.returning])
+    pool.nodes["m"] = PoolNode(address: machine.address, silentSince: nil, hasSubnet: false)
+    #expect(phases(isInstalled: true) == [.returning])
+    pool.nodes["m"] = PoolNode(address: machine.address, silentSince: nil)
+    #expect(phases(isInstalled: true) == [.joining], "only the record was lost")
+    pool.add(machine, silentFor: 1)
+    #expect(phases(isInstalled: true).isEmpty, "it has rebooted")
+    #expect(phases(isInstalled: false) == [.joining])
+    pool.nodes["m"] = nil
+    #expect(phases(isInstalled: true) == [.joining])
+  }
+
+  @Test func eachFailureDoublesThePause() {
+    let start = Timestamp(seconds: 0)
+    let first = PoolNote(failed: "m", "no space", after: [], at: start)
+    let second = PoolNote(failed: "m", "no space", after: [first], at: start)
+    #expect(!first.isPaused(at: Timestamp(seconds: 300)))
+    #expect(second.isPaused(at: Timestamp(seconds: 599)))
+  }
+
   /// Draws machines that start and end, reused addresses, partitions, and an operator who deletes nodes.
   @Test(arguments: 0..<50 as Range<UInt64>)
   func randomHistories(seed: UInt64) throws {

@@ -74,7 +74,7 @@ enum MaintenanceModel {
   )
 
   private static let window: Codec<WeeklyWindow> = .text(
-    "days and hours in UTC",
+    "days and hours in UTC, of at least 30 minutes",
     example: "Sat,Sun 02:00-06:00",
     pattern: "^(Mon|Tue|Wed|Thu|Fri|Sat|Sun)(,(Mon|Tue|Wed|Thu|Fri|Sat|Sun))* "
       + "([01][0-9]|2[0-3]):[0-5][0-9]-([01][0-9]|2[0-3]):[0-5][0-9]$"

@@ -40,7 +40,9 @@ extension SpecKey {
       keys = fields.map { SpecKey($0, in: "\(path).") }
     case .list(.record(let fields), _): keys = fields.map { SpecKey($0, in: "\(path)[].") }
     case .hostKeys(let fields), .map(_, .hostKeys(let fields)):
-      keys = fields.map { SpecKey($0, in: "spec.hosts[].") }
+      keys = fields.map {
+        SpecKey($0, in: $0.key == MaintenanceModel.joinKey ? "\(path).NAME." : "spec.hosts[].")
+      }
     default: break
     }
   }

@@ -35,6 +35,13 @@ enum MaintenanceRules {
         )
       }
       guard context.isSound(NetworkRules.podCIDR) else { continue }
+      for inner in spec.network.podCIDRs.all + spec.network.serviceCIDRs.all {
+        for network in group.networks
+        where inner.contains(network.base) && inner.contains(network.last) {
+          let message: String = "\(network) is inside \(inner), which is for pods or services"
+          context.error(path(of: group)["networks"], message)
+        }
+      }
       if spec.network.isDualStack {
         context.error(path(of: group), "does not work with two IP families")
       } else if let other = group.networks.first(where: {

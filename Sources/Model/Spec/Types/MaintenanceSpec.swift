@@ -52,7 +52,11 @@ package struct WeeklyWindow: Sendable, Equatable, CustomStringConvertible {
     else { return nil }
     start = first
     end = last
+    // The service looks every 15 minutes.
+    guard length >= 30 else { return nil }
   }
+
+  private var length: Int { end > start ? end - start : end - start + Self.day }
 
   private static func minutes(_ text: Substring) -> Int? {
     guard let match = text.wholeMatch(of: /([01][0-9]|2[0-3]):([0-5][0-9])/),
@@ -72,7 +76,6 @@ package struct WeeklyWindow: Sendable, Equatable, CustomStringConvertible {
     let week: Int = 7 * Self.day
     // The first day of 1970 was a Thursday.
     let minute: Int = Int(time.seconds / 60) + 3 * Self.day
-    let length: Int = end > start ? end - start : end - start + Self.day
     return days.contains { (minute + week - $0 * Self.day - start) % week < length }
   }
 }

@@ -38,6 +38,8 @@ package struct PoolNote: Sendable, Equatable, Codable {
   package let reason: String
   /// In seconds since 1970.
   package let time: Int64
+  /// The seconds for which a machine is not tried again.
+  private var pause: Int64?
 
   package init(_ kind: Kind, _ machine: String, _ reason: String, at time: Timestamp) {
     self.kind = kind
@@ -45,6 +47,17 @@ package struct PoolNote: Sendable, Equatable, Codable {
     self.reason = String(reason.prefix(600))
     self.time = time.seconds
   }
+
+  /// Each failure doubles the pause, because other machines wait while one is tried.
+  package init(failed machine: String, _ reason: String, after notes: [Self], at time: Timestamp) {
+    self.init(.failed, machine, reason, at: time)
+    let previous: Int64? = notes.first { $0.machine == machine }?.pause
+    pause = previous.map { 2 * min($0, 3 * 3600) } ?? 300
+  }
+
+  package func isPaused(at now: Timestamp) -> Bool { now.seconds - time < pause ?? 0 }
+
+  package func isRecent(at now: Timestamp) -> Bool { now.seconds - time - (pause ?? 0) < 1800 }
 
   package var text: String {
     switch kind {
@@ -60,8 +73,11 @@ package struct PoolNode: Sendable, Equatable {
   package let address: IPAddress?
   /// nil while its kubelet reports.
   package let silentSince: Timestamp?
+  /// False for a node that a kubelet has registered again after its removal.
+  package let hasSubnet: Bool
 
-  package init(address: IPAddress?, silentSince: Timestamp?) {
+  package init(address: IPAddress?, silentSince: Timestamp?, hasSubnet: Bool = true) {
+    self.hasSubnet = hasSubnet
     self.address = address
     self.silentSince = silentSince
   }

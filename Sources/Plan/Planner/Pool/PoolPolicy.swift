@@ -28,9 +28,11 @@ package struct PoolPolicy: Sendable {
     nodes[member.name].map { $0.silentSince != nil } ?? true
   }
 
-  /// Whether a member has repeated its announcement.
+  /// Whether a member that works or joins has repeated its announcement.
   package func isKnown(_ machine: Announcement) -> Bool {
-    cluster.members.contains(where: machine.isFrom)
+    cluster.members.contains {
+      machine.isFrom($0) && (!isSilent($0) || $0.membership?.phase != .joined)
+    }
   }
 
   /// Returns why a machine is refused without a login.
@@ -103,8 +105,16 @@ package struct PoolPolicy: Sendable {
       }
     }
     var admitted: [HostSpec] = []
+    var again: [HostSpec] = []
     for (machine, answer) in answers {
       guard let group = cluster.openGroup(machine.group) else { continue }
+      if cluster.members.contains(where: machine.isFrom) {
+        // After a reboot, the announcement can come before the kubelet's first report.
+        guard case .confirmed(let isInstalled) = answer, !isInstalled || nodes[machine.name] == nil
+        else { continue }
+        again.append(machine.host(in: group, phase: .joining))
+        continue
+      }
       let replaced: [String] = cluster.members.filter { conflicts($0, with: machine) }.map(\.name)
       let staying: [HostSpec] =
         cluster.members.filter { plan.removals[$0.name] == nil && !replaced.contains($0.name) }
@@ -123,16 +133,16 @@ package struct PoolPolicy: Sendable {
         reason = "the group \(group.name) is full (join.max is \(group.maximum))"
       } else {
         for name in replaced { plan.removals[name] = "\(machine.title) has replaced it" }
-        let returns: Bool = answer == .confirmed(isInstalled: true) && nodes[machine.name] == nil
-        let moves: Bool = answer == .confirmed(isInstalled: true) && !replaced.isEmpty
-        admitted.append(machine.host(in: group, phase: returns || moves ? .returning : .joining))
+        let keepsNode: Bool = replaced.isEmpty && nodes[machine.name]?.hasSubnet == true
+        let returns: Bool = answer == .confirmed(isInstalled: true) && !keepsNode
+        admitted.append(machine.host(in: group, phase: returns ? .returning : .joining))
         continue
       }
       plan.notes.append(PoolNote(.refused, machine.title, reason, at: now))
     }
     plan.joining =
       cluster.members.filter { $0.membership?.phase != .joined && plan.removals[$0.name] == nil }
-      + admitted
+      + again.filter { plan.removals[$0.name] == nil } + admitted
     return plan
   }
 

@@ -86,7 +86,8 @@ package struct PoolClient: Sendable {
           status.name,
           PoolNode(
             address: status.internalIP.flatMap { IPAddress($0) },
-            silentSince: silence?["lastTransitionTime"]?.string.flatMap { Timestamp(rfc3339: $0) }
+            silentSince: silence?["lastTransitionTime"]?.string.flatMap { Timestamp(rfc3339: $0) },
+            hasSubnet: status.podCIDR != nil
           )
         )
       }

@@ -51,7 +51,8 @@ package struct HostProbe: Sendable {
     let servers = isRunning ? try optionalServers(answers) : []
     var (skipped, others) = ([String: Failure](), [Failure]())
     for host in cluster.hosts {
-      let isOptional = isRunning && host.roles == [.worker]
+      // No edit of the spec can remove a member of an open group that is lost.
+      let isOptional = isRunning && host.roles == [.worker] || host.membership != nil
       // A restore needs every server, so its error is the loss with its remedy.
       let isSpared =
         isOptional || servers.contains(host.name) && [.up, .renew, .admit].contains(intent)

@@ -65,11 +65,8 @@ extension ClusterSpec {
   var userDataNotice: [String] {
     guard !openGroups.isEmpty else { return [] }
     return [
-      "New machines need new user data afterwards: run `kubewright render --format cloud-init`."
+      "Open groups need new user data afterwards, for new machines and for members that rejoin: "
+        + "run `kubewright render --format cloud-init`."
     ]
   }
-}
-
-extension PoolNote {
-  func isRecent(at now: Timestamp) -> Bool { now.seconds - time < 1800 }
 }

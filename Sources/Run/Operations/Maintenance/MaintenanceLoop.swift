@@ -11,7 +11,7 @@ package actor MaintenanceLoop {
   private enum Job: String, CaseIterable {
     case state, certificates, groups, patches
 
-    /// The time from one run to the next, also after a failure.
+    /// The time from one run to the next.
     var interval: Duration {
       switch self {
       case .state, .groups: .seconds(30)
@@ -26,6 +26,10 @@ package actor MaintenanceLoop {
   private let connect: PoolOperation.Connect
   private var lastRuns: [Job: Duration] = [:]
   private var errors: [String: String] = [:]
+  /// Since when each job has waited for another operator.
+  private var postponed: [Job: Duration] = [:]
+  /// When hosts that have missed a change are tried next, and the pause after that.
+  private var retry: (time: Duration, pause: Duration)?
 
   /// `passphrase` is that of the shared state, and `timeout` the time limit of each wait.
   package init(timeout: Duration, passphrase: Sensitive?, connect: @escaping PoolOperation.Connect)
@@ -35,8 +39,8 @@ package actor MaintenanceLoop {
     self.connect = connect
   }
 
-  /// Whether the last run of a job has failed.
-  package var hasErrors: Bool { !errors.isEmpty }
+  /// Whether the last run of a job has failed, or was postponed.
+  package var hasErrors: Bool { !errors.isEmpty || !postponed.isEmpty }
 
   /// Makes all jobs due, because another spec was applied.
   package func reset() { lastRuns = lastRuns.filter { $0.key == .certificates } }
@@ -94,14 +98,18 @@ package actor MaintenanceLoop {
   {
     let previous: String? = errors[job.rawValue]
     do {
-      try await perform(job, isDue: isDue, session, clients)
+      try await perform(job, session, clients)
       errors[job.rawValue] = nil
+      postponed[job] = nil
       if isDue { lastRuns[job] = Time.now }
     } catch {
       guard !Task.isCancelled else { return }
       // An operator has the lock, or has stored a newer state: the job is due again soon.
       let activity: Activity? = try? await session.activity()
-      let isPassing: Bool = (error as? Failure)?.kind == .locked || activity == .outdated
+      let waits: Bool =
+        (error as? Failure)?.kind == .locked || job != .state && activity == .outdated
+      postponed[job] = waits ? postponed[job] ?? Time.now : nil
+      let isPassing: Bool = postponed[job].map { Time.now - $0 < .seconds(3600) } ?? false
       lastRuns[job] = Time.now - job.interval + min(job.interval, .seconds(isPassing ? 10 : 600))
       lastRuns[.state] = job == .state ? lastRuns[.state] : nil
       if !isPassing { errors[job.rawValue] = String("\(error)".prefix(2000)) }
@@ -113,12 +121,7 @@ package actor MaintenanceLoop {
     if errors[job.rawValue] != previous { try? await report(errors, as: .errors, clients) }
   }
 
-  private func perform(
-    _ job: Job,
-    isDue: Bool,
-    _ session: ClusterSession,
-    _ clients: ClusterClients
-  )
+  private func perform(_ job: Job, _ session: ClusterSession, _ clients: ClusterClients)
     async throws
   {
     switch job {
@@ -126,7 +129,8 @@ package actor MaintenanceLoop {
     case .groups:
       let pool: PoolOperation = PoolOperation(session, timeout: timeout, connect: connect)
       guard !session.cluster.openGroups.isEmpty else { return }
-      _ = try await pool.run(clients, retries: isDue) { _ in true }
+      if try session.state.read().outdatedHosts == nil { retry = nil }
+      _ = try await pool.run(clients, retries: { await self.takeRetry() }, agrees: { _ in true })
     case .certificates:
       let approval: Approval = Approval(allowsLosses: false) { plan in
         await session.events(.follows(plan))
@@ -141,6 +145,14 @@ package actor MaintenanceLoop {
       ).run()
     case .patches: try await PatchOperation(session, timeout: timeout).run(clients)
     }
+  }
+
+  /// A host that stays broken must not make the service take the operators' lock all the time.
+  private func takeRetry() -> Bool {
+    guard retry.map({ Time.now >= $0.time }) ?? true else { return false }
+    let pause: Duration = retry?.pause ?? .seconds(60)
+    retry = (Time.now + pause, min(pause * 2, .seconds(900)))
+    return true
   }
 
   private func pull(_ session: ClusterSession) async throws {

@@ -29,8 +29,33 @@ package struct PatchOperation: Sendable {
 
   func run(_ clients: ClusterClients) async throws {
     guard let wanted = session.cluster.maintenance.patches else { return }
+    let running: KubernetesVersion = session.cluster.kubernetes.version
+    let newest: KubernetesVersion? = await session.surveyor.artifacts.announcedPatch(
+      after: running,
+      sources: session.cluster.artifacts.sources.map(ArtifactSource.init),
+      within: .seconds(20)
+    )
+    guard let newest else {
+      try await run(wanted, installing: nil)
+      throw Failure(
+        .artifact,
+        "no source names the newest patch of Kubernetes \(running.minor)",
+        remedy: "make `published` or a mirror the first of spec.artifacts.sources, and check that "
+          + "the service reaches it"
+      )
+    }
+    let known: PatchChoice = try await MaintenanceStatus(readFrom: clients).patches
+    var choice: PatchChoice = known
+    choice.note(newest, at: .now())
+    if choice != known { try await MaintenanceStatus.write(choice, as: .patches, to: clients) }
+    try await run(
+      wanted,
+      installing: choice.release(after: running, days: wanted.minimumAge, at: .now())
+    )
+  }
+
+  private func run(_ wanted: PatchSpec, installing release: KubernetesVersion?) async throws {
     let record: PatchRecord = try session.state.read().patching ?? PatchRecord()
-    let release: KubernetesVersion? = try await dueRelease(wanted, clients)
     switch record.phase {
     case .halted: return
     case .upgrading where record.spec == specDigest:
@@ -42,11 +67,14 @@ package struct PatchOperation: Sendable {
     }
     guard wanted.window.contains(.now()), release != nil || wanted.reboots else { return }
     let (hosts, findings) = try await StatusOperation(session).run()
+    guard !findings.contains(where: \.isAboutAnotherRun) else {
+      throw Failure(.locked, "another run is changing this cluster")
+    }
     guard release != nil || hosts.contains(where: { $0.rebootReasons != nil }) else { return }
     let unfinished: [String] =
       try session.unfinishedOperations().isEmpty ? [] : ["a run is unfinished"]
     if let obstacle = Self.fault(in: findings) ?? unfinished.first {
-      return await session.events(.note("warning: patches and reboots wait: \(obstacle)"))
+      throw Failure(.state, "patches and reboots wait for a healthy cluster", why: obstacle)
     }
     try await guarded {
       try await requireNoDrift()
@@ -55,26 +83,6 @@ package struct PatchOperation: Sendable {
   }
 
   private var specDigest: Digest { Digest(of: session.specText ?? "") }
-
-  private func dueRelease(_ wanted: PatchSpec, _ clients: ClusterClients) async throws
-    -> KubernetesVersion?
-  {
-    let running: KubernetesVersion = session.cluster.kubernetes.version
-    let known: PatchChoice = try await MaintenanceStatus(readFrom: clients).patches
-    var choice: PatchChoice = known
-    let newest: KubernetesVersion? = await session.surveyor.artifacts.announcedPatch(
-      after: running,
-      sources: session.cluster.artifacts.sources.map(ArtifactSource.init),
-      within: .seconds(20)
-    )
-    guard let newest else {
-      await session.events(.note("warning: no source names the newest patch of \(running.minor)"))
-      return nil
-    }
-    choice.note(newest, at: .now())
-    if choice != known { try await MaintenanceStatus.write(choice, as: .patches, to: clients) }
-    return choice.release(after: running, days: wanted.minimumAge, at: .now())
-  }
 
   /// The service's own findings say nothing about the cluster's health.
   private static func fault(in findings: [Finding]) -> String? {
@@ -152,7 +160,10 @@ package struct PatchOperation: Sendable {
       try set(.rebooting)
       return true
     }
-    try await finish(session, left.leftovers.map(\.description), "the reboots")
+    // Otherwise the same host would reboot every 15 minutes.
+    let again: [String] = try await StatusOperation(session).run().hosts
+      .filter { $0.rebootReasons != nil }.map { "\($0.name) still needs a reboot" }
+    try await finish(session, left.leftovers.map(\.description) + again, "the reboots")
   }
 
   private func finish(_ after: ClusterSession, _ problems: [String], _ run: String) async throws {

@@ -47,11 +47,15 @@ package struct PoolOperation: Sendable {
     -> [PoolNote]
   {
     let clients: ClusterClients = try await session.surveyor.recordedControlPlane().clients
-    return try await run(clients, retries: true, agrees: agrees)
+    return try await run(clients, retries: { true }, agrees: agrees)
   }
 
-  /// With `retries`, it also updates the hosts that have missed a change of the members.
-  func run(_ clients: ClusterClients, retries: Bool, agrees: (PoolPlan) async throws -> Bool)
+  /// `retries` says whether to update the hosts now that have missed a change of the members.
+  func run(
+    _ clients: ClusterClients,
+    retries: @Sendable () async -> Bool,
+    agrees: (PoolPlan) async throws -> Bool
+  )
     async throws
     -> [PoolNote]
   {
@@ -63,23 +67,36 @@ package struct PoolOperation: Sendable {
     let strays: [String] = survey.nodes.keys.filter {
       record.removedHosts?[$0]?.group != nil && !known.contains($0)
     }
-    let isOutdated: Bool = (record.outdatedHosts ?? []).contains { name in
-      let isWorker: Bool = session.cluster.hosts(with: .worker).contains { $0.name == name }
-      return known.contains(name)
-        && (survey.nodes[name].map { $0.silentSince == nil } ?? !isWorker)
+    let wanted: [String] = survey.plan.joining.map(\.title)
+    // Announcements that are answered must not fill the quota during a join.
+    try await client.delete(survey.postings.filter { !wanted.contains($0.title) })
+    var hasWork: Bool = survey.plan.changesMembers || !strays.isEmpty
+    let outdated: [HostSpec] = session.cluster.hosts.filter {
+      record.outdatedHosts?.contains($0.name) == true && survey.nodes[$0.name]?.silentSince == nil
+    }
+    if !hasWork, !outdated.isEmpty, await retries() {
+      hasWork = try await PoolSurvey.silent(outdated, connect).count < outdated.count
     }
     var failed: [PoolNote] = []
-    if survey.plan.changesMembers || !strays.isEmpty || isOutdated && retries {
+    if hasWork {
       if survey.plan.changesMembers, try await !agrees(survey.plan) { return [] }
       failed = try await session.exclusively(createsState: false) {
         guard isReady else { throw Failure(.locked, "another spec was applied in the meantime") }
         for name in strays { try await client.deleteNode(name) }
         try await remove(survey.plan.removals, client)
+        // A member whose node was deleted, or whose system is new, joins again.
+        try session.state.update { record in
+          for index in record.hosts.indices {
+            let again: HostSpec? = survey.plan.joining.first { $0.name == record.hosts[index].name }
+            guard let phase = again?.membership?.phase else { continue }
+            record.hosts[index].membership?.phase = phase
+          }
+        }
         return try await admit(survey, client)
       }
     }
     try await publish(survey.plan.notes + failed, after: survey, to: clients)
-    try await client.delete(survey.postings)
+    try await client.delete(survey.postings.filter { wanted.contains($0.title) })
     return failed
   }
 
@@ -101,7 +118,7 @@ package struct PoolOperation: Sendable {
     var leftOut: [String: Failure] = [:]
     for host in session.cluster.hosts where host.roles == [.worker] {
       guard survey.nodes[host.name]?.silentSince != nil, survey.plan.removals[host.name] == nil,
-        !waiting.contains(host)
+        !waiting.contains(where: { $0.name == host.name })
       else { continue }
       leftOut[host.name] = Failure(.unreachable, host: host.name, "its node is silent")
     }
@@ -134,7 +151,7 @@ package struct PoolOperation: Sendable {
         for host in open {
           guard let failure = blame.newcomers[host.name] else { continue }
           let reason: String = failure.what + (failure.why.map { ": \($0)" } ?? "")
-          failed.append(PoolNote(.failed, "\(host.name) at \(host.nodeIP)", reason, at: .now()))
+          failed.append(PoolNote(failed: host.title, reason, after: survey.notes, at: .now()))
           waiting.removeAll { $0.name == host.name }
           guard try session.state.knownHosts().contains(where: { $0.name == host.name }) else {
             continue
@@ -185,7 +202,7 @@ package struct PoolOperation: Sendable {
       await session.events(.note("warning: \(note.text)"))
     }
     let settled: [String] =
-      new.map(\.machine) + survey.plan.joining.map { "\($0.name) at \($0.nodeIP)" }
+      new.map(\.machine) + survey.plan.joining.map(\.title)
     let kept: [PoolNote] = survey.notes.filter {
       $0.kind != .held && $0.isRecent(at: now) && !settled.contains($0.machine)
     }
@@ -197,6 +214,11 @@ package struct PoolOperation: Sendable {
     guard all != survey.notes else { return }
     try await MaintenanceStatus.write(all, as: .notes, to: clients)
   }
+}
+
+extension HostSpec {
+  /// The same as that of its announcement.
+  fileprivate var title: String { "\(name) at \(nodeIP)" }
 }
 
 /// The hosts that an error of a join is about.

@@ -8,9 +8,6 @@ import Values
 
 /// Reads the announcements and the nodes, asks machines by SSH, and changes nothing.
 struct PoolSurvey: Sendable {
-  /// The seconds for which a machine is not tried again after a failed join.
-  private static let backoff: Int64 = 300
-
   let postings: [PoolClient.Posting]
   let nodes: [String: PoolNode]
   /// The notes of earlier runs.
@@ -27,10 +24,7 @@ struct PoolSurvey: Sendable {
     notes = try await MaintenanceStatus(readFrom: clients).notes
     let now: Timestamp = .now()
     let policy: PoolPolicy = PoolPolicy(cluster, nodes: nodes, at: now)
-    let paused: [String] = notes.filter {
-      $0.kind == .failed && now.seconds - $0.time < Self.backoff
-    }
-    .map(\.machine)
+    let paused: [String] = notes.filter { $0.isPaused(at: now) }.map(\.machine)
     var refused: [PoolNote] = []
     var machines: [Announcement] = []
     for posting in postings where !paused.contains(posting.title) {
@@ -48,18 +42,21 @@ struct PoolSurvey: Sendable {
       }
     }
     let answers: [PoolPolicy.Answer] = try await Self.ask(machines, in: cluster, connect)
-    let suspects: [String] = policy.suspects.map(\.name)
-    let silence: [String: Failure] = try await Self.with(connect(policy.suspects)) {
-      try await $0.each { try await $0.output(of: ":\n") }.failures().filter(\.value.isSilence)
-    }
-    let needsVolumes: Bool = !suspects.isEmpty || !machines.isEmpty
+    let needsVolumes: Bool = !policy.suspects.isEmpty || !machines.isEmpty
     plan = policy.plan(
       answers: Array(zip(machines, answers)),
-      unreachable: Set(silence.keys),
+      unreachable: try await Self.silent(policy.suspects, connect),
       withVolumes: needsVolumes
         ? try await client.nodesWithVolumes(among: policy.silentMembers) : []
     )
     plan.notes += refused
+  }
+
+  /// Returns the names of the hosts that do not answer by SSH.
+  static func silent(_ hosts: [HostSpec], _ connect: PoolOperation.Connect) async throws
+    -> Set<String>
+  {
+    try await with(connect(hosts)) { try await $0.silent(among: hosts.map(\.name)) }
   }
 
   private static func ask(
@@ -101,5 +98,12 @@ struct PoolSurvey: Sendable {
       await fleet.close()
       throw error
     }
+  }
+}
+
+extension Fleet {
+  func silent(among hosts: [String]) async throws -> Set<String> {
+    let answers: Outcomes<String> = try await each(of: hosts) { try await $0.output(of: ":\n") }
+    return Set(answers.failures().filter(\.value.isSilence).keys)
   }
 }

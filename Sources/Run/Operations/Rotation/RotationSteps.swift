@@ -258,6 +258,8 @@ struct RotationSteps: Sendable {
         "some workers do not have the new CA yet, and would lose the API with the next step",
         why: plan.skipped.joined(separator: "\n"),
         remedy: "repair them or remove them from the spec, then run the same command again"
+          + (session.cluster.members.isEmpty
+            ? "" : "; to remove a member of an open group, delete its node and run `kubewright up`")
       )
     }
     return outcome
