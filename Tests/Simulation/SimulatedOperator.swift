@@ -54,7 +54,7 @@ struct SimulatedOperator {
 
   let world: World
   let credentials: SimulatedCredentials
-  let state: StateFolder
+  let state: StateDirectory
   private let records: SimulatedRecords
   private let folder: String
   let backup: SimulatedBackup?
@@ -71,7 +71,7 @@ struct SimulatedOperator {
     self.backup = backup
     self.folder = folder
     try? FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-    var state = StateFolder(besideSpec: "\(folder)/cluster.yaml", cluster: "simulated")
+    var state = StateDirectory(besideSpec: "\(folder)/cluster.yaml", cluster: "simulated")
     self.records = SimulatedRecords(records)
     if Simulation.keepsRecordsInMemory { state.records = self.records }
     self.state = state
@@ -172,7 +172,7 @@ struct SimulatedOperator {
   ) async -> Outcome {
     let world = world
     let sources = await world.sources
-    var inputs = SurveyInputs(
+    var inputs = ReaderInputs(
       credentials: credentials,
       binaries: { cluster in
         try SimulatedPrograms.binaries(

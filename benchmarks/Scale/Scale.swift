@@ -62,8 +62,10 @@ enum Scale {
           )
         )
       }
-      let survey = Survey(cluster, record: Survey.Record(folder: "")).with(hosts: states)
-      return try Planner.plan(survey, for: .up)
+      let observedState = ObservedState(cluster, record: ObservedState.Record(folder: "")).with(
+        hosts: states
+      )
+      return try Planner.plan(observedState, for: .up)
     }
     let text = PlanText.render(plan, .brief)
     print(

@@ -50,7 +50,7 @@ struct SOPS {
         remedy: "install sops: https://getsops.io"
       )
     }
-    let folder = try PrivateFolder()
+    let folder = try PrivateDirectory()
     defer { withExtendedLifetime(folder) {} }
     let (input, log) = ("\(folder.path)/encrypted", "\(folder.path)/log")
     // Git may have changed the line ends, which sops does not accept in every format.

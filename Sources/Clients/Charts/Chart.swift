@@ -64,7 +64,7 @@ package struct Chart: Sendable {
       let preset = try PresetValues(ofChart: spec.name, in: cluster)
       let values = own.map(\.values).reduce(preset.values, ChartValues.merged)
       let decrypted = own.flatMap(\.decrypted)
-      var digest = Digest(of: try ChartFolder.digest(of: path).hex.utf8 + values.recordedForm)
+      var digest = Digest(of: try ChartDirectory.digest(of: path).hex.utf8 + values.recordedForm)
       if !decrypted.isEmpty {
         // The cluster stores it outside of Secrets. A key would rerun hooks at each rotation.
         digest = try Sensitive(digest.hex).slowDigest(salt: "\(cluster.name)/\(spec.release)")
@@ -99,7 +99,7 @@ package struct Chart: Sendable {
     var faults: [Failure] = []
     for spec in specs {
       do {
-        if spec.isPath { _ = try ChartFolder.digest(of: spec.chart) }
+        if spec.isPath { _ = try ChartDirectory.digest(of: spec.chart) }
       } catch let failure as Failure {
         faults.append(failure)
       }

@@ -22,7 +22,7 @@ package struct ChartLogin: Sendable {
   }
 
   /// Returns the environment in which Helm keeps its logins in `folder`, and nowhere else.
-  static func environment(in folder: PrivateFolder) throws -> [String: String?] {
+  static func environment(in folder: PrivateDirectory) throws -> [String: String?] {
     // Without any entry in this file, Helm would put the password into the user's keychain.
     let registries: String = "\(folder.path)/registries.json"
     try folder.write(#"{"auths": {"none.invalid": {}}}"#, to: registries)

@@ -32,7 +32,7 @@ struct Helm: Sendable {
     let repository = archive.repository
     let isLocal = ["oci://127.0.0.1:", "oci://localhost:"].contains(where: repository.hasPrefix)
     let plain: [String] = isLocal ? ["--plain-http"] : []
-    let logins: PrivateFolder? = login == nil ? nil : try PrivateFolder()
+    let logins: PrivateDirectory? = login == nil ? nil : try PrivateDirectory()
     defer { withExtendedLifetime(logins) {} }
     let environment: [String: String?] = try logins.map(ChartLogin.environment) ?? [:]
     func run(_ words: [String], input: String = "") async throws {
@@ -70,7 +70,7 @@ struct Helm: Sendable {
   func template(_ chart: Chart, as operation: Release.Operation, for target: Target) async throws
     -> [String: String]
   {
-    let folder = try PrivateFolder()
+    let folder = try PrivateDirectory()
     defer { withExtendedLifetime(folder) {} }
     let output = "\(folder.path)/output"
     // With --output-dir, Helm does not insist on the kinds that the chart has yet to define.
@@ -99,8 +99,8 @@ struct Helm: Sendable {
       )
     }
     var texts: [String: String] = [:]
-    for name in try ChartFolder.files(in: output) {
-      texts[name] = String(decoding: try ChartFolder.bytes("\(output)/\(name)"), as: UTF8.self)
+    for name in try ChartDirectory.files(in: output) {
+      texts[name] = String(decoding: try ChartDirectory.bytes("\(output)/\(name)"), as: UTF8.self)
     }
     return texts
   }

@@ -3,7 +3,7 @@
 package import Manifests
 package import Values
 
-extension ApplyResult.Refusal {
+extension ApplyResult.Rejection {
   /// Why the API server could not even read the object.
   package init(_ failure: Failure) {
     self.init(status: failure.status ?? 0, message: Self.shortened(failure.why ?? failure.what))

@@ -58,6 +58,6 @@ extension KubernetesAPI {
     if reply.status == 401 || reply.status == 403 && !wanted.isFromUser && !wanted.isMember {
       throw refused("PATCH", path, reply)
     }
-    return .refused(ApplyResult.Refusal(reply, to: object))
+    return .refused(ApplyResult.Rejection(reply, to: object))
   }
 }

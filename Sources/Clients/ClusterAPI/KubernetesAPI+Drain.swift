@@ -32,7 +32,7 @@ extension KubernetesAPI {
     guard reply.status != 401, !message.contains("cannot create resource") else {
       throw refused("POST", path, reply)
     }
-    let refusal = ApplyResult.Refusal(status: reply.status, message: message)
+    let refusal = ApplyResult.Rejection(status: reply.status, message: message)
     guard !isDryRun || !refusal.isUntriable else { return nil }
     return TerminalText.escape(answer?["details"]?["causes"]?[0]?["message"]?.string ?? message)
   }

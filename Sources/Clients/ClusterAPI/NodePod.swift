@@ -60,7 +60,7 @@ package struct NodePod: Sendable, Equatable {
   /// Whether it loses data with its node.
   package let hasLocalData: Bool
   /// The requested CPUs, and memory in bytes.
-  package let requests: NodeRoom
+  package let requests: NodeResources
 
   package var hasController: Bool { controller != nil }
 
@@ -139,7 +139,7 @@ package struct NodePod: Sendable, Equatable {
       $0["emptyDir"] != nil && $0["emptyDir"]?["medium"]?.string != "Memory"
     }
     requests = (spec?["containers"]?.array ?? [])
-      .reduce(NodeRoom()) { $0 + NodeRoom($1["resources"]?["requests"]) }
+      .reduce(NodeResources()) { $0 + NodeResources($1["resources"]?["requests"]) }
   }
 
   /// A kubelet forgets crashes after ten minutes.
@@ -161,7 +161,7 @@ package struct NodePod: Sendable, Equatable {
 }
 
 /// CPUs and bytes of memory that a node has, or that pods request.
-package struct NodeRoom: Sendable, Equatable {
+package struct NodeResources: Sendable, Equatable {
   package var cpus = 0.0
   package var memory = 0.0
 

@@ -7,7 +7,7 @@ import Values
 /// Asks a host for its key without a login, for the rules that do not contain the key.
 struct HostKeyScan: Sendable {
   let arguments: SSHArguments
-  let directory: PrivateFolder
+  let directory: PrivateDirectory
   let host: String
 
   /// A fingerprint can be that of any of the host's keys.

@@ -13,7 +13,7 @@ actor SSHConnection {
   /// An open connection with its resources.
   private struct Live: Sendable {
     let arguments: SSHArguments
-    let folder: PrivateFolder
+    let folder: PrivateDirectory
     let hold: ControlSocket
   }
 
@@ -117,7 +117,7 @@ actor SSHConnection {
 
   /// Writes the configuration of ssh to a new directory.
   private static func prepare(_ destination: SSHDestination, host: String, limits: SSHLimits) throws
-    -> (SSHArguments, PrivateFolder)
+    -> (SSHArguments, PrivateDirectory)
   {
     // ssh ignores included files that are missing.
     if let file = destination.configFile, !file.hasPrefix("~"), access(file, R_OK) != 0 {
@@ -128,7 +128,7 @@ actor SSHConnection {
         why: String(describing: Errno(rawValue: errno))
       )
     }
-    let folder = try PrivateFolder()
+    let folder = try PrivateDirectory()
     let arguments = SSHArguments(
       destination: destination.withPlainPaths(in: folder.path),
       folder: folder.path,
@@ -176,7 +176,7 @@ actor SSHConnection {
   static func start(
     _ words: [String],
     _ arguments: SSHArguments,
-    _ folder: PrivateFolder,
+    _ folder: PrivateDirectory,
     host: String
   ) async throws -> (TerminationStatus?, SSHDiagnosis) {
     try await JumpHosts.shared.open(through: arguments.destination.jump) {
@@ -187,7 +187,7 @@ actor SSHConnection {
   private static func login(
     _ words: [String],
     _ arguments: SSHArguments,
-    _ folder: PrivateFolder,
+    _ folder: PrivateDirectory,
     host: String
   ) async throws -> (TerminationStatus?, SSHDiagnosis) {
     // The log remains the master's standard error, so it also has the reason of a later failure.

@@ -25,7 +25,7 @@ struct Draft {
   private var slots: [[Assignment]] = []
   private var slotsOfPaths: [SpecPath: [Int]] = [:]
   /// Tools use the methods of the draft instead.
-  var ledger = Ledger()
+  var ledger = SourceSettings()
   /// The texts of new private files beside the spec, by name.
   private(set) var files: [String: String] = [:]
   /// The names of those among them that have nothing of the user's, and so are not private.
@@ -220,7 +220,7 @@ struct Draft {
   mutating func spec(root: Source, check: (JSONValue) -> [Diagnostic]) -> JSONValue {
     while true {
       let assignments: [Assignment] = Array(slots.joined())
-      var assembly = Assembly()
+      var assembly = SpecBuilder()
       for next in assignments { assembly.put(next.value, at: next.path, isItem: next.isItem) }
       let spec: JSONValue = assembly.spec
       let errors: [Diagnostic] = check(spec)

@@ -14,10 +14,10 @@ package enum ApplyMethod: Sendable, Equatable {
 package enum ApplyResult: Sendable, Equatable {
   /// The object after the change; in a dry run, as it would be.
   case applied(JSONValue)
-  case refused(Refusal)
+  case refused(Rejection)
 
   /// Why the API server rejected an object.
-  package struct Refusal: Sendable, Equatable {
+  package struct Rejection: Sendable, Equatable {
     package var status: Int
     package var message: String
     /// The invalid field, if the API server names one: `spec.replicas`.

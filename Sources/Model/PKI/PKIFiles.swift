@@ -101,7 +101,7 @@ struct PKIFiles: Sendable {
 
   /// Returns the sorted names in a folder; none if it does not exist.
   func names(in folder: String) throws -> [String] {
-    try FolderListing.names(in: absolute(folder))
+    try DirectoryListing.names(in: absolute(folder))
   }
 
   /// Creates the folders, restores the modes of folders and keys, and removes temporary files.

@@ -12,7 +12,7 @@ package struct ObjectDryRun: Sendable {
     case unchanged
     case pending(ObjectComparison.Pending)
     /// The API server rejects it now. `pending` applies if the run removes the cause first.
-    case refused(ApplyResult.Refusal, Failure, pending: ObjectComparison.Pending)
+    case refused(ApplyResult.Rejection, Failure, pending: ObjectComparison.Pending)
     /// The cluster does not have its kind.
     case unknownKind(APIObject)
   }
@@ -73,7 +73,7 @@ package struct ObjectDryRun: Sendable {
   /// Judges the results of `request` and `creation`; each is nil without that dry run.
   package func outcome(_ result: ApplyResult?, creation: ApplyResult?) -> Outcome {
     guard let result else { return hasRun ? .unchanged : untried() }
-    var other: ApplyResult.Refusal?
+    var other: ApplyResult.Rejection?
     if case .refused(let refusal)? = creation { other = refusal }
     switch result {
     case .applied(let after): return difference(after)
@@ -130,7 +130,10 @@ package struct ObjectDryRun: Sendable {
   }
 
   /// If the object would be valid as a new one, the update changes a field that is immutable.
-  private func refusedUpdate(_ refusal: ApplyResult.Refusal, creation other: ApplyResult.Refusal?)
+  private func refusedUpdate(
+    _ refusal: ApplyResult.Rejection,
+    creation other: ApplyResult.Rejection?
+  )
     -> Outcome
   {
     // The API server validates an object before it finds the name taken.
@@ -171,7 +174,7 @@ package struct ObjectDryRun: Sendable {
     return Request(object: moved, path: path, present: nil, method: .merge)
   }
 
-  private func refused(_ refusal: ApplyResult.Refusal, remedy: String? = nil) -> Outcome {
+  private func refused(_ refusal: ApplyResult.Rejection, remedy: String? = nil) -> Outcome {
     var failure = object.failure(refusal)
     failure.remedy = remedy
     return .refused(refusal, failure, pending: pending())
@@ -234,7 +237,7 @@ extension APIObject {
   }
 
   /// The failure for an object that the API server rejects.
-  package func failure(_ refusal: ApplyResult.Refusal) -> Failure {
+  package func failure(_ refusal: ApplyResult.Rejection) -> Failure {
     failure("the API server rejects it", why: refusal.message, field: refusal.field)
   }
 }

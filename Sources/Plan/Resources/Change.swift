@@ -104,7 +104,7 @@ package struct ContentChange: Sendable, Equatable, Encodable {
   }
 
   var diff: String? {
-    let shown = showsOld ? old : old.map { FormerText.hiding($0, besides: new) }
+    let shown = showsOld ? old : old.map { PreviousText.hiding($0, besides: new) }
     return UnifiedDiff.text(old: shown, new: new, path: path)
   }
 

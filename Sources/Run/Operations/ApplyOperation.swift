@@ -22,7 +22,7 @@ package struct ApplyOperation: Sendable {
   }
 
   /// What the plans of a run pass on to the next one.
-  private struct Course {
+  private struct RunProgress {
     var earlier: [ClusterPlan] = []
     /// The previous addresses of the hosts that have moved.
     var moved: [String: IPAddress] = [:]
@@ -59,30 +59,30 @@ package struct ApplyOperation: Sendable {
     try session.requireWorkers(toRebuild: rebuilds)
     if intent == .up { await approval.begin(with: try? await NamedContents(of: session.cluster)) }
     return try await session.exclusively(createsState: false, readsFirst: true) {
-      try await run(Course(rebuilds: rebuilds))
+      try await run(RunProgress(rebuilds: rebuilds))
     }
   }
 
   /// Observes, decides and acts, and then does what the plan says follows it.
-  private func run(_ previous: Course) async throws -> Outcome {
-    var course: Course = previous
-    let earlier: [ClusterPlan] = course.earlier
-    var observer = session.surveyor.observer(
+  private func run(_ previous: RunProgress) async throws -> Outcome {
+    var progress: RunProgress = previous
+    let earlier: [ClusterPlan] = progress.earlier
+    var observer = session.stateReader.observer(
       for: intent,
-      in: course.failedApplications.isEmpty ? scope : .infrastructure
+      in: progress.failedApplications.isEmpty ? scope : .infrastructure
     )
-    (observer.moved, observer.failed) = (course.moved, course.failedWorkers)
-    observer.applicationFailures = course.failedApplications
-    (observer.rebuilds, course.rebuilds) = (previous.rebuilds, [])
+    (observer.moved, observer.failed) = (progress.moved, progress.failedWorkers)
+    observer.applicationFailures = progress.failedApplications
+    (observer.rebuilds, progress.rebuilds) = (previous.rebuilds, [])
     observer.naming = await approval.naming
     let found = try await observer.observe()
     let history = SpecHistory(session: session)
     var plan: ClusterPlan =
-      try history.warning(in: Planner.plan(found.survey, for: intent, after: earlier))
+      try history.warning(in: Planner.plan(found.observedState, for: intent, after: earlier))
     if intent == .up, scope == .everything, earlier.isEmpty {
       plan = try await history.warningOfOldCheckout(in: plan)
     }
-    let comparison = FinalComparison(found.clients, session.surveyor, timeout: timeout)
+    let comparison = FinalComparison(found.clients, session.stateReader, timeout: timeout)
     let steps = plan.steps.filter { verifies || $0.action != .wait(.servicesWork) }
     if steps.count < plan.steps.count {
       let warning = "warning: this run does not check that services work without kube-proxy"
@@ -101,53 +101,57 @@ package struct ApplyOperation: Sendable {
       if intent == .up { try recordStart(of: plan) }
       try history.record(after: scope)
       if let files, scope == .everything { try await history.record(files) }
-      if compares, !intent.followsRestore, earlier.isEmpty, course.readyPods == nil,
-        found.survey.running?.nodes != nil
+      if compares, !intent.followsRestore, earlier.isEmpty, progress.readyPods == nil,
+        found.observedState.running?.nodes != nil
       {
-        course.readyPods = try await comparison.readyPods(without: found.survey.skipped.keys)
+        progress.readyPods = try await comparison.readyPods(
+          without: found.observedState.skipped.keys
+        )
       }
     }
-    let applier = Applier(found, session.surveyor, timeout: timeout)
-    course.moved = found.survey.formerAddresses
+    let applier = Applier(found, session.stateReader, timeout: timeout)
+    progress.moved = found.observedState.formerAddresses
     if let release = plan.former {
       await applier.journal.add(.upgrade, subject: release.description, detail: plan.version)
     }
     do { try await applier.run(steps) } catch {
-      return try await run(await self.course(after: error, course, found.survey))
+      return try await run(await self.progress(after: error, progress, found.observedState))
     }
     try history.record(after: scope)
     if let note = plan.announcement {
       await session.events(.note(note))
-      course.earlier.append(plan)
-      return try await run(course)
+      progress.earlier.append(plan)
+      return try await run(progress)
     }
-    var leftOut = LeftOut(found.survey)
+    var leftOut = LeftOut(found.observedState)
     leftOut.leftovers = try await leftovers(
       comparison,
-      found.survey,
-      course.readyPods,
+      found.observedState,
+      progress.readyPods,
       earlier + [plan]
     )
-    guard course.failedApplications.isEmpty else {
-      try record(course.failedApplications + course.failedWorkers.values)
-      throw Failures(course.failedApplications + leftOut.failures.values + leftOut.leftovers)
+    guard progress.failedApplications.isEmpty else {
+      try record(progress.failedApplications + progress.failedWorkers.values)
+      throw Failures(progress.failedApplications + leftOut.failures.values + leftOut.leftovers)
     }
-    if !course.failedWorkers.isEmpty {
-      try record(Array(course.failedWorkers.values))
+    if !progress.failedWorkers.isEmpty {
+      try record(Array(progress.failedWorkers.values))
     } else if intent != .renew, case let record = try session.state.read(),
       record.unfinishedRun != nil,
       scope == .everything || record.pendingRollouts == nil
     {
       try session.state.update { $0.unfinishedRun = nil }
     }
-    if intent == .up, scope == .everything, found.survey.restore?.phase == .started,
+    if intent == .up, scope == .everything, found.observedState.restore?.phase == .started,
       leftOut.reasons.isEmpty
     {
       try session.state.update { $0.restore?.phase = .ended }
     }
     var checks: [Check] = try await verify(found, applier.gate)
     if intent == .up, verifies {
-      checks += try await CopyTrial(session: session, timeout: timeout).run(found.survey)
+      checks += try await SnapshotCopyProbe(session: session, timeout: timeout).run(
+        found.observedState
+      )
     }
     return plan.isEmpty && earlier.isEmpty
       ? .unchanged(plan, checks: checks, leftOut)
@@ -159,49 +163,54 @@ package struct ApplyOperation: Sendable {
 
   /// Returns how the run goes on without the applications or the workers that have failed.
   /// - Throws: `error` if it cannot.
-  private func course(after error: any Error, _ previous: Course, _ survey: Survey) async throws
-    -> Course
+  private func progress(
+    after error: any Error,
+    _ previous: RunProgress,
+    _ observedState: ObservedState
+  ) async throws
+    -> RunProgress
   {
-    var course: Course = previous
+    var progress: RunProgress = previous
     if let failed = error as? ApplicationFailures {
       // Exit code 2 would say that nothing has changed.
-      course.failedApplications += failed.failures.map { failure in
+      progress.failedApplications += failed.failures.map { failure in
         var failure: Failure = failure
         if failure.kind == .invalidInput { failure.kind = .step }
         return failure
       }
       guard scope == .everything, previous.failedApplications.isEmpty else {
-        throw Failures(course.failedApplications)
+        throw Failures(progress.failedApplications)
       }
       await session.events(.note("the run goes on without manifests and charts"))
-      return course
+      return progress
     }
     let failures: [Failure] = Failures(in: error).failures
     let all: any Error =
-      failures.isEmpty || course.failedApplications.isEmpty
-      ? error : Failures(course.failedApplications + failures)
+      failures.isEmpty || progress.failedApplications.isEmpty
+      ? error : Failures(progress.failedApplications + failures)
     guard intent == .up else { throw all }
-    try? record(failures + course.failedWorkers.values)
+    try? record(failures + progress.failedWorkers.values)
     guard let state = try? session.state.read() else { throw all }
     let touched: Set<String> = Set((state.baselines ?? [:]).keys).union(state.changedWorkers)
-    let more: [String: Failure] = survey.workersToLeaveOut(after: failures, touched: touched)
+    let more: [String: Failure] = observedState.workersToLeaveOut(after: failures, touched: touched)
     guard !more.isEmpty else { throw all }
     await session.events(.note("the run goes on without \(ShortList.of(more.keys.sorted()))"))
-    course.failedWorkers.merge(more) { $1 }
-    return course
+    progress.failedWorkers.merge(more) { $1 }
+    return progress
   }
 
   /// A renewal applies no edit of the spec, so it answers only for the pods that it has found ready.
   private func leftovers(
     _ comparison: FinalComparison,
-    _ survey: Survey,
+    _ observedState: ObservedState,
     _ ready: Replicas?,
     _ plans: [ClusterPlan]
   ) async throws -> [Failure] {
     guard compares else { return [] }
     let regressions: [Failure] = try await comparison.regressions(since: ready, after: plans)
     guard intent != .renew else { return regressions }
-    return try await comparison.hosts(after: survey) + comparison.recordedWorkloads(settles: true)
+    return try await comparison.hosts(after: observedState)
+      + comparison.recordedWorkloads(settles: true)
   }
 
   private func recordStart(of plan: ClusterPlan) throws {
@@ -224,15 +233,15 @@ package struct ApplyOperation: Sendable {
   }
 
   /// Runs the checks, unless they have passed since the last change.
-  private func verify(_ found: Observed, _ gate: Gate) async throws -> [Check] {
+  private func verify(_ found: ObservedCluster, _ gate: HealthCheck) async throws -> [Check] {
     guard verifies, try session.state.hasPendingChecks(),
-      try await !gate.lacksNetwork(found.survey.workers)
+      try await !gate.lacksNetwork(found.observedState.workers)
     else { return [] }
     try await session.state.confirmLock()
     await session.events(.phase("verify"))
     let checks = try await VerifyOperation(session).run(
       found.clients,
-      without: Set(found.survey.skipped.keys)
+      without: Set(found.observedState.skipped.keys)
     )
     try session.state.record(hasPendingChecks: !checks.allSatisfy(\.passed))
     return checks

@@ -28,11 +28,11 @@ package struct ArtifactCheckOperation: Sendable {
     var wanted = Set(architectures)
     if wanted.isEmpty { wanted = Set(try session.state.facts().values.map(\.architecture)) }
     if wanted.isEmpty { wanted = Set(Catalog.publishedArchitectures) }
-    let store = session.surveyor.artifacts
+    let store = session.stateReader.artifacts
     let check = ArtifactCheck(store)
     let sources = cluster.artifacts.sources.map(ArtifactSource.init)
     let workloads = try await session.workloadImages()
-    let folder = try PrivateFolder()
+    let folder = try PrivateDirectory()
     defer { withExtendedLifetime(folder) {} }
     let endpoints = try cluster.registryEndpoints(decryptingInto: folder)
     var results: [Availability] = []
@@ -66,7 +66,7 @@ package struct ArtifactCheckOperation: Sendable {
 extension ClusterSpec {
   /// Returns the mirrors of each registry of the spec, and then the registry itself.
   /// - Throws: `Failures` (`invalidInput`) if a password or an authority cannot be read.
-  func registryEndpoints(decryptingInto folder: PrivateFolder) throws -> [String:
+  func registryEndpoints(decryptingInto folder: PrivateDirectory) throws -> [String:
     [RegistryEndpoint]]
   {
     let files = try RegistryFiles(readFor: registries)

@@ -36,7 +36,7 @@ package struct BundleOperation: Sendable {
       architectures = Set(try session.state.facts().values.map(\.architecture))
     }
     if architectures.isEmpty { architectures = [.amd64] }
-    let store = session.surveyor.artifacts
+    let store = session.stateReader.artifacts
     let sources = cluster.artifacts.sources.map(ArtifactSource.init)
     let release = cluster.kubernetes.version
     let charts = try await cluster.loadCharts(from: store, progress: progress)
@@ -99,9 +99,9 @@ extension ClusterSession {
   func workloadImages() async throws -> Set<String> {
     var objects = try await ManifestFiles.read(
       cluster.manifests,
-      artifacts: surveyor.artifacts
+      artifacts: stateReader.artifacts
     )
-    let charts = try await cluster.loadCharts(from: surveyor.artifacts) { _ in }
+    let charts = try await cluster.loadCharts(from: stateReader.artifacts) { _ in }
     objects += try await ChartRenderer(charts, version: cluster.kubernetes.version, beside: objects)
       .releases(on: nil).flatMap(\.everything)
     return try Addons.images(of: cluster).union(objects.flatMap(\.images))

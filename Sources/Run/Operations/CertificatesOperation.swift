@@ -115,7 +115,7 @@ package struct CertificatesOperation: Sendable {
   /// Checks that Kubewright can sign these certificates: the old ones are deleted before.
   private func requireSigner(of leaves: [LeafName]) async throws {
     let cluster = session.cluster
-    let authorities = try await session.surveyor.store.draft(cluster: cluster).bundle.authorities
+    let authorities = try await session.stateReader.store.draft(cluster: cluster).bundle.authorities
     let signers = Set(
       PKIProfile.leaves(for: cluster).filter { leaves.contains($0.name) }.map(\.authority)
     )

@@ -56,15 +56,15 @@ extension ClusterSession {
   /// Returns what earlier runs have left over, and what is still so; nothing if the API does not tell.
   func leftovers(withHosts: Bool) async -> [Failure] {
     guard (try? state.read())?.hasLeftovers == true,
-      let clients = try? await surveyor.recordedControlPlane().clients
+      let clients = try? await stateReader.recordedControlPlane().clients
     else { return [] }
-    let comparison: FinalComparison = FinalComparison(clients, surveyor)
+    let comparison: FinalComparison = FinalComparison(clients, stateReader)
     let hosts: [Failure]? = withHosts ? try? await comparison.recordedHosts() : nil
     return (hosts ?? []) + ((try? await comparison.recordedWorkloads()) ?? [])
   }
 
   private func rotations() throws -> [UnfinishedOperation] {
-    let store: any CredentialStore = surveyor.store
+    let store: any CredentialStore = stateReader.store
     var found: [UnfinishedOperation] = []
     // One command finishes all CAs that had expired, and a second would begin a new rotation.
     if let name = try AuthorityName.allCases.first(where: { try store.rotation(of: $0) != .none }) {

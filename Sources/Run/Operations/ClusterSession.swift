@@ -12,9 +12,9 @@ package struct ClusterSession: Sendable {
   package private(set) var cluster: ClusterSpec
   /// The text that `cluster` was read from, with the hosts of `hostsFrom`; nil in simulations.
   package let specText: String?
-  package private(set) var state: StateFolder
+  package private(set) var state: StateDirectory
   package private(set) var fleet: Fleet
-  package private(set) var surveyor: Surveyor
+  package private(set) var stateReader: StateReader
   package let events: EventSink
   /// Raises the time limits of the checks, as it does those of the fleet's connections.
   package let minimumTimeout: MinimumTimeout
@@ -30,7 +30,7 @@ package struct ClusterSession: Sendable {
   package static func with<Result: Sendable>(
     _ spec: ClusterSpec,
     text: String? = nil,
-    state: StateFolder,
+    state: StateDirectory,
     artifacts: ArtifactStore,
     needsRelease: Bool = true,
     addresses lookup: AddressLookup = .usual,
@@ -38,7 +38,7 @@ package struct ClusterSession: Sendable {
     fleet connect: ([HostSpec]) -> Fleet,
     events: @escaping EventSink,
     artifactEvents: @escaping @Sendable (ArtifactEvent) async -> Void,
-    inputs: SurveyInputs? = nil,
+    inputs: ReaderInputs? = nil,
     _ body: (ClusterSession) async throws -> Result
   ) async throws -> Result {
     let released =
@@ -73,7 +73,7 @@ package struct ClusterSession: Sendable {
       specText: text,
       state: state,
       fleet: fleet,
-      surveyor: Surveyor(
+      stateReader: StateReader(
         cluster: cluster,
         state: state,
         fleet: fleet,
@@ -103,7 +103,7 @@ package struct ClusterSession: Sendable {
   /// Returns a session whose runs go on although these workloads or findings get worse.
   package func tolerating(_ names: [String]) -> Self {
     var session: Self = self
-    session.surveyor.tolerated = Set(names)
+    session.stateReader.tolerated = Set(names)
     return session
   }
 
@@ -116,7 +116,7 @@ package struct ClusterSession: Sendable {
       members: fleet.members.filter { names.contains($0.spec.name) } + more,
       width: fleet.width
     ).updating(other.hosts)
-    session.surveyor = surveyor.with(other, fleet: session.fleet)
+    session.stateReader = stateReader.with(other, fleet: session.fleet)
     return session
   }
 
@@ -129,7 +129,7 @@ package struct ClusterSession: Sendable {
   }
 
   mutating func distrust(_ hosts: Set<String>) {
-    (state.distrusted, surveyor.state.distrusted) = (hosts, hosts)
+    (state.distrusted, stateReader.state.distrusted) = (hosts, hosts)
   }
 
   /// Checks that `--rebuild` names only workers.

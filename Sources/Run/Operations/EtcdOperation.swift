@@ -34,10 +34,10 @@ package struct EtcdOperation: Sendable {
   }
 
   private var hosts: [String] { session.cluster.hosts(with: .etcd).map(\.name) }
-  private var fleet: Fleet { session.surveyor.guardedFleet() }
+  private var fleet: Fleet { session.stateReader.guardedFleet() }
 
   package func members() async throws -> [EtcdMemberStatus] {
-    let clients = try await session.surveyor.recordedControlPlane().clients
+    let clients = try await session.stateReader.recordedControlPlane().clients
     let answers = try await session.fleet.each(of: hosts) { member in
       try await clients.withEtcd(of: member.spec.name) { try await $0.status() }
     }
@@ -73,7 +73,7 @@ package struct EtcdOperation: Sendable {
       throw Failure(.invalidInput, "no host of this cluster has the role etcd")
     }
     try await session.exclusively(createsState: false) {
-      let clients = try await session.surveyor.recordedControlPlane().clients
+      let clients = try await session.stateReader.recordedControlPlane().clients
       let answers = try await session.fleet.each(of: hosts) { member in
         try await clients.withEtcd(of: member.spec.name) { try await $0.status() }
       }
@@ -91,7 +91,7 @@ package struct EtcdOperation: Sendable {
         isFull: isFull
       )
       try await agrees(steps)
-      let gate = Gate(clients: clients, timeout: timeout, events: session.events)
+      let gate = HealthCheck(clients: clients, timeout: timeout, events: session.events)
       let change = EtcdChange(
         cluster: session.cluster,
         fleet: fleet,

@@ -18,7 +18,7 @@ package struct ExplainOperation: Sendable {
   /// state folder has none of the host.
   package func run(_ subject: String, on host: String, facts: HostFacts?) async throws -> [String] {
     try session.requireHosts([host])
-    let contexts = try await session.surveyor.draft(of: [host], given: facts).contexts
+    let contexts = try await session.stateReader.draft(of: [host], given: facts).contexts
     return try contexts.first.map { try Explain.answer(for: subject, context: $0) } ?? []
   }
 }

@@ -20,7 +20,7 @@ package struct KubeconfigOperation: Sendable {
   ///   certificate has expired and the CA cannot sign another.
   package func run() async throws -> Sensitive {
     if session.cluster.manages(.keys) { _ = try await validKeys() }
-    return try await session.surveyor.recordedControlPlane().kubeconfig()
+    return try await session.stateReader.recordedControlPlane().kubeconfig()
   }
 
   /// Returns a kubeconfig with a new key and certificate, which Kubewright does not keep.
@@ -112,14 +112,14 @@ extension ClusterSession {
     if cluster.hosts(with: .controlPlane).allSatisfy({ $0.nodeIP == .unspecified }) {
       try cluster.requireAddresses()
     }
-    return try await surveyor.store.loadForLogin(cluster: cluster).bundle
+    return try await stateReader.store.loadForLogin(cluster: cluster).bundle
   }
 
   func clusterSigner() async throws -> ClusterSigner {
     let recorded = try await recordedKeys()
     // Only a draft has the key of the user's own CA.
     let isUsers = cluster.pki.userAuthorities != nil && recorded.authorities[.cluster] != nil
-    let bundle = isUsers ? try await surveyor.store.draft(cluster: cluster).bundle : recorded
+    let bundle = isUsers ? try await stateReader.store.draft(cluster: cluster).bundle : recorded
     return try ClusterSigner(bundle, settings: cluster.pki)
   }
 }

@@ -49,15 +49,17 @@ extension LeftOut {
     self.init(reasons: [], absent: [], unchanged: [], leftovers: leftovers)
   }
 
-  init(_ survey: Survey) {
+  init(_ observedState: ObservedState) {
     self.init(
-      reasons: survey.cluster.hosts.compactMap { survey.skipped[$0.name]?.description }
-        + survey.skippedObjects.map(\.description),
-      absent: survey.absent.sorted(),
-      unchanged: Set(survey.skipped.keys).subtracting(survey.absent).sorted(),
-      failures: survey.skipped,
-      hasObjects: !survey.skippedObjects.isEmpty,
-      hasFailedHosts: survey.skipped.values.contains { $0.kind != .unreachable }
+      reasons: observedState.cluster.hosts.compactMap {
+        observedState.skipped[$0.name]?.description
+      }
+        + observedState.skippedObjects.map(\.description),
+      absent: observedState.absent.sorted(),
+      unchanged: Set(observedState.skipped.keys).subtracting(observedState.absent).sorted(),
+      failures: observedState.skipped,
+      hasObjects: !observedState.skippedObjects.isEmpty,
+      hasFailedHosts: observedState.skipped.values.contains { $0.kind != .unreachable }
     )
   }
 }

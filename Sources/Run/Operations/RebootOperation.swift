@@ -21,17 +21,19 @@ package struct RebootOperation: Sendable {
   package func run(agrees: ApplyOperation.Consent) async throws -> LeftOut {
     try session.requireHosts(request.hosts)
     return try await session.exclusively(createsState: false) {
-      let found = try await RebootObserver(session.surveyor, request).observe(timeout: timeout)
-      let plan = try Planner.plan(request, found.survey)
+      let found = try await RebootObserver(session.stateReader, request).observe(timeout: timeout)
+      let plan = try Planner.plan(request, found.observedState)
       guard try await agrees(plan) else { return LeftOut(leftovers: []) }
       // The command of `upgrade.between` needs it, and shared state has none.
       if session.cluster.manages(.keys), plan.steps.contains(where: { !$0.hosts.isEmpty }) {
-        let kubeconfig = try await session.surveyor.recordedControlPlane().kubeconfig()
+        let kubeconfig = try await session.stateReader.recordedControlPlane().kubeconfig()
         try session.state.write(kubeconfig.reveal(), to: "admin.conf")
       }
-      let comparison = FinalComparison(found.clients, session.surveyor, timeout: timeout)
-      let ready: Replicas? = try await comparison.readyPods(without: found.survey.skipped.keys)
-      try await Applier(found, session.surveyor, timeout: timeout).run(plan.steps)
+      let comparison = FinalComparison(found.clients, session.stateReader, timeout: timeout)
+      let ready: Replicas? = try await comparison.readyPods(
+        without: found.observedState.skipped.keys
+      )
+      try await Applier(found, session.stateReader, timeout: timeout).run(plan.steps)
       let regressions: [Failure] = try await comparison.regressions(since: ready)
       _ = try await comparison.recordedWorkloads(settles: true)
       return LeftOut(leftovers: regressions)

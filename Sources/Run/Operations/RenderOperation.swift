@@ -56,7 +56,7 @@ package struct RenderOperation: Sendable {
         remedy: "run `kubewright up`, or render the files without secrets: --format tree"
       )
     }
-    let (contexts, save) = try await session.surveyor.draft(given: facts, naming: .content)
+    let (contexts, save) = try await session.stateReader.draft(given: facts, naming: .content)
     _ = try await contexts.concurrentMap { context in
       guard encrypted == nil else { return try renderOpenFiles(context) }
       return try render(context, isScriptOnly: isScriptOnly)

@@ -70,7 +70,7 @@ package struct ReportOperation: Sendable {
   /// What `up` would change, or why it refuses; nil if nothing.
   private func difference() async throws -> String? {
     do {
-      let plan = try await session.surveyor.plan()
+      let plan = try await session.stateReader.plan()
       return plan.isEmpty && !plan.meetsDamage ? nil : PlanText.render(plan, .brief)
     } catch let failure as Failure {
       return failure.description

@@ -54,10 +54,10 @@ package struct ResetOperation: Sendable {
     // Old keys cannot drain a node, and an old record mistakes a new machine for its predecessor.
     if !hosts.isEmpty { try await SharedState(session).requireNewest() }
     let leaving = hosts.isEmpty ? session.cluster.hosts.map(\.name) : hosts
-    let found = try await session.surveyor.observer(for: .reset).observe(leaving: leaving)
-    let plan = try Planner.plan(found.survey, for: .reset)
-    let reach: ResetReach = try session.state.reach(of: found.survey)
-    if losesKeys, plan.isEmpty || reach != .member, found.survey.etcdRecord.mayStillRun {
+    let found = try await session.stateReader.observer(for: .reset).observe(leaving: leaving)
+    let plan = try Planner.plan(found.observedState, for: .reset)
+    let reach: ResetReach = try session.state.reach(of: found.observedState)
+    if losesKeys, plan.isEmpty || reach != .member, found.observedState.etcdRecord.mayStillRun {
       throw Failure(
         .state,
         "none of these hosts has the data of \(session.cluster.name), so its keys stay in "
@@ -68,9 +68,11 @@ package struct ResetOperation: Sendable {
     }
     if !plan.isEmpty {
       guard try await agrees(plan) else { return nil }
-      try await Applier(found, session.surveyor, timeout: Gate.defaultTimeout).run(plan.steps)
+      try await Applier(found, session.stateReader, timeout: HealthCheck.defaultTimeout).run(
+        plan.steps
+      )
     }
-    let gone: [String] = found.survey.departures.filter { !$0.isReplaced }.map(\.host.name)
+    let gone: [String] = found.observedState.departures.filter { !$0.isReplaced }.map(\.host.name)
     try forget(gone, reach: reach)
     return plan.leaving.map(\.host)
   }
@@ -91,8 +93,8 @@ package struct ResetOperation: Sendable {
     try session.state.update { ($0.unfinishedRun, $0.reboot) = (nil, nil) }
     // A new cluster must not trust the CAs of a lost folder.
     guard try session.state.read().recovery != nil, !elsewhere else { return }
-    try session.surveyor.store.removeBorrowedLeaves()
-    try session.surveyor.store.distrustLostAuthorities()
+    try session.stateReader.store.removeBorrowedLeaves()
+    try session.stateReader.store.distrustLostAuthorities()
     try session.state.update { $0.recovery = nil }
   }
 }

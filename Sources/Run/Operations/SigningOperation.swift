@@ -35,7 +35,7 @@ package struct SigningOperation: Sendable {
     confirm: ([Proposal]) async throws -> Void
   ) async throws -> [String] {
     let signer = try await session.clusterSigner()
-    let clients = try await session.surveyor.recordedControlPlane().clients
+    let clients = try await session.stateReader.recordedControlPlane().clients
     guard let objects = try await clients.withAnyAPI({ try await $0.signingRequests() }) else {
       throw Failure(
         .invalidInput,

@@ -52,7 +52,7 @@ package struct StatusOperation: Sendable {
   }
 
   private func reader() throws -> EvidenceReader {
-    try EvidenceReader(session.surveyor, limit: limit)
+    try EvidenceReader(session.stateReader, limit: limit)
   }
 
   /// --timeout is for whole stages, and far too long for one answer.
@@ -107,7 +107,7 @@ package struct StatusOperation: Sendable {
       hosts.compactMap(\.node).compactMap { KubernetesVersion.reported($0.kubeletVersion) }.min()
       ?? cluster.kubernetes.version
     guard version != .unspecified, hosts.contains(where: \.runsKubernetes) else { return nil }
-    let newest = await session.surveyor.artifacts.announcedPatch(
+    let newest = await session.stateReader.artifacts.announcedPatch(
       after: version,
       sources: cluster.artifacts.sources.map(ArtifactSource.init),
       within: session.minimumTimeout.limit(.seconds(3))
@@ -118,7 +118,7 @@ package struct StatusOperation: Sendable {
   /// To a folder from before a rotation or a recovery, all servers look broken.
   private func outdatedKeys(_ hosts: [HostEvidence]) async throws -> Failure? {
     guard session.state.hasAuthorities,
-      let keys = try? await session.surveyor.store.load(cluster: session.cluster).bundle
+      let keys = try? await session.stateReader.store.load(cluster: session.cluster).bundle
     else { return nil }
     let servers: [HostEvidence] = hosts.filter {
       $0.spec.roles.contains(.controlPlane) && $0.runsKubernetes
@@ -131,7 +131,7 @@ package struct StatusOperation: Sendable {
 
   /// Says why nothing is known about the nodes, if this machine has no state of the cluster.
   private func missingState(_ hosts: [HostEvidence]) -> Failure? {
-    let state: StateFolder = session.state
+    let state: StateDirectory = session.state
     guard !(session.cluster.manages(.keys) ? state.hasAuthorities : state.exists) else {
       return nil
     }
@@ -152,7 +152,7 @@ package struct StatusOperation: Sendable {
 
   /// The containers of every worker, in the order of the spec.
   package func containers() async throws -> [NodeContainer] {
-    let clients = try await session.surveyor.recordedControlPlane().clients
+    let clients = try await session.stateReader.recordedControlPlane().clients
     let workers = session.cluster.namedAsNodes(try session.state.facts()).hosts(with: .worker)
     return try await clients.withAnyAPI { api in
       var containers: [NodeContainer] = []

@@ -42,7 +42,7 @@ package struct UserDataOperation: Sendable {
     var facts = try session.state.facts()
     for host in cluster.hosts { facts[host.name] = facts[host.name] ?? given }
     // Like `up`, this asks EKS for its present release, which no earlier run knows.
-    let membership = try await session.surveyor.discovery.membership(facts)
+    let membership = try await session.stateReader.discovery.membership(facts)
     if let fault = EKSChecks.newerWorkers(membership) { throw fault }
     var sources: [Architecture: UserData.Program] = [:]
     for architecture in Set(cluster.hosts.map { facts[$0.name]?.architecture ?? .amd64 }) {
@@ -71,10 +71,10 @@ package struct UserDataOperation: Sendable {
     let cluster = session.cluster
     var request = cluster.artifactRequest(for: architecture)
     request.needed = [.kubewright]
-    let stored = try await session.surveyor.artifacts.ensure(
+    let stored = try await session.stateReader.artifacts.ensure(
       request,
       sources: cluster.artifacts.sources.map(ArtifactSource.init),
-      progress: session.surveyor.artifactEvents
+      progress: session.stateReader.artifactEvents
     )
     guard let file = stored[.kubewright] else {
       throw Failure(.internalError, "the artifact store returned no kubewright")

@@ -37,7 +37,7 @@ package struct VerifyOperation: Sendable {
         remedy: session.cluster.manages(.keys) ? MissingKeys.remedy : "run `kubewright up`"
       )
     }
-    return try await run(session.surveyor.recordedControlPlane().clients)
+    return try await run(session.stateReader.recordedControlPlane().clients)
   }
 
   /// Checks the cluster without the nodes of the hosts in `skipped`.

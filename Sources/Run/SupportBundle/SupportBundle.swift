@@ -25,14 +25,14 @@ import Foundation
 package struct SupportBundle: Sendable {
   private let session: ClusterSession
   private let name: String
-  private let files: BundleFolder
+  private let files: BundleDirectory
   private let unreadable: [String]
 
   package init(_ session: ClusterSession) throws {
     let secrets = ClusterSecrets(of: session.cluster, state: session.state, decrypts: true)
     self.session = session
     name = "\(session.cluster.name)-support-\(Timestamp.now().basic)"
-    files = try BundleFolder(name: name, redactor: Redactor(secrets.values))
+    files = try BundleDirectory(name: name, redactor: Redactor(secrets.values))
     unreadable = secrets.unreadable
   }
 
@@ -67,21 +67,23 @@ package struct SupportBundle: Sendable {
   private func parts(verifies: Bool) -> [(String, Part)] {
     var parts: [(String, Part)] = [
       ("cluster.yaml", { try Self.document(session.specText ?? "") }),
-      ("state.json", { try BundleFolder.json(Redactor.withoutFreeText(session.state.read())) }),
-      ("journal.json", { try BundleFolder.json(Journal.recent(in: session.state.path)) }),
-      ("status.json", { try BundleFolder.json(await StatusOperation(session).run().hosts) }),
+      ("state.json", { try BundleDirectory.json(Redactor.withoutFreeText(session.state.read())) }),
+      ("journal.json", { try BundleDirectory.json(Journal.recent(in: session.state.path)) }),
+      ("status.json", { try BundleDirectory.json(await StatusOperation(session).run().hosts) }),
       ("findings.txt", { try await StatusOperation(session).run().findings.text }),
-      ("plan.txt", { Redactor.text(of: try await session.surveyor.plan()) }),
+      ("plan.txt", { Redactor.text(of: try await session.stateReader.plan()) }),
     ]
     if session.cluster.manages(.keys) {
-      let list: Part = { try BundleFolder.json(await CertificatesOperation(session).run()) }
+      let list: Part = { try BundleDirectory.json(await CertificatesOperation(session).run()) }
       parts.append(("certificates.json", list))
     }
     for overview in APIOverview.allCases {
       parts.append(("api/\(overview.rawValue).json", { try await read(overview) }))
     }
     if verifies {
-      parts.append(("checks.json", { try BundleFolder.json(await VerifyOperation(session).run()) }))
+      parts.append(
+        ("checks.json", { try BundleDirectory.json(await VerifyOperation(session).run()) })
+      )
     }
     return parts
   }
@@ -110,7 +112,7 @@ package struct SupportBundle: Sendable {
       let output = try await member.output(of: host.script, within: .seconds(600))
       for (name, text) in host.parse(output) { try files.add(text, as: "\(folder)/\(name)") }
       let gaps = try await collect("\(folder)/facts.json") {
-        try BundleFolder.json(await member.access.probe().facts)
+        try BundleDirectory.json(await member.access.probe().facts)
       }
       await session.events(.hostDone(phase: "collect logs", host: member.spec.name))
       return gaps
@@ -123,7 +125,7 @@ package struct SupportBundle: Sendable {
       case .failure(let failure):
         gaps.append("hosts/\(failure)")
         guard let facts = recorded[host] else { continue }
-        try files.add(BundleFolder.json(facts), as: "hosts/\(host)/recorded-facts.json")
+        try files.add(BundleDirectory.json(facts), as: "hosts/\(host)/recorded-facts.json")
       case nil: continue
       }
     }
@@ -131,7 +133,7 @@ package struct SupportBundle: Sendable {
   }
 
   private func read(_ overview: APIOverview) async throws -> String {
-    let clients = try await session.surveyor.recordedControlPlane().clients
+    let clients = try await session.stateReader.recordedControlPlane().clients
     let list = try await clients.withAnyAPI { try await $0.get(overview.path) }
     return overview.summary(of: list ?? .null).json
   }

@@ -56,7 +56,7 @@ import Foundation
       #"{"hosts": "\#(value)", "sops": {"mac": "\#(value)", "lastmodified": "2026-01-01T00:00:00Z"}}"#,
       to: "hosts.json"
     )
-    let state = StateFolder(besideSpec: "\(folder.path)/cluster.yaml", cluster: "one")
+    let state = StateDirectory(besideSpec: "\(folder.path)/cluster.yaml", cluster: "one")
     let hosts = "  hosts: [{name: a, ssh: '127.0.0.1:1', roles: [etcd, control-plane, worker]}]"
     try state.create()
     try state.update { $0.agreedSpec = start + hosts }

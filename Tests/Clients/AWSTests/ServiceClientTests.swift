@@ -171,7 +171,7 @@ struct ServiceClientTests {
     #expect(try await Self.eks(late, time: FakeTime()).cluster("prod").name == "prod")
   }
 
-  struct Refusal: Sendable, CustomTestStringConvertible {
+  struct Rejection: Sendable, CustomTestStringConvertible {
     let code: String
     var service = Service.eks
     var status = 400
@@ -209,7 +209,7 @@ struct ServiceClientTests {
     }
   }
 
-  static let refusals: [Refusal] = [
+  static let refusals: [Rejection] = [
     .init(
       code: "ExpiredTokenException",
       status: 403,
@@ -341,7 +341,7 @@ struct ServiceClientTests {
   ]
 
   @Test("each service error has its remedy", arguments: refusals)
-  func refusal(_ example: Refusal) throws {
+  func refusal(_ example: Rejection) throws {
     let error = ServiceError(
       example.reply,
       service: example.service,

@@ -12,7 +12,7 @@ import Testing
     let scratch = try Scratch()
     try scratch.write("", to: "templates/a.yaml")
     #expect(try Command.shell("cd \(scratch.path) && \(link)").code == 0)
-    let files = try? ChartFolder.files(in: scratch.path)
+    let files = try? ChartDirectory.files(in: scratch.path)
     #expect(files == (isCycle ? nil : ["more/a.yaml", "templates/a.yaml"]))
   }
 }

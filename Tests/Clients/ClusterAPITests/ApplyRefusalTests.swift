@@ -13,8 +13,8 @@ import Values
     "containers": [["name": "a"], ["name": "b", "ports": [["containerPort": 80, "nam": ""]]]],
   ]
 
-  private func refusal(_ status: Int, _ answer: JSONValue) -> ApplyResult.Refusal {
-    ApplyResult.Refusal(SecureClient.Reply(status: status, body: answer.encoded), to: Self.object)
+  private func refusal(_ status: Int, _ answer: JSONValue) -> ApplyResult.Rejection {
+    ApplyResult.Rejection(SecureClient.Reply(status: status, body: answer.encoded), to: Self.object)
   }
 
   @Test(arguments: [

@@ -66,7 +66,7 @@ import Values
     ] as [(String, Double?)]
   )
   func quantities(text: String, value: Double?) {
-    #expect(NodeRoom.number(.string(text)) == value)
+    #expect(NodeResources.number(.string(text)) == value)
   }
 }
 

@@ -85,7 +85,7 @@ struct ManyHostsTests {
     try scratch.write("", to: "kubewright-killed/lock")
     let lock = try FileLock("\(scratch.path)/kubewright-living/lock")
     symlink("kubewright-killed", "\(scratch.path)/kubewright-linked")
-    RunFolder.removeAbandoned(in: scratch.path)
+    RunDirectory.removeAbandoned(in: scratch.path)
     let left = try FileManager.default.contentsOfDirectory(atPath: scratch.path).sorted()
     #expect(left == ["kubewright-linked", "kubewright-living", "kubewright-others"])
     withExtendedLifetime(lock) {}

@@ -88,7 +88,7 @@ import Values
 
   @Test func eachFolderThatIsEmptiedHoldsDataOrCanBeSpared() throws {
     let others = try manifest(Self.context("server")).filter {
-      Directory.removesContents(of: $0) && DataFolder(deletedWith: $0) == nil
+      Directory.removesContents(of: $0) && ProtectedData(deletedWith: $0) == nil
     }
     // The last row goes only with the node, which is a loss by itself.
     let spared: [[String]] = [
@@ -100,15 +100,15 @@ import Values
 
   @Test(
     arguments: [
-      ("/var/lib/etcd", "N", DataFolder.etcd), ("/var/lib/etcd-snapshots", "E", .snapshots),
+      ("/var/lib/etcd", "N", ProtectedData.etcd), ("/var/lib/etcd-snapshots", "E", .snapshots),
       ("/mnt/flash/kubernetes/var/log/kubernetes/audit", "N", .auditLogs),
       ("/var/lib/kubelet", "N", .pods), ("/var/lib/etcd", "D", nil), ("/etc/etcd", "N", nil),
-    ] as [(String, String, DataFolder?)]
+    ] as [(String, String, ProtectedData?)]
   )
-  func storedManifestsShowTheirData(path: String, prior: String, folder: DataFolder?) throws {
+  func storedManifestsShowTheirData(path: String, prior: String, folder: ProtectedData?) throws {
     let text =
       "kubewright-manifest 1 demo\ndirectory:\(path) contents=ours @prior=\(prior) @made=0\n"
     let entry = try #require(try Manifest.parse(text).entries.first)
-    #expect(DataFolder(deletedWith: entry) == folder)
+    #expect(ProtectedData(deletedWith: entry) == folder)
   }
 }

@@ -134,7 +134,7 @@ struct Patient {
   /// Lets b, c and d try a pod on a host, or a service.
   mutating func attempt(_ host: String?, failingFrom failing: String) {
     evidence.trials += ["b", "c", "d"].map {
-      Trial(from: $0, to: "\(host ?? "dns")", on: host, works: !failing.contains($0))
+      TrafficProbe(from: $0, to: "\(host ?? "dns")", on: host, works: !failing.contains($0))
     }
   }
 

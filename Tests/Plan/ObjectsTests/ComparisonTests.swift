@@ -22,7 +22,7 @@ struct ComparisonTests {
     var dryRun = ComparisonScope(wanted: [:], pruning: .none, method: .serverSide)
       .dryRun(of: object, resource, isSupported: true)
     if exists { dryRun.note(present: object.content) }
-    let refusal = ApplyResult.Refusal(status: status, message: "no", field: "spec")
+    let refusal = ApplyResult.Rejection(status: status, message: "no", field: "spec")
     let expected: String? = namespace.map { "/api/v1/namespaces/\($0)/services/a" }
     #expect(dryRun.creation(after: .refused(refusal))?.path == expected)
   }

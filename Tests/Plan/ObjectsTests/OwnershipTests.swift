@@ -97,7 +97,7 @@ struct OwnershipTests {
     var orphans = Orphans()
     let list: JSONValue = ["items": [Self.live(owns: "object").merging(ports)]]
     orphans.removals = ObjectRemoval.all(in: list, of: GroupKind("Service"), Self.resource, scope)
-    let refusal = ApplyResult.Refusal(status: 422, message: "no", field: field)
+    let refusal = ApplyResult.Rejection(status: 422, message: "no", field: field)
     let refused = scope.dryRun(of: successor, Self.resource, isSupported: true).outcome(
       .refused(refusal),
       creation: nil
@@ -131,7 +131,7 @@ struct OwnershipTests {
     #expect(found.predecessors(of: successor).isEmpty != goesFirst)
   }
 
-  private func outcome(of object: APIObject, over live: JSONValue, _ refusal: ApplyResult.Refusal)
+  private func outcome(of object: APIObject, over live: JSONValue, _ refusal: ApplyResult.Rejection)
     -> ObjectDryRun.Outcome
   {
     var dryRun = ComparisonScope(wanted: [:], pruning: .none, method: .serverSide).dryRun(
@@ -150,7 +150,7 @@ struct OwnershipTests {
       owns: "object",
       ours: Self.label.merging(drops ? ["f:data": ["f:a": [:]]] : [:])
     )
-    let found = outcome(of: object, over: live, ApplyResult.Refusal(status: 403, message: "no"))
+    let found = outcome(of: object, over: live, ApplyResult.Rejection(status: 403, message: "no"))
     if case .unchanged = found { #expect(!drops) } else { #expect(drops) }
   }
 
@@ -168,7 +168,7 @@ struct OwnershipTests {
       case .refused(_, let failure, _) = outcome(
         of: object,
         over: live,
-        ApplyResult.Refusal(status: 422, message: "no", field: field)
+        ApplyResult.Rejection(status: 422, message: "no", field: field)
       )
     else {
       Issue.record("it was not refused")

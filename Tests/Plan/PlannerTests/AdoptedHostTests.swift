@@ -11,7 +11,7 @@ import Values
 
 /// The first `up` after `adopt`, when hosts have no manifest.
 @Suite struct AdoptedHostTests {
-  private static func survey(_ others: [Resource] = []) -> Survey {
+  private static func observedState(_ others: [Resource] = []) -> ObservedState {
     let config = File(path: RunningNode.config, text: "maxPods: 150\n", reason: "")
     let units: [Resource] = ["kubelet", "containerd"].map {
       .unit(Unit(name: "\($0).service", dependsOn: [config.id], reason: ""))
@@ -27,31 +27,33 @@ import Values
       Planner.kubeletUnit: Observation(exists: true, attributes: ["active": "active"]),
     ]
     let desired: [Resource] = [.file(config), pod] + units + others
-    var survey = Survey(RunningNode().cluster)
-    survey.facts["a"] = RunningNode().facts
-    survey.hosts = [HostState("a", desired.map { StagedResource(.workers, $0) }, observed, [])]
-    survey.running = RunningCluster(nodes: [.init(name: "a")])
-    survey.running?.nodes?[0].engine = .containerd
-    return survey
+    var observedState = ObservedState(RunningNode().cluster)
+    observedState.facts["a"] = RunningNode().facts
+    observedState.hosts = [
+      HostState("a", desired.map { StagedResource(.workers, $0) }, observed, [])
+    ]
+    observedState.running = RunningCluster(nodes: [.init(name: "a")])
+    observedState.running?.nodes?[0].engine = .containerd
+    return observedState
   }
 
   @Test(arguments: [(222, true), (150, false), (110, false)])
   func onlyALowerLimitOfPodsDrains(running: Int, drains: Bool) {
-    let found = Self.survey().hosts[0]
+    let found = Self.observedState().hosts[0]
     let host = HostState("a", found.desired, found.observed, [], podLimit: running)
     #expect(host.changes.flatMap(\.disruptions) == (drains ? [.podLimit] : []))
   }
 
   @Test(arguments: [true, false]) func runningPodsKeepTheirAddresses(isNode: Bool) {
     let file = File(path: "/etc/cni/net.d/10-kubewright.conflist", text: "", reason: "")
-    let found: HostState = Self.survey([.file(file)]).hosts[0]
+    let found: HostState = Self.observedState([.file(file)]).hosts[0]
     let host = HostState("a", found.desired, isNode ? found.observed : [:], [])
     let copying: [Change] = host.changes.filter { $0.preparation.contains("networks/kubewright") }
     #expect(copying.map(\.id) == (isNode ? [file.id] : []))
   }
 
   @Test func ourOwnFileTellsTheLimitWithoutTheAPI() {
-    let found = Self.survey().hosts[0]
+    let found = Self.observedState().hosts[0]
     let manifest = found.desired.map { ManifestEntry(id: $0.resource.id) }
     let host = HostState("a", found.desired, found.observed, manifest)
     #expect(host.changes.flatMap(\.disruptions) == [.podLimit])
@@ -60,37 +62,44 @@ import Values
   @Test(arguments: [(false, false, 1), (true, false, 0), (false, true, 0)])
   func onlySwitchesGetANewBridge(isSwitch: Bool, hasIt: Bool, faults: Int) {
     let file = File(path: "/etc/cni/net.d/10-kubewright.conflist", text: "", reason: "")
-    var survey = Self.survey([.file(file)])
-    if isSwitch { survey.cluster.hosts[0].profile = .eos }
-    survey.hosts[0].observed[file.id] = Observation(exists: hasIt)
-    #expect(EstablishedChecks.hostFaults(survey).count == faults)
+    var observedState = Self.observedState([.file(file)])
+    if isSwitch { observedState.cluster.hosts[0].profile = .eos }
+    observedState.hosts[0].observed[file.id] = Observation(exists: hasIt)
+    #expect(EstablishedChecks.hostFaults(observedState).count == faults)
   }
 
   @Test(arguments: [[], ["etcd.service"]])
   func editsThatCutPodsOffAreRefused(replaced: [String]) {
-    #expect(EstablishedChecks.hostFaults(Self.survey()).isEmpty)
-    var survey = Self.survey([.unit(Unit(name: "flanneld.service", reason: ""))])
-    survey.manifests["a"] = replaced.map { ManifestEntry(id: Unit(name: $0, reason: "").id) }
-    survey.cluster.network.dnsDomain = "other.example"
-    survey.running?.nodes?[0].engine = .docker
-    let faults: String = EstablishedChecks.hostFaults(survey).map(\.description).joined()
+    #expect(EstablishedChecks.hostFaults(Self.observedState()).isEmpty)
+    var observedState = Self.observedState([.unit(Unit(name: "flanneld.service", reason: ""))])
+    observedState.manifests["a"] = replaced.map { ManifestEntry(id: Unit(name: $0, reason: "").id) }
+    observedState.cluster.network.dnsDomain = "other.example"
+    observedState.running?.nodes?[0].engine = .docker
+    let faults: String = EstablishedChecks.hostFaults(observedState).map(\.description).joined()
     for text in ["pods run in docker", "cni.type flannel", "dnsDomain other.example"] {
       #expect(faults.contains(text))
     }
   }
 
   @Test func noTakeoverBeginsWithoutASnapshot() {
-    #expect(TakeoverSnapshot(Self.survey()).fault?.why == "no source has etcdctl")
-    var survey = Self.survey([.file(File(path: EtcdSnapshots.script, text: "", reason: ""))])
-    #expect(TakeoverSnapshot(survey).fault?.why == "etcd does not run on a")
-    survey.facts["a"]?.listening = [.init(port: 2379, program: "etcd")]
-    #expect(TakeoverSnapshot(survey).fault == nil && TakeoverSnapshot(survey).sources == ["a"])
+    #expect(TakeoverSnapshot(Self.observedState()).fault?.why == "no source has etcdctl")
+    var observedState = Self.observedState([
+      .file(File(path: EtcdSnapshots.script, text: "", reason: ""))
+    ])
+    #expect(TakeoverSnapshot(observedState).fault?.why == "etcd does not run on a")
+    observedState.facts["a"]?.listening = [.init(port: 2379, program: "etcd")]
+    #expect(
+      TakeoverSnapshot(observedState).fault == nil
+        && TakeoverSnapshot(observedState).sources == ["a"]
+    )
     // A run has ended the pod.
-    survey.facts["a"]?.listening = []
-    survey.facts["a"]?.paths = ["/var/lib/etcd/member"]
-    survey.manifests["a"] = [ManifestEntry(id: Planner.kubeletUnit)]
-    #expect(TakeoverSnapshot(survey).fault == nil && !TakeoverSnapshot(survey).isResumed)
-    survey.hosts[0].changes = []
-    #expect(TakeoverSnapshot(survey).isResumed)
+    observedState.facts["a"]?.listening = []
+    observedState.facts["a"]?.paths = ["/var/lib/etcd/member"]
+    observedState.manifests["a"] = [ManifestEntry(id: Planner.kubeletUnit)]
+    #expect(
+      TakeoverSnapshot(observedState).fault == nil && !TakeoverSnapshot(observedState).isResumed
+    )
+    observedState.hosts[0].changes = []
+    #expect(TakeoverSnapshot(observedState).isResumed)
   }
 }

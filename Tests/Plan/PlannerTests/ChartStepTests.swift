@@ -11,7 +11,9 @@ import Values
 
 /// The steps and the further plans that follow from the changes of charts.
 @Suite struct ChartStepTests {
-  private func survey(_ turns: [ObjectChange.Turn], _ action: Change.Action = .update) -> Survey {
+  private func observedState(_ turns: [ObjectChange.Turn], _ action: Change.Action = .update)
+    -> ObservedState
+  {
     var cluster = ClusterSpec(
       name: "test",
       kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 3)),
@@ -19,14 +21,14 @@ import Values
       hosts: [HostSpec(name: "a", ssh: nil, nodeIP: IPAddress(raw: 1), roles: [.worker])]
     )
     cluster.charts = [ChartSpec(name: "db", namespace: "shop")]
-    var survey = Survey(cluster)
-    survey.running = RunningCluster()
-    survey.objects[.addons] = turns.map { turn in
+    var observedState = ObservedState(cluster)
+    observedState.running = RunningCluster()
+    observedState.objects[.addons] = turns.map { turn in
       var change = ObjectChange(action: action, name: "\(turn)", summary: "", reason: "")
       (change.turn, change.chart) = (turn, "shop/db")
       return change
     }
-    return survey
+    return observedState
   }
 
   private static let cases: [([ObjectChange.Turn], String, ClusterPlan.Next)] = [
@@ -42,26 +44,30 @@ import Values
 
   @Test(arguments: cases)
   func steps(_ turns: [ObjectChange.Turn], _ names: String, _ next: ClusterPlan.Next) throws {
-    let plan = try Planner.plan(survey(turns), for: .up)
+    let plan = try Planner.plan(observedState(turns), for: .up)
     let found = plan.steps.filter { $0.stage == .addons }.map(\.description.name)
     #expect(found.joined(separator: " ") == "begin " + names)
     #expect(plan.next == next)
   }
 
   @Test func hooksFollowAtOnceIfAChartDoesNotWait() {
-    var changes = survey([.release, .objects, .hooksAfter]).objects[.addons] ?? []
+    var changes = observedState([.release, .objects, .hooksAfter]).objects[.addons] ?? []
     for index in changes.indices { changes[index].isAwaited = false }
     let names = ObjectStep.all(for: changes).map(\.description.name)
     #expect(names == ["beginRelease", "applyObjects", "runHooks", "recordRelease"])
   }
 
   @Test func nodesOfANewClusterAreAwaitedAfterTheirNetwork() throws {
-    var new = survey([.nextPlan], .create)
+    var new = observedState([.nextPlan], .create)
     (new.running, new.bringsNetwork) = (nil, true)
     new.objects[.nodes] = [ObjectChange(action: .update, name: "node/a", summary: "", reason: "")]
     let first = try Planner.plan(new, for: .up)
-    let second = try Planner.plan(survey([.release], .create), for: .up, after: [first])
-    let third = try Planner.plan(survey([.objects], .create), for: .up, after: [first, second])
+    let second = try Planner.plan(observedState([.release], .create), for: .up, after: [first])
+    let third = try Planner.plan(
+      observedState([.objects], .create),
+      for: .up,
+      after: [first, second]
+    )
     let plans = [first, second, third]
     func waits(_ condition: Step.Condition) -> [Bool] {
       plans.map { $0.steps.map(\.action).contains(.wait(condition)) }
@@ -73,7 +79,7 @@ import Values
 
   @Test(arguments: [[], [.objects], [.nextPlan]] as [[ObjectChange.Turn]])
   func aLostNodeIsDeletedBeforeAnyWait(turns: [ObjectChange.Turn]) throws {
-    var now = survey(turns)
+    var now = observedState(turns)
     now.lostNodes = ["c"]
     let plan = try Planner.plan(now, for: .up)
     let actions: [Step.Action] = plan.steps.map(\.action)
@@ -88,7 +94,7 @@ import Values
   }
 
   @Test func hostsLeaveOnlyAfterPostponedCharts() throws {
-    var (now, then) = (survey([.nextPlan]), survey([.objects]))
+    var (now, then) = (observedState([.nextPlan]), observedState([.objects]))
     (now.departures, then.departures) = ([departure], [departure])
     let first = try Planner.plan(now, for: .up)
     let plans = [first, try Planner.plan(then, for: .up, after: [first])]
@@ -97,16 +103,16 @@ import Values
   }
 
   @Test func aHostThatLeavesInTheNextPlanIsRecordedAtOnce() throws {
-    var now = survey([.nextPlan])
+    var now = observedState([.nextPlan])
     now.departures = [departure]
     let steps = try Planner.plan(now, for: .up).steps
     #expect(steps.prefix(2).map(\.action) == [.record(.agreed), .record(.leaving)])
   }
 
   @Test func aChartIsNotPostponedForEver() throws {
-    let first = try Planner.plan(survey([.nextPlan]), for: .up)
+    let first = try Planner.plan(observedState([.nextPlan]), for: .up)
     let failure = #expect(throws: Failure.self) {
-      try Planner.plan(survey([.nextPlan]), for: .up, after: [first])
+      try Planner.plan(observedState([.nextPlan]), for: .up, after: [first])
     }
     #expect(failure?.what == "cannot apply nextPlan")
   }

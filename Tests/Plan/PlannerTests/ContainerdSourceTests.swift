@@ -62,10 +62,10 @@ import Values
   ])
   func runningPodsGetNoOlderContainerd(action: Change.Action, own: String, runs: Bool, faults: Int)
   {
-    var survey = Survey(Self.cluster(.project))
-    survey.facts["a"] = HostFacts(hostname: "a", containerdVersion: own)
-    survey.facts["a"]?.paths = runs ? [Probe.projectContainerd] : []
-    survey.hosts = [
+    var observedState = ObservedState(Self.cluster(.project))
+    observedState.facts["a"] = HostFacts(hostname: "a", containerdVersion: own)
+    observedState.facts["a"]?.paths = runs ? [Probe.projectContainerd] : []
+    observedState.hosts = [
       HostState(
         host: "a",
         desired: [],
@@ -73,7 +73,7 @@ import Values
         changes: [Self.change(ProjectContainerd.daemon, action)]
       )
     ]
-    #expect(ContainerdChecks.sourceFaults(survey).count == faults)
+    #expect(ContainerdChecks.sourceFaults(observedState).count == faults)
   }
 
   @Test(arguments: ContainerdSpec.Source.allCases)
@@ -89,13 +89,15 @@ import Values
     (Change.Action.create, "containerd", 1), (.create, "kubelet", 0), (.update, "containerd", 0),
   ])
   func aDropInStopsTheChangeOfANode(action: Change.Action, unit: String, faults: Int) {
-    var survey = Survey(Self.cluster(.project))
-    survey.facts["a"] = HostFacts(hostname: "a")
-    survey.facts["a"]?.setup = HostSetup()
-    survey.facts["a"]?.setup?.dropIns = ["/etc/systemd/system/\(unit).service.d/override.conf"]
+    var observedState = ObservedState(Self.cluster(.project))
+    observedState.facts["a"] = HostFacts(hostname: "a")
+    observedState.facts["a"]?.setup = HostSetup()
+    observedState.facts["a"]?.setup?.dropIns = [
+      "/etc/systemd/system/\(unit).service.d/override.conf"
+    ]
     let changes = [Self.change(ProjectContainerd.daemon, action)]
-    survey.hosts = [HostState(host: "a", desired: [], observed: [:], changes: changes)]
-    #expect(ContainerdChecks.sourceFaults(survey).count == faults)
+    observedState.hosts = [HostState(host: "a", desired: [], observed: [:], changes: changes)]
+    #expect(ContainerdChecks.sourceFaults(observedState).count == faults)
   }
 
   @Test func onlyARunningNodeIsDisrupted() {

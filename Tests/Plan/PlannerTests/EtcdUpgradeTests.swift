@@ -10,14 +10,19 @@ import Values
 
 /// Three members that get the etcd of Kubernetes 1.34.
 struct EtcdUpgradeTests {
-  private func survey(etcd: String, minor: Int = 34, healthy: String = "abc", file: String? = nil)
-    throws -> Survey
+  private func observedState(
+    etcd: String,
+    minor: Int = 34,
+    healthy: String = "abc",
+    file: String? = nil
+  )
+    throws -> ObservedState
   {
     let hosts: [HostSpec] = ["a", "b", "c"].enumerated().map {
       HostSpec(name: $1, ssh: nil, nodeIP: IPAddress(raw: .init($0 + 1)), roles: [.etcd])
     }
     let kubernetes = KubernetesSpec(version: KubernetesVersion(1, 34, 0))
-    var survey = Survey(
+    var observedState = ObservedState(
       ClusterSpec(
         name: "test",
         kubernetes: kubernetes,
@@ -34,7 +39,7 @@ struct EtcdUpgradeTests {
       release: file,
       reason: ""
     )
-    survey.hosts = hosts.map {
+    observedState.hosts = hosts.map {
       HostState(
         host: $0.name,
         desired: [StagedResource(.prepare, script), StagedResource(.etcd, .binary(program))],
@@ -42,19 +47,19 @@ struct EtcdUpgradeTests {
         changes: [Change(id: program.id, action: .update, summary: "", reason: "")]
       )
     }
-    survey.running = RunningCluster(
+    observedState.running = RunningCluster(
       releases: ["b": KubernetesVersion(1, minor, 0)],
       etcd: ["b": try #require(KubernetesVersion(etcd))]
     )
-    survey.etcd = try EtcdPlan(survey.cluster, EtcdObservation())
-    survey.etcd?.present = hosts.map(\.name)
-    survey.etcd?.unhealthy = hosts.map(\.name).filter { !healthy.contains($0) }
-    return survey
+    observedState.etcd = try EtcdPlan(observedState.cluster, EtcdObservation())
+    observedState.etcd?.present = hosts.map(\.name)
+    observedState.etcd?.unhealthy = hosts.map(\.name).filter { !healthy.contains($0) }
+    return observedState
   }
 
   @Test(arguments: [("3.4.23", 1), ("3.5.16", 1), ("3.5.32", 0), ("3.6.5", 0)])
   func noMemberSkipsARequiredRelease(etcd: String, faults: Int) throws {
-    #expect(UpgradeChecks.etcdFaults(try survey(etcd: etcd)).count == faults)
+    #expect(UpgradeChecks.etcdFaults(try observedState(etcd: etcd)).count == faults)
   }
 
   @Test(arguments: [
@@ -62,10 +67,10 @@ struct EtcdUpgradeTests {
     ("3.6.5", "v3.5.32", 1), ("3.6.11", "v3.7.0", 1),
   ])
   func theReleaseOfTheFileCounts(etcd: String, file: String, faults: Int) throws {
-    var survey: Survey = try survey(etcd: etcd, file: file)
-    #expect(UpgradeChecks.etcdFaults(survey).count == faults)
-    for index in survey.hosts.indices { survey.hosts[index].changes = [] }
-    #expect(UpgradeChecks.etcdFaults(survey).isEmpty)
+    var observedState: ObservedState = try observedState(etcd: etcd, file: file)
+    #expect(UpgradeChecks.etcdFaults(observedState).count == faults)
+    for index in observedState.hosts.indices { observedState.hosts[index].changes = [] }
+    #expect(UpgradeChecks.etcdFaults(observedState).isEmpty)
   }
 
   @Test(arguments: [
@@ -73,7 +78,10 @@ struct EtcdUpgradeTests {
     ("3.5.35", 34, "abc", "a"), ("3.6.5", 34, "abc", ""),
   ])
   func aSnapshotPrecedesEachMinor(etcd: String, minor: Int, healthy: String, host: String) throws {
-    let parts = RunParts(survey: try survey(etcd: etcd, minor: minor, healthy: healthy), stages: [])
+    let parts = RunParts(
+      observedState: try observedState(etcd: etcd, minor: minor, healthy: healthy),
+      stages: []
+    )
     #expect(parts.saveEtcd.flatMap(\.hosts).joined() == host)
   }
 }

@@ -16,9 +16,9 @@ import Values
   ]
 
   /// `restarts` has `s` for the API server and `k` for the kubelet, by host.
-  private func survey(_ restarts: [String: String]) -> Survey {
+  private func observedState(_ restarts: [String: String]) -> ObservedState {
     let names = ["a", "b", "c"]
-    var survey = Survey(
+    var observedState = ObservedState(
       ClusterSpec(
         name: "test",
         kubernetes: KubernetesSpec(version: KubernetesVersion(1, 30, 2)),
@@ -28,7 +28,7 @@ import Values
         }
       )
     )
-    survey.hosts = names.map { name in
+    observedState.hosts = names.map { name in
       let desired = (restarts[name] ?? "").compactMap { Self.units[$0] }.map {
         StagedResource($0.1, .unit(Resources.Unit(name: $0.0, reason: "")))
       }
@@ -41,15 +41,15 @@ import Values
         changes: ids.map { Change(id: $0, action: .restart, summary: "", reason: "") }
       )
     }
-    survey.nodes = names.map { .init(name: $0, isReady: true) }
-    survey.running = RunningCluster()
-    let listed = survey.nodes
-    survey.running?.nodes = listed
-    return survey
+    observedState.nodes = names.map { .init(name: $0, isReady: true) }
+    observedState.running = RunningCluster()
+    let listed = observedState.nodes
+    observedState.running?.nodes = listed
+    return observedState
   }
 
-  private func order(_ survey: Survey, _ intent: Intent = .up) throws -> String {
-    try Planner.plan(survey, for: intent).steps.compactMap { step -> String? in
+  private func order(_ observedState: ObservedState, _ intent: Intent = .up) throws -> String {
+    try Planner.plan(observedState, for: intent).steps.compactMap { step -> String? in
       let word: String? =
         switch step.action {
         case .noteBaseline: "note"
@@ -62,11 +62,11 @@ import Values
     }.joined(separator: ", ")
   }
 
-  private func stop(_ survey: inout Survey, at index: Int) {
+  private func stop(_ observedState: inout ObservedState, at index: Int) {
     var baseline = Baseline(.spec)
     baseline.harms = ["it burns"]
-    survey.baselines[survey.cluster.hosts[index].name] = baseline
-    survey.nodes?[index].isCordonedByRun = true
+    observedState.baselines[observedState.cluster.hosts[index].name] = baseline
+    observedState.nodes?[index].isCordonedByRun = true
   }
 
   @Test(
@@ -80,7 +80,7 @@ import Values
     ] as [([String: String], String)]
   )
   func eachHostIsComparedBeforeTheNext(_ restarts: [String: String], _ expected: String) throws {
-    #expect(try order(survey(restarts)) == expected)
+    #expect(try order(observedState(restarts)) == expected)
   }
 
   @Test(
@@ -91,17 +91,19 @@ import Values
   )
   func theNextRunBeginsWhereTheLastStopped(_ restarts: [String: String], _ expected: String) throws
   {
-    var survey = survey(restarts)
-    stop(&survey, at: 1)
-    #expect(try order(survey) == expected)
-    #expect(try Planner.plan(survey, for: .up).warnings.contains { $0.hasSuffix("it burns") })
+    var observedState = observedState(restarts)
+    stop(&observedState, at: 1)
+    #expect(try order(observedState) == expected)
+    #expect(
+      try Planner.plan(observedState, for: .up).warnings.contains { $0.hasSuffix("it burns") }
+    )
   }
 
   @Test func serversThatStillHaveTheirBaselinesWaitToo() throws {
-    var survey = survey(["b": "k", "c": "k"])
-    survey.baselines = ["b": Baseline(.spec), "c": Baseline(.spec)]
-    stop(&survey, at: 0)
-    #expect(try order(survey) == "gate a, uncordon a, change b, gate b, change c, gate c")
+    var observedState = observedState(["b": "k", "c": "k"])
+    observedState.baselines = ["b": Baseline(.spec), "c": Baseline(.spec)]
+    stop(&observedState, at: 0)
+    #expect(try order(observedState) == "gate a, uncordon a, change b, gate b, change c, gate c")
   }
 
   @Test(
@@ -115,10 +117,10 @@ import Values
     _ isNextReady: Bool,
     _ awaited: [String]
   ) throws {
-    var survey = survey(restarts)
-    survey.baselines["a"] = Baseline(.spec)
-    survey.running?.nodes?[1].isReady = isNextReady
-    let early: ArraySlice<Step> = try Planner.plan(survey, for: .up).steps.prefix {
+    var observedState = observedState(restarts)
+    observedState.baselines["a"] = Baseline(.spec)
+    observedState.running?.nodes?[1].isReady = isNextReady
+    let early: ArraySlice<Step> = try Planner.plan(observedState, for: .up).steps.prefix {
       if case .change = $0.action { false } else { true }
     }
     let hosts: [String] = early.filter { $0.action == .wait(.apiReady) }.flatMap(\.hosts)
@@ -126,27 +128,27 @@ import Values
   }
 
   @Test func noUpgradeBeginsBeforeAnEarlierHarmIsOver() throws {
-    var survey = survey(["a": "sk", "b": "sk"])
-    stop(&survey, at: 1)
-    survey.running?.nodes?[0].kubelet = KubernetesVersion(1, 29, 1)
-    #expect(try order(survey).hasPrefix("gate b, uncordon b, note b, change b"))
+    var observedState = observedState(["a": "sk", "b": "sk"])
+    stop(&observedState, at: 1)
+    observedState.running?.nodes?[0].kubelet = KubernetesVersion(1, 29, 1)
+    #expect(try order(observedState).hasPrefix("gate b, uncordon b, note b, change b"))
   }
 
   @Test(arguments: [true, false]) func theUsersSysctlsReachOneHostFirst(_ isUsers: Bool) throws {
-    var survey = survey([:])
-    for index in survey.hosts.indices {
-      let name = survey.hosts[index].host
-      survey.cluster.hosts[index].system.sysctls = ["vm.swappiness": "1"]
-      survey.facts[name] = HostFacts(hostname: name, manifestCluster: "test")
+    var observedState = observedState([:])
+    for index in observedState.hosts.indices {
+      let name = observedState.hosts[index].host
+      observedState.cluster.hosts[index].system.sysctls = ["vm.swappiness": "1"]
+      observedState.facts[name] = HostFacts(hostname: name, manifestCluster: "test")
       let reason = isUsers ? "The spec asks for it." : "Kubelets need it."
       let setting = Resource.sysctl(Sysctl(key: "vm.swappiness", value: "1", reason: reason))
-      survey.hosts[index].desired = [StagedResource(.prepare, setting)]
-      survey.hosts[index].changes = [
+      observedState.hosts[index].desired = [StagedResource(.prepare, setting)]
+      observedState.hosts[index].changes = [
         Change(id: setting.id, action: .create, summary: "", reason: "")
       ]
     }
     let rolling = ["a", "b", "c"].map { "note \($0), change \($0), gate \($0)" }
-    #expect(try order(survey) == (isUsers ? rolling.joined(separator: ", ") : "change abc"))
+    #expect(try order(observedState) == (isUsers ? rolling.joined(separator: ", ") : "change abc"))
   }
 
   @Test(
@@ -156,51 +158,53 @@ import Values
     ] as [([String: String], String)]
   )
   func firewallRulesReachOneHostFirst(_ restarts: [String: String], _ expected: String) throws {
-    var survey = survey(restarts)
+    var observedState = observedState(restarts)
     let script = Resource.file(File(path: PodRoutes.scriptPath, text: "", mode: 0o755, reason: ""))
     for (index, name) in ["a", "b"].enumerated() {
-      survey.facts[name] = HostFacts(hostname: name, manifestCluster: "test")
-      survey.hosts[index].desired = [StagedResource(.prepare, script)]
-      survey.hosts[index].changes = [
+      observedState.facts[name] = HostFacts(hostname: name, manifestCluster: "test")
+      observedState.hosts[index].desired = [StagedResource(.prepare, script)]
+      observedState.hosts[index].changes = [
         Change(id: script.id, action: .update, summary: "", reason: "")
       ]
     }
-    #expect(try order(survey) == expected)
+    #expect(try order(observedState) == expected)
   }
 
   @Test func aNewHostHasNothingToLose() throws {
-    var survey = survey(["a": "k", "b": "k"])
-    survey.facts["a"] = HostFacts(hostname: "a")
-    survey.facts["b"] = HostFacts(hostname: "b", manifestCluster: "test")
-    #expect(try order(survey) == "change a, note b, change b, gate b")
+    var observedState = observedState(["a": "k", "b": "k"])
+    observedState.facts["a"] = HostFacts(hostname: "a")
+    observedState.facts["b"] = HostFacts(hostname: "b", manifestCluster: "test")
+    #expect(try order(observedState) == "change a, note b, change b, gate b")
   }
 
   @Test func aRepairDoesNotWaitForAnotherHost() throws {
-    var survey = survey(["c": "k"])
-    stop(&survey, at: 1)
-    survey.running?.nodes?[2].isReady = false
-    #expect(try order(survey) == "note c, change c, gate c, gate b, uncordon b")
+    var observedState = observedState(["c": "k"])
+    stop(&observedState, at: 1)
+    observedState.running?.nodes?[2].isReady = false
+    #expect(try order(observedState) == "note c, change c, gate c, gate b, uncordon b")
   }
 
   @Test func aHostThatHasDiedSinceIsNamed() throws {
-    var survey = survey(["a": "k"])
-    survey.cluster.hosts[1].roles = [.worker]
-    survey.baselines["b"] = Baseline(.spec)
-    survey.skipped["b"] = Failure(.unreachable, "no route")
-    #expect(try order(survey) == "note a, change a, gate a")
-    #expect(try Planner.plan(survey, for: .up).warnings.contains { $0.hasPrefix("b has failed") })
+    var observedState = observedState(["a": "k"])
+    observedState.cluster.hosts[1].roles = [.worker]
+    observedState.baselines["b"] = Baseline(.spec)
+    observedState.skipped["b"] = Failure(.unreachable, "no route")
+    #expect(try order(observedState) == "note a, change a, gate a")
+    #expect(
+      try Planner.plan(observedState, for: .up).warnings.contains { $0.hasPrefix("b has failed") }
+    )
   }
 
   @Test(arguments: [RecoveryPhase.trusting, .signing, .distrusting])
   func upComparesHostsWhileARecoveryIsUnfinished(phase: RecoveryPhase) throws {
-    var survey = survey(["a": "k"])
-    survey.givenRecord.recovery = phase
-    #expect(try order(survey) == "note a, change a, gate a")
+    var observedState = observedState(["a": "k"])
+    observedState.givenRecord.recovery = phase
+    #expect(try order(observedState) == "note a, change a, gate a")
   }
 
   @Test func nothingHoldsUpNewCAsAfterTheFormerOnesExpired() throws {
-    var survey = survey(["a": "k"])
-    survey.hasExpiredCA = true
-    #expect(try order(survey) == "change a")
+    var observedState = observedState(["a": "k"])
+    observedState.hasExpiredCA = true
+    #expect(try order(observedState) == "change a")
   }
 }

@@ -11,34 +11,38 @@ import Values
 /// Which machines a command accepts as the hosts of the spec.
 @Suite struct IdentityTests {
   /// The hosts a and b, on the machines that have joined under these names.
-  private func survey(eks: EKSSpec? = nil) -> Survey {
+  private func observedState(eks: EKSSpec? = nil) -> ObservedState {
     let hosts = zip(["a", "b"], [1, 2] as [UInt32]).map {
       HostSpec(name: $0, ssh: nil, nodeIP: IPAddress(raw: $1), roles: [.worker])
     }
     let version = KubernetesSpec(version: KubernetesVersion(1, 30, 2))
-    var survey = Survey(
+    var observedState = ObservedState(
       ClusterSpec(name: "test", kubernetes: version, controlPlane: .init(eks: eks), hosts: hosts)
     )
-    survey.authority = Digest(of: "ours")
+    observedState.authority = Digest(of: "ours")
     for name in ["a", "b"] {
       var facts = HostFacts(hostname: name, machineID: name, manifestCluster: "test")
-      (facts.owner, facts.identity) = (survey.authority, MachineIdentity(id: name, host: name))
-      survey.facts[name] = facts
+      (facts.owner, facts.identity) = (
+        observedState.authority, MachineIdentity(id: name, host: name)
+      )
+      observedState.facts[name] = facts
     }
-    return survey
+    return observedState
   }
 
-  private func refused(_ survey: Survey, _ intent: Intent) throws -> [String?] {
-    try Refusal.failures(.answers, of: survey, for: intent).map(\.host)
+  private func refused(_ observedState: ObservedState, _ intent: Intent) throws -> [String?] {
+    try PreflightCheck.failures(.answers, of: observedState, for: intent).map(\.host)
   }
 
   @Test(arguments: Intent.allCases.filter { $0 != .backUp })
   func everyIntentThatWritesChecksOwnerAndName(_ intent: Intent) throws {
-    var (foreign, swapped, twice) = (survey(), survey(), survey())
-    #expect(try refused(survey(), intent).isEmpty)
+    var (foreign, swapped, twice) = (observedState(), observedState(), observedState())
+    #expect(try refused(observedState(), intent).isEmpty)
     foreign.facts["b"]?.owner = Digest(of: "theirs")
     #expect(try refused(foreign, intent) == ["b"])
-    (swapped.facts["a"], swapped.facts["b"]) = (survey().facts["b"], survey().facts["a"])
+    (swapped.facts["a"], swapped.facts["b"]) = (
+      observedState().facts["b"], observedState().facts["a"]
+    )
     swapped.recordedMachines = ["a": ["b"], "b": ["a"]]
     #expect(try refused(swapped, intent) == ["a", "b"])
     twice.facts["b"] = twice.facts["a"]
@@ -46,32 +50,37 @@ import Values
   }
 
   @Test func aResetWithoutKeysIsForOneCluster() throws {
-    var survey = survey()
-    let expected = survey.hostGuard(for: "a")
-    (survey.authority, survey.lacksKeys) = (nil, true)
-    #expect(try refused(survey, .reset).isEmpty && survey.hostGuard(for: "a") == expected)
-    survey.facts["b"]?.owner = Digest(of: "theirs")
-    #expect(try refused(survey, .reset) == [nil])
+    var observedState = observedState()
+    let expected = observedState.hostGuard(for: "a")
+    (observedState.authority, observedState.lacksKeys) = (nil, true)
+    #expect(
+      try refused(observedState, .reset).isEmpty && observedState.hostGuard(for: "a") == expected
+    )
+    observedState.facts["b"]?.owner = Digest(of: "theirs")
+    #expect(try refused(observedState, .reset) == [nil])
   }
 
   @Test func onlyMachinesWithoutIdentitiesGetAStep() {
-    var survey = survey()
-    #expect(survey.identification.isEmpty && survey.hostGuard(for: "a").machine == .known(id: "a"))
-    survey.facts["a"] = nil
-    survey.facts["b"]?.identity = nil
-    #expect(survey.identification.map(\.hosts) == [["b"]])
-    #expect(survey.hostGuard(for: "a").machine == .named("a"))
-    let first = survey.identity(of: "b")
-    survey.facts["b"]?.bootID = "after a new installation"
-    #expect(survey.identity(of: "b") != first)
+    var observedState = observedState()
+    #expect(
+      observedState.identification.isEmpty
+        && observedState.hostGuard(for: "a").machine == .known(id: "a")
+    )
+    observedState.facts["a"] = nil
+    observedState.facts["b"]?.identity = nil
+    #expect(observedState.identification.map(\.hosts) == [["b"]])
+    #expect(observedState.hostGuard(for: "a").machine == .named("a"))
+    let first = observedState.identity(of: "b")
+    observedState.facts["b"]?.bootID = "after a new installation"
+    #expect(observedState.identity(of: "b") != first)
   }
 
   @Test func instancesOfEC2MayHaveAnyName() throws {
-    var survey = survey(eks: EKSSpec())
-    survey.facts["a"]?.identity = nil
-    survey.facts["b"]?.identity = MachineIdentity(id: "b", host: "here")
-    #expect(try refused(survey, .up).isEmpty && survey.identification.isEmpty)
-    #expect(survey.hostGuard(for: "b").machine == .any)
+    var observedState = observedState(eks: EKSSpec())
+    observedState.facts["a"]?.identity = nil
+    observedState.facts["b"]?.identity = MachineIdentity(id: "b", host: "here")
+    #expect(try refused(observedState, .up).isEmpty && observedState.identification.isEmpty)
+    #expect(observedState.hostGuard(for: "b").machine == .any)
   }
 
   @Test(
@@ -86,21 +95,21 @@ import Values
     _ answer: String?,
     _ isLost: Bool
   ) {
-    var survey = survey()
-    survey.running = RunningCluster(nodes: [
+    var observedState = observedState()
+    observedState.running = RunningCluster(nodes: [
       .init(name: "old", address: PerFamily(IPAddress(raw: address)), isReady: isReady)
     ])
-    survey.facts["b"]?.identity = answer.map { MachineIdentity(id: "b", host: $0) }
-    if answer == nil { survey.facts["b"] = nil }
-    #expect(survey.displacedNodes == (isLost ? ["old"] : []))
+    observedState.facts["b"]?.identity = answer.map { MachineIdentity(id: "b", host: $0) }
+    if answer == nil { observedState.facts["b"] = nil }
+    #expect(observedState.displacedNodes == (isLost ? ["old"] : []))
   }
 
   @Test func aCloneThatTakesTheOriginalsNameIsNoted() {
-    var survey = survey()
-    let recorded = survey.facts
-    survey.formerAddresses["b"] = IPAddress(raw: 9)
-    #expect(IdentityChecks.copyWarnings(survey, recorded: recorded).isEmpty, "it has moved")
-    survey.facts["b"]?.machineID = "new"
-    #expect(IdentityChecks.copyWarnings(survey, recorded: recorded).count == 1)
+    var observedState = observedState()
+    let recorded = observedState.facts
+    observedState.formerAddresses["b"] = IPAddress(raw: 9)
+    #expect(IdentityChecks.copyWarnings(observedState, recorded: recorded).isEmpty, "it has moved")
+    observedState.facts["b"]?.machineID = "new"
+    #expect(IdentityChecks.copyWarnings(observedState, recorded: recorded).count == 1)
   }
 }

@@ -150,7 +150,7 @@ struct KeyChangeTests {
   func unreadServicesDoNotCountAsNone(shrinks: Bool, areRead: Bool, warns: Bool) throws {
     var node = RunningNode()
     if shrinks { node.cluster.network.nodePorts = 31000...32000 }
-    let plan = try Planner.plan(node.survey.with(services: areRead ? [] : nil), for: .up)
+    let plan = try Planner.plan(node.observedState.with(services: areRead ? [] : nil), for: .up)
     #expect(plan.warnings.contains { $0.contains("did not list its services") } == warns)
   }
 

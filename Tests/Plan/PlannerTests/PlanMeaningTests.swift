@@ -20,7 +20,7 @@ import Values
       let roles: Set<Role> = name == "a" ? Set(Role.allCases) : [.worker]
       return HostSpec(name: name, ssh: nil, nodeIP: IPAddress(raw: 1), roles: roles)
     }
-    var survey = Survey(
+    var observedState = ObservedState(
       ClusterSpec(
         name: "test",
         kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 3)),
@@ -28,9 +28,9 @@ import Values
         hosts: hosts
       )
     )
-    survey.facts["c"] = HostFacts(hostname: "c")
-    survey.manifests["b"] = [ManifestEntry(id: Planner.kubeletUnit)]
-    survey.running = RunningCluster(releases: ["a": release])
+    observedState.facts["c"] = HostFacts(hostname: "c")
+    observedState.manifests["b"] = [ManifestEntry(id: Planner.kubeletUnit)]
+    observedState.running = RunningCluster(releases: ["a": release])
     let batch: [HostPlan] = try changes.map { line in
       let words: [String] = line.split(separator: " ").map { String($0) }
       let id = try #require(ResourceID(words[2]))
@@ -43,7 +43,7 @@ import Values
     let stage = PlannedStage(stage: .workers, batches: [batch])
     var plan = ClusterPlan(cluster: "test", version: "v1.34.3", credentials: [], stages: [stage])
     plan.steps = steps
-    let meaning = PlanMeaning(plan, survey)
+    let meaning = PlanMeaning(plan, observedState)
     (plan.meaning, plan.newWorkers) = (meaning.lines, meaning.newWorkers)
     return plan
   }

@@ -44,7 +44,7 @@ import Values
         manifestCluster: new.contains(name) ? nil : "demo"
       )
     }
-    let trials = PortTrial.all(in: cluster, facts: facts)
+    let trials = PortProbe.all(in: cluster, facts: facts)
       .map { "\($0.source)>\($0.target):\($0.port)\($0.isRequired ? "" : "?")" }
     #expect(trials.joined(separator: " ") == expected)
   }
@@ -57,15 +57,15 @@ import Values
   func noResultPassesWithoutAWord(_ result: Connection, _ isServed: Bool, _ expected: String) {
     var server = HostFacts(hostname: "a", manifestCluster: "demo")
     server.listening = isServed ? [ListeningPort(port: 6443, program: "kube-apiserver")] : []
-    let trial = PortTrial.all(in: cluster, facts: ["a": server, "w": HostFacts(hostname: "w")])[0]
+    let trial = PortProbe.all(in: cluster, facts: ["a": server, "w": HostFacts(hostname: "w")])[0]
     let outcomes = trial.passes(with: result) ? [] : [(trial: trial, result: result)]
-    let warnings = try? PortTrial.judge(outcomes, in: cluster)
+    let warnings = try? PortProbe.judge(outcomes, in: cluster)
     #expect((warnings.map { $0.isEmpty ? "passes" : "warns" } ?? "stops") == expected)
   }
 
   @Test func theListHasTheTunnel() {
     var cluster = cluster
     cluster.network.cni = .flannel
-    #expect(PortTrial.portList(of: cluster) == "2379-2380/tcp, 6443/tcp, 8472/udp, 10250/tcp")
+    #expect(PortProbe.portList(of: cluster) == "2379-2380/tcp, 6443/tcp, 8472/udp, 10250/tcp")
   }
 }

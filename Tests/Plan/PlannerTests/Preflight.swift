@@ -14,9 +14,9 @@ enum Preflight {
     facts: [String: HostFacts],
     instanceProblems: [String: String] = [:]
   ) -> [Failure] {
-    var survey = Survey(cluster)
-    (survey.facts, survey.givenMachines.instanceProblems) = (facts, instanceProblems)
-    do { return try Refusal.failures(.hosts, of: survey, for: .up) } catch {
+    var observedState = ObservedState(cluster)
+    (observedState.facts, observedState.givenMachines.instanceProblems) = (facts, instanceProblems)
+    do { return try PreflightCheck.failures(.hosts, of: observedState, for: .up) } catch {
       return [Failure(.internalError, "\(error)")]
     }
   }
@@ -27,8 +27,8 @@ enum Preflight {
     hosts: [HostState] = [],
     manifests: [String: [ManifestEntry]] = [:]
   ) -> [String] {
-    var survey = Survey(cluster)
-    (survey.facts, survey.hosts, survey.manifests) = (facts, hosts, manifests)
-    return MachineChecks.warnings(survey)
+    var observedState = ObservedState(cluster)
+    (observedState.facts, observedState.hosts, observedState.manifests) = (facts, hosts, manifests)
+    return MachineChecks.warnings(observedState)
   }
 }

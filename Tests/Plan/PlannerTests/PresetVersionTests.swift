@@ -15,12 +15,12 @@ struct PresetVersionTests {
         kubernetes: {version: v1.36.0}, network: {cni: {type: cilium}}, charts: \(charts),
         hosts: [{name: a, nodeIP: 192.0.2.1, roles: [etcd, control-plane, worker]}]}}
       """
-    var survey = Survey(try #require(SpecReader.read(text: text, file: "c").spec))
+    var observedState = ObservedState(try #require(SpecReader.read(text: text, file: "c").spec))
     var facts = HostFacts(hostname: "a", manifestCluster: "a")
     facts.system = SystemSettings()
     facts.system?.lacksBTF = true
-    survey.facts["a"] = facts
-    #expect(PresetConflicts.versionFaults(survey).count == faults)
+    observedState.facts["a"] = facts
+    #expect(PresetConflicts.versionFaults(observedState).count == faults)
   }
 
   @Test(arguments: [("{}", true, true), ("{}", false, false), ("{version: 3.6.15}", true, false)])
@@ -32,11 +32,11 @@ struct PresetVersionTests {
           {name: b, ssh: {address: b}, nodeIP: 192.0.2.2, roles: [etcd]},
           {name: c, ssh: {address: c}, nodeIP: 192.0.2.3, roles: [etcd]}]}}
       """
-    var survey = Survey(try #require(SpecReader.read(text: text, file: "c").spec))
+    var observedState = ObservedState(try #require(SpecReader.read(text: text, file: "c").spec))
     let former = KubernetesVersion(3, 6, 14)
-    survey.running = RunningCluster(etcd: ["a": former, "b": former])
-    if isDown { survey.skipped["c"] = Failure(.unreachable, "no answer") }
-    survey = Planner.postponingDefaultEtcd(survey)
-    #expect((survey.route[0].etcd.version == former) == waits)
+    observedState.running = RunningCluster(etcd: ["a": former, "b": former])
+    if isDown { observedState.skipped["c"] = Failure(.unreachable, "no answer") }
+    observedState = Planner.postponingDefaultEtcd(observedState)
+    #expect((observedState.route[0].etcd.version == former) == waits)
   }
 }

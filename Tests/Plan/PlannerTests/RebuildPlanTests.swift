@@ -23,8 +23,12 @@ import Values
   }
 
   /// A cluster that matches its spec; `a` has all roles, and `b` and `c` are workers.
-  private func survey(rebuilding names: [String], state: String = "active", loses: Bool = false)
-    -> Survey
+  private func observedState(
+    rebuilding names: [String],
+    state: String = "active",
+    loses: Bool = false
+  )
+    -> ObservedState
   {
     let hosts: [HostSpec] = ["a", "b", "c"].map {
       HostSpec(
@@ -34,7 +38,7 @@ import Values
         roles: $0 == "a" ? Set(Role.allCases) : [.worker]
       )
     }
-    var survey = Survey(
+    var observedState = ObservedState(
       ClusterSpec(
         name: "test",
         kubernetes: KubernetesSpec(version: KubernetesVersion(1, 30, 2)),
@@ -47,7 +51,7 @@ import Values
       StagedResource(.etcd, Self.unit("etcd")),
       StagedResource(.controlPlane, Self.unit("kube-apiserver")),
     ]
-    survey.hosts = hosts.map { host -> HostState in
+    observedState.hosts = hosts.map { host -> HostState in
       let desired: [StagedResource] =
         (host.name == "a" ? servers : []) + node.map { StagedResource(.workers, $0) }
       var observed: [ResourceID: Observation] = [:]
@@ -67,17 +71,17 @@ import Values
       )
     }
     for host in hosts {
-      survey.facts[host.name] = HostFacts(hostname: host.name, manifestCluster: "test")
+      observedState.facts[host.name] = HostFacts(hostname: host.name, manifestCluster: "test")
     }
-    survey.nodes = hosts.map {
+    observedState.nodes = hosts.map {
       RunningCluster.Node(name: $0.name, kubelet: KubernetesVersion(1, 30, 2), isReady: true)
     }
-    return survey
+    return observedState
   }
 
-  private func order(_ survey: Survey) throws -> String {
+  private func order(_ observedState: ObservedState) throws -> String {
     let shown: Set<String> = ["drain", "podsStay", "discardState", "change", "uncordon"]
-    return try Planner.plan(survey, for: .up).steps
+    return try Planner.plan(observedState, for: .up).steps
       .filter { shown.contains($0.description.name) || $0.action == .wait(.recovered) }
       .map { "\($0.description.name) \($0.hosts.joined())" }.joined(separator: ", ")
   }
@@ -88,26 +92,26 @@ import Values
 
   @Test(arguments: [[], ["a"], ["b"], ["b", "c"]] as [[String]], ["active", "failed"])
   func hostsAreRebuiltOneAtATime(names: [String], state: String) throws {
-    var survey = survey(rebuilding: names, state: state)
-    survey.cluster.upgrade.maxUnavailable = 3
-    #expect(try order(survey) == names.map(Self.turn).joined(separator: ", "))
+    var observedState = observedState(rebuilding: names, state: state)
+    observedState.cluster.upgrade.maxUnavailable = 3
+    #expect(try order(observedState) == names.map(Self.turn).joined(separator: ", "))
   }
 
   @Test func aNodeThatIsNotReadyIsNotDrained() throws {
-    var survey = survey(rebuilding: ["b"])
-    survey.nodes?[1].isReady = false
-    #expect(try order(survey) == "podsStay b, discardState b, change b")
+    var observedState = observedState(rebuilding: ["b"])
+    observedState.nodes?[1].isReady = false
+    #expect(try order(observedState) == "podsStay b, discardState b, change b")
   }
 
   @Test func anotherBrokenWorkerDoesNotBlockARebuild() throws {
-    var survey = survey(rebuilding: ["b"])
-    survey.changedWorkers = ["a", "c"]
-    for index in [0, 2] { survey.nodes?[index].isReady = false }
-    #expect(try order(survey) == "podsStay b, discardState b, change b")
+    var observedState = observedState(rebuilding: ["b"])
+    observedState.changedWorkers = ["a", "c"]
+    for index in [0, 2] { observedState.nodes?[index].isReady = false }
+    #expect(try order(observedState) == "podsStay b, discardState b, change b")
   }
 
   @Test func serversStayUntouched() throws {
-    let plan = try Planner.plan(survey(rebuilding: ["a"]), for: .up)
+    let plan = try Planner.plan(observedState(rebuilding: ["a"]), for: .up)
     #expect(
       plan.stages.flatMap(\.hosts).flatMap(\.changes).map { "\($0.action) \($0.id.name)" }
         == ["restart containerd.service", "create pause:1", "restart kubelet.service"]
@@ -116,34 +120,34 @@ import Values
   }
 
   @Test(arguments: [false, true]) func otherNamespacesAtRiskAreALoss(loses: Bool) throws {
-    let plan = try Planner.plan(survey(rebuilding: ["b"], loses: loses), for: .up)
+    let plan = try Planner.plan(observedState(rebuilding: ["b"], loses: loses), for: .up)
     #expect(plan.losses.map(\.name) == (loses ? ["b:/var/lib/containerd"] : []))
   }
 
   @Test func dockersImagesAreALoss() {
-    var survey = survey(rebuilding: [])
-    var host = survey.cluster.hosts[1]
+    var observedState = observedState(rebuilding: [])
+    var host = observedState.cluster.hosts[1]
     host.runtime.engine = .docker
-    survey.hosts[1] = HostState(
+    observedState.hosts[1] = HostState(
       "b",
       [],
       [:],
       [],
       rebuild: Rebuild(of: host, desired: [], facts: nil)
     )
-    #expect(survey.rebuildLosses.map(\.name) == ["b:/var/lib/docker"])
+    #expect(observedState.rebuildLosses.map(\.name) == ["b:/var/lib/docker"])
   }
 
   @Test func aSavedPlanAllowsOnlyItsOwnRebuild() throws {
-    let plan = try Planner.plan(survey(rebuilding: ["b"]), for: .up)
+    let plan = try Planner.plan(observedState(rebuilding: ["b"]), for: .up)
     let saved = SavedPlan(plan, again: plan, spec: Digest(of: ""))
     #expect(saved.rebuiltHosts == ["b"])
-    func news(_ survey: Survey) throws -> [String] {
-      saved.agreement.news(in: try Planner.plan(survey, for: .up))
+    func news(_ observedState: ObservedState) throws -> [String] {
+      saved.agreement.news(in: try Planner.plan(observedState, for: .up))
     }
     // An interrupted run has stopped the services.
-    #expect(try news(survey(rebuilding: ["b"], state: "inactive")) == [])
-    #expect(try news(survey(rebuilding: ["c"])).contains("new: node of c  rebuild"))
-    #expect(try news(survey(rebuilding: ["b"], loses: true)).count == 1)
+    #expect(try news(observedState(rebuilding: ["b"], state: "inactive")) == [])
+    #expect(try news(observedState(rebuilding: ["c"])).contains("new: node of c  rebuild"))
+    #expect(try news(observedState(rebuilding: ["b"], loses: true)).count == 1)
   }
 }

@@ -17,13 +17,13 @@ import Values
     eks: EKSSpec? = nil,
     facts: HostFacts = HostFacts(hostname: "h"),
     recorded: HostFacts? = nil,
-    edit: (inout Survey) -> Void = { _ in }
+    edit: (inout ObservedState) -> Void = { _ in }
   ) throws -> ClusterPlan {
     let hosts = ["a", "b", "c"].map { name in
       let roles: Set<Role> = name == "c" || eks != nil ? [.worker] : Set(Role.allCases)
       return HostSpec(name: name, ssh: nil, nodeIP: IPAddress(raw: 1), roles: roles)
     }
-    var survey = Survey(
+    var observedState = ObservedState(
       ClusterSpec(
         name: "test",
         kubernetes: KubernetesSpec(version: KubernetesVersion(1, 30, 2)),
@@ -31,12 +31,12 @@ import Values
         hosts: hosts
       )
     )
-    if isFormed { survey.etcdRecord = survey.etcdRecord.after(.serve) }
+    if isFormed { observedState.etcdRecord = observedState.etcdRecord.after(.serve) }
     let manifest = [ManifestEntry(id: ResourceID(kind: File.kind, name: "/etc/x"))]
-    survey.departures = hosts.filter { leaving.contains($0.name) }
+    observedState.departures = hosts.filter { leaving.contains($0.name) }
       .map { Departure($0, facts: facts, recorded: recorded, manifest: manifest) }
-    edit(&survey)
-    return try Planner.plan(survey, for: .reset)
+    edit(&observedState)
+    return try Planner.plan(observedState, for: .reset)
   }
 
   private func names(_ plan: ClusterPlan) -> String {
@@ -123,10 +123,10 @@ import Values
   }
 
   @Test(arguments: ["a", "lost"]) func anOutdatedFolderKeepsTheLastData(member: String) throws {
-    func outdate(_ survey: inout Survey) {
-      survey.cluster.hosts[1].roles = [.worker]
-      survey.etcdRecord.initialClusters[member] = .init(members: [member], state: .new)
-      if member == "a" { survey.departures[0].holder = .successor(IPAddress(raw: 2)) }
+    func outdate(_ observedState: inout ObservedState) {
+      observedState.cluster.hosts[1].roles = [.worker]
+      observedState.etcdRecord.initialClusters[member] = .init(members: [member], state: .new)
+      if member == "a" { observedState.departures[0].holder = .successor(IPAddress(raw: 2)) }
     }
     var facts = HostFacts(hostname: "h")
     #expect(try plan("a", facts: facts, edit: outdate).warnings.isEmpty)

@@ -31,7 +31,7 @@ private func resources(_ text: String, settings: String? = nil, follows: Bool = 
 }
 
 struct RenewalTests {
-  private func survey(skew: Int = 0) -> Survey {
+  private func observedState(skew: Int = 0) -> ObservedState {
     var cluster = ClusterSpec(
       name: "test",
       kubernetes: KubernetesSpec(version: KubernetesVersion(1, 30, 2)),
@@ -39,32 +39,38 @@ struct RenewalTests {
       hosts: [HostSpec(name: "a", ssh: nil, nodeIP: IPAddress(raw: 1), roles: Set(Role.allCases))]
     )
     cluster.upgrade.between.command = "healthy"
-    var survey = Survey(cluster)
+    var observedState = ObservedState(cluster)
     var facts = HostFacts(hostname: "a")
     (facts.manifestCluster, facts.freeMiB, facts.clockSkewSeconds) = ("test", 100, skew)
     let wanted = resources("2")
     let active = Observation(exists: true, attributes: ["active": "active"])
     let observed = Dictionary(uniqueKeysWithValues: wanted.map { ($0.id, active) })
     let manifest = resources("1", settings: "a").map { ManifestEntry(id: $0.id) }
-    (survey.route, survey.facts, survey.manifests) = ([], ["a": facts], ["a": manifest])
-    survey.hosts = [HostState("a", wanted.map { StagedResource(.workers, $0) }, observed, manifest)]
-    survey.running = RunningCluster()
-    survey.running?.nodes = []
-    return survey
+    (observedState.route, observedState.facts, observedState.manifests) = (
+      [], ["a": facts], ["a": manifest]
+    )
+    observedState.hosts = [
+      HostState("a", wanted.map { StagedResource(.workers, $0) }, observed, manifest)
+    ]
+    observedState.running = RunningCluster()
+    observedState.running?.nodes = []
+    return observedState
   }
 
   @Test func `a renewal removes nothing, and runs no command`() throws {
     func kinds(_ plan: ClusterPlan) -> Set<String> { Set(plan.steps.map(\.description.name)) }
-    let plan = try Planner.plan(Renewal.narrowed(survey()), for: .renew)
+    let plan = try Planner.plan(Renewal.narrowed(observedState()), for: .renew)
     #expect(kinds(plan) == ["record", "begin", "noteHealth", "change", "wait"])
     #expect(plan.stages.flatMap(\.hosts).flatMap(\.changes).map(\.action) == [.update, .restart])
-    #expect(try kinds(Planner.plan(survey(), for: .up)).contains("awaitCommand"))
+    #expect(try kinds(Planner.plan(observedState(), for: .up)).contains("awaitCommand"))
   }
 
   @Test(arguments: [(0, 0), (-200, 0), (-400, 1), (400, 1)])
   func `of the host checks, only a wrong clock counts`(skew: Int, count: Int) throws {
-    #expect(try Refusal.failures(.hosts, of: survey(skew: skew), for: .renew).count == count)
-    #expect(try !Refusal.failures(.hosts, of: survey(skew: skew), for: .up).isEmpty)
+    #expect(
+      try PreflightCheck.failures(.hosts, of: observedState(skew: skew), for: .renew).count == count
+    )
+    #expect(try !PreflightCheck.failures(.hosts, of: observedState(skew: skew), for: .up).isEmpty)
   }
 }
 

@@ -33,7 +33,7 @@ import Values
       roles: [.etcd, .controlPlane]
     )
     let kubernetes = KubernetesSpec(version: KubernetesVersion(1, 30, 2))
-    var survey = Survey(
+    var observedState = ObservedState(
       ClusterSpec(
         name: "test",
         kubernetes: kubernetes,
@@ -41,16 +41,16 @@ import Values
         hosts: [host]
       )
     )
-    survey.hosts = [HostState("a", desired, observed, [])]
+    observedState.hosts = [HostState("a", desired, observed, [])]
     let record = try RestoreRecord(
       .member(host: "a"),
-      of: survey,
+      of: observedState,
       replacing: EtcdClusters([:], recorded: EtcdIdentity()),
       mayContinue: false,
       at: Timestamp(seconds: 0)
     )
 
-    let order = RestoreOrder(survey, record)
+    let order = RestoreOrder(observedState, record)
     var phases: [[Change]] = [order.preparation, order.switching].map(Self.changes)
     if phases.joined().contains(where: { $0.id == unit.id }) {
       running.attributes["stamp"] = unit.stamp([:])

@@ -32,10 +32,12 @@ import Foundation
   }
 
   /// A running cluster of 1.30 whose worker `a` has `changes`; its kubelets have `minor`.
-  private func survey(_ changes: [Change], isEKS: Bool = false, minor: Int = 30) -> Survey {
+  private func observedState(_ changes: [Change], isEKS: Bool = false, minor: Int = 30)
+    -> ObservedState
+  {
     let roles: [(String, Set<Role>)] =
       (isEKS ? [] : [("cp", [.etcd, .controlPlane])]) + [("a", [.worker]), ("b", [.worker])]
-    var survey = Survey(
+    var observedState = ObservedState(
       ClusterSpec(
         name: "test",
         kubernetes: KubernetesSpec(version: KubernetesVersion(1, 30, 2)),
@@ -48,7 +50,7 @@ import Foundation
       .file(File(path: "/var/lib/kubelet/config.yaml", text: "", reason: "")),
     ]
     let observed = [Self.restart.id: Observation(exists: true)]
-    survey.hosts = [
+    observedState.hosts = [
       HostState(
         host: "a",
         desired: desired.map { StagedResource(.workers, $0) },
@@ -56,32 +58,36 @@ import Foundation
         changes: changes
       )
     ]
-    survey.nodes = ["a", "b"].map {
+    observedState.nodes = ["a", "b"].map {
       .init(name: $0, kubelet: KubernetesVersion(1, minor, 1), isReady: true)
     }
-    return survey
+    return observedState
   }
 
-  private func steps(_ survey: Survey, _ intent: Intent = .up) throws -> [String] {
-    try Planner.plan(survey, for: intent).steps.compactMap { step in
+  private func steps(_ observedState: ObservedState, _ intent: Intent = .up) throws -> [String] {
+    try Planner.plan(observedState, for: intent).steps.compactMap { step in
       step.description.words.map { (step.hosts + [$0]).joined(separator: " ") }
     }
   }
 
   @Test(arguments: [true, false]) func kubeconfigsMayEndWithAControlPlane(hasEndpoint: Bool) {
-    var survey = survey([Self.change(Resources.Unit.kind, "kube-apiserver.service", .remove)])
-    var cluster = survey.cluster
+    var observedState = observedState([
+      Self.change(Resources.Unit.kind, "kube-apiserver.service", .remove)
+    ])
+    var cluster = observedState.cluster
     cluster.controlPlane.endpoint = hasEndpoint ? Endpoint(host: "api.example") : nil
-    survey = survey.with(cluster)
-    #expect(survey.endingServers == (hasEndpoint ? [] : ["a"]))
+    observedState = observedState.with(cluster)
+    #expect(observedState.endingServers == (hasEndpoint ? [] : ["a"]))
   }
 
   @Test(arguments: [true, false]) func aDeletionFollowsTheRollouts(follows: Bool) throws {
     var removal = ObjectChange(action: .remove, name: "deployment/old", summary: "", reason: "")
     (removal.turn, removal.followsRollouts) = (.removals, follows)
-    var survey = survey([])
-    survey.objects = [.addons: [removal]]
-    let words = try steps(survey).filter { $0.contains("rolled out") || $0.hasPrefix("remove") }
+    var observedState = observedState([])
+    observedState.objects = [.addons: [removal]]
+    let words = try steps(observedState).filter {
+      $0.contains("rolled out") || $0.hasPrefix("remove")
+    }
     #expect(words.first?.contains("rolled out") == follows)
   }
 
@@ -97,13 +103,15 @@ import Foundation
   func kubeProxyLeavesOnlyWhileServicesWork(_ having: [String], _ dead: [String], _ order: String)
     throws
   {
-    var survey = survey([Self.change(Resources.Unit.kind, "kube-proxy.service", .remove)])
-    let first = try #require(survey.hosts.first)
-    survey.hosts = having.map {
+    var observedState = observedState([
+      Self.change(Resources.Unit.kind, "kube-proxy.service", .remove)
+    ])
+    let first = try #require(observedState.hosts.first)
+    observedState.hosts = having.map {
       HostState(host: $0, desired: first.desired, observed: first.observed, changes: first.changes)
     }
-    for host in dead { survey.skipped[host] = Failure(.unreachable, "no route") }
-    let found = try Planner.plan(survey, for: .up).steps.compactMap { step -> String? in
+    for host in dead { observedState.skipped[host] = Failure(.unreachable, "no route") }
+    let found = try Planner.plan(observedState, for: .up).steps.compactMap { step -> String? in
       if case .change = step.action { return "change \(step.hosts.joined())" }
       return step.action == .wait(.servicesWork) ? "check \(step.hosts.joined())" : nil
     }
@@ -112,11 +120,11 @@ import Foundation
 
   @Test(arguments: [ProxyMode.none, .iptables], [false, true])
   func aFailedCheckOfServicesIsRepeated(mode: ProxyMode, hasChanges: Bool) throws {
-    var survey = survey(hasChanges ? [Self.restart] : [])
-    survey.cluster.network.proxyMode = mode
-    survey.uncheckedServices = ["b"]
+    var observedState = observedState(hasChanges ? [Self.restart] : [])
+    observedState.cluster.network.proxyMode = mode
+    observedState.uncheckedServices = ["b"]
     let both: [Step.Action] = [.wait(.servicesWork), .record(.servicesChecked)]
-    let steps = try Planner.plan(survey, for: .up).steps.filter { both.contains($0.action) }
+    let steps = try Planner.plan(observedState, for: .up).steps.filter { both.contains($0.action) }
     #expect(steps.map(\.action) == (mode == .none ? both : [both[1]]))
     #expect(steps.allSatisfy { $0.hosts == ["b"] })
   }
@@ -125,19 +133,21 @@ import Foundation
   private func memberSteps(_ changes: [Change], _ edit: (inout EtcdObservation) -> Void) throws
     -> [String]
   {
-    var survey = survey([])
+    var observedState = observedState([])
     var found = EtcdObservation()
     (found.hasData, found.healthy) = (["cp": true], ["cp"])
     found.disks["cp"] = EtcdDisk(cluster: "1", member: 1)
     found.members = [EtcdMember(id: "1", name: "cp", peerURLs: ["https://0.0.0.1:2380"])]
     edit(&found)
-    survey.etcd = try EtcdPlan(survey.cluster, found)
+    observedState.etcd = try EtcdPlan(observedState.cluster, found)
     let restart = Self.change(Resources.Unit.kind, "etcd.service", .restart)
     let stage = PlannedStage(
       stage: .etcd,
       batches: [[HostPlan(host: "cp", changes: changes + [restart])]]
     )
-    return RunOrder(survey, [stage], isRestored: false).changes.compactMap(\.description.words)
+    return RunOrder(observedState, [stage], isRestored: false).changes.compactMap(
+      \.description.words
+    )
   }
 
   @Test(arguments: [false, true]) func aFullEtcdGetsItsFlagsFirst(isUpgrade: Bool) throws {
@@ -151,7 +161,7 @@ import Foundation
     (14, 9, true), (15, 16, true), (3, 32, false), (3900, 4096, true), (3000, 4096, false),
   ])
   func healingMustWinRoom(size: Int, quota: Int, fails: Bool) {
-    #expect((EtcdRoom(size: size << 20, quota: quota << 20).fault(on: "a") != nil) == fails)
+    #expect((EtcdQuota(size: size << 20, quota: quota << 20).fault(on: "a") != nil) == fails)
   }
 
   @Test func noStepOfAMoveFollowsItself() throws {
@@ -161,34 +171,40 @@ import Foundation
 
   @Test(arguments: [Intent.up, .renew], [[], [restart]])
   func noRunEndsWithABrokenEndpoint(intent: Intent, changes: [Change]) throws {
-    var survey = survey(changes)
-    survey.route = []
-    #expect(try !Planner.plan(survey, for: intent).meetsDamage)
-    survey.isEndpointBroken = true
-    #expect(try Planner.plan(survey, for: intent).meetsDamage)
+    var observedState = observedState(changes)
+    observedState.route = []
+    #expect(try !Planner.plan(observedState, for: intent).meetsDamage)
+    observedState.isEndpointBroken = true
+    #expect(try Planner.plan(observedState, for: intent).meetsDamage)
   }
 
   @Test(arguments: [("0.0.0.9", false, true), ("0.0.0.9", true, false), ("0.0.0.1", false, false)])
   func anEndpointMustMoveWithItsHost(endpoint: String, keepsIt: Bool, isRefused: Bool) throws {
-    var survey = survey([])
-    survey.cluster.controlPlane.endpoint = Endpoint(host: endpoint)
-    survey.formerAddresses["cp"] = IPAddress(raw: 9)
-    survey.facts["cp"] = HostFacts(hostname: "cp", addresses: keepsIt ? [IPAddress(raw: 9)] : [])
-    let faults = try Refusal.failures(.hosts, of: survey, for: .up)
+    var observedState = observedState([])
+    observedState.cluster.controlPlane.endpoint = Endpoint(host: endpoint)
+    observedState.formerAddresses["cp"] = IPAddress(raw: 9)
+    observedState.facts["cp"] = HostFacts(
+      hostname: "cp",
+      addresses: keepsIt ? [IPAddress(raw: 9)] : []
+    )
+    let faults = try PreflightCheck.failures(.hosts, of: observedState, for: .up)
     #expect(faults.contains { $0.what.hasSuffix("is the former address of cp") } == isRefused)
   }
 
   @Test(arguments: [true, false]) func theLastAPIServerRestartsOnlyToRenew(renews: Bool) throws {
-    var survey = survey([])
-    survey.cluster.hosts[2].roles = [.controlPlane]
-    survey.skipped["b"] = Failure(.unreachable, "no route")
-    survey.running = RunningCluster(releases: ["cp": survey.cluster.kubernetes.version], nodes: [])
+    var observedState = observedState([])
+    observedState.cluster.hosts[2].roles = [.controlPlane]
+    observedState.skipped["b"] = Failure(.unreachable, "no route")
+    observedState.running = RunningCluster(
+      releases: ["cp": observedState.cluster.kubernetes.version],
+      nodes: []
+    )
     var file = File(path: "/file", text: "", reason: "")
     file.isCredential = renews
     let desired: [Resource] = [
       .file(file), .unit(Resources.Unit(name: "kube-apiserver.service", reason: "")),
     ]
-    survey.hosts[0] = HostState(
+    observedState.hosts[0] = HostState(
       host: "cp",
       desired: desired.map { StagedResource(.controlPlane, $0) },
       observed: [:],
@@ -197,22 +213,22 @@ import Foundation
         Self.change(Resources.Unit.kind, "kube-apiserver.service", .restart),
       ]
     )
-    let plan = try? Planner.plan(survey, for: .up)
+    let plan = try? Planner.plan(observedState, for: .up)
     let warning = "the API pauses while its last server, on cp, restarts"
     #expect(renews ? plan?.warnings.last == warning : plan == nil)
   }
 
   @Test func upgradeBetweenComesBeforeTheDrainAndHoldsUpNoRepair() throws {
-    var survey = survey([Self.binary, Self.restart], minor: 29)
-    survey.cluster.upgrade.between.command = "healthy"
+    var observedState = observedState([Self.binary, Self.restart], minor: 29)
+    observedState.cluster.upgrade.between.command = "healthy"
     let wait = "a wait until `healthy` succeeds"
-    #expect(try !steps(survey).contains(wait), "the API is down")
-    survey.running = RunningCluster()
-    let listed = survey.nodes
-    survey.running?.nodes = listed
-    let all = try steps(survey)
+    #expect(try !steps(observedState).contains(wait), "the API is down")
+    observedState.running = RunningCluster()
+    let listed = observedState.nodes
+    observedState.running?.nodes = listed
+    let all = try steps(observedState)
     #expect(try #require(all.firstIndex(of: wait)) < #require(all.firstIndex(of: "a drain")))
-    var (drained, broken, changed) = (survey, survey, survey)
+    var (drained, broken, changed) = (observedState, observedState, observedState)
     drained.nodes?[0].isCordonedByRun = true
     broken.running?.nodes?[0].isReady = false
     changed.changedWorkers = ["a"]
@@ -220,12 +236,15 @@ import Foundation
   }
 
   @Test func aCordonedNodeStillWaitsBeforeItLosesItsRole() {
-    var survey = survey([])
-    survey.cluster.upgrade.between.command = "healthy"
-    survey.nodes?[0].isCordonedByRun = true
-    survey.running = RunningCluster(nodes: survey.nodes)
+    var observedState = observedState([])
+    observedState.cluster.upgrade.between.command = "healthy"
+    observedState.nodes?[0].isCordonedByRun = true
+    observedState.running = RunningCluster(nodes: observedState.nodes)
     let removal = Self.change(Resources.Unit.kind, "kubelet.service", .remove)
-    let waits = survey.between(before: [HostPlan(host: "a", changes: [removal])], in: .workers)
+    let waits = observedState.between(
+      before: [HostPlan(host: "a", changes: [removal])],
+      in: .workers
+    )
     #expect(waits.map(\.action) == [.awaitCommand("healthy")])
   }
 
@@ -234,21 +253,23 @@ import Foundation
     (false, "podsStay d,awaitCommand c"),
   ])
   func eachWorkingNodeWaitsBeforeItLeaves(isReady: Bool, second: String) {
-    var survey = survey([])
-    survey.cluster.upgrade.between.command = "healthy"
-    survey.etcdRecord = survey.etcdRecord.after(.serve)
+    var observedState = observedState([])
+    observedState.cluster.upgrade.between.command = "healthy"
+    observedState.etcdRecord = observedState.etcdRecord.after(.serve)
     let manifest = [ManifestEntry(id: Self.restart.id)]
     for name in ["c", "d"] {
       let host = HostSpec(name: name, ssh: nil, nodeIP: IPAddress(raw: 2), roles: [.worker])
-      survey.nodes?.append(.init(name: name, isReady: name == "c" || isReady))
-      survey.departures.append(
+      observedState.nodes?.append(.init(name: name, isReady: name == "c" || isReady))
+      observedState.departures.append(
         Departure(host, facts: HostFacts(hostname: name), recorded: nil, manifest: manifest)
       )
     }
-    let order = Removal(survey).departure.map { "\($0.description.name) \($0.hosts.joined())" }
+    let order = Removal(observedState).departure.map {
+      "\($0.description.name) \($0.hosts.joined())"
+    }
     let wanted = "awaitCommand c,noteReplicas c,drain c,wait c,\(second),reset cd"
     #expect(order.joined(separator: ",").contains(wanted))
-    #expect(!Removal(survey).steps.contains { $0.action == .awaitCommand("healthy") })
+    #expect(!Removal(observedState).steps.contains { $0.action == .awaitCommand("healthy") })
   }
 
   @Test(
@@ -262,9 +283,9 @@ import Foundation
     ] as [(String?, String?, String)]
   )
   func onlyNewHostsDownloadWhileTheyChange(cluster: String?, url: String?, order: String) {
-    var survey = survey([])
-    survey.facts["a"] = HostFacts(hostname: "a", manifestCluster: cluster)
-    survey.hosts = [("cp", Stage.etcd), ("a", .workers)].map { host, stage in
+    var observedState = observedState([])
+    observedState.facts["a"] = HostFacts(hostname: "a", manifestCluster: cluster)
+    observedState.hosts = [("cp", Stage.etcd), ("a", .workers)].map { host, stage in
       let file = Resource.file(File(path: "/etc/a", text: "", reason: ""))
       let program = Resource.binary(
         Binary(path: "/a", digest: Digest(of: ""), size: 1, source: "", url: url, reason: "")
@@ -276,8 +297,8 @@ import Foundation
         changes: [file, program].map { Self.change($0.id.kind, $0.id.name, .create) }
       )
     }
-    let stages = Planner.stages(hosts: survey.hosts, objects: [:])
-    let steps = RunOrder(survey, stages, isRestored: false).changes
+    let stages = Planner.stages(hosts: observedState.hosts, objects: [:])
+    let steps = RunOrder(observedState, stages, isRestored: false).changes
       .filter { ["download", "sendBinaries", "change"].contains($0.description.name) }
       .map { ([$0.description.name] + $0.hosts).joined(separator: " ") }
     #expect(steps.joined(separator: ",") == order)
@@ -297,23 +318,25 @@ import Foundation
     freeMiB: Int,
     order: String
   ) throws {
-    var survey = survey([Self.binary, Self.restart])
-    survey.cluster.artifacts.delivery = way
-    survey.facts["a"] = HostFacts(hostname: "a", manifestCluster: "test")
-    survey.facts["a"]?.freeMiB = freeMiB
-    survey.nextBinaries["a"] = [
+    var observedState = observedState([Self.binary, Self.restart])
+    observedState.cluster.artifacts.delivery = way
+    observedState.facts["a"] = HostFacts(hostname: "a", manifestCluster: "test")
+    observedState.facts["a"]?.freeMiB = freeMiB
+    observedState.nextBinaries["a"] = [
       Binary(path: "/a", digest: Digest(of: ""), size: 100 << 20, source: "", url: url, reason: "")
     ]
-    let stages = Planner.stages(hosts: survey.hosts, objects: [:])
-    let names = RunOrder(survey, stages, isRestored: false).changes.map { $0.description.name }
-      .filter { ["downloadAhead", "sendBinaries", "change"].contains($0) }
+    let stages = Planner.stages(hosts: observedState.hosts, objects: [:])
+    let names = RunOrder(observedState, stages, isRestored: false).changes.map {
+      $0.description.name
+    }
+    .filter { ["downloadAhead", "sendBinaries", "change"].contains($0) }
     #expect(names.joined(separator: " ") == order)
   }
 
   @Test func thePrintedStepsAreThoseOfTheJSON() throws {
-    var survey = survey([Self.binary, Self.restart], minor: 29)
-    survey.givenMoves.pods = ["a": 3]
-    let plan = try Planner.plan(survey, for: .up)
+    var observedState = observedState([Self.binary, Self.restart], minor: 29)
+    observedState.givenMoves.pods = ["a": 3]
+    let plan = try Planner.plan(observedState, for: .up)
     #expect(
       PlanText.render(plan, .brief).contains(
         """
@@ -352,16 +375,16 @@ import Foundation
   )
   func settings(_ file: (old: String, new: String, drains: Bool), isEKS: Bool) throws {
     let found = try steps(
-      survey([Self.configuration(file.old, file.new), Self.restart], isEKS: isEKS)
+      observedState([Self.configuration(file.old, file.new), Self.restart], isEKS: isEKS)
     )
     #expect(found.contains("a drain") == file.drains && found.contains("a uncordon") == file.drains)
   }
 
   @Test func onlyAnotherMinorDrainsAndOnlyIfPodsCanMove() throws {
-    func drains(minor: Int = 29, _ edit: (inout Survey) -> Void) throws -> Bool {
-      var survey = survey([Self.binary, Self.restart], minor: minor)
-      edit(&survey)
-      return try steps(survey).contains("a drain")
+    func drains(minor: Int = 29, _ edit: (inout ObservedState) -> Void) throws -> Bool {
+      var observedState = observedState([Self.binary, Self.restart], minor: minor)
+      edit(&observedState)
+      return try steps(observedState).contains("a drain")
     }
     #expect(try drains { _ in })
     #expect(try !drains(minor: 30) { _ in })
@@ -384,77 +407,81 @@ import Foundation
   )
   func onlyPodsOfLeavingNodesAreAwaitedAtOnce(leaving: [String], order: String) {
     let drain: [Step] = on(["a"], .drain(Drain(nodes: ["a": .restart], leaving: [])))
-    let steps: [Step] = survey([]).countingReplicas(around: drain, leaving: leaving)
+    let steps: [Step] = observedState([]).countingReplicas(around: drain, leaving: leaving)
     #expect(steps.map(\.description.name).joined(separator: " ") == order)
   }
 
   @Test func aPlanSaysWhyPodsStay() throws {
-    var survey = survey([Self.binary, Self.restart], minor: 29)
-    survey.nodes?[1].isSchedulable = false
-    #expect(try steps(survey).contains("a pods stay, because no other node can take them"))
+    var observedState = observedState([Self.binary, Self.restart], minor: 29)
+    observedState.nodes?[1].isSchedulable = false
+    #expect(try steps(observedState).contains("a pods stay, because no other node can take them"))
     let warning = "the pods of a stay, because no other node can take them"
-    #expect(try Planner.plan(survey, for: .up).warnings == [warning])
+    #expect(try Planner.plan(observedState, for: .up).warnings == [warning])
   }
 
   @Test(arguments: [([], ["a", "bc"]), (["own"], ["a", "b", "c"])] as [(Set<String>, [String])])
   func aBatchLeavesANodeForThePods(taints: Set<String>, batches: [String]) throws {
-    var survey = survey([Self.binary, Self.restart], minor: 29)
-    survey.cluster.upgrade.maxUnavailable = 2
-    survey.nodes?[0].taints = taints
-    survey.nodes?.append(.init(name: "c", isReady: true))
+    var observedState = observedState([Self.binary, Self.restart], minor: 29)
+    observedState.cluster.upgrade.maxUnavailable = 2
+    observedState.nodes?[0].taints = taints
+    observedState.nodes?.append(.init(name: "c", isReady: true))
     for name in ["b", "c"] {
-      var host = survey.hosts[0]
+      var host = observedState.hosts[0]
       host.host = name
-      survey.hosts.append(host)
+      observedState.hosts.append(host)
     }
-    let drains = try Planner.plan(survey, for: .up).steps.filter { $0.description.name == "drain" }
+    let drains = try Planner.plan(observedState, for: .up).steps.filter {
+      $0.description.name == "drain"
+    }
     #expect(drains.map { $0.hosts.joined() } == batches)
   }
 
   @Test func anInterruptedRunIsFinishedBeforeTheNextNode() throws {
-    var survey = survey([Self.binary, Self.restart], minor: 29)
-    survey.changedWorkers = ["a", "b"]
-    survey.nodes?[1].isSchedulable = false
-    survey.nodes?[1].isCordonedByRun = true
-    let before = try steps(survey).prefix { $0 != "a drain" }.filter { $0.hasPrefix("b ") }
+    var observedState = observedState([Self.binary, Self.restart], minor: 29)
+    observedState.changedWorkers = ["a", "b"]
+    observedState.nodes?[1].isSchedulable = false
+    observedState.nodes?[1].isCordonedByRun = true
+    let before = try steps(observedState).prefix { $0 != "a drain" }.filter { $0.hasPrefix("b ") }
     #expect(before == ["b wait until the node is Ready after the last run", "b uncordon"])
   }
 
   @Test(arguments: [("a", false), ("b", true)])
   func nodesThatNoStepCheckedAreCheckedBeforeTheyChange(_ host: String, _ waits: Bool) throws {
-    var survey = survey([Self.restart])
+    var observedState = observedState([Self.restart])
     var patch = ObjectChange(action: .update, name: "node/\(host)", summary: "", reason: "")
     patch.host = host
-    survey.objects = [.nodes: [patch]]
-    let steps = try Planner.plan(survey, for: .up).steps.filter { $0.stage == .nodes }
+    observedState.objects = [.nodes: [patch]]
+    let steps = try Planner.plan(observedState, for: .up).steps.filter { $0.stage == .nodes }
     #expect(steps.contains { $0.action == .wait(.registered) && $0.hosts == [host] } == waits)
   }
 
   @Test(arguments: [true, false])
   func newAWSCredentialsAreTriedUnlessTheKubeletRestarts(_ restarts: Bool) throws {
     let file = File(path: "/etc/kubernetes/aws-config", text: "", reason: "")
-    var survey = survey(
+    var observedState = observedState(
       [Self.change(File.kind, file.path, .update)] + (restarts ? [Self.restart] : []),
       isEKS: true
     )
-    survey.hosts[0].desired.append(StagedResource(.workers, .file(file)))
-    #expect(try steps(survey).contains("a wait until EKS accepts the credentials") == !restarts)
+    observedState.hosts[0].desired.append(StagedResource(.workers, .file(file)))
+    #expect(
+      try steps(observedState).contains("a wait until EKS accepts the credentials") == !restarts
+    )
   }
 
   @Test func aPlanSaysWhatFollowsIt() throws {
-    var survey = survey([Self.restart])
-    survey.givenComparison.isPartial = true
-    let repair = try Planner.plan(survey, for: .up)
+    var observedState = observedState([Self.restart])
+    observedState.givenComparison.isPartial = true
+    let repair = try Planner.plan(observedState, for: .up)
     #expect(repair.next == .afterRepair)
-    #expect(try Planner.plan(survey, for: .up, after: [repair]).next == .done)
-    survey.later = [LaterUpgrade(survey)]
-    let upgrade = try Planner.plan(survey, for: .up)
+    #expect(try Planner.plan(observedState, for: .up, after: [repair]).next == .done)
+    observedState.later = [LaterUpgrade(observedState)]
+    let upgrade = try Planner.plan(observedState, for: .up)
     #expect(upgrade.next == .upgrade)
-    #expect(throws: Failure.self) { try Planner.plan(survey, for: .up, after: [upgrade]) }
-    survey.lostNodes = ["gone"]
-    let removal = try Planner.plan(survey, for: .up)
+    #expect(throws: Failure.self) { try Planner.plan(observedState, for: .up, after: [upgrade]) }
+    observedState.lostNodes = ["gone"]
+    let removal = try Planner.plan(observedState, for: .up)
     #expect(removal.next == .afterDepartures)
-    #expect(try Planner.plan(survey, for: .up, after: [removal]).next == .upgrade)
+    #expect(try Planner.plan(observedState, for: .up, after: [removal]).next == .upgrade)
   }
 
   @Test(arguments: [(true, ["a b", "objects"]), (false, ["a", "objects", "b"])])
@@ -463,17 +490,20 @@ import Foundation
       Self.binary, Self.change(Resources.Unit.kind, "containerd.service", .restart),
       Self.change(Resources.Unit.kind, "kubelet.service", .start),
     ]
-    var survey = survey(changes)
+    var observedState = observedState(changes)
     let observed = [Self.restart.id: Observation(exists: wasNode)]
-    survey.hosts.append(HostState(host: "b", desired: [], observed: observed, changes: changes))
-    survey.drainObstacle = .restore
+    observedState.hosts.append(
+      HostState(host: "b", desired: [], observed: observed, changes: changes)
+    )
+    observedState.drainObstacle = .restore
     let binding = ObjectChange(action: .update, name: "binding", summary: "", reason: "")
     let batches: [[HostPlan]] = ["a", "b"].map { [HostPlan(host: $0, changes: changes)] }
     let stages: [PlannedStage] = [
       PlannedStage(stage: .objects, objects: [binding]),
       PlannedStage(stage: .workers, batches: batches),
     ]
-    let found: [String] = RunOrder(survey, stages, isRestored: true).start.compactMap { step in
+    let found: [String] = RunOrder(observedState, stages, isRestored: true).start.compactMap {
+      step in
       switch step.action {
       case .change: step.hosts.joined(separator: " ")
       case .objects: "objects"
@@ -484,9 +514,9 @@ import Foundation
   }
 
   @Test func theIntentChoosesStepsAndRefusals() throws {
-    let changing = survey([Self.restart])
+    let changing = observedState([Self.restart])
     #expect(try steps(changing, .startRestored).contains("delete the nodes that are lost"))
     #expect(throws: Failure.self) { try steps(changing, .rotate) }
-    #expect(try Planner.plan(survey([]), for: .rotate).isEmpty)
+    #expect(try Planner.plan(observedState([]), for: .rotate).isEmpty)
   }
 }

@@ -82,7 +82,7 @@ struct RunningNode {
     return parts.count == 2 ? ResourceID(kind: parts[0], name: parts[1]) : resource(name).id
   }
 
-  var survey: Survey {
+  var observedState: ObservedState {
     var observed: [ResourceID: Observation] = [:]
     for (name, text) in former {
       observed[Self.id(name)] =
@@ -91,22 +91,24 @@ struct RunningNode {
     let removals = former.keys.filter { wanted[$0] == nil }.map {
       Change(id: Self.id($0), action: .remove, summary: "", reason: "")
     }
-    var survey = Survey(cluster)
-    (survey.facts["a"], survey.running) = (facts, running)
-    survey.manifests["a"] = observed.keys.map { ManifestEntry(id: $0) }
+    var observedState = ObservedState(cluster)
+    (observedState.facts["a"], observedState.running) = (facts, running)
+    observedState.manifests["a"] = observed.keys.map { ManifestEntry(id: $0) }
     let desired = wanted.keys.map { StagedResource(.workers, Self.resource($0)) }
-    survey.hosts = [
+    observedState.hosts = [
       HostState(host: "a", desired: desired, observed: observed, changes: removals + changes)
     ]
-    return survey
+    return observedState
   }
 
   func refusals() throws -> [String] {
-    var survey: Survey = self.survey
-    if ServerChanges(survey).shrinksRanges { survey = survey.with(services: Self.services) }
-    var found = MachineChecks.foreignHosts(survey)
-    for phase in [Refusal.Phase.runningCluster, .resources, .plan] {
-      found += try Refusal.failures(phase, of: survey, for: .up)
+    var observedState: ObservedState = self.observedState
+    if ServerChanges(observedState).shrinksRanges {
+      observedState = observedState.with(services: Self.services)
+    }
+    var found = MachineChecks.foreignHosts(observedState)
+    for phase in [PreflightCheck.Phase.runningCluster, .resources, .plan] {
+      found += try PreflightCheck.failures(phase, of: observedState, for: .up)
     }
     do {
       let subnets: [String: PerFamily<CIDR>?] = ["a": PerFamily(text: "10.244.0.0/24")]

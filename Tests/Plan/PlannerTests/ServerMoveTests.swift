@@ -16,30 +16,32 @@ struct ServerMoveTests {
     ("ab", "b", false), ("ab", "cd", false), ("", "a", false),
   ])
   func workersKeepTheAPI(before: String, after: String, refuses: Bool) {
-    #expect(survey(before, after).serverMoveFaults.isEmpty != refuses)
+    #expect(observedState(before, after).serverMoveFaults.isEmpty != refuses)
   }
 
   @Test(arguments: [[], ["a"]]) func aRepairIsAllowed(ready: [String]) {
-    var survey: Survey = survey("a", "b")
-    survey.running?.readyAtFormerServer = ready
-    #expect(survey.serverMoveFaults.isEmpty)
+    var observedState: ObservedState = observedState("a", "b")
+    observedState.running?.readyAtFormerServer = ready
+    #expect(observedState.serverMoveFaults.isEmpty)
   }
 
   @Test(arguments: [("a", true), ("ab", false)])
   func unlistedNodesCountAsReady(before: String, refuses: Bool) {
-    var survey: Survey = survey(before, "b")
-    survey.running?.readyAtFormerServer = nil
-    let text: String = survey.serverMoveFaults.map(\.description).joined()
+    var observedState: ObservedState = observedState(before, "b")
+    observedState.running?.readyAtFormerServer = nil
+    let text: String = observedState.serverMoveFaults.map(\.description).joined()
     #expect(text.contains("systemctl stop kube-apiserver") == refuses)
   }
 
   @Test(arguments: ["b", "balancer"]) func theEndpointMovesBeforeItsServerStops(to name: String) {
-    var survey: Survey = survey("ab", "b")
-    survey.cluster.controlPlane.endpoint = Endpoint(host: name, port: 6443)
-    #expect(survey.serverMoveFaults.isEmpty)
+    var observedState: ObservedState = observedState("ab", "b")
+    observedState.cluster.controlPlane.endpoint = Endpoint(host: name, port: 6443)
+    #expect(observedState.serverMoveFaults.isEmpty)
     let file = ResourceID(kind: File.kind, name: "/etc/kubernetes/kubelet.conf")
-    survey.hosts[2].changes.append(Change(id: file, action: .update, summary: "", reason: ""))
-    #expect(survey.serverMoveFaults.flatMap(\.actions) == [.keepControlPlaneRole(["a"])])
+    observedState.hosts[2].changes.append(
+      Change(id: file, action: .update, summary: "", reason: "")
+    )
+    #expect(observedState.serverMoveFaults.flatMap(\.actions) == [.keepControlPlaneRole(["a"])])
   }
 
   @Test(arguments: [
@@ -47,31 +49,31 @@ struct ServerMoveTests {
     ("api.example.com", true, false),
   ])
   func aLostCASignsNoNewEndpoint(name: String, isReady: Bool, refuses: Bool) {
-    var survey: Survey = survey("ab", "ab")
-    survey.cluster.controlPlane.endpoint = Endpoint(host: name, port: 6443)
-    survey.running?.nodes = [RunningCluster.Node(name: "c", isReady: isReady)]
-    var keys = Survey.Keys(authority: Digest(of: "ca"))
+    var observedState: ObservedState = observedState("ab", "ab")
+    observedState.cluster.controlPlane.endpoint = Endpoint(host: name, port: 6443)
+    observedState.running?.nodes = [RunningCluster.Node(name: "c", isReady: isReady)]
+    var keys = ObservedState.Keys(authority: Digest(of: "ca"))
     for host in ["a", "b"] { keys.borrowedNames[host] = [host, "old", "*.example.com"] }
-    #expect(Recovery.endpointFaults(survey.with(keys)).isEmpty != refuses)
+    #expect(Recovery.endpointFaults(observedState.with(keys)).isEmpty != refuses)
   }
 
   @Test(arguments: [true, false]) func aBusyServerKeepsTheEndpointOfALostCA(listens: Bool) {
-    var survey: Survey = survey("a", "a")
-    survey.cluster.controlPlane.endpoint = Endpoint(host: "new", port: 6443)
+    var observedState: ObservedState = observedState("a", "a")
+    observedState.cluster.controlPlane.endpoint = Endpoint(host: "new", port: 6443)
     let ports = listens ? [ListeningPort(port: 6443, program: APIServer.name)] : []
-    survey.facts["a"] = HostFacts(hostname: "a", listening: ports)
-    var keys = Survey.Keys(authority: Digest(of: "ca"))
+    observedState.facts["a"] = HostFacts(hostname: "a", listening: ports)
+    var keys = ObservedState.Keys(authority: Digest(of: "ca"))
     keys.borrowedNames["a"] = ["old"]
-    #expect(Recovery.endpointFaults(survey.with(keys)).isEmpty != listens)
+    #expect(Recovery.endpointFaults(observedState.with(keys)).isEmpty != listens)
   }
 
-  private func survey(_ before: String, _ after: String) -> Survey {
+  private func observedState(_ before: String, _ after: String) -> ObservedState {
     let hosts: [HostSpec] = "abcd".enumerated().map { index, name in
       let roles: Set<Role> = after.contains(name) ? [.controlPlane, .worker] : [.worker]
       let address = IPAddress(raw: UInt32(index + 1))
       return HostSpec(name: String(name), ssh: nil, nodeIP: address, roles: roles)
     }
-    var survey = Survey(
+    var observedState = ObservedState(
       ClusterSpec(
         name: "test",
         kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 3)),
@@ -80,7 +82,7 @@ struct ServerMoveTests {
       )
     )
     let server = ResourceID(kind: Unit.kind, name: "kube-apiserver.service")
-    survey.hosts = "abcd".map { name -> HostState in
+    observedState.hosts = "abcd".map { name -> HostState in
       let restart = Change(id: Planner.kubeletUnit, action: .restart, summary: "", reason: "")
       var host = HostState(host: String(name), desired: [], observed: [:], changes: [restart])
       guard before.contains(name) else { return host }
@@ -92,8 +94,8 @@ struct ServerMoveTests {
       }
       return host
     }
-    survey.running = RunningCluster()
-    survey.running?.readyAtFormerServer = hosts.map(\.name)
-    return survey
+    observedState.running = RunningCluster()
+    observedState.running?.readyAtFormerServer = hosts.map(\.name)
+    return observedState
   }
 }

@@ -22,7 +22,7 @@ struct SickHostTests {
       nodeIP: address,
       roles: [.etcd, .controlPlane, .worker]
     )
-    var survey = Survey(
+    var observedState = ObservedState(
       ClusterSpec(
         name: "test",
         kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 3)),
@@ -35,8 +35,8 @@ struct SickHostTests {
     var found = recorded
     now(&found)
     before(&recorded)
-    survey.facts = ["a": found]
-    return try HostObstacle.all(in: survey, recorded: ["a": recorded]).map(\.kind)
+    observedState.facts = ["a": found]
+    return try HostObstacle.all(in: observedState, recorded: ["a": recorded]).map(\.kind)
   }
 
   @Test func eachCheckBeforeUpIsAnObstacle() throws {
@@ -96,7 +96,7 @@ struct SickHostTests {
     let hosts = ["a", "b"].map {
       HostSpec(name: $0, ssh: nil, nodeIP: IPAddress(raw: 1), roles: [.worker])
     }
-    var survey = Survey(
+    var observedState = ObservedState(
       ClusterSpec(
         name: "test",
         kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 3)),
@@ -104,11 +104,15 @@ struct SickHostTests {
         hosts: hosts
       )
     )
-    survey.facts["a"] = HostFacts(hostname: "a", manifestCluster: "test")
-    survey.hosts = [Self.worker("a", "down"), Self.worker("b", other[...])]
+    observedState.facts["a"] = HostFacts(hostname: "a", manifestCluster: "test")
+    observedState.hosts = [Self.worker("a", "down"), Self.worker("b", other[...])]
     let failure = Failure(.step, host: "a", "cannot install a package")
-    #expect(Array(survey.workersToLeaveOut(after: [failure], touched: [touched]).keys) == left)
-    #expect(survey.workersToLeaveOut(after: [failure, Failure(.step, "no")], touched: []).isEmpty)
+    #expect(
+      Array(observedState.workersToLeaveOut(after: [failure], touched: [touched]).keys) == left
+    )
+    #expect(
+      observedState.workersToLeaveOut(after: [failure, Failure(.step, "no")], touched: []).isEmpty
+    )
   }
 
   @Test(arguments: [(32, "v1.33.1"), (33, "v1.34.3"), (34, nil)] as [(Int, String?)])

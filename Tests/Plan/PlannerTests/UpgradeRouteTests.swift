@@ -78,11 +78,11 @@ import Values
     ("1.32.1", "1.34.1", false),
   ])
   func onlyAnInstallationWarnsOfTheEndOfLife(running: String, wanted: String, warns: Bool) throws {
-    var survey = Survey(Self.cluster("1.33.9", etcd: nil))
-    survey.route = [Self.cluster(wanted, etcd: nil)]
-    survey.running = KubernetesVersion(running).map { RunningCluster(releases: ["a": $0]) }
+    var observedState = ObservedState(Self.cluster("1.33.9", etcd: nil))
+    observedState.route = [Self.cluster(wanted, etcd: nil)]
+    observedState.running = KubernetesVersion(running).map { RunningCluster(releases: ["a": $0]) }
     let now = try #require(Timestamp(rfc3339: "2026-07-01T00:00:00Z"))
-    #expect(UpgradeChecks.endOfLifeWarnings(survey, at: now).isEmpty != warns)
+    #expect(UpgradeChecks.endOfLifeWarnings(observedState, at: now).isEmpty != warns)
   }
 
   /// etcd 3.6 needs 3.5.32 on every member before it, and 3.7 needs 3.6.11.

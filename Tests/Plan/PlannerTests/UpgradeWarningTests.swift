@@ -38,12 +38,12 @@ import Values
     ]
   )
   func seLinux(from: Int, to: Int, isEnabled: Bool, warns: Bool) {
-    var survey = Survey(Self.cluster(from + 1, ControlPlaneSpec()))
-    survey.route = [Self.cluster(to, ControlPlaneSpec())]
+    var observedState = ObservedState(Self.cluster(from + 1, ControlPlaneSpec()))
+    observedState.route = [Self.cluster(to, ControlPlaneSpec())]
     var facts = HostFacts(hostname: "a")
     if isEnabled { facts.paths = ["/sys/fs/selinux"] }
-    survey.facts["a"] = facts
-    let found = UpgradeChecks.seLinuxWarnings(survey, from: Minor(1, from))
+    observedState.facts["a"] = facts
+    let found = UpgradeChecks.seLinuxWarnings(observedState, from: Minor(1, from))
     #expect(found.contains { $0.hasPrefix("SELinux is enabled on a: ") } == warns)
   }
 

@@ -45,10 +45,10 @@ import Values
       let output = isProbe ? probe : found
       return ScriptResult(exitCode: 0, standardOutput: output, standardError: "")
     }
-    let state = StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: cluster.name)
+    let state = StateDirectory(besideSpec: "\(scratch.path)/cluster.yaml", cluster: cluster.name)
     try state.create()
     try state.record(etcd: record)
-    let surveyor = Surveyor(
+    let stateReader = StateReader(
       cluster: cluster,
       state: state,
       fleet: Fleet(members: [Fleet.Member(spec: cluster.hosts[0], transport: host)]),
@@ -56,7 +56,7 @@ import Values
       events: { _ in },
       artifactEvents: { _ in }
     )
-    return try await surveyor.probe.all()["a"]?.facts.etcdData
+    return try await stateReader.probe.all()["a"]?.facts.etcdData
   }
 
   private static func record(_ state: EtcdInitialCluster.State?, isFormed: Bool = true)

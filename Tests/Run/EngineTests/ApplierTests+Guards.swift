@@ -37,14 +37,14 @@ extension ApplierTests {
   @Test func noStepRunsWithoutTheOperatorsLock() async throws {
     try await with { state in
       let lost = Failure(.locked, "lost")
-      let sharing = StateFolder.Sharing(
+      let sharing = StateDirectory.Sharing(
         push: {},
         confirmLock: { _ in if try !state.read().changedWorkers.isEmpty { throw lost } }
       )
       let steps = ["a", "b"].map { Step(action: .record(.changing), hosts: [$0]) }
       let run = applier([], resources: [], state: state)
       await #expect(throws: lost) {
-        try await StateFolder.$sharing.withValue(sharing) { try await run.applier.run(steps) }
+        try await StateDirectory.$sharing.withValue(sharing) { try await run.applier.run(steps) }
       }
       let changed = try state.read().changedWorkers
       #expect(changed == ["a"])

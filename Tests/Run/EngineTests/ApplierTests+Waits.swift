@@ -156,7 +156,7 @@ extension ApplierTests {
       try await noted.add(["a"], before.health.gate)
       let after = run(with: status).health
       do {
-        try await WorkloadHealth(survey: after.survey, gate: after.gate).awaitReturn(
+        try await WorkloadHealth(observedState: after.observedState, gate: after.gate).awaitReturn(
           of: noted.pods["a"] ?? []
         )
         #expect(!stops)

@@ -49,8 +49,8 @@ import Values
     resources: [Resource],
     next: [String: [Binary]] = [:],
     stages: [Stage] = [.prepare],
-    state: StateFolder,
-    record: Survey.Record = Survey.Record(folder: ""),
+    state: StateDirectory,
+    record: ObservedState.Record = ObservedState.Record(folder: ""),
     port: Int = 6443,
     pki: PKIBundle = PKIBundle(),
     timeout: Duration = .seconds(180),
@@ -86,9 +86,9 @@ import Values
       forwards: PortForwards(fleet: fleet),
       simulated: servers
     )
-    var survey = Survey(cluster, record: record)
-    survey.nextBinaries = next
-    survey.hosts = hosts.map {
+    var observedState = ObservedState(cluster, record: record)
+    observedState.nextBinaries = next
+    observedState.hosts = hosts.map {
       HostState(
         host: $0,
         desired: resources.map { StagedResource(.prepare, $0) },
@@ -97,11 +97,11 @@ import Values
       )
     }
     let applier = Applier(
-      Observed(
-        survey: survey,
+      ObservedCluster(
+        observedState: observedState,
         objects: ObjectReader(cluster: cluster, podSubnets: [:], clients: clients)
       ),
-      Surveyor(
+      StateReader(
         cluster: cluster,
         state: state,
         fleet: fleet,
@@ -113,7 +113,7 @@ import Values
     )
     return Run(
       applier: applier,
-      health: StageHealth(survey: survey, fleet: fleet, gate: applier.gate),
+      health: StageHealth(observedState: observedState, fleet: fleet, gate: applier.gate),
       steps: steps
     )
   }
@@ -121,7 +121,7 @@ import Values
   /// A run that does not wait, on hosts whose API servers have these objects.
   func applier(
     _ hosts: [ScriptedTransport],
-    state: StateFolder,
+    state: StateDirectory,
     answering objects: [String: [JSONValue]]
   ) -> Run {
     applier(hosts, state: state, api: ClusterClients.answering(objects))
@@ -129,7 +129,7 @@ import Values
 
   func applier(
     _ hosts: [ScriptedTransport],
-    state: StateFolder,
+    state: StateDirectory,
     api: @escaping ClusterClients.SimulatedServers
   ) -> Run {
     let admin = Credential(certificate: "", key: Sensitive(""))
@@ -147,9 +147,9 @@ import Values
     )
   }
 
-  func with(_ body: (StateFolder) async throws -> Void) async throws {
+  func with(_ body: (StateDirectory) async throws -> Void) async throws {
     let scratch = try Scratch()
-    let state = StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "test")
+    let state = StateDirectory(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "test")
     try state.create()
     try await body(state)
     scratch.remove()

@@ -43,14 +43,14 @@ final class ChartCluster: Sendable {
   }
 
   func warnings(_ charts: [ChartSpec]) async throws -> [String] {
-    try await observe(charts, []).survey.warnings
+    try await observe(charts, []).observedState.warnings
   }
 
   /// How often Helm has started since the last `up` began.
   var helmStarts: Int { get throws { try scratch.text(of: "starts").count } }
 
   private func observe(_ charts: [ChartSpec], _ others: [APIObject]) async throws -> (
-    survey: Survey, desired: DesiredObjects
+    observedState: ObservedState, desired: DesiredObjects
   ) {
     let version = try #require(try await api.release())
     var cluster = ClusterSpec(
@@ -74,19 +74,19 @@ final class ChartCluster: Sendable {
       handedOver: charts.filter(\.isHandedOver),
       method: .serverSide
     )
-    var survey = Survey(cluster)
-    survey.running = RunningCluster()
-    survey = survey.adding(warnings: releases.flatMap(\.warnings))
+    var observedState = ObservedState(cluster)
+    observedState.running = RunningCluster()
+    observedState = observedState.adding(warnings: releases.flatMap(\.warnings))
     let found = try await ComparisonReader(api: api).changes(of: desired)
     // The command line shows these, and exits with 1.
     guard found.held.reasons.isEmpty else { throw Failures(found.held.reasons) }
-    survey.objects = found.lines
-    return (survey, desired)
+    observedState.objects = found.lines
+    return (observedState, desired)
   }
 
   func wholePlan(_ charts: [ChartSpec], beside others: [APIObject] = []) async throws -> ClusterPlan
   {
-    try Planner.plan(await observe(charts, others).survey, for: .up)
+    try Planner.plan(await observe(charts, others).observedState, for: .up)
   }
 
   func plan(_ charts: [ChartSpec], beside others: [APIObject] = []) async throws -> [ObjectChange] {
@@ -108,8 +108,8 @@ final class ChartCluster: Sendable {
     }
     var plans: [ClusterPlan] = []
     while plans.last?.next != .done {
-      let (survey, desired) = try await observe(charts, others)
-      let plan = try Planner.plan(survey, for: .up, after: plans)
+      let (observedState, desired) = try await observe(charts, others)
+      let plan = try Planner.plan(observedState, for: .up, after: plans)
       let run = ObjectRun(desired: desired, timeout: .seconds(120), api: api, events: events)
       for case .objects(let step) in plan.steps.map(\.action) { try await run.run(step) }
       plans.append(plan)

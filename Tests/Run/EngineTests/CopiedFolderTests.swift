@@ -24,30 +24,30 @@ import Values
   func aCopyNeitherResetsNorKeepsTheOriginal(login: String, number: Int, isCopy: Bool) throws {
     let scratch = try Scratch()
     defer { scratch.remove() }
-    let state = StateFolder(besideSpec: try scratch.write("", to: "spec"), cluster: "c")
+    let state = StateDirectory(besideSpec: try scratch.write("", to: "spec"), cluster: "c")
     try state.create()
     let original = [Self.host("a", login: "a", number: 1), Self.host("b", login: "b", number: 2)]
     try state.record(knownHosts: original.compactMap(KnownHost.init))
     try state.recordLeaving(["b"])
     let server: HostSpec = Self.host("a", login: login, number: UInt32(number))
     let release = KubernetesSpec(version: KubernetesVersion(1, 34, 3))
-    var survey = Survey(
+    var observedState = ObservedState(
       ClusterSpec(name: "c", kubernetes: release, controlPlane: ControlPlaneSpec(), hosts: [server])
     )
-    survey.departures = [
+    observedState.departures = [
       Departure(server, facts: HostFacts(hostname: "a"), recorded: nil, manifest: [])
     ]
-    #expect(try state.reach(of: survey) == (isCopy ? .noMember : .member))
+    #expect(try state.reach(of: observedState) == (isCopy ? .noMember : .member))
     for (seed, reach) in [("a", ResetReach.member), ("other", .formerMembers)] {
       let host: HostSpec = Self.host(seed, login: seed, number: 1)
       try state.record(etcd: EtcdRecord().after(.restore(seed: host, token: "t", replacing: [])))
-      #expect(try state.reach(of: survey) == (isCopy ? .noMember : reach))
+      #expect(try state.reach(of: observedState) == (isCopy ? .noMember : reach))
     }
 
     var found = EtcdObservation()
     found.record = EtcdRecord(.running)
-    survey.etcd = try EtcdPlan(survey.cluster, found)
-    try state.recordHosts(of: survey, at: .agreed)
+    observedState.etcd = try EtcdPlan(observedState.cluster, found)
+    try state.recordHosts(of: observedState, at: .agreed)
     #expect(try state.knownHosts().map(\.name) == (isCopy ? ["a"] : ["a", "b"]))
   }
 
@@ -68,7 +68,7 @@ import Values
   @Test func missingKeysMayBeUnderTheFormerName() throws {
     let scratch = try Scratch()
     defer { scratch.remove() }
-    let state = StateFolder(besideSpec: try scratch.write("", to: "spec"), cluster: "new")
+    let state = StateDirectory(besideSpec: try scratch.write("", to: "spec"), cluster: "new")
     #expect(!state.waysToGetKeys.contains("renamed"))
     try scratch.write("", to: ".kubewright/prod/pki/authorities/cluster.crt")
     #expect(state.waysToGetKeys.contains("set metadata.name back to 'prod'"))

@@ -146,7 +146,7 @@ import Values
     let scratch = try Scratch()
     defer { scratch.remove() }
     var workers = EKSWorkers()
-    let state = workers.surveyor(in: scratch).state
+    let state = workers.stateReader(in: scratch).state
     try state.create()
     workers.membership.authority = "-----BEGIN CERTIFICATE-----\n"
     workers.membership.serviceNetwork = CIDR("10.9.0.0/16")
@@ -157,8 +157,8 @@ import Values
       endpoint: "https://private",
       certificateAuthority: workers.membership.authority
     )
-    let surveyor = workers.surveyor(in: scratch)
-    #expect(try await surveyor.discovery.membership([:]).serviceNetwork?.description == network)
+    let stateReader = workers.stateReader(in: scratch)
+    #expect(try await stateReader.discovery.membership([:]).serviceNetwork?.description == network)
   }
 
   @Test("nodes take the IPv6 address of their instance if the cluster has IPv6")

@@ -34,10 +34,10 @@ struct EKSWorkers {
     )
   }
 
-  func surveyor(in scratch: Scratch) -> Surveyor {
-    Surveyor(
+  func stateReader(in scratch: Scratch) -> StateReader {
+    StateReader(
       cluster: cluster,
-      state: StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: cluster.name),
+      state: StateDirectory(besideSpec: "\(scratch.path)/cluster.yaml", cluster: cluster.name),
       fleet: fleet,
       artifacts: ArtifactStore(cache: scratch.path),
       events: { _ in },

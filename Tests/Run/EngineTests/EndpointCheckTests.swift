@@ -125,7 +125,7 @@ import Values
       let inUse = "server https://api.example.com:\(server.port)\n"
       let used = Case(port: server.port, answer: inUse).check()
       #expect(try await used.warning(strangers, facts: [:]) == refusal)
-      let gate = Gate(clients: strangers, timeout: .zero, events: { _ in })
+      let gate = HealthCheck(clients: strangers, timeout: .zero, events: { _ in })
       let late = await #expect(throws: Failure.self) { try await used.wait(gate, facts: [:]) }
       #expect(late?.kind == .deadline && late?.what == (refusal as Failure?)?.what)
       // Nodes with their own API servers do not use the endpoint.

@@ -40,7 +40,7 @@ import Values
     _ account: Account,
     grace: Duration,
     awaitsNetwork: Bool = false
-  ) throws -> Gate {
+  ) throws -> HealthCheck {
     let membership = EKSMembership(
       cluster: "prod",
       region: "us-west-2",
@@ -63,7 +63,7 @@ import Values
       eks: credentials,
       forwards: PortForwards(fleet: Fleet(members: []))
     )
-    return Gate(
+    return HealthCheck(
       clients: clients,
       timeout: .seconds(600),
       grace: grace,
@@ -78,8 +78,8 @@ import Values
   }
 
   @Test func onlyOlderKubeletsGetTheirSubnetAfterAPause() {
-    #expect(Gate.settling(of: KubernetesVersion(1, 25, 0)) != nil)
-    #expect(Gate.settling(of: KubernetesVersion(1, 27, 0)) == nil)
+    #expect(HealthCheck.settling(of: KubernetesVersion(1, 25, 0)) != nil)
+    #expect(HealthCheck.settling(of: KubernetesVersion(1, 27, 0)) == nil)
   }
 
   @Test("a lasting rejection is reported with the identity and the commands that help")
@@ -157,7 +157,7 @@ import Values
     arguments: [(1, 60_000, 200), (100, 60_000, 500), (3000, 60_000, 5000), (600, 1200, 300)]
   )
   func pause(check: Int, waited: Int, pause: Int) {
-    let found = Gate.pause(after: .milliseconds(check), waited: .milliseconds(waited))
+    let found = HealthCheck.pause(after: .milliseconds(check), waited: .milliseconds(waited))
     #expect(found == .milliseconds(pause))
   }
 

@@ -66,16 +66,16 @@ import Values
   }
 
   private func gate(_ node: Node, in scratch: Scratch, tolerating: Set<String> = []) throws
-    -> HostGate
+    -> HostHealthCheck
   {
     let clients = ClusterClients.simulated { _, path, _ in
       SecureClient.Reply(status: 200, body: node.answer(path).encoded)
     }
-    let state = StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "test")
+    let state = StateDirectory(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "test")
     try state.create()
-    var inputs = SurveyInputs(credentials: PKIStore(directory: state.pki))
+    var inputs = ReaderInputs(credentials: PKIStore(directory: state.pki))
     inputs.faults = { _ in node.faults }
-    var surveyor = Surveyor(
+    var stateReader = StateReader(
       cluster: clients.cluster,
       state: state,
       fleet: Fleet(members: []),
@@ -84,15 +84,15 @@ import Values
       artifactEvents: { _ in },
       inputs: inputs
     )
-    surveyor.tolerated = tolerating
-    return HostGate(
-      gate: Gate(clients: clients, timeout: .seconds(30)) { _ in },
-      surveyor: surveyor
+    stateReader.tolerated = tolerating
+    return HostHealthCheck(
+      gate: HealthCheck(clients: clients, timeout: .seconds(30)) { _ in },
+      stateReader: stateReader
     )
   }
 
   /// Returns the remedy if the gate stops the run.
-  private func run(_ gate: HostGate, then change: () -> Void = {}) async throws -> String? {
+  private func run(_ gate: HostHealthCheck, then change: () -> Void = {}) async throws -> String? {
     try await gate.note(["a"], before: .reboot)
     change()
     do {

@@ -125,9 +125,9 @@ import Values
   }
 
   @Test("a survey checks hosts whose kubelet has run", arguments: [true, false])
-  func survey(hasRun: Bool) {
+  func observedState(hasRun: Bool) {
     let workers = EKSWorkers()
-    var survey = Survey(workers.cluster)
+    var observedState = ObservedState(workers.cluster)
     var host = Self.host([
       "/etc/kubernetes/pki/ca.crt": (Self.certificate("a"), Self.certificate("b")),
       Self.kubeconfig: ("server: \"https://a\"\n", "server: \"https://b\"\n"),
@@ -136,9 +136,11 @@ import Values
       ResourceID(kind: "unit", name: $0)
     }
     host.observed[units[1]] = Observation(exists: true, attributes: hasRun ? ["stamp": "1"] : [:])
-    survey.manifests = ["w": units.map { ManifestEntry(id: $0) }]
-    survey = survey.with(hosts: [host]).with(Survey.EKSCluster(membership: workers.membership))
-    let faults = EstablishedChecks.hostFaults(survey)
+    observedState.manifests = ["w": units.map { ManifestEntry(id: $0) }]
+    observedState = observedState.with(hosts: [host]).with(
+      ObservedState.EKSCluster(membership: workers.membership)
+    )
+    let faults = EstablishedChecks.hostFaults(observedState)
     #expect(faults.count == (hasRun ? 1 : 0))
   }
 }

@@ -23,7 +23,7 @@ struct KeyCopiesTests {
   func aBackupCountsUntilAKeyIsReplaced(changed: String, wanted: Safety.Keys) throws {
     let folder = try Scratch()
     defer { folder.remove() }
-    let state = StateFolder(besideSpec: "\(folder.path)/cluster.yaml", cluster: "c")
+    let state = StateDirectory(besideSpec: "\(folder.path)/cluster.yaml", cluster: "c")
     #expect(state.keyCopies == .notHere)
     try folder.write("old", to: ".kubewright/c/pki/authorities/cluster.key")
     #expect(state.keyCopies == .onlyHere)

@@ -20,7 +20,7 @@ import Values
     )
     var record = try RestoreRecord(
       .snapshot(host: "a", path: "/\(second).db"),
-      of: Survey(cluster),
+      of: ObservedState(cluster),
       replacing: EtcdClusters([:], recorded: EtcdIdentity()),
       mayContinue: false,
       at: Timestamp(seconds: second)
@@ -33,7 +33,7 @@ import Values
   func anUndoBringsItBack(phase: RestoreRecord.Phase, attempts: Int) throws {
     let scratch = try Scratch()
     defer { scratch.remove() }
-    let state = StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "demo")
+    let state = StateDirectory(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "demo")
     try state.create()
     let first = try Self.restore(0, phase)
     for next in try [first] + (1...attempts).map({ try Self.restore(Int64($0), .stopped) }) {

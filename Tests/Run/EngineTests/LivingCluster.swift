@@ -78,10 +78,10 @@ struct LivingCluster {
     try answer("/api/v1/nodes", #"{"items": [\#(items.joined(separator: ","))]}"#)
   }
 
-  func surveyor() throws -> Surveyor {
-    let state = StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: cluster.name)
+  func stateReader() throws -> StateReader {
+    let state = StateDirectory(besideSpec: "\(scratch.path)/cluster.yaml", cluster: cluster.name)
     try state.create()
-    return Surveyor(
+    return StateReader(
       cluster: cluster,
       state: state,
       fleet: Fleet(
@@ -102,21 +102,21 @@ struct LivingCluster {
   }
 
   /// Reads the running cluster, and checks the spec against it.
-  func survey() async throws -> Survey {
-    let surveyor = try surveyor()
-    var survey = Survey(cluster)
-    survey.facts = facts
-    survey.running = try await ClusterReader(
+  func observedState() async throws -> ObservedState {
+    let stateReader = try stateReader()
+    var observedState = ObservedState(cluster)
+    observedState.facts = facts
+    observedState.running = try await ClusterReader(
       cluster: cluster,
       facts: facts,
-      fleet: surveyor.fleet,
-      clients: try clients(surveyor)
+      fleet: stateReader.fleet,
+      clients: try clients(stateReader)
     ).read()
-    try Refusal.check(.runningCluster, of: survey, for: .up)
-    return survey
+    try PreflightCheck.check(.runningCluster, of: observedState, for: .up)
+    return observedState
   }
 
-  func clients(_ surveyor: Surveyor) throws -> ClusterClients {
+  func clients(_ stateReader: StateReader) throws -> ClusterClients {
     let admin = Credential(
       certificate: try server.read("client.crt"),
       key: Sensitive(try server.read("client.key"))
@@ -130,7 +130,7 @@ struct LivingCluster {
         serviceAccountKey: Sensitive(""),
         encryptionKeys: []
       ),
-      forwards: PortForwards(fleet: surveyor.fleet)
+      forwards: PortForwards(fleet: stateReader.fleet)
     )
   }
 

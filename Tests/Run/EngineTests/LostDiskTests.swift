@@ -30,7 +30,7 @@ struct LostDiskTests {
       controlPlane: ControlPlaneSpec(),
       hosts: hosts
     )
-    let state = StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: cluster.name)
+    let state = StateDirectory(besideSpec: "\(scratch.path)/cluster.yaml", cluster: cluster.name)
     try state.create()
     try state.record(etcd: EtcdRecord(.running))
     try state.record(knownHosts: hosts.compactMap(KnownHost.init))
@@ -44,7 +44,7 @@ struct LostDiskTests {
       if lost.contains(host.name) { (facts.disks, facts.manifestCluster) = (nil, nil) }
       answers[host.name] = .success(ProbeResult(facts: facts, manifest: ""))
     }
-    let surveyor = Surveyor(
+    let stateReader = StateReader(
       cluster: cluster,
       state: state,
       fleet: Fleet(members: []),
@@ -52,7 +52,7 @@ struct LostDiskTests {
       events: { _ in },
       artifactEvents: { _ in }
     )
-    let found: [String: Failure] = try surveyor.probe.skipped(by: answers, for: intent)
+    let found: [String: Failure] = try stateReader.probe.skipped(by: answers, for: intent)
     #expect(found.values.allSatisfy { $0.what == "/var/lib is not mounted" })
     return found.keys.sorted()
   }

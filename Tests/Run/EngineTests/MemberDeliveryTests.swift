@@ -152,25 +152,25 @@ struct MemberDeliveryTests {
       hosts: [host]
     )
     let wanted = [StagedResource(.etcd, .binary(binary))]
-    let state = StateFolder(besideSpec: "\(folder.path)/cluster.yaml", cluster: "demo")
-    let surveyor = Surveyor(
+    let state = StateDirectory(besideSpec: "\(folder.path)/cluster.yaml", cluster: "demo")
+    let stateReader = StateReader(
       cluster: cluster,
       state: state,
       fleet: Fleet(members: [Fleet.Member(spec: host, transport: transport)]),
       artifacts: ArtifactStore(cache: folder.path),
       events: { _ in },
       artifactEvents: { _ in },
-      inputs: SurveyInputs(
+      inputs: ReaderInputs(
         credentials: PKIStore(directory: state.pki),
         binaries: { _ in [:] },
         resources: { _ in wanted }
       )
     )
-    var survey = Survey(cluster)
-    survey.facts["a"] = HostFacts(hostname: "a", manifestCluster: "demo")
+    var observedState = ObservedState(cluster)
+    observedState.facts["a"] = HostFacts(hostname: "a", manifestCluster: "demo")
     do {
-      let found = try await surveyor.observer(for: .restore).observeHosts(of: survey)
-      try await Applier(found, surveyor, timeout: .seconds(1)).run(found.survey.delivery)
+      let found = try await stateReader.observer(for: .restore).observeHosts(of: observedState)
+      try await Applier(found, stateReader, timeout: .seconds(1)).run(found.observedState.delivery)
       #expect(!fetches)
     } catch let failure as Failure {
       #expect(fetches && failure.what.hasPrefix("cannot fetch http://127.0.0.1:1/"), "\(failure)")

@@ -25,8 +25,12 @@ import Values
         )
       }
     ])
-    let gate = Gate(clients: workers.clients, grace: .zero, events: { _ in })
-    let health = StageHealth(survey: Survey(workers.cluster), fleet: workers.fleet, gate: gate)
+    let gate = HealthCheck(clients: workers.clients, grace: .zero, events: { _ in })
+    let health = StageHealth(
+      observedState: ObservedState(workers.cluster),
+      fleet: workers.fleet,
+      gate: gate
+    )
     if exitCode == 0 {
       try await health.confirmCredentials(of: ["a"])
     } else {
@@ -61,7 +65,7 @@ import Values
     }
     var workers = EKSWorkers([host("a", isNode: true), host("b", isNode: isNode)])
     workers.cluster.controlPlane.eks?.hybrid = HybridSpec(certificates: folder.path)
-    let probe = workers.surveyor(in: folder).probe
+    let probe = workers.stateReader(in: folder).probe
     let skipped = try probe.skipped(by: try await probe.each())
     #expect(skipped.mapValues(\.what) == (isNode ? ["b": "\(folder.path)/b.crt is missing"] : [:]))
   }

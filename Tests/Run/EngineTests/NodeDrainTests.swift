@@ -323,7 +323,7 @@ import Values
       pod("web", on: "a"), pod("alone", on: "a", ["metadata": ["ownerReferences": []]]),
       pod("cache", on: "b", ["spec": ["volumes": [["emptyDir": [:]]]]]), pod("busy", on: "c"),
     ]
-    let rooms = ["a": 8, "b": 1, "c": 1].mapValues { NodeRoom(["cpu": .number($0)]) }
+    let rooms = ["a": 8, "b": 1, "c": 1].mapValues { NodeResources(["cpu": .number($0)]) }
     func moves(ending: Set<String>) -> PodMoves {
       PodMoves(
         of: ["a", "b"],

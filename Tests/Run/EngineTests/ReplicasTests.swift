@@ -49,26 +49,28 @@ struct ReplicasTests {
     var record = StateRecord()
     record.replicas = [Replicas(of: Self.pods("db0+"), among: Self.pods("db0+"), on: ["a"])]
     let all: [Replicas] = try StateRecord(JSONEncoder().encode(record), of: "").replicas ?? []
-    #expect(ReplicaGate.due(all, .before, [host], held: [held]).count == before)
-    #expect(ReplicaGate.due(all, .after, [host], held: [held]).count == after)
+    #expect(ReplicaHealthCheck.due(all, .before, [host], held: [held]).count == before)
+    #expect(ReplicaHealthCheck.due(all, .after, [host], held: [held]).count == after)
   }
 
   @Test(arguments: [true, false]) func onlyACordonPostponesTheWait(isCordoned: Bool) {
     let spec: JSONValue = isCordoned ? ["unschedulable": true] : [:]
     var nodes: [String: NodeStatus] = [:]
     nodes["a"] = NodeStatus(["metadata": ["name": "a"], "spec": spec])
-    #expect(ReplicaGate.closed(["a", "b"], nodes: nodes) == (isCordoned ? ["a", "b"] : ["b"]))
-    #expect(ReplicaGate.closed(["a", "b"], nodes: nil).isEmpty)
+    #expect(
+      ReplicaHealthCheck.closed(["a", "b"], nodes: nodes) == (isCordoned ? ["a", "b"] : ["b"])
+    )
+    #expect(ReplicaHealthCheck.closed(["a", "b"], nodes: nil).isEmpty)
   }
 
   @Test func onlyARepairGoesOnWithoutACount() async throws {
     let clients = ClusterClients.simulated { _, path, _ in
       SecureClient.Reply(status: path == "/readyz" ? 200 : 503, body: [])
     }
-    let gate = Gate(clients: clients) { _ in }
-    #expect(try await ReplicaGate.count(on: ["a"], isRepair: true, gate) == nil)
+    let gate = HealthCheck(clients: clients) { _ in }
+    #expect(try await ReplicaHealthCheck.count(on: ["a"], isRepair: true, gate) == nil)
     await #expect(throws: Failure.self) {
-      try await ReplicaGate.count(on: ["a"], isRepair: false, gate)
+      try await ReplicaHealthCheck.count(on: ["a"], isRepair: false, gate)
     }
   }
 

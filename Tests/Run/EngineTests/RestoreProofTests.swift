@@ -32,7 +32,7 @@ import Foundation
   }
 
   private static func proof(_ change: (inout ClusterSpec, inout HeldKeys) -> Void) throws
-    -> (RestoreProof, ClusterSpec)
+    -> (RestoreValidation, ClusterSpec)
   {
     let data = try #require(DataReport(report))
     var keys = HeldKeys(active: ["key9"], retired: data.keys, authorities: data.authorities)
@@ -43,7 +43,7 @@ import Foundation
       hosts: []
     )
     change(&cluster, &keys)
-    let proof = RestoreProof(
+    let proof = RestoreValidation(
       of: .snapshot(host: "a", path: "/s.db"),
       data: data,
       keys: keys,
@@ -65,19 +65,19 @@ import Foundation
         )
       }
     }
-    var survey = Survey(cluster)
-    survey.facts["new"] = HostFacts(hostname: "new")
-    for host in ["a", "new", "x", "y"] { survey.baselines[host] = Baseline(.reboot) }
-    for host in ["a", "new", "x"] { survey.baselines[host]?.harms = ["it burns"] }
+    var observedState = ObservedState(cluster)
+    observedState.facts["new"] = HostFacts(hostname: "new")
+    for host in ["a", "new", "x", "y"] { observedState.baselines[host] = Baseline(.reboot) }
+    for host in ["a", "new", "x"] { observedState.baselines[host]?.harms = ["it burns"] }
     let now = Timestamp(seconds: 0)
     let record = try RestoreRecord(
       .snapshot(host: "a", path: "/s.db"),
-      of: survey,
+      of: observedState,
       replacing: EtcdClusters([:], recorded: EtcdIdentity()),
       mayContinue: false,
       at: now
     )
-    let warnings = try Planner.plan(survey, restoring: record, proof, at: now).warnings
+    let warnings = try Planner.plan(observedState, restoring: record, proof, at: now).warnings
     #expect(
       warnings.filter { $0.contains("has stopped") } == [
         "x takes pods after the restore, although a run has stopped there: it burns; "
@@ -123,7 +123,7 @@ import Foundation
     cluster.hosts = [HostSpec(name: "a", ssh: nil, nodeIP: IPAddress(raw: 1), roles: [.etcd])]
     var record = try RestoreRecord(
       row.last,
-      of: Survey(cluster),
+      of: ObservedState(cluster),
       replacing: EtcdClusters([:], recorded: EtcdIdentity()),
       mayContinue: false,
       at: try #require(Timestamp(rfc3339: restored))
@@ -152,7 +152,7 @@ import Foundation
 
   @Test func aSnapshotBesideTheStateOfAnotherClusterIsRefused() throws {
     let data = try #require(DataReport(Self.report))
-    let proof = RestoreProof(
+    let proof = RestoreValidation(
       of: .backup(file: "a.db", data: Digest(of: "")),
       data: data,
       keys: HeldKeys(active: data.keys, authorities: [Digest(of: "other")]),

@@ -117,7 +117,7 @@ import Values
       method: .serverSide,
       prerequisites: Prerequisites(changing: []),
       events: { _ in },
-      webhookTimeout: Gate.defaultTimeout
+      webhookTimeout: HealthCheck.defaultTimeout
     )
     let result: Void? = try? await Time.$source.withValue(time) {
       try await application.apply(pending, KubernetesAPI(client: client))

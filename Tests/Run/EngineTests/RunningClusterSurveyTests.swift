@@ -17,11 +17,11 @@ import Values
   @Test("a node that left the spec keeps its routes, until the API no longer lists it")
   func otherNodes() async throws {
     try await LivingCluster.with { living in
-      let state = try living.surveyor().state
+      let state = try living.stateReader().state
       func known(_ living: LivingCluster) async throws -> [String] {
-        var survey = try await living.survey()
-        survey = try survey.withPodSubnets(state)
-        let others = try #require(survey.subnets).otherNodes
+        var observedState = try await living.observedState()
+        observedState = try observedState.withPodSubnets(state)
+        let others = try #require(observedState.subnets).otherNodes
         try state.record(otherNodes: others)
         return others.map {
           "\($0.name) \($0.podSubnet?.description ?? "none") \($0.address)"
@@ -30,9 +30,9 @@ import Values
       try living.list(nodes: ["a": 1, "b": 2, "gone": 9])
       let gone = ["gone 10.244.9.0/24 10.0.0.9"]
       #expect(try await known(living) == gone)
-      var survey = try await living.survey()
-      survey = try survey.withPodSubnets(state)
-      #expect(survey.podSubnets["gone"] == PerFamily(text: "10.244.9.0/24"))
+      var observedState = try await living.observedState()
+      observedState = try observedState.withPodSubnets(state)
+      #expect(observedState.podSubnets["gone"] == PerFamily(text: "10.244.9.0/24"))
 
       // A stopped API lists nothing.
       var stopped = living
@@ -46,11 +46,11 @@ import Values
 
   @Test("only control planes can tell of a newer shared state") func newerState() async throws {
     try await LivingCluster.with { living in
-      var survey = try await living.survey()
-      survey.facts["b"]?.sharedState = 9
-      #expect(KeyChecks.outdatedState(survey).isEmpty)
-      survey.facts["a"]?.sharedState = 9
-      #expect(KeyChecks.outdatedState(survey).count == 1)
+      var observedState = try await living.observedState()
+      observedState.facts["b"]?.sharedState = 9
+      #expect(KeyChecks.outdatedState(observedState).isEmpty)
+      observedState.facts["a"]?.sharedState = 9
+      #expect(KeyChecks.outdatedState(observedState).count == 1)
     }
   }
 
@@ -60,7 +60,7 @@ import Values
       var living = living
       living.cluster.network.podCIDR = try #require(CIDR("10.244.0.0/22"))
       try living.list(nodes: ["a": 1, "node": 3])
-      let state = try living.surveyor().state
+      let state = try living.stateReader().state
       let recorded = ["a": 1, "node": 3, "gone": 0, "known": 2].compactMapValues {
         PerFamily<CIDR>(text: "10.244.\($0).0/24")
       }
@@ -72,15 +72,15 @@ import Values
         roles: []
       )
       try state.record(knownHosts: [known].compactMap(KnownHost.init))
-      var survey = try await living.survey()
-      survey = try survey.withPodSubnets(state)
-      let subnets = survey.podSubnets
+      var observedState = try await living.observedState()
+      observedState = try observedState.withPodSubnets(state)
+      let subnets = observedState.podSubnets
       #expect(Set(subnets.keys) == ["a", "b", "node", "known"])
       #expect(subnets["b"]?.description == "10.244.0.0/24")
 
       // Without an answer, nobody knows which nodes there are.
-      survey.running = nil
-      #expect(throws: Failure.self) { try survey.withPodSubnets(state) }
+      observedState.running = nil
+      #expect(throws: Failure.self) { try observedState.withPodSubnets(state) }
     }
   }
 
@@ -92,12 +92,12 @@ import Values
       living.cluster.kubernetes.version = KubernetesVersion(1, 20 + minorsAhead, 0)
 
       guard minorsAhead < 0 else {
-        let running = try await living.survey().running
+        let running = try await living.observedState().running
         #expect(running?.releases == ["a": KubernetesVersion(1, 20, 2)])
         return
       }
       let failures = try await #require(throws: Failures.self) {
-        try await living.survey().running
+        try await living.observedState().running
       }
       #expect(
         failures.failures.map(\.what) == [
@@ -116,12 +116,12 @@ import Values
       living.facts["a"]?.paths = hasData ? ["/var/lib/etcd/member"] : []
 
       guard hasData else {
-        let running = try await living.survey().running
+        let running = try await living.observedState().running
         #expect(running == RunningCluster())
         return
       }
       let failures = try await #require(throws: Failures.self) {
-        try await living.survey().running
+        try await living.observedState().running
       }
       #expect(failures.failures.map(\.host) == ["a"])
       let what = failures.failures.first?.what ?? ""
@@ -144,7 +144,7 @@ import Values
         "/api/v1/namespaces/default/endpoints/kubernetes",
         #"{"subsets": [{"addresses": [{"ip": "10.0.0.1"}, {"ip": "10.0.0.7"}]}]}"#
       )
-      let warnings = try await living.survey().running?.warnings(of: living.cluster) ?? []
+      let warnings = try await living.observedState().running?.warnings(of: living.cluster) ?? []
       #expect(warnings.count == 1)
       #expect(warnings.first?.contains("an API server of the cluster runs on 10.0.0.7") == true)
     }
@@ -179,19 +179,19 @@ import Values
       )
       // kubeadm's own becomes a service.
       let pod = ResourceID(kind: StaticPod.kind, name: "etcd")
-      var survey = Survey(living.cluster)
+      var observedState = ObservedState(living.cluster)
       let changes = [Change(id: pod, action: .remove, summary: "", reason: ""), configuration]
-      survey.hosts = [HostState(host: "a", desired: [], observed: [:], changes: changes)]
-      let surveyor = try living.surveyor()
+      observedState.hosts = [HostState(host: "a", desired: [], observed: [:], changes: changes)]
+      let stateReader = try living.stateReader()
       let admin = Credential(certificate: "", key: Sensitive(""))
       let clients = ClusterClients(
         cluster: living.cluster,
         pki: PKIBundle(authorities: [.cluster: admin], leaves: [.admin: admin]),
-        forwards: PortForwards(fleet: surveyor.fleet),
+        forwards: PortForwards(fleet: stateReader.fleet),
         simulated: ClusterClients.answering(["/api/v1/pods": pods])
       )
-      survey = try await Consequences(clients: clients).added(to: survey)
-      let named = survey.warnings.filter { $0.hasPrefix("these static pods end") }
+      observedState = try await Consequences(clients: clients).added(to: observedState)
+      let named = observedState.warnings.filter { $0.hasPrefix("these static pods end") }
         .compactMap { $0.split(separator: ": ").last.map(String.init) }
       #expect(named == ending)
     }
@@ -209,16 +209,16 @@ import Values
       let pod: JSONValue = [
         "metadata": ["name": "alone", "namespace": "x"], "spec": ["nodeName": "b"],
       ]
-      let surveyor = try living.surveyor()
+      let stateReader = try living.stateReader()
       let kubelet = Change(
         id: ResourceID(kind: Binary.kind, name: "/usr/local/bin/kubelet"),
         action: .update,
         summary: "",
         reason: ""
       )
-      var survey = Survey(living.cluster)
-      survey.hosts = [HostState(host: "b", desired: [], observed: [:], changes: [])]
-      survey.later = [
+      var observedState = ObservedState(living.cluster)
+      observedState.hosts = [HostState(host: "b", desired: [], observed: [:], changes: [])]
+      observedState.later = [
         LaterUpgrade(
           kubernetes: living.cluster.kubernetes.version,
           etcd: KubernetesVersion(3, 4, 13),
@@ -229,11 +229,13 @@ import Values
       let clients = ClusterClients(
         cluster: living.cluster,
         pki: PKIBundle(authorities: [.cluster: admin], leaves: [.admin: admin]),
-        forwards: PortForwards(fleet: surveyor.fleet),
+        forwards: PortForwards(fleet: stateReader.fleet),
         simulated: ClusterClients.answering(["/api/v1/nodes": nodes, "/api/v1/pods": [pod]])
       )
-      survey = try await Consequences(clients: clients).added(to: survey)
-      #expect(survey.warnings.contains { $0.contains("no controller") && $0.contains("x/alone") })
+      observedState = try await Consequences(clients: clients).added(to: observedState)
+      #expect(
+        observedState.warnings.contains { $0.contains("no controller") && $0.contains("x/alone") }
+      )
     }
   }
 }

@@ -16,11 +16,11 @@ import Foundation
 #endif
 
 @Suite struct StateFolderTests {
-  private func with(_ body: (StateFolder, String) async throws -> Void) async throws {
+  private func with(_ body: (StateDirectory, String) async throws -> Void) async throws {
     let scratch = try Scratch()
     defer { scratch.remove() }
     try await body(
-      StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "c1"),
+      StateDirectory(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "c1"),
       scratch.path
     )
   }
@@ -138,7 +138,7 @@ import Foundation
 
   @Test func aFolderThatCannotBeCreatedIsReported() async throws {
     try await with { _, folder in
-      let blocked = StateFolder(besideSpec: "\(folder)/file/cluster.yaml", cluster: "c1")
+      let blocked = StateDirectory(besideSpec: "\(folder)/file/cluster.yaml", cluster: "c1")
       #expect(FileManager.default.createFile(atPath: "\(folder)/file", contents: nil))
       let failure = try #require(throws: Failure.self) { try blocked.create() }
       #expect(failure.kind == .state)
@@ -149,7 +149,7 @@ import Foundation
   @Test func labelsAndTaintsAreRecorded() throws {
     let marks = ["a": ManagedNodeLabels(labels: ["tier"], taints: ["dedicated:NoSchedule"])]
     let scratch = try Scratch()
-    let state = StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "test")
+    let state = StateDirectory(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "test")
     #expect(try state.managedNodeLabels().isEmpty)
     try state.create()
     try state.record(managedNodeLabels: marks)

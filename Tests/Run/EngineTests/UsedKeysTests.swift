@@ -27,7 +27,7 @@ import Values
       controlPlane: ControlPlaneSpec(endpoint: Endpoint(host: "10.0.0.1")),
       hosts: [HostSpec(name: "a", ssh: nil, nodeIP: IPAddress(raw: 1), roles: Set(Role.allCases))]
     )
-    let state = StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: cluster.name)
+    let state = StateDirectory(besideSpec: "\(scratch.path)/cluster.yaml", cluster: cluster.name)
     try state.create()
     let store = PKIStore(directory: state.pki)
     let credentials = try await store.draft(cluster: cluster)
@@ -47,7 +47,7 @@ import Values
         """
       return ScriptResult(exitCode: 0, standardOutput: probe, standardError: "")
     }
-    let surveyor = Surveyor(
+    let stateReader = StateReader(
       cluster: cluster,
       state: state,
       fleet: Fleet(members: [Fleet.Member(spec: cluster.hosts[0], transport: host)]),
@@ -55,8 +55,8 @@ import Values
       events: { _ in },
       artifactEvents: { _ in }
     )
-    let facts = try await surveyor.probe.each().compactMapValues { try? $0.get().facts }
-    let observer = surveyor.observer(for: .backUp)
+    let facts = try await stateReader.probe.each().compactMapValues { try? $0.get().facts }
+    let observer = stateReader.observer(for: .backUp)
     guard key == .other else { return try await observer.checkKeys(with: facts) }
     let failure = await #expect(throws: Failure.self) { try await observer.checkKeys(with: facts) }
     #expect(failure?.kind == .state && failure?.host == "a")

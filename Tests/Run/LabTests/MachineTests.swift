@@ -95,7 +95,7 @@ import Values
   }
 
   @Test func sshUsesOnlyTheLabsKeys() throws {
-    let shell = LabShell(folder: LabFolder("/nowhere/50% off"))
+    let shell = LabShell(folder: LabDirectory("/nowhere/50% off"))
     let machine = Machine(name: "a", address: IPAddress(raw: 0x0A00_0001))
     let words = shell.command(["echo", "a b"], on: machine).words
     #expect(words.suffix(2) == ["root@10.0.0.1", "echo 'a b'"])

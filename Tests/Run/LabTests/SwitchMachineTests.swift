@@ -215,7 +215,7 @@ import Values
 
   @Test func commandsOnSwitchesUseSudo() throws {
     let machines = try topology().machines
-    let shell = LabShell(folder: LabFolder("/nowhere"))
+    let shell = LabShell(folder: LabDirectory("/nowhere"))
     #expect(
       shell.command(["id", "-u"], on: machines[0]).words.suffix(2)
         == ["admin@172.30.77.2", "sudo -n -- id -u"]

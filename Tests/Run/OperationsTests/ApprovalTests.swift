@@ -83,7 +83,7 @@ import Foundation
     return try await ClusterSession.with(
       try #require(read.spec, "\(read.diagnostics)").resolvingPaths(besideSpec: path, home: "/"),
       text: text,
-      state: StateFolder(besideSpec: path, cluster: "demo"),
+      state: StateDirectory(besideSpec: path, cluster: "demo"),
       artifacts: ArtifactStore(cache: "\(scratch.path)/artifacts"),
       needsRelease: false,
       fleet: { _ in Fleet(members: []) },

@@ -17,7 +17,7 @@ import Foundation
     for name in [".work-2147483647", ".work-2147483647-A", ".work-1-A", "shop"] {
       try scratch.write("", to: ".kubewright/\(name)/key")
     }
-    try await SecretFolder.with(besideSpec: "\(scratch.path)/cluster.yaml") { _ in }
+    try await SecretDirectory.with(besideSpec: "\(scratch.path)/cluster.yaml") { _ in }
     let left = try FileManager.default.contentsOfDirectory(atPath: "\(scratch.path)/.kubewright")
     #expect(left.sorted() == [".work-1-A", "shop"])
   }

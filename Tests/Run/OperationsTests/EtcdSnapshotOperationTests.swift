@@ -54,7 +54,7 @@ import Values
     )
     try await ClusterSession.with(
       cluster,
-      state: StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "demo"),
+      state: StateDirectory(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "demo"),
       artifacts: ArtifactStore(cache: scratch.path),
       needsRelease: false,
       fleet: { Fleet(members: $0.map { Fleet.Member(spec: $0, transport: host) }) },

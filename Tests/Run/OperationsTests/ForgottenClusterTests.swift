@@ -31,7 +31,7 @@ struct ForgottenClusterTests {
       HostSpec(name: "a", ssh: nil, nodeIP: IPAddress(raw: 0x7F00_0001), roles: Set(Role.allCases))
     ])
     cluster.kubernetes.version = KubernetesVersion(1, 34, 3)
-    let state = StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "example")
+    let state = StateDirectory(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "example")
     try state.create()
     try state.write([10], to: "journal.jsonl")
     var past = Issuance.system

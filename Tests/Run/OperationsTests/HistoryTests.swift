@@ -10,11 +10,11 @@ import Values
 /// What the state directory remembers of earlier runs and specs.
 @Suite struct HistoryTests {
   private let scratch: Scratch
-  private let state: StateFolder
+  private let state: StateDirectory
 
   init() throws {
     scratch = try Scratch()
-    state = StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "demo")
+    state = StateDirectory(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "demo")
     try state.create()
   }
 

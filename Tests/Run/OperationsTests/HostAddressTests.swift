@@ -50,8 +50,8 @@ import Values
 
   init() throws { scratch = try Scratch() }
 
-  private var state: StateFolder {
-    StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "demo")
+  private var state: StateDirectory {
+    StateDirectory(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "demo")
   }
 
   /// Opens a session for the hosts a, b and c with these keys, and agrees to its spec.
@@ -200,7 +200,7 @@ import Values
   @Test(arguments: [AddressLookup.unneeded, .recorded, .assumed])
   func nothingIsRenderedWithoutAddresses(lookup: AddressLookup) async throws {
     let session = try await up(["ssh: a"], on: ["a": Self.unasked], lookup)
-    let failure = await #expect(throws: Failure.self) { _ = try await session.surveyor.draft() }
+    let failure = await #expect(throws: Failure.self) { _ = try await session.stateReader.draft() }
     #expect(failure?.kind == .state && failure?.host == "a")
   }
 
@@ -212,7 +212,7 @@ import Values
     )
     #expect(session.nodeIPs == ["0.0.0.0", "192.0.2.1", "0.0.0.0"])
     #expect(session.cluster.clientAddress.url == "https://192.0.2.1:6443")
-    let failure = await #expect(throws: Failure.self) { _ = try await session.surveyor.plan() }
+    let failure = await #expect(throws: Failure.self) { _ = try await session.stateReader.plan() }
     #expect(failure?.kind == .state && failure?.host == "a")
   }
 

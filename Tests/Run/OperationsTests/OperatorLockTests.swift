@@ -51,7 +51,10 @@ import Foundation
     former: String = "",
     _ body: (ClusterSession) async throws -> Void
   ) async throws {
-    let state = StateFolder(besideSpec: try scratch.write("", to: "\(UUID())/spec"), cluster: "c")
+    let state = StateDirectory(
+      besideSpec: try scratch.write("", to: "\(UUID())/spec"),
+      cluster: "c"
+    )
     try state.create()
     try state.record(shared: SharedRecord(version: 1, digest: Digest(of: ""), key: Data()))
     try state.record(knownHosts: Self.hosts(former).compactMap(KnownHost.init))
@@ -85,7 +88,7 @@ import Foundation
   private func locked(
     _ names: String,
     former: String = "",
-    _ body: (StateFolder) async throws -> Void = { _ in }
+    _ body: (StateDirectory) async throws -> Void = { _ in }
   ) async throws {
     try await with(names, former: former) { session in
       try await OperatorLock.with(session) { try await body(session.state) }
@@ -98,7 +101,7 @@ import Foundation
   }
 
   /// Confirms the lock as steps do, until that fails or `isDone`.
-  private func steps(_ state: StateFolder, until isDone: () -> Bool = { false }) async throws {
+  private func steps(_ state: StateDirectory, until isDone: () -> Bool = { false }) async throws {
     for _ in 0..<600 where !isDone() {
       try await state.confirmLock()
       try await Task.sleep(for: .milliseconds(100))
@@ -186,11 +189,11 @@ import Foundation
 
   @Test func `a run stops if another has taken its lock`() async throws {
     try await locked("a") { state in
-      let first = StateFolder.sharing
+      let first = StateDirectory.sharing
       try scratch.remove("a/run")
       try await locked("a") { _ in
         let text = await error {
-          try await StateFolder.$sharing.withValue(first) { try await steps(state) }
+          try await StateDirectory.$sharing.withValue(first) { try await steps(state) }
         }
         #expect(text.hasPrefix("another operator"))
       }

@@ -13,7 +13,7 @@ import Values
 struct RegistrySOPSRealProgramTests {
   @Test func curlGetsAnEncryptedAuthorityInClear() async throws {
     let sops = try await RealSOPS()
-    let (scratch, folder) = (try Scratch(), try PrivateFolder())
+    let (scratch, folder) = (try Scratch(), try PrivateDirectory())
     defer { withExtendedLifetime((sops, scratch, folder)) {} }
     let request = [
       "openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=a", "-keyout",

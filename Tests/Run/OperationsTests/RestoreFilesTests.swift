@@ -44,7 +44,7 @@ import Foundation
     for name in ["old/login", "api/manifest", "member/manifest", "unpacked/.made"] {
       try scratch.write("demo\n", to: name)
     }
-    let state = StateFolder(besideSpec: "\(scratch.path)/old/c.yaml", cluster: "demo")
+    let state = StateDirectory(besideSpec: "\(scratch.path)/old/c.yaml", cluster: "demo")
     try state.create()
     _ = try await PKIStore(directory: state.pki).ensure(cluster: cluster)
     try state.update { $0.agreedSpec = Self.spec }
@@ -109,7 +109,7 @@ import Foundation
   func onlyAChangedCommandIsTried(place: String, isTried: Bool?) async throws {
     let former = Self.spec.replacing(", copyState: true", with: "")
     let text = former.replacing("/mnt", with: place) + "\n# edited\n"
-    let state = StateFolder(besideSpec: "\(scratch.path)/old/c.yaml", cluster: "demo")
+    let state = StateDirectory(besideSpec: "\(scratch.path)/old/c.yaml", cluster: "demo")
     try state.update { $0.agreedSpec = former }
     try await ClusterSession.with(
       try #require(SpecReader.read(text: text, file: "c.yaml").unchecked),
@@ -127,7 +127,7 @@ import Foundation
 
   @Test func theKeysNeedNoSnapshot() async throws {
     _ = try await unpack("a.state", after: "rm a.db", needsData: false)
-    #expect(StateFolder(unpackedIn: folder).hasAuthorities)
+    #expect(StateDirectory(unpackedIn: folder).hasAuthorities)
   }
 
   @Test(arguments: [

@@ -33,7 +33,7 @@ import Values
     let failures = await #expect(throws: Failures.self) {
       try await ClusterSession.with(
         cluster,
-        state: StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "demo"),
+        state: StateDirectory(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "demo"),
         artifacts: ArtifactStore(cache: "\(scratch.path)/artifacts"),
         needsRelease: false,
         fleet: { _ in Fleet(members: []) },

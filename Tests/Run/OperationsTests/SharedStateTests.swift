@@ -42,8 +42,8 @@ import Foundation
     try scratch.write("demo\n", to: "host/manifest")
   }
 
-  private func state(of person: String) -> StateFolder {
-    StateFolder(besideSpec: "\(scratch.path)/\(person)/cluster.yaml", cluster: cluster.name)
+  private func state(of person: String) -> StateDirectory {
+    StateDirectory(besideSpec: "\(scratch.path)/\(person)/cluster.yaml", cluster: cluster.name)
   }
 
   /// Runs `body` for an operator with a state folder of their own.
@@ -76,14 +76,14 @@ import Foundation
     try scratch.write("\(version)\n", to: "host/shared/version")
   }
 
-  private func makeKeys(in state: StateFolder) async throws {
+  private func makeKeys(in state: StateDirectory) async throws {
     try scratch.write("", to: "alice/cluster.yaml")
     try state.create()
     _ = try await PKIStore(directory: state.pki).ensure(cluster: cluster)
   }
 
   /// Returns Alice's folder, of which the host has version 1.
-  private func share() async throws -> StateFolder {
+  private func share() async throws -> StateDirectory {
     let alice = state(of: "alice")
     try await makeKeys(in: alice)
     let key = try EncryptedFile.Key(passphrase: Self.passphrase, work: 8)
@@ -124,7 +124,7 @@ import Foundation
     let before = try alice.digest()
     #expect(try await pull("alice") == 2)
     #expect(try alice.read().changedWorkers == ["b"])
-    let aside = StateFolder(unpackedIn: "\(alice.path)/unshared-\(before.short)")
+    let aside = StateDirectory(unpackedIn: "\(alice.path)/unshared-\(before.short)")
     #expect((try? aside.digest()) == (isChanged ? before : nil))
   }
 

@@ -39,24 +39,24 @@ import Foundation
   }
 
   /// Runs `body` with a copy of a fixture's folder as `.kubewright/c`.
-  private func with(format: Int, _ body: (StateFolder, Scratch) throws -> Void) throws {
+  private func with(format: Int, _ body: (StateDirectory, Scratch) throws -> Void) throws {
     let scratch = try Scratch()
     defer { scratch.remove() }
-    let state = StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "c")
+    let state = StateDirectory(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "c")
     try scratch.write("", to: ".kubewright/.gitignore")
     try FileManager.default.copyItem(atPath: Self.fixture("folder", of: format), toPath: state.path)
     try body(state, scratch)
   }
 
-  private func files(of state: StateFolder) throws -> [String: Data] {
+  private func files(of state: StateDirectory) throws -> [String: Data] {
     let names = try FileManager.default.contentsOfDirectory(atPath: state.path)
     return names.filter { $0.hasSuffix(".json") }.reduce(into: [:]) {
       $0[$1] = FileManager.default.contents(atPath: "\(state.path)/\($1)")
     }
   }
 
-  private func reopened(_ scratch: Scratch) -> StateFolder {
-    StateFolder(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "c")
+  private func reopened(_ scratch: Scratch) -> StateDirectory {
+    StateDirectory(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "c")
   }
 
   @Test(arguments: formats) func `a folder opens whole, and only a write changes it`(format: Int)
@@ -79,7 +79,7 @@ import Foundation
     let scratch = try Scratch()
     defer { scratch.remove() }
     let state = reopened(scratch)
-    try await SecretFolder.with(besideSpec: "\(scratch.path)/cluster.yaml") { folder in
+    try await SecretDirectory.with(besideSpec: "\(scratch.path)/cluster.yaml") { folder in
       try await ClusterBackup(Self.fixture("backup.age", of: format))
         .unpack(into: folder, passphrase: Self.passphrase)
       try ClusterBackup.bringKeys(from: folder, to: state, for: [])

@@ -102,7 +102,7 @@ import Foundation
   @Test func theRecordLosesItsCopyOfTheSpec() throws {
     var record = StateRecord()
     record.agreedSpec = "content: hunter"
-    #expect(try !BundleFolder.json(Redactor.withoutFreeText(record)).contains("hunter"))
+    #expect(try !BundleDirectory.json(Redactor.withoutFreeText(record)).contains("hunter"))
   }
 
   @Test func aPlanLosesTheCommandOfTheUser() {

@@ -39,7 +39,7 @@ struct MaintainCommand: ConsoleCommand {
       )
     }
     let secret: Sensitive? = passphrase.passphraseFile == nil ? nil : try passphrase.existing()
-    let state: StateFolder = try await spec.state(console)
+    let state: StateDirectory = try await spec.state(console)
     let loop: MaintenanceLoop = MaintenanceLoop(
       timeout: spec.healthLimit,
       passphrase: secret,

@@ -106,7 +106,7 @@ struct RestoreCommand: ConsoleCommand {
     }
     let files = try RestoreFiles(backup)
     let secret = try passphrase.existing()
-    try await SecretFolder.with(besideSpec: spec.path) { folder in
+    try await SecretDirectory.with(besideSpec: spec.path) { folder in
       let kind = try await files.unpack(into: folder, passphrase: secret, needsData: !keysOnly)
       func restoreBackup() async throws {
         let input = try RestoreInput(backup: backup, unpackedIn: folder, kind: kind)

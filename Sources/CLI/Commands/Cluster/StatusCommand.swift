@@ -116,7 +116,7 @@ struct StatusCommand: ConsoleCommand {
     metrics.add(try await operation.certificates() + [CertificateStatus](ofHybridNodes: cluster))
     if let release = await operation.release(hosts) { metrics.add(release) }
     do {
-      let plan = try await session.surveyor.plan()
+      let plan = try await session.stateReader.plan()
       metrics.add(changes: plan.changeCount + plan.leaving.count)
     } catch  where error is Failure || error is Failures {
       await console.say("no plan, so drift is unknown: \(error)")

@@ -84,7 +84,7 @@ private struct RenewCommand: ConsoleCommand {
     try await spec.agreedSession(console) { session in
       guard !dryRun else {
         return await console.show(
-          plan: PlanText.render(try await session.surveyor.plan(for: .renew), .brief),
+          plan: PlanText.render(try await session.stateReader.plan(for: .renew), .brief),
           isResult: true
         )
       }

@@ -62,7 +62,7 @@ struct SpecOptions: ParsableArguments {
   var wait: Duration? { (seconds ?? formerSeconds).map { .seconds(min(max(0, $0), 7 * 86_400)) } }
 
   /// How long a stage may take to become healthy.
-  var healthLimit: Duration { wait ?? Gate.defaultTimeout }
+  var healthLimit: Duration { wait ?? HealthCheck.defaultTimeout }
 
   private var minimumTimeout: MinimumTimeout { MinimumTimeout(wait ?? .zero) }
 
@@ -142,7 +142,7 @@ struct SpecOptions: ParsableArguments {
     isUnattended: Bool = false,
     _ body: (ClusterSession) async throws -> Result
   ) async throws -> Result {
-    let state: StateFolder = try await self.state(console)
+    let state: StateDirectory = try await self.state(console)
     guard let text = try state.read().agreedSpec else {
       throw Failure(
         .state,
@@ -159,9 +159,9 @@ struct SpecOptions: ParsableArguments {
     }
   }
 
-  func state(_ console: Console) async throws -> StateFolder {
+  func state(_ console: Console) async throws -> StateDirectory {
     try await checkOptions(console)
-    return StateFolder(besideSpec: path, cluster: try await source.clusterName(console))
+    return StateDirectory(besideSpec: path, cluster: try await source.clusterName(console))
   }
 
   /// Returns the connections to machines that the spec does not list.
@@ -186,7 +186,7 @@ struct SpecOptions: ParsableArguments {
     return try await ClusterSession.with(
       spec,
       text: text,
-      state: StateFolder(besideSpec: path, cluster: spec.name),
+      state: StateDirectory(besideSpec: path, cluster: spec.name),
       artifacts: ArtifactStore(cache: cacheFolder() + "/artifacts", own: ownProgram()),
       needsRelease: needsRelease,
       addresses: addresses,

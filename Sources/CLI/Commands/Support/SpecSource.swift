@@ -113,7 +113,7 @@ struct SpecSource {
   func agreedText(insteadOf text: String) throws -> String? {
     guard let pending = parse(text).pending, SpecFile.isEncrypted(at: resolved(pending.hostsFile))
     else { return nil }
-    return try StateFolder(besideSpec: path, cluster: pending.partial.name).read().agreedSpec
+    return try StateDirectory(besideSpec: path, cluster: pending.partial.name).read().agreedSpec
   }
 
   /// Returns the name in the spec; if an edit has made the spec invalid, the name of its state.

@@ -175,7 +175,7 @@ package struct ArtifactCheck: Sendable {
         available = image.architectures
         let pinned = Catalog.standard.publication(of: name.text)?.digest
         return (.done, SourceAnswer(digest: image.digest.hex, pinned: pinned, at: url))
-      } catch let refusal as Registry.Refusal {
+      } catch let refusal as Registry.Rejection {
         return (refusal.outcome, nil)
       }
     }

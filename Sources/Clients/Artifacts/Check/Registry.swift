@@ -53,7 +53,7 @@ struct Registry: Sendable {
   }
 
   /// A request that failed.
-  struct Refusal: Error {
+  struct Rejection: Error {
     let outcome: Download.Outcome
   }
 
@@ -91,7 +91,7 @@ struct Registry: Sendable {
   }
 
   /// Returns the image of `repository` with a tag or a digest.
-  /// - Throws: `Refusal`, `CancellationError`, and `Failure` if curl cannot run.
+  /// - Throws: `Rejection`, `CancellationError`, and `Failure` if curl cannot run.
   func image(_ repository: String, _ reference: String) async throws -> Image {
     let base = endpoint.url(of: repository)
     let text = try await get("\(base)/manifests/\(reference)")
@@ -104,7 +104,7 @@ struct Registry: Sendable {
     {
       platforms = [try Self.decode(Platform.self, await get("\(base)/blobs/sha256:\(digest)"))]
     } else {
-      throw Refusal(outcome: .broken("the registry's answer is not a manifest"))
+      throw Rejection(outcome: .broken("the registry's answer is not a manifest"))
     }
     return Image(
       digest: Digest(of: text),
@@ -137,7 +137,7 @@ struct Registry: Sendable {
         headers: [Self.accept, authorization]
       )
     }
-    guard outcome == .done, let transfer else { throw Refusal(outcome: outcome) }
+    guard outcome == .done, let transfer else { throw Rejection(outcome: outcome) }
     return HTTPAnswer(transfer.output).body
   }
 
@@ -148,16 +148,16 @@ struct Registry: Sendable {
     }
     guard case .bearer(let url) = challenge else { return login }
     guard url.hasPrefix("https://") || (!endpoint.isSecure && url.hasPrefix("http://")) else {
-      throw Refusal(outcome: .broken("the registry's token service does not use HTTPS"))
+      throw Rejection(outcome: .broken("the registry's token service does not use HTTPS"))
     }
     let (outcome, transfer) = try await download.answer(url, headers: login.map { [$0] } ?? [])
     guard outcome == .done, let transfer else {
-      throw Refusal(outcome: .broken("cannot get a token from \(url): \(outcome.reason ?? "")"))
+      throw Rejection(outcome: .broken("cannot get a token from \(url): \(outcome.reason ?? "")"))
     }
     let grant = try Self.decode(Grant.self, HTTPAnswer(transfer.output).body)
     guard let token = grant.token ?? grant.accessToken,
       token.utf8.allSatisfy({ (33...126).contains($0) })
-    else { throw Refusal(outcome: .broken("\(url) did not return a token")) }
+    else { throw Rejection(outcome: .broken("\(url) did not return a token")) }
     return "Authorization: Bearer \(token)"
   }
 
@@ -173,7 +173,7 @@ struct Registry: Sendable {
 
   private static func decode<Value: Decodable>(_ type: Value.Type, _ text: String) throws -> Value {
     guard let value = try? JSONDecoder().decode(type, from: Data(text.utf8)) else {
-      throw Refusal(outcome: .broken("the answer is not that of a registry"))
+      throw Rejection(outcome: .broken("the answer is not that of a registry"))
     }
     return value
   }

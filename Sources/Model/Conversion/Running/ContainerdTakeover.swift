@@ -21,7 +21,7 @@ struct ContainerdTakeover {
     runc.options.SystemdCgroup io.containerd.internal.v1.opt.path
     """
 
-  func convert(_ account: inout Account) {
+  func convert(_ account: inout TakeoverDraft) {
     guard var config = program.config else { return }
     let authorities: [String: JSONValue] = takeAuthorities(from: &config, &account)
     let root: Source = account.document(program.name, ["config": config], on: host.name)
@@ -69,7 +69,8 @@ struct ContainerdTakeover {
   }
 
   /// Moves the registries' CAs into the spec, and returns their texts.
-  private func takeAuthorities(from config: inout JSONValue, _ account: inout Account) -> [String:
+  private func takeAuthorities(from config: inout JSONValue, _ account: inout TakeoverDraft)
+    -> [String:
     JSONValue]
   {
     var texts: [String: JSONValue] = [:]
@@ -104,7 +105,7 @@ struct ContainerdTakeover {
     )
   }
 
-  private func refuse(_ shown: String, _ account: inout Account) {
+  private func refuse(_ shown: String, _ account: inout TakeoverDraft) {
     account.refuse(shown, of: program.name, on: host.name)
   }
 
@@ -112,12 +113,12 @@ struct ContainerdTakeover {
     _ source: Source,
     _ keys: [String],
     at path: SpecPath,
-    _ account: inout Account
+    _ account: inout TakeoverDraft
   ) {
     let value: JSONValue = source.node.value
     let tails: [String] = keys.indices.map { keys[$0...].joined(separator: ".") }
     let isOwn: Bool = tails.contains {
-      Fate.matches($0, Self.ownKeys)
+      SettingOutcome.matches($0, Self.ownKeys)
         && ($0.contains(".") || keys.count == 1 || $0.hasPrefix("restrict"))
     }
     let pause: String = Catalog.standard.fact(.pauseImage, at: minor)

@@ -15,7 +15,7 @@ struct FileTakeover {
   private static let renewed: String =
     "/etc/kubernetes/pki/ca.crt /etc/kubernetes/pki/apiserver* /etc/kubernetes/pki/front-proxy-c*"
 
-  func copyFile(of flag: Flag, to path: SpecPath, _ account: inout Account) {
+  func copyFile(of flag: Flag, to path: SpecPath, _ account: inout TakeoverDraft) {
     let text: String = program.files[flag.value] ?? ""
     account.replace("--\(flag.name)", of: program.name)
     switch flag.name {
@@ -43,11 +43,12 @@ struct FileTakeover {
   /// Returns the new path of a file, in which the paths of further files are new too.
   ///
   /// The former program still reads its own files, which may lie among the cluster's keys.
-  private func relocate(_ path: String, depth: Int, _ account: inout Account) -> String {
+  private func relocate(_ path: String, depth: Int, _ account: inout TakeoverDraft) -> String {
     let parent: Substring = path[...(path.lastIndex(of: "/") ?? path.startIndex)]
     let text: String = (program.files[path] ?? "").replacing(/(?m)^([^#\n]*: *["']?)([\w.\/-]+)/) {
       let named: String = String($0.output.2.hasPrefix("/") ? $0.output.2 : parent + $0.output.2)
-      guard depth < 3, program.files[named] != nil, !Fate.matches(named, Self.renewed) else {
+      guard depth < 3, program.files[named] != nil, !SettingOutcome.matches(named, Self.renewed)
+      else {
         return String($0.output.0)
       }
       return $0.output.1 + relocate(named, depth: depth + 1, &account)
@@ -60,7 +61,7 @@ struct FileTakeover {
   }
 
   /// Gives the host a file that lies beside the spec.
-  func add(_ name: String, _ text: String, as path: String, _ account: inout Account) {
+  func add(_ name: String, _ text: String, as path: String, _ account: inout TakeoverDraft) {
     let signs: [String] = [
       "private key", "key-data", "token", "password", "authorization", "header",
     ]
@@ -78,7 +79,7 @@ struct FileTakeover {
   }
 
   /// Takes the providers of an AuthenticationConfiguration; who loses a rule or a name cannot log in.
-  private func convertAuthentication(_ text: String, _ account: inout Account) {
+  private func convertAuthentication(_ text: String, _ account: inout TakeoverDraft) {
     let value: JSONValue = (try? YAMLReader.document(text, file: ""))?.value ?? .null
     let root: Source = account.document(program.name, ["authentication": value], on: host.name)
     let file: Source? = root["authentication"]

@@ -72,7 +72,7 @@ extension ProgramTakeover {
   }
 
   /// Returns the fields that the spec gets, by name.
-  func convertFields(_ config: Source?, _ account: inout Account) -> [String: JSONValue] {
+  func convertFields(_ config: Source?, _ account: inout TakeoverDraft) -> [String: JSONValue] {
     guard let kind, let config else { return [:] }
     var carried: [String: JSONValue] = [:]
     let usual: JSONValue =
@@ -88,7 +88,8 @@ extension ProgramTakeover {
           let (levels, value): ([String], JSONValue) = (levels + [key], field.node.value)
           let isWhole: Bool = field.members.isEmpty || key == "featureGates"
           guard isWhole else { return (key, walk(field, levels)) }
-          let hasFate: Bool = Fate.of(levels.joined(separator: "."), among: .fields(kind)) != nil
+          let hasFate: Bool =
+            SettingOutcome.of(levels.joined(separator: "."), among: .fields(kind)) != nil
           if value.isNull || !hasFate && Self.value(in: usual, at: levels) == value
             || settles(field: levels, value, kind, &account)
           {
@@ -117,7 +118,7 @@ extension ProgramTakeover {
     field levels: [String],
     _ value: JSONValue,
     _ kind: ConfigKind,
-    _ account: inout Account
+    _ account: inout TakeoverDraft
   ) -> Bool {
     let (name, names): (String, SettingNames) = (levels.joined(separator: "."), .fields(kind))
     let own: OwnValues = OwnValues(cluster, on: host)
@@ -130,7 +131,7 @@ extension ProgramTakeover {
       for (gate, state) in value.entries {
         account.add(gate: gate, state == true, of: program.name)
       }
-    } else if let fate = Fate.of(name, among: names) {
+    } else if let fate = SettingOutcome.of(name, among: names) {
       apply(fate, to: name, value.string ?? value.flow, shown: shown, &account)
     } else if name == "metricsBindAddress" || name == "apiVersion" || name == "kind" {
       // `Draft` knows them.
@@ -152,10 +153,14 @@ extension ProgramTakeover {
   private func needsOtherFile(_ name: String, _ kind: ConfigKind) -> Bool {
     let version: String = Catalog.standard.fact(.schedulerConfigAPIVersion, at: minor)
     return kind == .scheduler && program.config?["apiVersion"]?.string != version
-      && Fate.matches(name, "profiles extenders schedulerName algorithmSource.policy*")
+      && SettingOutcome.matches(name, "profiles extenders schedulerName algorithmSource.policy*")
   }
 
-  private func settles(kubeletField levels: [String], _ value: JSONValue, _ account: inout Account)
+  private func settles(
+    kubeletField levels: [String],
+    _ value: JSONValue,
+    _ account: inout TakeoverDraft
+  )
     -> Bool
   {
     guard let ours = Self.value(in: ownKubeletFields, at: levels) else {
@@ -181,7 +186,7 @@ extension ProgramTakeover {
     return true
   }
 
-  func completeKubelet(_ account: inout Account) {
+  func completeKubelet(_ account: inout TakeoverDraft) {
     if host.system.swap == .keep { account.draft.set(hostPath["system"]["swap"], "keep") }
     account.replace("tlsMinVersion", of: program.name)
     for field in ["tlsCertFile", "tlsPrivateKeyFile", "registerWithTaints", "staticPodPath"] {
@@ -215,7 +220,7 @@ extension ProgramTakeover {
   ]
 
   /// Turns a flag into its field, and returns what the spec gets; other hosts may have a file.
-  func convertProxy(_ flag: Flag, _ account: inout Account) -> [String: JSONValue] {
+  func convertProxy(_ flag: Flag, _ account: inout TakeoverDraft) -> [String: JSONValue] {
     account.settle(flag.source)
     guard let levels = Self.proxyFields[flag.name] else {
       refuse("--\(flag.name)=\(flag.value)", &account)
@@ -239,7 +244,7 @@ extension ProgramTakeover {
   }
 
   /// A cloud's load balancer asks the health port of kube-proxy.
-  func completeProxy(_ account: inout Account) {
+  func completeProxy(_ account: inout TakeoverDraft) {
     if !account.draft.has(configPath["healthzBindAddress"]) {
       account.draft.set(configPath["healthzBindAddress"], "0.0.0.0:10256")
     }

@@ -47,7 +47,7 @@ struct ProgramTakeover {
     NOTIFY_SOCKET SYSTEMD_* MEMORY_PRESSURE_* LISTEN_* SSL_CERT_FILE NODE_NAME KUBE* ETCDCTL_*
     """
 
-  func convert(_ account: inout Account) {
+  func convert(_ account: inout TakeoverDraft) {
     guard program.name != "containerd" else {
       return ContainerdTakeover(program: program, host: host, hostPath: hostPath, minor: minor)
         .convert(&account)
@@ -56,7 +56,7 @@ struct ProgramTakeover {
       values.map { "\(name)=\($0)" }
     }
     let variables: [String] = program.variables.filter {
-      !Fate.matches($0, Self.idleVariables) && !RunningProgram.isOfService($0)
+      !SettingOutcome.matches($0, Self.idleVariables) && !RunningProgram.isOfService($0)
     }
     let root: Source = account.document(
       program.name,
@@ -79,10 +79,11 @@ struct ProgramTakeover {
       let values: [String] = program.flags[flag.name] ?? []
       // Root on a worker can report any flag, and some would become keys of the whole cluster.
       guard
-        server.map({ Catalog.standard.has(flag: flag.name, of: $0, at: minor) }) ?? !Fate.matches(
-          flag.name,
-          Self.ofCluster
-        )
+        server.map({ Catalog.standard.has(flag: flag.name, of: $0, at: minor) })
+          ?? !SettingOutcome.matches(
+            flag.name,
+            Self.ofCluster
+          )
       else {
         account.draft.leaveOut(flag.source, "Kubewright knows no such flag of this program")
         return false
@@ -107,10 +108,10 @@ struct ProgramTakeover {
   }
 
   /// Returns whether the spec needs nothing of a flag, or cannot have it.
-  private func settles(_ flag: Flag, _ account: inout Account) -> Bool {
+  private func settles(_ flag: Flag, _ account: inout TakeoverDraft) -> Bool {
     let (name, value): (String, String) = (flag.name, flag.value)
     let isRepeated: Bool = program.flags[name]?.count ?? 0 > 1
-    let fate: Fate? =
+    let fate: SettingOutcome? =
       switch (server, name) {
       // It ignores its flags beside a file.
       case (.proxy, _) where program["config"] != nil && name != "v": .replaced
@@ -119,7 +120,7 @@ struct ProgramTakeover {
       case (.apiServer, "service-account-key-file") where isRepeated: .replacedIf([])
       case (nil, "data-dir"): program.mounts.isEmpty ? .replaced : dataFolder
       case (_, "cloud-provider") where value != "external": .replacedIf([""])
-      default: Fate.of(name, among: names)
+      default: SettingOutcome.of(name, among: names)
       }
     if let fate {
       apply(fate, to: "--\(name)", value, shown: "--\(name)=\(value)", &account)
@@ -132,16 +133,16 @@ struct ProgramTakeover {
     return true
   }
 
-  private var dataFolder: Fate {
+  private var dataFolder: SettingOutcome {
     program["data-dir"].flatMap(program.onHost) == "/var/lib/etcd" ? .replaced : .replacedIf([])
   }
 
   func apply(
-    _ fate: Fate,
+    _ fate: SettingOutcome,
     to setting: String,
     _ value: String,
     shown: String,
-    _ account: inout Account
+    _ account: inout TakeoverDraft
   ) {
     switch fate {
     case .replacedIf(let values) where !values.contains(value): refuse(shown, &account)
@@ -151,7 +152,7 @@ struct ProgramTakeover {
     }
   }
 
-  func refuse(_ shown: String, _ account: inout Account) {
+  func refuse(_ shown: String, _ account: inout TakeoverDraft) {
     let name: String = String(shown.trimmingPrefix("--").prefix { $0 != "=" && $0 != ":" })
     let advice: String? = OwnedSettings.advice(for: name, among: names)
     account.refuse(shown + (advice.map { " (\($0))" } ?? ""), of: program.name, on: host.name)
@@ -165,7 +166,7 @@ struct ProgramTakeover {
     "audit-log-max* oidc-* cloud-provider max-pods eviction-hard bind-address"
 
   /// Returns whether it has dealt with a flag that `Draft` cannot take as it is.
-  private func carries(_ flag: Flag, _ account: inout Account) -> Bool {
+  private func carries(_ flag: Flag, _ account: inout TakeoverDraft) -> Bool {
     let (name, value, source): (String, String, Source) = (flag.name, flag.value, flag.source)
     let own: SpecPath = path["flags"][name]
     switch (server, name) {
@@ -197,7 +198,7 @@ struct ProgramTakeover {
       )
     case (_, "bind-address") where !Draft.opensMetrics(flag, of: path):
       account.change("\(program.name) serves its metrics only on 127.0.0.1 (--\(name))")
-    case _ where Fate.matches(name, Self.keyed) && !value.hasPrefix("/"): return false
+    case _ where SettingOutcome.matches(name, Self.keyed) && !value.hasPrefix("/"): return false
     default:
       // A pod has its files at other paths than its host, and a new control plane has none of them.
       let namesFile: Bool = server != .kubelet && value.hasPrefix("/") && !name.hasSuffix("-dir")
@@ -211,12 +212,12 @@ struct ProgramTakeover {
     return settled(source, &account)
   }
 
-  private func settled(_ source: Source, _ account: inout Account) -> Bool {
+  private func settled(_ source: Source, _ account: inout TakeoverDraft) -> Bool {
     account.settle(source)
     return true
   }
 
-  private func isOurs(_ flag: Flag, _ account: inout Account) -> Bool {
+  private func isOurs(_ flag: Flag, _ account: inout TakeoverDraft) -> Bool {
     OwnDefault.all(of: names, in: cluster).contains { row in
       guard row.flags.contains(flag.name), case .kept(_, let ours) = row.effect else {
         return false
@@ -225,7 +226,7 @@ struct ProgramTakeover {
     }
   }
 
-  private func addDefaults(_ account: inout Account) {
+  private func addDefaults(_ account: inout TakeoverDraft) {
     for row in OwnDefault.all(of: names, in: cluster) {
       for name in row.flags {
         let isKnown: Bool =
@@ -245,7 +246,7 @@ struct ProgramTakeover {
   }
 
   /// The API server deletes no old audit log by default.
-  private func completeAudit(_ account: inout Account) {
+  private func completeAudit(_ account: inout TakeoverDraft) {
     guard program["audit-policy-file"] != nil else { return }
     for (flag, key, ours) in [("maxage", "maxAge", 30), ("maxbackup", "maxBackup", 10)]
     where program["audit-log-\(flag)"] == nil {

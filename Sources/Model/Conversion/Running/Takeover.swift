@@ -24,7 +24,7 @@ package struct Takeover: Sendable {
 
   /// `outline` has the hosts, in the order of `hosts`, and their networks.
   package init(of hosts: [RunningHost], outline: ClusterSpec) {
-    var account: Account = Account(outline)
+    var account: TakeoverDraft = TakeoverDraft(outline)
     for (index, host) in hosts.enumerated() {
       let path: SpecPath = Draft.hosts[index]
       for program in host.programs {

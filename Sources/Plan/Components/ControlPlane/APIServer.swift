@@ -25,7 +25,7 @@ package enum APIServer: Component {
     let unit = try unitFile(context)
     let base: [Resource] =
       CertificateFiles.directories(context) + [
-        DataFolder.auditLogs.resource,
+        ProtectedData.auditLogs.resource,
         CertificateFiles.clusterCA(context),
       ]
     return base.staged(.prepare)

@@ -22,7 +22,7 @@ package enum Etcd: Component {
     )
     let base: [Resource] = [
       .user(SystemUser(name: "etcd", home: Layout.etcdData, reason: "Runs etcd (CIS 1.1.12).")),
-      DataFolder.etcd.resource,
+      ProtectedData.etcd.resource,
       .directory(
         Directory(path: "/etc/etcd", ownsContents: true, reason: "Contains the member's keys.")
       ),

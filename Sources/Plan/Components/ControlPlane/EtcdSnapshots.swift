@@ -18,7 +18,7 @@ package enum EtcdSnapshots: Component {
 
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
     // Snapshots begin when a source has etcdctl, and only the loss of the role ends them.
-    let hasBegun: Bool = context.installed.contains(DataFolder.snapshots.resource.id)
+    let hasBegun: Bool = context.installed.contains(ProtectedData.snapshots.resource.id)
     guard context.isEtcd, hasBegun || context.binaries["etcdctl"] != nil else { return [] }
     let programs = try tools(of: context.cluster).filter { context.binaries[$0] != nil }.map {
       try context.binary($0, reason: "Saves and restores snapshots of etcd.")
@@ -27,7 +27,7 @@ package enum EtcdSnapshots: Component {
     if context.isEOS { spec.keep = min(spec.keep, SwitchLimits.snapshots) }
     return
       (programs + SnapshotCopy.resources(spec) + [
-        DataFolder.snapshots.resource,
+        ProtectedData.snapshots.resource,
         .file(
           File(
             path: script,

@@ -22,7 +22,7 @@ package struct FlashSpace: Sendable {
   /// etcd keeps five logs of 64 MiB and prepares a sixth. Its database and snapshots get 128 MiB,
   /// and a restore needs 256 MiB beside them.
   private static let growthMiB: [ResourceID: Int] = [
-    DataFolder.etcd.resource.id: 768, DataFolder.auditLogs.resource.id: 32,
+    ProtectedData.etcd.resource.id: 768, ProtectedData.auditLogs.resource.id: 32,
   ]
 
   package init(_ resources: [Resource]) {

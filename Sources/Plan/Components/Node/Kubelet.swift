@@ -24,7 +24,7 @@ package enum Kubelet: Component {
     let directories: [Resource] =
       CertificateFiles.directories(context) + [
         CertificateFiles.clusterCA(context),
-        DataFolder.pods.resource,
+        ProtectedData.pods.resource,
         .directory(
           Directory(path: Layout.kubeletPKI, mode: 0o700, reason: "The kubelet's server key.")
         ),

@@ -24,7 +24,7 @@ package struct Evidence: Sendable {
   /// The hosts on which the last `up` has failed; nil stands for the cluster as a whole.
   package var unrepaired: Set<String?> = []
   /// Made only if nothing else is broken.
-  package var trials: [Trial] = []
+  package var trials: [TrafficProbe] = []
   /// The checks of `verify` that failed last.
   package var failedChecks: FailedChecks?
   /// Read only if a broken finding recommends `up`; nil if there is no plan.

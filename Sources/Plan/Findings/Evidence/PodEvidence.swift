@@ -79,7 +79,7 @@ package struct SystemPod: Sendable {
 }
 
 /// A connection that a worker, or one of its pods, has tried into the pod network.
-package struct Trial: Sendable {
+package struct TrafficProbe: Sendable {
   package let source: String
   /// Such as `the DNS pod at 10.244.1.2:53`.
   let target: String

@@ -59,12 +59,13 @@ package struct SharedKeys: Sendable {
 }
 
 extension SharedKeys {
-  package init(_ survey: Survey, wereIssued: Bool) {
+  package init(_ observedState: ObservedState, wereIssued: Bool) {
     let proxy = ResourceID(kind: Unit.kind, name: "\(KubeProxy.name).service")
     // A kube-proxy that leaves gets no new key, and runs until after the removal of objects.
-    let losesProxy: Bool = survey.cluster.network.proxyMode == .none
-    let users: [String]? = survey.running?.nodes?.map(\.name).filter { (node: String) -> Bool in
-      guard let installed = survey.manifests[node] else { return true }
+    let losesProxy: Bool = observedState.cluster.network.proxyMode == .none
+    let users: [String]? = observedState.running?.nodes?.map(\.name).filter {
+      (node: String) -> Bool in
+      guard let installed = observedState.manifests[node] else { return true }
       return losesProxy && installed.contains { $0.id == proxy }
     }
     self.init(wereIssued: wereIssued, users: users)

@@ -8,41 +8,44 @@ import Values
 
 /// The snapshot of etcd that `up` saves before it replaces the members of an adopted cluster.
 package struct TakeoverSnapshot {
-  private let survey: Survey
+  private let observedState: ObservedState
   /// The hosts that still have their former members.
   private let former: [String]
 
-  package init(_ survey: Survey) {
-    self.survey = survey
+  package init(_ observedState: ObservedState) {
+    self.observedState = observedState
     let pod = ResourceID(kind: StaticPod.kind, name: "etcd")
-    former = survey.hosts.filter { host in
+    former = observedState.hosts.filter { host in
       host.changes.contains { $0.id == pod || $0.id.kind == EtcdData.kind }
     }.map(\.host)
   }
 
   /// Whether an earlier run has replaced a member.
   package var isResumed: Bool {
-    survey.names(with: .etcd).contains {
-      !former.contains($0) && wasChanged($0) && survey.facts[$0]?.holdsEtcdData == true
+    observedState.names(with: .etcd).contains {
+      !former.contains($0) && wasChanged($0) && observedState.facts[$0]?.holdsEtcdData == true
     }
   }
 
   /// The hosts that can save it.
   var sources: [String] {
     former.filter { host in
-      survey.canSaveEtcd(on: host)
-        && survey.facts[host]?.listening.contains { $0.port == OpenPort.etcd.ports.lowerBound }
+      observedState.canSaveEtcd(on: host)
+        && observedState.facts[host]?.listening.contains {
+          $0.port == OpenPort.etcd.ports.lowerBound
+        }
           == true
     }
   }
 
   /// Why the takeover would begin without it; a switch may have no `etcdctl` for one.
   var fault: Failure? {
-    let hosts: [String] = survey.cluster.hosts.filter { host in
-      former.contains(host.name) && survey.facts[host.name].map { host.profile(by: $0) } != .eos
+    let hosts: [String] = observedState.cluster.hosts.filter { host in
+      former.contains(host.name)
+        && observedState.facts[host.name].map { host.profile(by: $0) } != .eos
     }.map(\.name)
     guard !hosts.isEmpty, sources.isEmpty, !isResumed else { return nil }
-    let hasTool: Bool = hosts.contains(where: survey.canSaveEtcd)
+    let hasTool: Bool = hosts.contains(where: observedState.canSaveEtcd)
     // An interrupted run may have ended the only member, which only this one can start.
     if hasTool, hosts.contains(where: wasChanged) { return nil }
     return Failure(
@@ -54,10 +57,12 @@ package struct TakeoverSnapshot {
     )
   }
 
-  private func wasChanged(_ host: String) -> Bool { survey.manifests[host]?.isEmpty == false }
+  private func wasChanged(_ host: String) -> Bool {
+    observedState.manifests[host]?.isEmpty == false
+  }
 }
 
-extension Survey {
+extension ObservedState {
   func canSaveEtcd(on host: String) -> Bool {
     let script = ResourceID(kind: File.kind, name: EtcdSnapshots.script)
     return desired(on: host).contains { $0.resource.id.atUsualPath == script }

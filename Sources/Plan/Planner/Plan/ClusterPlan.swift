@@ -182,11 +182,11 @@ package struct LaterUpgrade: Sendable, Equatable, Encodable {
 
 extension LaterUpgrade {
   /// The upgrade to the survey's release, with the changes of its hosts.
-  package init(_ survey: Survey) {
+  package init(_ observedState: ObservedState) {
     self.init(
-      kubernetes: survey.cluster.kubernetes.version,
-      etcd: Etcd.version(for: survey.cluster),
-      hosts: survey.hosts.filter { !$0.changes.isEmpty }.map {
+      kubernetes: observedState.cluster.kubernetes.version,
+      etcd: Etcd.version(for: observedState.cluster),
+      hosts: observedState.hosts.filter { !$0.changes.isEmpty }.map {
         HostPlan(host: $0.host, changes: $0.changes)
       }
     )

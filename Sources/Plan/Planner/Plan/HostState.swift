@@ -101,7 +101,7 @@ extension HostState {
     self.init(host: host, desired: wanted, observed: observed, changes: changes)
     (removals, self.rebuild) = (files.removals, rebuild)
     if observed[Planner.kubeletUnit]?.exists == true {
-      self.changes = changes.map { FormerLeases.keeping(in: $0) }
+      self.changes = changes.map { PreviousLeases.keeping(in: $0) }
     }
     markStaleKubeletState(policies, isEdited: editsManagers)
     markPodLimit(running: podLimit, manifest)

@@ -25,23 +25,23 @@ struct PlanMeaning {
   }
 
   private let plan: ClusterPlan
-  private let survey: Survey
+  private let observedState: ObservedState
   /// The changes of each host in all stages.
   private let hosts: [HostPlan]
 
-  init(_ plan: ClusterPlan, _ survey: Survey) {
-    (self.plan, self.survey) = (plan, survey)
+  init(_ plan: ClusterPlan, _ observedState: ObservedState) {
+    (self.plan, self.observedState) = (plan, observedState)
     let parts = Dictionary(grouping: plan.stages.flatMap(\.hosts), by: \.host)
-    hosts = survey.cluster.hosts.compactMap { host in
+    hosts = observedState.cluster.hosts.compactMap { host in
       parts[host.name].map { HostPlan(host: host.name, changes: $0.flatMap(\.changes)) }
     }
   }
 
   var lines: [String] {
-    guard !plan.isFirst || survey.cluster.isEKS else {
-      let servers: String = survey.apiServers.count.counting("control plane")
-      let workers: String = survey.workers.count.counting("worker")
-      let hosts: String = survey.working.hosts.count.counting("host")
+    guard !plan.isFirst || observedState.cluster.isEKS else {
+      let servers: String = observedState.apiServers.count.counting("control plane")
+      let workers: String = observedState.workers.count.counting("worker")
+      let hosts: String = observedState.working.hosts.count.counting("host")
       return ["a new cluster on \(hosts), with \(servers) and \(workers)"]
     }
     let rebooted: [String] = plan.steps.flatMap { step -> [String] in
@@ -70,11 +70,12 @@ struct PlanMeaning {
   private var controlPlane: [String] {
     let restarts: Bool = (hosts + plan.later.flatMap(\.hosts)).contains(where: \.restartsAPIServer)
     var risks: [String] =
-      restarts && survey.apiServers.count == 1 ? ["the only API server restarts"] : []
-    let last: KubernetesVersion = plan.later.last?.kubernetes ?? survey.cluster.kubernetes.version
+      restarts && observedState.apiServers.count == 1 ? ["the only API server restarts"] : []
+    let last: KubernetesVersion =
+      plan.later.last?.kubernetes ?? observedState.cluster.kubernetes.version
     // A renewal or a reboot ignores another release in the spec.
     let installs: Bool = hosts.contains(where: \.changesBinary) || !plan.later.isEmpty
-    guard installs, let first = survey.release, first != last else { return risks }
+    guard installs, let first = observedState.release, first != last else { return risks }
     if first.minor < last.minor { risks.append("only a restore leads back") }
     let way: String = "\(first) to \(last)"
     let snapshots: [String] = plan.steps.flatMap { step -> [String] in
@@ -144,18 +145,18 @@ struct PlanMeaning {
 
   /// A service that the manifest lists has only stopped.
   private func gainedRoles(of host: HostPlan) -> [Role] {
-    let installed: [String] = (survey.manifests[host.host] ?? []).compactMap(\.id.service)
+    let installed: [String] = (observedState.manifests[host.host] ?? []).compactMap(\.id.service)
     return Role.allCases.filter { role in
       [.start, .restart].contains(host.action(of: role.service)) && isNew(host)
         || host.action(of: role.service) == .start && !installed.contains(role.service)
     }
   }
 
-  private func isNew(_ host: HostPlan) -> Bool { survey.isNew(host.host) }
+  private func isNew(_ host: HostPlan) -> Bool { observedState.isNew(host.host) }
 
   private func isAdopted(_ host: HostPlan) -> Bool {
-    let isUntouched: Bool = !isNew(host) && (survey.manifests[host.host] ?? []).isEmpty
-    return isUntouched && survey.facts[host.host]?.foreign.isEmpty == false
+    let isUntouched: Bool = !isNew(host) && (observedState.manifests[host.host] ?? []).isEmpty
+    return isUntouched && observedState.facts[host.host]?.foreign.isEmpty == false
       || host.changes.contains { $0.id.kind == StaticPod.kind }
   }
 }

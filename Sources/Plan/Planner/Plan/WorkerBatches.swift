@@ -87,7 +87,7 @@ extension HostState {
       guard case .unit(let unit)? = resources.first(where: { $0.id == change.id }) else {
         return false
       }
-      return unit.hasRead(fingerprints, by: UnitStamp(observed[unit.id]?.attributes["stamp"]))
+      return unit.hasRead(fingerprints, by: UnitConfigHash(observed[unit.id]?.attributes["stamp"]))
         && !unit.otherFiles.contains { changed.contains($0) && !unit.dependsOn.contains($0) }
     }
   }

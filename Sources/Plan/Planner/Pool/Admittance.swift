@@ -8,37 +8,41 @@ import Values
 /// A run that sets up the machines that join open groups, and leaves other differences alone.
 package enum Admittance {
   /// Returns the resources that the run reads on a host.
-  package static func observed(of desired: [StagedResource], on host: String, in survey: Survey)
+  package static func observed(
+    of desired: [StagedResource],
+    on host: String,
+    in observedState: ObservedState
+  )
     -> [StagedResource]
   {
-    guard !survey.newcomers.contains(host), !survey.names(with: .etcd).contains(host),
-      !survey.names(with: .controlPlane).contains(host)
+    guard !observedState.newcomers.contains(host), !observedState.names(with: .etcd).contains(host),
+      !observedState.names(with: .controlPlane).contains(host)
     else { return desired }
     let lists: Set<ResourceID> = NodeLists.resources(among: desired)
     return desired.filter { lists.contains($0.resource.id) }
   }
 
   /// Returns the survey in which the other hosts only get the lists of nodes.
-  package static func narrowed(_ survey: Survey) -> Survey {
-    let newcomers: [String] = survey.newcomers
-    let hosts: [HostState] = survey.hosts.map { host in
+  package static func narrowed(_ observedState: ObservedState) -> ObservedState {
+    let newcomers: [String] = observedState.newcomers
+    let hosts: [HostState] = observedState.hosts.map { host in
       guard !newcomers.contains(host.host) else { return host }
       let lists: Set<ResourceID> = NodeLists.resources(among: host.desired)
       // A host of an interrupted `up` may have nothing yet.
-      let isInstalled: Bool = survey.manifests[host.host, default: []].contains {
+      let isInstalled: Bool = observedState.manifests[host.host, default: []].contains {
         $0.id.kind == Unit.kind
       }
       var rest: HostState = host
       rest.changes.removeAll { !isInstalled || $0.action == .remove || !lists.contains($0.id) }
       return rest
     }
-    var cluster: ClusterSpec = survey.cluster
+    var cluster: ClusterSpec = observedState.cluster
     cluster.upgrade.between = BetweenSpec()
-    return survey.with(cluster).with(hosts: hosts)
+    return observedState.with(cluster).with(hosts: hosts)
   }
 
   /// Returns the changes that follow from the set of nodes, such as the replicas of DNS.
-  package static func narrowed(_ objects: [Stage: [ObjectChange]], in survey: Survey)
+  package static func narrowed(_ objects: [Stage: [ObjectChange]], in observedState: ObservedState)
     -> [Stage: [ObjectChange]]
   {
     let kept: [Stage: [ObjectChange]] = objects.mapValues { $0.filter { $0.action != .remove } }
@@ -47,18 +51,20 @@ package enum Admittance {
       .objects: kept[.objects, default: []].filter {
         bindings.contains($0.name) || $0.name.hasPrefix("runtimeclass")
       },
-      .nodes: kept[.nodes, default: []].filter { $0.host.map(survey.newcomers.contains) == true },
+      .nodes: kept[.nodes, default: []].filter {
+        $0.host.map(observedState.newcomers.contains) == true
+      },
       .addons: kept[.addons, default: []],
     ]
   }
 
   /// Refuses a cluster that only `up` can bring into a known state.
-  static func faults(_ survey: Survey) -> [Failure] {
-    guard let why = Renewal.unfinishedServers(survey) else { return [] }
+  static func faults(_ observedState: ObservedState) -> [Failure] {
+    guard let why = Renewal.unfinishedServers(observedState) else { return [] }
     return [
       Failure(
         .state,
-        "\(survey.cluster.name) cannot admit machines now",
+        "\(observedState.cluster.name) cannot admit machines now",
         why: why,
         remedy: "run `kubewright up`"
       )
@@ -66,7 +72,7 @@ package enum Admittance {
   }
 }
 
-extension Survey {
+extension ObservedState {
   /// The members of open groups whose join is not complete.
   package var newcomers: [String] {
     cluster.members.filter { $0.membership?.phase != .joined }.map(\.name)

@@ -72,9 +72,9 @@ package enum ContainerdChecks {
   }
 
   /// Returns the errors of hosts whose containers would not survive another source of containerd.
-  static func sourceFaults(_ survey: Survey) -> [Failure] {
-    survey.hosts.compactMap { host in
-      guard let facts = survey.facts[host.host], survey.workers.contains(host.host),
+  static func sourceFaults(_ observedState: ObservedState) -> [Failure] {
+    observedState.hosts.compactMap { host in
+      guard let facts = observedState.facts[host.host], observedState.workers.contains(host.host),
         let change = host.changes.first(where: { $0.id == ProjectContainerd.daemon })
       else { return nil }
       func fault(_ what: String, why: String, remedy: String) -> Failure {
@@ -97,7 +97,7 @@ package enum ContainerdChecks {
           remedy: "run `\(Shell.command(["rm"] + dropIns))`"
         )
       }
-      let ours = survey.cluster.containerdRelease
+      let ours = observedState.cluster.containerdRelease
       if change.action == .create, let own = KubernetesVersion(facts.containerdVersion ?? ""),
         ours.minor < own.minor
       {
@@ -123,7 +123,7 @@ package enum ContainerdChecks {
         "cannot go back to its distribution's containerd while it is a node",
         why: "its pods need the programs of the project's containerd",
         remedy: "\(remedy) again, or run `kubewright reset --host \(host.host)` first"
-          + survey.cluster.caution(beforeResetOf: host.host)
+          + observedState.cluster.caution(beforeResetOf: host.host)
       )
     }
   }

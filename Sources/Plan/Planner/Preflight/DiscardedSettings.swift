@@ -73,7 +73,10 @@ struct DiscardedSettings {
     let fingerprints = HostScript.fingerprints(of: resources)
     var settled: Set<ResourceID> = []
     for case .unit(let unit) in resources
-    where unit.hasRead(fingerprints, by: UnitStamp(host.observed[unit.id]?.attributes["stamp"])) {
+    where unit.hasRead(
+      fingerprints,
+      by: UnitConfigHash(host.observed[unit.id]?.attributes["stamp"])
+    ) {
       settled.formUnion(unit.dependsOn + unit.rereads.map(\.id))
     }
     let paths = resources.filter { settled.contains($0.id) && replaces($0) }.map(\.id.name)

@@ -10,28 +10,28 @@ package import Values
 /// Checks that hosts can join their EKS cluster.
 package enum EKSChecks {
   /// Returns the errors of hosts that cannot join any cluster.
-  static func instanceFaults(_ survey: Survey) -> [Failure] {
-    survey.cluster.hosts.flatMap { host in
-      survey.facts[host.name].map {
+  static func instanceFaults(_ observedState: ObservedState) -> [Failure] {
+    observedState.cluster.hosts.flatMap { host in
+      observedState.facts[host.name].map {
         faults(
           of: host,
-          in: survey.cluster,
+          in: observedState.cluster,
           facts: $0,
-          problem: survey.machines?.instanceProblems[host.name]
+          problem: observedState.machines?.instanceProblems[host.name]
         )
       } ?? []
     }
   }
 
   /// Returns the errors of hosts that cannot join this cluster.
-  static func clusterFaults(_ survey: Survey) -> [Failure] {
-    guard let membership = survey.eks else { return [] }
-    let (cluster, facts) = (survey.cluster, survey.facts)
+  static func clusterFaults(_ observedState: ObservedState) -> [Failure] {
+    guard let membership = observedState.eks else { return [] }
+    let (cluster, facts) = (observedState.cluster, observedState.facts)
     return TagChecks.tags(
       cluster: cluster,
       facts: facts,
       membership: membership,
-      unchecked: survey.eksCluster?.undescribed
+      unchecked: observedState.eksCluster?.undescribed
     ).faults
       + familyFaults(cluster: cluster, facts: facts, membership: membership)
       + HybridChecks.hybridFaults(cluster: cluster, membership: membership)
@@ -39,15 +39,15 @@ package enum EKSChecks {
   }
 
   /// Returns the problems with roles, tags and releases that keep no node from joining.
-  package static func warnings(_ survey: Survey) -> [Failure] {
-    guard let membership = survey.eks else { return [] }
-    let (cluster, facts) = (survey.cluster, survey.facts)
+  package static func warnings(_ observedState: ObservedState) -> [Failure] {
+    guard let membership = observedState.eks else { return [] }
+    let (cluster, facts) = (observedState.cluster, observedState.facts)
     return eksWarnings(cluster: cluster, facts: facts)
       + TagChecks.tags(
         cluster: cluster,
         facts: facts,
         membership: membership,
-        unchecked: survey.eksCluster?.undescribed
+        unchecked: observedState.eksCluster?.undescribed
       ).warnings
       + [releaseWarning(membership)].compactMap(\.self)
       + kernelWarnings(cluster: cluster, facts: facts)

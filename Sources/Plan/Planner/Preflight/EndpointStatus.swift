@@ -52,7 +52,7 @@ package enum EndpointStatus: Sendable, Equatable {
   }
 }
 
-extension Survey {
+extension ObservedState {
   /// Refuses an endpoint at an address that its host has given up.
   var formerEndpointFaults: [Failure] {
     guard let endpoint = cluster.controlPlane.endpoint, let address = IPAddress(endpoint.host),

@@ -156,22 +156,27 @@ package enum EstablishedChecks {
   }
 
   /// Returns the errors of all hosts that would lose their pods or data.
-  package static func hostFaults(_ survey: Survey) -> [Failure] {
-    survey.hosts.flatMap { host -> [Failure] in
-      let former = established(host, in: survey)
+  package static func hostFaults(_ observedState: ObservedState) -> [Failure] {
+    observedState.hosts.flatMap { host -> [Failure] in
+      let former = established(host, in: observedState)
       let wanted = EstablishedHost(host.desired.map(\.resource.id))
-      return faults(of: host.host, in: survey.cluster, from: former, to: wanted)
-        + NodeChanges(host: host, former: former, wanted: wanted, cluster: survey.cluster).faults
-        + (survey.eks.map { EKSChecks.faults(of: host, in: $0, isNode: former.engine != nil) } ?? [])
+      return faults(of: host.host, in: observedState.cluster, from: former, to: wanted)
+        + NodeChanges(host: host, former: former, wanted: wanted, cluster: observedState.cluster)
+        .faults
+        + (observedState.eks.map {
+          EKSChecks.faults(of: host, in: $0, isNode: former.engine != nil)
+        } ?? [])
     }.distinct
   }
 
-  private static func established(_ host: HostState, in survey: Survey) -> EstablishedHost {
-    let listed: [ResourceID] = (survey.manifests[host.host] ?? []).map(\.id)
+  private static func established(_ host: HostState, in observedState: ObservedState)
+    -> EstablishedHost
+  {
+    let listed: [ResourceID] = (observedState.manifests[host.host] ?? []).map(\.id)
     var former = EstablishedHost(listed, observed: host.observed)
     guard !listed.contains(Planner.kubeletUnit),
-      survey.facts[host.host]?.manifestCluster == survey.cluster.name,
-      let node = survey.running?.nodes?.first(where: { $0.name == host.host })
+      observedState.facts[host.host]?.manifestCluster == observedState.cluster.name,
+      let node = observedState.running?.nodes?.first(where: { $0.name == host.host })
     else { return former }
     // The manifest of an adopted node lists its kubelet only when its turn comes.
     let ids: [ResourceID] = host.desired.map(\.resource.id)
@@ -179,8 +184,8 @@ package enum EstablishedChecks {
     guard found.engine != nil else { return former }
     (former.engine, former.domain) = (node.engine, found.domain)
     // Switches need `bridge` or `vxlan`, because a reload erases a network made by hand.
-    let hasSwitches: Bool = survey.cluster.hosts.contains { spec in
-      survey.facts[spec.name].map { spec.profile(by: $0) } == .eos
+    let hasSwitches: Bool = observedState.cluster.hosts.contains { spec in
+      observedState.facts[spec.name].map { spec.profile(by: $0) } == .eos
     }
     former.podNetwork =
       hasSwitches && [.bridge, .vxlan].contains(found.podNetwork)
@@ -190,23 +195,23 @@ package enum EstablishedChecks {
   }
 
   /// Returns the changes in the spec that would break the running cluster.
-  static func clusterFaults(_ survey: Survey) -> [Failure] {
+  static func clusterFaults(_ observedState: ObservedState) -> [Failure] {
     // Adopted hosts have no manifest yet, but a kubelet.
-    let new = survey.facts.filter { _, found in
+    let new = observedState.facts.filter { _, found in
       found.manifestCluster == nil
         && !found.listening.contains { OpenPort.kubelet.ports.contains($0.port) }
     }
     // A machine that has joined under its present name was not renamed.
-    let holders = survey.facts.filter {
-      $1.manifestCluster == survey.cluster.name && $1.identity?.host != $0
+    let holders = observedState.facts.filter {
+      $1.manifestCluster == observedState.cluster.name && $1.identity?.host != $0
     }
-    var running: RunningCluster? = survey.running
+    var running: RunningCluster? = observedState.running
     running?.wayBack = HostSnapshot.wayBack(
-      to: survey.cluster.kubernetes.version.minor,
-      survey.facts
+      to: observedState.cluster.kubernetes.version.minor,
+      observedState.facts
     )
     return running?.faults(
-      of: survey.cluster,
+      of: observedState.cluster,
       holders: Set(holders.keys),
       new: Set(new.keys)
     ) ?? []

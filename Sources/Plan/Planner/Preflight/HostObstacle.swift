@@ -6,7 +6,7 @@ package import Values
 
 /// What the checks before `up` find on a host of a running cluster, for a diagnosis.
 ///
-/// It comes from `Refusal.all` and `HostConflicts`, so a new check there is a finding too.
+/// It comes from `PreflightCheck.all` and `HostConflicts`, so a new check there is a finding too.
 package struct HostObstacle: Sendable {
   package enum Kind: Sendable {
     case address
@@ -19,17 +19,17 @@ package struct HostObstacle: Sendable {
   package let kind: Kind
   package let failure: Failure
 
-  /// Returns the obstacles in the facts of `survey`; the last `up` has `recorded` others.
+  /// Returns the obstacles in the facts of `observedState`; the last `up` has `recorded` others.
   ///
   /// That run has passed the checks. So a refusal that also holds for its facts is about an edit of
   /// the spec, and has broken nothing. Nor has a conflict that the spec of that run, `agreed`, lacks.
   package static func all(
-    in survey: Survey,
+    in observedState: ObservedState,
     recorded: [String: HostFacts],
     agreed: ClusterSpec? = nil
   ) throws -> [Self] {
-    var (present, past) = (survey.facts, survey.facts)
-    for (name, var facts) in survey.facts {
+    var (present, past) = (observedState.facts, observedState.facts)
+    for (name, var facts) in observedState.facts {
       // The diagnosis compares the clocks of all hosts with each other.
       facts.clockSkewSeconds = 0
       // The probe alone does not ask AWS.
@@ -39,12 +39,14 @@ package struct HostObstacle: Sendable {
       var former: HostFacts = recorded[name] ?? facts
       // A run needs more free space than a cluster does.
       former.flash = facts.flash
-      let isKnown: Bool = recorded[name] != nil || !survey.cluster.isEKS
+      let isKnown: Bool = recorded[name] != nil || !observedState.cluster.isEKS
       (present[name], past[name]) = isKnown ? (facts, former) : (nil, nil)
     }
-    let (now, before) = (survey.with(facts: present), survey.with(facts: past))
+    let (now, before) = (observedState.with(facts: present), observedState.with(facts: past))
     let earlier: Set<[String?]> = Set(try refusals(of: before).map { [$0.host, $0.what] })
-    let hosts: [String: HostSpec] = Dictionary(survey.cluster.hosts.map { ($0.name, $0) }) { $1 }
+    let hosts: [String: HostSpec] = Dictionary(observedState.cluster.hosts.map { ($0.name, $0) }) {
+      $1
+    }
     let refused: [Self] = try refusals(of: now).compactMap { failure -> Self? in
       guard let host = hosts[failure.host ?? ""], let facts = now.facts[host.name] else {
         return nil
@@ -73,8 +75,10 @@ package struct HostObstacle: Sendable {
   }
 
   /// The others are about the state folder, which has findings of its own.
-  private static func refusals(of survey: Survey) throws -> [Failure] {
-    try [Refusal.Phase.answers, .hosts].flatMap { try Refusal.failures($0, of: survey, for: .up) }
-      .filter { $0.kind == .preflight }
+  private static func refusals(of observedState: ObservedState) throws -> [Failure] {
+    try [PreflightCheck.Phase.answers, .hosts].flatMap {
+      try PreflightCheck.failures($0, of: observedState, for: .up)
+    }
+    .filter { $0.kind == .preflight }
   }
 }

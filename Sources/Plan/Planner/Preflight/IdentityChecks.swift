@@ -8,29 +8,33 @@ import Values
 /// Checks that the address of each host leads to a machine of this cluster, and to the right one.
 package enum IdentityChecks {
   /// Returns an error for each host that has another owner, or has joined under another name.
-  static func faults(_ survey: Survey) -> [Failure] {
-    faults(survey, allowing: { _, _, _ in false })
+  static func faults(_ observedState: ObservedState) -> [Failure] {
+    faults(observedState, allowing: { _, _, _ in false })
   }
 
   /// The same for `up`, which renames a machine that stays at its recorded address.
   ///
   /// Later checks refuse that for nodes.
-  static func faultsExceptRenamed(_ survey: Survey) -> [Failure] {
-    faults(survey) { host, _, identity in
-      survey.recordedMachines[host]?.contains(identity.id) == true
-        && !survey.cluster.hosts.contains { $0.name == identity.host }
+  static func faultsExceptRenamed(_ observedState: ObservedState) -> [Failure] {
+    faults(observedState) { host, _, identity in
+      observedState.recordedMachines[host]?.contains(identity.id) == true
+        && !observedState.cluster.hosts.contains { $0.name == identity.host }
     }
   }
 
   /// The same for `reset`, which wipes a clone if the original answers too.
-  static func faultsExceptClones(_ survey: Survey) -> [Failure] {
-    mixedOwners(survey) + faults(survey) { _, facts, _ in isClone(facts, in: survey) }
+  static func faultsExceptClones(_ observedState: ObservedState) -> [Failure] {
+    mixedOwners(observedState)
+      + faults(observedState) { _, facts, _ in isClone(facts, in: observedState) }
   }
 
   /// Returns a warning for each host whose disk has moved to another machine at another address.
-  package static func copyWarnings(_ survey: Survey, recorded: [String: HostFacts]) -> [String] {
-    survey.cluster.hosts.compactMap { host in
-      guard let address = survey.formerAddresses[host.name], let now = survey.facts[host.name],
+  package static func copyWarnings(_ observedState: ObservedState, recorded: [String: HostFacts])
+    -> [String]
+  {
+    observedState.cluster.hosts.compactMap { host in
+      guard let address = observedState.formerAddresses[host.name],
+        let now = observedState.facts[host.name],
         let former = recorded[host.name], now.manifestCluster != nil, !host.losesDisk(by: now),
         now.machineID != former.machineID
       else { return nil }
@@ -40,34 +44,38 @@ package enum IdentityChecks {
   }
 
   private static func faults(
-    _ survey: Survey,
+    _ observedState: ObservedState,
     allowing isAllowed: (String, HostFacts, MachineIdentity) -> Bool
   ) -> [Failure] {
-    members(of: survey).compactMap { host, facts -> Failure? in
-      if let own = survey.authority, let owner = facts.owner, owner != own {
+    members(of: observedState).compactMap { host, facts -> Failure? in
+      if let own = observedState.authority, let owner = facts.owner, owner != own {
         let why: String = "the host trusts the CA \(owner.short), not \(own.short)"
-        var failure: Failure = KeyChecks.foreignCA(survey.cluster.name, host: host, why: why)
+        var failure: Failure = KeyChecks.foreignCA(observedState.cluster.name, host: host, why: why)
         // The state folder is right if any host has its CA.
-        if survey.facts.values.contains(where: { $0.owner == own }) { failure.kind = .preflight }
+        if observedState.facts.values.contains(where: { $0.owner == own }) {
+          failure.kind = .preflight
+        }
         return failure
       }
-      guard survey.hasIdentities, let identity = facts.identity, identity.host != host,
+      guard observedState.hasIdentities, let identity = facts.identity, identity.host != host,
         !isAllowed(host, facts, identity)
       else { return nil }
       let name: String = TerminalText.escape(identity.host)
-      return isClone(facts, in: survey)
+      return isClone(facts, in: observedState)
         ? clone(host, of: name, why: "both have the ID \(identity.id)") : mistaken(host, for: name)
     }
   }
 
   /// Other checks report the hosts of clusters with other names.
-  private static func members(of survey: Survey) -> [String: HostFacts] {
-    survey.facts.filter { [nil, survey.cluster.name].contains($0.value.manifestCluster) }
+  private static func members(of observedState: ObservedState) -> [String: HostFacts] {
+    observedState.facts.filter {
+      [nil, observedState.cluster.name].contains($0.value.manifestCluster)
+    }
   }
 
-  private static func isClone(_ facts: HostFacts, in survey: Survey) -> Bool {
+  private static func isClone(_ facts: HostFacts, in observedState: ObservedState) -> Bool {
     guard let name = facts.identity?.host,
-      let original = survey.facts[name] ?? survey.machines?.originals[name]
+      let original = observedState.facts[name] ?? observedState.machines?.originals[name]
     else { return false }
     return original.identity == facts.identity && !original.isSameSystem(as: facts)
   }
@@ -95,16 +103,16 @@ package enum IdentityChecks {
   }
 
   /// Without the keys, nothing tells which of two clusters with one name the user means.
-  private static func mixedOwners(_ survey: Survey) -> [Failure] {
-    let owners: [String: Digest] = members(of: survey).compactMapValues(\.owner)
-    guard survey.authority == nil, Set(owners.values).count > 1 else { return [] }
+  private static func mixedOwners(_ observedState: ObservedState) -> [Failure] {
+    let owners: [String: Digest] = members(of: observedState).compactMapValues(\.owner)
+    guard observedState.authority == nil, Set(owners.values).count > 1 else { return [] }
     let groups: [String] = Dictionary(grouping: owners, by: \.value).map { owner, hosts in
       "the CA \(owner.short) is on \(PackageChecks.list(hosts.map(\.key).sorted()))"
     }
     return [
       Failure(
         .preflight,
-        "these hosts belong to different clusters with the name '\(survey.cluster.name)'",
+        "these hosts belong to different clusters with the name '\(observedState.cluster.name)'",
         why: groups.sorted().joined(separator: "; "),
         remedy: "keep only the hosts of your cluster in the spec"
       )

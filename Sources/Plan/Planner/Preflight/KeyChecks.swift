@@ -9,25 +9,29 @@ package import Values
 /// Checks that the state folder has the keys of the cluster.
 package enum KeyChecks {
   /// New keys would lock out the hosts of an existing cluster.
-  static func missingKeys(_ survey: Survey) -> [Failure] {
-    let (name, facts) = (survey.cluster.name, survey.facts)
-    guard survey.lacksKeys,
-      let host = survey.cluster.hosts.first(where: { facts[$0.name]?.manifestCluster == name })
+  static func missingKeys(_ observedState: ObservedState) -> [Failure] {
+    let (name, facts) = (observedState.cluster.name, observedState.facts)
+    guard observedState.lacksKeys,
+      let host = observedState.cluster.hosts.first(where: {
+        facts[$0.name]?.manifestCluster == name
+      })
     else { return [] }
     let isShared = facts.values.contains { $0.sharedState != nil }
     let what =
-      "already belongs to \(name), but the keys of that cluster are not in \(survey.stateFolder)/pki"
+      "already belongs to \(name), but the keys of that cluster are not in \(observedState.stateFolder)/pki"
     let why: String? = isShared ? "the control planes have shared state" : nil
     return [Failure(.state, host: host.name, what, why: why, remedy: MissingKeys.remedy)]
   }
 
   /// Only control planes keep the shared state, and no worker may hold up a run.
-  static func outdatedState(_ survey: Survey) -> [Failure] {
-    let isOutdated = survey.names(with: .controlPlane).compactMap { survey.facts[$0] }.contains {
-      $0.manifestCluster == survey.cluster.name && $0.sharedState ?? 0 > survey.sharedVersion
-    }
+  static func outdatedState(_ observedState: ObservedState) -> [Failure] {
+    let isOutdated = observedState.names(with: .controlPlane).compactMap { observedState.facts[$0] }
+      .contains {
+        $0.manifestCluster == observedState.cluster.name
+          && $0.sharedState ?? 0 > observedState.sharedVersion
+      }
     guard isOutdated else { return [] }
-    return [survey.sharedVersion == 0 ? neverPulled : outdated(survey.stateFolder)]
+    return [observedState.sharedVersion == 0 ? neverPulled : outdated(observedState.stateFolder)]
   }
 
   private static let neverPulled = Failure(

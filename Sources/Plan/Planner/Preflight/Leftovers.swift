@@ -31,7 +31,7 @@ struct Leftovers {
   /// Runtimes use the first file in the order of names.
   private var networkFiles: Conflict? {
     guard host.isWorker, installsNetwork || host.isNew else { return nil }
-    let paths = CNIFolder.rivals(
+    let paths = CNIDirectory.rivals(
       among: host.setup.cniFiles,
       on: host.spec,
       in: cluster,

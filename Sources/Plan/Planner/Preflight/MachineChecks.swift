@@ -10,24 +10,30 @@ package import Values
 /// Checks what every host needs, whatever runs on it.
 package enum MachineChecks {
   /// Returns what users should know about their hosts before they agree to a plan.
-  static func warnings(_ survey: Survey) -> [String] {
-    let (cluster, facts) = (survey.cluster, survey.facts)
+  static func warnings(_ observedState: ObservedState) -> [String] {
+    let (cluster, facts) = (observedState.cluster, observedState.facts)
     let ofHosts: [String] =
       [
         PodNetworkObstacle.warning, ContainerdChecks.missingWarning,
         ContainerdChecks.untestedWarning,
         PackageChecks.kernelWarning,
       ].compactMap { $0(cluster, facts) } + HostConflicts(cluster: cluster, facts: facts).warnings
-      + DiscardedSettings.warnings(of: survey.hosts, facts: facts, manifests: survey.manifests)
-      + HandlerFiles(survey.hosts).warnings
-    return ofHosts + DecryptedFiles.warnings(of: survey.hosts)
-      + PackageChecks.warnings(of: survey.hosts, facts: facts)
+      + DiscardedSettings.warnings(
+        of: observedState.hosts,
+        facts: facts,
+        manifests: observedState.manifests
+      )
+      + HandlerFiles(observedState.hosts).warnings
+    return ofHosts + DecryptedFiles.warnings(of: observedState.hosts)
+      + PackageChecks.warnings(of: observedState.hosts, facts: facts)
   }
 
   /// Returns the hosts that belong to other clusters.
-  package static func foreignHosts(_ survey: Survey) -> [Failure] {
-    survey.facts.compactMap { host, facts in
-      guard let owner = facts.manifestCluster, owner != survey.cluster.name else { return nil }
+  package static func foreignHosts(_ observedState: ObservedState) -> [Failure] {
+    observedState.facts.compactMap { host, facts in
+      guard let owner = facts.manifestCluster, owner != observedState.cluster.name else {
+        return nil
+      }
       let remedy: String = wayBack(to: owner)
       return Failure(.preflight, host: host, "belongs to the cluster '\(owner)'", remedy: remedy)
     }

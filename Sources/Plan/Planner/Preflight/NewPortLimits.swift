@@ -8,19 +8,19 @@ import Values
 
 /// Warns before running hosts close ports that may have clients outside the cluster.
 enum NewPortLimits {
-  static func warnings(_ survey: Survey) -> [String] {
+  static func warnings(_ observedState: ObservedState) -> [String] {
     let script = ResourceID(kind: File.kind, name: PodRoutes.scriptPath)
     var ports: [String] = []
-    for state in survey.hosts {
+    for state in observedState.hosts {
       let found: Observation? = state.observed[script]
       let isAdopted: Bool =
-        found?.exists != true && survey.facts[state.host]?.foreign.isEmpty == false
+        found?.exists != true && observedState.facts[state.host]?.foreign.isEmpty == false
       let former: [UInt8]? = isAdopted ? [] : found?.content
       guard let bytes = former,
-        let host = survey.cluster.hosts.first(where: { $0.name == state.host })
+        let host = observedState.cluster.hosts.first(where: { $0.name == state.host })
       else { continue }
       let text = String(decoding: bytes, as: UTF8.self)
-      for port in survey.cluster.newlyClosedPorts(of: host, after: text) {
+      for port in observedState.cluster.newlyClosedPorts(of: host, after: text) {
         ports.append("\(port.range())/\(port.transport)")
       }
     }

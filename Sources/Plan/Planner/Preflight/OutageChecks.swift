@@ -9,12 +9,12 @@ import Values
 ///
 /// `EtcdPlan` checks the quorum and the changes of members.
 struct OutageChecks {
-  private let survey: Survey
+  private let observedState: ObservedState
   private let outage: Outage
 
   /// Returns nil if all servers answer.
-  init?(_ survey: Survey) {
-    (self.survey, outage) = (survey, survey.outage)
+  init?(_ observedState: ObservedState) {
+    (self.observedState, outage) = (observedState, observedState.outage)
     if outage.isEmpty { return nil }
   }
 
@@ -35,18 +35,18 @@ struct OutageChecks {
 
   /// This is known before any binary is fetched.
   var releaseFault: Failure? {
-    survey.release.flatMap { $0 == survey.cluster.kubernetes.version ? nil : upgrade }
+    observedState.release.flatMap { $0 == observedState.cluster.kubernetes.version ? nil : upgrade }
   }
 
   func fault(of plan: ClusterPlan) -> Failure? {
     if upgrades(plan) { return upgrade }
-    if let etcd = survey.etcd, etcd.healing.isEmpty {
+    if let etcd = observedState.etcd, etcd.healing.isEmpty {
       // The restart of a member that is broken or full may be its repair.
       let working = etcd.present.filter { !etcd.unhealthy.contains($0) }
       let stopping = plan.hosts(in: .etcd).hosts(where: \.stopsMember).filter(working.contains)
       let action = "restart etcd on \(stopping.joined(separator: ", "))"
       if !stopping.isEmpty,
-        let fault = outage.quorumFault(to: action, members: survey.names(with: .etcd))
+        let fault = outage.quorumFault(to: action, members: observedState.names(with: .etcd))
       {
         return fault
       }
@@ -65,7 +65,7 @@ struct OutageChecks {
 
   /// A worker may catch up with an upgrade that all servers have finished.
   private func upgrades(_ plan: ClusterPlan) -> Bool {
-    let isFinished = survey.etcdRecord.release == survey.cluster.kubernetes.version
+    let isFinished = observedState.etcdRecord.release == observedState.cluster.kubernetes.version
     let programs = ["etcd", APIServer.name] + (isFinished ? [] : [Kubelet.name])
     return !plan.later.isEmpty
       || plan.stages.flatMap(\.hosts).flatMap(\.changes).contains { change in
@@ -75,12 +75,12 @@ struct OutageChecks {
   }
 
   private func lastServer(restartedBy plan: ClusterPlan) -> HostPlan? {
-    guard !outage.hosts(with: .controlPlane).isEmpty, let running = survey.running,
+    guard !outage.hosts(with: .controlPlane).isEmpty, let running = observedState.running,
       running.nodes != nil
     else { return nil }
     let changed = plan.hosts(in: .controlPlane)
     // The run first starts the servers that have stopped.
-    let usable = survey.apiServers.filter { host in
+    let usable = observedState.apiServers.filter { host in
       running.releases[host] != nil || changed.contains { $0.host == host }
     }
     return changed.first { usable == [$0.host] && $0.restartsAPIServer }
@@ -88,7 +88,8 @@ struct OutageChecks {
 
   /// A pause of the API does less harm than certificates that expire.
   private func onlyRenews(_ plan: HostPlan) -> Bool {
-    let credentials = survey.hosts.first { $0.host == plan.host }.map(Renewal.credentials) ?? []
+    let credentials =
+      observedState.hosts.first { $0.host == plan.host }.map(Renewal.credentials) ?? []
     return plan.changes.allSatisfy { $0.id.kind == Unit.kind || credentials.contains($0.id) }
   }
 }

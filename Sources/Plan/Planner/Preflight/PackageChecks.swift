@@ -54,8 +54,10 @@ package enum PackageChecks {
     )
   }
 
-  static func deadRepositoryFaults(_ survey: Survey) -> [Failure] {
-    survey.hosts.compactMap { deadRepositoryFault(of: $0, facts: survey.facts[$0.host]) }
+  static func deadRepositoryFaults(_ observedState: ObservedState) -> [Failure] {
+    observedState.hosts.compactMap {
+      deadRepositoryFault(of: $0, facts: observedState.facts[$0.host])
+    }
   }
 
   /// Returns an error if a host needs packages, and yum would stop at a repository that is gone.

@@ -54,14 +54,14 @@ struct PresetConflicts {
   /// Refuses the catalog's version on workers without BTF, also in a running cluster.
   ///
   /// That version changes without an edit of the user, and older ones happened to work there.
-  static func versionFaults(_ survey: Survey) -> [Failure] {
-    let cluster: ClusterSpec = survey.cluster
+  static func versionFaults(_ observedState: ObservedState) -> [Failure] {
+    let cluster: ClusterSpec = observedState.cluster
     guard let preset = cluster.presets.first(where: \.needsBTF), let release = preset.releases.last,
       cluster.allCharts.contains(where: { $0.name == release.name && !$0.isHandedOver }),
       !cluster.choosesVersion(of: release, in: preset)
     else { return [] }
     return cluster.hosts(with: .worker).compactMap { spec -> Failure? in
-      guard let facts = survey.facts[spec.name],
+      guard let facts = observedState.facts[spec.name],
         let found = Self(cluster: cluster, host: ProbedHost(spec: spec, facts: facts)).types(
           for: preset
         )

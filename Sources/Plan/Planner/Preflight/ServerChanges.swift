@@ -25,14 +25,14 @@ package struct ServerChanges {
     }
   }
 
-  private let survey: Survey
+  private let observedState: ObservedState
   /// The flags of the API servers that have run.
   private let former: [UnitFlags]
 
-  package init(_ survey: Survey) {
-    self.survey = survey
+  package init(_ observedState: ObservedState) {
+    self.observedState = observedState
     let unit = ResourceID(kind: Unit.kind, name: "\(APIServer.name).service")
-    former = survey.hosts.compactMap { host in
+    former = observedState.hosts.compactMap { host in
       guard host.observed[unit]?.attributes["stamp"] != nil || host.mayRunAPIServer else {
         return nil
       }
@@ -40,7 +40,7 @@ package struct ServerChanges {
     }
   }
 
-  private var network: NetworkSpec { survey.cluster.network }
+  private var network: NetworkSpec { observedState.cluster.network }
 
   /// Whether services may have addresses or node ports that the spec no longer has.
   package var shrinksRanges: Bool { !lostNetworks.isEmpty || !lostPorts.isEmpty }
@@ -51,7 +51,7 @@ package struct ServerChanges {
 
   /// Unread services are no reason to refuse, because the new range may be what repairs the API.
   var warnings: [String] {
-    guard survey.services == nil, shrinksRanges else { return [] }
+    guard observedState.services == nil, shrinksRanges else { return [] }
     return [
       "the API did not list its services; any outside the new network.serviceCIDR or "
         + "network.nodePorts may stop working, so keep the former range until the API answers"
@@ -78,7 +78,7 @@ package struct ServerChanges {
 
   /// New services would get addresses that the hosts' rules do not know.
   private var defaultNetwork: Failure? {
-    let first: [CIDR] = survey.running?.serviceNetworks ?? []
+    let first: [CIDR] = observedState.running?.serviceNetworks ?? []
     guard !first.allSatisfy(network.hasServices) else { return nil }
     let text: String = first.map(\.description).joined(separator: ",")
     return Failure(
@@ -90,8 +90,8 @@ package struct ServerChanges {
   }
 
   private var fixedBitmap: Failure? {
-    let (kubernetes, gate) = (survey.cluster.kubernetes, "DisableAllocatorDualWrite")
-    let first: [CIDR] = survey.running?.serviceNetworks ?? []
+    let (kubernetes, gate) = (observedState.cluster.kubernetes, "DisableAllocatorDualWrite")
+    let first: [CIDR] = observedState.running?.serviceNetworks ?? []
     guard Catalog.standard.has(.allocatorDualWrite, at: kubernetes.version.minor),
       kubernetes.featureGates[gate] != true,
       kubernetes.featureGates["MultiCIDRServiceAllocator"] != false,
@@ -127,7 +127,7 @@ package struct ServerChanges {
   }
 
   private func stray(_ what: String, _ value: (Service) -> String?) -> Failure? {
-    guard let services = survey.services else { return nil }
+    guard let services = observedState.services else { return nil }
     let found: [String] = services.compactMap { service in
       value(service).map { "\(TerminalText.escape(service.title)) has \($0)" }
     }
@@ -143,8 +143,8 @@ package struct ServerChanges {
   }
 
   private var otherIssuer: Failure? {
-    let (cluster, catalog) = (survey.cluster, Catalog.standard)
-    let minor: Minor = (survey.release ?? cluster.kubernetes.version).minor
+    let (cluster, catalog) = (observedState.cluster, Catalog.standard)
+    let minor: Minor = (observedState.release ?? cluster.kubernetes.version).minor
     let issuers: [String] = former.compactMap { $0["service-account-issuer"].first }
     guard catalog.has(.boundTokens, at: minor),
       let lost = issuers.first(where: { !cluster.tokenIssuers.contains($0) })

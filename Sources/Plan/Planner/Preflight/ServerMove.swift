@@ -5,7 +5,7 @@ import Resources
 import Spec
 import Values
 
-extension Survey {
+extension ObservedState {
   /// The host that has the API's address; nil if a load balancer has it.
   var apiHost: HostSpec? {
     let address: String = cluster.apiAddress.host

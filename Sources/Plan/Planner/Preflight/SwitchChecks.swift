@@ -14,10 +14,10 @@ enum SwitchChecks {
     let state: HostState
   }
 
-  private static func switches(_ survey: Survey) -> [Switch] {
-    survey.hosts.compactMap { (state: HostState) -> Switch? in
-      guard let facts = survey.facts[state.host], let flash = facts.flash,
-        let spec = survey.cluster.hosts.first(where: { $0.name == state.host }),
+  private static func switches(_ observedState: ObservedState) -> [Switch] {
+    observedState.hosts.compactMap { (state: HostState) -> Switch? in
+      guard let facts = observedState.facts[state.host], let flash = facts.flash,
+        let spec = observedState.cluster.hosts.first(where: { $0.name == state.host }),
         spec.losesDisk(by: facts)
       else { return nil }
       return Switch(spec: spec, flash: flash, state: state)
@@ -25,8 +25,8 @@ enum SwitchChecks {
   }
 
   /// Returns an error for each switch on which the plan's new binaries and data do not fit.
-  static func spaceFaults(_ survey: Survey) -> [Failure] {
-    switches(survey).compactMap { spaceFault(of: $0.state, on: $0.flash) }
+  static func spaceFaults(_ observedState: ObservedState) -> [Failure] {
+    switches(observedState).compactMap { spaceFault(of: $0.state, on: $0.flash) }
   }
 
   static func spaceFault(of host: HostState, on flash: FlashFacts) -> Failure? {
@@ -61,8 +61,8 @@ enum SwitchChecks {
   }
 
   /// Returns a warning if a running node gets its first reservation for EOS.
-  private static func memoryWarning(of host: Switch, in survey: Survey) -> String? {
-    guard let facts = survey.facts[host.spec.name],
+  private static func memoryWarning(of host: Switch, in observedState: ObservedState) -> String? {
+    guard let facts = observedState.facts[host.spec.name],
       let reserved = SwitchLimits.reservation(on: host.spec, facts),
       let config = host.state.contents(of: ResourceManagers.configuration),
       !String(decoding: config.old, as: UTF8.self).contains("\nsystemReserved:")
@@ -72,8 +72,8 @@ enum SwitchChecks {
       + "ends pods that do not fit, so set kubelet.config.systemReserved.memory if they need more"
   }
 
-  static func warnings(_ survey: Survey) -> [String] {
-    let all: [Switch] = switches(survey)
+  static func warnings(_ observedState: ObservedState) -> [String] {
+    let all: [Switch] = switches(observedState)
     let hooks: [String] = all.filter { $0.flash.hookExits == true }.map {
       "\($0.spec.name) will not start Kubernetes after a reload: remove the line `exit` from its "
         + "/mnt/flash/rc.eos, which comes before Kubewright's lines"
@@ -86,9 +86,9 @@ enum SwitchChecks {
       }
     }.map(\.spec)
     let lines: [[String]] = changing.map {
-      ControlPlaneACL.lines(for: $0, in: survey.cluster, facts: survey.facts)
+      ControlPlaneACL.lines(for: $0, in: observedState.cluster, facts: observedState.facts)
     }
-    return hooks + all.compactMap { memoryWarning(of: $0, in: survey) }
+    return hooks + all.compactMap { memoryWarning(of: $0, in: observedState) }
       + lines.distinct.map { (wanted: [String]) -> String in
         let names: [String] = zip(changing, lines).filter { $0.1 == wanted }.map(\.0.name)
         return "the control-plane ACL of \(PackageChecks.list(names)) should have these lines "

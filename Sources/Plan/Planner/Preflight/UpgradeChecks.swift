@@ -56,9 +56,13 @@ package enum UpgradeChecks {
   }
 
   /// Returns a warning if the upgrade from `previous` changes how workers with SELinux label volumes.
-  package static func seLinuxWarnings(_ survey: Survey, from previous: Minor) -> [String] {
-    let wanted: Minor = (survey.route.last ?? survey.cluster).kubernetes.version.minor
-    let workers: [String] = survey.workers.filter { survey.facts[$0]?.hasSELinux == true }
+  package static func seLinuxWarnings(_ observedState: ObservedState, from previous: Minor)
+    -> [String]
+  {
+    let wanted: Minor = (observedState.route.last ?? observedState.cluster).kubernetes.version.minor
+    let workers: [String] = observedState.workers.filter {
+      observedState.facts[$0]?.hasSELinux == true
+    }
     guard !workers.isEmpty, !Catalog.standard.has(.seLinuxMount, at: previous),
       Catalog.standard.has(.seLinuxMount, at: wanted)
     else { return [] }
@@ -73,10 +77,13 @@ package enum UpgradeChecks {
   /// to one.
   ///
   /// AWS supports the releases of EKS for longer.
-  package static func endOfLifeWarnings(_ survey: Survey, at now: Timestamp) -> [String] {
-    let wanted: KubernetesVersion = (survey.route.last ?? survey.cluster).kubernetes.version
-    let isNew: Bool = survey.facts.values.allSatisfy { $0.manifestCluster == nil }
-    guard !survey.cluster.isEKS, survey.release.map({ $0 != wanted }) ?? isNew,
+  package static func endOfLifeWarnings(_ observedState: ObservedState, at now: Timestamp)
+    -> [String]
+  {
+    let wanted: KubernetesVersion = (observedState.route.last ?? observedState.cluster).kubernetes
+      .version
+    let isNew: Bool = observedState.facts.values.allSatisfy { $0.manifestCluster == nil }
+    guard !observedState.cluster.isEKS, observedState.release.map({ $0 != wanted }) ?? isNew,
       let end = ReleaseStatus(wanted).endOfLife, end <= now
     else { return [] }
     return [
@@ -86,9 +93,9 @@ package enum UpgradeChecks {
   }
 
   /// A folder's etcd stands for any release, so the route does not tell what members get.
-  static func etcdFaults(_ survey: Survey) -> [Failure] {
-    let wanted: KubernetesVersion = Etcd.version(for: survey.cluster)
-    let faults: [Failure] = survey.newEtcd.compactMap { etcd -> Failure? in
+  static func etcdFaults(_ observedState: ObservedState) -> [Failure] {
+    let wanted: KubernetesVersion = Etcd.version(for: observedState.cluster)
+    let faults: [Failure] = observedState.newEtcd.compactMap { etcd -> Failure? in
       let stop: KubernetesVersion? = Catalog.standard.etcdStop(from: etcd.old, to: etcd.new)
       let why: String
       if let stop {
@@ -113,16 +120,16 @@ package enum UpgradeChecks {
   }
 
   /// Returns why a release on the way would not work, before the first upgrade begins.
-  static func routeFaults(_ survey: Survey) throws -> [Failure] {
+  static func routeFaults(_ observedState: ObservedState) throws -> [Failure] {
     // Those that lose the role have no kubelet when the next release comes.
     var faults =
-      survey.running?.nodesLeftBehind(
-        by: survey.cluster.kubernetes.version.minor,
-        workers: Set(survey.facts.keys)
+      observedState.running?.nodesLeftBehind(
+        by: observedState.cluster.kubernetes.version.minor,
+        workers: Set(observedState.facts.keys)
       ) ?? []
-    for step in survey.route.dropLast() {
+    for step in observedState.route.dropLast() {
       let release = step.kubernetes.version
-      faults += survey.cluster.rulesBroken(by: release).map { rule in
+      faults += observedState.cluster.rulesBroken(by: release).map { rule in
         Failure(
           .preflight,
           "the upgrade passes \(release), which does not work with this spec",
@@ -130,7 +137,7 @@ package enum UpgradeChecks {
           remedy: "set kubernetes.version to a release before it and run up, then change the spec"
         )
       }
-      faults += try Refusal.failures(.hosts, of: survey.with(step), for: .up)
+      faults += try PreflightCheck.failures(.hosts, of: observedState.with(step), for: .up)
     }
     return faults
   }

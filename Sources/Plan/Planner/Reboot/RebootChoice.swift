@@ -10,22 +10,22 @@ import Values
 ///
 /// What a host runs counts, and not its roles in the spec, which may have been edited.
 struct RebootChoice {
-  let survey: Survey
+  let observedState: ObservedState
   let request: RebootRequest
 
   /// The unfinished run that this one continues.
-  var record: RebootRecord? { survey.rebootRecord?.continued(by: request) }
+  var record: RebootRecord? { observedState.rebootRecord?.continued(by: request) }
 
   private var asked: [HostSpec] {
     let names = record?.pending ?? request.hosts
-    return survey.cluster.hosts.filter { names.isEmpty || names.contains($0.name) }
+    return observedState.cluster.hosts.filter { names.isEmpty || names.contains($0.name) }
   }
 
   /// With an update, the need is known only afterwards.
   var hosts: [String] {
     let takesAll = record != nil || !request.isIfNeeded || request.updates
     return asked.filter { obstacle(of: $0) == nil }.map(\.name)
-      .filter { takesAll || survey.facts[$0]?.needsReboot == true }
+      .filter { takesAll || observedState.facts[$0]?.needsReboot == true }
   }
 
   /// The hosts that have a service.
@@ -33,30 +33,32 @@ struct RebootChoice {
   /// For those that do not answer, their role counts.
   func hosts(running service: String, as role: Role) -> [String] {
     let unit = ResourceID(kind: Unit.kind, name: "\(service).service")
-    return survey.cluster.hosts.filter { host in
-      survey.manifests[host.name]?.contains { $0.id == unit } ?? host.roles.contains(role)
+    return observedState.cluster.hosts.filter { host in
+      observedState.manifests[host.name]?.contains { $0.id == unit } ?? host.roles.contains(role)
     }.map(\.name)
   }
 
   var members: [String] { hosts(running: "etcd", as: .etcd) }
   var servers: [String] { hosts(running: APIServer.name, as: .controlPlane) }
   var nodes: [String] { hosts(running: Kubelet.name, as: .worker) }
-  var local: [String] { survey.cluster.hosts.filter { $0.ssh == nil }.map(\.name) }
+  var local: [String] { observedState.cluster.hosts.filter { $0.ssh == nil }.map(\.name) }
 
   /// An API that lists no nodes may only be busy, so then a repair must name its one host.
   var expectsAPI: Bool {
-    survey.nodes == nil && survey.eks == nil && request.hosts.count != 1
-      && survey.cluster.hosts.count > 1
+    observedState.nodes == nil && observedState.eks == nil && request.hosts.count != 1
+      && observedState.cluster.hosts.count > 1
   }
 
   /// Returns why a host that answers is not rebooted.
   private func obstacle(of host: HostSpec) -> (why: String, remedy: String)? {
-    guard let facts = survey.facts[host.name] else { return nil }
-    if facts.manifestCluster != survey.cluster.name || survey.manifests[host.name] == [] {
+    guard let facts = observedState.facts[host.name] else { return nil }
+    if facts.manifestCluster != observedState.cluster.name
+      || observedState.manifests[host.name] == []
+    {
       return ("it is not part of the cluster yet", "run `kubewright up` first")
     }
     // Without the unit, the host would get no drain, and no wait for the other servers.
-    let installed: [String] = (survey.manifests[host.name] ?? []).compactMap(\.id.service)
+    let installed: [String] = (observedState.manifests[host.name] ?? []).compactMap(\.id.service)
     let lacking: [String] = host.roles.map(\.service).filter { !installed.contains($0) }
     if let former = facts.listening.first(where: { lacking.contains($0.program) }) {
       return ("its \(former.program) is not taken over yet", "run `kubewright up` first")
@@ -73,11 +75,11 @@ struct RebootChoice {
 
   var faults: [Failure] {
     var faults = asked.compactMap { host -> Failure? in
-      if let failure = survey.skipped[host.name] { return failure }
+      if let failure = observedState.skipped[host.name] { return failure }
       guard !request.hosts.isEmpty, let (why, remedy) = obstacle(of: host) else { return nil }
       return Failure(.preflight, host: host.name, "cannot reboot", why: why, remedy: "\(remedy)")
     }
-    let voters = survey.members?.members.count { !$0.isLearner }
+    let voters = observedState.members?.members.count { !$0.isLearner }
     if let voters, voters > 0, voters != members.count, hosts.contains(where: members.contains) {
       faults.append(
         Failure(
@@ -96,7 +98,7 @@ struct RebootChoice {
   /// Source: Amazon Linux 2023 user guide, "Deterministic upgrades through versioned repositories".
   private var locked: [String] {
     hosts.filter { name in
-      guard request.updates, let facts = survey.facts[name] else { return false }
+      guard request.updates, let facts = observedState.facts[name] else { return false }
       return facts.osID == "amzn" && facts.osVersion != "2" && facts.system?.dnfRelease != "latest"
     }
   }
@@ -104,7 +106,7 @@ struct RebootChoice {
   /// An interrupted run may finish, because it has cordoned nodes.
   private var releaseFaults: [Failure] {
     guard record == nil else { return [] }
-    return locked.filter { survey.facts[$0]?.system?.dnfRelease == nil }.map { name in
+    return locked.filter { observedState.facts[$0]?.system?.dnfRelease == nil }.map { name in
       Failure(
         .preflight,
         host: name,
@@ -120,7 +122,8 @@ struct RebootChoice {
   private var imageFaults: [Failure] {
     hosts.compactMap { name -> Failure? in
       // On Debian, settings of apt can make /usr writable while it works.
-      guard request.updates, let facts = survey.facts[name], let manager = facts.packageManager,
+      guard request.updates, let facts = observedState.facts[name],
+        let manager = facts.packageManager,
         manager != .apt, facts.readOnlyFolders?.contains("/usr") == true
       else { return nil }
       let command = manager == .zypper ? "transactional-update" : "rpm-ostree upgrade"
@@ -135,8 +138,8 @@ struct RebootChoice {
   }
 
   private var outageFault: Failure? {
-    let outage = survey.outage
-    let answering = hosts.filter { survey.skipped[$0] == nil }
+    let outage = observedState.outage
+    let answering = hosts.filter { observedState.skipped[$0] == nil }
     if let member = answering.first(where: members.contains),
       let fault = outage.quorumFault(to: "reboot \(member)", members: members)
     {
@@ -158,7 +161,7 @@ struct RebootChoice {
     var lines = asked.compactMap { host in
       obstacle(of: host).map { "\(host.name) is left out, because \($0.why); \($0.remedy)" }
     }
-    if let former = survey.rebootRecord {
+    if let former = observedState.rebootRecord {
       let left = HostLines.names(former.pending)
       lines.append(
         record == nil
@@ -178,7 +181,7 @@ struct RebootChoice {
     )
     lines += warning(local, "this run ends with the reboot; run the same command again after it")
     lines += warning(
-      request.updates ? hosts.filter { survey.facts[$0]?.packageManager == nil } : [],
+      request.updates ? hosts.filter { observedState.facts[$0]?.packageManager == nil } : [],
       "no update, because Kubewright finds no apt, dnf, yum or zypper"
     )
     lines += warning(

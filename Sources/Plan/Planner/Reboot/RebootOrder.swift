@@ -14,27 +14,27 @@ struct RebootOrder {
   private let nodes: [String]
   private let proxies: [String]
 
-  private var survey: Survey { choice.survey }
+  private var observedState: ObservedState { choice.observedState }
   private var request: RebootRequest { choice.request }
 
   init(_ choice: RebootChoice) {
     self.choice = choice
     (hosts, members, nodes) = (choice.hosts, choice.members, choice.nodes)
-    servers = choice.servers.filter { choice.survey.skipped[$0] == nil }
+    servers = choice.servers.filter { choice.observedState.skipped[$0] == nil }
     proxies = choice.hosts(running: "kube-proxy", as: .worker)
   }
 
   @StepList var steps: [Step] {
     let batches = batches
     // An unfinished run ends even if none of its hosts is left, or it would hold up all later ones.
-    if !hosts.isEmpty || survey.rebootRecord != nil {
+    if !hosts.isEmpty || observedState.rebootRecord != nil {
       Step.Action.recordReboots(request, pending: hosts)
       if hosts.isEmpty || !hosts.allSatisfy(repairs) {
-        let others = survey.uncomparedHosts.filter { !hosts.contains($0) }
+        let others = observedState.uncomparedHosts.filter { !hosts.contains($0) }
         // Two harmed hosts must not block each other's repair.
-        on(others.filter { !repairsHarm || !survey.isHeld($0) }, .wait(.noWorse))
+        on(others.filter { !repairsHarm || !observedState.isHeld($0) }, .wait(.noWorse))
       }
-      on(survey.leftDrained.filter { !hosts.contains($0) }, .uncordon)
+      on(observedState.leftDrained.filter { !hosts.contains($0) }, .uncordon)
     }
     for (index, batch) in batches.enumerated() {
       steps(of: batch, drains(after: batches.prefix(index).flatMap(\.self)))
@@ -43,7 +43,8 @@ struct RebootOrder {
   }
 
   var warnings: [String] {
-    guard survey.cluster.upgrade.between != BetweenSpec(), !repairsHarm, !harmed.isEmpty else {
+    guard observedState.cluster.upgrade.between != BetweenSpec(), !repairsHarm, !harmed.isEmpty
+    else {
       return []
     }
     return [
@@ -53,10 +54,12 @@ struct RebootOrder {
   }
 
   /// The hosts at which a run has stopped without draining them.
-  private var harmed: [String] { hosts.filter { survey.isHeld($0) && !hasBegun($0) } }
+  private var harmed: [String] { hosts.filter { observedState.isHeld($0) && !hasBegun($0) } }
 
   /// A recorded harm may be long over, so it makes a repair only if the user names that one host.
-  private var repairsHarm: Bool { request.hosts.count == 1 && hosts.contains(where: survey.isHeld) }
+  private var repairsHarm: Bool {
+    request.hosts.count == 1 && hosts.contains(where: observedState.isHeld)
+  }
 
   /// What an interrupted run has begun comes first, and next the hosts that a run has harmed.
   ///
@@ -67,9 +70,9 @@ struct RebootOrder {
     let (begun, harmed) = (hosts.filter(hasBegun), harmed)
     let rest = hosts.filter { !begun.contains($0) && !harmed.contains($0) }
     let workers = rest.filter { !single.contains($0) }
-    let size = survey.cluster.upgrade.maxUnavailable ?? max(1, nodes.count / 10)
+    let size = observedState.cluster.upgrade.maxUnavailable ?? max(1, nodes.count / 10)
     func rank(_ host: String) -> Int {
-      choice.local.contains(host) ? 2 : host == survey.members?.leader ? 1 : 0
+      choice.local.contains(host) ? 2 : host == observedState.members?.leader ? 1 : 0
     }
     var batches = [begun.filter { !single.contains($0) }]
     batches += (begun.filter(single.contains) + harmed).map { [$0] }
@@ -87,25 +90,27 @@ struct RebootOrder {
 
   /// Returns the choice of drains when the hosts `earlier` are back.
   private func drains(after earlier: [String]) -> DrainChoice {
-    var drains = DrainChoice(survey)
-    drains.expectUncordoned(survey.leftDrained.filter { !hosts.contains($0) })
+    var drains = DrainChoice(observedState)
+    drains.expectUncordoned(observedState.leftDrained.filter { !hosts.contains($0) })
     drains.expectBack(earlier)
     return drains
   }
 
   private func need(of host: String) -> DrainChoice.Need? {
     guard nodes.contains(host), !hasRebooted(host) else { return nil }
-    return DrainChoice.Need(host: host, node: survey.nodeName(of: host), reason: .reboot)
+    return DrainChoice.Need(host: host, node: observedState.nodeName(of: host), reason: .reboot)
   }
 
-  private func repairs(_ host: String) -> Bool { survey.repairs([host]) && !choice.expectsAPI }
+  private func repairs(_ host: String) -> Bool {
+    observedState.repairs([host]) && !choice.expectsAPI
+  }
 
   private func hasBegun(_ host: String) -> Bool {
-    choice.record?.boots[host] != nil || survey.leftDrained.contains(host)
+    choice.record?.boots[host] != nil || observedState.leftDrained.contains(host)
   }
 
   private func hasRebooted(_ host: String) -> Bool {
-    choice.record?.boots[host].map { $0 != survey.facts[host]?.bootID } ?? false
+    choice.record?.boots[host].map { $0 != observedState.facts[host]?.bootID } ?? false
   }
 
   @StepList private func steps(of batch: [String], _ drains: DrainChoice) -> [Step] {
@@ -113,7 +118,8 @@ struct RebootOrder {
     let pods = drains.steps(for: batch.compactMap(need))
     let drained = pods.drained
     let updated = due.filter {
-      request.updates && choice.record?.boots[$0] == nil && survey.facts[$0]?.packageManager != nil
+      request.updates && choice.record?.boots[$0] == nil
+        && observedState.facts[$0]?.packageManager != nil
     }
     let returning = batch.filter(nodes.contains)
     // Workloads may need the very node that is broken, or that an interrupted run has drained.
@@ -121,7 +127,7 @@ struct RebootOrder {
     let isRepair =
       hosts.count == 1 && hosts.allSatisfy(repairs) || repairsHarm
       || batch.contains(where: hasBegun)
-    if !isRepair { survey.cluster.upgrade.between.steps(before: batch) }
+    if !isRepair { observedState.cluster.upgrade.between.steps(before: batch) }
     awaitOthers(due)
     if !drained.isEmpty { on(servers, .wait(.nodesFollow)) }
     on(returning, .noteReplicas(isRepair: isRepair || batch.allSatisfy(repairs)))
@@ -156,10 +162,12 @@ struct RebootOrder {
 extension Planner {
   /// Returns the plan of `kubewright reboot`, which has only steps.
   /// - Throws: `Failures` if a host does not answer, or cannot be rebooted.
-  package static func plan(_ request: RebootRequest, _ survey: Survey) throws -> ClusterPlan {
-    let choice = RebootChoice(survey: survey, request: request)
+  package static func plan(_ request: RebootRequest, _ observedState: ObservedState) throws
+    -> ClusterPlan
+  {
+    let choice = RebootChoice(observedState: observedState, request: request)
     guard choice.faults.isEmpty else { throw Failures(choice.faults) }
-    let cluster = survey.cluster
+    let cluster = observedState.cluster
     var plan = ClusterPlan(
       cluster: cluster.name,
       version: cluster.kubernetes.version.description,
@@ -168,19 +176,25 @@ extension Planner {
     )
     let order = RebootOrder(choice)
     plan.steps = order.steps
-    plan.meaning = PlanMeaning(plan, survey).lines
+    plan.meaning = PlanMeaning(plan, observedState).lines
     plan.warnings =
-      choice.warnings + plan.steps.staying.lines("stop with their host") + survey.warnings
-      + survey.gateWarnings + order.warnings
+      choice.warnings + plan.steps.staying.lines("stop with their host") + observedState.warnings
+      + observedState.gateWarnings + order.warnings
     return plan
   }
 
-  package static func rebootedNodes(_ request: RebootRequest, _ survey: Survey) -> [String] {
-    RebootChoice(survey: survey, request: request).hosts.map(survey.nodeName)
+  package static func rebootedNodes(_ request: RebootRequest, _ observedState: ObservedState)
+    -> [String]
+  {
+    RebootChoice(observedState: observedState, request: request).hosts.map(observedState.nodeName)
   }
 
   /// Returns the nodes that a reboot drains.
-  package static func drainedNodes(_ request: RebootRequest, _ survey: Survey) -> [String] {
-    RebootOrder(RebootChoice(survey: survey, request: request)).steps.drained.map(survey.nodeName)
+  package static func drainedNodes(_ request: RebootRequest, _ observedState: ObservedState)
+    -> [String]
+  {
+    RebootOrder(RebootChoice(observedState: observedState, request: request)).steps.drained.map(
+      observedState.nodeName
+    )
   }
 }

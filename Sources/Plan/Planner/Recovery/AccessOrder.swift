@@ -9,15 +9,15 @@ import Values
 ///
 /// They change no setting, because nobody could compare the spec with the cluster so far.
 package struct AccessOrder {
-  private let survey: Survey
+  private let observedState: ObservedState
   private let etcd: EtcdObservation
   private let stages: [PlannedStage]
 
-  /// `survey` has the resources of the scope `servers`.
+  /// `observedState` has the resources of the scope `servers`.
   /// - Throws: `Failure` (`preflight`) if a member that works would not learn the new CA.
-  package init(_ survey: Survey, _ etcd: EtcdObservation) throws {
-    (self.survey, self.etcd) = (survey, etcd)
-    let hosts: [HostState] = survey.hosts.map { host in
+  package init(_ observedState: ObservedState, _ etcd: EtcdObservation) throws {
+    (self.observedState, self.etcd) = (observedState, etcd)
+    let hosts: [HostState] = observedState.hosts.map { host in
       // The spec may have a role that the host has yet to get.
       let missing: [Stage] = host.desired.filter {
         $0.resource.id.kind == Unit.kind && host.observed[$0.resource.id]?.exists != true
@@ -26,7 +26,8 @@ package struct AccessOrder {
     }
     stages = Planner.stages(hosts: hosts, objects: [:], leader: etcd.leader)
     let working: [EtcdMember] = etcd.members.filter { etcd.connected?.contains($0.id) == true }
-    for host in survey.cluster.hosts(with: .etcd) where survey.skipped[host.name] != nil {
+    for host in observedState.cluster.hosts(with: .etcd)
+    where observedState.skipped[host.name] != nil {
       guard working.contains(where: { $0.isOn(host) }) else { continue }
       throw Failure(
         .preflight,
@@ -36,7 +37,7 @@ package struct AccessOrder {
       )
     }
     let others: [EtcdMember] = working.filter { member in
-      !survey.cluster.hosts(with: .etcd).contains(where: member.isOn)
+      !observedState.cluster.hosts(with: .etcd).contains(where: member.isOn)
     }
     guard others.isEmpty else {
       throw Failure(
@@ -61,8 +62,9 @@ package struct AccessOrder {
   ///
   /// The next plan repairs the rest, unless no API would be left.
   @StepList package var steps: [Step] {
-    let broken = Set<String>(survey.names(with: .etcd)).subtracting(etcd.healthy)
-    let needsBroken: Bool = etcd.healthy.isEmpty || survey.apiServers.allSatisfy(broken.contains)
+    let broken = Set<String>(observedState.names(with: .etcd)).subtracting(etcd.healthy)
+    let needsBroken: Bool =
+      etcd.healthy.isEmpty || observedState.apiServers.allSatisfy(broken.contains)
     for member in plans(.etcd) where !broken.contains(member.host) {
       change([member], in: .etcd, until: memberWorks([member.host]))
     }

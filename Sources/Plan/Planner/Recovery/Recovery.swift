@@ -32,11 +32,11 @@ enum Recovery {
   )
 
   /// For an `up` between two runs of a recovery.
-  static func warnings(_ survey: Survey) -> [String] {
-    guard survey.recovery != nil else { return [] }
+  static func warnings(_ observedState: ObservedState) -> [String] {
+    guard observedState.recovery != nil else { return [] }
     let losesCopies: Bool =
-      survey.cluster.etcd.snapshots.copy == nil
-      && survey.hosts.flatMap(\.changes).contains {
+      observedState.cluster.etcd.snapshots.copy == nil
+      && observedState.hosts.flatMap(\.changes).contains {
         $0.action == .remove && $0.id.name == EtcdSnapshots.copyScript
       }
     return [
@@ -52,19 +52,20 @@ enum Recovery {
   /// Refuses an endpoint at which working nodes would reject the certificate of a lost CA.
   ///
   /// A server that listens but does not list the nodes may only be busy, so all count as Ready.
-  static func endpointFaults(_ survey: Survey) -> [Failure] {
-    let users: Set<String> = Set(survey.workers).subtracting(survey.apiServers)
-    let listed: [String]? = survey.running?.nodes?.filter(\.isReady).map(\.name)
-    let listens: Bool = survey.apiServers.contains { host in
-      survey.facts[host]?.listening.contains { $0.program == APIServer.name } == true
+  static func endpointFaults(_ observedState: ObservedState) -> [Failure] {
+    let users: Set<String> = Set(observedState.workers).subtracting(observedState.apiServers)
+    let listed: [String]? = observedState.running?.nodes?.filter(\.isReady).map(\.name)
+    let listens: Bool = observedState.apiServers.contains { host in
+      observedState.facts[host]?.listening.contains { $0.program == APIServer.name } == true
     }
-    guard let name = survey.cluster.controlPlane.endpoint?.host.lowercased(),
-      !users.isDisjoint(with: listed ?? (listens ? survey.workers : []))
+    guard let name = observedState.cluster.controlPlane.endpoint?.host.lowercased(),
+      !users.isDisjoint(with: listed ?? (listens ? observedState.workers : []))
     else { return [] }
     let fitting: [String] = [IPAddress(name)?.description ?? name, "*\(name.drop { $0 != "." })"]
-    let servers: [String] = survey.apiHost.map { [$0.name] } ?? survey.apiServers
+    let servers: [String] = observedState.apiHost.map { [$0.name] } ?? observedState.apiServers
     let lacking: [String] = servers.filter { host in
-      survey.keys?.borrowedNames[host]?.contains { fitting.contains($0.lowercased()) } == false
+      observedState.keys?.borrowedNames[host]?.contains { fitting.contains($0.lowercased()) }
+        == false
     }
     guard !lacking.isEmpty else { return [] }
     return [
@@ -79,11 +80,11 @@ enum Recovery {
   }
 
   /// Checks that the plan changes only credentials: the spec that has survived may be an old one.
-  static func requireOnlyCredentials(_ survey: Survey, _ plan: ClusterPlan) throws {
+  static func requireOnlyCredentials(_ observedState: ObservedState, _ plan: ClusterPlan) throws {
     var others: [String] = plan.stages.flatMap(\.objects)
       .filter { $0.action != .update || !objects.contains($0.name) }
       .map { "\($0.action.rawValue) \($0.name)" }
-    for host in survey.hosts {
+    for host in observedState.hosts {
       let credentials: Set<ResourceID> = Renewal.credentials(of: host)
       others += host.changes.filter { change in
         ![.start, .restart, .reload].contains(change.action) && !credentials.contains(change.id)
@@ -96,7 +97,7 @@ enum Recovery {
     let more: [String] = others.count > 10 ? ["and \(others.count - 10) more"] : []
     throw Failure(
       .state,
-      "you have access to \(survey.cluster.name) again, but it does not match this spec",
+      "you have access to \(observedState.cluster.name) again, but it does not match this spec",
       why: (others.prefix(10).map { TerminalText.escape($0) } + more).joined(separator: "\n"),
       remedy: "see `kubewright plan`, and correct the spec or apply it with `kubewright up`; then "
         + "run `kubewright state recover` again. Until then, the lost certificates still work"
@@ -106,9 +107,9 @@ enum Recovery {
   /// Returns `steps` without the waits that cannot end.
   ///
   /// Pods may need their restart first. Members must restart for a new CA, even if etcd then pauses.
-  static func withoutEndlessWaits(_ steps: [Step], _ survey: Survey) -> [Step] {
-    let members: [String] = survey.names(with: .etcd)
-    let pauses: Bool = survey.outage.quorumFault(to: "restart etcd", members: members) != nil
+  static func withoutEndlessWaits(_ steps: [Step], _ observedState: ObservedState) -> [Step] {
+    let members: [String] = observedState.names(with: .etcd)
+    let pauses: Bool = observedState.outage.quorumFault(to: "restart etcd", members: members) != nil
     return steps.filter { step in
       if case .etcd(let wait) = step.action, wait.action == .awaitQuorum { return !pauses }
       return step.action != .wait(.rolledOut)

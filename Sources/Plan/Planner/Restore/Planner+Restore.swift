@@ -10,25 +10,25 @@ extension Planner {
   /// Returns the one plan that the user agrees to; it has all changes on hosts.
   /// - Throws: `Failure` or `Failures` if the cluster would not work with the data.
   package static func plan(
-    _ survey: Survey,
+    _ observedState: ObservedState,
     restoring record: RestoreRecord,
-    _ proof: RestoreProof,
+    _ proof: RestoreValidation,
     at now: Timestamp
   ) throws -> ClusterPlan {
-    try proof.check(for: survey.cluster)
-    var plan: ClusterPlan = differences(survey.withKubeletsStopped)
-    let order = RestoreOrder(survey, record)
+    try proof.check(for: observedState.cluster)
+    var plan: ClusterPlan = differences(observedState.withKubeletsStopped)
+    let order = RestoreOrder(observedState, record)
     plan.steps = order.preparation + order.switching
     plan.restored = proof.lines(at: now)
-    plan.warnings += proof.warnings(for: survey.cluster) + harmedNodes(survey)
-    plan.losses = proof.losses + newerKeys(survey) + plan.losses
+    plan.warnings += proof.warnings(for: observedState.cluster) + harmedNodes(observedState)
+    plan.losses = proof.losses + newerKeys(observedState) + plan.losses
     return plan
   }
 
   /// A restore keeps no node cordoned, because the restored cluster may need each one.
-  private static func harmedNodes(_ survey: Survey) -> [String] {
-    survey.workers.filter { !survey.isNew($0) }.compactMap { host in
-      survey.baselines[host]?.harms.map {
+  private static func harmedNodes(_ observedState: ObservedState) -> [String] {
+    observedState.workers.filter { !observedState.isNew($0) }.compactMap { host in
+      observedState.baselines[host]?.harms.map {
         "\(host) takes pods after the restore, although a run has stopped there: "
           + "\(TerminalText.escape($0.joined(separator: "; "))); "
           + "unless that is over, drain it afterwards"
@@ -37,13 +37,13 @@ extension Planner {
   }
 
   /// `up` refuses an outdated state folder, but an old backup may be all that is left.
-  private static func newerKeys(_ survey: Survey) -> [Loss] {
-    guard let keys = survey.keys else { return [] }
-    let (cluster, facts) = (survey.cluster, survey.facts)
+  private static func newerKeys(_ observedState: ObservedState) -> [Loss] {
+    guard let keys = observedState.keys else { return [] }
+    let (cluster, facts) = (observedState.cluster, observedState.facts)
     let found: [(name: String, fault: Failure?)] = [
       ("key of Secrets", KeyChecks.lostSecretsKey(cluster, facts: facts, keys: keys.secrets)),
       ("key of tokens", KeyChecks.lostTokenKey(cluster, facts: facts, keys: keys.tokens)),
-      ("CA", TrustedAuthority.fault(of: survey.hosts, survey.manifests)),
+      ("CA", TrustedAuthority.fault(of: observedState.hosts, observedState.manifests)),
     ]
     return found.filter { $0.fault != nil }.map {
       Loss(.discarded, "the hosts' \($0.name)", detail: "use a newer state folder to keep it")
@@ -51,7 +51,7 @@ extension Planner {
   }
 }
 
-extension Survey {
+extension ObservedState {
   /// Whether a host has or gets a member of etcd or an API server.
   package func hasServer(_ host: String) -> Bool {
     if cluster.hosts.contains(where: { $0.name == host && $0.roles != [.worker] }) { return true }

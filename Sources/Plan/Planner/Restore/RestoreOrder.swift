@@ -10,26 +10,29 @@ import Values
 /// One member and one API server start with the new data. Plans with the intents `startRestored`
 /// and `finishRestore` do the rest.
 package struct RestoreOrder {
-  private let survey: Survey
+  private let observedState: ObservedState
   private let record: RestoreRecord
   private let scripts: EtcdRestore
   private let stages: [PlannedStage]
 
-  package init(_ survey: Survey, _ record: RestoreRecord) {
-    (self.survey, self.record, scripts) = (survey, record, record.scripts(survey))
-    let hosts: [HostState] = survey.hosts.map {
-      $0.withServersStopped(survey.manifests[$0.host] ?? []).withoutRemovals
+  package init(_ observedState: ObservedState, _ record: RestoreRecord) {
+    (self.observedState, self.record, scripts) = (
+      observedState, record, record.scripts(observedState)
+    )
+    let hosts: [HostState] = observedState.hosts.map {
+      $0.withServersStopped(observedState.manifests[$0.host] ?? []).withoutRemovals
     }
     stages = Planner.stages(hosts: hosts, objects: [:])
   }
 
-  private var hosts: [String] { survey.working.hosts.map(\.name) }
+  private var hosts: [String] { observedState.working.hosts.map(\.name) }
 
   /// Also the hosts that lose the role of a server.
-  private var servers: [String] { hosts.filter(survey.hasServer) }
+  private var servers: [String] { hosts.filter(observedState.hasServer) }
 
   private var apiServer: [String] {
-    survey.apiServers.contains(record.seed) ? [record.seed] : Array(survey.apiServers.prefix(1))
+    observedState.apiServers.contains(record.seed)
+      ? [record.seed] : Array(observedState.apiServers.prefix(1))
   }
 
   private func plans(_ stage: Stage, on names: [String], _ choose: ([Change]) -> [Change])
@@ -59,7 +62,7 @@ package struct RestoreOrder {
   /// Before it, they would read the former files, and get the stamp of the new ones.
   private var lateUnits: Set<ResourceID> {
     var units: Set<ResourceID> = []
-    for case .unit(let unit) in survey.hosts.flatMap(\.desired).map(\.resource)
+    for case .unit(let unit) in observedState.hosts.flatMap(\.desired).map(\.resource)
     where unit.rereads.map(\.path).contains(where: Self.isOfServers) {
       units.insert(unit.id)
     }
@@ -74,8 +77,8 @@ package struct RestoreOrder {
     }
     Step.Action.restore(.announce("prepare the hosts"))
     Step.Action.record(.agreed)
-    survey.identification
-    survey.delivery
+    observedState.identification
+    observedState.delivery
     change(early, in: .prepare)
   }
 
@@ -87,7 +90,7 @@ package struct RestoreOrder {
     let server: [HostPlan] = plans(.controlPlane, on: apiServer) { changes in
       Array(changes.reversed().drop { $0.id != HostState.apiServerUnit }.reversed())
     }
-    survey.delivery
+    observedState.delivery
     on(hosts, .restore(.run(.keep, scripts, arguments: Self.paths(files + member + server))))
     Step.Action.restore(.record(record, record.etcd))
     Step.Action.restore(.announce("stop the cluster"))
@@ -108,7 +111,7 @@ package struct RestoreOrder {
 
   private var served: RestoreStep {
     var (next, etcd) = (record, record.etcd.after(.serve))
-    (next.phase, etcd.release) = (.serving, survey.cluster.kubernetes.version)
+    (next.phase, etcd.release) = (.serving, observedState.cluster.kubernetes.version)
     return .record(next, etcd)
   }
 

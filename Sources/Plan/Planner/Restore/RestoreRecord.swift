@@ -42,20 +42,20 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
   /// - Throws: the errors of `RestoreSource.seed`.
   package init(
     _ source: RestoreSource,
-    of survey: Survey,
+    of observedState: ObservedState,
     replacing clusters: EtcdClusters,
     mayContinue: Bool,
     at now: Timestamp
   ) throws {
-    let host: HostSpec = try source.seed(in: survey.cluster)
+    let host: HostSpec = try source.seed(in: observedState.cluster)
     func id(_ token: String) -> String {
       EtcdIdentity.id(of: [Etcd.peerURL(of: host)], token: token)
     }
-    let stopped: Self? = survey.restore.flatMap {
+    let stopped: Self? = observedState.restore.flatMap {
       $0.phase == .stopped && !clusters.identity.replaced.contains($0.id) ? $0 : nil
     }
     // Each restore makes a cluster with another ID, also within one second.
-    var token: String = "\(survey.cluster.name)-\(now.basic)-\(clusters.all.count)"
+    var token: String = "\(observedState.cluster.name)-\(now.basic)-\(clusters.all.count)"
     if mayContinue, let stopped, stopped.source.isSame(as: source), stopped.id == id(stopped.token)
     {
       token = stopped.token
@@ -64,9 +64,9 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
       .subtracting([id(token)]).sorted()
     (self.source, seed, self.token) = (source, host.name, token)
     stamp = stopped?.stamp ?? now.basic
-    former = stopped?.former ?? survey.etcdRecord
+    former = stopped?.former ?? observedState.etcdRecord
     hadAPI = stopped?.hadAPI ?? false
-    etcd = survey.etcdRecord.after(.restore(seed: host, token: token, replacing: replaced))
+    etcd = observedState.etcdRecord.after(.restore(seed: host, token: token, replacing: replaced))
   }
 
   /// The ID of the new etcd cluster.
@@ -75,17 +75,17 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
   /// Where members keep the former data.
   package var formerData: String { "/var/lib/etcd/replaced-\(stamp)" }
 
-  package func scripts(_ survey: Survey) -> EtcdRestore {
+  package func scripts(_ observedState: ObservedState) -> EtcdRestore {
     let scripts = EtcdRestore(stamp: stamp, id: id)
-    guard let host = survey.cluster.hosts.first(where: { $0.name == seed }),
-      let facts = survey.facts[seed]
+    guard let host = observedState.cluster.hosts.first(where: { $0.name == seed }),
+      let facts = observedState.facts[seed]
     else { return scripts }
-    let cached: [(String, Digest)] = survey.newBinaries[seed, default: []].map {
+    let cached: [(String, Digest)] = observedState.newBinaries[seed, default: []].map {
       (String($0.path.split(separator: "/").last ?? ""), $0.digest)
     }
     return scripts.seeding(
       host,
-      of: survey.cluster,
+      of: observedState.cluster,
       token: token,
       architecture: facts.architecture,
       cached: Dictionary(cached) { $1 }

@@ -9,7 +9,7 @@ import Values
 package struct Loss: Sendable, Hashable, Encodable {
   package enum Kind: String, Sendable, CaseIterable, Encodable {
     case wipedHost
-    /// A `DataFolder` of a host that stays in the cluster.
+    /// A `ProtectedData` of a host that stays in the cluster.
     case deletedData
     /// etcd keeps fewer copies of its data.
     case fewerMembers
@@ -57,15 +57,15 @@ extension Loss: CustomStringConvertible {
 }
 
 extension Loss {
-  init(_ folder: DataFolder, at path: String, on host: String) {
+  init(_ folder: ProtectedData, at path: String, on host: String) {
     self =
       folder == .pods
       ? Self(nodeOf: host) : Self(.deletedData, "\(host):\(path)", detail: folder.contents)
   }
 
   init(wiping host: String, by manifest: [ManifestEntry]) {
-    let folders: [DataFolder] = manifest.compactMap { DataFolder(deletedWith: $0) }
-    let named: [String] = DataFolder.allCases.filter(folders.contains).map(\.contents)
+    let folders: [ProtectedData] = manifest.compactMap { ProtectedData(deletedWith: $0) }
+    let named: [String] = ProtectedData.allCases.filter(folders.contains).map(\.contents)
     let rest: String = "all \(named.isEmpty ? "" : "the rest ")of the cluster's data there"
     self.init(.wipedHost, host, detail: (named + [rest]).joined(separator: "; "))
   }
@@ -75,7 +75,7 @@ extension Loss {
   }
 }
 
-extension DataFolder {
+extension ProtectedData {
   fileprivate var contents: String {
     switch self {
     case .etcd: "etcd's data, also from before restores"
@@ -106,19 +106,19 @@ extension HostPlan {
   func losses(by manifest: [ManifestEntry]) -> [Loss] {
     let removed: Set<ResourceID> = Set(changes.filter { $0.action == .remove }.map(\.id))
     return manifest.filter { removed.contains($0.id) }.compactMap { entry -> Loss? in
-      DataFolder(deletedWith: entry).map { Loss($0, at: entry.id.name, on: host) }
+      ProtectedData(deletedWith: entry).map { Loss($0, at: entry.id.name, on: host) }
     }
   }
 }
 
 extension ClusterPlan {
   /// Returns what the removals of this plan and of its later upgrades destroy.
-  func derivedLosses(_ survey: Survey) -> [Loss] {
+  func derivedLosses(_ observedState: ObservedState) -> [Loss] {
     let hosts: [HostPlan] = stages.flatMap(\.hosts) + later.flatMap(\.hosts)
     let objects: [ObjectChange] = stages.flatMap(\.objects) + later.flatMap(\.objects)
-    var all: [Loss] = Removal(survey).losses + survey.rebuildLosses
-    all += survey.etcd?.losses ?? []
-    for part in hosts { all += part.losses(by: survey.manifests[part.host] ?? []) }
+    var all: [Loss] = Removal(observedState).losses + observedState.rebuildLosses
+    all += observedState.etcd?.losses ?? []
+    for part in hosts { all += part.losses(by: observedState.manifests[part.host] ?? []) }
     return (all + objects.flatMap(\.losses)).distinct
   }
 

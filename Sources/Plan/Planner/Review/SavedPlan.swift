@@ -9,7 +9,7 @@ package struct SavedPlan: Sendable, Equatable, Codable {
   package static let format = 2
 
   /// Tells whether files have the same contents as before, without giving them away.
-  package struct Seal: Sendable, Equatable, Codable {
+  package struct KeyedDigest: Sendable, Equatable, Codable {
     package enum Method: String, Sendable, Codable {
       /// With a key of the state folder.
       case hmac
@@ -31,9 +31,9 @@ package struct SavedPlan: Sendable, Equatable, Codable {
   /// The digest of the spec's text.
   package let spec: Digest
   /// nil if the spec names no files, and in format 1.
-  package let files: Seal?
+  package let files: KeyedDigest?
   /// The files that were applied last when it was saved.
-  package var formerFiles: Seal?
+  package var formerFiles: KeyedDigest?
   /// The hosts that `--rebuild` has named; nil if there are none.
   package let rebuiltHosts: [String]?
   /// The hosts whose changes it does not show; nil if there are none.
@@ -42,7 +42,7 @@ package struct SavedPlan: Sendable, Equatable, Codable {
   private var items: [String: Effect.Item]
 
   /// `again` is a second plan of the same moment, which shows the contents that each run makes anew.
-  package init(_ plan: ClusterPlan, again: ClusterPlan, spec: Digest, files: Seal? = nil) {
+  package init(_ plan: ClusterPlan, again: ClusterPlan, spec: Digest, files: KeyedDigest? = nil) {
     var (first, second) = (Agreement.nothing, Agreement.nothing)
     first.add(plan)
     second.add(again)

@@ -13,7 +13,7 @@ extension BetweenSpec {
   }
 }
 
-extension Survey {
+extension ObservedState {
   /// The hosts whose nodes an unfinished run has left cordoned.
   var leftDrained: [String] {
     let cordoned = Set((nodes ?? running?.nodes ?? []).filter(\.isCordonedByRun).map(\.name))

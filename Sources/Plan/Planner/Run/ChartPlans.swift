@@ -17,12 +17,14 @@ extension ClusterPlan {
   }
 
   /// Returns what follows this plan, if nothing but charts and Jobs needs another one.
-  func nextForCharts(of survey: Survey, after earlier: [ClusterPlan]) -> Next {
-    guard !survey.cluster.allCharts.isEmpty, survey.comparison?.scope != .infrastructure else {
+  func nextForCharts(of observedState: ObservedState, after earlier: [ClusterPlan]) -> Next {
+    guard !observedState.cluster.allCharts.isEmpty,
+      observedState.comparison?.scope != .infrastructure
+    else {
       return postponed.isEmpty ? .done : .afterRepair
     }
     guard !postponed.isEmpty || changesWhatTemplatesSee(after: earlier) else { return .done }
-    let isNew = earlier.last.map { $0.next == .afterCreation } ?? (survey.running == nil)
+    let isNew = earlier.last.map { $0.next == .afterCreation } ?? (observedState.running == nil)
     return isNew ? .afterCreation : .charts
   }
 

@@ -15,21 +15,23 @@ struct DrainChoice {
     let reason: Drain.Reason
   }
 
-  private let survey: Survey
+  private let observedState: ObservedState
   private let leaving: Set<String>
   /// The nodes as they are expected to be when the drain begins.
   private var expected: [RunningCluster.Node]
 
   /// The nodes that are `leaving` take no pods.
-  init(_ survey: Survey, leaving: Set<String> = []) {
-    (self.survey, self.leaving, expected) = (survey, leaving, survey.nodes ?? [])
+  init(_ observedState: ObservedState, leaving: Set<String> = []) {
+    (self.observedState, self.leaving, expected) = (
+      observedState, leaving, observedState.nodes ?? []
+    )
     // An API that does not answer is no reason to do without a drain.
-    if survey.nodes == nil { expectAsInSpec(survey.workers) }
+    if observedState.nodes == nil { expectAsInSpec(observedState.workers) }
   }
 
   /// Counts on those of these hosts that have a node: an earlier step repairs and uncordons them.
   mutating func expectBack(_ hosts: [String]) {
-    let names = Set(hosts.map(survey.nodeName))
+    let names = Set(hosts.map(observedState.nodeName))
     for index in expected.indices where names.contains(expected[index].name) {
       expected[index].isReady = true
     }
@@ -37,7 +39,7 @@ struct DrainChoice {
   }
 
   mutating func expectUncordoned(_ hosts: [String]) {
-    let names = Set(hosts.map(survey.nodeName))
+    let names = Set(hosts.map(observedState.nodeName))
     for (index, node) in expected.enumerated()
     where node.isCordonedByRun && names.contains(node.name) {
       expected[index].isSchedulable = true
@@ -46,11 +48,11 @@ struct DrainChoice {
 
   /// Counts on these workers: an earlier step registers them, and gives them the spec's taints.
   mutating func expectAsInSpec(_ hosts: [String]) {
-    let hosts = Set(hosts).intersection(survey.workers)
-    let patched = Set((survey.objects[.nodes] ?? []).compactMap(\.host))
+    let hosts = Set(hosts).intersection(observedState.workers)
+    let patched = Set((observedState.objects[.nodes] ?? []).compactMap(\.host))
     let places = Dictionary(zip(expected.map(\.name), expected.indices)) { $1 }
-    for host in survey.cluster.hosts where hosts.contains(host.name) {
-      var node = RunningCluster.Node(name: survey.nodeName(of: host.name))
+    for host in observedState.cluster.hosts where hosts.contains(host.name) {
+      var node = RunningCluster.Node(name: observedState.nodeName(of: host.name))
       node.taints = Set(
         host.taints.filter { $0.effect != .preferNoSchedule }
           .map { "\($0.key)=\($0.value):\($0.effect.rawValue)" }
@@ -95,17 +97,17 @@ struct DrainChoice {
 
   /// Returns nil if the cluster is known not to have the node.
   private func node(_ name: String) -> RunningCluster.Node? {
-    let unknown = survey.nodes == nil ? RunningCluster.Node(name: name, isReady: true) : nil
+    let unknown = observedState.nodes == nil ? RunningCluster.Node(name: name, isReady: true) : nil
     return expected.first { $0.name == name } ?? unknown
   }
 
   private func obstacle(of node: RunningCluster.Node, in drain: Drain) -> Drain.Obstacle? {
-    if survey.cluster.upgrade.pods == .stay { return .unwanted }
-    if let obstacle = survey.drainObstacle { return obstacle }
+    if observedState.cluster.upgrade.pods == .stay { return .unwanted }
+    if let obstacle = observedState.drainObstacle { return obstacle }
     // A drain that an interrupted run has begun is finished, also after its kubelet has stopped.
     if !node.isReady, !node.isCordonedByRun { return .notReady }
     // An EKS cluster may have nodes that are not in the spec.
-    if survey.nodes == nil, !survey.cluster.manages(.allNodes) { return nil }
+    if observedState.nodes == nil, !observedState.cluster.manages(.allNodes) { return nil }
     return drain.hasTaker(for: node, among: expected) ? nil : .noTaker
   }
 }

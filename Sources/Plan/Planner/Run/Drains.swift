@@ -6,21 +6,23 @@ package import Values
 
 /// Finds the changes of `up` that need a drain, and puts the steps around them.
 package struct Drains {
-  private let survey: Survey
+  private let observedState: ObservedState
   /// The hosts whose nodes leave the cluster in this run.
   package let leaving: [String]
   private var choice: DrainChoice
 
-  package init(_ survey: Survey) {
-    self.survey = survey
-    let registered = Set((survey.nodes ?? []).map(\.name))
-    let losing = survey.hosts.filter { $0.changes.contains { $0.disruptions.contains(.lostRole) } }
-      .map(\.host)
+  package init(_ observedState: ObservedState) {
+    self.observedState = observedState
+    let registered = Set((observedState.nodes ?? []).map(\.name))
+    let losing = observedState.hosts.filter {
+      $0.changes.contains { $0.disruptions.contains(.lostRole) }
+    }
+    .map(\.host)
     leaving =
-      survey.cluster.hosts.filter { !$0.roles.contains(.worker) }.map(\.name)
+      observedState.cluster.hosts.filter { !$0.roles.contains(.worker) }.map(\.name)
       .filter { losing.contains($0) || registered.contains($0) }
-      + survey.departures.map(\.host.name) + survey.lostNodes
-    choice = DrainChoice(survey, leaving: Set(leaving))
+      + observedState.departures.map(\.host.name) + observedState.lostNodes
+    choice = DrainChoice(observedState, leaving: Set(leaving))
     choice.expectUncordoned(leftCordoned)
   }
 
@@ -33,12 +35,12 @@ package struct Drains {
     ]
     let disruptions = plan.disruptions
     return reasons.first { disruptions.contains($0.0) }.map {
-      DrainChoice.Need(host: plan.host, node: survey.nodeName(of: plan.host), reason: $0.1)
+      DrainChoice.Need(host: plan.host, node: observedState.nodeName(of: plan.host), reason: $0.1)
     }
   }
 
   private func need(of plan: HostPlan) -> DrainChoice.Need? {
-    need(of: plan, at: survey.cluster.kubernetes.version)
+    need(of: plan, at: observedState.cluster.kubernetes.version)
   }
 
   /// Returns the choice for `batch`, after the workers that change before it.
@@ -47,11 +49,11 @@ package struct Drains {
     let workers = stages.filter { $0.stage == .workers }.flatMap(\.hosts).map(\.host)
     choice.expectBack(Array(workers.prefix { $0 != batch.first?.host }))
     // The run first waits for those that the last one has changed.
-    let awaited = Set(survey.changedWorkers).subtracting(workers)
+    let awaited = Set(observedState.changedWorkers).subtracting(workers)
     if !batch.contains(where: \.rebuilds) {
-      choice.expectBack(survey.workers.filter(awaited.contains))
+      choice.expectBack(observedState.workers.filter(awaited.contains))
     }
-    if batch.contains(where: \.removesKubelet) { choice.expectAsInSpec(survey.workers) }
+    if batch.contains(where: \.removesKubelet) { choice.expectAsInSpec(observedState.workers) }
     return choice
   }
 
@@ -59,7 +61,7 @@ package struct Drains {
   package func forecast(_ hosts: [HostPlan], at release: KubernetesVersion) -> [Step] {
     let needs = hosts.compactMap { need(of: $0, at: release) }
     var choice = choice
-    choice.expectAsInSpec(survey.workers)
+    choice.expectAsInSpec(observedState.workers)
     return needs.flatMap { choice.steps(for: [$0]) }
   }
 
@@ -94,10 +96,10 @@ package struct Drains {
     if isFirst({ !pods(of: $0).drained.isEmpty }) {
       before += on(leftCordoned.filter { !hosts.contains($0) }, .uncordon)
     }
-    before += between + on(survey.apiServers, .wait(.nodesFollow))
+    before += between + on(observedState.apiServers, .wait(.nodesFollow))
     let ending: [String] = hosts.filter(leaving.contains)
-    before += survey.countingReplicas(around: steps, leaving: ending)
-    if !between.isEmpty { before += survey.between(beforeRemovalOf: ending) }
+    before += observedState.countingReplicas(around: steps, leaving: ending)
+    if !between.isEmpty { before += observedState.between(beforeRemovalOf: ending) }
     return (before, on(hosts.filter { !leaving.contains($0) }, .uncordon))
   }
 
@@ -105,22 +107,22 @@ package struct Drains {
   @StepList private var successors: [Step] {
     Step.Action.patchNodes
     // Without a pod network they are not Ready yet.
-    if !survey.bringsNetwork { on(survey.workers, .wait(.ready)) }
-    if survey.cluster.upgrade.pods == .move { on(leaving, .cordon) }
+    if !observedState.bringsNetwork { on(observedState.workers, .wait(.ready)) }
+    if observedState.cluster.upgrade.pods == .move { on(leaving, .cordon) }
   }
 
   /// The workers that an interrupted run may have left cordoned.
   private var leftCordoned: [String] {
-    let workers = survey.names(with: .worker)
-    guard let nodes = survey.nodes else { return workers }
+    let workers = observedState.names(with: .worker)
+    guard let nodes = observedState.nodes else { return workers }
     let cordoned = Set(nodes.filter(\.isCordonedByRun).map(\.name))
-    return workers.filter { cordoned.contains(survey.nodeName(of: $0)) }
+    return workers.filter { cordoned.contains(observedState.nodeName(of: $0)) }
   }
 
   /// What the changes of this and of later upgrades do to pods that do not move.
   func warnings(_ steps: [Step]) -> [String] {
     func hosts(_ disruption: Disruption) -> String {
-      survey.disrupted.hosts { $0.disruptions.contains(disruption) }.joined(separator: ", ")
+      observedState.disrupted.hosts { $0.disruptions.contains(disruption) }.joined(separator: ", ")
     }
     let (regrouped, staying) = (hosts(.cgroupDriver), steps.staying)
     return [
@@ -136,7 +138,7 @@ package struct Drains {
   }
 }
 
-extension Survey {
+extension ObservedState {
   /// Whether pods can work now; after a CA has expired or a restore, later steps repair them.
   var awaitsWorkloads: Bool { drainObstacle != .restore && !hasExpiredCA }
 

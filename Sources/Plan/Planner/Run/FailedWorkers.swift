@@ -5,7 +5,7 @@ import Resources
 import Spec
 package import Values
 
-extension Survey {
+extension ObservedState {
   /// Returns the failed workers that a run leaves out, so that it can still repair another host.
   ///
   /// A host that is `touched` has got a change that goes from host to host, which must stop there.

@@ -3,7 +3,7 @@
 import Components
 import Values
 
-extension Survey {
+extension ObservedState {
   /// The workers whose state this run discards.
   package var rebuiltHosts: [String] { hosts.filter { $0.rebuild != nil }.map(\.host) }
 

@@ -74,25 +74,25 @@ package struct Departure: Sendable {
 /// Their pods move and their members leave etcd before the hosts are reset. Their nodes are deleted
 /// afterwards.
 package struct Removal {
-  private let survey: Survey
+  private let observedState: ObservedState
   private let hosts: [Departure]
 
-  package init(_ survey: Survey) {
-    self.survey = survey
-    hosts = survey.departures.filter(\.holdsAnything)
+  package init(_ observedState: ObservedState) {
+    self.observedState = observedState
+    hosts = observedState.departures.filter(\.holdsAnything)
   }
 
   /// The nodes of the hosts, if the cluster continues without them.
-  package var nodes: [String] { survey.departures.compactMap { node(of: $0)?.name } }
+  package var nodes: [String] { observedState.departures.compactMap { node(of: $0)?.name } }
 
   /// For each node, its drain or the reason against it.
   package var drains: [Step] {
     guard !nodes.isEmpty else { return [] }
-    var choice = DrainChoice(survey, leaving: Set(nodes + Drains(survey).leaving))
+    var choice = DrainChoice(observedState, leaving: Set(nodes + Drains(observedState).leaving))
     // `up` has made all other changes by now.
     choice.expectAsInSpec(
-      survey.hosts.filter { !$0.changes.isEmpty }.map(\.host)
-        + (survey.objects[.nodes] ?? []).compactMap(\.host)
+      observedState.hosts.filter { !$0.changes.isEmpty }.map(\.host)
+        + (observedState.objects[.nodes] ?? []).compactMap(\.host)
     )
     return hosts.flatMap { departure -> [Step] in
       guard let node = node(of: departure) else { return [] }
@@ -113,13 +113,13 @@ package struct Removal {
     for departure in hosts {
       let name = [departure.host.name]
       let own: [Step] = drains.filter { $0.hosts == name }
-      if waits { survey.between(beforeRemovalOf: name) }
-      waits ? survey.countingReplicas(around: own, leaving: name) : own
+      if waits { observedState.between(beforeRemovalOf: name) }
+      waits ? observedState.countingReplicas(around: own, leaving: name) : own
       for url in departure.peerURLs where hasMember(departure) {
         on(name, .leaveEtcd(peerURL: url, asking: staying(.etcd)))
       }
     }
-    if waits { survey.between(beforeRemovalOf: drains.drained) }
+    if waits { observedState.between(beforeRemovalOf: drains.drained) }
     on(hosts.map(\.host.name), .reset)
     for departure in hosts {
       if let node = node(of: departure) {
@@ -162,11 +162,11 @@ package struct Removal {
 
   /// What goes for good with the hosts, and with the nodes of those that lose the role `worker`.
   var losses: [Loss] {
-    let former = survey.disrupted.hosts(where: \.removesKubelet)
+    let former = observedState.disrupted.hosts(where: \.removesKubelet)
     return hosts.map { Loss(wiping: $0.host.name, by: $0.manifest) }
       + former.map { Loss(nodeOf: $0) }
-      + (survey.moves?.strandedVolumes ?? [])
-      + (survey.nodes == nil ? former : []).map {
+      + (observedState.moves?.strandedVolumes ?? [])
+      + (observedState.nodes == nil ? former : []).map {
         Loss(.strandedVolume, "local volumes of \($0)", detail: "if any: the API does not answer")
       }
   }
@@ -176,15 +176,15 @@ package struct Removal {
   /// The record cannot lift this: an outdated one takes the hosts of a restore for former ones.
   var faults: [Failure] {
     let holders: [String] = hosts.filter(\.facts.holdsEtcdData).map(\.host.name)
-    guard survey.etcdRecord.isFormed, !holders.isEmpty, staying(.etcd).isEmpty,
-      survey.departures.count < survey.cluster.hosts.count
+    guard observedState.etcdRecord.isFormed, !holders.isEmpty, staying(.etcd).isEmpty,
+      observedState.departures.count < observedState.cluster.hosts.count
     else { return [] }
     let names: String = holders.joined(separator: ", ")
     let failure: Failure =
       hasMembersElsewhere
       ? Failure(
         .state,
-        "the spec has etcd only on \(names), but \(survey.stateFolder) has it on other machines",
+        "the spec has etcd only on \(names), but \(observedState.stateFolder) has it on other machines",
         why: "if the folder is outdated, this would delete the only data and snapshots",
         remedy: "use the newest spec and state folder; only if the cluster has been restored "
           + "elsewhere and works there, run `systemctl stop etcd && rm -r /var/lib/etcd/member` "
@@ -203,15 +203,19 @@ package struct Removal {
 
   /// Whether the record has a member on a machine that is not reset.
   private var hasMembersElsewhere: Bool {
-    let leaving: Set<String> = Set(survey.departures.filter { !$0.isReplaced }.map(\.host.name))
-    return !leaving.isSuperset(of: survey.etcdRecord.initialClusters.keys)
+    let leaving: Set<String> = Set(
+      observedState.departures.filter { !$0.isReplaced }.map(\.host.name)
+    )
+    return !leaving.isSuperset(of: observedState.etcdRecord.initialClusters.keys)
   }
 
   /// A warning if the cluster loses its data or its API.
   var warnings: [String] {
-    guard !survey.names(with: .etcd).isEmpty, staying(.etcd).isEmpty else { return apiWarnings }
-    let isPart = survey.departures.count < survey.cluster.hosts.count
-    let snapshots = HostSnapshot.advice(survey.facts).map {
+    guard !observedState.names(with: .etcd).isEmpty, staying(.etcd).isEmpty else {
+      return apiWarnings
+    }
+    let isPart = observedState.departures.count < observedState.cluster.hosts.count
+    let snapshots = HostSnapshot.advice(observedState.facts).map {
       "this also deletes etcd's snapshots; to keep the data, \($0)"
     }
     let loss: String =
@@ -228,7 +232,7 @@ package struct Removal {
         "no other host is a control plane: no pod moves, and the API is down until `kubewright up`"
       ]
     }
-    let endpoint: String? = survey.cluster.controlPlane.endpoint?.host
+    let endpoint: String? = observedState.cluster.controlPlane.endpoint?.host
     return hosts.filter { $0.host.nodeIP.description == endpoint }.map {
       "controlPlane.endpoint leads only to \($0.host.name), so workers lose the API, and services "
         + "lose their pods: first change the endpoint, and run `kubewright up`"
@@ -247,28 +251,31 @@ package struct Removal {
     if case .successor(let address) = departure.holder {
       lines.append("the machine at \(address) has taken its name, and stays in the cluster")
     }
-    if let own = survey.authority, let trusted = departure.facts.clusterCA, trusted != own {
-      lines.append("warning: it has the CA of another cluster than \(survey.stateFolder)")
+    if let own = observedState.authority, let trusted = departure.facts.clusterCA, trusted != own {
+      lines.append("warning: it has the CA of another cluster than \(observedState.stateFolder)")
     }
     return lines
   }
 
   /// Includes the nodes of hosts that are empty already, as after an interrupted reset.
   private var lostNodes: [String] {
-    let idle: [String] = (survey.nodes ?? []).filter { !$0.isReady || $0.isCordonedByRun }.map(
-      \.name
-    )
-    let left: [String] = survey.departures.filter { !$0.holdsAnything }.compactMap(node(of:))
+    let idle: [String] = (observedState.nodes ?? []).filter { !$0.isReady || $0.isCordonedByRun }
+      .map(
+        \.name
+      )
+    let left: [String] = observedState.departures.filter { !$0.holdsAnything }.compactMap(node(of:))
       .filter { $0.machine == nil && idle.contains($0.name) }.map { $0.name }
-    return survey.lostNodes + left
+    return observedState.lostNodes + left
   }
 
   private func staying(_ role: Role) -> [String] {
-    survey.names(with: role).filter { name in !survey.departures.contains { $0.host.name == name } }
+    observedState.names(with: role).filter { name in
+      !observedState.departures.contains { $0.host.name == name }
+    }
   }
 
   private var keepsData: Bool {
-    survey.etcdRecord.isFormed && !staying(.etcd).isEmpty
+    observedState.etcdRecord.isFormed && !staying(.etcd).isEmpty
   }
 
   /// A host that has lost the role in the spec keeps its member until `up` runs.
@@ -280,7 +287,7 @@ package struct Removal {
   /// Returns the node to delete, and in EKS the last part of its provider ID.
   private func node(of departure: Departure) -> (name: String, machine: String?)? {
     let (name, now, known) = (departure.host.name, departure.facts, departure.recorded)
-    guard let eks = survey.cluster.controlPlane.eks else {
+    guard let eks = observedState.cluster.controlPlane.eks else {
       let continues = keepsData && !staying(.controlPlane).isEmpty && !departure.isReplaced
       return continues && departure.isWorker ? (name, nil) : nil
     }

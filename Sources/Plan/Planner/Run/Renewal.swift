@@ -11,19 +11,19 @@ import Values
 /// Its survey has only the resources of `Component.renewable`.
 package enum Renewal {
   /// Returns the survey with only the changes of credentials, and without the user's waits.
-  package static func narrowed(_ survey: Survey) -> Survey {
-    let hosts: [HostState] = survey.hosts.map { host in
+  package static func narrowed(_ observedState: ObservedState) -> ObservedState {
+    let hosts: [HostState] = observedState.hosts.map { host in
       let isMember =
-        survey.facts[host.host]?.manifestCluster == survey.cluster.name
-        && !survey.manifests[host.host, default: []].isEmpty
+        observedState.facts[host.host]?.manifestCluster == observedState.cluster.name
+        && !observedState.manifests[host.host, default: []].isEmpty
         && services(of: host).contains { host.observed[$0]?.exists == true }
       var host = renewing(host)
       if !isMember { host.changes = [] }
       return host
     }
-    var cluster: ClusterSpec = survey.cluster
+    var cluster: ClusterSpec = observedState.cluster
     cluster.upgrade.between = BetweenSpec()
-    return survey.with(cluster).with(hosts: hosts)
+    return observedState.with(cluster).with(hosts: hosts)
   }
 
   /// Returns the host with changes of its credentials, and of the services that must read them.
@@ -40,7 +40,7 @@ package enum Renewal {
         files.append(file)
       case .unit(var unit):
         let found = host.observed[unit.id]?.attributes ?? [:]
-        var stamp = UnitStamp(found["stamp"])
+        var stamp = UnitConfigHash(found["stamp"])
         let used = files.filter { (unit.dependsOn + unit.follows).contains($0.id) }
         for file in used { stamp.noteOriginal(of: file, host.observed[file.id]) }
         unit.renewedStamp = stamp
@@ -88,9 +88,10 @@ package enum Renewal {
   private static let backdating = 300
 
   /// Refuses to make certificates by a clock that the servers do not share.
-  static func clockFaults(_ survey: Survey) -> [Failure] {
-    survey.cluster.hosts.filter { $0.roles != [.worker] }.compactMap { host in
-      guard let skew = survey.facts[host.name]?.clockSkewSeconds, abs(skew) > backdating else {
+  static func clockFaults(_ observedState: ObservedState) -> [Failure] {
+    observedState.cluster.hosts.filter { $0.roles != [.worker] }.compactMap { host in
+      guard let skew = observedState.facts[host.name]?.clockSkewSeconds, abs(skew) > backdating
+      else {
         return nil
       }
       return Failure(
@@ -104,22 +105,23 @@ package enum Renewal {
   }
 
   /// Refuses what only `up` can finish, and what cannot be left out of a run.
-  static func unfinishedRun(_ survey: Survey) -> [Failure] {
-    guard let why = unfinishedWork(survey) else { return [] }
+  static func unfinishedRun(_ observedState: ObservedState) -> [Failure] {
+    guard let why = unfinishedWork(observedState) else { return [] }
     return [
       Failure(
         .state,
-        "\(survey.cluster.name) needs more than certificates",
+        "\(observedState.cluster.name) needs more than certificates",
         why: why,
         remedy: "run `kubewright up`, which also renews them"
       )
     ]
   }
 
-  static func unfinishedServers(_ survey: Survey) -> String? {
-    let isUpgrading = survey.release.map { $0 != survey.cluster.kubernetes.version } ?? false
-    if isUpgrading || !survey.route.isEmpty { return "an upgrade is unfinished" }
-    if let etcd = survey.etcd {
+  static func unfinishedServers(_ observedState: ObservedState) -> String? {
+    let isUpgrading =
+      observedState.release.map { $0 != observedState.cluster.kubernetes.version } ?? false
+    if isUpgrading || !observedState.route.isEmpty { return "an upgrade is unfinished" }
+    if let etcd = observedState.etcd {
       // The end of a run puts on record that etcd has data.
       if etcd.record.phase != .running { return "etcd has not started since a setup or a restore" }
       if !etcd.changes.isEmpty { return "a change of etcd is due" }
@@ -127,10 +129,10 @@ package enum Renewal {
     return nil
   }
 
-  private static func unfinishedWork(_ survey: Survey) -> String? {
-    if let why = unfinishedServers(survey) { return why }
+  private static func unfinishedWork(_ observedState: ObservedState) -> String? {
+    if let why = unfinishedServers(observedState) { return why }
     // A new kubeconfig may name a server that the host does not have yet.
-    for host in survey.hosts where !host.changes.isEmpty {
+    for host in observedState.hosts where !host.changes.isEmpty {
       if let unit = services(of: host).first(where: { host.observed[$0]?.exists != true }) {
         return "\(host.host) does not have \(unit.name) yet"
       }

@@ -6,10 +6,10 @@ import Spec
 
 /// The order of a run.
 ///
-/// `RunParts`, `Transfers`, `EtcdPlan`, `Drains`, `HostGates` and `Removal` say which hosts each step
+/// `RunParts`, `Transfers`, `EtcdPlan`, `Drains`, `HostHealthChecks` and `Removal` say which hosts each step
 /// is for.
 struct RunOrder {
-  private let survey: Survey
+  private let observedState: ObservedState
   private let stages: [PlannedStage]
   private let parts: RunParts
   private let transfers: Transfers
@@ -18,14 +18,18 @@ struct RunOrder {
   private let isRestored: Bool
   /// The waits that the previous plan has left to this one.
   private var inherited: [Step] = []
-  var gates: HostGates = HostGates()
+  var gates: HostHealthChecks = HostHealthChecks()
 
-  init(_ survey: Survey, _ stages: [PlannedStage], isRestored: Bool, after last: ClusterPlan? = nil)
-  {
-    (self.survey, self.stages, self.isRestored) = (survey, stages, isRestored)
-    parts = RunParts(survey: survey, stages: stages)
-    transfers = Transfers(survey: survey, stages: stages)
-    drains = Drains(survey)
+  init(
+    _ observedState: ObservedState,
+    _ stages: [PlannedStage],
+    isRestored: Bool,
+    after last: ClusterPlan? = nil
+  ) {
+    (self.observedState, self.stages, self.isRestored) = (observedState, stages, isRestored)
+    parts = RunParts(observedState: observedState, stages: stages)
+    transfers = Transfers(observedState: observedState, stages: stages)
+    drains = Drains(observedState)
     for case .postpone(let waits, _) in (last?.steps ?? []).map(\.action) { inherited += waits }
   }
 
@@ -34,21 +38,21 @@ struct RunOrder {
 
   @StepList private var lastNodeWaits: [Step] {
     inherited
-    if survey.bringsNetwork || stages.last?.stage != .addons { parts.awaitNodes }
-    if isRestored { on(survey.workers, .wait(.ready)) }
+    if observedState.bringsNetwork || stages.last?.stage != .addons { parts.awaitNodes }
+    if isRestored { on(observedState.workers, .wait(.ready)) }
   }
 
   /// It comes late, because any stage may repair the endpoint.
   @StepList var awaitEndpoint: [Step] {
-    if survey.isEndpointBroken { Step.Action.wait(.endpointWorks) }
+    if observedState.isEndpointBroken { Step.Action.wait(.endpointWorks) }
   }
 
   @StepList var changes: [Step] {
     Step.Action.record(.agreed)
-    survey.identification
-    Removal(survey).mark
-    Removal(survey).deleteLostNodes
-    if !stages.isEmpty { Removal(survey).shareNodes }
+    observedState.identification
+    Removal(observedState).mark
+    Removal(observedState).deleteLostNodes
+    if !stages.isEmpty { Removal(observedState).shareNodes }
     for stage in stages {
       (transfers.steps(before: stage.stage) + steps(of: stage)).within(stage.stage)
     }
@@ -61,16 +65,16 @@ struct RunOrder {
     }
     Step.Action.record(.applied)
     parts.endRestore
-    if !postpones { Removal(survey).departure }
+    if !postpones { Removal(observedState).departure }
   }
 
   /// Hosts can match the spec and still not work.
   @StepList var noChanges: [Step] {
     Step.Action.record(.unchanged)
-    survey.identification
+    observedState.identification
     awaitEndpoint
     inherited
-    on(isRestored ? survey.workers : parts.mayBeRejected, .wait(.ready))
+    on(isRestored ? observedState.workers : parts.mayBeRejected, .wait(.ready))
     gates.last
     Step.Action.wait(.rolledOut)
     parts.awaitUncheckedServices
@@ -86,14 +90,14 @@ struct RunOrder {
 
   /// Waits only for the new nodes, so that a broken one elsewhere holds up no join.
   @StepList var admission: [Step] {
-    let newcomers: [String] = survey.workers.filter(survey.newcomers.contains)
+    let newcomers: [String] = observedState.workers.filter(observedState.newcomers.contains)
     Step.Action.record(.agreed)
-    survey.identification
+    observedState.identification
     for stage in stages where stage.stage != .addons {
       (transfers.steps(before: stage.stage) + steps(of: stage)).within(stage.stage)
     }
     on(newcomers, .wait(.ready))
-    on(survey.cluster.network.proxyMode == .none ? [] : newcomers, .wait(.proxySynced))
+    on(observedState.cluster.network.proxyMode == .none ? [] : newcomers, .wait(.proxySynced))
     Step.Action.record(.admitted)
     for stage in stages where stage.stage == .addons {
       steps(of: stage.objects).within(.addons)
@@ -103,15 +107,15 @@ struct RunOrder {
 
   /// Nothing tells whether an interrupted renewal has come this far, so each one does it.
   @StepList var addonCredentials: [Step] {
-    if survey.cluster.addons.metrics != .none { Step.Action.renewSecrets }
+    if observedState.cluster.addons.metrics != .none { Step.Action.renewSecrets }
   }
 
   /// Starts what a restore has stopped; nodes may need the next plan's charts to become Ready.
   @StepList var start: [Step] {
     Step.Action.record(.agreed)
-    survey.identification
+    observedState.identification
     transfers.all
-    for stage in survey.resumingNodes(in: stages) where stage.stage != .addons {
+    for stage in observedState.resumingNodes(in: stages) where stage.stage != .addons {
       steps(of: stage).within(stage.stage)
     }
     // Add-ons would wait for their pods there.
@@ -124,14 +128,14 @@ struct RunOrder {
     let batches = stage == .addons && postpones ? [] : planned.batches
     if stage == stages.first(where: { $0.stage >= .etcd })?.stage { parts.saveEtcd }
     // Add-ons need Ready nodes, unless they are the network.
-    if stage == .addons, !survey.bringsNetwork { parts.awaitNodes }
+    if stage == .addons, !observedState.bringsNetwork { parts.awaitNodes }
     parts.begin(planned)
-    let early = batches.filter { stage == .etcd && survey.etcd?.precedesHealing($0) == true }
+    let early = batches.filter { stage == .etcd && observedState.etcd?.precedesHealing($0) == true }
     for batch in early {
       on(batch.map(\.host), .change(batch))
       batch.map { EtcdStep(.awaitLeader, [$0.host]) }
     }
-    if stage == .etcd { survey.etcd?.firstSteps(changing: planned.hosts.map(\.host)) }
+    if stage == .etcd { observedState.etcd?.firstSteps(changing: planned.hosts.map(\.host)) }
     parts.awaitHealth(of: early.flatMap(\.self), in: stage)
     if stage == .objects, parts.hosts(in: .controlPlane).isEmpty { parts.awaitServers }
     let resumes: Bool = isRestored && planned.hosts.allSatisfy(\.startsKubelet)
@@ -139,13 +143,13 @@ struct RunOrder {
     if stage == .nodes { on(parts.uncheckedNodes, .wait(.registered)) }
     if stage != .etcd { steps(of: planned.objects) }
     if stage == .addons, postpones {
-      Step.Action.postpone(waits: lastNodeWaits, drains: Removal(survey).drains)
+      Step.Action.postpone(waits: lastNodeWaits, drains: Removal(observedState).drains)
     }
     // Hosts lose a service only when the workload that replaces it runs.
     if stage == .addons, !batches.isEmpty { Step.Action.wait(.rolledOut) }
     if stage == .addons { parts.awaitServices(before: batches) }
     for batch in batches.filter({ !early.contains($0) }) { steps(of: batch, in: stage) }
-    if stage == .etcd { survey.etcd?.lastSteps }
+    if stage == .etcd { observedState.etcd?.lastSteps }
     if stage == .controlPlane { on(parts.hosts(planned.hosts, of: stage), .wait(.newCertificate)) }
   }
 
@@ -163,12 +167,12 @@ struct RunOrder {
     let hosts = batch.map(\.host)
     let nodes = stage == .workers ? batch.hosts(where: \.restartsNode) : []
     let losingProxy: [String] = stage == .addons ? batch.hosts { $0.proxyAction == .remove } : []
-    let between = isRestored ? [] : survey.between(before: batch, in: stage)
+    let between = isRestored ? [] : observedState.between(before: batch, in: stage)
     let drain = drains.steps(for: batch, in: stages, between: between)
     let drained: [String] = drain.after.flatMap(\.hosts)
     let disturbed: [String] = batch.hosts { $0.restartsKubelet || drained.contains($0.host) }
     // After a CA has expired, pods may work only when they have restarted, which comes later.
-    let pods: [String] = survey.hasExpiredCA ? [] : disturbed
+    let pods: [String] = observedState.hasExpiredCA ? [] : disturbed
     let gate = gates.steps(for: batch, in: stage)
     gate.earlier
     // An earlier run may have left the other servers broken.
@@ -176,13 +180,13 @@ struct RunOrder {
     drain.before
     on(hosts.filter { nodes.contains($0) || pods.contains($0) }, .noteHealth)
     gate.note
-    survey.etcd?.steps(before: batch, in: stage)
+    observedState.etcd?.steps(before: batch, in: stage)
     if stage == .workers { on(hosts, .record(.changing)) }
     on(losingProxy, .record(.losingProxy))
     on(batch.hosts(where: \.rebuilds), .discardState)
     on(hosts, .change(batch))
     on(batch.hosts(where: \.rebuilds), .record(.rebuilt))
-    survey.etcd?.steps(after: batch, in: stage)
+    observedState.etcd?.steps(after: batch, in: stage)
     parts.awaitHealth(of: batch, in: stage)
     on(nodes, .wait(.readyAgain))
     on(batch.hosts { $0.proxyAction == .restart }, .wait(.proxySynced))

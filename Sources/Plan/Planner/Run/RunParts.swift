@@ -8,7 +8,7 @@ import Values
 
 /// The hosts that the steps around the changes are for.
 struct RunParts {
-  let survey: Survey
+  let observedState: ObservedState
   let stages: [PlannedStage]
 
   func hosts(in stage: Stage) -> [HostPlan] { stages.first { $0.stage == stage }?.hosts ?? [] }
@@ -16,45 +16,47 @@ struct RunParts {
   /// Returns the hosts that a stage's health check is for: not those that lose its role.
   func hosts(_ plans: [HostPlan], of stage: Stage) -> [String] {
     let hosts = plans.map(\.host)
-    return stage.role.map { survey.names(with: $0).filter(Set(hosts).contains) } ?? hosts
+    return stage.role.map { observedState.names(with: $0).filter(Set(hosts).contains) } ?? hosts
   }
 
   /// The workers whose nodes change in the API.
-  private var patched: Set<String> { Set((survey.objects[.nodes] ?? []).compactMap(\.host)) }
+  private var patched: Set<String> { Set((observedState.objects[.nodes] ?? []).compactMap(\.host)) }
 
   /// The workers that EKS may reject, even if they match the spec.
-  var mayBeRejected: [String] { survey.eks == nil ? [] : survey.workers }
+  var mayBeRejected: [String] { observedState.eks == nil ? [] : observedState.workers }
 
   /// The nodes that are about to change, and that no earlier step has waited for.
   ///
   /// They may not have registered yet: somebody may have just repaired a kubelet.
   var uncheckedNodes: [String] {
     let unchecked = patched.subtracting(hosts(in: .workers).map(\.host)).union(mayBeRejected)
-    return survey.workers.filter(unchecked.contains)
+    return observedState.workers.filter(unchecked.contains)
   }
 
   /// Only a restore can undo an upgrade to another minor, or a takeover that has damaged the data.
   var saveEtcd: [Step] {
-    let wanted = survey.cluster.kubernetes.version
+    let wanted = observedState.cluster.kubernetes.version
     let former: String? = hosts(in: .etcd).map(\.host).last(
-      where: TakeoverSnapshot(survey).sources.contains
+      where: TakeoverSnapshot(observedState).sources.contains
     )
     let takeover: [Step] = on([former].compactMap(\.self), .saveEtcd(before: nil))
     // A member that an earlier run has left broken gets its repair only after this step.
-    let members: [String] = (survey.etcd?.present ?? []).filter(survey.canSaveEtcd)
-    let healthy: String? = members.first { survey.etcd?.unhealthy.contains($0) == false }
+    let members: [String] = (observedState.etcd?.present ?? []).filter(observedState.canSaveEtcd)
+    let healthy: String? = members.first { observedState.etcd?.unhealthy.contains($0) == false }
     guard let host = healthy ?? members.first else { return takeover }
-    if let release = survey.release, release.minor != wanted.minor {
-      return takeover + on([host], .saveEtcd(before: survey.later.last?.kubernetes ?? wanted))
+    if let release = observedState.release, release.minor != wanted.minor {
+      return takeover
+        + on([host], .saveEtcd(before: observedState.later.last?.kubernetes ?? wanted))
     }
-    guard takeover.isEmpty, let etcd = survey.newEtcd.first(where: { $0.old.minor < $0.new.minor })
+    guard takeover.isEmpty,
+      let etcd = observedState.newEtcd.first(where: { $0.old.minor < $0.new.minor })
     else { return takeover }
     return on([host], .saveEtcd(before: etcd.new))
   }
 
   func begin(_ stage: PlannedStage) -> [Step] {
     let changing = Set(stage.hosts.map(\.host))
-    let hosts = survey.cluster.hosts.map(\.name).filter(changing.contains)
+    let hosts = observedState.cluster.hosts.map(\.name).filter(changing.contains)
     return [Step(action: .begin(changes: stage.changeCount - stage.objects.count), hosts: hosts)]
   }
 
@@ -65,22 +67,23 @@ struct RunParts {
     return conditions[stage].map { on(hosts(batch, of: stage), .wait($0)) } ?? []
   }
 
-  var awaitServers: [Step] { on(survey.apiServers, .wait(.apiReady)) }
+  var awaitServers: [Step] { on(observedState.apiServers, .wait(.apiReady)) }
 
   /// If a change has broken the first worker, the next run must not break another.
   func awaitLastRun(before stage: PlannedStage) -> [Step] {
     let bringsNews: Bool = stage.hosts.contains { plan in
       plan.restartsNode && !plan.rebuilds
-        && survey.hosts.first { $0.host == plan.host }?.isRestored(by: plan) != true
+        && observedState.hosts.first { $0.host == plan.host }?.isRestored(by: plan) != true
     }
     guard bringsNews else { return [] }
     // Those that are patched may wait for their pod subnets.
-    let changed = Set(survey.changedWorkers).subtracting(stage.hosts.map(\.host)).subtracting(
-      patched
-    )
-    let hosts = survey.workers.filter(changed.contains)
+    let changed = Set(observedState.changedWorkers).subtracting(stage.hosts.map(\.host))
+      .subtracting(
+        patched
+      )
+    let hosts = observedState.workers.filter(changed.contains)
     let proxies = hosts.filter { host in
-      survey.desired(on: host).contains { $0.resource.id == HostPlan.proxyUnit }
+      observedState.desired(on: host).contains { $0.resource.id == HostPlan.proxyUnit }
     }
     return on(proxies, .wait(.proxySynced)) + on(hosts, .wait(.recovered))
   }
@@ -89,13 +92,13 @@ struct RunParts {
   func awaitServices(before batches: [[HostPlan]]) -> [Step] {
     let losing = Set(batches.flatMap { batch in batch.hosts { $0.proxyAction == .remove } })
     guard !losing.isEmpty else { return [] }
-    return on(survey.workers.filter { !losing.contains($0) }, .wait(.servicesWork))
+    return on(observedState.workers.filter { !losing.contains($0) }, .wait(.servicesWork))
   }
 
   /// Repeats the check at which an earlier run has stopped, unless kube-proxy is back.
   var awaitUncheckedServices: [Step] {
-    let hosts = survey.workers.filter { survey.uncheckedServices.contains($0) }
-    let lacking = survey.cluster.network.proxyMode == .none ? hosts : []
+    let hosts = observedState.workers.filter { observedState.uncheckedServices.contains($0) }
+    let lacking = observedState.cluster.network.proxyMode == .none ? hosts : []
     return on(lacking, .wait(.servicesWork)) + on(hosts, .record(.servicesChecked))
   }
 
@@ -105,14 +108,14 @@ struct RunParts {
     let touched = Set(changed.map(\.host))
     let isPatched = stages.contains { $0.stage == .nodes }
     // A new kube-proxy holds up no other host, so it may start while the run goes on.
-    return on(survey.workers.filter { isPatched || touched.contains($0) }, .wait(.ready))
+    return on(observedState.workers.filter { isPatched || touched.contains($0) }, .wait(.ready))
       + on(changed.hosts { [.create, .start].contains($0.proxyAction) }, .wait(.proxySynced))
   }
 
   /// etcd works without the data that was moved aside, so no later restore may continue with it.
   var endRestore: [Step] {
-    let hosts = survey.facts.filter {
-      survey.restore != nil
+    let hosts = observedState.facts.filter {
+      observedState.restore != nil
         || [EtcdRestore.aside, EtcdRestore.beside].contains(where: $1.paths.contains)
     }
     return on(hosts.keys.sorted(), .endRestore)

@@ -11,7 +11,7 @@ import Values
 /// A host of the cluster has all of them before anything changes. New hosts have nothing to lose:
 /// they download while packages are installed, and workers while the control plane starts.
 struct Transfers {
-  let survey: Survey
+  let observedState: ObservedState
   let stages: [PlannedStage]
 
   private typealias Binaries = [String: [ResourceID]]
@@ -37,16 +37,19 @@ struct Transfers {
   /// They follow `sendBinaries`, which removes other releases from the caches, and the restarts of
   /// etcd, which need the disks.
   private var ahead: [Step] {
-    guard survey.cluster.artifacts.delivery == .download, !survey.nextBinaries.isEmpty else {
+    guard observedState.cluster.artifacts.delivery == .download, !observedState.nextBinaries.isEmpty
+    else {
       return []
     }
-    let current = survey.newBinaries
+    let current = observedState.newBinaries
     var wanted: [String: [Binary]] = [:]
-    for host in survey.cluster.hosts {
+    for host in observedState.cluster.hosts {
       // The cache of a switch is on its small flash.
-      guard let facts = survey.facts[host.name], host.profile(by: facts) != .eos else { continue }
+      guard let facts = observedState.facts[host.name], host.profile(by: facts) != .eos else {
+        continue
+      }
       var digests: Set<Digest> = []
-      let next = survey.nextBinaries[host.name, default: []].filter {
+      let next = observedState.nextBinaries[host.name, default: []].filter {
         CacheTransfer.canDownload($0) && digests.insert($0.digest).inserted
       }
       let bytes: Int = (current[host.name, default: []] + next).reduce(0) { $0 + $1.size }
@@ -54,16 +57,16 @@ struct Transfers {
       let needed: Int = MachineChecks.minimumFreeMiB + 3 * (bytes >> 20)
       if !next.isEmpty, facts.freeMiB >= needed { wanted[host.name] = next }
     }
-    return on(survey.hosts.map(\.host).filter { wanted[$0] != nil }, .downloadAhead(wanted))
+    return on(observedState.hosts.map(\.host).filter { wanted[$0] != nil }, .downloadAhead(wanted))
   }
 
   /// Uploads never overlap: on a slow link, the requests of the run would wait behind them.
   private var overlaps: Bool {
     let hosts = binaries(in: stages).keys
-    return survey.cluster.artifacts.delivery == .download
-      && hosts.allSatisfy { survey.facts[$0]?.manifestCluster == nil }
+    return observedState.cluster.artifacts.delivery == .download
+      && hosts.allSatisfy { observedState.facts[$0]?.manifestCluster == nil }
       && hosts.contains { host in
-        survey.desired(on: host).contains {
+        observedState.desired(on: host).contains {
           if case .binary(let binary) = $0.resource {
             CacheTransfer.canDownload(binary)
           } else {
@@ -81,11 +84,11 @@ struct Transfers {
   }
 
   private func step(_ action: (Binaries) -> Step.Action, _ binaries: Binaries) -> [Step] {
-    on(survey.hosts.map(\.host).filter { binaries[$0] != nil }, action(binaries))
+    on(observedState.hosts.map(\.host).filter { binaries[$0] != nil }, action(binaries))
   }
 }
 
-extension Survey {
+extension ObservedState {
   /// The steps that put all new binaries into the hosts' caches, and install none.
   package var delivery: [Step] {
     let binaries: [String: [ResourceID]] = newBinaries.mapValues { $0.map(\.id) }

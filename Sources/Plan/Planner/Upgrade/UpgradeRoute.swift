@@ -85,7 +85,7 @@ struct NewEtcd {
   let source: String
 }
 
-extension Survey {
+extension ObservedState {
   var newEtcd: [NewEtcd] {
     var all: [NewEtcd] = []
     for host in hosts {

@@ -101,7 +101,7 @@ extension File: HostResource {
     switch content {
     case .open:
       script.digest(label, path, showingUnless: digest)
-      FormerText.observeSeal(of: id, as: label, in: &script)
+      PreviousText.observeSeal(of: id, as: label, in: &script)
     case .secret: script.digest(label, path, showingUnless: nil)
     }
   }
@@ -121,7 +121,7 @@ extension File: HostResource {
       if observed["sha256"] != digest.hex {
         differences.add(isSecret ? "\(secret), other contents" : "other contents")
         contents = observed.content.flatMap {
-          self.contents(from: $0, showsOld: FormerText.isSealed(observed))
+          self.contents(from: $0, showsOld: PreviousText.isSealed(observed))
         }
       }
       differences.compare(observed, mode: mode, owner: owner, group: group)

@@ -52,7 +52,7 @@ extension ManagedBlock: HostResource {
       to: "blocks",
       definedBy: Self.observing
     )
-    FormerText.observeSeal(of: id, as: label, in: &script)
+    PreviousText.observeSeal(of: id, as: label, in: &script)
   }
 
   package func change(from observed: Observation, in context: PlanContext) -> Change? {
@@ -71,7 +71,7 @@ extension ManagedBlock: HostResource {
         old: observed.content ?? [],
         new: text,
         path: path,
-        showsOld: FormerText.isSealed(observed)
+        showsOld: PreviousText.isSealed(observed)
       )
     )
   }

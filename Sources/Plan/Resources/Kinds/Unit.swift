@@ -40,7 +40,7 @@ package struct Unit: Sendable, Equatable {
   /// Shell statements that wait for something before a run starts the unit; not before a restart.
   package var awaiting: String?
   /// The host's stamp with the notes of this renewal; nil in other runs, which make a new one.
-  package var renewedStamp: UnitStamp?
+  package var renewedStamp: UnitConfigHash?
   package var reason: String
 
   package init(
@@ -88,7 +88,7 @@ extension Unit: HostResource {
   }
 
   /// Whether the unit has last started or reloaded with files that have these fingerprints.
-  package func hasRead(_ fingerprints: [ResourceID: Digest], by stamp: UnitStamp) -> Bool {
+  package func hasRead(_ fingerprints: [ResourceID: Digest], by stamp: UnitConfigHash) -> Bool {
     let before = stamp.beforeRenewals(fingerprints, of: dependsOn)
     return stamp.start == startStamp(of: dependsOn, before) + rereadStamp
   }
@@ -129,7 +129,7 @@ extension Unit: HostResource {
     let action = reloads ? Change.Action.reload : .restart
     guard changed.isEmpty else { return change(action, dueTo) }
     // A unit that reads no managed files needs no restart after somebody else started it.
-    let found = UnitStamp(observed["stamp"])
+    let found = UnitConfigHash(observed["stamp"])
     let stamp = found.start
     let before = found.beforeRenewals(context.fingerprints, of: dependsOn + follows)
     // Until December 2026, stamps also covered the files that the program follows.

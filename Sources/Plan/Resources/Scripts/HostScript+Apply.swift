@@ -30,7 +30,7 @@ extension HostScript {
           change.id,
           change.preparation + (change.staleState?.removal ?? "")
             + body.converge(change, in: context)
-            + FormerText.sealing(resource),
+            + PreviousText.sealing(resource),
           using: type(of: body).functions
         )
       }

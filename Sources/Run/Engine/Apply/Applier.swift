@@ -18,48 +18,56 @@ import Foundation
 ///
 /// It decides nothing: the findings only supply contents and clients.
 package struct Applier: Sendable {
-  private let found: Observed
+  private let found: ObservedCluster
   private let fleet: Fleet
-  private let surveyor: Surveyor
+  private let stateReader: StateReader
   package let journal: Journal
-  package let gate: Gate
+  package let gate: HealthCheck
 
   /// `timeout` is the time limit of each wait.
-  package init(_ found: Observed, _ surveyor: Surveyor, timeout: Duration) {
+  package init(_ found: ObservedCluster, _ stateReader: StateReader, timeout: Duration) {
     self.found = found
-    self.surveyor = surveyor
+    self.stateReader = stateReader
     fleet = Fleet(
-      members: surveyor.fleet.members + surveyor.former.members,
-      width: surveyor.fleet.width
-    ).guarded(by: found.survey)
-    journal = Journal.current(in: surveyor.state)
-    var gate: Gate = Gate(
+      members: stateReader.fleet.members + stateReader.former.members,
+      width: stateReader.fleet.width
+    ).guarded(by: found.observedState)
+    journal = Journal.current(in: stateReader.state)
+    var gate: HealthCheck = HealthCheck(
       clients: found.objects.clients,
       timeout: timeout,
-      nodeNames: found.survey.facts.nodeNames,
+      nodeNames: found.observedState.facts.nodeNames,
       awaitsNetwork: found.objects.awaitsNetwork,
-      events: surveyor.events
+      events: stateReader.events
     )
-    gate.tolerated = surveyor.tolerated
+    gate.tolerated = stateReader.tolerated
     self.gate = gate
   }
 
   package static let continueRemedy: Remedy =
     "fix the cause, then \(.runAgain): it continues where it stopped"
 
-  private var survey: Survey { found.survey }
-  private var state: StateFolder { surveyor.state }
-  private var health: StageHealth { StageHealth(survey: survey, fleet: fleet, gate: gate) }
-  private var hostGate: HostGate { HostGate(gate: gate, surveyor: surveyor) }
-  private var replicas: ReplicaGate { ReplicaGate(gate: gate, surveyor: surveyor) }
-  private var restorer: Restorer { Restorer(survey: survey, surveyor: surveyor) }
-  private var followers: ClientHealth { ClientHealth(health: health, followed: surveyor.followed) }
+  private var observedState: ObservedState { found.observedState }
+  private var state: StateDirectory { stateReader.state }
+  private var health: StageHealth {
+    StageHealth(observedState: observedState, fleet: fleet, gate: gate)
+  }
+  private var hostGate: HostHealthCheck { HostHealthCheck(gate: gate, stateReader: stateReader) }
+  private var replicas: ReplicaHealthCheck {
+    ReplicaHealthCheck(gate: gate, stateReader: stateReader)
+  }
+  private var restorer: Restorer {
+    Restorer(observedState: observedState, stateReader: stateReader)
+  }
+  private var followers: ClientHealth {
+    ClientHealth(health: health, followed: stateReader.followed)
+  }
 
   /// - Throws: `Failure`, `Failures` or `ApplicationFailures`; the next run continues where this one stopped.
   package func run(_ steps: [Step]) async throws {
     var noted = NotedHealth()
     // Members of archives get their digests when they arrive, and the stamps of units need them.
-    var states: [HostState] = survey.hosts
+    var states: [HostState] = observedState.hosts
     let lastWait = steps.lastIndex { $0.action == .wait(.nodesFollow) } ?? 0
     let turns: [Int: HostTurn] = HostTurn.all(in: steps)
     try await withThrowingTaskGroup(of: BinaryDelivery.Downloads.self) { downloads in
@@ -90,22 +98,27 @@ package struct Applier: Sendable {
     let failures: [Failure] = Failures(in: error).failures
     guard !failures.isEmpty,
       failures.allSatisfy({ [.step, .deadline, .invalidInput].contains($0.kind) }),
-      (try? await WorkloadHealth(survey: survey, gate: gate).hasNetwork(found.objects)) == true
+      (try? await WorkloadHealth(observedState: observedState, gate: gate).hasNetwork(found.objects))
+        == true
     else { return error }
     return ApplicationFailures(failures: failures)
   }
 
-  private func makeDelivery(_ survey: Survey, events: @escaping EventSink) -> BinaryDelivery {
+  private func makeDelivery(_ observedState: ObservedState, events: @escaping EventSink)
+    -> BinaryDelivery
+  {
     BinaryDelivery(
-      cluster: survey.cluster.withAddresses(survey.facts),
+      cluster: observedState.cluster.withAddresses(observedState.facts),
       fleet: fleet,
-      store: surveyor.artifacts,
-      storeEvents: surveyor.artifactEvents,
+      store: stateReader.artifacts,
+      storeEvents: stateReader.artifactEvents,
       events: events,
-      desired: { survey.desired(on: $0).map(\.resource) },
-      next: survey.nextBinaries,
+      desired: { observedState.desired(on: $0).map(\.resource) },
+      next: observedState.nextBinaries,
       switches: Set(
-        survey.cluster.hosts.filter { $0.losesDisk(by: survey.facts[$0.name]) }.map(\.name)
+        observedState.cluster.hosts.filter { $0.losesDisk(by: observedState.facts[$0.name]) }.map(
+          \.name
+        )
       )
     )
   }
@@ -119,9 +132,14 @@ package struct Applier: Sendable {
     let (hosts, stage, clients, events) = (
       step.hosts, step.stage ?? .prepare, gate.clients, gate.events
     )
-    let resolved: Survey = survey.with(hosts: states)
-    let changer = HostChanger(survey: resolved, fleet: fleet, journal: journal, events: events)
-    let drainTimeout = Duration.seconds(survey.cluster.upgrade.drainTimeout)
+    let resolved: ObservedState = observedState.with(hosts: states)
+    let changer = HostChanger(
+      observedState: resolved,
+      fleet: fleet,
+      journal: journal,
+      events: events
+    )
+    let drainTimeout = Duration.seconds(observedState.cluster.upgrade.drainTimeout)
     let drainer = NodeDrain(
       clients: clients,
       timeout: drainTimeout,
@@ -129,9 +147,9 @@ package struct Applier: Sendable {
       events: events
     )
     let remover = Remover(clients: clients, events: events)
-    let between = BetweenHosts(clients, surveyor)
+    let between = BetweenHosts(clients, stateReader)
     let rebooter = Rebooter(
-      survey: survey,
+      observedState: observedState,
       fleet: fleet,
       state: state,
       timeout: gate.timeout,
@@ -176,9 +194,10 @@ package struct Applier: Sendable {
       let hasBegun: Bool = try state.read().unfinishedRun?.hasChangedServers != false
       try await changer.saveEtcd(on: hosts, before: release, hasBegun: hasBegun)
     case .etcd(let step):
-      try await EtcdChange(cluster: survey.cluster, fleet: fleet, gate: gate, state: state).run(
-        step
-      )
+      try await EtcdChange(cluster: observedState.cluster, fleet: fleet, gate: gate, state: state)
+        .run(
+          step
+        )
     case .cordon: try await drainer.cordon(hosts.map(gate.nodeName))
     case .drain(let drain):
       do { noted.nodes.formUnion(try await drainer.run(drain)) } catch let failure as Failure
@@ -235,13 +254,18 @@ package struct Applier: Sendable {
     case .postpone: break
     case .renewSecrets: try await objects.renewSecrets()
     case .deleteLostNodes:
-      try await remover.deleteNodes(except: survey.cluster.hosts.map(\.name), timeout: gate.timeout)
+      try await remover.deleteNodes(
+        except: observedState.cluster.hosts.map(\.name),
+        timeout: gate.timeout
+      )
     case .restore(let step): try await restorer.run(step, on: hosts)
     case .endRestore:
       try await restorer.end(on: hosts)
       // Unless it was undone, it has brought the spec to the hosts. It takes back no reboot.
-      if let restore = survey.restore, restore.phase != .stopped {
-        try hostGate.forget(survey.baselines.filter { $0.value.change != .reboot }.map(\.key))
+      if let restore = observedState.restore, restore.phase != .stopped {
+        try hostGate.forget(
+          observedState.baselines.filter { $0.value.change != .reboot }.map(\.key)
+        )
         try await replicas.store([])
       }
     case .leaveEtcd(let url, let others):
@@ -291,14 +315,17 @@ package struct Applier: Sendable {
     async throws
   {
     let (servers, nodes) = (ServerHealth(health: health), NodeHealth(health: health))
-    let workloads = WorkloadHealth(survey: survey, gate: gate)
+    let workloads = WorkloadHealth(observedState: observedState, gate: gate)
     let names = hosts.map(gate.nodeName)
     switch condition {
     case .etcdHealthy: try await health.pass(.etcd, hosts: hosts)
     case .apiReady: try await health.pass(.controlPlane, hosts: hosts)
     case .newCertificate: try await servers.confirmCertificates(of: hosts)
     case .endpointWorks:
-      try await EndpointCheck(cluster: survey.working, fleet: fleet).wait(gate, facts: survey.facts)
+      try await EndpointCheck(cluster: observedState.working, fleet: fleet).wait(
+        gate,
+        facts: observedState.facts
+      )
     case .nodesFollow:
       try await followers.awaitClients(of: hosts, baseline: noted.watches)
       noted.watches = .uncounted
@@ -323,7 +350,8 @@ package struct Applier: Sendable {
     case .rolledOut:
       let isWhole: Bool = found.objects.spec.scope == .everything && found.objects.manifests != nil
       let changed: [String] =
-        isWhole ? try state.read().pendingRollouts ?? [] : (survey.objects[.addons] ?? []).workloads
+        isWhole
+        ? try state.read().pendingRollouts ?? [] : (observedState.objects[.addons] ?? []).workloads
       noted.hasOpenRollouts = try await !workloads.awaitRollouts(
         of: found.objects,
         changed: Set(changed)

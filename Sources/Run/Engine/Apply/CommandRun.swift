@@ -19,7 +19,7 @@ package final class CommandRun: Sendable {
 
   package init() {}
 
-  package func journal(in state: StateFolder) -> Journal {
+  package func journal(in state: StateDirectory) -> Journal {
     opened.withLock { known in
       let journal: Journal = known ?? Journal(in: state, run: id)
       known = journal

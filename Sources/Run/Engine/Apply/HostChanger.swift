@@ -10,17 +10,17 @@ import Values
 
 /// Runs the steps that are scripts on hosts.
 struct HostChanger: Sendable {
-  let survey: Survey
+  let observedState: ObservedState
   let fleet: Fleet
   let journal: Journal
   let events: EventSink
 
   func identify(_ hosts: [String]) async throws {
     let outcomes: Fleet.Outcomes<Void> = try await fleet.each(of: hosts) { member in
-      guard let identity = survey.identity(of: member.spec.name) else { return }
+      guard let identity = observedState.identity(of: member.spec.name) else { return }
       _ = try await member.run(
         HostGuard.identifying(identity.host, as: identity.id),
-        under: survey.hostGuard(for: identity.host),
+        under: observedState.hostGuard(for: identity.host),
         or: "cannot write the machine's ID",
         remedy: Applier.continueRemedy,
         events: events
@@ -32,11 +32,13 @@ struct HostChanger: Sendable {
   func discardState(of hosts: [String]) async throws {
     _ = try await fleet.all(of: hosts) { member in
       let host: String = member.spec.name
-      guard let rebuild = survey.hosts.first(where: { $0.host == host })?.rebuild else { return }
+      guard let rebuild = observedState.hosts.first(where: { $0.host == host })?.rebuild else {
+        return
+      }
       await events(.stepBegan(host: host, activity: "discarding the state of its node"))
       let warnings: String = try await member.run(
         rebuild.script,
-        under: survey.hostGuard(for: host),
+        under: observedState.hostGuard(for: host),
         or: "cannot discard the state of its node",
         remedy:
           "fix the cause or reboot the host, then run `kubewright up`, which finishes the rebuild",
@@ -51,7 +53,7 @@ struct HostChanger: Sendable {
   }
 
   func shareNodes(with hosts: [String]) async throws {
-    let script: String = NodeLists.script(from: survey.hosts.flatMap(\.desired))
+    let script: String = NodeLists.script(from: observedState.hosts.flatMap(\.desired))
     let outcomes: Fleet.Outcomes<Void> = try await fleet.each(of: hosts) { member in
       _ = try await member.run(
         script,
@@ -75,9 +77,9 @@ struct HostChanger: Sendable {
   /// Until an upgrade `hasBegun` to change servers, the snapshots of earlier attempts lack later writes.
   func saveEtcd(on hosts: [String], before release: KubernetesVersion?, hasBegun: Bool) async throws
   {
-    let isMixed: Bool = Set((survey.running?.releases ?? [:]).values.map(\.minor)).count > 1
+    let isMixed: Bool = Set((observedState.running?.releases ?? [:]).values.map(\.minor)).count > 1
     if let release, !hasBegun, !isMixed {
-      let stale: [String] = survey.facts.filter {
+      let stale: [String] = observedState.facts.filter {
         $0.value.upgradeSnapshots?.contains(release) == true
       }.map(\.key)
       let aside: String = "\(HostSnapshot.folder)/before-earlier-\(release).db"
@@ -90,13 +92,13 @@ struct HostChanger: Sendable {
         )
       }
     }
-    let keep = max(1, survey.cluster.etcd.snapshots.keep)
+    let keep = max(1, observedState.cluster.etcd.snapshots.keep)
     for member in hosts.compactMap({ fleet[$0] }) {
       let output = try await member.run(
         release.map { Shell.command([EtcdSnapshots.script, "\(keep)", "", "\($0)"]) + "\n" }
           ?? EtcdSnapshots.script(
             beforeTakeoverOf: member.spec,
-            isResumed: TakeoverSnapshot(survey).isResumed
+            isResumed: TakeoverSnapshot(observedState).isResumed
           ),
         or: release == nil
           ? "cannot save etcd before the takeover, so nothing was taken over"
@@ -117,13 +119,13 @@ struct HostChanger: Sendable {
 
   private func change(_ plan: HostPlan, in stage: Stage, _ access: any HostAccess) async throws {
     let request = ApplyRequest(
-      cluster: survey.cluster.name,
-      authority: survey.authority,
+      cluster: observedState.cluster.name,
+      authority: observedState.authority,
       host: plan.host,
       stage: stage.rawValue,
-      desired: survey.desired(on: plan.host).map(\.resource),
+      desired: observedState.desired(on: plan.host).map(\.resource),
       changes: plan.changes,
-      manifest: survey.manifests[plan.host] ?? []
+      manifest: observedState.manifests[plan.host] ?? []
     )
     let reports = Reports()
     let result = try await access.apply(request, events) { event in
@@ -135,11 +137,15 @@ struct HostChanger: Sendable {
         host: plan.host,
         stage: stage.rawValue,
         subject: event.id.description,
-        detail: event.phase == .ok ? nil : survey.cluster.redacting(event.message)
+        detail: event.phase == .ok ? nil : observedState.cluster.redacting(event.message)
       )
     }
     if result.exitCode == HostScript.foreignExitCode {
-      throw KeyChecks.foreignCA(survey.cluster.name, host: plan.host, why: result.standardError)
+      throw KeyChecks.foreignCA(
+        observedState.cluster.name,
+        host: plan.host,
+        why: result.standardError
+      )
     }
     // A change without a report of success has failed, even if the script has not.
     let (done, failure) = await (reports.done, reports.failure)
@@ -154,7 +160,7 @@ struct HostChanger: Sendable {
       .step,
       host: plan.host,
       "\(subject?.description ?? "the script of stage \(stage.rawValue)") failed",
-      why: survey.cluster.redacting(
+      why: observedState.cluster.redacting(
         failure.map { ([$0.message] + $0.log).joined(separator: "\n") } ?? result.standardError
       ),
       remedy: remedy
@@ -163,24 +169,24 @@ struct HostChanger: Sendable {
 
   /// The remedy for a member that cannot start, because it left etcd while its disk was away.
   private func advice(for host: String) -> Remedy {
-    if let advice = survey.etcd?.advice { return "; \(advice)" }
+    if let advice = observedState.etcd?.advice { return "; \(advice)" }
     let start = "; if the log says that the member was removed, "
     let reset: Remedy = "run \(.resetHost(host)) first: it rejoins without data"
-    if survey.names(with: .etcd).count > 1 { return "\(start)\(reset)" }
+    if observedState.names(with: .etcd).count > 1 { return "\(start)\(reset)" }
     // `reset` asks only hosts with the role to remove a member.
-    guard let other = survey.etcd?.retiring.first?.name else { return "" }
+    guard let other = observedState.etcd?.retiring.first?.name else { return "" }
     return "\(start)\(.giveEtcdRole([other])) in the spec for now, and \(reset)"
   }
 
   /// Removes everything that the hosts' manifests list.
   func reset(_ hosts: [String]) async throws {
-    let manifests = Dictionary(survey.departures.map { ($0.host.name, $0.manifest) }) { $1 }
+    let manifests = Dictionary(observedState.departures.map { ($0.host.name, $0.manifest) }) { $1 }
     await events(.removalBegan(steps: manifests.values.reduce(0) { $0 + $1.count }))
     _ = try await fleet.all(of: hosts) { member in
       let host = member.spec.name
       let result = try await member.access.reset(
         manifests[host] ?? [],
-        of: survey.cluster.name,
+        of: observedState.cluster.name,
         events
       ) {
         await show($0, on: host, StepActivity.of($0.id, .remove))
@@ -209,7 +215,7 @@ struct HostChanger: Sendable {
       if !event.message.isEmpty { await events(.note("\(host): \(event.message)")) }
     case .fail:
       await events(
-        .stepFailed(host: host, step: step, message: survey.cluster.redacting(event.message))
+        .stepFailed(host: host, step: step, message: observedState.cluster.redacting(event.message))
       )
     }
   }

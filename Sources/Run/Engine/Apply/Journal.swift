@@ -47,13 +47,13 @@ package actor Journal {
   private let run: String
 
   /// If the state folder is not writable, entries are dropped.
-  package init(in state: StateFolder, run: String) {
+  package init(in state: StateDirectory, run: String) {
     path = state.path + "/journal.jsonl"
     self.run = run
   }
 
   /// Returns the journal of the running command, which all its plans share.
-  static func current(in state: StateFolder) -> Journal {
+  static func current(in state: StateDirectory) -> Journal {
     (CommandRun.current ?? CommandRun()).journal(in: state)
   }
 

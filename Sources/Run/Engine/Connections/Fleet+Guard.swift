@@ -8,10 +8,10 @@ import Transport
 import Values
 
 extension Fleet {
-  /// Returns the same connections, whose scripts run only on the machines that `survey` expects.
-  package func guarded(by survey: Survey) -> Fleet {
+  /// Returns the same connections, whose scripts run only on the machines that `observedState` expects.
+  package func guarded(by observedState: ObservedState) -> Fleet {
     Fleet(
-      members: members.map { $0.guarded(by: survey.hostGuard(for: $0.spec.name)) },
+      members: members.map { $0.guarded(by: observedState.hostGuard(for: $0.spec.name)) },
       width: width
     )
   }
@@ -29,10 +29,12 @@ extension Fleet.Member {
   }
 }
 
-extension Surveyor {
+extension StateReader {
   /// Returns the connections for a command that probes no host: they check the owner and the name.
   package func guardedFleet() -> Fleet {
-    fleet.guarded(by: Survey(cluster, record: Survey.Record(folder: state.path, owner: owner)))
+    fleet.guarded(
+      by: ObservedState(cluster, record: ObservedState.Record(folder: state.path, owner: owner))
+    )
   }
 
   /// Returns a connection that checks only the owner.

@@ -10,22 +10,26 @@ package import Values
 /// The cluster's control plane, which runs on hosts of the spec or in Amazon EKS.
 package protocol ControlPlane: Sendable {
   /// Reads only the state folder.
-  init(recordedBy surveyor: Surveyor) async throws
+  init(recordedBy stateReader: StateReader) async throws
 
   /// Finds the control plane, and returns it with a survey that has what was read.
-  /// - Throws: `Failure` or `Failures`, also for a `Refusal`.
-  static func read(_ source: ControlPlaneSource, after hosts: Survey, _ surveyor: Surveyor)
-    async throws -> (Survey, any ControlPlane)
+  /// - Throws: `Failure` or `Failures`, also for a `PreflightCheck`.
+  static func read(
+    _ source: ControlPlaneSource,
+    after hosts: ObservedState,
+    _ stateReader: StateReader
+  )
+    async throws -> (ObservedState, any ControlPlane)
 
   /// nil if the state folder does not keep them.
-  var keys: Survey.Keys? { get }
+  var keys: ObservedState.Keys? { get }
 
   var clients: ClusterClients { get }
 
   func credentials(of host: String, _ facts: HostFacts) -> HostCredentials
 
   /// Writes credentials and records to the state folder.
-  func save(_ survey: Survey, in state: StateFolder) throws
+  func save(_ observedState: ObservedState, in state: StateDirectory) throws
 
   /// The operator's kubeconfig.
   func kubeconfig() throws -> Sensitive

@@ -20,27 +20,34 @@ struct EKSControlPlane: ControlPlane {
   private var certificates: [String: Credential] = [:]
   private let isBoot: Bool
 
-  var keys: Survey.Keys? { nil }
+  var keys: ObservedState.Keys? { nil }
 
-  private init(_ membership: EKSMembership, _ surveyor: Surveyor) {
+  private init(_ membership: EKSMembership, _ stateReader: StateReader) {
     self.membership = membership
     clients = ClusterClients(
-      cluster: surveyor.cluster,
-      eks: EKSCredentials(membership, spec: surveyor.cluster.controlPlane.eks ?? EKSSpec()),
-      forwards: PortForwards(fleet: surveyor.fleet)
+      cluster: stateReader.cluster,
+      eks: EKSCredentials(membership, spec: stateReader.cluster.controlPlane.eks ?? EKSSpec()),
+      forwards: PortForwards(fleet: stateReader.fleet)
     )
-    isBoot = surveyor.state.path.hasPrefix(HostScript.bootFolder + "/")
+    isBoot = stateReader.state.path.hasPrefix(HostScript.bootFolder + "/")
   }
 
-  init(recordedBy surveyor: Surveyor) async throws {
-    let state: StateFolder = surveyor.state
-    self.init(try await surveyor.discovery.membership(state.facts(), known: state.eks()), surveyor)
+  init(recordedBy stateReader: StateReader) async throws {
+    let state: StateDirectory = stateReader.state
+    self.init(
+      try await stateReader.discovery.membership(state.facts(), known: state.eks()),
+      stateReader
+    )
   }
 
-  static func read(_ source: ControlPlaneSource, after hosts: Survey, _ surveyor: Surveyor)
-    async throws -> (Survey, any ControlPlane)
+  static func read(
+    _ source: ControlPlaneSource,
+    after hosts: ObservedState,
+    _ stateReader: StateReader
+  )
+    async throws -> (ObservedState, any ControlPlane)
   {
-    let (cluster, state) = (surveyor.cluster, surveyor.state)
+    let (cluster, state) = (stateReader.cluster, stateReader.state)
     let spec = cluster.controlPlane.eks ?? EKSSpec()
     var facts: [String: HostFacts] = hosts.facts
     var identities: AWSIdentities?
@@ -51,37 +58,40 @@ struct EKSControlPlane: ControlPlane {
         recorded: (try? state.facts()) ?? [:]
       )
     }
-    let membership = try await surveyor.discovery.membership(
+    let membership = try await stateReader.discovery.membership(
       facts,
       known: identities == nil ? state.eks() : nil
     )
-    var found = Self(membership, surveyor)
+    var found = Self(membership, stateReader)
     facts.takeNodeAddresses(in: membership)
-    let survey: Survey = hosts.with(facts: facts)
-      .with(Survey.EKSCluster(membership: membership, undescribed: identities?.unchecked))
-    found.maxPods = try await surveyor.discovery.maxPods(of: facts, in: membership)
+    let observedState: ObservedState = hosts.with(facts: facts)
+      .with(ObservedState.EKSCluster(membership: membership, undescribed: identities?.unchecked))
+    found.maxPods = try await stateReader.discovery.maxPods(of: facts, in: membership)
     if case .live(let intent) = source, let identities {
-      if let summary = identities.summary(of: cluster, facts: survey.facts) {
-        await surveyor.events(.note(summary))
+      if let summary = identities.summary(of: cluster, facts: observedState.facts) {
+        await stateReader.events(.note(summary))
       }
-      try Refusal.check(.eks, of: survey, for: intent)
-      for warning in EKSChecks.warnings(survey) + [identities.nameWarning].compactMap(\.self) {
-        await surveyor.events(.note("warning: \(warning)"))
+      try PreflightCheck.check(.eks, of: observedState, for: intent)
+      for warning in EKSChecks.warnings(observedState) + [identities.nameWarning].compactMap(\.self)
+      {
+        await stateReader.events(.note("warning: \(warning)"))
       }
     }
-    guard let folder = spec.hybrid?.certificates else { return (survey, found) }
+    guard let folder = spec.hybrid?.certificates else { return (observedState, found) }
     var faults: [Failure] = []
-    for host in cluster.hosts.map(\.name) where survey.facts[host] != nil {
+    for host in cluster.hosts.map(\.name) where observedState.facts[host] != nil {
       do {
         let certificate = try HostCertificate(of: host, in: folder)
         found.certificates[host] = certificate.credential
-        if let warning = certificate.warning { await surveyor.events(.note("warning: \(warning)")) }
+        if let warning = certificate.warning {
+          await stateReader.events(.note("warning: \(warning)"))
+        }
       } catch let failure as Failure {
         faults.append(failure)
       }
     }
     guard faults.isEmpty else { throw Failures(faults) }
-    return (survey, found)
+    return (observedState, found)
   }
 
   func credentials(of host: String, _ facts: HostFacts) -> HostCredentials {
@@ -91,7 +101,9 @@ struct EKSControlPlane: ControlPlane {
     return HostCredentials(eks: own, certificate: certificates[host], isBoot: isBoot)
   }
 
-  func save(_ survey: Survey, in state: StateFolder) throws { try state.record(eks: membership) }
+  func save(_ observedState: ObservedState, in state: StateDirectory) throws {
+    try state.record(eks: membership)
+  }
 
   func kubeconfig() -> Sensitive { Sensitive(EKSKubeconfig.text(membership)) }
 }

@@ -11,46 +11,54 @@ import Values
 struct OwnControlPlane: ControlPlane {
   let clients: ClusterClients
   private let credentials: PKIOutcome
-  private let surveyor: Surveyor
+  private let stateReader: StateReader
 
-  private var cluster: ClusterSpec { surveyor.cluster }
+  private var cluster: ClusterSpec { stateReader.cluster }
 
-  private init(_ credentials: PKIOutcome, asking working: ClusterSpec, _ surveyor: Surveyor) {
-    (self.credentials, self.surveyor) = (credentials, surveyor)
+  private init(_ credentials: PKIOutcome, asking working: ClusterSpec, _ stateReader: StateReader) {
+    (self.credentials, self.stateReader) = (credentials, stateReader)
     clients = ClusterClients(
       cluster: working,
       pki: credentials.bundle,
-      forwards: PortForwards(fleet: surveyor.fleet),
-      simulated: surveyor.inputs.servers
+      forwards: PortForwards(fleet: stateReader.fleet),
+      simulated: stateReader.inputs.servers
     )
   }
 
-  init(recordedBy surveyor: Surveyor) async throws {
-    let credentials = try await surveyor.store.loadForLogin(cluster: surveyor.cluster)
-    self.init(credentials, asking: surveyor.cluster, surveyor)
+  init(recordedBy stateReader: StateReader) async throws {
+    let credentials = try await stateReader.store.loadForLogin(cluster: stateReader.cluster)
+    self.init(credentials, asking: stateReader.cluster, stateReader)
   }
 
-  static func read(_ source: ControlPlaneSource, after hosts: Survey, _ surveyor: Surveyor)
-    async throws -> (Survey, any ControlPlane)
+  static func read(
+    _ source: ControlPlaneSource,
+    after hosts: ObservedState,
+    _ stateReader: StateReader
+  )
+    async throws -> (ObservedState, any ControlPlane)
   {
-    if case .live = source { await surveyor.events(.phase("credentials")) }
-    let credentials = try await surveyor.store.draft(cluster: surveyor.cluster)
+    if case .live = source { await stateReader.events(.phase("credentials")) }
+    let credentials = try await stateReader.store.draft(cluster: stateReader.cluster)
     // Each request would wait for a server that does not answer.
-    let found = Self(credentials, asking: hosts.working, surveyor)
-    var survey: Survey = hosts.with(found.keys)
-    for warning in credentials.warnings { await surveyor.events(.note("warning: \(warning)")) }
+    let found = Self(credentials, asking: hosts.working, stateReader)
+    var observedState: ObservedState = hosts.with(found.keys)
+    for warning in credentials.warnings { await stateReader.events(.note("warning: \(warning)")) }
     switch source {
-    case .draft(let intent): try Refusal.check(.keys, of: survey, for: intent)
+    case .draft(let intent): try PreflightCheck.check(.keys, of: observedState, for: intent)
     case .live(let intent):
-      try Refusal.check(.keys, of: survey, for: intent)
-      survey = try await ServerObserver(surveyor: surveyor, clients: found.clients, intent: intent)
-        .observe(after: survey, hasExpiredCA: found.hasExpiredCA(survey))
+      try PreflightCheck.check(.keys, of: observedState, for: intent)
+      observedState = try await ServerObserver(
+        stateReader: stateReader,
+        clients: found.clients,
+        intent: intent
+      )
+      .observe(after: observedState, hasExpiredCA: found.hasExpiredCA(observedState))
     }
-    return (try survey.withPodSubnets(surveyor.state), found)
+    return (try observedState.withPodSubnets(stateReader.state), found)
   }
 
-  var keys: Survey.Keys? {
-    var keys = Survey.Keys(
+  var keys: ObservedState.Keys? {
+    var keys = ObservedState.Keys(
       authority: credentials.bundle.owner,
       secrets: credentials.bundle.encryptionKeys.map { Digest(of: $0.secret.reveal()) },
       tokens: credentials.bundle.tokenKeys.map { Digest(of: $0) },
@@ -70,21 +78,21 @@ struct OwnControlPlane: ControlPlane {
   }
 
   /// A lost CA cannot renew an expired certificate either.
-  private func hasExpiredCA(_ survey: Survey) throws -> Bool {
-    try !surveyor.store.expiredAuthorities(isReplaced: true).isEmpty
-      || survey.recovery == .trusting
-        && !credentials.bundle.servesOldPods(on: survey.apiServers, of: cluster)
+  private func hasExpiredCA(_ observedState: ObservedState) throws -> Bool {
+    try !stateReader.store.expiredAuthorities(isReplaced: true).isEmpty
+      || observedState.recovery == .trusting
+        && !credentials.bundle.servesOldPods(on: observedState.apiServers, of: cluster)
   }
 
   func credentials(of host: String, _ facts: HostFacts) -> HostCredentials {
     HostCredentials(pki: credentials.bundle)
   }
 
-  func save(_ survey: Survey, in state: StateFolder) throws {
-    try surveyor.store.save(credentials)
+  func save(_ observedState: ObservedState, in state: StateDirectory) throws {
+    try stateReader.store.save(credentials)
     try state.update {
-      $0.etcd = survey.etcdRecord
-      guard let subnets = survey.subnets else { return }
+      $0.etcd = observedState.etcdRecord
+      guard let subnets = observedState.subnets else { return }
       ($0.podSubnets, $0.otherNodes) = (subnets.pods, subnets.otherNodes)
     }
     try state.write(try kubeconfig().reveal(), to: "admin.conf")
@@ -108,12 +116,12 @@ struct OwnControlPlane: ControlPlane {
   }
 }
 
-extension Survey {
+extension ObservedState {
   /// Returns the survey with the pod subnets of the hosts, and the other nodes.
   ///
   /// Subnets stay the same while any host belongs to the cluster, or its data waits to be restored.
   /// After a reset, they are assigned again.
-  func withPodSubnets(_ state: StateFolder) throws -> Survey {
+  func withPodSubnets(_ state: StateDirectory) throws -> ObservedState {
     let record = try state.read()
     let isInstalled = facts.values.contains { $0.manifestCluster == cluster.name }
     let recorded = isInstalled || record.etcd.isFormed ? record.podSubnets : [:]

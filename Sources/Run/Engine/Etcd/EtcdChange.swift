@@ -10,11 +10,11 @@ import Values
 package struct EtcdChange: Sendable {
   private let cluster: ClusterSpec
   private let fleet: Fleet
-  private let gate: Gate
-  private let state: StateFolder
+  private let gate: HealthCheck
+  private let state: StateDirectory
 
   /// `cluster` has the release that the plan leads to.
-  package init(cluster: ClusterSpec, fleet: Fleet, gate: Gate, state: StateFolder) {
+  package init(cluster: ClusterSpec, fleet: Fleet, gate: HealthCheck, state: StateDirectory) {
     (self.cluster, self.fleet, self.gate, self.state) = (cluster, fleet, gate, state)
   }
 
@@ -65,7 +65,7 @@ package struct EtcdChange: Sendable {
     case .free(.disarm):
       let fault = try await unlessDown { try await room(on: name)?.fault(on: name) }.flatMap(\.self)
       // Even a little room lets the cluster work until somebody has made more.
-      do { try await free(.disarm, step, EtcdRoom.remedy) } catch let failure as Failure {
+      do { try await free(.disarm, step, EtcdQuota.remedy) } catch let failure as Failure {
         throw fault ?? failure
       }
       if let fault { throw fault }
@@ -107,10 +107,10 @@ package struct EtcdChange: Sendable {
     await done("\(host): \(step.summary)")
   }
 
-  private func room(on host: String) async throws -> EtcdRoom? {
+  private func room(on host: String) async throws -> EtcdQuota? {
     try await gate.clients.withEtcd(of: host) { etcd in
       guard let quota = try await etcd.runningQuota() else { return nil }
-      return EtcdRoom(size: try await etcd.status().databaseSize, quota: quota)
+      return EtcdQuota(size: try await etcd.status().databaseSize, quota: quota)
     }
   }
 

@@ -10,10 +10,10 @@ import Values
 /// Reads whose data the hosts have, and what etcd's members say.
 package struct EtcdObserver: Sendable {
   private let cluster: ClusterSpec
-  private let state: StateFolder
+  private let state: StateDirectory
   private let fleet: Fleet
 
-  package init(cluster: ClusterSpec, state: StateFolder, fleet: Fleet) {
+  package init(cluster: ClusterSpec, state: StateDirectory, fleet: Fleet) {
     (self.cluster, self.state, self.fleet) = (cluster, state, fleet)
   }
 

@@ -11,20 +11,24 @@ import Values
 extension EvidenceReader {
   /// Returns the facts of the hosts that answer in time.
   func probe(_ names: [String]? = nil) async throws -> [String: HostFacts] {
-    try await surveyor.fleet.each(of: names) { member in
+    try await stateReader.fleet.each(of: names) { member in
       try await Answer(within: limit * 4) { try await member.access.probe().facts }.value
     }.compactMapValues { try? $0.get() }
   }
 
   func addConflicts(to evidence: inout Evidence, _ probed: [String: HostFacts]) {
     // A damaged record has a finding of its own.
-    let blank = Survey(surveyor.cluster, record: Survey.Record(folder: surveyor.state.path))
-    let survey: Survey = ((try? surveyor.observer(for: .up).records()) ?? blank).with(facts: probed)
-    let agreed: ClusterSpec? = (try? surveyor.state.read())?.agreedSpec.flatMap {
+    let blank = ObservedState(
+      stateReader.cluster,
+      record: ObservedState.Record(folder: stateReader.state.path)
+    )
+    let observedState: ObservedState = ((try? stateReader.observer(for: .up).records()) ?? blank)
+      .with(facts: probed)
+    let agreed: ClusterSpec? = (try? stateReader.state.read())?.agreedSpec.flatMap {
       SpecReader.read(text: $0, file: "").unchecked
     }
     let obstacles: [String?: [HostObstacle]] = Dictionary(
-      grouping: (try? HostObstacle.all(in: survey, recorded: facts, agreed: agreed)) ?? [],
+      grouping: (try? HostObstacle.all(in: observedState, recorded: facts, agreed: agreed)) ?? [],
       by: \.failure.host
     )
     for (index, name) in evidence.hosts.map(\.name).enumerated() {
@@ -47,7 +51,7 @@ extension EvidenceReader {
     let answer = try await Answer(within: limit * 12) {
       try await clients.withAPI(of: server) { api in
         async let error: String? = OutcomeReader(api: api, limit: limit).podError()
-        let traffic: TrafficTrials = TrafficTrials(api: api, fleet: surveyor.fleet)
+        let traffic: TrafficProber = TrafficProber(api: api, fleet: stateReader.fleet)
         return (traffic: try await traffic.run(in: known), error: try await error)
       }
     }
@@ -86,9 +90,11 @@ extension EvidenceReader {
 
   /// Adds what `up` would change, if a finding recommends it.
   package func addPlan(to evidence: inout Evidence) async throws {
-    guard evidence.recommendsUp, surveyor.cluster.kubernetes.version != .unspecified else { return }
+    guard evidence.recommendsUp, stateReader.cluster.kubernetes.version != .unspecified else {
+      return
+    }
     let answer: Answer<ClusterPlan> = try await Answer(within: limit * 8) {
-      try await surveyor.silenced.plan()
+      try await stateReader.silenced.plan()
     }
     guard let plan = answer.value else {
       let why: Substring = (answer.error ?? "").prefix { $0 != "\n" }
@@ -108,12 +114,12 @@ extension EvidenceReader {
     let answering: Set<String> = Set(evidence.hosts.filter { $0.sample != nil }.map(\.name))
     let names: Set<String> = answering.intersection(evidence.suspects + wanted.keys)
     let addresses: [IPAddress] = evidence.trafficAddresses
-    let found = try await surveyor.fleet.each(of: Array(names)) { member in
+    let found = try await stateReader.fleet.each(of: Array(names)) { member in
       let units = (wanted[member.spec.name] ?? []).compactMap(\.log).distinct
       let script: String =
         HostSample.script(forLogsOf: units)
         + HostSample.script(forChangesOn: member.spec, in: cluster, towards: addresses)
-      return Redactor(ClusterSecrets(of: cluster, state: surveyor.state).values).redact(
+      return Redactor(ClusterSecrets(of: cluster, state: stateReader.state).values).redact(
         try await member.output(of: script)
       )
     }

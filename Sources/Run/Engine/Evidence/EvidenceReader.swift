@@ -12,16 +12,16 @@ import Values
 
 /// Collects the evidence for a diagnosis; it only reads, and goes on without what does not answer.
 package struct EvidenceReader: Sendable {
-  let surveyor: Surveyor
+  let stateReader: StateReader
   let limit: Duration
   let facts: [String: HostFacts]
   let cluster: ClusterSpec
 
   /// A service that takes longer than `limit` counts as silent.
-  package init(_ surveyor: Surveyor, limit: Duration) throws {
-    (self.surveyor, self.limit) = (surveyor, limit)
-    facts = try surveyor.state.facts()
-    cluster = surveyor.cluster.withAddresses(facts)
+  package init(_ stateReader: StateReader, limit: Duration) throws {
+    (self.stateReader, self.limit) = (stateReader, limit)
+    facts = try stateReader.state.facts()
+    cluster = stateReader.cluster.withAddresses(facts)
   }
 
   /// Returns the evidence, and the nodes by host name.
@@ -31,9 +31,9 @@ package struct EvidenceReader: Sendable {
     evidence: Evidence, nodes: [String: NodeStatus]
   ) {
     var login = Answer<ClusterClients>.unasked
-    if surveyor.state.exists {
+    if stateReader.state.exists {
       login = try await Answer(within: limit * 12) {
-        try await surveyor.recordedControlPlane().clients
+        try await stateReader.recordedControlPlane().clients
       }
     }
     async let probed: [String: HostFacts] = probe()
@@ -41,12 +41,12 @@ package struct EvidenceReader: Sendable {
     // A member may have answered before it noticed the loss of the hosts that have timed out since.
     for (index, first) in evidence.hosts.enumerated()
     where first.member.value?.hasLeader == true && evidence.reachesOnlyMinority {
-      guard let member = surveyor.fleet[first.name] else { continue }
+      guard let member = stateReader.fleet[first.name] else { continue }
       evidence.hosts[index] = (try? await host(first.spec, member, login.value)) ?? first
       evidence.hosts[index].strayData = first.strayData
     }
     addConflicts(to: &evidence, try await probed)
-    evidence.tokenKeys = ((try? PKIStore(directory: surveyor.state.pki).tokenKeys()) ?? []).map {
+    evidence.tokenKeys = ((try? PKIStore(directory: stateReader.state.pki).tokenKeys()) ?? []).map {
       Digest(of: $0)
     }
     var nodes: [String: NodeStatus] = [:]
@@ -57,7 +57,7 @@ package struct EvidenceReader: Sendable {
       try await addLeases(to: &evidence, clients)
       if withTrials { try await addTrials(to: &evidence, clients) }
     }
-    evidence.failedChecks = surveyor.state.failedChecks
+    evidence.failedChecks = stateReader.state.failedChecks
     try await addLogs(to: &evidence)
     return (evidence, nodes)
   }
@@ -65,7 +65,7 @@ package struct EvidenceReader: Sendable {
   /// Asks only the hosts with etcd, and none of their servers.
   package func members() async throws -> [HostEvidence] {
     let specs: [HostSpec] = cluster.hosts(with: .etcd)
-    let found = try await surveyor.fleet.each(of: specs.map(\.name)) {
+    let found = try await stateReader.fleet.each(of: specs.map(\.name)) {
       try await host($0.spec, $0, nil)
     }
     return specs.map { (try? found[$0.name]?.get()) ?? HostEvidence($0) }
@@ -83,7 +83,7 @@ package struct EvidenceReader: Sendable {
       }
     }
     async let probed: [String: HostFacts] = probe(names)
-    let found = try await surveyor.fleet.each(of: names) { member in
+    let found = try await stateReader.fleet.each(of: names) { member in
       try await host(specs.first { $0.name == member.spec.name } ?? member.spec, member, clients)
     }
     let reading: APIReader.Reading? = try await answer.value
@@ -102,10 +102,14 @@ package struct EvidenceReader: Sendable {
   func nodeName(_ host: String) -> String { facts[host]?.nodeName ?? host }
 
   private func hosts(_ clients: ClusterClients?) async throws -> [HostEvidence] {
-    async let strays = EtcdObserver(cluster: cluster, state: surveyor.state, fleet: surveyor.fleet)
-      .strays()
+    async let strays = EtcdObserver(
+      cluster: cluster,
+      state: stateReader.state,
+      fleet: stateReader.fleet
+    )
+    .strays()
     let specs = Dictionary(cluster.hosts.map { ($0.name, $0) }) { $1 }
-    let found = try await surveyor.fleet.each {
+    let found = try await stateReader.fleet.each {
       try await host(specs[$0.spec.name] ?? $0.spec, $0, clients)
     }
     let data = try await strays
@@ -186,7 +190,7 @@ package struct EvidenceReader: Sendable {
 
   private func addJoinFaults(to evidence: inout Evidence, _ clients: ClusterClients) async throws {
     let outside = evidence.hosts.filter { $0.runs("kubelet") == true && $0.node?.isReady != true }
-    let found = try await surveyor.fleet.each(of: outside.map(\.name)) {
+    let found = try await stateReader.fleet.each(of: outside.map(\.name)) {
       try await JoinCheck(on: $0, clients, nodeName: nodeName($0.spec.name))?.findings ?? []
     }
     for (index, host) in evidence.hosts.enumerated() {

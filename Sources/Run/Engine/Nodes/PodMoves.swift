@@ -20,7 +20,7 @@ struct PodMoves: Sendable, Equatable {
     ending: Set<String> = [],
     isReboot: Bool = false,
     pods: [NodePod],
-    room: [String: NodeRoom]?,
+    room: [String: NodeResources]?,
     taints: [String: Set<String>] = [:],
     cordoned: Set<String> = [],
     bound: Set<String> = [],
@@ -70,10 +70,10 @@ struct PodMoves: Sendable, Equatable {
       free[pod.node] = free[pod.node].map { $0 - pod.requests }
     }
     let tight = nodes.filter { node in
-      let needed = (leaving[node] ?? []).reduce(NodeRoom()) { $0 + $1.requests }
+      let needed = (leaving[node] ?? []).reduce(NodeResources()) { $0 + $1.requests }
       let tolerated = taints[node] ?? []
       let others = free.filter { $0.key != node && (taints[$0.key] ?? []).isSubset(of: tolerated) }
-        .values.reduce(NodeRoom(), +)
+        .values.reduce(NodeResources(), +)
       return needed.cpus > others.cpus || needed.memory > others.memory
     }
     if !tight.isEmpty {
@@ -107,7 +107,7 @@ extension ClusterClients {
       let pods = try await api.skim("/api/v1/pods?fieldSelector=\(unfinished)") { NodePod($0) }
       let room = try await api.skim("/api/v1/nodes") { node in
         let status = NodeStatus(node)
-        return (status, NodeRoom(node["status"]?["allocatable"]))
+        return (status, NodeResources(node["status"]?["allocatable"]))
       }
       var blocked: [String: String] = [:]
       let strict = try await api.namespacesWithoutSpareDisruptions()

@@ -9,12 +9,12 @@ import Platform
 import Values
 
 extension SharedKeys {
-  static func areIn(_ state: StateFolder) -> Bool {
+  static func areIn(_ state: StateDirectory) -> Bool {
     PathKind(at: "\(state.pki)/certs/kube-proxy.crt") != nil
   }
 
   /// Stops earlier programs, whose runs and timers would install the revoked keys again.
-  static func retire(in state: StateFolder) throws {
+  static func retire(in state: StateDirectory) throws {
     guard areIn(state), try state.read().usesNodeKeys == nil else { return }
     try state.update { $0.usesNodeKeys = true }
   }

@@ -12,42 +12,44 @@ import Values
 ///
 /// It compares nothing with the spec, and changes nothing.
 package struct RebootObserver: Sendable {
-  private let surveyor: Surveyor
+  private let stateReader: StateReader
   private let request: RebootRequest
 
-  package init(_ surveyor: Surveyor, _ request: RebootRequest) {
-    (self.surveyor, self.request) = (surveyor, request)
+  package init(_ stateReader: StateReader, _ request: RebootRequest) {
+    (self.stateReader, self.request) = (stateReader, request)
   }
 
   /// First waits for the hosts that an interrupted run has told to reboot.
-  package func observe(timeout: Duration) async throws -> Observed {
-    let (cluster, state, fleet) = (surveyor.cluster, surveyor.state, surveyor.fleet)
-    var survey = try surveyor.observer(for: .reboot).records()
-    let controlPlane: any ControlPlane = try await surveyor.recordedControlPlane()
+  package func observe(timeout: Duration) async throws -> ObservedCluster {
+    let (cluster, state, fleet) = (stateReader.cluster, stateReader.state, stateReader.fleet)
+    var observedState = try stateReader.observer(for: .reboot).records()
+    let controlPlane: any ControlPlane = try await stateReader.recordedControlPlane()
     let clients: ClusterClients = controlPlane.clients
-    survey = survey.with(controlPlane.keys)
-    let booting = survey.rebootRecord?.continued(by: request)?.boots ?? [:]
+    observedState = observedState.with(controlPlane.keys)
+    let booting = observedState.rebootRecord?.continued(by: request)?.boots ?? [:]
     try await Rebooter(
-      survey: survey,
+      observedState: observedState,
       fleet: fleet,
       state: state,
       timeout: timeout,
-      events: surveyor.events
+      events: stateReader.events
     ).awaitAnswers(of: Array(booting.keys))
-    survey = survey.with(try await machines())
-    try Refusal.check(.answers, of: survey, for: .reboot)
-    try Refusal.check(.keys, of: survey, for: .reboot)
+    observedState = observedState.with(try await machines())
+    try PreflightCheck.check(.answers, of: observedState, for: .reboot)
+    try PreflightCheck.check(.keys, of: observedState, for: .reboot)
     let etcd = try await EtcdObserver(cluster: cluster, state: state, fleet: fleet)
-      .observe(survey.facts, clients, surveyor.events)
-    survey = survey.with(etcd).with(try await Consequences(clients: clients).nodes(of: cluster))
-    let drained = Planner.drainedNodes(request, survey)
+      .observe(observedState.facts, clients, stateReader.events)
+    observedState = observedState.with(etcd).with(
+      try await Consequences(clients: clients).nodes(of: cluster)
+    )
+    let drained = Planner.drainedNodes(request, observedState)
     let moves = try await unlessDown {
       try await clients.podMoves(of: drained, ending: [], to: [], isReboot: true)
     }
-    survey = survey.adding(warnings: moves?.warnings ?? [])
-    try await requireWayBack(for: Planner.rebootedNodes(request, survey), clients)
-    return Observed(
-      survey: survey,
+    observedState = observedState.adding(warnings: moves?.warnings ?? [])
+    try await requireWayBack(for: Planner.rebootedNodes(request, observedState), clients)
+    return ObservedCluster(
+      observedState: observedState,
       objects: ObjectReader(cluster: cluster, podSubnets: [:], clients: clients)
     )
   }
@@ -56,7 +58,7 @@ package struct RebootObserver: Sendable {
   private func requireWayBack(for nodes: [String], _ clients: ClusterClients) async throws {
     let pods: [NodePod] =
       (try await unlessDown { try await clients.podsNeedingCordonedNodes() } ?? [])
-      .filter { nodes.contains($0.node) && !surveyor.tolerated.contains($0.workload) }
+      .filter { nodes.contains($0.node) && !stateReader.tolerated.contains($0.workload) }
     guard !pods.isEmpty else { return }
     let names: String = pods.map { TerminalText.escape($0.node) }.distinct.joined(separator: " ")
     throw Failure(
@@ -68,10 +70,10 @@ package struct RebootObserver: Sendable {
     )
   }
 
-  private func machines() async throws -> Survey.Machines {
-    var found = Survey.Machines(facts: [:])
-    let recorded = try surveyor.state.facts()
-    for (host, answer) in try await surveyor.probe.each() {
+  private func machines() async throws -> ObservedState.Machines {
+    var found = ObservedState.Machines(facts: [:])
+    let recorded = try stateReader.state.facts()
+    for (host, answer) in try await stateReader.probe.each() {
       switch answer {
       case .failure(let failure): found.skipped[host] = failure
       case .success(var probe):

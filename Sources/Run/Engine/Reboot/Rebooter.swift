@@ -9,9 +9,9 @@ import Values
 
 /// Runs the steps that update and reboot hosts.
 struct Rebooter: Sendable {
-  let survey: Survey
+  let observedState: ObservedState
   let fleet: Fleet
-  let state: StateFolder
+  let state: StateDirectory
   /// The time limit of other waits.
   let timeout: Duration
   let events: EventSink
@@ -22,11 +22,11 @@ struct Rebooter: Sendable {
   func updatePackages(of hosts: [String]) async throws {
     _ = try await fleet.all(of: hosts) { member in
       let host = member.spec.name
-      guard let manager = survey.facts[host]?.packageManager?.rawValue else { return }
+      guard let manager = observedState.facts[host]?.packageManager?.rawValue else { return }
       await events(.phase("\(host): update the packages"))
       let result = try await member.access.run(
         .updatePackages(manager: manager),
-        of: survey.cluster.name,
+        of: observedState.cluster.name,
         events
       )
       try await require(result, on: host, or: "cannot update the packages, so it has not rebooted")
@@ -68,7 +68,7 @@ struct Rebooter: Sendable {
       do {
         let result = try await member.access.run(
           .reboot(from: boot),
-          of: survey.cluster.name,
+          of: observedState.cluster.name,
           events
         )
         // The shutdown may end the script with a signal.
@@ -120,7 +120,7 @@ struct Rebooter: Sendable {
         .step,
         host: host,
         what,
-        why: survey.cluster.redacting(log?.joined(separator: "\n") ?? result.standardError),
+        why: observedState.cluster.redacting(log?.joined(separator: "\n") ?? result.standardError),
         remedy: Applier.continueRemedy
       )
     }

@@ -11,45 +11,48 @@ import Values
 
 /// Reads a cluster whose state folder is lost.
 package struct RecoveryObserver: Sendable {
-  private let surveyor: Surveyor
+  private let stateReader: StateReader
 
-  package init(_ surveyor: Surveyor) { self.surveyor = surveyor }
+  package init(_ stateReader: StateReader) { self.stateReader = stateReader }
 
   /// Like a renewal, this part of a recovery changes only certificates.
-  private var observer: Observer { surveyor.observer(for: .renew) }
-  private var cluster: ClusterSpec { surveyor.cluster }
+  private var observer: Observer { stateReader.observer(for: .renew) }
+  private var cluster: ClusterSpec { stateReader.cluster }
 
   /// Returns the facts of the cluster's hosts, and their files in the order of the spec.
-  package func hosts() async throws -> (Survey, [SurvivingFiles]) {
-    var record: Survey.Record = try observer.records().record
+  package func hosts() async throws -> (ObservedState, [SurvivingFiles]) {
+    var record: ObservedState.Record = try observer.records().record
     (record.lacksKeys, record.recovery) = (false, nil)
-    let answers = try await surveyor.probe.each()
+    let answers = try await stateReader.probe.each()
     let probes = answers.compactMapValues { try? $0.get() }
       .filter { $1.facts.manifestCluster == cluster.name }
-    var machines = Survey.Machines(
+    var machines = ObservedState.Machines(
       facts: answers.compactMapValues { try? $0.get().facts },
       skipped: answers.failures()
     )
-    var survey: Survey = Survey(cluster, record: record).with(machines)
-    let failures: [Failure] = cluster.hosts.compactMap { survey.skipped[$0.name] }
-    guard failures.allSatisfy(\.isSilence), !survey.apiServers.isEmpty else {
+    var observedState: ObservedState = ObservedState(cluster, record: record).with(machines)
+    let failures: [Failure] = cluster.hosts.compactMap { observedState.skipped[$0.name] }
+    guard failures.allSatisfy(\.isSilence), !observedState.apiServers.isEmpty else {
       throw Failures(failures)
     }
-    let foreign: [Failure] = MachineChecks.foreignHosts(survey)
+    let foreign: [Failure] = MachineChecks.foreignHosts(observedState)
     guard foreign.isEmpty else { throw Failures(foreign) }
     machines.facts = probes.mapValues(\.facts)
     machines.manifests = try probes.mapValues { try Manifest.parse($0.manifest).entries }
     record.owner =
-      record.owner ?? survey.apiServers.compactMap { machines.facts[$0]?.clusterCA }.first
-    survey = survey.with(record).with(machines)
+      record.owner ?? observedState.apiServers.compactMap { machines.facts[$0]?.clusterCA }.first
+    observedState = observedState.with(record).with(machines)
     // The operation decides about shared state.
     record.sharedVersion = .max
-    for phase in [Refusal.Phase.answers, .hosts] {
-      try Refusal.check(phase, of: survey.with(record), for: .renew)
+    for phase in [PreflightCheck.Phase.answers, .hosts] {
+      try PreflightCheck.check(phase, of: observedState.with(record), for: .renew)
     }
-    await surveyor.events(.phase("read the keys"))
-    let files = try await surveyor.fleet.guarded(by: survey).all(of: Array(probes.keys), read)
-    return (survey, cluster.hosts.compactMap { files[$0.name] })
+    await stateReader.events(.phase("read the keys"))
+    let files = try await stateReader.fleet.guarded(by: observedState).all(
+      of: Array(probes.keys),
+      read
+    )
+    return (observedState, cluster.hosts.compactMap { files[$0.name] })
   }
 
   @Sendable private func read(_ member: Fleet.Member) async throws -> SurvivingFiles {
@@ -71,28 +74,31 @@ package struct RecoveryObserver: Sendable {
   }
 
   /// Compares the servers with the keys that the state folder has by now.
-  package func servers(of hosts: Survey) async throws -> (Observed, AccessOrder) {
-    let servers: Survey = hosts.with(facts: hosts.facts.filter { hosts.hasServer($0.key) })
+  package func servers(of hosts: ObservedState) async throws -> (ObservedCluster, AccessOrder) {
+    let servers: ObservedState = hosts.with(facts: hosts.facts.filter { hosts.hasServer($0.key) })
     let (drafted, controlPlane) = try await OwnControlPlane.read(
       .draft(.renew),
       after: servers,
-      surveyor
+      stateReader
     )
     let clients: ClusterClients = controlPlane.clients
     let etcd = try await EtcdObserver(
       cluster: cluster,
-      state: surveyor.state,
-      fleet: surveyor.fleet
+      state: stateReader.state,
+      fleet: stateReader.fleet
     )
-    .observe(drafted.facts, clients, surveyor.events)
+    .observe(drafted.facts, clients, stateReader.events)
     let states: [HostState] = try await observer.resources(in: .servers, drafted, controlPlane)
-    let survey: Survey = drafted.with(hosts: states)
+    let observedState: ObservedState = drafted.with(hosts: states)
     let objects = ObjectReader(cluster: cluster, podSubnets: [:], clients: clients)
-    return (Observed(survey: survey, objects: objects), try AccessOrder(survey, etcd))
+    return (
+      ObservedCluster(observedState: observedState, objects: objects),
+      try AccessOrder(observedState, etcd)
+    )
   }
 
   /// Returns the nodes, which have the part of the record that no file has.
-  package func nodes(_ found: Observed) async throws -> RunningCluster {
+  package func nodes(_ found: ObservedCluster) async throws -> RunningCluster {
     var running = RunningCluster()
     running.nodes = try await found.clients.withAnyAPI { try await $0.nodes() }
       .map(RunningCluster.Node.init)

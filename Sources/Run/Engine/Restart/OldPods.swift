@@ -5,7 +5,7 @@ import Values
 
 /// Finds the running pods that a restart of all workloads has not replaced.
 struct OldPods {
-  private enum Fate {
+  private enum PodOutcome {
     /// Its workload or its operator starts another one if it is deleted.
     case replaceable
     /// Its StatefulSet lacks a node for another pod.
@@ -44,12 +44,12 @@ struct OldPods {
   /// Warns about the pods from before `mark` that nothing would replace.
   /// - Throws: `Failure` (`step`) if there are others.
   func requireNone(before mark: String, stranded: Set<String>) async throws {
-    let old: [(title: String, fate: Fate)] = try await clients.withAnyAPI { api in
+    let old: [(title: String, fate: PodOutcome)] = try await clients.withAnyAPI { api in
       try await api.skim("/api/v1/pods") { pod in
         fate(of: pod, mark, stranded).map { (title: NodePod(pod).title, fate: $0) }
       }.compactMap(\.self)
     }
-    let advice: [(Fate, String)] = [
+    let advice: [(PodOutcome, String)] = [
       (.unowned, "restart them yourself"),
       (.stranded, "restart their StatefulSets when all of their pods have a working node"),
     ]
@@ -91,7 +91,7 @@ struct OldPods {
   }
 
   /// Returns nil for a pod that is new, or does not run.
-  private func fate(of object: JSONValue, _ mark: String, _ stranded: Set<String>) -> Fate? {
+  private func fate(of object: JSONValue, _ mark: String, _ stranded: Set<String>) -> PodOutcome? {
     let pod: NodePod = NodePod(object)
     guard pod.isRunning, !pod.isLeaving, !absentNodes.contains(pod.node), pod.created < mark,
       object["metadata"]?["annotations"]?[RestartedWorkload.annotation]?.string != mark

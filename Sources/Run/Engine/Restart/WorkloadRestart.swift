@@ -58,17 +58,17 @@ package struct WorkloadRestart: Sendable {
   /// Both may need the restart.
   package init(
     _ clients: ClusterClients,
-    _ surveyor: Surveyor,
+    _ stateReader: StateReader,
     so purpose: Purpose,
     timeout: Duration,
     isRepair: Bool
   ) async throws {
-    self.init(clients, so: purpose, timeout: timeout, events: surveyor.events)
-    (tolerated, self.isRepair) = (surveyor.tolerated, isRepair)
+    self.init(clients, so: purpose, timeout: timeout, events: stateReader.events)
+    (tolerated, self.isRepair) = (stateReader.tolerated, isRepair)
     guard !isRepair else { return }
-    between = BetweenHosts(clients, surveyor)
+    between = BetweenHosts(clients, stateReader)
     let servers: [String] = clients.cluster.hosts(with: .controlPlane).map(\.name)
-    serverAge = try await surveyor.fleet.apiStarts(on: servers).values.map(\.age).min()
+    serverAge = try await stateReader.fleet.apiStarts(on: servers).values.map(\.age).min()
   }
 
   /// Workloads that cannot restart only cause a warning, as long as no pod of theirs runs.

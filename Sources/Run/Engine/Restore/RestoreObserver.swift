@@ -10,12 +10,12 @@ package import Values
 
 /// Reads what a restore needs, whether or not the cluster works.
 package struct RestoreObserver: Sendable {
-  private let surveyor: Surveyor
+  private let stateReader: StateReader
 
-  package init(_ surveyor: Surveyor) { self.surveyor = surveyor }
+  package init(_ stateReader: StateReader) { self.stateReader = stateReader }
 
-  private var observer: Observer { surveyor.observer(for: .restore) }
-  private var cluster: ClusterSpec { surveyor.cluster }
+  private var observer: Observer { stateReader.observer(for: .restore) }
+  private var cluster: ClusterSpec { stateReader.cluster }
 
   /// Reads the files that the spec names; a site with charts may be down.
   package func checkFiles() async throws {
@@ -24,7 +24,7 @@ package struct RestoreObserver: Sendable {
     do {
       _ = try await observer.namedObjects()
     } catch  where Failures(in: error).areDownloads {
-      await surveyor.events(
+      await stateReader.events(
         .note("warning: the data can come back, but charts and manifests must wait: \(error)")
       )
     }
@@ -34,94 +34,98 @@ package struct RestoreObserver: Sendable {
   ///
   /// If it continues an interrupted one, it has the report of that one's proof.
   package func observe(_ source: RestoreSource, mayContinue: Bool) async throws
-    -> (Observed, RestoreRecord, DataReport?)
+    -> (ObservedCluster, RestoreRecord, DataReport?)
   {
-    let survey: Survey = try await observer.hosts()
-    try await observer.checkKeys(with: survey.facts)
-    let etcd = EtcdObserver(cluster: cluster, state: surveyor.state, fleet: surveyor.fleet)
-    let disks = try await etcd.disks(survey.facts.filter { survey.hasServer($0.key) })
+    let observedState: ObservedState = try await observer.hosts()
+    try await observer.checkKeys(with: observedState.facts)
+    let etcd = EtcdObserver(cluster: cluster, state: stateReader.state, fleet: stateReader.fleet)
+    let disks = try await etcd.disks(observedState.facts.filter { observedState.hasServer($0.key) })
     let record = try RestoreRecord(
       source,
-      of: survey,
-      replacing: EtcdClusters(disks, recorded: survey.etcdRecord.identity),
+      of: observedState,
+      replacing: EtcdClusters(disks, recorded: observedState.etcdRecord.identity),
       mayContinue: mayContinue,
-      at: surveyor.inputs.now()
+      at: stateReader.inputs.now()
     )
     var earlier: DataReport?
-    if record.id == survey.restore?.id {
-      earlier = try await Prover(survey, record, surveyor).earlierReport()
+    if record.id == observedState.restore?.id {
+      earlier = try await RestoreValidator(observedState, record, stateReader).earlierReport()
       // That data may be on a disk that comes back, so no other data gets its ID.
       if earlier == nil { return try await observe(source, mayContinue: false) }
     }
     // It fails if new nodes cannot resolve the endpoint.
-    _ = try await EndpointCheck(cluster: survey.working, fleet: surveyor.fleet)
-      .warning(nil, facts: survey.facts)
-    return (try await resources(of: survey, for: record), record, earlier)
+    _ = try await EndpointCheck(cluster: observedState.working, fleet: stateReader.fleet)
+      .warning(nil, facts: observedState.facts)
+    return (try await resources(of: observedState, for: record), record, earlier)
   }
 
   /// Reads and checks the hosts again: keys, binaries and packages have come, and take space.
-  package func observe(_ record: RestoreRecord) async throws -> Observed {
+  package func observe(_ record: RestoreRecord) async throws -> ObservedCluster {
     try await resources(of: observer.hosts(), for: record)
   }
 
-  private func resources(of hosts: Survey, for record: RestoreRecord) async throws -> Observed {
+  private func resources(of hosts: ObservedState, for record: RestoreRecord) async throws
+    -> ObservedCluster
+  {
     var (restored, facts) = (hosts.record, hosts.facts)
     restored.etcd = record.etcd
     // The data of an adopted cluster is not taken over any more.
     for host in facts.keys { facts[host]?.etcdData = nil }
-    let survey: Survey = hosts.with(restored).with(facts: facts)
-    var found: Observed = try await observer.observeHosts(of: survey)
-    let unknown: [Binary] = found.survey.newBinaries.values.joined().filter { !$0.isKnown }
+    let observedState: ObservedState = hosts.with(restored).with(facts: facts)
+    var found: ObservedCluster = try await observer.observeHosts(of: observedState)
+    let unknown: [Binary] = found.observedState.newBinaries.values.joined().filter { !$0.isKnown }
     if !unknown.isEmpty {
       // Only with their digests do later plans find them in the caches, and download nothing.
-      _ = try await surveyor.artifacts.unpack(unknown, progress: surveyor.artifactEvents)
-      found = try await observer.observeHosts(of: survey)
+      _ = try await stateReader.artifacts.unpack(unknown, progress: stateReader.artifactEvents)
+      found = try await observer.observeHosts(of: observedState)
     }
-    try Refusal.check(.resources, of: found.survey, for: .restore)
+    try PreflightCheck.check(.resources, of: found.observedState, for: .restore)
     // The state folder keeps this until the cluster stops.
-    found.survey = found.survey.with(hosts.record)
+    found.observedState = found.observedState.with(hosts.record)
     return found
   }
 
   /// Reads only whose the hosts are: no fault of the spec may block the way back.
-  package func observeForUndo() async throws -> Observed {
-    let recorded: Survey = try observer.records()
-    let answers = try await surveyor.probe.each()
+  package func observeForUndo() async throws -> ObservedCluster {
+    let recorded: ObservedState = try observer.records()
+    let answers = try await stateReader.probe.each()
     let probes = answers.compactMapValues { try? $0.get() }
-    let machines = Survey.Machines(
+    let machines = ObservedState.Machines(
       facts: probes.mapValues(\.facts),
       manifests: try probes.mapValues { try Manifest.parse($0.manifest).entries },
       skipped: answers.failures()
     )
-    let survey: Survey = recorded.with(machines)
-    let servers: [Failure] = survey.outage.hosts.compactMap { survey.skipped[$0] }
+    let observedState: ObservedState = recorded.with(machines)
+    let servers: [Failure] = observedState.outage.hosts.compactMap { observedState.skipped[$0] }
     guard servers.isEmpty else { throw Failures(servers) }
-    try Refusal.check(.answers, of: survey, for: .restore)
-    let clients: ClusterClients = try await surveyor.recordedControlPlane().clients
-    return Observed(
-      survey: survey,
+    try PreflightCheck.check(.answers, of: observedState, for: .restore)
+    let clients: ClusterClients = try await stateReader.recordedControlPlane().clients
+    return ObservedCluster(
+      observedState: observedState,
       objects: ObjectReader(cluster: cluster, podSubnets: [:], clients: clients)
     )
   }
 
   /// Returns the newest release of the API servers, if the restore changes their program.
-  package func installedRelease(_ found: Observed) async throws -> KubernetesVersion? {
-    let survey: Survey = found.survey
+  package func installedRelease(_ found: ObservedCluster) async throws -> KubernetesVersion? {
+    let observedState: ObservedState = found.observedState
     // After an unfinished restore, the programs say nothing about the data.
-    guard survey.restore == nil,
-      survey.newBinaries.values.joined().contains(where: { $0.path.hasSuffix(APIServer.name) })
+    guard observedState.restore == nil,
+      observedState.newBinaries.values.joined().contains(where: {
+        $0.path.hasSuffix(APIServer.name)
+      })
     else { return nil }
     return try await ClusterReader(
       cluster: cluster,
-      facts: survey.facts,
-      fleet: surveyor.fleet,
+      facts: observedState.facts,
+      fleet: stateReader.fleet,
       clients: found.clients
     ).read()?.releases.values.max()
   }
 
   /// Returns the namespaces and volumes of the running cluster; nil if it does not answer.
-  package func presentNames(_ found: Observed) async throws -> Set<String>? {
-    guard found.survey.hosts.contains(where: \.mayRunAPIServer) else { return nil }
+  package func presentNames(_ found: ObservedCluster) async throws -> Set<String>? {
+    guard found.observedState.hosts.contains(where: \.mayRunAPIServer) else { return nil }
     return try await unlessDown {
       try await found.clients.withAnyAPI { api in
         var names: [String] = []

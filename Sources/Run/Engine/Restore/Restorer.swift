@@ -9,23 +9,23 @@ package import Values
 
 /// Runs the steps of a restore.
 struct Restorer: Sendable {
-  let survey: Survey
-  let surveyor: Surveyor
+  let observedState: ObservedState
+  let stateReader: StateReader
 
   /// A script may copy and defragment several GiB on a slow disk.
   private static let deadline: Duration = .seconds(3600)
 
   func run(_ step: RestoreStep, on hosts: [String]) async throws {
     switch step {
-    case .announce(let phase): await surveyor.events(.phase(phase))
+    case .announce(let phase): await stateReader.events(.phase(phase))
     case .run(let work, let scripts, let arguments):
       try await run(work.rawValue, on: hosts) { scripts.script(work, arguments[$0] ?? []) }
     case .record(let restore, let etcd):
-      let state: StateFolder = surveyor.state
+      let state: StateDirectory = stateReader.state
       // The data names hosts of the past, which may run the original cluster.
       if restore?.phase == .serving {
-        try state.forgetHosts(state.formerHosts(of: survey.cluster).map(\.name))
-        try state.recordHosts(of: survey, at: .restored)
+        try state.forgetHosts(state.formerHosts(of: observedState.cluster).map(\.name))
+        try state.recordHosts(of: observedState, at: .restored)
       }
       try state.update { $0.set(restore: restore, etcd: etcd) }
       try await state.share()
@@ -42,24 +42,24 @@ struct Restorer: Sendable {
     on hosts: [String],
     _ script: @escaping @Sendable (String) -> String
   ) async throws {
-    let outcomes: Fleet.Outcomes<Void> = try await surveyor.fleet.each(of: hosts) { member in
+    let outcomes: Fleet.Outcomes<Void> = try await stateReader.fleet.each(of: hosts) { member in
       let result: ScriptResult = try await result(of: script(member.spec.name), on: member)
       guard result.exitCode != 0 else { return }
       throw Failure(.step, "the restore's step '\(name)' failed", why: result.standardError)
     }
     let failures: [String: Failure] = outcomes.failures()
-    for failure in hosts.filter({ !survey.hasServer($0) }).compactMap({ failures[$0] }) {
-      await surveyor.events(.note("warning: \(failure)"))
+    for failure in hosts.filter({ !observedState.hasServer($0) }).compactMap({ failures[$0] }) {
+      await stateReader.events(.note("warning: \(failure)"))
     }
-    let fatal: [Failure] = hosts.filter(survey.hasServer).compactMap { failures[$0] }
+    let fatal: [Failure] = hosts.filter(observedState.hasServer).compactMap { failures[$0] }
     guard fatal.isEmpty else { throw Failures(fatal) }
   }
 
   func result(of script: String, on member: Fleet.Member) async throws -> ScriptResult {
     let result: ScriptResult = try await member.transport.runLocked(
-      survey.hostGuard(for: member.spec.name).locked(script),
+      observedState.hostGuard(for: member.spec.name).locked(script),
       deadline: Self.deadline,
-      events: surveyor.events
+      events: stateReader.events
     ) { _ in }
     try result.requireExpectedMachine(member.spec.name)
     return result

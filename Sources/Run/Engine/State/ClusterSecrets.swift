@@ -22,7 +22,7 @@ package struct ClusterSecrets {
   private let decrypts: Bool
 
   /// Without `decrypts`, an encrypted file counts only if this run has opened it already.
-  package init(of cluster: ClusterSpec, state: StateFolder?, decrypts: Bool = false) {
+  package init(of cluster: ClusterSpec, state: StateDirectory?, decrypts: Bool = false) {
     self.decrypts = decrypts
     let folders = [state?.pki, cluster.controlPlane.eks?.hybrid?.certificates].compactMap(\.self)
     for folder in folders {

@@ -41,17 +41,19 @@ package struct KnownHost: Sendable, Equatable, Codable {
   }
 
   /// Whether `facts` are those of this host's machine, and not of another one at its address.
-  func isMachine(with facts: HostFacts, in survey: Survey) -> Bool {
-    guard facts.manifestCluster == survey.cluster.name, facts.clusterCA == survey.authority else {
+  func isMachine(with facts: HostFacts, in observedState: ObservedState) -> Bool {
+    guard facts.manifestCluster == observedState.cluster.name,
+      facts.clusterCA == observedState.authority
+    else {
       return false
     }
     guard let identity = facts.identity else {
-      return !survey.facts.values.contains(where: facts.isSameSystem)
-        && !survey.cluster.hosts.contains(where: hasLogin)
+      return !observedState.facts.values.contains(where: facts.isSameSystem)
+        && !observedState.cluster.hosts.contains(where: hasLogin)
     }
     // `up` may be about to rename it.
     return identity == MachineIdentity(id: machine ?? identity.id, host: name)
-      && !survey.facts.values.contains { $0.identity == identity }
+      && !observedState.facts.values.contains { $0.identity == identity }
   }
 
   /// Compares its machine with the one that a spec has under its name.
@@ -103,7 +105,7 @@ extension StateRecord {
   }
 }
 
-extension StateFolder {
+extension StateDirectory {
   /// The hosts of this and of earlier specs, sorted by name.
   package func knownHosts() throws -> [KnownHost] {
     try read().hosts.filter { !distrusted.contains($0.name) }
@@ -152,7 +154,7 @@ extension StateFolder {
 
   /// Those of the known hosts that have left the spec.
   ///
-  /// One whose `nodeIP` another host has was renamed or is gone: `Survey.displacedNodes` tells.
+  /// One whose `nodeIP` another host has was renamed or is gone: `ObservedState.displacedNodes` tells.
   package func formerHosts(of cluster: ClusterSpec) throws -> [KnownHost] {
     try knownHosts().filter { known in
       !cluster.hosts.contains { $0.name == known.name || $0.nodeIP == known.nodeIP }
@@ -160,19 +162,21 @@ extension StateFolder {
   }
 
   /// The same, but none if the run founds a cluster in another place: they serve the original.
-  func formerHosts(in survey: Survey) throws -> [KnownHost] {
+  func formerHosts(in observedState: ObservedState) throws -> [KnownHost] {
     let isCopy: Bool =
-      try survey.etcd?.reusesKeys == true && !knows(.controlPlane, among: survey.cluster.hosts)
-    return isCopy ? [] : try formerHosts(of: survey.cluster)
+      try observedState.etcd?.reusesKeys == true
+      && !knows(.controlPlane, among: observedState.cluster.hosts)
+    return isCopy ? [] : try formerHosts(of: observedState.cluster)
   }
 
   /// Which hosts of etcd a reset reaches; an interrupted one may have wiped them already.
-  package func reach(of survey: Survey) throws -> ResetReach {
-    let hosts: [HostSpec] = try survey.departures.filter { !$0.isReplaced }.map(\.host).filter {
-      let facts: HostFacts? = survey.facts[$0.name]
-      if let facts, facts.holdsEtcdData, facts.manifestCluster != nil { return true }
-      return try knows(.etcd, among: [$0])
-    }
+  package func reach(of observedState: ObservedState) throws -> ResetReach {
+    let hosts: [HostSpec] = try observedState.departures.filter { !$0.isReplaced }.map(\.host)
+      .filter {
+        let facts: HostFacts? = observedState.facts[$0.name]
+        if let facts, facts.holdsEtcdData, facts.manifestCluster != nil { return true }
+        return try knows(.etcd, among: [$0])
+      }
     guard !hosts.isEmpty else { return .noMember }
     let record: EtcdRecord = try etcd()
     guard record.isFormed, !record.initialClusters.isEmpty else { return .member }
@@ -188,29 +192,29 @@ extension StateFolder {
   ///
   /// Until `up` is done, hosts that move keep their former addresses here: the members of etcd know
   /// only those. A former control plane keeps its role until a run has removed its API server.
-  func recordHosts(of survey: Survey, at milestone: Step.Milestone) throws {
+  func recordHosts(of observedState: ObservedState, at milestone: Step.Milestone) throws {
     let known: [KnownHost] = try knownHosts()
     let isDone: Bool = milestone != .agreed
-    let hosts: [KnownHost] = survey.cluster.hosts.compactMap(KnownHost.init).map { host in
+    let hosts: [KnownHost] = observedState.cluster.hosts.compactMap(KnownHost.init).map { host in
       var host = host
       let before: KnownHost? = known.first { $0.name == host.name }
       if !isDone { host.nodeIP = before?.nodeIP ?? host.nodeIP }
-      let isUnchanged: Bool = !isDone || survey.skipped[host.name] != nil
+      let isUnchanged: Bool = !isDone || observedState.skipped[host.name] != nil
       let keepsAPIServer: Bool =
         isUnchanged
         ? before?.roles.contains(.controlPlane) == true
-        : milestone == .restored && survey.hasAPIServerUnit(host.name)
+        : milestone == .restored && observedState.hasAPIServerUnit(host.name)
       if keepsAPIServer {
         host.roles = Role.allCases.filter((host.roles + [.controlPlane]).contains)
       }
-      host.machine = survey.identity(of: host.name)?.id ?? before?.machine
+      host.machine = observedState.identity(of: host.name)?.id ?? before?.machine
       return host
     }
     // A renamed machine has not left.
     let staying = Set<String>(hosts.compactMap(\.machine))
-    let former: [KnownHost] = try formerHosts(in: survey)
+    let former: [KnownHost] = try formerHosts(in: observedState)
     try record(knownHosts: former.filter { $0.machine.map(staying.contains) != true } + hosts)
-    if isDone { try update { $0.forgetAdoptedKubelets(except: Array(survey.skipped.keys)) } }
+    if isDone { try update { $0.forgetAdoptedKubelets(except: Array(observedState.skipped.keys)) } }
     let removed: [String: RemovedHost] = try read().removedHosts ?? [:]
     let rest: [String: RemovedHost] = removed.filter { gone in
       !hosts.contains { $0.name == gone.key }

@@ -57,7 +57,7 @@ extension StateRecord {
   }
 }
 
-extension StateFolder {
+extension StateDirectory {
   /// Forgets members whose nodes are deleted; the hosts of `cluster` still have routes to them.
   package func forgetMembers(_ names: [String], of cluster: ClusterSpec) throws {
     try update { record in

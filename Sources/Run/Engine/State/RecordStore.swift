@@ -33,7 +33,7 @@ final class RecordFiles: RecordStore {
   private var file: String { path + "/state.json" }
 
   func read() throws -> StateRecord {
-    let former = FormerState(path: path)
+    let former = LegacyState(path: path)
     if let record = try former.record() { return record }
     guard let bytes = try JSONRecord.bytes(of: file) else {
       guard former.isRetired else { return StateRecord() }
@@ -52,12 +52,12 @@ final class RecordFiles: RecordStore {
       let bytes = try JSONRecord.encode(record)
       try AtomicFile.update(file, to: bytes)
       last.withLock { $0 = (Data(bytes), record) }
-      try FormerState(path: path).retire()
+      try LegacyState(path: path).retire()
     }
   }
 
   func facts() throws -> [String: HostFacts] {
-    let names: [String] = try FolderListing.names(in: path + "/facts")
+    let names: [String] = try DirectoryListing.names(in: path + "/facts")
     var facts: [String: HostFacts] = [:]
     for name in names where name.hasSuffix(".json") {
       facts[String(name.dropLast(5))] = try JSONRecord.read("\(path)/facts/\(name)")

@@ -100,7 +100,7 @@ extension HostSpec {
   }
 }
 
-extension StateFolder {
+extension StateDirectory {
   /// Returns the hosts whose reports no run may believe, although their certificates still work.
   package func revokedHosts(outside cluster: ClusterSpec) throws -> Set<String> {
     distrusted.union(try read().revocation?.hosts ?? []).subtracting(cluster.hosts.map(\.name))

@@ -29,7 +29,7 @@ package struct SharedRecord: Sendable, Codable {
   }
 }
 
-extension StateFolder {
+extension StateDirectory {
   private static let sharedFile = "shared.json"
 
   /// Optimized builds of Swift 6.3 crash if a task-local value is a bare closure.

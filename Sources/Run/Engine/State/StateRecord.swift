@@ -16,7 +16,7 @@ import Foundation
 ///
 /// A new optional property needs no new format: a program refuses a record with a key that it does
 /// not know. Any other change does, also in the types inside: a new required key, or another name,
-/// type or meaning. Then raise `format`, convert in `FormerState`, and add a fixture.
+/// type or meaning. Then raise `format`, convert in `LegacyState`, and add a fixture.
 package struct StateRecord: Sendable, Equatable, Codable {
   private var format = Self.format
   /// The pod subnet of each node, by host name.
@@ -39,7 +39,7 @@ package struct StateRecord: Sendable, Equatable, Codable {
   /// The specs before it, the oldest first; nil if there were none.
   package var replacedSpecs: [ReplacedSpec]?
   /// The files that the spec named when `up` last changed something.
-  package var agreedFiles: SavedPlan.Seal?
+  package var agreedFiles: SavedPlan.KeyedDigest?
   /// The last git checkout from which `up` has changed something; nil if there was none.
   package var appliedCommit: AppliedCommit?
   /// Whether a run has changed the cluster, and its checks have not passed since.

@@ -16,13 +16,13 @@ import Foundation
 /// Each wait throws `Failure` (`deadline`) with the latest reason.
 struct BetweenHosts: Sendable {
   let clients: ClusterClients
-  let state: StateFolder
+  let state: StateDirectory
   let events: EventSink
-  let inputs: SurveyInputs
+  let inputs: ReaderInputs
 
-  init(_ clients: ClusterClients, _ surveyor: Surveyor) {
-    (self.clients, state, events) = (clients, surveyor.state, surveyor.events)
-    inputs = surveyor.inputs
+  init(_ clients: ClusterClients, _ stateReader: StateReader) {
+    (self.clients, state, events) = (clients, stateReader.state, stateReader.events)
+    inputs = stateReader.inputs
   }
 
   private var timeout: Duration { .seconds(clients.cluster.upgrade.between.timeout) }

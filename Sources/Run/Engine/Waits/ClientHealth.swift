@@ -29,20 +29,20 @@ struct ClientHealth {
 
   private static let backoff = ClientEvidence.backoff
 
-  private var gate: Gate { health.gate }
+  private var gate: HealthCheck { health.gate }
 
   private var gauge: String {
-    Catalog.standard.fact(.watchGauge, at: health.survey.cluster.kubernetes.version.minor)
+    Catalog.standard.fact(.watchGauge, at: health.observedState.cluster.kubernetes.version.minor)
   }
 
   /// Returns the baseline that holds once `step` has begun.
   func baseline(_ former: WatchBaseline, before step: Step) async throws -> WatchBaseline {
-    let servers = health.survey.apiServers
+    let servers = health.observedState.apiServers
     let turn = WatchBaseline.turn(before: step, servers: servers)
     if turn == .discard { return .unknown }
     guard turn == .count, former == .uncounted else { return former }
     // The count would lack the clients of a server that is left out, and those in their backoff.
-    guard health.survey.outage.isEmpty, !gauge.isEmpty else { return .unknown }
+    guard health.observedState.outage.isEmpty, !gauge.isEmpty else { return .unknown }
     let found = try await health.fleet.apiStarts(on: servers)
     let age = await followed.youngest(of: found) ?? Self.backoff
     guard found.count == servers.count, age >= Self.backoff else { return .unknown }

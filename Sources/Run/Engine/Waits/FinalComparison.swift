@@ -12,14 +12,14 @@ package import Values
 /// Amazon EKS has the servers and most nodes of its clusters, so nothing is compared there.
 package struct FinalComparison: Sendable {
   private let clients: ClusterClients
-  private let surveyor: Surveyor
+  private let stateReader: StateReader
   private let timeout: Duration
 
-  package init(_ clients: ClusterClients, _ surveyor: Surveyor, timeout: Duration = .zero) {
-    (self.clients, self.surveyor, self.timeout) = (clients, surveyor, timeout)
+  package init(_ clients: ClusterClients, _ stateReader: StateReader, timeout: Duration = .zero) {
+    (self.clients, self.stateReader, self.timeout) = (clients, stateReader, timeout)
   }
 
-  private var state: StateFolder { surveyor.state }
+  private var state: StateDirectory { stateReader.state }
   private var applies: Bool { clients.cluster.manages(.allNodes) }
 
   /// Counts the ready pods before a run, except on `silent` hosts; nil if the API does not answer.
@@ -40,13 +40,13 @@ package struct FinalComparison: Sendable {
   {
     guard let before else { return [] }
     let changed: [String] = plans.flatMap(\.stages).flatMap(\.objects).workloads
-    let ignored: Set<String> = surveyor.tolerated.union(
+    let ignored: Set<String> = stateReader.tolerated.union(
       changed.compactMap(WorkloadIdentity.init).map(\.name)
     )
     var last: (lags: [Lag], rest: Replicas)?
     // Longer waiting finds no node for a pod.
     for (limit, needsNodes) in [(timeout, false), (min(timeout, .seconds(20)), true)] {
-      let loop = WorkloadWait(timeout: limit, events: surveyor.events)
+      let loop = WorkloadWait(timeout: limit, events: stateReader.events)
       let stall: WorkloadWait.Stall? = try await loop.stall(until: "what was ready is ready") {
         last = try await before.compare(clients, nodesLeave: !needsNodes, tolerated: ignored)
         return WorkloadWait.Look(lags: last?.lags ?? [])
@@ -59,17 +59,17 @@ package struct FinalComparison: Sendable {
   }
 
   /// Returns how nodes, API servers and members of etcd differ from the spec, besides skipped hosts.
-  package func hosts(after survey: Survey) async throws -> [Failure] {
+  package func hosts(after observedState: ObservedState) async throws -> [Failure] {
     guard applies else { return [] }
     var (found, strays): ([Failure], [String]) = ([], [])
-    let known: [Failure] = survey.leaving?.remaining ?? []
+    let known: [Failure] = observedState.leaving?.remaining ?? []
     // An API server enters the service `kubernetes` some seconds after its start, and leaves it likewise.
-    let loop = WorkloadWait(timeout: min(timeout, .seconds(60)), events: surveyor.events)
+    let loop = WorkloadWait(timeout: min(timeout, .seconds(60)), events: stateReader.events)
     let stall: WorkloadWait.Stall? = try await loop.stall(until: "the cluster matches the spec") {
       let (nodes, servers) = try await members()
-      found = self.strays(try state.formerHosts(in: survey), nodes, servers)
+      found = self.strays(try state.formerHosts(in: observedState), nodes, servers)
       strays = found.compactMap(\.host)
-      found += try await gaps(survey, nodes, servers)
+      found += try await gaps(observedState, nodes, servers)
       let new: [Failure] = found.filter { failure in !known.contains { $0.host == failure.host } }
       return WorkloadWait.Look(
         lags: new.map { Lag(name: "", text: "\($0.host ?? ""): \($0.what)") }
@@ -86,7 +86,7 @@ package struct FinalComparison: Sendable {
   package func recordedHosts() async throws -> [Failure] {
     guard let recorded = try state.read().strays else { return [] }
     let (nodes, servers) = try await members()
-    return strays(try state.formerHosts(of: surveyor.cluster), nodes, servers).filter {
+    return strays(try state.formerHosts(of: stateReader.cluster), nodes, servers).filter {
       $0.host.map(recorded.contains) == true
     }
   }
@@ -96,7 +96,7 @@ package struct FinalComparison: Sendable {
     let record: StateRecord = try state.read()
     var (lags, open): ([Lag], [Replicas]) = ([], [])
     for counts in record.replicas ?? [] where applies {
-      let (found, rest) = try await counts.compare(clients, tolerated: surveyor.tolerated)
+      let (found, rest) = try await counts.compare(clients, tolerated: stateReader.tolerated)
       lags += found
       if !found.isEmpty { open.append(rest) }
     }
@@ -129,24 +129,25 @@ package struct FinalComparison: Sendable {
     }
   }
 
-  private func gaps(_ survey: Survey, _ nodes: [String], _ servers: [IPAddress]) async throws
+  private func gaps(_ observedState: ObservedState, _ nodes: [String], _ servers: [IPAddress])
+    async throws
     -> [Failure]
   {
     func failure(_ host: String, _ what: String) -> Failure {
       Failure(.step, host: host, what, remedy: "see `kubewright status`")
     }
-    var found: [Failure] = survey.workers.filter { !nodes.contains($0) }.map {
+    var found: [Failure] = observedState.workers.filter { !nodes.contains($0) }.map {
       failure($0, "has no node")
     }
-    let unlisted: [HostSpec] = survey.working.hosts(with: .controlPlane).filter {
+    let unlisted: [HostSpec] = observedState.working.hosts(with: .controlPlane).filter {
       !$0.nodeIPs.all.contains(where: servers.contains)
     }
     // The user may manage that list.
-    if unlisted.count < survey.apiServers.count {
+    if unlisted.count < observedState.apiServers.count {
       found += unlisted.map { failure($0.name, "its API server is not in the service kubernetes") }
     }
-    guard survey.outage.isEmpty else { return found }
-    let wanted: [HostSpec] = survey.cluster.hosts(with: .etcd)
+    guard observedState.outage.isEmpty else { return found }
+    let wanted: [HostSpec] = observedState.cluster.hosts(with: .etcd)
     let members: [EtcdAPI.Member] = try await clients.withAnyEtcd(of: wanted.map(\.name)) {
       try await $0.members()
     }
@@ -165,7 +166,7 @@ package struct FinalComparison: Sendable {
   private func strays(_ previous: [KnownHost], _ nodes: [String], _ servers: [IPAddress])
     -> [Failure]
   {
-    let own: [IPAddress] = surveyor.cluster.hosts.flatMap(\.nodeIPs.all)
+    let own: [IPAddress] = stateReader.cluster.hosts.flatMap(\.nodeIPs.all)
     // The user may manage the list of servers.
     let others: [IPAddress] =
       servers.contains(where: own.contains) ? servers.filter { !own.contains($0) } : []

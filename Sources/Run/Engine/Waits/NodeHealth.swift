@@ -12,7 +12,7 @@ import Values
 struct NodeHealth {
   let health: StageHealth
 
-  private var gate: Gate { health.gate }
+  private var gate: HealthCheck { health.gate }
 
   private static func subject(_ hosts: [String]) -> String {
     "\(hosts.joined(separator: ", ")) \(hosts.count == 1 ? "is" : "are")"
@@ -20,7 +20,7 @@ struct NodeHealth {
 
   /// Waits until the nodes are Ready that an unfinished run has changed.
   func awaitRecovery(of hosts: [String]) async throws {
-    let awaitsNetwork = gate.awaitsNetwork || health.survey.bringsNetwork
+    let awaitsNetwork = gate.awaitsNetwork || health.observedState.bringsNetwork
     func problems(_ nodes: [String: NodeStatus]) -> [(host: String, text: String)] {
       nodes.filter { !$1.ready && !(awaitsNetwork && $1.lacksNetwork) }.sorted { $0.key < $1.key }
         .map { ($0, "\($0): \($1.reason)") }
@@ -110,7 +110,7 @@ struct NodeHealth {
   /// service.
   func awaitProxies(on hosts: [String]) async throws {
     var (waiting, unknown) = (hosts, [String]())
-    let network = health.survey.cluster.network
+    let network = health.observedState.cluster.network
     func problem() async throws -> String? {
       let answers = try await health.fleet.each(of: waiting) {
         try await $0.access.proxySync(in: network)

@@ -27,7 +27,7 @@ package struct Replicas: Sendable, Equatable, Codable {
     ready = Self.countReady(all.filter { $0.works(at: now) }).filter { affected[$0.key] != nil }
   }
 
-  init(on hosts: [String], _ gate: Gate) async throws {
+  init(on hosts: [String], _ gate: HealthCheck) async throws {
     let ending: [NodePod] = try await gate.clients.pods(on: hosts.map(gate.nodeName))
     self.init(
       of: ending,

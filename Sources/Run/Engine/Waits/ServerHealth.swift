@@ -11,7 +11,7 @@ import Values
 struct ServerHealth {
   let health: StageHealth
 
-  private var gate: Gate { health.gate }
+  private var gate: HealthCheck { health.gate }
 
   /// Waits until the servers show the certificates of the state folder in a TLS handshake, and
   /// restarts those that do not, one at a time.
@@ -41,7 +41,7 @@ struct ServerHealth {
 
   private func serves(_ host: String) async throws -> Bool {
     do {
-      let port = health.survey.cluster.controlPlane.port
+      let port = health.observedState.cluster.controlPlane.port
       return try await gate.clients.serves(.apiServer(host: host), on: host, port: port)
     } catch let failure as Failure where failure.kind == .unreachable {
       // The server has just been ready, so this ends soon.

@@ -16,7 +16,9 @@ struct ServiceHealth {
 
   /// - Throws: `Failure` (`deadline`) for the first host on which they do not work.
   func awaitServices(on hosts: [String]) async throws {
-    let peer = health.survey.workers.last { !hosts.contains($0) }.flatMap { health.fleet[$0] }
+    let peer = health.observedState.workers.last { !hosts.contains($0) }.flatMap {
+      health.fleet[$0]
+    }
     var ports: [Int]?
     do {
       for node in hosts.compactMap({ health.fleet[$0] }) {
@@ -53,7 +55,7 @@ struct ServiceHealth {
   private func problem(on node: Fleet.Member, ports: [Int], beside peer: Fleet.Member?) async throws
     -> String?
   {
-    let address = health.survey.cluster.network.apiServiceAddress
+    let address = health.observedState.cluster.network.apiServiceAddress
     let own = try await connect(from: node, to: address, [443])
     if own.contains(where: \.hasFailed) {
       return "it does not reach the service kubernetes at \(address.host):443"

@@ -9,9 +9,9 @@ import Values
 
 /// Waits until hosts pass the health checks of a stage.
 struct StageHealth: Sendable {
-  let survey: Survey
+  let observedState: ObservedState
   let fleet: Fleet
-  let gate: Gate
+  let gate: HealthCheck
 
   /// - Throws: `Failure` or `Failures` with the hosts' own reports.
   func pass(_ stage: Stage, hosts: [String]) async throws {
@@ -93,8 +93,10 @@ struct StageHealth: Sendable {
     do {
       try await wait(watch(stage, hosts).check)
     } catch var failure as Failure where failure.kind == .deadline {
-      if stage <= .controlPlane, let advice = survey.etcd?.advice { failure.recommend(advice) }
-      failure.why = failure.why.map(survey.cluster.redacting)
+      if stage <= .controlPlane, let advice = observedState.etcd?.advice {
+        failure.recommend(advice)
+      }
+      failure.why = failure.why.map(observedState.cluster.redacting)
       throw failure
     }
   }
@@ -110,7 +112,7 @@ struct StageHealth: Sendable {
   }
 
   private func units(of stage: Stage, on host: String) -> [Unit] {
-    survey.desired(on: host).compactMap { item in
+    observedState.desired(on: host).compactMap { item in
       guard item.stage == min(stage, .workers), case .unit(let unit) = item.resource else {
         return nil
       }

@@ -39,7 +39,7 @@ struct NotedHealth {
   }
 
   /// Without the API, or permission for it, a later stage finds what does not work.
-  mutating func add(_ hosts: [String], _ gate: Gate) async throws {
+  mutating func add(_ hosts: [String], _ gate: HealthCheck) async throws {
     let found = try await unlessDown { try await gate.nodes(of: hosts) } ?? [:]
     nodes.formUnion(found.values.filter(\.ready).map(\.name))
     let names = hosts.map(gate.nodeName)
@@ -53,8 +53,8 @@ struct NotedHealth {
 
 /// Waits for pods.
 struct WorkloadHealth {
-  let survey: Survey
-  let gate: Gate
+  let observedState: ObservedState
+  let gate: HealthCheck
 
   /// Waits until pods are ready again after their kubelets have restarted, unless they have left or
   /// keep crashing.
@@ -102,9 +102,9 @@ struct WorkloadHealth {
   /// - Returns: false if the first may not run, because a worker is left out.
   /// - Throws: `Failure` (`deadline`) with the pod, its problem and a remedy.
   func awaitRollouts(of objects: ObjectReader, changed: Set<String>) async throws -> Bool {
-    guard try await !gate.lacksNetwork(survey.workers) else {
+    guard try await !gate.lacksNetwork(observedState.workers) else {
       let how =
-        survey.cluster.isHybrid
+        observedState.cluster.isHybrid
         ? " for hybrid nodes in the cluster, such as Cilium"
         : ", by hand or in spec.charts (network.cni.type is none)"
       await gate.events(.note("the nodes become Ready after you install a pod network\(how)"))
@@ -112,7 +112,7 @@ struct WorkloadHealth {
       return true
     }
     // All workers may have been left out.
-    guard !survey.workers.isEmpty || survey.skipped.isEmpty else { return false }
+    guard !observedState.workers.isEmpty || observedState.skipped.isEmpty else { return false }
     let (awaited, others) = try await objects.workloads(changed: changed)
     let main: RolloutWatch = watch(awaited, objects)
     let hasRolledOut: Bool = try await main.wait(until: "add-ons and manifests run")
@@ -129,8 +129,8 @@ struct WorkloadHealth {
 
   /// Whether the pod network that the spec brings has rolled out, and serves the nodes.
   func hasNetwork(_ objects: ObjectReader) async throws -> Bool {
-    let nodes: [String: NodeStatus] = try await gate.nodes(of: survey.workers)
-    guard survey.bringsNetwork else { return true }
+    let nodes: [String: NodeStatus] = try await gate.nodes(of: observedState.workers)
+    guard observedState.bringsNetwork else { return true }
     var network: RolloutWatch = watch(objects.network, objects)
     return try await network.look().lags.isEmpty && !nodes.values.contains(where: \.lacksNetwork)
   }
@@ -142,7 +142,7 @@ struct WorkloadHealth {
       without: reader.spec.skippedNodes,
       gate.workloads
     )
-    watch.leavingNodes = Set(survey.departures.map(\.host.name))
+    watch.leavingNodes = Set(observedState.departures.map(\.host.name))
     return watch
   }
 }

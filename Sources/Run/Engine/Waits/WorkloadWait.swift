@@ -66,7 +66,7 @@ struct WorkloadWait: Sendable {
         // An API server that has just started forbids everything.
         reasons = [failure.why ?? failure.what]
       }
-      let pause: Duration = Gate.pause(after: poll.elapsed - start, waited: poll.elapsed)
+      let pause: Duration = HealthCheck.pause(after: poll.elapsed - start, waited: poll.elapsed)
       poll.extend(for: look.progress)
       if let problem = look.lastingProblem {
         reasons.append(problem)
@@ -101,7 +101,7 @@ extension WorkloadWait.Stall {
   }
 }
 
-extension Gate {
+extension HealthCheck {
   var workloads: WorkloadWait {
     WorkloadWait(timeout: timeout, tolerated: tolerated, events: events)
   }

@@ -15,7 +15,7 @@ struct MachineDisk: Sendable {
   let machine: Machine
   let ports: [Fabric.Port]
   let directory: MachineDirectory
-  let folder: LabFolder
+  let folder: LabDirectory
 
   /// Creates the disk on top of the root file system at `lower`, unless it exists.
   ///

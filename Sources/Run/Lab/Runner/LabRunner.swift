@@ -9,7 +9,7 @@ import Values
 /// All its state is in the lab's directory, so another process can continue at any time.
 package struct LabRunner: Sendable {
   package let topology: Topology
-  let folder: LabFolder
+  let folder: LabDirectory
   let names: LabNames
   let cache: RootFileSystemCache
   let artifacts: ArtifactStore
@@ -29,13 +29,13 @@ package struct LabRunner: Sendable {
     progress: @escaping LabProgress
   ) {
     self.topology = topology
-    folder = LabFolder(directory)
+    folder = LabDirectory(directory)
     names = LabNames(topology: topology.name, directory: folder.path)
-    self.cache = RootFileSystemCache(cache: LabFolder(cache).path)
-    artifacts = ArtifactStore(cache: LabFolder(cache).path + "/artifacts")
+    self.cache = RootFileSystemCache(cache: LabDirectory(cache).path)
+    artifacts = ArtifactStore(cache: LabDirectory(cache).path + "/artifacts")
     operatorMounts = OperatorMounts(
-      workspace: workspace.map { LabFolder($0).path },
-      cache: LabFolder(cache).path
+      workspace: workspace.map { LabDirectory($0).path },
+      cache: LabDirectory(cache).path
     )
     self.progress = progress
   }

@@ -6,7 +6,7 @@ import Values
 /// Runs commands on the lab's hosts over OpenSSH, with the lab's keys and without the user's
 /// settings.
 struct LabShell: Sendable, Equatable {
-  let folder: LabFolder
+  let folder: LabDirectory
 
   /// Returns the ssh command that runs `command` as root on `machine`, with every word unchanged.
   ///

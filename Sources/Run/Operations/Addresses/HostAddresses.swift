@@ -41,14 +41,14 @@ struct HostAddresses: Sendable {
   static func find(
     for spec: ClusterSpec,
     _ lookup: AddressLookup,
-    state: StateFolder,
+    state: StateDirectory,
     fleet: Fleet,
     events: EventSink
   ) async throws -> Self {
     guard spec.lacksAddresses, lookup != .unneeded else { return Self(spec: spec) }
     var record = try state.read()
     if case .restoring(let backup?) = lookup, !state.hasAuthorities {
-      record = try StateFolder(unpackedIn: backup).read()
+      record = try StateDirectory(unpackedIn: backup).read()
     }
     let open = spec.hosts.filter { $0.nodeIP == .unspecified }
     let former = recorded(open, in: record)

@@ -16,7 +16,7 @@ struct HostKeys: Sendable {
   private var unrecorded: [String] = []
 
   /// Takes the keys that are on record.
-  init(of spec: ClusterSpec, state: StateFolder) throws {
+  init(of spec: ClusterSpec, state: StateDirectory) throws {
     self.spec = spec
     guard !newHosts.isEmpty else { return }
     let record: StateRecord = try state.read()

@@ -19,7 +19,7 @@ package struct AdoptOperation: Sendable {
   /// Empty, or with a final slash.
   private let folder: String
   private let fleet: Fleet
-  private let state: StateFolder
+  private let state: StateDirectory
   private let events: EventSink
 
   /// `file` is the path of the new spec, beside which come the files that it names.
@@ -27,7 +27,7 @@ package struct AdoptOperation: Sendable {
     self.name = name
     folder = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
     self.fleet = fleet
-    state = StateFolder(besideSpec: file, cluster: name)
+    state = StateDirectory(besideSpec: file, cluster: name)
     self.events = events
   }
 

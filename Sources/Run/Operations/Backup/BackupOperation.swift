@@ -29,15 +29,15 @@ package struct BackupOperation: Sendable {
     }
     // Old keys cannot read the secrets in the new data.
     try await SharedState(session).requireNewest()
-    let servers = try await session.surveyor.probe.each(
+    let servers = try await session.stateReader.probe.each(
       session.cluster.hosts(with: .controlPlane).map(\.name)
     )
-    try await session.surveyor.observer(for: .backUp).checkKeys(
+    try await session.stateReader.observer(for: .backUp).checkKeys(
       with: servers.compactMapValues { try? $0.get().facts }
     )
     let passphrase: Sensitive = try ask()
     try await session.state.locked(onlyReads: true) {
-      try await SecretFolder.with(besideSpec: spec) { folder in
+      try await SecretDirectory.with(besideSpec: spec) { folder in
         try AtomicFile.write(
           Array((session.specText ?? session.cluster.text).utf8),
           to: "\(folder)/\(ClusterBackup.spec)",
@@ -58,7 +58,7 @@ package struct BackupOperation: Sendable {
   /// Writes a snapshot of etcd to this file.
   package func saveDatabase(to path: String) async throws {
     await session.events(.phase("save etcd"))
-    let clients = try await session.surveyor.recordedControlPlane().clients
+    let clients = try await session.stateReader.recordedControlPlane().clients
     let members = session.cluster.hosts(with: .etcd).map(\.name)
     let file = try FileDescriptor.open(
       path,

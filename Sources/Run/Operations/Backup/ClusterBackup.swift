@@ -28,7 +28,7 @@ package struct ClusterBackup: Sendable {
   static let database = "etcd.db"
 
   /// Packs `folder`, which has the spec and the database, with a copy of `state`.
-  func pack(_ folder: String, _ state: StateFolder, passphrase: Sensitive) async throws {
+  func pack(_ folder: String, _ state: StateDirectory, passphrase: Sensitive) async throws {
     let archive = try await Self.pack(state, and: Self.database, in: folder)
     try file.write(archive, passphrase: passphrase)
   }
@@ -46,7 +46,7 @@ package struct ClusterBackup: Sendable {
 
   /// Packs a copy of `state`, the file `name` of `folder`, and the spec and its files if they are
   /// there; returns the archive, which is there too.
-  static func pack(_ state: StateFolder, and name: String, in folder: String) async throws
+  static func pack(_ state: StateDirectory, and name: String, in folder: String) async throws
     -> String
   {
     let names: [String] = [spec, name, SavedFiles.name].filter {
@@ -54,7 +54,7 @@ package struct ClusterBackup: Sendable {
     }
     let archive = "\(folder)/archive.tar.gz"
     try state.export(into: folder)
-    try await tar(["-czf", archive, "-C", folder, StateFolder.archiveName] + names)
+    try await tar(["-czf", archive, "-C", folder, StateDirectory.archiveName] + names)
     return archive
   }
 
@@ -63,7 +63,7 @@ package struct ClusterBackup: Sendable {
   static func unpack(_ archive: String, into folder: String) async throws {
     try await tar(["-xzf", archive, "--no-same-owner", "-C", folder])
     try? FileManager.default.removeItem(atPath: archive)
-    let copy = StateFolder(unpackedIn: folder)
+    let copy = StateDirectory(unpackedIn: folder)
     _ = try copy.read()
     guard copy.hasAuthorities else {
       throw Failure(.invalidInput, "the archive has no keys of a cluster")
@@ -74,7 +74,7 @@ package struct ClusterBackup: Sendable {
   /// - Throws: `Failure` (`state`) if the state folder has keys already.
   package static func bringKeys(
     from folder: String,
-    to state: StateFolder,
+    to state: StateDirectory,
     for hosts: [HostSpec],
     keepsMachines: Bool = false
   )
@@ -87,7 +87,7 @@ package struct ClusterBackup: Sendable {
         remedy: "use them, or move that folder away first"
       )
     }
-    let copy: StateFolder = StateFolder(unpackedIn: folder)
+    let copy: StateDirectory = StateDirectory(unpackedIn: folder)
     if keepsMachines { try state.installHostKeys(of: copy, for: hosts) }
     try state.install(backup: copy, for: hosts)
   }

@@ -88,7 +88,7 @@ extension SavedFiles {
   /// elsewhere or a service needs them; returns the warnings of `save`.
   ///
   /// The record has that spec and a seal of the files, so each applied change makes a new version.
-  static func saveAgreed(of state: StateFolder, in folder: String) throws -> [String] {
+  static func saveAgreed(of state: StateDirectory, in folder: String) throws -> [String] {
     guard let text = try state.read().agreedSpec,
       let cluster = SpecReader.read(text: text, file: "").unchecked,
       cluster.etcd.snapshots.copiesState || cluster.needsMaintenance
@@ -103,7 +103,7 @@ extension SavedFiles {
 
   /// Keeps the files of an archive for its next versions, because a timer's checkout may lack them,
   /// and an operator's may have edits that nobody has applied.
-  static func keep(from folder: String, in state: StateFolder) throws {
+  static func keep(from folder: String, in state: StateDirectory) throws {
     forget(in: state)
     guard access("\(folder)/\(name)", F_OK) == 0 else { return }
     try FileManager.default.copyItem(atPath: "\(folder)/\(name)", toPath: "\(state.path)/\(name)")
@@ -111,13 +111,13 @@ extension SavedFiles {
   }
 
   /// Returns the copy that the shared state has of a file of the spec; nil if it has none.
-  package static func kept(_ path: String, in state: StateFolder) -> String? {
+  package static func kept(_ path: String, in state: StateDirectory) -> String? {
     let copy: String = Self(in: state.path, besideSpec: "").copy(path)
     return access(copy, F_OK) == 0 ? URL(filePath: copy).path : nil
   }
 
   /// Makes the next version read the files beside the spec again.
-  static func forget(in state: StateFolder) {
+  static func forget(in state: StateDirectory) {
     try? FileManager.default.removeItem(atPath: "\(state.path)/\(name)")
   }
 }

@@ -47,7 +47,7 @@ enum InventoryListing {
     let inventories = files.indices.filter { files[$0].isKubesprayInventory }
     guard let first = inventories.first else { return files }
     for index in inventories { try HostRanges.check(files[index]) }
-    let folder = try PrivateFolder()
+    let folder = try PrivateDirectory()
     defer { withExtendedLifetime(folder) {} }
     func write(_ text: String, _ name: String) throws -> String {
       let file = URL(filePath: "\(folder.path)/\(name)")

@@ -109,7 +109,7 @@ package struct NewCluster: Sendable {
       )
     }
     if hosts.count > 1, let cloud = hosts.compactMap(\.facts.cloud).first {
-      let ports: String = PortTrial.portList(of: spec)
+      let ports: String = PortProbe.portList(of: spec)
       notes.append("firewalls of \(cloud.rawValue) must allow \(ports) between the hosts")
     }
     notes += spec.hosts.filter { $0.ssh?.hostKey == nil }.map {

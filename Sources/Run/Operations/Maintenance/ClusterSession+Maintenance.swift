@@ -10,7 +10,7 @@ import Values
 /// What plans and `status` say about open groups and the unattended service.
 extension ClusterSession {
   func maintenanceEvidence() async throws -> MaintenanceEvidence {
-    let clients: ClusterClients = try await surveyor.recordedControlPlane().clients
+    let clients: ClusterClients = try await stateReader.recordedControlPlane().clients
     let status: MaintenanceStatus = try await MaintenanceStatus(readFrom: clients)
     let now: Timestamp = .now()
     var evidence: MaintenanceEvidence = MaintenanceEvidence()

@@ -31,7 +31,7 @@ package struct JoinDataOperation: Sendable {
       remedy: "run `kubewright up` first, or `kubewright state pull`"
     )
     guard session.state.hasAuthorities else { throw missing }
-    let pki: PKIBundle = try await session.surveyor.store.loadForLogin(cluster: cluster).bundle
+    let pki: PKIBundle = try await session.stateReader.store.loadForLogin(cluster: cluster).bundle
     var files: [(path: String, text: String)] = []
     for group in cluster.openGroups {
       let keys: [String] = try await keys(of: group)

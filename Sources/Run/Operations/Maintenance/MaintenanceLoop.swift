@@ -48,7 +48,7 @@ package actor MaintenanceLoop {
   /// Runs jobs until the session is outdated, and then returns false; with `once`, it returns true
   /// when each job has run.
   package func serve(_ session: ClusterSession, once: Bool) async throws -> Bool {
-    let clients: ClusterClients = try await session.surveyor.recordedControlPlane().clients
+    let clients: ClusterClients = try await session.stateReader.recordedControlPlane().clients
     let heartbeat: Task<Void, any Error> = Task {
       while !once {
         try? await report(Timestamp.now().seconds, as: .heartbeat, clients)

@@ -30,7 +30,7 @@ package struct PatchOperation: Sendable {
   func run(_ clients: ClusterClients) async throws {
     guard let wanted = session.cluster.maintenance.patches else { return }
     let running: KubernetesVersion = session.cluster.kubernetes.version
-    let newest: KubernetesVersion? = await session.surveyor.artifacts.announcedPatch(
+    let newest: KubernetesVersion? = await session.stateReader.artifacts.announcedPatch(
       after: running,
       sources: session.cluster.artifacts.sources.map(ArtifactSource.init),
       within: .seconds(20)
@@ -90,9 +90,12 @@ package struct PatchOperation: Sendable {
   }
 
   private func requireNoDrift() async throws {
-    let found: Observed = try await session.surveyor.observer(for: .up, in: .infrastructure)
-      .observe()
-    let plan: ClusterPlan = try Planner.plan(found.survey, for: .up)
+    let found: ObservedCluster = try await session.stateReader.observer(
+      for: .up,
+      in: .infrastructure
+    )
+    .observe()
+    let plan: ClusterPlan = try Planner.plan(found.observedState, for: .up)
     guard !plan.isEmpty || !plan.leftOut.isEmpty else { return }
     throw Failure(
       .state,
@@ -124,8 +127,8 @@ package struct PatchOperation: Sendable {
     var cluster: ClusterSpec = session.cluster
     cluster.kubernetes.version = release
     let next: ClusterSession = session.with(cluster)
-    let clients: ClusterClients = try await next.surveyor.recordedControlPlane().clients
-    let comparison: FinalComparison = FinalComparison(clients, next.surveyor, timeout: timeout)
+    let clients: ClusterClients = try await next.stateReader.recordedControlPlane().clients
+    let comparison: FinalComparison = FinalComparison(clients, next.stateReader, timeout: timeout)
     let ready: Replicas? = try await comparison.readyPods(without: [String]())
     let approval: Approval = Approval(allowsLosses: false) { plan in
       await next.events(.note("installing Kubernetes \(release)"))

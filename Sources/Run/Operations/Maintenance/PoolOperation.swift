@@ -29,8 +29,8 @@ package struct PoolOperation: Sendable {
 
   /// Returns what `run` would do.
   package func plan() async throws -> PoolPlan {
-    let clients: ClusterClients = try await session.surveyor.recordedControlPlane().clients
-    return try await PoolSurvey(session, clients, connect: connect).plan
+    let clients: ClusterClients = try await session.stateReader.recordedControlPlane().clients
+    return try await PoolState(session, clients, connect: connect).plan
   }
 
   /// Runs `body` with the members that the record has now.
@@ -46,7 +46,7 @@ package struct PoolOperation: Sendable {
   package func run(agrees: (PoolPlan) async throws -> Bool = { _ in true }) async throws
     -> [PoolNote]
   {
-    let clients: ClusterClients = try await session.surveyor.recordedControlPlane().clients
+    let clients: ClusterClients = try await session.stateReader.recordedControlPlane().clients
     return try await run(clients, retries: { true }, agrees: agrees)
   }
 
@@ -60,43 +60,46 @@ package struct PoolOperation: Sendable {
     -> [PoolNote]
   {
     let client: PoolClient = PoolClient(clients)
-    let survey: PoolSurvey = try await PoolSurvey(session, clients, connect: connect)
+    let observedState: PoolState = try await PoolState(session, clients, connect: connect)
     let record: StateRecord = try session.state.read()
-    let known: [String] = session.cluster.hosts.map(\.name) + survey.plan.joining.map(\.name)
+    let known: [String] = session.cluster.hosts.map(\.name) + observedState.plan.joining.map(\.name)
     // The kubelet of a removed member registers again when it starts.
-    let strays: [String] = survey.nodes.keys.filter {
+    let strays: [String] = observedState.nodes.keys.filter {
       record.removedHosts?[$0]?.group != nil && !known.contains($0)
     }
-    let wanted: [String] = survey.plan.joining.map(\.title)
+    let wanted: [String] = observedState.plan.joining.map(\.title)
     // Announcements that are answered must not fill the quota during a join.
-    try await client.delete(survey.postings.filter { !wanted.contains($0.title) })
-    var hasWork: Bool = survey.plan.changesMembers || !strays.isEmpty
+    try await client.delete(observedState.postings.filter { !wanted.contains($0.title) })
+    var hasWork: Bool = observedState.plan.changesMembers || !strays.isEmpty
     let outdated: [HostSpec] = session.cluster.hosts.filter {
-      record.outdatedHosts?.contains($0.name) == true && survey.nodes[$0.name]?.silentSince == nil
+      record.outdatedHosts?.contains($0.name) == true
+        && observedState.nodes[$0.name]?.silentSince == nil
     }
     if !hasWork, !outdated.isEmpty, await retries() {
-      hasWork = try await PoolSurvey.silent(outdated, connect).count < outdated.count
+      hasWork = try await PoolState.silent(outdated, connect).count < outdated.count
     }
     var failed: [PoolNote] = []
     if hasWork {
-      if survey.plan.changesMembers, try await !agrees(survey.plan) { return [] }
+      if observedState.plan.changesMembers, try await !agrees(observedState.plan) { return [] }
       failed = try await session.exclusively(createsState: false) {
         guard isReady else { throw Failure(.locked, "another spec was applied in the meantime") }
         for name in strays { try await client.deleteNode(name) }
-        try await remove(survey.plan.removals, client)
+        try await remove(observedState.plan.removals, client)
         // A member whose node was deleted, or whose system is new, joins again.
         try session.state.update { record in
           for index in record.hosts.indices {
-            let again: HostSpec? = survey.plan.joining.first { $0.name == record.hosts[index].name }
+            let again: HostSpec? = observedState.plan.joining.first {
+              $0.name == record.hosts[index].name
+            }
             guard let phase = again?.membership?.phase else { continue }
             record.hosts[index].membership?.phase = phase
           }
         }
-        return try await admit(survey, client)
+        return try await admit(observedState, client)
       }
     }
-    try await publish(survey.plan.notes + failed, after: survey, to: clients)
-    try await client.delete(survey.postings.filter { wanted.contains($0.title) })
+    try await publish(observedState.plan.notes + failed, after: observedState, to: clients)
+    try await client.delete(observedState.postings.filter { wanted.contains($0.title) })
     return failed
   }
 
@@ -111,13 +114,14 @@ package struct PoolOperation: Sendable {
   }
 
   /// Sets up all machines together, and goes on without each host that fails.
-  private func admit(_ survey: PoolSurvey, _ client: PoolClient) async throws -> [PoolNote] {
-    var waiting: [HostSpec] = survey.plan.joining
+  private func admit(_ observedState: PoolState, _ client: PoolClient) async throws -> [PoolNote] {
+    var waiting: [HostSpec] = observedState.plan.joining
     var width: Int = waiting.count
     var failed: [PoolNote] = []
     var leftOut: [String: Failure] = [:]
     for host in session.cluster.hosts where host.roles == [.worker] {
-      guard survey.nodes[host.name]?.silentSince != nil, survey.plan.removals[host.name] == nil,
+      guard observedState.nodes[host.name]?.silentSince != nil,
+        observedState.plan.removals[host.name] == nil,
         !waiting.contains(where: { $0.name == host.name })
       else { continue }
       leftOut[host.name] = Failure(.unreachable, host: host.name, "its node is silent")
@@ -151,7 +155,9 @@ package struct PoolOperation: Sendable {
         for host in open {
           guard let failure = blame.newcomers[host.name] else { continue }
           let reason: String = failure.what + (failure.why.map { ": \($0)" } ?? "")
-          failed.append(PoolNote(failed: host.title, reason, after: survey.notes, at: .now()))
+          failed.append(
+            PoolNote(failed: host.title, reason, after: observedState.notes, at: .now())
+          )
           waiting.removeAll { $0.name == host.name }
           guard try session.state.knownHosts().contains(where: { $0.name == host.name }) else {
             continue
@@ -165,45 +171,49 @@ package struct PoolOperation: Sendable {
   private func setUp(_ batch: [HostSpec], in run: ClusterSession, without absent: [String: Failure])
     async throws
   {
-    var observer: Observer = run.surveyor.observer(for: .admit, in: .infrastructure)
+    var observer: Observer = run.stateReader.observer(for: .admit, in: .infrastructure)
     observer.failed = absent
     // The pod network of a machine that returns may have the subnet of another node.
     observer.rebuilds = batch.filter { $0.membership?.phase == .returning }.map(\.name)
-    let found: Observed = try await observer.observe()
+    let found: ObservedCluster = try await observer.observe()
     let skipped: [Failure] = batch.compactMap { host in
-      var failure: Failure? = found.survey.skipped[host.name]
+      var failure: Failure? = found.observedState.skipped[host.name]
       failure?.host = host.name
       return failure
     }
     guard skipped.isEmpty else { throw Failures(skipped) }
-    let plan: ClusterPlan = try Planner.plan(found.survey, for: .admit)
+    let plan: ClusterPlan = try Planner.plan(found.observedState, for: .admit)
     if let loss = plan.losses.first {
       let host: String? = observer.rebuilds.first { loss.name.hasPrefix("\($0):") }
       throw Failure(.state, host: host, "joining would \(loss)", remedy: "reset the machine")
     }
     await run.events(.follows(plan))
-    try await Applier(found, run.surveyor, timeout: timeout).run(plan.steps)
+    try await Applier(found, run.stateReader, timeout: timeout).run(plan.steps)
   }
 
   private func with<Value>(_ cluster: ClusterSpec, _ body: (ClusterSession) async throws -> Value)
     async throws -> Value
   {
     let new: [HostSpec] = cluster.members.filter { session.fleet[$0.name]?.spec.ssh != $0.ssh }
-    return try await PoolSurvey.with(connect(new)) {
+    return try await PoolState.with(connect(new)) {
       try await body(session.with(cluster, adding: $0.members))
     }
   }
 
-  private func publish(_ new: [PoolNote], after survey: PoolSurvey, to clients: ClusterClients)
+  private func publish(
+    _ new: [PoolNote],
+    after observedState: PoolState,
+    to clients: ClusterClients
+  )
     async throws
   {
     let now: Timestamp = .now()
-    for note in new where !survey.notes.contains(where: { $0.text == note.text }) {
+    for note in new where !observedState.notes.contains(where: { $0.text == note.text }) {
       await session.events(.note("warning: \(note.text)"))
     }
     let settled: [String] =
-      new.map(\.machine) + survey.plan.joining.map(\.title)
-    let kept: [PoolNote] = survey.notes.filter {
+      new.map(\.machine) + observedState.plan.joining.map(\.title)
+    let kept: [PoolNote] = observedState.notes.filter {
       $0.kind != .held && $0.isRecent(at: now) && !settled.contains($0.machine)
     }
     // Forged announcements must not push out the notes about real machines.
@@ -211,7 +221,7 @@ package struct PoolOperation: Sendable {
     let all: [PoolNote] = Array(
       (ordered.filter { $0.kind != .refused } + ordered.filter { $0.kind == .refused }).prefix(100)
     )
-    guard all != survey.notes else { return }
+    guard all != observedState.notes else { return }
     try await MaintenanceStatus.write(all, as: .notes, to: clients)
   }
 }

@@ -17,9 +17,9 @@ package struct RecoverOperation: Sendable {
   private let timeout: Duration
   private let mayEndSharing: Bool
 
-  private var state: StateFolder { session.state }
-  private var store: any CredentialStore { session.surveyor.store }
-  private var observer: RecoveryObserver { RecoveryObserver(session.surveyor) }
+  private var state: StateDirectory { session.state }
+  private var store: any CredentialStore { session.stateReader.store }
+  private var observer: RecoveryObserver { RecoveryObserver(session.stateReader) }
 
   package init(_ session: ClusterSession, timeout: Duration, mayEndSharing: Bool = false) {
     (self.session, self.timeout, self.mayEndSharing) = (session, timeout, mayEndSharing)
@@ -37,22 +37,22 @@ package struct RecoverOperation: Sendable {
     try RotationSteps.requireOwnKeys(of: session.cluster)
     return try await session.exclusively(createsState: false) {
       let phase: RecoveryPhase = try firstPhase()
-      let (survey, files) = try await observer.hosts()
-      steps.absent = Set(survey.skipped.keys)
+      let (observedState, files) = try await observer.hosts()
+      steps.absent = Set(observedState.skipped.keys)
       let surviving =
         phase == .lockedOut
-        ? try SurvivingCluster(survey, files, hasExpired: store.hasExpired) : nil
+        ? try SurvivingCluster(observedState, files, hasExpired: store.hasExpired) : nil
       let plan: RecoveryPlan =
         surviving?.plan
         ?? RecoveryPlan(cluster: session.cluster, phase: phase, absent: steps.absent.sorted())
       guard mayEndSharing || !plan.endsSharing else { throw Self.pullFirst }
       guard try await agrees(plan) else { return nil }
       if let surviving {
-        try await takeOver(surviving, survey)
-        try await regainAccess(survey)
-      } else if !survey.outage.hosts(with: .etcd).isEmpty {
+        try await takeOver(surviving, observedState)
+        try await regainAccess(observedState)
+      } else if !observedState.outage.hosts(with: .etcd).isEmpty {
         // It throws if a silent host's member works.
-        _ = try await observer.servers(of: survey)
+        _ = try await observer.servers(of: observedState)
       }
       let ready: Replicas? = try await steps.readyPods()
       try await rotate(&steps)
@@ -82,19 +82,20 @@ package struct RecoverOperation: Sendable {
     )
   }
 
-  private func takeOver(_ surviving: SurvivingCluster, _ survey: Survey) async throws {
+  private func takeOver(_ surviving: SurvivingCluster, _ observedState: ObservedState) async throws
+  {
     try session.createState()
     // First, because it keeps other commands from using incomplete keys.
     try state.update(surviving.complete)
     try store.takeOver(surviving.keys)
     try store.save(try await store.draft(cluster: session.cluster))
-    try await SharedState(session).abandon(on: Array(surviving.sharedVersions.keys), survey)
+    try await SharedState(session).abandon(on: Array(surviving.sharedVersions.keys), observedState)
   }
 
-  private func regainAccess(_ survey: Survey) async throws {
-    let (found, order) = try await observer.servers(of: survey)
-    let applier = Applier(found, session.surveyor, timeout: timeout)
-    try await saveEtcd(onAnyOf: order.healthyMembers, survey)
+  private func regainAccess(_ observedState: ObservedState) async throws {
+    let (found, order) = try await observer.servers(of: observedState)
+    let applier = Applier(found, session.stateReader, timeout: timeout)
+    try await saveEtcd(onAnyOf: order.healthyMembers, observedState)
     do {
       try await applier.run(order.steps)
       try await applier.gate.until("the API accepts you", host: nil) {
@@ -112,20 +113,22 @@ package struct RecoverOperation: Sendable {
       throw error
     }
     if order.healthyMembers.isEmpty {
-      try await saveEtcd(onAnyOf: survey.names(with: .etcd), survey)
+      try await saveEtcd(onAnyOf: observedState.names(with: .etcd), observedState)
     }
     try state.update { $0.recovery = .trusting }
   }
 
   /// Switches keep no snapshots.
-  private func saveEtcd(onAnyOf hosts: [String], _ survey: Survey) async throws {
+  private func saveEtcd(onAnyOf hosts: [String], _ observedState: ObservedState) async throws {
     // The cluster may keep more snapshots than this spec says.
     let keep: Int = 1_000_000
     let script: String = Shell.command([EtcdSnapshots.script, "\(keep)", "", "recovery"]) + "\n"
     var failures: [Failure] = []
     for host in hosts {
-      guard survey.manifests[host]?.contains(where: { $0.id.name == EtcdSnapshots.script }) == true,
-        let member = session.fleet.guarded(by: survey)[host]
+      guard
+        observedState.manifests[host]?.contains(where: { $0.id.name == EtcdSnapshots.script })
+          == true,
+        let member = session.fleet.guarded(by: observedState)[host]
       else { continue }
       do {
         let output: String = try await member.run(

@@ -11,17 +11,19 @@ import Values
 /// The keys and the record that the servers of a cluster agree on.
 struct SurvivingCluster: Sendable {
   let keys: SurvivingKeys
-  private let survey: Survey
+  private let observedState: ObservedState
   private let files: [SurvivingFiles]
 
   /// - Throws: `Failure` (`preflight`) if they disagree, or if they are not what the spec says.
-  init(_ survey: Survey, _ files: [SurvivingFiles], hasExpired: (String) -> Bool) throws {
-    (self.survey, self.files) = (survey, files)
+  init(_ observedState: ObservedState, _ files: [SurvivingFiles], hasExpired: (String) -> Bool)
+    throws
+  {
+    (self.observedState, self.files) = (observedState, files)
     let witnesses: [SurvivingFiles] = files.filter(\.hasAPIServer)
-    guard let owner = survey.authority, !witnesses.isEmpty else {
+    guard let owner = observedState.authority, !witnesses.isEmpty else {
       throw Failure(
         .preflight,
-        "no control plane of the spec has an API server of the cluster '\(survey.cluster.name)'",
+        "no control plane of the spec has an API server of the cluster '\(observedState.cluster.name)'",
         remedy: "check metadata.name and the hosts' addresses; if the hosts are new, "
           + "`kubewright restore BACKUP` brings the cluster back"
       )
@@ -87,7 +89,7 @@ struct SurvivingCluster: Sendable {
 
   /// The names in the certificate of each API server, and those that the spec gives it.
   private var apiNames: [(host: String, present: Set<String>, wanted: Set<String>)] {
-    PKIProfile.leaves(for: survey.cluster).compactMap { request in
+    PKIProfile.leaves(for: observedState.cluster).compactMap { request in
       guard case .apiServer(let host) = request.name, let facts = keys.leaves[request.name]?.facts
       else { return nil }
       return (host, Set(facts.names), Set(request.names.map(\.description)))
@@ -119,10 +121,10 @@ struct SurvivingCluster: Sendable {
   }
 
   private func requireQuorum() throws {
-    let silent: Int = survey.outage.hosts(with: .etcd).count
+    let silent: Int = observedState.outage.hosts(with: .etcd).count
     let present: Int = files.count { $0.initialCluster != nil }
     guard silent > 0, !Quorum(of: present + silent).isReached(by: present) else { return }
-    throw survey.outage.refusal(
+    throw observedState.outage.refusal(
       to: "reach etcd's quorum",
       because: "\(present) of its \(present + silent) members are on hosts that answer",
       ifLost: "remove it from the spec and \(.runAgain), which gets the keys for a restore"
@@ -131,14 +133,16 @@ struct SurvivingCluster: Sendable {
 
   /// The servers that have shared state, with its version.
   var sharedVersions: [String: Int] {
-    survey.facts.filter { survey.hasServer($0.key) }.compactMapValues(\.sharedState)
+    observedState.facts.filter { observedState.hasServer($0.key) }.compactMapValues(\.sharedState)
   }
 
-  private var endsSharing: Bool { sharedVersions.values.contains { $0 > survey.sharedVersion } }
+  private var endsSharing: Bool {
+    sharedVersions.values.contains { $0 > observedState.sharedVersion }
+  }
 
   /// Adds what runs need in order to leave running members alone, and dead ones out.
   func complete(_ record: inout StateRecord) {
-    let members: [HostSpec] = survey.cluster.hosts(with: .etcd)
+    let members: [HostSpec] = observedState.cluster.hosts(with: .etcd)
     if !record.etcd.isFormed { record.etcd = record.etcd.after(.serve) }
     for host in members {
       // Without its data, a member that nobody could read must not begin a cluster.
@@ -147,8 +151,10 @@ struct SurvivingCluster: Sendable {
       record.etcd.initialClusters[host.name] =
         files.first { $0.host.name == host.name }?.initialCluster ?? joined
     }
-    record.hosts = survey.cluster.hosts.filter { $0.roles != [.worker] }.compactMap(KnownHost.init)
-      .sorted { $0.name < $1.name }
+    record.hosts = observedState.cluster.hosts.filter { $0.roles != [.worker] }.compactMap(
+      KnownHost.init
+    )
+    .sorted { $0.name < $1.name }
     if let newest = sharedVersions.values.max(), endsSharing {
       record.abandonedVersion = newest + 1
     }
@@ -160,9 +166,9 @@ struct SurvivingCluster: Sendable {
       found.host.roles != [.worker] && found.leaves.values.contains(where: \.hasExpired)
     }
     return RecoveryPlan(
-      cluster: survey.cluster,
+      cluster: observedState.cluster,
       phase: .lockedOut,
-      absent: survey.skipped.keys.sorted(),
+      absent: observedState.skipped.keys.sorted(),
       witnesses: files.filter(\.hasAPIServer).map(\.host.name),
       expired: expired.map(\.host.name),
       droppedNames: apiNames.flatMap { $0.present.subtracting($0.wanted) }.sorted().distinct,

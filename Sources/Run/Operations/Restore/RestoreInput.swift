@@ -38,7 +38,7 @@ package struct RestoreInput: Sendable {
     cameWithKeys = kind == .backup
   }
 
-  private var copy: StateFolder? { folder.map { StateFolder(unpackedIn: $0) } }
+  private var copy: StateDirectory? { folder.map { StateDirectory(unpackedIn: $0) } }
 
   func upload() throws -> (file: String, size: Int)? {
     guard let file = folder.map({ "\($0)/\(ClusterBackup.database)" }) else { return nil }
@@ -53,22 +53,22 @@ package struct RestoreInput: Sendable {
 
   /// Returns what reads the hosts before the user has agreed: a new computer uses the backup's keys
   /// where they are.
-  func surveyor(in session: ClusterSession) throws -> Surveyor {
-    guard let copy, !session.state.hasAuthorities else { return session.surveyor }
+  func stateReader(in session: ClusterSession) throws -> StateReader {
+    guard let copy, !session.state.hasAuthorities else { return session.stateReader }
     // Former addresses show an endpoint that leads nowhere; other hosts may run the original.
     let names = Set<String>(session.cluster.hosts.map(\.name))
     try copy.update { ($0.hosts, $0.restore) = ($0.hosts.filter { names.contains($0.name) }, nil) }
-    var surveyor: Surveyor = session.surveyor
-    surveyor.state = copy
-    return surveyor
+    var stateReader: StateReader = session.stateReader
+    stateReader.state = copy
+    return stateReader
   }
 
   /// - Throws: `Failure` (`state`) if the backup is from another cluster.
-  func heldKeys(_ surveyor: Surveyor) throws -> HeldKeys {
-    if let keys = try surveyor.store.heldKeys(withBackup: copy?.path) { return keys }
+  func heldKeys(_ stateReader: StateReader) throws -> HeldKeys {
+    if let keys = try stateReader.store.heldKeys(withBackup: copy?.path) { return keys }
     throw Failure(
       .state,
-      "the backup is from another cluster: it has another CA than \(surveyor.state.path)",
+      "the backup is from another cluster: it has another CA than \(stateReader.state.path)",
       remedy: "if you want the backup's cluster, move that folder away and run restore again"
     )
   }
@@ -79,6 +79,6 @@ package struct RestoreInput: Sendable {
     if let copy, !session.state.hasAuthorities {
       try session.state.install(backup: copy, for: session.cluster.hosts)
     }
-    try session.surveyor.store.recallEncryptionKeys(named: data.keys, withBackup: copy?.path)
+    try session.stateReader.store.recallEncryptionKeys(named: data.keys, withBackup: copy?.path)
   }
 }

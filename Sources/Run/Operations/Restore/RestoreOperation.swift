@@ -15,7 +15,7 @@ package struct RestoreOperation: Sendable {
     let plan: ClusterPlan
     let record: RestoreRecord
     let data: DataReport
-    let prover: Prover
+    let prover: RestoreValidator
   }
 
   private let session: ClusterSession
@@ -69,7 +69,9 @@ package struct RestoreOperation: Sendable {
     var failures: [Failure] = Failures(in: error).failures
     if let unfinished, let kind = failures.first?.kind, !Task.isCancelled {
       if unfinished.phase == .serving,
-        let hooks = try? await session.surveyor.recordedControlPlane().clients.restoreObstacle(kind)
+        let hooks = try? await session.stateReader.recordedControlPlane().clients.restoreObstacle(
+          kind
+        )
       {
         failures.append(hooks)
       }
@@ -113,19 +115,19 @@ package struct RestoreOperation: Sendable {
   /// Returns nil if the user declines.
   private func propose(isDryRun: Bool, _ agrees: ApplyOperation.Consent) async throws -> Proposal? {
     _ = try input.source.seed(in: session.cluster)
-    let surveyor: Surveyor = try input.surveyor(in: session)
-    let keys: HeldKeys = try input.heldKeys(surveyor)
-    let observer = RestoreObserver(surveyor)
+    let stateReader: StateReader = try input.stateReader(in: session)
+    let keys: HeldKeys = try input.heldKeys(stateReader)
+    let observer = RestoreObserver(stateReader)
     if unfinished?.phase != .stopped { try await observer.checkFiles() }
     let (found, begun, earlier) = try await observer.observe(input.source, mayContinue: mayContinue)
-    let survey: Survey = found.survey
+    let observedState: ObservedState = found.observedState
     let present: Set<String>? = try await observer.presentNames(found)
     var record: RestoreRecord = begun
     if unfinished?.phase != .stopped { record.hadAPI = present != nil }
 
-    let prover = Prover(survey, record, surveyor)
+    let prover = RestoreValidator(observedState, record, stateReader)
     do {
-      try await Applier(found, surveyor, timeout: timeout).run(survey.delivery)
+      try await Applier(found, stateReader, timeout: timeout).run(observedState.delivery)
       await session.events(.phase("prove the data on \(record.seed)"))
       let data: DataReport =
         if let earlier { earlier } else { try await prover.prove(upload: input.upload()) }
@@ -134,7 +136,7 @@ package struct RestoreOperation: Sendable {
       let repeated: Failure? = last?.refusalToRepeat(from: input.source, with: data)
       // A dry run tests the data, which is useful after its restore too.
       if let repeated, !isDryRun { throw repeated }
-      let proof = RestoreProof(
+      let proof = RestoreValidation(
         of: input.source,
         data: data,
         keys: keys,
@@ -143,14 +145,14 @@ package struct RestoreOperation: Sendable {
         installed: try await observer.installedRelease(found),
         present: present
       )
-      var plan: ClusterPlan = try Planner.plan(survey, restoring: record, proof, at: .now())
+      var plan: ClusterPlan = try Planner.plan(observedState, restoring: record, proof, at: .now())
       if let repeated {
         plan.warnings.append(
           "\(repeated.what), so a repeat keeps the data; only --again discards the writes since"
         )
       }
       plan.warnings += session.addresses.warnings
-      plan.warnings += session.surveyor.former.members.map {
+      plan.warnings += session.stateReader.former.members.map {
         "\($0.spec.name) is not in the spec, so the restore does not stop it: keep it off, or wipe it"
       }
       if try await agrees(plan) {
@@ -165,9 +167,9 @@ package struct RestoreOperation: Sendable {
   }
 
   private func take(_ steps: (RestoreOrder) -> [Step], of record: RestoreRecord) async throws {
-    let found: Observed = try await RestoreObserver(session.surveyor).observe(record)
-    try await Applier(found, session.surveyor, timeout: timeout)
-      .run(steps(RestoreOrder(found.survey, record)))
+    let found: ObservedCluster = try await RestoreObserver(session.stateReader).observe(record)
+    try await Applier(found, session.stateReader, timeout: timeout)
+      .run(steps(RestoreOrder(found.observedState, record)))
   }
 
   private func finish(_ record: RestoreRecord, _ approval: Approval, verifies: Bool) async throws
@@ -186,7 +188,7 @@ package struct RestoreOperation: Sendable {
     if verifies { try session.state.record(hasPendingChecks: true) }
     if record.phase != .started {
       if case .declined = try await apply(.startRestored, verifies: false) { return .declined }
-      let clients: ClusterClients = try await session.surveyor.recordedControlPlane().clients
+      let clients: ClusterClients = try await session.stateReader.recordedControlPlane().clients
       _ = try await clients.restartDNS(session.cluster.addons.dns)
       try session.state.update { $0.restore?.phase = .started }
     }

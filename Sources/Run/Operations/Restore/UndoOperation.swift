@@ -20,16 +20,16 @@ package struct UndoOperation: Sendable {
     try await session.exclusively(createsState: false) {
       try await SharedState(session).requireNewest()
       let record: RestoreRecord = try stoppedRestore()
-      let found: Observed = try await RestoreObserver(session.surveyor).observeForUndo()
-      let steps: [Step] = RestoreOrder(found.survey, record).undoing
+      let found: ObservedCluster = try await RestoreObserver(session.stateReader).observeForUndo()
+      let steps: [Step] = RestoreOrder(found.observedState, record).undoing
       try await agrees(steps)
-      let applier = Applier(found, session.surveyor, timeout: timeout)
+      let applier = Applier(found, session.stateReader, timeout: timeout)
       try await applier.run(steps)
       await session.events(.note("the former data is back, and the services start"))
       await session.events(
         .note("servers have their former settings; correct the spec before `kubewright up`")
       )
-      for host in found.survey.skipped.keys.sorted() {
+      for host in found.observedState.skipped.keys.sorted() {
         await session.events(.note("warning: \(host) does not answer: run `kubewright up` later"))
       }
       guard record.hadAPI else { return }

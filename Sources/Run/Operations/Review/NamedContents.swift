@@ -38,7 +38,7 @@ struct NamedContents: Sendable, Equatable {
       paths += cluster.hosts.map { "\(folder)/\($0.name).crt" }
     }
     if let folder = cluster.pki.userAuthorities {
-      paths += try ChartFolder.files(in: folder).filter { $0.hasSuffix(".crt") }
+      paths += try ChartDirectory.files(in: folder).filter { $0.hasSuffix(".crt") }
         .map { "\(folder)/\($0)" }
     }
     for (index, path) in paths.enumerated() {
@@ -53,18 +53,18 @@ struct NamedContents: Sendable, Equatable {
     let objects = try await ManifestFiles.readLocal(cluster.manifests).map(\.content)
     digests += try (objects + Chart.readFiles(of: cluster)).map { Digest(of: $0.recordedForm) }
     for chart in cluster.charts where chart.isPath && !chart.isHandedOver {
-      digests.append(try ChartFolder.digest(of: chart.chart))
+      digests.append(try ChartDirectory.digest(of: chart.chart))
     }
   }
 
   var isEmpty: Bool { digests.isEmpty }
 
-  func matches(_ former: SavedPlan.Seal, key: Sensitive?) throws -> Bool {
+  func matches(_ former: SavedPlan.KeyedDigest, key: Sensitive?) throws -> Bool {
     try seal(key: former.method == .hmac ? key : nil, salt: former.salt) == former
   }
 
   /// Returns nil if there are no files.
-  func seal(key: Sensitive?, salt: String = UUID().uuidString) throws -> SavedPlan.Seal? {
+  func seal(key: Sensitive?, salt: String = UUID().uuidString) throws -> SavedPlan.KeyedDigest? {
     guard !isEmpty else { return nil }
     let secret = Sensitive(digests.map(\.hex).joined())
     guard let key else {
@@ -74,7 +74,7 @@ struct NamedContents: Sendable, Equatable {
   }
 }
 
-extension SavedPlan.Seal {
+extension SavedPlan.KeyedDigest {
   /// Returns it as a saved plan may show it: the first `up` records a seal before there is a key.
   func hidden(by key: Sensitive?) -> Self {
     guard method == .scrypt, let key else { return self }

@@ -17,7 +17,7 @@ package struct PlanOperation: Sendable {
 
   private func makePlan(naming: MemberNaming) async throws -> ClusterPlan {
     try session.requireWorkers(toRebuild: rebuilds)
-    return try await session.surveyor.plan(naming: naming, rebuilding: rebuilds)
+    return try await session.stateReader.plan(naming: naming, rebuilding: rebuilds)
   }
 
   package func run() async throws -> ClusterPlan {

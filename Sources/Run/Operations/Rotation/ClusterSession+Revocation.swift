@@ -11,7 +11,7 @@ extension ClusterSession {
   /// Finds out what the holders have, from the record; the hosts themselves are never asked.
   /// - Throws: `Failure` for an unknown host, and if the keys cannot be replaced now.
   func revocation(of hosts: [String], includesOperator: Bool) async throws -> Revocation {
-    let (record, store): (StateRecord, any CredentialStore) = (try state.read(), surveyor.store)
+    let (record, store): (StateRecord, any CredentialStore) = (try state.read(), stateReader.store)
     let expired: [AuthorityName] =
       try store.expiredAuthorities(isReplaced: false) + store.expiredAuthorities(isReplaced: true)
     let earlier: String? =
@@ -52,7 +52,7 @@ extension ClusterSession {
     if let roles = record.hosts.first(where: { $0.name == name })?.roles ?? removed[name]?.roles {
       return record.etcd.initialClusters[name] == nil ? roles : roles + [.etcd]
     }
-    let clients: ClusterClients = try await surveyor.recordedControlPlane().clients
+    let clients: ClusterClients = try await stateReader.recordedControlPlane().clients
     // A node without a record may have had any role.
     if try await clients.nodes([name]).count == 1 { return Role.allCases }
     let known: [String] = Set(record.hosts.map(\.name) + removed.keys).sorted()

@@ -28,7 +28,7 @@ package struct RotationOperation: Sendable {
     throw Failure(.internalError, "this run has no passphrase")
   }
 
-  private var store: any CredentialStore { session.surveyor.store }
+  private var store: any CredentialStore { session.stateReader.store }
 
   /// `timeout` is the time limit of each wait.
   package init(
@@ -83,8 +83,8 @@ package struct RotationOperation: Sendable {
       }
       var ready: Replicas?
       if let found {
-        ready = try await FinalComparison(found.clients, session.surveyor).readyPods(
-          without: found.survey.skipped.keys + steps.revoked
+        ready = try await FinalComparison(found.clients, session.stateReader).readyPods(
+          without: found.observedState.skipped.keys + steps.revoked
         )
       }
       var (last, secrets): (ApplyOperation.Outcome, Int) = (.declined, 0)
@@ -134,7 +134,7 @@ package struct RotationOperation: Sendable {
   }
 
   /// A new rotation needs hosts that match the spec, and an interrupted one shows how they differ.
-  private func plan() async throws -> (RotationPlan, Observed?) {
+  private func plan() async throws -> (RotationPlan, ObservedCluster?) {
     var (expired, begun): ([AuthorityName], [AuthorityName]) = ([], [])
     let phase: RotationPhase
     switch rotation {
@@ -161,18 +161,21 @@ package struct RotationOperation: Sendable {
   }
 
   private func observing(_ draft: RotationPlan, for intent: Intent) async throws -> (
-    RotationPlan, Observed?
+    RotationPlan, ObservedCluster?
   ) {
     var plan: RotationPlan = draft
-    let found: Observed = try await session.surveyor.observer(for: intent, in: .infrastructure)
-      .observe()
+    let found: ObservedCluster = try await session.stateReader.observer(
+      for: intent,
+      in: .infrastructure
+    )
+    .observe()
     plan.pending = try SpecHistory(session: session).warning(
-      in: Planner.plan(found.survey, for: intent)
+      in: Planner.plan(found.observedState, for: intent)
     )
     if plan.restartsWorkloads {
       plan.warnings = try await WorkloadRestart.warnings(
         found.clients,
-        tolerated: session.surveyor.tolerated
+        tolerated: session.stateReader.tolerated
       )
     }
     if let hosts = plan.revocation?.record.hosts {
@@ -181,11 +184,15 @@ package struct RotationOperation: Sendable {
     return (plan, found)
   }
 
-  private func warnings(aboutRevoking hosts: [String], _ found: Observed) async throws -> [String] {
+  private func warnings(aboutRevoking hosts: [String], _ found: ObservedCluster) async throws
+    -> [String]
+  {
     let names: Set<String> = Set(session.cluster.hosts.map(\.name))
-    let others: [String] = (found.survey.running?.nodes ?? []).map { TerminalText.escape($0.name) }
-      .filter { !names.contains($0) }
-    let cutOff: [String] = found.survey.skipped.keys.sorted() + others
+    let others: [String] = (found.observedState.running?.nodes ?? []).map {
+      TerminalText.escape($0.name)
+    }
+    .filter { !names.contains($0) }
+    let cutOff: [String] = found.observedState.skipped.keys.sorted() + others
     let nodes: RevokedNodes = RevokedNodes(hosts, found.clients, events: session.events)
     let returning: [String] = (try? await nodes.workloadsThatMayReturn()) ?? []
     let lists: [(text: String, names: [String])] = [

@@ -20,7 +20,7 @@ struct RotationSteps: Sendable {
   /// The hosts outside the spec whose nodes hold up nothing.
   var revoked: [String] = []
 
-  var store: any CredentialStore { session.surveyor.store }
+  var store: any CredentialStore { session.stateReader.store }
 
   /// `timeout` is the time limit for each health check, and `agrees` asks about a plan that goes beyond
   /// `agreement`.
@@ -45,18 +45,18 @@ struct RotationSteps: Sendable {
   func requireServers() async throws {
     let cluster: ClusterSpec = try withFormerServers()
     let servers = cluster.hosts.filter { $0.roles != [.worker] }.map(\.name)
-    let answers = try await session.surveyor.probe.each(servers)
+    let answers = try await session.stateReader.probe.each(servers)
     try requireNo(Outage(cluster, answers.failures().filter(\.value.isSilence)))
   }
 
   /// Counts the ready pods on the hosts that take part; nil if the API does not answer.
   func readyPods() async throws -> Replicas? {
-    try await FinalComparison(try await clients(), session.surveyor).readyPods(without: absent)
+    try await FinalComparison(try await clients(), session.stateReader).readyPods(without: absent)
   }
 
   /// Returns the workloads that have lost pods since they were `ready`, and the hosts that runs have left.
   func leftovers(since ready: Replicas?) async throws -> [Failure] {
-    let comparison = FinalComparison(try await clients(), session.surveyor, timeout: timeout)
+    let comparison = FinalComparison(try await clients(), session.stateReader, timeout: timeout)
     return try await comparison.recordedHosts() + comparison.regressions(since: ready)
   }
 
@@ -115,7 +115,7 @@ struct RotationSteps: Sendable {
   private var reached: [HostSpec] { session.cluster.hosts.filter { !absent.contains($0.name) } }
 
   private func clients() async throws -> ClusterClients {
-    try await session.surveyor.recordedControlPlane().clients.without(absent)
+    try await session.stateReader.recordedControlPlane().clients.without(absent)
   }
 
   /// Checks that new keys would reach all API servers.
@@ -145,7 +145,7 @@ struct RotationSteps: Sendable {
   func requireLastingEndpoint() async throws {
     try await EndpointPods.requireNone(
       clients(),
-      tolerated: session.surveyor.tolerated,
+      tolerated: session.stateReader.tolerated,
       absentNodes: Set(revoked)
     )
   }
@@ -208,7 +208,7 @@ struct RotationSteps: Sendable {
     let clients = try await clients()
     var restart = try await WorkloadRestart(
       clients,
-      session.surveyor,
+      session.stateReader,
       so: purpose,
       timeout: timeout,
       isRepair: isRepair

@@ -19,7 +19,7 @@ struct SecretsRewrite: Sendable {
   /// Writes every secret again, which encrypts it with the first key, and checks the result in etcd.
   func run() async throws -> Int {
     await session.events(.phase("encrypt all secrets again"))
-    let clients = try await session.surveyor.recordedControlPlane().clients
+    let clients = try await session.stateReader.recordedControlPlane().clients
     let secrets = try await clients.withAnyAPI { api in
       let secrets = try await api.list("/api/v1/secrets") { secret in
         (secret["metadata"]?["namespace"]?.string ?? "", secret["metadata"]?["name"]?.string ?? "")
@@ -29,7 +29,7 @@ struct SecretsRewrite: Sendable {
       }
       return secrets
     }
-    let key = try await session.surveyor.recordedControlPlane().clients.pki?.encryptionKeys.first
+    let key = try await session.stateReader.recordedControlPlane().clients.pki?.encryptionKeys.first
     let mark = ":\(key?.name ?? ""):"
     let members = session.cluster.hosts(with: .etcd).map(\.name)
     let left = try await clients.withAnyEtcd(of: members) { etcd in

@@ -26,7 +26,7 @@ struct StoredTokens: Sendable {
   /// - Throws: `Failure` (`deadline`) if it does not.
   func renew() async throws {
     await session.events(.phase("renew the tokens in secrets"))
-    let clients = try await session.surveyor.recordedControlPlane().clients
+    let clients = try await session.stateReader.recordedControlPlane().clients
     // A revoked holder could set a mark that consists of public values.
     let isRevoking: Bool = try session.state.read().revocation != nil
     let salt: String = isRevoking ? clients.pki?.leaves[.admin]?.certificate ?? "" : ""

@@ -33,8 +33,8 @@ actor OperatorLock {
     }
     var holds: [String: HostHold] = [:]
     for name in voters + known.map(\.name) {
-      holds[name] = (session.fleet[name] ?? session.surveyor.former[name]).map {
-        HostHold(session.surveyor.owned($0))
+      holds[name] = (session.fleet[name] ?? session.stateReader.former[name]).map {
+        HostHold(session.stateReader.owned($0))
       }
     }
     self.session = session
@@ -54,7 +54,7 @@ actor OperatorLock {
     let lock = try OperatorLock(session)
     let (shared, silent) = (SharedState(session), SilentHosts())
     let patience: Duration = session.minimumTimeout.limit(.seconds(120))
-    let sharing = StateFolder.Sharing(
+    let sharing = StateDirectory.Sharing(
       push: {
         try await lock.confirm(within: patience, writes: false)
         if try await lock.hasNewState() { try await shared.push(sparing: silent) }
@@ -67,7 +67,7 @@ actor OperatorLock {
       try await shared.settle()
       let result: Result
       do {
-        result = try await StateFolder.$sharing.withValue(sharing) { try await body() }
+        result = try await StateDirectory.$sharing.withValue(sharing) { try await body() }
       } catch {
         // Others need the new certificates of a run that failed, too.
         if !(error is CancellationError) { try? await lock.pushIfHeld() }
@@ -146,7 +146,7 @@ actor OperatorLock {
   }
 
   private func hasNewState() throws -> Bool {
-    let state: StateFolder = session.state
+    let state: StateDirectory = session.state
     return try state.hasAuthorities && state.digest() != state.shared()?.digest
   }
 

@@ -28,7 +28,7 @@ package struct SharedState: Sendable {
     self.session = session
   }
 
-  private var state: StateFolder { session.state }
+  private var state: StateDirectory { session.state }
   /// The control planes, and the members of etcd if they send the state with their snapshots.
   private var hosts: [String] {
     let roles: [Role] =
@@ -62,7 +62,7 @@ package struct SharedState: Sendable {
         remedy: MissingKeys.remedy
       )
     }
-    let answers = try await session.surveyor.guardedFleet().each(of: hosts) {
+    let answers = try await session.stateReader.guardedFleet().each(of: hosts) {
       try await $0.output(of: SharedStateScripts.version)
     }
     let strangers: [Failure] = hosts.compactMap { answers[$0]?.failure }.filter {
@@ -128,7 +128,7 @@ package struct SharedState: Sendable {
     guard newest <= record.version else { throw Self.conflict }
     let version = record.version + 1
     let key = try JSONDecoder().decode(EncryptedFile.Key.self, from: record.key)
-    let outcomes = try await SecretFolder.with(beside: state) { folder in
+    let outcomes = try await SecretDirectory.with(beside: state) { folder in
       let file = "\(folder)/state.age"
       try Data("\(version)".utf8).write(to: URL(filePath: "\(folder)/\(Self.versionFile)"))
       for warning in try SavedFiles.saveAgreed(of: state, in: folder) {
@@ -174,9 +174,9 @@ package struct SharedState: Sendable {
   }
 
   /// Makes these hosts set aside a state whose passphrase is lost.
-  func abandon(on hosts: [String], _ survey: Survey) async throws {
+  func abandon(on hosts: [String], _ observedState: ObservedState) async throws {
     let version: Int = try state.sharedVersion()
-    _ = try await session.fleet.guarded(by: survey).all(of: hosts) {
+    _ = try await session.fleet.guarded(by: observedState).all(of: hosts) {
       try await $0.run(
         SharedStateScripts.abandon(as: version),
         or: "cannot end the shared state",
@@ -251,12 +251,12 @@ package struct SharedState: Sendable {
       )
     }
     let bytes = try await content(of: version, on: member)
-    try await SecretFolder.with(beside: state) { folder in
+    try await SecretDirectory.with(beside: state) { folder in
       let file = "\(folder)/state.age"
       try bytes.write(to: URL(filePath: file))
       let key = try EncryptedFile(file).read(to: "\(file).tar.gz", passphrase: passphrase)
       try await ClusterBackup.unpack("\(file).tar.gz", into: folder)
-      let copy = StateFolder(unpackedIn: folder)
+      let copy = StateDirectory(unpackedIn: folder)
       let owner = try PKIStore(directory: state.pki).owner()
       guard try owner == nil || PKIStore(directory: copy.pki).owner() == owner else {
         throw Failure(
@@ -295,7 +295,7 @@ package struct SharedState: Sendable {
   }
 
   /// Protects the changes that only this folder has; returns whether `copy` replaces its content.
-  private func makeWay(for copy: StateFolder, _ version: Int) async throws -> Bool {
+  private func makeWay(for copy: StateDirectory, _ version: Int) async throws -> Bool {
     let known = try state.shared()
     guard try state.hasMore(than: copy), try state.digest() != known?.digest else { return true }
     guard version != known?.version else {
@@ -341,7 +341,7 @@ package struct SharedState: Sendable {
   }
 
   private func run(_ script: String, on member: Fleet.Member) async throws -> ScriptResult {
-    try await (checksOwner ? session.surveyor.owned(member) : member).transport
+    try await (checksOwner ? session.stateReader.owned(member) : member).transport
       .run(script: script, deadline: .seconds(60), onLine: { _ in })
   }
 }

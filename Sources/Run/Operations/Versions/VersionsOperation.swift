@@ -39,7 +39,7 @@ package struct VersionsOperation: Sendable {
   }
 
   private func announced(_ parts: [VersionedPart]) async -> [String: [String]] {
-    let store: ArtifactStore = session.surveyor.artifacts
+    let store: ArtifactStore = session.stateReader.artifacts
     let sources: [ArtifactSource] = session.cluster.artifacts.sources.map(ArtifactSource.init)
     return await withTaskGroup(of: (String, [String]?).self) { group in
       for part in parts {
@@ -56,7 +56,7 @@ package struct VersionsOperation: Sendable {
 
   private func workloads(_ parts: [VersionedPart]) async throws -> [String: [String]] {
     guard session.state.exists else { return [:] }
-    let clients = try await session.surveyor.recordedControlPlane().clients
+    let clients = try await session.stateReader.recordedControlPlane().clients
     return try await clients.withAnyAPI { api in
       var found: [String: [String]] = [:]
       for part in parts {

@@ -7,16 +7,16 @@ enum TrafficFails: Rule {
   static let name: String = "traffic-fails"
 
   static func findings(in evidence: Evidence) -> [Finding] {
-    let failed: [Trial] = evidence.trials.filter { !$0.works }
+    let failed: [TrafficProbe] = evidence.trials.filter { !$0.works }
     // Services lead to the pods.
-    let toPods: [Trial] = failed.filter { $0.host != nil }
-    let chosen: [Trial] = toPods.isEmpty ? failed : toPods
+    let toPods: [TrafficProbe] = failed.filter { $0.host != nil }
+    let chosen: [TrafficProbe] = toPods.isEmpty ? failed : toPods
     let policies: [String] = evidence.api.value?.closingPolicies ?? []
     let notes: [String] =
       policies.isEmpty ? [] : ["kube-system has the NetworkPolicy \(policies.brief)"]
     var (ofTargets, ofSources): ([Finding], [Finding]) = ([], [])
     for target in chosen.map(\.target).distinct {
-      let same: [Trial] = chosen.filter { $0.target == target }
+      let same: [TrafficProbe] = chosen.filter { $0.target == target }
       let host: String? = same.first?.host
       func finding(_ subject: Part, _ what: String) -> Finding {
         Finding(

@@ -61,7 +61,7 @@ struct ObjectApplication: Sendable {
           warn: { await report($0, about: object) }
         )
       } catch let failure as Failure where failure.isServerError {
-        result = .refused(ApplyResult.Refusal(failure))
+        result = .refused(ApplyResult.Rejection(failure))
       }
       guard case .refused(let refusal) = result else { return }
       let mayBeStale = prerequisites.mayAccept(object, isForbidden: refusal.isForbidden)

@@ -12,7 +12,7 @@ struct ObjectApplier: Sendable {
   let reader: ObjectReader
 
   /// Takes a step of the plan; the gate's time limit is for each hook and rollout.
-  func run(_ step: ObjectStep, _ gate: Gate, events: @escaping EventSink) async throws {
+  func run(_ step: ObjectStep, _ gate: HealthCheck, events: @escaping EventSink) async throws {
     try await reader.clients.withAnyAPI { api in
       try await ObjectRun(
         desired: reader.planned(api),

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+#if canImport(FoundationEssentials)
+import FoundationEssentials
+#else
+import Foundation
+#endif
+
+/// Lists folders whose content must not be mistaken for missing.
+package enum DirectoryListing {
+  /// Returns the sorted names in a folder; none if it does not exist.
+  /// - Throws: `Failure` (`state`) if it cannot be listed.
+  package static func names(in path: String) throws -> [String] {
+    if access(path, F_OK) != 0, errno == ENOENT { return [] }
+    do {
+      // The dot follows a link, and fails for a file.
+      return try FileManager.default.contentsOfDirectory(atPath: path + "/.").sorted()
+    } catch {
+      let why: String = Failure.reason(of: error)
+      throw Failure(.state, "cannot list \(path)", why: why, remedy: "correct its permissions")
+    }
+  }
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import SystemPackage
+import Values
+
+#if canImport(FoundationEssentials)
+import FoundationEssentials
+#else
+import Foundation
+#endif
+
+/// A temporary folder, which only this user can read.
+///
+/// It is deleted with its last reference.
+package final class PrivateDirectory: Sendable {
+  package let path: String
+  private let parent: RunDirectory
+
+  /// - Throws: `Failure` (`state`) if the folder cannot be created.
+  package init() throws {
+    parent = try RunDirectory.shared()
+    path = parent.next()
+    guard mkdir(path, 0o700) == 0 else {
+      throw Failure(
+        .state,
+        "cannot create the temporary folder \(path)",
+        why: String(describing: Errno(rawValue: errno)),
+        remedy: "free some disk space, or set TMPDIR to another folder"
+      )
+    }
+  }
+
+  /// Writes a file with mode 0600.
+  package func write(_ text: String, to file: String) throws {
+    let descriptor = try FileDescriptor.open(
+      file,
+      .writeOnly,
+      options: [.create, .truncate, .closeOnExec],
+      permissions: [.ownerRead, .ownerWrite]
+    )
+    try descriptor.closeAfter { _ = try descriptor.writeAll(text.utf8) }
+  }
+
+  /// Deletes the folder and all that is in it.
+  deinit {
+    // ssh may delete its own files at this moment, so a missing one is no reason to stop.
+    for name in (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? [] {
+      try? FileManager.default.removeItem(atPath: "\(path)/\(name)")
+    }
+    rmdir(path)
+  }
+}

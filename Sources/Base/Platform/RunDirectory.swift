@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Synchronization
+import SystemPackage
+import Values
+
+#if canImport(FoundationEssentials)
+import FoundationEssentials
+#else
+import Foundation
+#endif
+
+/// The temporary folder of this process, which only this user can read.
+///
+/// It exists while there is a `PrivateDirectory`. If the process is killed, the next run removes it.
+package final class RunDirectory: Sendable {
+  let path: String
+  /// A killed process no longer holds it.
+  private let lock: FileLock?
+  private let names = Mutex(0)
+
+  private struct Current {
+    weak var folder: RunDirectory?
+  }
+
+  private static let current = Mutex(Current())
+
+  /// Returns the folder of this process, and creates it if there is none.
+  /// - Throws: `Failure` (`state`) if it cannot be created.
+  static func shared() throws -> RunDirectory {
+    try current.withLock { current in
+      if let folder = current.folder { return folder }
+      let folder = try RunDirectory()
+      current.folder = folder
+      return folder
+    }
+  }
+
+  private init() throws {
+    let wanted = getenv("TMPDIR").map { String(cString: $0) } ?? ""
+    // The path of a control socket and ssh's suffix must fit into sun_path (108 bytes).
+    // ssh also expands `%` and `${` in paths, and splits a list of files at spaces.
+    let isPlain: Bool = wanted.utf8.allSatisfy { $0 > 0x20 && !"%$\"'\\".utf8.contains($0) }
+    let base = wanted.hasPrefix("/") && wanted.utf8.count <= 60 && isPlain ? wanted : "/tmp"
+    Self.removeAbandoned(in: base)
+    var template = Array("\(base)/\(Self.prefix)XXXXXX".utf8CString)
+    guard mkdtemp(&template) != nil else {
+      throw Failure(
+        .state,
+        "cannot create a temporary folder in \(base)",
+        why: String(describing: Errno(rawValue: errno)),
+        remedy: "set TMPDIR to a writable folder"
+      )
+    }
+    path = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
+    // Under its final name, the lock always has a holder as long as the process lives.
+    lock = try FileLock("\(path)/new")
+    rename("\(path)/new", "\(path)/lock")
+  }
+
+  /// Returns the path of a new folder inside.
+  func next() -> String {
+    names.withLock {
+      $0 += 1
+      return "\(path)/\($0)"
+    }
+  }
+
+  deinit { try? FileManager.default.removeItem(atPath: path) }
+
+  // MARK: Killed runs
+
+  private static let prefix = "kubewright-"
+
+  /// Removes the folders in `base` whose processes were killed.
+  package static func removeAbandoned(in base: String) {
+    let names = (try? FileManager.default.contentsOfDirectory(atPath: base)) ?? []
+    for name in names where name.hasPrefix(prefix) && name.utf8.count == prefix.utf8.count + 6 {
+      let folder = "\(base)/\(name)"
+      var status = stat()
+      // In the folder of another user, the lock could be a link to any file.
+      guard lstat(folder, &status) == 0, status.st_mode & S_IFMT == S_IFDIR,
+        status.st_uid == geteuid(), access("\(folder)/lock", F_OK) == 0,
+        let lock = try? FileLock("\(folder)/lock")
+      else { continue }
+      withExtendedLifetime(lock) { try? FileManager.default.removeItem(atPath: folder) }
+    }
+  }
+}

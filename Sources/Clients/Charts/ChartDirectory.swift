@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Platform
+package import Values
+
+#if canImport(FoundationEssentials)
+import FoundationEssentials
+#else
+import Foundation
+#endif
+
+/// Reads the files of a chart on this machine.
+package enum ChartDirectory {
+  /// Returns a digest of the archive at `path`, or of the files of a folder.
+  ///
+  /// Hidden files do not count, because they differ between the machines of two operators.
+  /// - Throws: `Failure` (`invalidInput`) if there is no chart.
+  package static func digest(of path: String) throws -> Digest {
+    guard let kind = PathKind(at: path) else {
+      throw Failure(
+        .invalidInput,
+        "spec.charts names \(path), which does not exist",
+        remedy: "correct the path, or add `repository` and `version` for a published chart"
+      )
+    }
+    guard kind == .folder else { return Digest(of: try bytes(path)) }
+    guard FileManager.default.fileExists(atPath: "\(path)/Chart.yaml") else {
+      throw Failure(
+        .invalidInput,
+        "spec.charts names \(path), which has no Chart.yaml",
+        remedy: "name the folder of a chart; plain objects belong into spec.manifests"
+      )
+    }
+    let names = try files(in: path).filter { !"/\($0)".contains("/.") }
+    let lines = try names.map { "\(Digest(of: try bytes("\(path)/\($0)"))) \($0)\n" }
+    return Digest(of: lines.joined())
+  }
+
+  /// Returns the sorted paths of the files below `folder`, also behind links, as Helm finds them.
+  /// - Throws: `Failure` (`invalidInput`) if links form a cycle.
+  package static func files(in folder: String) throws -> [String] {
+    try files(in: folder, below: [])
+  }
+
+  private static func files(in folder: String, below parents: [String]) throws -> [String] {
+    try Task.checkCancellation()
+    let manager = FileManager.default
+    guard let real = RealPath.of(folder) else { return [] }
+    guard !parents.contains(real) else {
+      throw Failure(
+        .invalidInput,
+        "the links in a chart form a cycle: \(folder) leads back to \(real)",
+        remedy: "remove the link"
+      )
+    }
+    let names: [String]
+    do { names = try manager.contentsOfDirectory(atPath: folder) } catch {
+      throw Failure(.invalidInput, "cannot read \(folder)", why: Failure.reason(of: error))
+    }
+    return try names.sorted().flatMap { name -> [String] in
+      guard name != ".git", let kind = PathKind(at: "\(folder)/\(name)") else { return [] }
+      guard kind == .folder else { return [name] }
+      return try files(in: "\(folder)/\(name)", below: parents + [real]).map { "\(name)/\($0)" }
+    }
+  }
+
+  static func bytes(_ path: String) throws -> [UInt8] {
+    try UserFile.bytes(path, limit: .manifest, what: "chart's file", remedy: "make it readable")
+  }
+}

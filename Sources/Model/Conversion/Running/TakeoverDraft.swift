@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+import Values
+import YAML
+
+/// The draft of a takeover, and what only a running cluster adds to its ledger.
+struct TakeoverDraft {
+  var draft: Draft = Draft()
+  /// The comments in the spec, by the last keys of their paths.
+  var offers: [String: String] = [:]
+  var secrets: Set<String> = []
+  /// The hosts' files that only control planes may get.
+  var serverFiles: Set<String> = []
+  /// The names among the draft's files that are copies of the hosts' own.
+  private var copies: Set<String> = []
+  /// The settings that the spec has, so that a program's default stays.
+  private var kept: [String: Set<String>] = [:]
+
+  private let outline: ClusterSpec
+  private var documents: [Source] = []
+  private var changes: [String] = []
+  /// The settings that Kubewright has in its own way, by program.
+  private var replaced: [String: Set<String>] = [:]
+  private var refused: [(host: String, program: String, setting: String)] = []
+  /// The values of each feature gate, and the programs that have it.
+  private var gates: [String: (values: Set<Bool>, programs: Set<String>)] = [:]
+  /// What the first host of each program has carried over, which the spec has once for all.
+  private var shared: [String: (host: String, settings: [String: JSONValue])] = [:]
+  private var differences: [Failure] = []
+
+  init(_ outline: ClusterSpec) {
+    self.outline = outline
+    let written: YAMLNode? = try? YAMLReader.document(outline.text, file: "")
+    for (key, value) in written?["spec"]?.value.entries ?? [] {
+      draft.set(SpecPath(key), value, .kept)
+    }
+  }
+
+  /// Returns settings as a document, whose leaves each need a fate.
+  mutating func document(_ program: String, _ value: JSONValue, on host: String) -> Source {
+    let node: YAMLNode = (try? YAMLReader.document(value.json, file: host)) ?? YAMLNode(value)
+    let source: Source = Source(
+      document: documents.count,
+      path: SpecPath(program),
+      node: node,
+      position: node.position
+    )
+    documents.append(source)
+    return source
+  }
+
+  /// Settles a value that the caller has accounted for.
+  mutating func settle(_ source: Source?) { draft.same(source, as: source?.node.value ?? .null) }
+
+  mutating func replace(_ setting: String, of program: String) {
+    replaced[program, default: []].insert(setting)
+  }
+
+  mutating func keep(_ setting: String, of program: String) {
+    kept[program, default: []].insert(setting)
+  }
+
+  /// Returns the path beside the spec for a file of a host, whose name is only a wish.
+  mutating func copy(_ name: String, _ text: String) -> String {
+    let free: String = draft.file(name, text).string ?? ""
+    copies.insert(free)
+    return "\(Takeover.folder)/\(free)"
+  }
+
+  /// The texts of all new files, by their paths beside the spec.
+  var files: [String: String] {
+    Dictionary(draft.files.map { (copies.contains($0) ? "\(Takeover.folder)/\($0)" : $0, $1) }) {
+      $1
+    }
+  }
+
+  mutating func change(_ text: String) { if !changes.contains(text) { changes.append(text) } }
+
+  mutating func refuse(_ setting: String, of program: String, on host: String) {
+    refused.append((host, program, Secrets.hiding(setting)))
+  }
+
+  mutating func add(gate: String, _ value: Bool, of program: String) {
+    // Kubewright sets it too, if a cluster with IPv4 and IPv6 needs it.
+    guard gate != "IPv6DualStack" || !value || !outline.network.isDualStack else { return }
+    gates[gate, default: ([], [])].values.insert(value)
+    gates[gate]?.programs.insert(program)
+  }
+
+  mutating func share(_ settings: [String: JSONValue], of program: String, on host: String) {
+    guard let first = shared[program] else {
+      shared[program] = (host, settings)
+      return
+    }
+    let names: [String] = Set(settings.keys).union(first.settings.keys).sorted().filter {
+      settings[$0] != first.settings[$0]
+    }
+    guard !names.isEmpty else { return }
+    differences.append(
+      Failure(
+        .preflight,
+        host: host,
+        "its \(program) differs from that of \(first.host): "
+          + TerminalText.escape(names.joined(separator: " ")),
+        remedy: "use the same settings on all hosts first: the spec has them once"
+      )
+    )
+  }
+
+  /// Returns the keys below `spec`, and warns of all that has no fate yet.
+  mutating func close() -> JSONValue {
+    let root: Source = document("cluster", .null, on: "")
+    for (name, gate) in gates.sorted(by: { $0.key < $1.key }) where gate.values.count == 1 {
+      let value: Bool = gate.values.contains(true)
+      draft.set(SpecPath("kubernetes", "featureGates", name), .bool(value), .kept)
+      if gate.programs.count < 5 { change("all programs have the feature gate \(name)=\(value)") }
+    }
+    let name: String = outline.name
+    let spec: JSONValue = draft.spec(root: root) { spec in
+      SpecReader.read(text: SpecText.text(name: name, spec: spec), file: "").diagnostics
+        .filter { $0.severity == .error }
+    }
+    for document in documents { draft.ledger.close(document) }
+    return spec
+  }
+
+  var warnings: [String] { (changes + lines(.warning)).map { TerminalText.escape($0) } }
+
+  var notes: [String] {
+    let own: [String] = [
+      (kept, "keeps its defaults through the spec"),
+      (replaced, "gets these in Kubewright's own way"),
+    ].flatMap { settings, how in
+      settings.sorted { $0.key < $1.key }.map {
+        "\($0.key) \(how): \($0.value.sorted().joined(separator: " "))"
+      }
+    }
+    return (lines(.note) + own).map { TerminalText.escape($0) }
+  }
+
+  /// Returns each note of the ledger once, with all of its hosts.
+  private func lines(_ severity: Diagnostic.Severity) -> [String] {
+    var hosts: [[String]: [String]] = [:]
+    var order: [[String]] = []
+    for note in draft.ledger.notes where note.severity == severity {
+      let parts: [Substring] = note.keyPath.split(separator: ".", maxSplits: 2)
+      // A flag's note begins with its name.
+      let setting: String = parts.count > 2 ? "\(parts[2]) " : ""
+      let message: String = note.message.replacing(/spec\.hosts\[\d+\]\./, with: "")
+      let key: [String] = [String(parts.first ?? ""), setting + message]
+      if hosts[key] == nil { order.append(key) }
+      hosts[key, default: []].append(note.position.file)
+    }
+    return order.map { key in
+      let all: [String] = hosts[key, default: []].distinct
+      let more: String = all.count > 5 ? " and \(all.count - 5) more" : ""
+      return "\(key[0]) on \(all.prefix(5).joined(separator: ", "))\(more): \(key[1])"
+    }
+  }
+
+  var faults: [Failure] {
+    let groups = Dictionary(grouping: refused) { [$0.host, $0.program] }
+    let settings: [Failure] = refused.map { [$0.host, $0.program] }.distinct.map { key in
+      Failure(
+        .preflight,
+        host: key[0],
+        "its \(key[1]) has settings that no key of the spec sets: "
+          + TerminalText.escape((groups[key] ?? []).map(\.setting).joined(separator: "; ")),
+        remedy: "change them on the host first, if the cluster can do without"
+      )
+    }
+    let opposed: [Failure] = gates.filter { $0.value.values.count > 1 }.keys.sorted().map {
+      Failure(
+        .preflight,
+        "some programs turn the feature gate \(TerminalText.escape($0)) on, and others off",
+        remedy: "give it the same value everywhere first: the spec has it once"
+      )
+    }
+    return settings + differences + opposed
+  }
+}

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Resources
+
+/// The addresses of the pods that run when an adopted node gets Kubewright's pod network.
+///
+/// host-local keeps a folder of leases for each network's name, and would assign them again. It
+/// ignores copies outside its subnet, and frees the others when their pods end.
+/// Source: plugins/ipam/host-local/backend/disk of containernetworking/plugins.
+package enum PreviousLeases {
+  private static let folder: String = "/var/lib/cni/networks"
+
+  /// Returns the change with the copy before it, if it brings the pod network.
+  package static func keeping(in change: Change) -> Change {
+    guard change.action == .create, change.id.kind == File.kind,
+      change.id.name.hasSuffix(InstalledPodNetwork.configuration)
+    else { return change }
+    var change: Change = change
+    change.preparation = """
+      for lease in \(folder)/*/[0-9a-f]*[.:]*; do
+        [ ! -e "\(folder)/kubewright/${lease##*/}" ] && [ -f "$lease" ] || continue
+        mkdir -p \(folder)/kubewright || return 1
+        cp "$lease" \(folder)/kubewright || [ ! -e "$lease" ] || return 1
+      done
+
+      """
+    return change
+  }
+}

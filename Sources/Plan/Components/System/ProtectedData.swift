@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Resources
+import Values
+
+/// A folder whose contents no run can make again, so that its removal is a loss.
+///
+/// Its path identifies it, because that is all that the manifests of every version have.
+package enum ProtectedData: Sendable, CaseIterable {
+  case etcd
+  case snapshots
+  case auditLogs
+  case pods
+
+  /// Returns the folder whose data goes with a manifest's entry; nil if no data does.
+  package init?(deletedWith entry: ManifestEntry) {
+    let id: ResourceID = entry.id.atUsualPath
+    guard let folder = Self.allCases.first(where: { $0.resource.id == id }),
+      Directory.removesContents(of: entry)
+    else { return nil }
+    self = folder
+  }
+
+  var resource: Resource {
+    switch self {
+    case .etcd:
+      folder(Layout.etcdData, owner: "etcd", "The data of the etcd member (CIS 1.1.11, 1.1.12).")
+    case .snapshots:
+      folder(EtcdSnapshots.folder, "Snapshots of etcd, which hold everything in the API.")
+    case .auditLogs: folder(Layout.auditLogs, "The audit log, for root only.")
+    case .pods: folder(Layout.kubelet, mode: 0o755, "The kubelet's pods and volumes.")
+    }
+  }
+
+  private func folder(
+    _ path: String,
+    mode: FileMode = 0o700,
+    owner: String = "root",
+    _ reason: String
+  ) -> Resource {
+    .directory(
+      Directory(
+        path: path,
+        mode: mode,
+        owner: owner,
+        group: owner,
+        ownsContents: true,
+        reason: reason
+      )
+    )
+  }
+}

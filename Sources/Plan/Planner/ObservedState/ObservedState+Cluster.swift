@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Components
+package import Values
+
+extension ObservedState {
+  /// What AWS, the spec or the record says about a cluster in Amazon EKS.
+  package struct EKSCluster: Sendable {
+    package var membership: EKSMembership
+    /// Why EC2 did not describe some instances.
+    package var undescribed: String?
+
+    package init(membership: EKSMembership, undescribed: String? = nil) {
+      (self.membership, self.undescribed) = (membership, undescribed)
+    }
+  }
+
+  /// The state of the spec's own control plane.
+  package struct Servers: Sendable {
+    /// nil if no host belongs to the cluster yet.
+    package var running: RunningCluster?
+    /// Whether a CA had expired before it was replaced, so that all services may need a restart.
+    package var hasExpiredCA: Bool
+    /// Whether nodes use an endpoint that does not lead to the API.
+    package var isEndpointBroken: Bool
+    /// Whether somebody has deleted a role or a binding that a component of Kubernetes needs.
+    package var lacksBuiltInRoles: Bool = false
+
+    package init(
+      running: RunningCluster?,
+      hasExpiredCA: Bool = false,
+      isEndpointBroken: Bool = false
+    ) {
+      (self.running, self.hasExpiredCA) = (running, hasExpiredCA)
+      self.isEndpointBroken = isEndpointBroken
+    }
+  }
+
+  /// Where the pods of each node are.
+  package struct Subnets: Sendable {
+    package var pods: [String: PerFamily<CIDR>]
+    /// The nodes that are not hosts of the spec.
+    package var otherNodes: [OtherNode]
+
+    package init(pods: [String: PerFamily<CIDR>], otherNodes: [OtherNode]) {
+      (self.pods, self.otherNodes) = (pods, otherNodes)
+    }
+  }
+
+  /// How the objects in the API differ from the spec.
+  package struct Comparison: Sendable {
+    package var changes: [Stage: [ObjectChange]]
+    /// Why the cluster cannot take some objects now.
+    package var skipped: [Failure]
+    /// Whether the spec's own objects contain the pod network.
+    package var bringsNetwork: Bool
+    /// Whether some objects can be compared only after a repair of the API.
+    package var isPartial: Bool
+    package var scope: PlanScope
+
+    package init(
+      changes: [Stage: [ObjectChange]],
+      skipped: [Failure] = [],
+      bringsNetwork: Bool = false,
+      isPartial: Bool = false,
+      scope: PlanScope = .everything
+    ) {
+      (self.changes, self.skipped, self.bringsNetwork) = (changes, skipped, bringsNetwork)
+      (self.isPartial, self.scope) = (isPartial, scope)
+    }
+  }
+
+  /// The hosts and nodes that leave the cluster.
+  package struct Leaving: Sendable {
+    package var departures: [Departure]
+    /// The nodes of former hosts whose machines are gone.
+    package var lostNodes: [String]
+    /// The hosts that have left the spec, and that no step can take out of the cluster.
+    package var remaining: [Failure] = []
+    /// Whether there may be more, because the API does not answer.
+    package var isPartial: Bool
+
+    package init(departures: [Departure] = [], lostNodes: [String] = [], isPartial: Bool = false) {
+      (self.departures, self.lostNodes, self.isPartial) = (departures, lostNodes, isPartial)
+    }
+  }
+
+  /// What drains would do; each list is nil if the API has not given it.
+  package struct Moves: Sendable {
+    package var nodes: [RunningCluster.Node]?
+    /// Why no node can be drained in this run.
+    package var obstacle: Drain.Obstacle?
+    /// The volumes that only the nodes can serve which leave the cluster.
+    package var strandedVolumes: [Loss]?
+    /// How many pods a drain would move, by node name.
+    package var pods: [String: Int]?
+
+    package init(
+      nodes: [RunningCluster.Node]? = nil,
+      obstacle: Drain.Obstacle? = nil,
+      strandedVolumes: [Loss]? = nil,
+      pods: [String: Int]? = nil
+    ) {
+      (self.nodes, self.obstacle, self.strandedVolumes) = (nodes, obstacle, strandedVolumes)
+      self.pods = pods
+    }
+  }
+
+  package var eks: EKSMembership? { eksCluster?.membership }
+  /// nil does not mean that the cluster is new: `servers` tells whether they were asked.
+  package var running: RunningCluster? { servers?.running }
+  package var hasExpiredCA: Bool { servers?.hasExpiredCA == true }
+  package var isEndpointBroken: Bool { servers?.isEndpointBroken == true }
+  package var podSubnets: [String: PerFamily<CIDR>] { subnets?.pods ?? [:] }
+  package var objects: [Stage: [ObjectChange]] { comparison?.changes ?? [:] }
+  package var skippedObjects: [Failure] { comparison?.skipped ?? [] }
+  package var bringsNetwork: Bool { comparison?.bringsNetwork == true }
+  package var departures: [Departure] { leaving?.departures ?? [] }
+  package var lostNodes: [String] { leaving?.lostNodes ?? [] }
+  package var nodes: [RunningCluster.Node]? { moves?.nodes }
+  package var drainObstacle: Drain.Obstacle? { moves?.obstacle }
+}

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+package import Facts
+package import Resources
+import Spec
+package import Values
+
+extension ObservedState {
+  /// What the probes of the hosts have found.
+  package struct Machines: Sendable {
+    package var facts: [String: HostFacts]
+    /// A host whose manifest was not read has no entry.
+    package var manifests: [String: [ManifestEntry]]
+    /// The hosts that this run leaves out, because they do not work.
+    package var skipped: [String: Failure]
+    /// What earlier runs have recorded of the hosts, if this one leaves out any.
+    package var recordedFacts: [String: HostFacts]
+    /// The facts of hosts that a reset leaves alone, and whose names it has found on other machines.
+    package var originals: [String: HostFacts]
+    /// The addresses that hosts had before this run, if the spec has others.
+    package var formerAddresses: [String: IPAddress]
+    /// Why the EC2 instance of a host is unknown.
+    package var instanceProblems: [String: String]
+
+    package init(
+      facts: [String: HostFacts],
+      manifests: [String: [ManifestEntry]] = [:],
+      skipped: [String: Failure] = [:],
+      recordedFacts: [String: HostFacts] = [:],
+      originals: [String: HostFacts] = [:],
+      formerAddresses: [String: IPAddress] = [:],
+      instanceProblems: [String: String] = [:]
+    ) {
+      (self.facts, self.manifests, self.skipped) = (facts, manifests, skipped)
+      (self.recordedFacts, self.originals) = (recordedFacts, originals)
+      (self.formerAddresses, self.instanceProblems) = (formerAddresses, instanceProblems)
+    }
+  }
+
+  package var facts: [String: HostFacts] { machines?.facts ?? [:] }
+  package var manifests: [String: [ManifestEntry]] { machines?.manifests ?? [:] }
+  package var skipped: [String: Failure] { machines?.skipped ?? [:] }
+  package var recordedFacts: [String: HostFacts] { machines?.recordedFacts ?? [:] }
+  package var formerAddresses: [String: IPAddress] { machines?.formerAddresses ?? [:] }
+
+  /// Returns the survey with these facts, and with the rest of what the probes have found.
+  package func with(facts: [String: HostFacts]) -> Self {
+    var found: Machines = machines ?? Machines(facts: facts)
+    found.facts = facts
+    return with(found)
+  }
+}
+
+/// Which machine each host is.
+extension ObservedState {
+  /// Whether machines get identities.
+  ///
+  /// EC2 and Systems Manager have IDs of their own, and their nodes do not have the spec's names.
+  var hasIdentities: Bool {
+    cluster.controlPlane.eks.map { $0.hybrid?.usesSystemsManager == false } ?? true
+  }
+
+  /// Returns the identity that a host has after this run; nil if the run leaves the host out.
+  package func identity(of host: String) -> MachineIdentity? {
+    hasIdentities ? facts[host]?.identity(as: host) : nil
+  }
+
+  /// The step for the hosts that lack their identities; it comes before their first change.
+  var identification: [Step] {
+    let hosts: [String] = cluster.hosts.map(\.name).filter {
+      hasIdentities && facts[$0]?.identity != identity(of: $0)
+    }
+    return on(hosts, .identify)
+  }
+
+  /// Returns what scripts expect of a host: the machine that this survey has found.
+  package func hostGuard(for host: String) -> HostGuard {
+    let departure: Departure? = departures.first { $0.host.name == host }
+    let spec: HostSpec? = departure?.host ?? cluster.hosts.first { $0.name == host }
+    let found: HostFacts? = facts[host] ?? departure?.facts
+    var machine: HostGuard.Machine = hasIdentities ? .named(host) : .any
+    if let found, hasIdentities {
+      let id: String = found.identity(as: host).id
+      machine = found.identity == nil ? .new(id: id) : .known(id: id)
+    }
+    let isOnFlash: Bool = spec?.losesDisk(by: found) == true
+    return HostGuard(
+      cluster: cluster.name,
+      // A reset without the keys is for the cluster that the probe has found.
+      owner: authority ?? found?.owner,
+      machine: machine,
+      isOnFlash: isOnFlash,
+      image: isOnFlash ? FlashImage(in: desired(on: host).map(\.resource)) : nil
+    )
+  }
+
+  /// The nodes outside the spec that no kubelet serves, and whose addresses other machines have now.
+  package var displacedNodes: [String] {
+    (running?.unknownNodes(cluster) ?? []).filter { node in
+      guard !node.isReady, let host = node.successor(in: cluster), let found = facts[host.name]
+      else { return false }
+      return found.identity?.host != node.name
+    }.map(\.name)
+  }
+}
+
+extension RunningCluster.Node {
+  /// Returns the host of the spec that has this node's address.
+  func successor(in cluster: ClusterSpec) -> HostSpec? {
+    cluster.hosts.first { $0.nodeIP == address?.first }
+  }
+}

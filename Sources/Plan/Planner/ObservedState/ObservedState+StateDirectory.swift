@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Values
+
+extension ObservedState {
+  /// What earlier runs have recorded; the defaults are those of a new state folder.
+  package struct Record: Sendable {
+    package var folder: String
+    /// Whether the cluster needs keys that the state folder does not have.
+    package var lacksKeys: Bool
+    /// The version of the shared state in the state folder.
+    package var sharedVersion: Int
+    package var etcd: EtcdRecord
+    /// The digest of the cluster's CA; nil if the folder has none that can be read.
+    package var owner: Digest?
+    /// The IDs of the machines that earlier runs have found at the addresses of each host.
+    package var machines: [String: Set<String>]
+    /// The workers that an unfinished run has changed.
+    package var changedWorkers: [String]
+    /// How the hosts were that runs have changed, and have not found to be as well as before.
+    package var baselines: [String: Baseline]
+    /// The workers whose services have not worked since kube-proxy began to leave.
+    package var uncheckedServices: [String]
+    package var reboot: RebootRecord?
+    /// The restore that is unfinished.
+    package var restore: RestoreRecord?
+    package var recovery: RecoveryPhase?
+
+    package init(
+      folder: String,
+      lacksKeys: Bool = false,
+      sharedVersion: Int = 0,
+      etcd: EtcdRecord = EtcdRecord(),
+      owner: Digest? = nil,
+      machines: [String: Set<String>] = [:],
+      changedWorkers: [String] = [],
+      baselines: [String: Baseline] = [:],
+      uncheckedServices: [String] = [],
+      reboot: RebootRecord? = nil,
+      restore: RestoreRecord? = nil,
+      recovery: RecoveryPhase? = nil
+    ) {
+      (self.folder, self.lacksKeys, self.sharedVersion) = (folder, lacksKeys, sharedVersion)
+      (self.etcd, self.owner, self.machines) = (etcd, owner, machines)
+      (self.changedWorkers, self.baselines) = (changedWorkers, baselines)
+      (self.uncheckedServices, self.reboot, self.restore) = (uncheckedServices, reboot, restore)
+      self.recovery = recovery
+    }
+  }
+
+  package var stateFolder: String { record.folder }
+  package var lacksKeys: Bool { record.lacksKeys }
+  package var sharedVersion: Int { record.sharedVersion }
+  /// As `etcd` leaves it, once that is planned.
+  package var etcdRecord: EtcdRecord { etcd?.record ?? record.etcd }
+  package var recordedMachines: [String: Set<String>] { record.machines }
+  package var changedWorkers: [String] { record.changedWorkers }
+  package var baselines: [String: Baseline] { record.baselines }
+  package var uncheckedServices: [String] { record.uncheckedServices }
+  package var rebootRecord: RebootRecord? { record.reboot }
+  package var restore: RestoreRecord? { record.restore }
+  package var recovery: RecoveryPhase? { record.recovery }
+
+  /// The keys of the state folder, with those that this run has drafted.
+  package struct Keys: Sendable {
+    package var authority: Digest
+    package var secrets: [Digest]
+    package var tokens: [Digest]
+    package var isSecretsKeyNew: Bool
+    /// New and renewed credentials, as lines of the plan.
+    package var changes: [String]
+    package var renewsAdmin: Bool
+    /// The names in the API servers' certificates that are still those of a lost CA, by host name.
+    package var borrowedNames: [String: [String]] = [:]
+
+    package init(
+      authority: Digest,
+      secrets: [Digest] = [],
+      tokens: [Digest] = [],
+      isSecretsKeyNew: Bool = false,
+      changes: [String] = [],
+      renewsAdmin: Bool = false
+    ) {
+      (self.authority, self.secrets, self.tokens) = (authority, secrets, tokens)
+      (self.isSecretsKeyNew, self.changes) = (isSecretsKeyNew, changes)
+      self.renewsAdmin = renewsAdmin
+    }
+  }
+
+  /// The digest of the CA that all hosts must trust; nil if there is none, or Amazon EKS has it.
+  package var authority: Digest? { keys?.authority ?? record.owner }
+  package var newCredentials: [String] { keys?.changes ?? [] }
+  package var renewsAdmin: Bool { keys?.renewsAdmin == true }
+}

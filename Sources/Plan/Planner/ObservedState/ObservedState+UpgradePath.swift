@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Catalog
+import Components
+package import Resources
+package import Spec
+package import Values
+
+extension ObservedState {
+  /// What the planner decides between two readings, because the later one depends on it.
+  package struct UpgradePath: Sendable {
+    /// The spec, at the release that this plan brings.
+    package var cluster: ClusterSpec
+    /// The specs of the upgrades that are still ahead; the last is the user's.
+    package var route: [ClusterSpec]
+    package var etcd: EtcdPlan?
+    package var later: [LaterUpgrade]
+    /// The binaries that the first of the later upgrades installs.
+    package var nextBinaries: [String: [Binary]]
+
+    package init(
+      cluster: ClusterSpec,
+      route: [ClusterSpec],
+      etcd: EtcdPlan? = nil,
+      later: [LaterUpgrade] = [],
+      nextBinaries: [String: [Binary]] = [:]
+    ) {
+      (self.route, self.etcd, self.later) = (route, etcd, later)
+      (self.cluster, self.nextBinaries) = (cluster, nextBinaries)
+    }
+  }
+
+  package var cluster: ClusterSpec { course.cluster }
+  package var route: [ClusterSpec] { course.route }
+  package var etcd: EtcdPlan? { course.etcd }
+  package var later: [LaterUpgrade] { course.later }
+  package var nextBinaries: [String: [Binary]] { course.nextBinaries }
+
+  /// Returns the survey for the next spec on the route, if there is one.
+  package func advanced() -> Self {
+    guard !route.isEmpty else { return self }
+    var rest: UpgradePath = course
+    rest.cluster = rest.route.removeFirst()
+    return with(rest)
+  }
+
+  /// Returns the survey with one more later upgrade, whose own survey is `next`.
+  package func followed(by next: ObservedState, objects: [ObjectChange]) -> Self {
+    var (longer, upgrade) = (course, LaterUpgrade(next))
+    upgrade.objects = objects
+    if later.isEmpty { longer.nextBinaries = next.newBinaries }
+    longer.later.append(upgrade)
+    return with(longer)
+  }
+}
+
+extension Planner {
+  /// Returns the minors that an upgrade passes, and for which `routed` needs a release.
+  package static func missingMinors(_ observedState: ObservedState) -> [Minor] {
+    stops(observedState).filter { $0.begun == nil }.map(\.minor)
+  }
+
+  /// Returns the survey with the route of its upgrades; `patches` are those of `missingMinors`.
+  /// - Throws: `Failure` or `Failures` if a `PreflightCheck` applies.
+  package static func routed(
+    _ observedState: ObservedState,
+    through patches: [KubernetesVersion],
+    for intent: Intent
+  ) throws -> ObservedState {
+    guard let running = observedState.running else { return observedState }
+    let releases: [KubernetesVersion] = (stops(observedState).compactMap(\.begun) + patches)
+      .sorted()
+    var course: ObservedState.UpgradePath = observedState.course
+    course.route = running.steps(to: observedState.cluster, through: releases)
+    let routed: ObservedState = postponingDefaultEtcd(observedState.with(course))
+    try PreflightCheck.check(.route, of: routed, for: intent)
+    return routed
+  }
+
+  /// Returns the survey with the members of etcd, and their plan for the first spec on the route.
+  /// - Throws: `Failure` (`state`) if there is no safe way.
+  package static func planningEtcd(_ observedState: ObservedState, members: EtcdObservation) throws
+    -> ObservedState
+  {
+    var (found, course) = (members, observedState.course)
+    found.outage = observedState.outage
+    course.etcd = try EtcdPlan(course.route.first ?? observedState.cluster, found)
+    return observedState.with(found).with(course)
+  }
+
+  /// An interrupted upgrade ends with the release that it began with.
+  private static func stops(_ observedState: ObservedState) -> [(
+    minor: Minor, begun: KubernetesVersion?
+  )] {
+    guard let running = observedState.running else { return [] }
+    let workers = Set(observedState.names(with: .worker).filter { observedState.facts[$0] != nil })
+    return running.minors(to: observedState.cluster.kubernetes.version.minor, workers: workers)
+      .dropLast()
+      .map { minor in (minor, running.releases.values.filter { $0.minor == minor }.max()) }
+  }
+
+  /// Keeps etcd at a former default during an outage, which forbids upgrades.
+  ///
+  /// Nobody has asked for the new default, so it must not block a repair.
+  static func postponingDefaultEtcd(_ observedState: ObservedState) -> ObservedState {
+    let cluster: ClusterSpec = observedState.cluster
+    let releases: Set<KubernetesVersion> = Set((observedState.running?.etcd ?? [:]).values)
+    let former: [KubernetesVersion] = Catalog.standard
+      .formerValues(.etcdVersion, at: cluster.kubernetes.version.minor)
+      .compactMap { KubernetesVersion($0) }
+    guard !observedState.outage.isEmpty, cluster.etcd.version == nil,
+      observedState.route.count == 1,
+      releases.count == 1, let kept = releases.first, former.contains(kept)
+    else { return observedState }
+    var course: ObservedState.UpgradePath = observedState.course
+    course.route[0].etcd.version = kept
+    return observedState.with(course).adding(warnings: [
+      "etcd stays at \(kept); `up` installs \(Etcd.version(for: cluster)) once all servers answer"
+    ])
+  }
+}

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Components
+package import Facts
+package import Resources
+package import Spec
+package import Values
+
+/// What was read from the state folder, the hosts and the cluster.
+///
+/// Each reading gives one part, and `with` returns a survey that has it. A part is nil if it was not
+/// read. Parts are in the order of their readings, and dictionaries are by host name.
+///
+/// Shorthands such as `facts` and `hosts` list what was found so far. To conclude that something
+/// does not exist, ask its part.
+package struct ObservedState: Sendable {
+  package private(set) var record: Record
+  package private(set) var machines: Machines?
+  /// Never read for Amazon EKS, which keeps its keys.
+  package private(set) var keys: Keys?
+  package private(set) var eksCluster: EKSCluster?
+  package private(set) var servers: Servers?
+  package private(set) var members: EtcdObservation?
+  package private(set) var course: UpgradePath
+  package private(set) var subnets: Subnets?
+  package private(set) var resources: [HostState]?
+  package private(set) var comparison: Comparison?
+  package private(set) var leaving: Leaving?
+  /// Read only if pods may have to move.
+  package private(set) var moves: Moves?
+  /// The services in the API; read only if the spec takes addresses or node ports away.
+  package private(set) var services: [ServerChanges.Service]?
+  /// The warnings of all readings so far.
+  package private(set) var warnings: [String] = []
+
+  package init(_ cluster: ClusterSpec, record: Record) {
+    self.record = record
+    course = UpgradePath(cluster: cluster, route: [cluster])
+  }
+
+  package func with(_ cluster: ClusterSpec) -> Self { with(\.course.cluster, cluster) }
+  package func with(_ record: Record) -> Self { with(\.record, record) }
+  package func with(_ machines: Machines) -> Self { with(\.machines, machines) }
+  package func with(_ keys: Keys?) -> Self { with(\.keys, keys) }
+  package func with(_ eksCluster: EKSCluster) -> Self { with(\.eksCluster, eksCluster) }
+  package func with(_ servers: Servers) -> Self { with(\.servers, servers) }
+  package func with(_ members: EtcdObservation) -> Self { with(\.members, members) }
+  package func with(_ course: UpgradePath) -> Self { with(\.course, course) }
+  package func with(_ subnets: Subnets) -> Self { with(\.subnets, subnets) }
+  package func with(_ comparison: Comparison) -> Self { with(\.comparison, comparison) }
+  package func with(_ leaving: Leaving) -> Self { with(\.leaving, leaving) }
+  package func with(_ moves: Moves) -> Self { with(\.moves, moves) }
+  package func with(hosts: [HostState]) -> Self { with(\.resources, hosts) }
+  package func with(services: [ServerChanges.Service]?) -> Self { with(\.services, services) }
+  package func adding(warnings more: [String]) -> Self { with(\.warnings, warnings + more) }
+
+  private func with<Part>(_ path: WritableKeyPath<Self, Part>, _ part: Part) -> Self {
+    var copy: Self = self
+    copy[keyPath: path] = part
+    return copy
+  }
+}
+
+extension ObservedState {
+  /// The hosts whose resources were compared with the spec.
+  package var hosts: [HostState] { resources ?? [] }
+
+  /// Whether a part of the cluster does not answer, so that a later survey may find more.
+  package var isPartial: Bool {
+    etcd?.isUnknown == true || comparison?.isPartial == true || leaving?.isPartial == true
+  }
+
+  /// The workers that this run changes and waits for.
+  package var workers: [String] { names(with: .worker).filter { skipped[$0] == nil } }
+
+  /// The control planes that this run changes and waits for.
+  package var apiServers: [String] { names(with: .controlPlane).filter { skipped[$0] == nil } }
+
+  package var outage: Outage { Outage(cluster, skipped) }
+
+  /// The spec without the hosts that this run leaves out.
+  package var working: ClusterSpec {
+    var working = cluster
+    working.hosts.removeAll { skipped[$0.name] != nil }
+    return working
+  }
+
+  /// The skipped workers that are known to have no node.
+  package var absent: Set<String> {
+    let left = Set(names(with: .worker).filter { skipped[$0] != nil })
+    return running?.nodes.map { left.subtracting($0.map(\.name)) } ?? []
+  }
+
+  /// The release that the cluster runs; nil if that is unknown.
+  package var release: KubernetesVersion? { running?.releases.values.min() }
+
+  /// Whether a member of etcd connects to the others from another address than its own.
+  package var hasHiddenMember: Bool {
+    cluster.hosts(with: .etcd).contains {
+      (facts[$0.name] ?? recordedFacts[$0.name])?.hiddenAddresses?.contains($0.nodeIP) == true
+    }
+  }
+
+  /// Whether anything differs from `cluster`.
+  package var hasDifferences: Bool {
+    !newCredentials.isEmpty || hosts.contains { !$0.changes.isEmpty }
+      || objects.values.contains { !$0.isEmpty }
+  }
+
+  package func names(with role: Role) -> [String] { cluster.hosts(with: role).map(\.name) }
+
+  package func nodeName(of host: String) -> String { facts[host]?.nodeName ?? host }
+
+  /// Returns how the hosts change when they have what they should now, and then get `desired`.
+  package func upgraded(to desired: [String: [StagedResource]]) -> [HostState] {
+    hosts.map { host in
+      let wanted = desired[host.host] ?? []
+      let changes = HostScript.changes(
+        from: host.desired.map(\.resource),
+        to: wanted.map(\.resource)
+      )
+      return HostState(host: host.host, desired: wanted, observed: [:], changes: changes)
+    }
+  }
+
+  /// The binaries that the changes of the hosts install.
+  package var newBinaries: [String: [Binary]] {
+    var binaries: [String: [Binary]] = [:]
+    for host in hosts {
+      for case .binary(let binary) in host.desired.map(\.resource)
+      where host.changes.contains(where: { $0.id == binary.id }) {
+        binaries[host.host, default: []].append(binary)
+      }
+    }
+    return binaries
+  }
+
+  /// The facts of the hosts, with the recorded ones of those that this run leaves out.
+  package var lastKnownFacts: [String: HostFacts] {
+    recordedFacts.filter { skipped[$0.key] != nil }.merging(facts) { $1 }
+  }
+
+  /// Returns what a host has, or will have after the upgrades that are planned so far.
+  package func installed(on host: String) -> [ManifestEntry] {
+    let planned: [ManifestEntry] = desired(on: host).map {
+      ManifestEntry(id: $0.resource.id, fields: $0.resource.body.manifestFields)
+    }
+    return planned.isEmpty ? manifests[host] ?? [] : planned
+  }
+
+  /// Returns the resources that a host should have.
+  package func desired(on host: String) -> [StagedResource] {
+    hosts.first { $0.host == host }?.desired ?? []
+  }
+}
+
+extension HostFacts {
+  /// The name that EKS gives the host's node; nil if the node has the host's name.
+  package var nodeName: String? { managedInstance?.id ?? instance?.nodeName }
+}

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Facts
+package import Spec
+import Values
+
+/// A connection that the cluster will need between a new host and another one.
+///
+/// Nothing has to listen yet: a refusal shows that packets arrive, and a timeout that they do not.
+package struct PortProbe: Sendable {
+  package let source: String
+  package let target: String
+  package let port: Int
+  /// `ADDRESS:PORT`.
+  package let address: String
+  /// Whether the host cannot join without it.
+  package let isRequired: Bool
+  /// Whether a program listens at that port of the target, so that a refusal is a firewall's.
+  let isServed: Bool
+
+  package typealias Outcome = (trial: PortProbe, result: Connection)
+
+  package func passes(with result: Connection) -> Bool {
+    result == .open || result == .closed && !isServed
+  }
+
+  /// Returns the trials among the hosts that have `facts`; none without a new host.
+  ///
+  /// Each has a server at one end, so their number is linear in that of the workers.
+  package static func all(in cluster: ClusterSpec, facts: [String: HostFacts]) -> [Self] {
+    func isNew(_ host: HostSpec) -> Bool { facts[host.name]?.manifestCluster == nil }
+    let hosts: [HostSpec] = cluster.hosts.filter { facts[$0.name] != nil }
+    let planes: [HostSpec] = hosts.filter { $0.roles.contains(.controlPlane) }
+    let members: [HostSpec] = hosts.filter { $0.roles.contains(.etcd) }
+    var trials: [Self] = []
+    for (index, target) in hosts.enumerated() {
+      // A host's own firewall drops packets until `up` opens it.
+      guard let found = facts[target.name], !found.hasFirewall, found.firewalld == nil,
+        found.filterChains == nil
+      else { continue }
+      func add(_ port: Int, from sources: [HostSpec], isRequired: Bool = true) {
+        for source in sources where source.name != target.name && (isNew(source) || isNew(target)) {
+          let address: String = "\(target.nodeIP.host):\(port)"
+          trials.append(
+            Self(
+              source: source.name,
+              target: target.name,
+              port: port,
+              address: address,
+              isRequired: isRequired,
+              isServed: !isNew(target) && found.listening.contains { $0.port == port }
+            )
+          )
+        }
+      }
+      if target.roles.contains(.controlPlane) {
+        let nodes: [HostSpec] = hosts.filter { $0.roles.contains(.worker) }
+        // Behind a load balancer, only pods connect to the server itself.
+        let endpoint: String? = cluster.controlPlane.endpoint?.host
+        let isDirect: Bool = endpoint == nil || endpoint == target.nodeIP.description
+        add(cluster.controlPlane.port, from: nodes, isRequired: isDirect)
+      }
+      if target.roles.contains(.etcd), isNew(target) || !limitsEtcd(on: target, cluster) {
+        add(OpenPort.etcd.ports.lowerBound, from: planes)
+        add(OpenPort.etcd.ports.upperBound, from: members)
+      }
+      let others: [HostSpec] = planes.filter { $0.name != target.name }
+      if target.roles.contains(.worker), isNew(target), !others.isEmpty {
+        let source: HostSpec = others[index % others.count]
+        add(OpenPort.kubelet.ports.lowerBound, from: [source], isRequired: false)
+      }
+    }
+    return trials
+  }
+
+  /// Whether a range of `clusterPorts` closes etcd's ports to hosts that have not joined yet.
+  private static func limitsEtcd(on host: HostSpec, _ cluster: ClusterSpec) -> Bool {
+    cluster.openPorts(of: host).contains { $0.clients == .members && $0.overlaps(.etcd) }
+  }
+
+  /// Returns a warning for each kind of result among the trials that have not passed.
+  /// - Throws: `Failures` (`preflight`) if a host cannot join.
+  package static func judge(_ outcomes: [Outcome], in cluster: ClusterSpec) throws -> [String] {
+    let allow: String = "allow \(portList(of: cluster)) between the hosts, or correct their nodeIP"
+    // Routing protocols may still converge, and a server that is about to move refuses too.
+    let kinds: [(result: Connection, isProof: Bool, what: String, remedy: String)] = [
+      (.silent, true, "time out, so a firewall or a security group drops them", allow),
+      (.rejected, true, "are rejected by a firewall or a router", allow),
+      (.unrouted, false, "have no route", "add routes between the hosts, or correct their nodeIP"),
+      (
+        .closed, false, "are refused although the port is in use, so a firewall may reject them",
+        allow
+      ),
+      (
+        .unknown, false, "cannot be tried", "install bash or curl on the hosts that they start from"
+      ),
+    ]
+    var (failures, warnings): ([Failure], [String]) = ([], [])
+    for kind in kinds {
+      let trials: [Self] = outcomes.filter { $0.result == kind.result }.map(\.trial)
+      guard !trials.isEmpty else { continue }
+      var lines: [String] = trials.prefix(6).map { "\($0.source) to \($0.target) (\($0.address))" }
+      if trials.count > lines.count { lines.append("and \(trials.count - lines.count) more") }
+      let failure: Failure = Failure(
+        .preflight,
+        "connections between hosts \(kind.what)",
+        why: lines.joined(separator: "\n"),
+        remedy: kind.remedy
+      )
+      if kind.isProof, trials.contains(where: \.isRequired) {
+        failures.append(failure)
+      } else {
+        warnings.append(failure.description)
+      }
+    }
+    guard failures.isEmpty else { throw Failures(failures) }
+    return warnings
+  }
+
+  /// Returns the ports that hosts need of each other: `2379-2380/tcp, 6443/tcp, 10250/tcp`.
+  package static func portList(of cluster: ClusterSpec) -> String {
+    let own: [OpenPort] = cluster.hosts.flatMap { cluster.services(on: $0).flatMap(\.open) }
+    let ports: [OpenPort] = Set(own + cluster.presetPorts.filter { $0.clients != .anyone })
+      .sorted { $0.ports.lowerBound < $1.ports.lowerBound }
+    return ports.map { "\($0.range())/\($0.transport)" }.joined(separator: ", ")
+  }
+}

@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Facts
+import Resources
+import Spec
+import Values
+
+/// Puts the steps around batches by which the next host follows only if this one is no worse.
+///
+/// A host gets its baseline before its first restart. Between two stages its services may not fit
+/// together, so a server is compared only when it has all its changes.
+struct HostHealthChecks {
+  private struct Turn: Hashable {
+    let stage: Stage
+    let hosts: [String]
+  }
+
+  private var earlier: [Turn: [Step]] = [:]
+  private var notes: [Turn: [Step]] = [:]
+  private var waits: [Turn: [Step]] = [:]
+  /// For the hosts that no batch has compared; charts and nodes' objects may repair them first.
+  private(set) var last: [Step] = []
+
+  /// No gates: nothing may hold up a restore, a recovery or a renewal.
+  init() {}
+
+  init(_ observedState: ObservedState, _ stages: [PlannedStage]) {
+    let altered: Set<String> = observedState.alteredSystems(in: stages)
+    let turns: [(turn: Turn, batch: [HostPlan])] = stages.flatMap { planned in
+      planned.batches.filter { batch in
+        switch planned.stage {
+        case .prepare: batch.contains { altered.contains($0.host) }
+        // Those that heal etcd come out of turn.
+        case .etcd: observedState.etcd?.precedesHealing(batch) != true
+        default: true
+        }
+      }.map { (Turn(stage: planned.stage, hosts: $0.map(\.host)), $0) }
+    }
+    var lastTurn: [String: Turn] = [:]
+    for (turn, _) in turns {
+      for host in turn.hosts { lastTurn[host] = turn }
+    }
+    let leaving: Set<String> = Set(turns.flatMap(\.batch).hosts(where: \.removesKubelet))
+    // A node that registers is not Ready until a later stage gives it a pod subnet.
+    let unregistered: Set<String> = Set(
+      (observedState.objects[.nodes] ?? []).compactMap(\.unregisteredHost)
+    )
+    let change: Baseline.Change = observedState.changesMinor ? .upgrade : .spec
+    var open: [String] = observedState.uncomparedHosts
+    // A host's own changes may repair it, but only a restore would undo an upgrade.
+    var first: [String] = open.filter {
+      lastTurn[$0] == nil || change == .upgrade && observedState.baselines[$0]?.change != .upgrade
+    }
+    // An API server may run without being ready, while its host still waits for a later stage.
+    let changing: [String] = turns.filter { $0.turn.stage == .controlPlane }.flatMap(\.turn.hosts)
+    var servers: [String] = observedState.apiServers.filter {
+      open.contains($0) && !changing.contains($0)
+    }
+    for (turn, batch) in turns {
+      let risky: [String] = batch.hosts {
+        ($0.restartsServices || turn.stage == .prepare) && !observedState.isNew($0.host)
+      }
+      if risky.contains(where: { !observedState.isHeld($0) || first.contains($0) }),
+        !observedState.repairs(turn.hosts)
+      {
+        earlier[turn] = Self.compare(first, in: observedState)
+        open.removeAll(where: first.contains)
+        first = []
+      }
+      if batch.contains(where: \.restartsAPIServer), !observedState.repairs(turn.hosts) {
+        earlier[turn, default: []] += on(servers.filter(open.contains), .wait(.apiReady))
+        servers = []
+      }
+      let new: [String] = risky.filter { !open.contains($0) && !leaving.contains($0) }
+      notes[turn] = on(new, .noteBaseline(change))
+      open += new
+      let due: [String] = batch.hosts { plan in
+        let isWhole: Bool =
+          turn.stage >= .workers || lastTurn[plan.host] == turn
+          || turn.stage == .prepare && !plan.changes.contains { $0.action == .remove }
+        return isWhole && open.contains(plan.host) && !unregistered.contains(plan.host)
+      }
+      waits[turn] = on(due, .wait(.noWorse))
+      open.removeAll(where: due.contains)
+      first.removeAll(where: due.contains)
+    }
+    last = Self.compare(open, in: observedState)
+  }
+
+  /// Returns the stages, with the hosts whose `system` or firewall changes in batches of their own.
+  static func rolling(_ stages: [PlannedStage], _ observedState: ObservedState) -> [PlannedStage] {
+    let altered: Set<String> = observedState.alteredSystems(in: stages)
+    guard let index = stages.firstIndex(where: { $0.stage == .prepare }), !altered.isEmpty else {
+      return stages
+    }
+    var stages: [PlannedStage] = stages
+    let plans: [HostPlan] = stages[index].hosts.filter { altered.contains($0.host) }
+    let servers: Set<String> = Set(
+      observedState.names(with: .etcd) + observedState.names(with: .controlPlane)
+    )
+    let held: [HostPlan] = plans.filter { observedState.isHeld($0.host) }
+    let rest: [HostPlan] = plans.filter { !observedState.isHeld($0.host) }
+    let others: [HostPlan] = stages[index].hosts.filter { !altered.contains($0.host) }
+    let workers: [[HostPlan]] = WorkerBatches(
+      size: observedState.cluster.upgrade.maxUnavailable,
+      notReady: []
+    )
+    .groups(of: rest.filter { !servers.contains($0.host) })
+    stages[index].batches =
+      ([others, held] + workers + rest.filter { servers.contains($0.host) }.map { [$0] })
+      .filter { !$0.isEmpty }
+    return stages
+  }
+
+  /// Compares hosts with their baselines, and ends the drains that earlier runs have left there.
+  static func compare(_ hosts: [String], in observedState: ObservedState) -> [Step] {
+    on(hosts, .wait(.noWorse)) + on(observedState.leftDrained.filter(hosts.contains), .uncordon)
+  }
+
+  /// Returns the steps before a batch is drained, before it changes, and before it is uncordoned.
+  func steps(for batch: [HostPlan], in stage: Stage) -> (
+    earlier: [Step], note: [Step], wait: [Step]
+  ) {
+    let turn: Turn = Turn(stage: stage, hosts: batch.map(\.host))
+    return (earlier[turn] ?? [], notes[turn] ?? [], waits[turn] ?? [])
+  }
+}
+
+extension ObservedState {
+  /// The hosts that an earlier run has changed, and has not found to be as well as before.
+  var uncomparedHosts: [String] {
+    cluster.hosts.map(\.name).filter { baselines[$0] != nil && skipped[$0] == nil }
+  }
+
+  /// Whether nothing there can get worse; an adopted host counts as a member from the start.
+  package func isNew(_ host: String) -> Bool {
+    facts[host].map { $0.manifestCluster == nil } == true
+  }
+
+  /// Whether an earlier run has stopped at this host, whose further changes may be the repair.
+  func isHeld(_ host: String) -> Bool {
+    baselines[host].map { $0.harms != nil || leftDrained.contains(host) } == true
+  }
+
+  /// Whether a change of these hosts may be what brings a service or the API back.
+  func repairs(_ hosts: [String]) -> Bool {
+    if rebuiltHosts.contains(where: hosts.contains) { return true }
+    guard let nodes = running?.nodes ?? nodes else { return eks == nil }
+    let broken: [String] = nodes.filter { !$0.isReady }.map(\.name) + (etcd?.unhealthy ?? [])
+    return hosts.contains { broken.contains(nodeName(of: $0)) }
+  }
+
+  fileprivate var changesMinor: Bool {
+    let own: Set<String> = Set(workers.map(nodeName))
+    let kubelets: [KubernetesVersion] = (running?.nodes ?? nodes ?? [])
+      .filter { own.contains($0.name) }.compactMap(\.kubelet)
+    return (kubelets + [release].compactMap(\.self)).contains {
+      $0.minor != cluster.kubernetes.version.minor
+    }
+  }
+
+  /// Returns the running hosts that get other firewall rules, or anything of `system`.
+  fileprivate func alteredSystems(in stages: [PlannedStage]) -> Set<String> {
+    let specs: [String: HostSpec] = Dictionary(cluster.hosts.map { ($0.name, $0) }) { $1 }
+    let plans: [HostPlan] = stages.first { $0.stage == .prepare }?.hosts ?? []
+    // Rules name the servers' addresses and ports, and fit only when the servers have changed too.
+    let keepsServers: Bool = !stages.contains { [.etcd, .controlPlane].contains($0.stage) }
+    let rules: ResourceID = ResourceID(kind: File.kind, name: PodRoutes.scriptPath)
+    return Set(
+      plans.hosts { plan in
+        guard let host = specs[plan.host], facts[plan.host]?.manifestCluster != nil else {
+          return false
+        }
+        let changed: Set<ResourceID> = Set(plan.changes.map(\.id))
+        if keepsServers, changed.contains(rules) { return true }
+        return host.system != SystemSpec()
+          && desired(on: plan.host).contains {
+            changed.contains($0.resource.id) && host.asks(for: $0.resource)
+          }
+      }
+    )
+  }
+
+  var gateWarnings: [String] {
+    cluster.hosts.map(\.name).compactMap { host -> String? in
+      guard let baseline = baselines[host] else { return nil }
+      guard skipped[host] == nil else {
+        return
+          "\(host) has failed since a run began to change it; that change may harm the next host too"
+      }
+      return baseline.harms.map {
+        "the last run has stopped at \(host), where this must be over before the change goes on: "
+          + TerminalText.escape($0.joined(separator: "; "))
+      }
+    }
+  }
+}

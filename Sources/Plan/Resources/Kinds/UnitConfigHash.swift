@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// A unit's stamp, with the notes that renewals have added to it.
+///
+/// A renewal knows only the credentials of a unit, so it cannot make a new stamp. It notes what they
+/// were when the stamp was made, and the stamp still tells whether any other file has changed. The
+/// text is `STAMP[+FILE:FINGERPRINT]...[+pending]`, with a digest of the file's id.
+package struct UnitConfigHash: Sendable, Equatable {
+  private static let (unknown, pending) = ("unknown", "pending")
+
+  /// The stamp of the last start by `up`; nil if an interrupted one has removed it.
+  let start: String?
+  private var originals: [String: Digest] = [:]
+  /// Whether the unit has yet to restart for new credentials.
+  package var isPending = false
+
+  /// `text` is nil if the host has no stamp.
+  package init(_ text: String?) {
+    let words = (text ?? "").split(separator: "+").map(String.init)
+    start = words.first == Self.unknown ? nil : words.first
+    isPending = words.dropFirst().contains(Self.pending)
+    for parts in words.dropFirst().map({ $0.split(separator: ":") }) where parts.count == 2 {
+      originals[String(parts[0])] = Digest(hex: String(parts[1]))
+    }
+  }
+
+  var text: String {
+    let notes = originals.map { "\($0.key):\($0.value.hex)" }.sorted()
+    return ([start ?? Self.unknown] + notes + (isPending ? [Self.pending] : []))
+      .joined(separator: "+")
+  }
+
+  /// Notes what the host has in the place of a file, unless an earlier renewal has done so.
+  package mutating func noteOriginal(of file: File, _ observed: Observation?) {
+    guard original(of: file.id) == nil,
+      let content = observed?["sha256"].flatMap({ Digest(hex: $0) })
+    else { return }
+    originals[Self.key(file.id)] = file.fingerprint(withContent: content)
+  }
+
+  /// Returns the fingerprints of `ids` as they were before all renewals.
+  func beforeRenewals(_ fingerprints: [ResourceID: Digest], of ids: [ResourceID]) -> [ResourceID:
+    Digest]
+  {
+    guard !originals.isEmpty else { return fingerprints }
+    return ids.reduce(into: [:]) { $0[$1] = original(of: $1) ?? fingerprints[$1] }
+  }
+
+  private func original(of id: ResourceID) -> Digest? { originals[Self.key(id)] }
+  private static func key(_ id: ResourceID) -> String { Digest(of: id.description).short }
+}
+
+extension ApplyRequest {
+  /// The stamps that units have while their files change; nil for none.
+  ///
+  /// The script sets them before the first step, so that the next run restarts the units if this one
+  /// is interrupted.
+  package var interimStamps: [(unit: ResourceID, stamp: String?)] {
+    let changed = Set(changes.map(\.id))
+    let updated = Set(changes.filter { $0.action == .update }.map(\.id))
+    var renewed: Set<ResourceID> = []
+    for case .file(let file) in desired where file.isCredential && updated.contains(file.id) {
+      renewed.insert(file.id)
+    }
+    return desired.compactMap { resource in
+      guard case .unit(let unit) = resource else { return nil }
+      let restarts = unit.restartsFor.contains(where: changed.contains)
+      var stamp = unit.renewedStamp ?? UnitConfigHash(nil)
+      guard restarts || stamp.start != nil && unit.follows.contains(where: changed.contains)
+      else { return nil }
+      // `up` renews too, and a timer must finish that.
+      let isRenewed =
+        unit.renewedStamp != nil
+        || !renewed.isDisjoint(with: unit.dependsOn)
+          && changes.contains { $0.id == unit.id && $0.action == .restart }
+      stamp.isPending = stamp.isPending || restarts
+      return (unit.id, isRenewed ? stamp.text : nil)
+    }
+  }
+}

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Facts
+import Planner
+import Resources
+import Spec
+import Values
+
+/// Finds the hosts that have left the spec and still serve the cluster.
+///
+/// The cluster itself must know a host, and the host must know the cluster: a copy of a cluster
+/// that was restored elsewhere has the names and keys of the original, whose hosts it must not
+/// touch.
+struct DepartedHosts {
+  let state: StateDirectory
+  /// The connections to them.
+  let fleet: Fleet
+  let clients: ClusterClients
+
+  /// Returns them with the nodes that the survey has found to be lost.
+  func leaving(_ observedState: ObservedState) async throws -> ObservedState.Leaving {
+    var leaving: ObservedState.Leaving = observedState.leaving ?? ObservedState.Leaving()
+    let known = try state.formerHosts(in: observedState).filter { fleet[$0.name] != nil }
+    guard observedState.cluster.manages(.allNodes), !known.isEmpty else { return leaving }
+    let api = try await unlessDown {
+      try await clients.withAnyAPI { (try await $0.nodes(), try await $0.serverAddresses()) }
+    }
+    guard let (nodes, servers) = api else {
+      leaving.isPartial = true
+      return leaving
+    }
+    let members = observedState.etcd?.leaving.filter { !$0.hasLostData }.map(\.name) ?? []
+    func node(of host: KnownHost) -> NodeStatus? { nodes.first { $0.name == host.name } }
+    func serves(_ host: KnownHost) -> Bool {
+      host.isLeaving || node(of: host)?.ready == true || servers.contains(host.nodeIP)
+        || members.contains(host.name)
+    }
+    let found = known.filter { serves($0) || node(of: $0) != nil }
+    let answers = try await fleet.each(of: found.map(\.name)) { try await $0.access.probe() }
+    for host in found where !leaving.lostNodes.contains(host.name) {
+      switch answers[host.name] {
+      case .success(let probe) where host.isMachine(with: probe.facts, in: observedState):
+        let kubelet = ResourceID(kind: Unit.kind, name: "kubelet.service")
+        let hasKubelet: Bool = try Manifest.parse(probe.manifest).entries.contains {
+          $0.id == kubelet
+        }
+        let isBroken: Bool =
+          hasKubelet && !serves(host)
+          ? try await servesNoCopy(host, probe.facts, observedState) : false
+        if serves(host) || isBroken {
+          var spec = host.spec
+          // An interrupted run may have begun to take the role away.
+          if node(of: host) != nil { spec.roles.insert(.worker) }
+          leaving.departures += try state.departures(of: [spec], [host.name: probe])
+        } else if hasKubelet {
+          let remedy: Remedy =
+            "unless it serves a restored copy, run `systemctl stop kubelet` there and then `kubewright up`, or \(.resetHost(host.name)) with a spec that has it"
+          leaving.remaining.append(
+            host.remains("its kubelet does not report to this cluster", remedy: remedy)
+          )
+        } else {
+          // A new machine that was never a node; the former one had this name.
+          leaving.lostNodes.append(host.name)
+        }
+      case _ where node(of: host)?.ready == false: leaving.lostNodes.append(host.name)
+      case .success where !host.isLeaving:
+        leaving.remaining.append(host.remains("\(host.ssh.address) is another machine now"))
+      case .failure(let failure) where node(of: host) != nil || servers.contains(host.nodeIP):
+        leaving.remaining.append(host.remains(failure.cause))
+      default: continue
+      }
+    }
+    return leaving
+  }
+
+  /// Whether the kubelet of a node that is not Ready has stopped, or reports that to this cluster.
+  private func servesNoCopy(_ host: KnownHost, _ facts: HostFacts, _ observedState: ObservedState)
+    async throws
+    -> Bool
+  {
+    // Restored data has the nodes of the original cluster.
+    guard observedState.restore == nil else { return false }
+    guard facts.listening.contains(where: { $0.port == 10250 || $0.program == "kubelet" }) else {
+      return true
+    }
+    let node: JSONValue? = try await clients.withAnyAPI {
+      try await $0.get("/api/v1/nodes/\(host.name)")
+    }
+    return (node?["status"]?["conditions"]?.array ?? []).contains {
+      $0["type"] == "Ready" && $0["status"] == "False"
+    }
+  }
+}
+
+extension KnownHost {
+  /// The failure for a host that is not in the spec, and still has a node or an API server.
+  func remains(_ why: String, remedy: Remedy? = nil) -> Failure {
+    let usual: Remedy =
+      "repair its login and run `kubewright up`, or \(.resetHost(name)) with a spec that has it; if the machine is gone, run `kubectl delete node \(name)`"
+    return Failure(
+      .state,
+      host: name,
+      "has left the spec, but stays in the cluster",
+      why: why,
+      remedy: remedy ?? usual
+    )
+  }
+}
+
+extension StateDirectory {
+  /// Returns the departures of those of `hosts` that were probed.
+  func departures(of hosts: [HostSpec], _ probes: [String: ProbeResult]) throws -> [Departure] {
+    // A damaged record must not keep a host from being reset.
+    let recorded = (try? facts()) ?? [:]
+    let known: [KnownHost] = (try? knownHosts()) ?? []
+    return try hosts.compactMap { host in
+      try probes[host.name].map { probe in
+        let manifest = try Manifest.parse(probe.manifest).entries
+        var departure = Departure(
+          host,
+          facts: probe.facts,
+          recorded: recorded[host.name],
+          manifest: manifest
+        )
+        let namesake: KnownHost? = known.first { $0.name == host.name }
+        departure.holder = namesake?.holder(for: host, with: probe.facts) ?? .unknown
+        let others: [KnownHost] = known.filter {
+          $0.name != host.name && $0.holder(for: host, with: probe.facts) == .successor($0.nodeIP)
+        }
+        departure.addressesOfOthers = Set(others.map(\.nodeIP))
+        return departure
+      }
+    }
+  }
+}

@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+package import Facts
+import PKI
+import Planner
+import Resources
+import Spec
+import Values
+
+/// Reads the facts of hosts.
+package struct HostProbe: Sendable {
+  let cluster: ClusterSpec
+  let state: StateDirectory
+  let fleet: Fleet
+  let events: EventSink
+
+  /// - Throws: `Failures` if a host does not answer.
+  package func all(_ hosts: [String]? = nil) async throws -> [String: ProbeResult] {
+    await events(.phase("connect and probe"))
+    return try await fleet.all(of: hosts, read)
+  }
+
+  package func each(_ hosts: [String]? = nil) async throws -> Fleet.Outcomes<ProbeResult> {
+    await events(.phase("connect and probe"))
+    return try await fleet.each(of: hosts, read)
+  }
+
+  /// Returns the facts of the other hosts whose names these machines have, as far as they answer.
+  func originals(of facts: [String: HostFacts]) async throws -> [String: HostFacts] {
+    let names: [String] = facts.values.compactMap(\.identity?.host).filter { facts[$0] == nil }
+    return try await fleet.each(of: names) { try await $0.access.probe().facts }
+      .compactMapValues { try? $0.get() }
+  }
+
+  /// Returns the hosts that a run leaves out, with the reason.
+  ///
+  /// A broken host must not keep others from their new certificates. New clusters need all their
+  /// hosts, and the planner decides which changes are safe without a server.
+  /// - Throws: `Failures` if another host does not answer, or has lost a disk.
+  func skipped(by probed: Fleet.Outcomes<ProbeResult>, for intent: Intent = .up) throws -> [String:
+    Failure]
+  {
+    // A backup only reads, and must not wait for a disk.
+    let losses: [String: Failure] = intent == .backUp ? [:] : lostDisks(probed)
+    var answers: Fleet.Outcomes<ProbeResult> = probed
+    for (host, loss) in losses { answers[host] = .failure(loss) }
+    let isRunning = answers.values.contains {
+      (try? $0.get())?.facts.manifestCluster == cluster.name
+    }
+    let servers = isRunning ? try optionalServers(answers) : []
+    var (skipped, others) = ([String: Failure](), [Failure]())
+    for host in cluster.hosts {
+      // No edit of the spec can remove a member of an open group that is lost.
+      let isOptional = isRunning && host.roles == [.worker] || host.membership != nil
+      // A restore needs every server, so its error is the loss with its remedy.
+      let isSpared =
+        isOptional || servers.contains(host.name) && [.up, .renew, .admit].contains(intent)
+      switch answers[host.name] {
+      case .failure(let failure) where losses[host.name] != nil && isSpared:
+        skipped[host.name] = failure
+      case .failure(let failure) where failure.isSilence && isOptional: skipped[host.name] = failure
+      case .failure(let failure) where failure.isSilence && servers.contains(host.name):
+        skipped[host.name] = Outage.leavingOut(failure)
+      case .failure(let failure): others.append(failure)
+      // Certificates need next to no space.
+      case .success(let probe) where intent == .renew && probe.facts.freeMiB > 16: continue
+      case .success(let probe) where try isOptional && isOnlyWorker(probe):
+        skipped[host.name] =
+          MachineChecks.spaceFault(of: host, facts: probe.facts) ?? certificateFault(host)
+      default: continue
+      }
+    }
+    guard others.isEmpty else { throw Failures(others) }
+    return skipped
+  }
+
+  /// Returns the hosts on which a data directory has lost its file system.
+  private func lostDisks(_ answers: Fleet.Outcomes<ProbeResult>) -> [String: Failure] {
+    // A run replaces a damaged record; until then, fstab still tells.
+    let recorded: [String: HostFacts] = (try? state.facts()) ?? [:]
+    var losses: [String: Failure] = [:]
+    for host in cluster.hosts {
+      guard let facts = try? answers[host.name]?.get().facts else { continue }
+      losses[host.name] =
+        HostDisks(of: host, in: cluster, facts: facts, recorded: recorded[host.name]).loss
+    }
+    return losses
+  }
+
+  /// Returns the hosts that get no new address and no new server, if any control plane answers.
+  private func optionalServers(_ answers: Fleet.Outcomes<ProbeResult>) throws -> [String] {
+    guard
+      cluster.hosts(with: .controlPlane).contains(where: { (try? answers[$0.name]?.get()) != nil }),
+      try state.etcd().phase == .running
+    else { return [] }
+    let known = try state.knownHosts()
+    return cluster.hosts.filter { host in
+      known.contains {
+        $0.name == host.name && $0.nodeIP == host.nodeIP
+          && host.roles.isSubset(of: $0.roles + [.worker])
+      }
+    }.map(\.name)
+  }
+
+  /// Returns why a hybrid node would get no AWS credentials for its certificate.
+  private func certificateFault(_ host: HostSpec) -> Failure? {
+    guard let folder = cluster.controlPlane.eks?.hybrid?.certificates else { return nil }
+    do {
+      _ = try HostCertificate(of: host.name, in: folder)
+      return nil
+    } catch { return error as? Failure }
+  }
+
+  /// Whether a host has been nothing else than a worker of this cluster.
+  ///
+  /// One that loses another role may have the only copy of etcd's data.
+  private func isOnlyWorker(_ probe: ProbeResult) throws -> Bool {
+    guard probe.facts.manifestCluster == cluster.name, !probe.facts.holdsEtcdData else {
+      return false
+    }
+    let server = ResourceID(kind: Resources.Unit.kind, name: "\(APIServer.name).service")
+    return try !Manifest.parse(probe.manifest).entries.contains { $0.id == server }
+  }
+
+  /// Reads the facts of a host, and corrects those that only the state folder can tell.
+  private func read(_ member: Fleet.Member) async throws -> ProbeResult {
+    var probe = try await member.access.probe()
+    try await findAdoptedData(of: member, &probe.facts)
+    // Other hosts open their firewalls for servers. A damaged record must not block a reset.
+    if (try? state.read())?.mayServe(member.spec) == false { probe.facts.serverUnits = nil }
+    // The file of an adopted cluster may have another form.
+    if probe.facts.tokenKey != nil,
+      probe.manifest.firstRange(of: APIServer.tokenKeysPath) == nil
+    {
+      probe.facts.tokenKey = nil
+    }
+    if let eks = cluster.controlPlane.eks, eks.hybrid == nil {
+      try await member.addInstance(to: &probe, eks)
+    }
+    // Hosts of other clusters may be registered too, but it does not name their nodes.
+    if cluster.controlPlane.eks?.hybrid?.usesSystemsManager != true {
+      probe.facts.managedInstance = nil
+    }
+    // A host that `kubewright adopt` took over has no manifest yet, but trusts the CA of this
+    // cluster. A host with only etcd has no such CA, but the data that `adopt` has recorded.
+    if probe.facts.manifestCluster == nil, !probe.facts.foreign.isEmpty,
+      let authority = state.authority,
+      probe.facts.clusterCA == authority
+        || probe.facts.clusterCA == nil && probe.facts.etcdData != nil
+    {
+      probe.facts.manifestCluster = cluster.name
+      probe.facts.foreign = []
+    }
+    await events(.hostDone(phase: "probe", host: member.spec.name))
+    return probe
+  }
+
+  /// Corrects the folder where a host has the data of an adopted cluster's etcd.
+  ///
+  /// A reload of a switch deletes the service that names the folder, but not what is on flash.
+  private func findAdoptedData(of member: Fleet.Member, _ facts: inout HostFacts) async throws {
+    let record = try state.etcd()
+    if let found = facts.etcdData {
+      // Nobody else's data may get into the cluster, and no former data of a host that was reset.
+      if record.adoptedData(of: member.spec.name) != found { facts.etcdData = nil }
+      return
+    }
+    guard facts.foreign.isEmpty, !facts.holdsEtcdData,
+      let folder = record.adoptedData(of: member.spec.name)
+    else { return }
+    // A switch may have it on flash already, and have lost the link to it.
+    let folders = [folder, "/mnt/flash/kubernetes\(folder)"]
+    let answer = try await member.run(
+      """
+      for folder in \(Shell.command(folders)); do
+        [ ! -d "$folder/member" ] || printf '%s\\n' "$folder"
+      done
+
+      """,
+      or: "cannot look for etcd's data in \(folder)",
+      remedy: "run the same command again"
+    )
+    let found = answer.split(separator: "\n").map(String.init)
+    facts.etcdData = folders.first(where: found.contains)
+  }
+}

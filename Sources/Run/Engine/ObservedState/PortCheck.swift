@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Planner
+import Spec
+import Values
+
+extension Fleet {
+  /// How many connections a host tries at the same time.
+  private static let trialLimit: Int = 64
+
+  /// Lets new hosts and the others try each other's ports, and returns warnings.
+  /// - Throws: `Failures` (`preflight`) if a connection fails without which a host cannot join.
+  func checkPorts(_ observedState: ObservedState) async throws -> [String] {
+    let trials: [PortProbe] = PortProbe.all(in: observedState.cluster, facts: observedState.facts)
+    // One timeout may come from a lost packet, or from a busy host.
+    let suspects: [PortProbe] = try await failing(among: trials).map(\.trial)
+    return try PortProbe.judge(try await failing(among: suspects), in: observedState.cluster)
+  }
+
+  /// A host that cannot run its script proves nothing; the next reading reports it.
+  private func failing(among trials: [PortProbe]) async throws -> [PortProbe.Outcome] {
+    guard !trials.isEmpty else { return [] }
+    let bySource: [String: [PortProbe]] = Dictionary(grouping: trials, by: \.source)
+    let answers: Outcomes<[PortProbe.Outcome]> = try await self.each(of: Array(bySource.keys)) {
+      member in
+      let own: [PortProbe] = bySource[member.spec.name] ?? []
+      var found: [PortProbe.Outcome] = []
+      for start in stride(from: 0, to: own.count, by: Self.trialLimit) {
+        let part: [PortProbe] = Array(own[start...].prefix(Self.trialLimit))
+        let results: [Connection] = try await member.access.connect(to: part.map(\.address))
+        for (trial, result) in zip(part, results) where !trial.passes(with: result) {
+          found.append((trial, result))
+        }
+      }
+      return found
+    }
+    return members.flatMap { member -> [PortProbe.Outcome] in
+      (try? answers[member.spec.name]?.get()) ?? []
+    }
+  }
+}

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Charts
+package import Components
+package import Findings
+package import PKI
+package import Spec
+package import Values
+
+/// What a survey takes from this machine.
+///
+/// Simulations replace it, and leave the hosts and the cluster to their own transports.
+package struct ReaderInputs: Sendable {
+  package var credentials: any CredentialStore
+  /// Returns the binaries for a cluster, by architecture and name; nil to take them from the artifact
+  /// store.
+  package var binaries: (@Sendable (ClusterSpec) throws -> [Architecture: [String: BinaryFile]])?
+  /// Returns the newest release of a minor; nil to ask the sources of binaries.
+  package var newestPatch: (@Sendable (Minor) -> KubernetesVersion)?
+  /// Returns the charts of a spec; nil to load them, and to render them with Helm.
+  package var charts: (@Sendable (ClusterSpec) -> [Chart])?
+  /// Returns what a host should have.
+  package var resources: @Sendable (HostContext) throws -> [StagedResource]
+  /// The servers of the cluster; nil for real ones.
+  package var servers: ClusterClients.SimulatedServers?
+  /// Runs the command of `upgrade.between`; nil for the shell.
+  package var shell: (@Sendable (String) async -> Void)?
+
+  /// Returns what is broken on a host; nil for the diagnosis.
+  package var faults: (@Sendable (String) async -> [HostFault])?
+
+  /// The time that names a restore.
+  package var now: @Sendable () -> Timestamp = { .now() }
+
+  package init(
+    credentials: any CredentialStore,
+    binaries: (@Sendable (ClusterSpec) throws -> [Architecture: [String: BinaryFile]])? = nil,
+    newestPatch: (@Sendable (Minor) -> KubernetesVersion)? = nil,
+    resources: @escaping @Sendable (HostContext) throws -> [StagedResource] = DesiredState
+      .resources,
+    servers: ClusterClients.SimulatedServers? = nil
+  ) {
+    self.credentials = credentials
+    self.binaries = binaries
+    self.newestPatch = newestPatch
+    self.resources = resources
+    self.servers = servers
+  }
+}

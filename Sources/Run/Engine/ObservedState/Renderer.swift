@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Artifacts
+import Catalog
+package import Components
+import Facts
+package import Planner
+import Resources
+import Spec
+package import Values
+
+/// Gathers what the components of hosts are rendered from.
+package struct Renderer: Sendable {
+  let state: StateDirectory
+  let artifacts: ArtifactStore
+  let artifactEvents: @Sendable (ArtifactEvent) async -> Void
+  let inputs: ReaderInputs
+
+  /// Returns the context of each host whose facts the survey has.
+  func contexts(
+    _ observedState: ObservedState,
+    _ controlPlane: any ControlPlane,
+    _ registryFiles: RegistryFiles,
+    naming: MemberNaming
+  )
+    async throws -> [HostContext]
+  {
+    let (cluster, facts) = (observedState.cluster, observedState.facts)
+    let userFiles = try UserFiles(reading: cluster.namedFiles)
+
+    let programs = try await programs(for: observedState, naming: naming)
+    let hasUnreadFolder: Bool = await reportUnreadFolders(observedState)
+    let formerHosts = try state.formerHosts(in: observedState).map(\.spec)
+    let hasOutage = !observedState.outage.isEmpty
+    // Firewalls also stay open for hosts that this run does not read.
+    let isPartial = facts.count < cluster.hosts.count + formerHosts.count
+    let hasRules = cluster.closesPorts || facts.values.contains(where: \.hasFirewall)
+    let recorded = isPartial && hasRules ? try state.facts() : [:]
+    let shared = SharedFiles(
+      cluster,
+      podSubnets: observedState.podSubnets,
+      otherNodes: observedState.subnets?.otherNodes ?? [],
+      formerHosts: formerHosts,
+      facts: recorded.merging(facts) { $1 }
+    )
+    return cluster.hosts.compactMap { host in
+      facts[host.name].map { found in
+        let credentials = controlPlane.credentials(of: host.name, found)
+        var context = HostContext(
+          cluster: cluster,
+          host: host,
+          facts: found,
+          pki: credentials.pki,
+          podSubnets: observedState.podSubnets,
+          shared: shared,
+          binaries: programs[found.architecture] ?? [:],
+          eks: credentials.eks,
+          certificate: credentials.certificate,
+          etcdInitialCluster: observedState.etcdRecord.initialClusters[host.name],
+          etcdIdentity: observedState.etcdRecord.phase == .none
+            ? nil : observedState.etcdRecord.identity,
+          hasHiddenMember: observedState.hasHiddenMember,
+          registryFiles: registryFiles,
+          isBoot: credentials.isBoot
+        )
+        context.userFiles = userFiles
+        context.hasOutage = hasOutage
+        context.keep(observedState.installed(on: host.name), hasUnreadFolder: hasUnreadFolder)
+        return context
+      }
+    }
+  }
+
+  /// Returns whether hosts may have files from a folder that cannot be read now.
+  private func reportUnreadFolders(_ observedState: ObservedState) async -> Bool {
+    guard observedState.manifests.values.contains(where: { !$0.isEmpty }) else { return false }
+    let folders: [String] = observedState.cluster.artifacts.sources.compactMap {
+      ArtifactSource($0).unreadFolder
+    }
+    for folder in folders {
+      await artifactEvents(
+        .note(
+          "the folder \(folder) is empty or cannot be read: nodes keep their images, and binaries "
+            + "come from the other sources"
+        )
+      )
+    }
+    return !folders.isEmpty
+  }
+
+  /// Returns the contexts for credentials, which need no file and no source of binaries.
+  func contexts(
+    in scope: HostContext.Scope,
+    _ observedState: ObservedState,
+    _ controlPlane: any ControlPlane
+  )
+    -> [HostContext]
+  {
+    let shared = SharedFiles(observedState.cluster, podSubnets: observedState.podSubnets)
+    return observedState.cluster.hosts.compactMap { host in
+      guard let facts = observedState.facts[host.name] else { return nil }
+      let credentials = controlPlane.credentials(of: host.name, facts)
+      var context = HostContext(
+        cluster: observedState.cluster,
+        host: host,
+        facts: facts,
+        pki: credentials.pki,
+        shared: shared,
+        binaries: [:],
+        eks: credentials.eks
+      )
+      context.scope = scope
+      return context
+    }
+  }
+
+  /// Returns the binaries for each architecture of the hosts.
+  package func programs(for observedState: ObservedState, naming: MemberNaming = .archive)
+    async throws
+    -> [Architecture: [String: BinaryFile]]
+  {
+    let (cluster, facts) = (observedState.cluster, observedState.facts)
+    if let binaries = inputs.binaries { return try binaries(cluster) }
+    var programs: [Architecture: [String: BinaryFile]] = [:]
+    for architecture in Set(facts.values.map(\.architecture)) {
+      var request = cluster.artifactRequest(for: architecture, facts: facts)
+      // The programs of a release that the catalog does not know are asked here for their flags.
+      let isKnown = request.version.minor <= Catalog.standard.newest.minor
+      if cluster.artifacts.delivery == .download, isKnown { request.needs = .digests }
+      let sources = cluster.artifacts.sources.map(ArtifactSource.init)
+      var stored = try await artifacts.ensure(request, sources: sources, progress: artifactEvents)
+      // EKS workers may reach no public registry, and runtimes pull this image without a password.
+      let lacksPause: Bool = stored[.pause] == nil && cluster.controlPlane.eks != nil
+      if lacksPause {
+        stored[.pause] = try artifacts.builtInPauseImage(for: request)
+      }
+      let images = try await artifacts.images(
+        for: architecture,
+        release: cluster.kubernetes.version,
+        sources: sources
+      )
+      var files = try await artifacts.binaryFiles(stored, naming: naming, progress: artifactEvents)
+      files[ArtifactName.pause.rawValue]?.isBuiltIn = lacksPause
+      for image in images {
+        files[image.references[0].fileName + ".tar"] = BinaryFile(
+          digest: image.digest,
+          size: image.size,
+          source: image.path,
+          images: image.references,
+          isOCILayout: image.isOCILayout
+        )
+      }
+      programs[architecture] = files
+    }
+    return programs
+  }
+}

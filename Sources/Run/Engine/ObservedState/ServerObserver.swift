@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Artifacts
+import ClusterAPI
+import Facts
+import Findings
+import Planner
+import Spec
+import Values
+
+/// Reads the API servers and etcd of the spec's own control plane, at the same time.
+struct ServerObserver: Sendable {
+  let stateReader: StateReader
+  let clients: ClusterClients
+  let intent: Intent
+
+  private var cluster: ClusterSpec { stateReader.cluster }
+
+  /// Returns the survey with the servers, and with the course that the planner takes from there.
+  func observe(after hosts: ObservedState, hasExpiredCA: Bool) async throws -> ObservedState {
+    let (state, fleet, events, facts) = (
+      stateReader.state, stateReader.fleet, stateReader.events, hosts.facts
+    )
+    async let members = EtcdObserver(cluster: cluster, state: state, fleet: fleet)
+      .observe(facts, clients, events)
+    let reader = ClusterReader(cluster: cluster, facts: facts, fleet: fleet, clients: clients)
+    async let connections: Void = reader.connect()
+    var running: RunningCluster? = try await reader.read(
+      recorded: hosts.etcdRecord.release,
+      isRestored: intent == .startRestored
+    )
+    let revoked: Set<String> = try state.revokedHosts(outside: cluster)
+    running?.nodes?.removeAll { revoked.contains($0.name) }
+    var servers = ObservedState.Servers(running: running, hasExpiredCA: hasExpiredCA)
+    if intent == .up { servers.lacksBuiltInRoles = try await lacksBuiltInRoles(running) }
+    var observedState: ObservedState = hosts.with(servers)
+    try PreflightCheck.check(.runningCluster, of: observedState, for: intent)
+    // A restore has a step of its own for lost nodes.
+    if intent == .up || intent == .rotate {
+      observedState = observedState.with(
+        ObservedState.Leaving(lostNodes: observedState.displacedNodes)
+      )
+    }
+    if !observedState.formerAddresses.isEmpty {
+      let recorded: [String: HostFacts] = (try? state.facts()) ?? [:]
+      observedState = observedState.adding(
+        warnings: IdentityChecks.copyWarnings(observedState, recorded: recorded)
+      )
+    }
+    observedState = observedState.with(try await checkingAddresses(of: servers, observedState))
+    var patches: [KubernetesVersion] = []
+    for minor in Planner.missingMinors(observedState) {
+      patches.append(try await newestPatch(of: minor))
+    }
+    observedState = try Planner.routed(observedState, through: patches, for: intent)
+    try await connections
+    return try Planner.planningEtcd(observedState, members: await members)
+  }
+
+  /// A role that exists may deny the work on purpose, and no restart would change that.
+  private func lacksBuiltInRoles(_ running: RunningCluster?) async throws -> Bool {
+    // Dry runs exist from Kubernetes 1.13 on.
+    guard let server = running?.answeringServer, let release = running?.releases.values.min(),
+      release >= KubernetesVersion(1, 13, 0)
+    else { return false }
+    let needed: [Permission] = Permission.all(of: release, hasDNS: false)
+    return try await unlessDown {
+      try await clients.withAPI(of: server) { api -> Bool in
+        let denied: [Permission] = try await api.missing(of: needed)
+        for path in denied.flatMap(\.builtInObjects) where try await api.get(path) == nil {
+          // An API server exits if a webhook keeps it from creating them, so this must succeed first.
+          try await api.tryCreatingRoles()
+          return true
+        }
+        return false
+      }
+    } ?? false
+  }
+
+  /// Tries the endpoint, and warns of servers and nodes that the spec does not have.
+  private func checkingAddresses(of found: ObservedState.Servers, _ observedState: ObservedState)
+    async throws
+    -> ObservedState.Servers
+  {
+    // Right after a restore, one API server runs, and it lists the nodes and servers of the past.
+    let isServed: Bool = found.running?.nodes != nil && intent != .startRestored
+    let endpoint = try await EndpointCheck(cluster: observedState.working, fleet: stateReader.fleet)
+      .warning(isServed ? clients : nil, facts: observedState.facts)
+    var servers: ObservedState.Servers = found
+    // Control planes use their own API servers.
+    servers.isEndpointBroken =
+      endpoint?.host.map { !observedState.apiServers.contains($0) } ?? false
+    // The API lists a server's former address until its lease ends.
+    let former = Set(observedState.formerAddresses.values)
+    servers.running?.apiServers.removeAll(where: former.contains)
+    // `DepartedHosts` looks at those that have left the spec.
+    var known = cluster
+    known.hosts += stateReader.former.members.map(\.spec)
+    for warning in [endpoint?.description].compactMap(\.self)
+      + (isServed ? servers.running?.warnings(of: known) ?? [] : [])
+    {
+      await stateReader.events(.note("warning: \(warning)"))
+    }
+    return servers
+  }
+
+  private func newestPatch(of minor: Minor) async throws -> KubernetesVersion {
+    if let newestPatch = stateReader.inputs.newestPatch { return newestPatch(minor) }
+    do {
+      return try await stateReader.artifacts.newestPatch(
+        of: minor,
+        sources: cluster.artifacts.sources.map(ArtifactSource.init),
+        progress: stateReader.artifactEvents
+      )
+    } catch var failure as Failure where failure.kind == .artifact {
+      failure.why = "Kubernetes is upgraded one minor at a time"
+      failure.recommend(
+        "add a source that has \(minor) to spec.artifacts.sources, or \(.setRelease(minor)) and run up first"
+      )
+      throw failure
+    }
+  }
+}

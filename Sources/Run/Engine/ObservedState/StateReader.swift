@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Artifacts
+package import Components
+package import Facts
+package import PKI
+package import Planner
+package import Spec
+import Values
+
+/// What a reading has found: the survey, and the keys and clients that steps need.
+package struct ObservedCluster: Sendable {
+  package internal(set) var observedState: ObservedState
+  let objects: ObjectReader
+  /// nil for a reset, which also works without one.
+  var controlPlane: (any ControlPlane)?
+  /// Whether a node with a baseline stays cordoned; a restore compares no host, and could not end
+  /// while pods need that node.
+  var holdsNodes: Bool = true
+
+  package var clients: ClusterClients { objects.clients }
+}
+
+/// Everything that a cluster is read with, and the ways to read it.
+///
+/// None of them changes anything.
+package struct StateReader: Sendable {
+  let cluster: ClusterSpec
+  package var state: StateDirectory
+  let fleet: Fleet
+  /// The hosts that have left the spec, as far as they are known.
+  package let former: Fleet
+  package let artifacts: ArtifactStore
+  private(set) var events: EventSink
+  package private(set) var artifactEvents: @Sendable (ArtifactEvent) async -> Void
+  private let simulated: ReaderInputs?
+  let followed = FollowedServers()
+  /// The workloads, as `NAMESPACE/NAME`, and the findings that may get worse in this run.
+  package var tolerated: Set<String> = []
+
+  /// `inputs` is nil outside simulations.
+  package init(
+    cluster: ClusterSpec,
+    state: StateDirectory,
+    fleet: Fleet,
+    former: Fleet = Fleet(members: []),
+    artifacts: ArtifactStore,
+    events: @escaping EventSink,
+    artifactEvents: @escaping @Sendable (ArtifactEvent) async -> Void,
+    inputs: ReaderInputs? = nil
+  ) {
+    (self.cluster, self.state, self.fleet, self.former) = (cluster, state, fleet, former)
+    (self.artifacts, self.events, self.artifactEvents) = (artifacts, events, artifactEvents)
+    simulated = inputs
+  }
+
+  /// Returns a surveyor for the same cluster with other hosts, or another release.
+  package func with(_ cluster: ClusterSpec, fleet: Fleet) -> Self {
+    Self(
+      cluster: cluster,
+      state: state,
+      fleet: fleet,
+      former: former,
+      artifacts: artifacts,
+      events: events,
+      artifactEvents: artifactEvents,
+      inputs: simulated
+    )
+  }
+
+  /// The same without progress and notes.
+  var silenced: Self {
+    var silent: Self = self
+    silent.events = { _ in }
+    silent.artifactEvents = { _ in }
+    return silent
+  }
+
+  var inputs: ReaderInputs {
+    simulated ?? ReaderInputs(credentials: PKIStore(directory: state.pki))
+  }
+
+  /// Where the cluster's keys and certificates are.
+  package var store: any CredentialStore { inputs.credentials }
+
+  package var probe: HostProbe {
+    HostProbe(cluster: cluster, state: state, fleet: fleet, events: events)
+  }
+
+  package var discovery: EKSDiscovery {
+    EKSDiscovery(cluster: cluster, state: state, events: events)
+  }
+
+  package var renderer: Renderer {
+    Renderer(state: state, artifacts: artifacts, artifactEvents: artifactEvents, inputs: inputs)
+  }
+
+  package func observer(for intent: Intent, in scope: PlanScope = .everything) -> Observer {
+    Observer(stateReader: self, intent: intent, scope: scope)
+  }
+
+  /// Reads everything, and returns what a run would do.
+  package func plan(
+    for intent: Intent = .up,
+    naming: MemberNaming = .archive,
+    rebuilding rebuilds: [String] = []
+  ) async throws
+    -> ClusterPlan
+  {
+    var reader = observer(for: intent)
+    (reader.naming, reader.rebuilds) = (naming, rebuilds)
+    return try Planner.plan(try await reader.observe().observedState, for: intent)
+  }
+
+  /// Returns the control plane from the state folder, without asking the hosts.
+  /// - Throws: `Failure` (`state`) if the state folder has no such cluster.
+  package func recordedControlPlane() async throws -> any ControlPlane {
+    try await cluster.controlPlaneType.init(recordedBy: self)
+  }
+
+  /// Returns what the hosts `names` (or all) would get, without reading their current state.
+  ///
+  /// It uses the facts that an earlier run recorded, or else `given`, and contacts only hosts
+  /// without either. `save` keeps the keys that it has drafted.
+  package func draft(
+    of names: [String]? = nil,
+    given: HostFacts? = nil,
+    naming: MemberNaming = .archive
+  ) async throws -> (
+    contexts: [HostContext], save: () throws -> Void
+  ) {
+    let files = try RegistryFiles(readFor: cluster.registries)
+    let hosts = cluster.hosts.map(\.name).filter { names?.contains($0) ?? true }
+    let recorded: ObservedState = try observer(for: .up).records()
+    var facts = try state.facts().filter { hosts.contains($0.key) }
+    let unknown = hosts.filter { facts[$0] == nil }
+    if let given {
+      for host in cluster.hosts where unknown.contains(host.name) {
+        facts[host.name] = VirtualIP.sample(given, for: host, in: cluster)
+      }
+    } else if !unknown.isEmpty {
+      facts.merge(try await probe.all(unknown).mapValues(\.facts)) { $1 }
+    }
+    let known: ObservedState = recorded.with(facts: facts)
+    try PreflightCheck.check(.answers, of: known, for: .up)
+    let (observedState, controlPlane) = try await cluster.controlPlaneType.read(
+      .draft(.up),
+      after: known,
+      self
+    )
+    await events(.phase("binaries"))
+    let contexts = try await renderer.contexts(observedState, controlPlane, files, naming: naming)
+    return (contexts, { try controlPlane.save(observedState, in: state) })
+  }
+}

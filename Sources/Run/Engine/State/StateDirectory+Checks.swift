@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Findings
+
+#if canImport(FoundationEssentials)
+import FoundationEssentials
+#else
+import Foundation
+#endif
+
+extension StateDirectory {
+  private static let checksName: String = "failed-checks.json"
+
+  /// The last checks from this state directory, if some failed.
+  package var failedChecks: FailedChecks? {
+    FileManager.default.contents(atPath: "\(path)/\(Self.checksName)").flatMap {
+      try? JSONDecoder().decode(FailedChecks.self, from: $0)
+    }
+  }
+
+  /// Records failed checks, or with nil that all have passed; a read-only directory keeps nothing.
+  package func record(failedChecks: FailedChecks?) {
+    if let data = failedChecks.flatMap({ try? JSONEncoder().encode($0) }) {
+      try? write(Array(data), to: Self.checksName)
+    } else {
+      try? FileManager.default.removeItem(atPath: "\(path)/\(Self.checksName)")
+    }
+  }
+
+  /// Whether an `up` has made all its changes in the last ten minutes, and has not passed its checks.
+  ///
+  /// A later fault may be one that `up` repairs.
+  package var hasJustFailedChecks: Bool {
+    let journal = try? FileManager.default.attributesOfItem(atPath: path + "/journal.jsonl")
+    guard let end = journal?[.modificationDate] as? Date, let record = try? read() else {
+      return false
+    }
+    return record.hasPendingChecks && record.unfinishedRun == nil && end.timeIntervalSinceNow > -600
+  }
+}

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Platform
+package import Spec
+package import Values
+
+#if canImport(FoundationEssentials)
+import FoundationEssentials
+#else
+import Foundation
+#endif
+
+/// Backups and shared state contain a state folder, with the keys and the record.
+extension StateDirectory {
+  /// Its name in an archive.
+  ///
+  /// Format 0 had the files at the top. Its programs find no keys in a later archive, and so refuse
+  /// it before they change anything.
+  package static let archiveName = "state"
+
+  /// The state folder of an archive that was unpacked into `folder`.
+  package init(unpackedIn folder: String) {
+    let inner = "\(folder)/\(Self.archiveName)"
+    self.init(path: access(inner, F_OK) == 0 ? inner : folder)
+  }
+
+  /// The folder of the spec that this one is beside.
+  package var specFolder: String {
+    path.split(separator: "/", omittingEmptySubsequences: false).dropLast(2).joined(separator: "/")
+  }
+
+  /// Copies the keys and the record into `folder`, for an archive.
+  package func export(into folder: String) throws {
+    let copy = StateDirectory(path: "\(folder)/\(Self.archiveName)")
+    let record = try read()
+    try Self.make(copy.path)
+    try copy.replaceKeys { try FileManager.default.copyItem(atPath: pki, toPath: $0) }
+    try copy.update { $0 = record }
+  }
+
+  /// Takes the keys and the record of an unpacked archive.
+  package func install(_ copy: StateDirectory) throws { try install(copy.read(), keysOf: copy) }
+
+  /// The same for a backup: a cluster that is restored elsewhere must not find the original's hosts.
+  ///
+  /// So the known hosts gain only those of `specs` that may still have a former API server.
+  package func install(backup copy: StateDirectory, for specs: [HostSpec]) throws {
+    var record: StateRecord = try copy.read()
+    let known: [KnownHost] = try read().hosts
+    let others: [HostSpec] = specs.filter { spec in !known.contains { $0.name == spec.name } }
+    record.hosts = (known + record.formerControlPlanes(among: others)).sorted { $0.name < $1.name }
+    record.endRestore()
+    try install(record, keysOf: copy)
+  }
+
+  /// Takes the backup's record of the hosts whose keys `specs` leave to the record.
+  package func installHostKeys(of copy: StateDirectory, for specs: [HostSpec]) throws {
+    let hosts: [KnownHost] = try copy.read().hosts.filter { known in
+      specs.contains {
+        $0.ssh?.trustsFirstKey == true && $0.name == known.name && known.hasLogin(of: $0)
+      }
+    }
+    guard !hosts.isEmpty else { return }
+    try create()
+    try record(
+      knownHosts: read().hosts.filter { old in !hosts.contains { $0.name == old.name } } + hosts
+    )
+  }
+
+  private func install(_ record: StateRecord, keysOf copy: StateDirectory) throws {
+    try create()
+    try update { $0 = record }
+    // Last, because a folder with keys counts as complete.
+    try replaceKeys { try FileManager.default.moveItem(atPath: copy.pki, toPath: $0) }
+  }
+
+  private func replaceKeys(_ write: (String) throws -> Void) throws {
+    do {
+      try? FileManager.default.removeItem(atPath: pki)
+      try write(pki)
+      StateOwner.keep(pki)
+    } catch {
+      throw Failure(.state, "cannot write \(pki)", why: Failure.reason(of: error))
+    }
+  }
+
+  /// Whether installing `copy` would lose a key or a part of the record.
+  package func hasMore(than copy: StateDirectory) throws -> Bool {
+    try hasAuthorities && (read() != copy.read() || !Set(keyLines()).isSubset(of: copy.keyLines()))
+  }
+
+  /// Copies the keys and the record into a folder inside this one, and returns its path.
+  package func setAside() throws -> String {
+    let folder = "\(path)/unshared-\(try digest().short)"
+    try Self.make(folder)
+    try export(into: folder)
+    return folder
+  }
+
+  /// The digest of the keys and the record.
+  package func digest() throws -> Digest {
+    try Digest(of: "\(Digest(of: Data(JSONRecord.encode(read()))))\n" + keyLines().joined())
+  }
+
+  /// The name and the digest of each file in `pki`.
+  func keyLines() throws -> [String] {
+    try FileManager.default.subpathsOfDirectory(atPath: pki).sorted().compactMap { name in
+      let file: String = "\(pki)/\(name)"
+      let bytes: Data? = PathKind(at: file) == .folder ? nil : try JSONRecord.bytes(of: file)
+      return bytes.map { "\(name) \(Digest(of: $0))\n" }
+    }
+  }
+}

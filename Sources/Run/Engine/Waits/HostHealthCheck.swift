@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Findings
+import Planner
+import Spec
+import Transport
+import Values
+
+/// Lets the next host follow only if this one is no worse than before it changed.
+struct HostHealthCheck {
+  let gate: HealthCheck
+  let stateReader: StateReader
+
+  private var state: StateDirectory { stateReader.state }
+
+  /// Records how hosts are, unless an earlier run has.
+  ///
+  /// What cannot be read holds up nothing, because this run may be what repairs the API.
+  func note(_ hosts: [String], before change: Baseline.Change) async throws {
+    let known: [String: Baseline] = try state.read().baselines ?? [:]
+    let new: [String] = hosts.filter { known[$0] == nil }
+    guard !new.isEmpty else { return }
+    async let found: [String: [HostFault]] = faults(of: new)
+    let baselines: [Baseline] = try await new.concurrentMap(limit: KubernetesAPI.requestLimit) {
+      [gate] in try await Self.daemonSets(of: $0, before: change, gate)
+    }
+    let faults: [String: [HostFault]] = try await found
+    try state.update { record in
+      for (host, var baseline) in zip(new, baselines) {
+        let broken: [HostFault] = (faults[host] ?? []).filter { !$0.isPassing }
+        baseline.brokenParts = Set(broken.flatMap(\.parts)).sorted()
+        record.set(baseline: baseline, of: host)
+      }
+    }
+    try await state.share()
+  }
+
+  private static func daemonSets(
+    of host: String,
+    before change: Baseline.Change,
+    _ gate: HealthCheck
+  )
+    async throws -> Baseline
+  {
+    let isNode: Bool = gate.clients.cluster.hosts(with: .worker).contains { $0.name == host }
+    guard isNode else { return Baseline(change) }
+    let node: String = gate.nodeName(of: host)
+    func read() async throws -> Baseline {
+      try await gate.clients.withAnyAPI { api in
+        var baseline: Baseline = Baseline(change)
+        baseline.daemonSets = try await api.daemonPods(on: node)
+          .compactMapValues { $0.works ? $0.start : nil }
+        if !baseline.daemonSets.isEmpty { baseline.bootID = try await api.bootID(of: node) }
+        return baseline
+      }
+    }
+    if let baseline = try await unlessDown(read) { return baseline }
+    // The last host's server may have closed the connection.
+    try await Time.sleep(for: min(.seconds(1), gate.timeout))
+    do { return try await read() } catch let failure as Failure {
+      let why: String = failure.why ?? failure.what
+      await gate.events(
+        .note(
+          "warning: \(host): cannot read its pods, so a harm to them does not stop this run: \(why)"
+        )
+      )
+      return Baseline(change)
+    }
+  }
+
+  /// Waits until hosts are no worse than their baselines, and then forgets these.
+  /// - Throws: `Failure` (`deadline`) with what is worse, and the ways on and back.
+  func pass(_ hosts: [String]) async throws {
+    let baselines: [String: Baseline] = try state.read().baselines ?? [:]
+    var open: [String: HostComparison] = baselines.filter { hosts.contains($0.key) }.mapValues {
+      HostComparison(
+        $0,
+        tolerated: stateReader.tolerated,
+        settling: min(.seconds(10), gate.timeout / 2)
+      )
+    }
+    guard !open.isEmpty else { return }
+    let what: String =
+      "\(ShortList.of(open.keys.sorted())) \(open.count == 1 ? "is" : "are") no worse than before"
+    var regressions: [String: [Lag]] = [:]
+    let stall: WorkloadWait.Stall? = try await gate.workloads.stall(until: what) {
+      regressions = try await compare(&open)
+      let passed: [String] = open.keys.filter { regressions[$0] == nil }
+      try forget(passed)
+      for host in passed { open[host] = nil }
+      return WorkloadWait.Look(lags: Self.lines(regressions))
+    }
+    if let stall {
+      guard !regressions.isEmpty else { throw stall.failure }
+      try state.update { record in
+        for (host, found) in regressions {
+          var baseline: Baseline? = baselines[host]
+          baseline?.harms = found.map { gate.clients.cluster.redacting($0.text) }
+          record.set(baseline: baseline, of: host)
+        }
+      }
+      try? await state.share()
+      throw stop(
+        at: regressions,
+        after: regressions.keys.min().flatMap { baselines[$0]?.change } ?? .spec
+      )
+    }
+    await gate.events(.gatePassed(what))
+  }
+
+  /// Drops the baselines of hosts.
+  func forget(_ hosts: [String]) throws {
+    guard try held().contains(where: hosts.contains) else { return }
+    try state.update { record in
+      for host in hosts { record.set(baseline: nil, of: host) }
+    }
+  }
+
+  /// Returns the hosts that have a baseline, whose nodes stay cordoned.
+  func held() throws -> Set<String> { Set((try state.read().baselines ?? [:]).keys) }
+
+  /// Returns the regressions of the hosts that have some; the diagnosis is slower, so it comes second.
+  private func compare(_ open: inout [String: HostComparison]) async throws -> [String: [Lag]] {
+    var regressions: [String: [Lag]] = [:]
+    for (host, comparison) in open where !comparison.daemonSets.isEmpty {
+      let (node, names): (String, [String]) = (gate.nodeName(of: host), comparison.daemonSets)
+      let (pods, lacking, bootID) = try await gate.clients.withAnyAPI { api in
+        let bootID: String? = try await api.bootID(of: node)
+        let pods: [String: DaemonPod] = try await api.daemonPods(on: node)
+        var lacking: Set<String> = []
+        for name in names where pods[name] == nil {
+          if try await api.lacksPod(daemonSet: name) { lacking.insert(name) }
+        }
+        return (pods, lacking, bootID)
+      }
+      regressions[host] = open[host]?.harms(
+        among: pods,
+        lacking: lacking,
+        bootID: bootID,
+        at: Time.now
+      )
+    }
+    let rest: [String] = open.keys.filter { regressions[$0, default: []].isEmpty }
+    for (host, faults) in try await faults(of: rest) {
+      regressions[host] = open[host]?.harms(among: faults)
+    }
+    return regressions.filter { !$0.value.isEmpty }
+  }
+
+  private func faults(of hosts: [String]) async throws -> [String: [HostFault]] {
+    guard !hosts.isEmpty else { return [:] }
+    guard let simulated = stateReader.inputs.faults else {
+      return try await EvidenceReader(stateReader, limit: max(.seconds(5), gate.timeout / 36))
+        .faults(of: hosts, gate.clients)
+    }
+    var found: [String: [HostFault]] = [:]
+    for host in hosts { found[host] = await simulated(host) }
+    return found
+  }
+
+  private static func lines(_ regressions: [String: [Lag]]) -> [Lag] {
+    regressions.sorted { $0.key < $1.key }.flatMap { host, found in
+      found.map { Lag(name: $0.name, text: TerminalText.escape("\(host): \($0.text)")) }
+    }
+  }
+
+  private func stop(at regressions: [String: [Lag]], after change: Baseline.Change) -> Failure {
+    let hosts: String = ShortList.of(regressions.keys.sorted())
+    let lags: [Lag] = Self.lines(regressions)
+    let back: String =
+      switch change {
+      case .reboot: "undo the update on the host, or boot its former kernel"
+      case .upgrade:
+        "set the former release in the spec, and run `kubewright plan`, which names the snapshot to restore"
+      case .spec: "take back any edit of the spec, and run `kubewright up`"
+      }
+    var failure: Failure = Failure(
+      .deadline,
+      "\(hosts) \(regressions.count == 1 ? "is" : "are") worse than before, so no other host follows",
+      why: gate.clients.cluster.redacting(lags.prefix(10).map(\.text).joined(separator: "\n"))
+    )
+    failure.recommend(
+      """
+      repair it, then \(.runAgain) (\(MinimumTimeout.option(beyond: gate.timeout)) waits longer)
+        to go back, \(back)
+        to accept this on all hosts, add \(lags.options)
+      """
+    )
+    return failure
+  }
+}

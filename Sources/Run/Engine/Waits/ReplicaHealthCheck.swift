@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Spec
+import Values
+
+/// Keeps counts of ready pods in the state folder until the pods are back, so that a repeated run
+/// waits for them too.
+struct ReplicaHealthCheck {
+  enum Moment {
+    /// Hosts are about to lose their pods. Their own earlier counts wait: this may be the repair.
+    case before
+    case after
+  }
+
+  private static let remedy: Remedy = """
+    find the cause with `kubectl describe pod` or `kubectl get events`, repair it, and \
+    \(.runAgain); a pod may need a node that you have cordoned
+    """
+
+  let gate: HealthCheck
+  let stateReader: StateReader
+
+  /// Returns the counts to wait for; pods may need the `held` hosts, which are still cordoned.
+  static func due(_ all: [Replicas], _ moment: Moment, _ hosts: [String], held: Set<String>)
+    -> [Replicas]
+  {
+    all.filter { counts in
+      !counts.hosts.isEmpty && counts.matters(at: .now())
+        && counts.hosts.contains(where: hosts.contains) == (moment == .after)
+        && held.subtracting(hosts).isDisjoint(with: counts.hosts)
+    }
+  }
+
+  /// Returns the `hosts` that may take no pods; a server has a baseline long before its drain.
+  ///
+  /// Closed hosts shorten waits, so there are none if the `nodes` could not be read.
+  static func closed(_ hosts: Set<String>, nodes: [String: NodeStatus]?) -> Set<String> {
+    guard let nodes else { return [] }
+    return hosts.filter { nodes[$0]?.isSchedulable != true }
+  }
+
+  /// Only a repair, or an operator of EKS, who may lack access, goes on without a count.
+  static func count(on hosts: [String], isRepair: Bool, _ gate: HealthCheck) async throws
+    -> Replicas?
+  {
+    guard isRepair || gate.clients.eks != nil else { return try await Replicas(on: hosts, gate) }
+    return try await unlessDown { try await Replicas(on: hosts, gate) }
+  }
+
+  func note(_ hosts: [String], isRepair: Bool) async throws {
+    guard let new = try await Self.count(on: hosts, isRepair: isRepair, gate) else { return }
+    try await store(stored() + [new].filter { $0.matters(at: .now()) })
+  }
+
+  /// - Throws: `Failure` (`deadline`) with the pods that are not ready.
+  func pass(_ moment: Moment, _ hosts: [String]) async throws {
+    let held: Set<String> = try await held(besides: hosts)
+    let workers: Set<String> = Set(gate.clients.cluster.hosts(with: .worker).map(\.name))
+    for counts in Self.due(try stored(), moment, hosts, held: held) {
+      let nodesLeave: Bool = !workers.isSuperset(of: counts.hosts)
+      // Pods that need a node which the user has cordoned hold up only the next drain.
+      let isPostponed: Bool =
+        moment == .after && !nodesLeave ? try await !closed(Set(counts.hosts)).isEmpty : false
+      try await gate.workloads.until("the pods are ready again", remedy: Self.remedy) {
+        try await counts.compare(
+          gate.clients,
+          nodesLeave: nodesLeave || isPostponed,
+          tolerated: gate.tolerated
+        ).lags
+      }
+      if !isPostponed { try await store(stored().filter { $0 != counts }) }
+    }
+  }
+
+  func store(_ all: [Replicas]) async throws {
+    guard try stateReader.state.read().replicas ?? [] != all else { return }
+    try stateReader.state.update { $0.replicas = all.isEmpty ? nil : all }
+    try await stateReader.state.share()
+  }
+
+  private func held(besides hosts: [String]) async throws -> Set<String> {
+    let changing: Set<String> = try HostHealthCheck(gate: gate, stateReader: stateReader).held()
+      .intersection(stored().flatMap(\.hosts)).subtracting(hosts)
+    return try await closed(changing)
+  }
+
+  private func closed(_ hosts: Set<String>) async throws -> Set<String> {
+    guard !hosts.isEmpty else { return [] }
+    let nodes = try await unlessDown { try await gate.nodes(of: hosts.sorted()) }
+    return Self.closed(hosts, nodes: nodes)
+  }
+
+  private func stored() throws -> [Replicas] { try stateReader.state.read().replicas ?? [] }
+}

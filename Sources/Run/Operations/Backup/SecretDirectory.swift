@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Engine
+import Platform
+import Values
+
+#if canImport(FoundationEssentials)
+import FoundationEssentials
+#else
+import Foundation
+#endif
+
+/// A folder that only this user can read, for secrets on their way.
+package enum SecretDirectory {
+  /// Runs `body` with the absolute path of an empty folder, and removes it.
+  ///
+  /// The folder is beside the state of the spec's cluster, or in `$TMPDIR` if that is read-only.
+  package static func with<Result>(
+    besideSpec spec: String,
+    _ body: (String) async throws -> Result
+  ) async throws -> Result {
+    try await with(beside: StateDirectory(besideSpec: spec, cluster: "any"), body)
+  }
+
+  static func with<Result>(
+    beside state: StateDirectory,
+    _ body: (String) async throws -> Result
+  ) async throws -> Result {
+    var parent = String(state.path[..<(state.path.lastIndex(of: "/") ?? state.path.startIndex)])
+    let isNew: Bool = mkdir(parent, 0o700) == 0
+    guard isNew || errno == EEXIST else {
+      throw failure(parent, remedy: "make the spec's folder writable")
+    }
+    // It stays if `body` has made a state folder there.
+    defer { if isNew { rmdir(parent) } }
+    var prefix = ".work-"
+    if access(parent, W_OK) != 0 {
+      prefix = "kubewright-work-"
+      parent = getenv("TMPDIR").map { String(cString: $0) } ?? "/tmp"
+    }
+    if !parent.hasPrefix("/") {
+      parent = "\(FileManager.default.currentDirectoryPath)/\(parent)"
+    }
+    removeAbandoned(prefix, in: parent)
+    // Other users must not be able to guess the name.
+    let folder = "\(parent)/\(prefix)\(getpid())-\(UUID().uuidString)"
+    guard mkdir(folder, 0o700) == 0 else {
+      throw failure(folder, remedy: "make the spec's folder writable, or set TMPDIR to one that is")
+    }
+    defer { try? FileManager.default.removeItem(atPath: folder) }
+    return try await body(folder)
+  }
+
+  /// Removes this user's folders whose process has ended, because they may hold keys.
+  private static func removeAbandoned(_ prefix: String, in parent: String) {
+    let names = (try? FileManager.default.contentsOfDirectory(atPath: parent)) ?? []
+    for name in names where name.hasPrefix(prefix) {
+      var status = stat()
+      guard let process = pid_t(name.dropFirst(prefix.count).prefix { $0 != "-" }),
+        lstat("\(parent)/\(name)", &status) == 0, status.st_uid == geteuid(),
+        kill(process, 0) != 0, errno == ESRCH
+      else { continue }
+      try? FileManager.default.removeItem(atPath: "\(parent)/\(name)")
+    }
+  }
+
+  private static func failure(_ path: String, remedy: String) -> Failure {
+    let why = String(cString: strerror(errno))
+    return Failure(.state, "cannot create \(path)", why: why, remedy: remedy)
+  }
+}

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Platform
+import Values
+
+#if canImport(FoundationEssentials)
+import FoundationEssentials
+#else
+import Foundation
+#endif
+
+/// The files of a support bundle before they are packed.
+///
+/// All text enters through `add`, so no secret reaches the disk.
+struct BundleDirectory: Sendable {
+  private let folder: PrivateDirectory
+  private let name: String
+  private let redactor: Redactor
+
+  /// `name` is the folder that the archive unpacks to.
+  init(name: String, redactor: Redactor) throws {
+    folder = try PrivateDirectory()
+    self.name = name
+    self.redactor = redactor
+  }
+
+  func add(_ text: String, as file: String) throws {
+    let path = "\(folder.path)/\(name)/\(file)"
+    // A failure shows when the file is written.
+    try? FileManager.default.createDirectory(
+      at: URL(filePath: path).deletingLastPathComponent(),
+      withIntermediateDirectories: true
+    )
+    // Readers show the files in a terminal.
+    let safe = TerminalText.escape(redactor.redact(text), keepingLines: true)
+    try AtomicFile.write(Array(safe.utf8), to: path, isSynced: false)
+  }
+
+  static func json(_ value: some Encodable) throws -> String {
+    (JSONValue.parse(Array(try JSONEncoder().encode(value))) ?? .null).json
+  }
+
+  /// Writes a .tar.gz with mode 0600.
+  func pack(to path: String) async throws {
+    let archive = "\(folder.path)/bundle.tar.gz"
+    let outcome = try await LocalCommand("tar", "-czf", archive, "-C", folder.path, name).outcome()
+    guard outcome.exitCode == 0, let bytes = FileManager.default.contents(atPath: archive) else {
+      throw Failure(
+        .state,
+        "cannot pack the support bundle",
+        why: outcome.error,
+        remedy: "free some disk space, or set TMPDIR to another folder"
+      )
+    }
+    try AtomicFile.write(Array(bytes), to: path)
+  }
+}

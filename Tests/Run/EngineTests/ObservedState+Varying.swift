@@ -1,0 +1,1 @@
+../../Plan/PlannerTests/ObservedState+Varying.swift

@@ -1,1 +1,0 @@
-../../Plan/PlannerTests/Survey+Varying.swift
