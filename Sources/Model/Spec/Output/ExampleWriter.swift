@@ -42,7 +42,8 @@ struct ExampleWriter {
     // The two exclude each other.
     let other = spec.controlPlane.endpoint == nil ? NetworkRules.endpoint : AccessRules.virtualIP
     guard spec.isEKS else { return [ControlPlaneRules.eks, other] }
-    return [NetworkRules.endpoint, SpecPath.host(0)["nodeInterface"]] + ControlPlaneRules.ownKeys
+    return [NetworkRules.endpoint, SpecPath.host(0)["nodeInterface"], MaintenanceRules.maintenance]
+      + ControlPlaneRules.ownKeys
       + (spec.isHybrid ? ControlPlaneRules.instanceKeys : [ControlPlaneRules.eks["hybrid"]])
   }
 

@@ -5,7 +5,7 @@ import Values
 enum MaintenanceRules {
   static let all: [SpecRule] = [ownServers, openGroups, service]
 
-  private static let maintenance: SpecPath = SpecPath("spec", "maintenance")
+  static let maintenance: SpecPath = SpecPath("spec", "maintenance")
 
   private static func path(of group: OpenGroup) -> SpecPath {
     SpecPath("spec", "groups", group.name, MaintenanceModel.joinKey)
