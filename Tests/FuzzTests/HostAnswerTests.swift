@@ -39,7 +39,7 @@ import Foundation
     }
   }
 
-  @Test("a manifest survives a round trip, and its paths cannot leave their folders")
+  @Test("a manifest survives a round trip, and its paths cannot leave their directories")
   func manifest() async throws {
     try await Self.fuzzer("manifest", [HostAnswers.manifest]).run { input in
       guard let manifest = try unlessRefused({ try Manifest.parse(input.text) }),

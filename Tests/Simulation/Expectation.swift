@@ -4,7 +4,7 @@ import Planner
 import Resources
 import Spec
 
-/// Something that a run has done to a simulated machine, in the API or on the operator's computer.
+/// Something that a run has done to a simulated machine, in the API or on the operator's machine.
 ///
 /// Objects have the names that plans give them.
 enum Happening: Hashable {

@@ -5,7 +5,7 @@ import Synchronization
 /// Counts the effects of one run, and kills its operator before one of them.
 ///
 /// An effect is a change of a host, a write to the API, a change of etcd's members, or a write to
-/// the state folder. A kill between two effects leaves what a kill before the second one leaves.
+/// the state directory. A kill between two effects leaves what a kill before the second one leaves.
 final class Fuse: Sendable {
   struct Extent {
     var effects = 0

@@ -47,7 +47,7 @@ package enum Invariant: String, Sendable, CaseIterable {
   case savedWritesReturn = "etcd has the writes that were saved or restored"
   case rebootsOnce = "`reboot` reboots each host once, however it is interrupted"
   case kubeconfigWritten = "`reboot` has a kubeconfig for the command of `upgrade.between`"
-  case lostAuthoritiesEnd = "after `state recover`, no service trusts a CA of the lost folder"
+  case lostAuthoritiesEnd = "after `state recover`, no service trusts a CA of the lost directory"
   case revokedKeysEnd = "after `revoke`, no service of the spec trusts a CA that the holder had"
   case successMatches =
     "with exit code 0, nodes, members of etcd and API servers are those of the spec"

@@ -5,7 +5,7 @@ import Resources
 import Spec
 
 extension Play {
-  /// Returns what stands for a spec in the state folder: its place in `specs`.
+  /// Returns what stands for a spec in the state directory: its place in `specs`.
   mutating func text(of cluster: ClusterSpec) -> String {
     if let index = specs.firstIndex(of: cluster) { return "\(index)" }
     specs.append(cluster)

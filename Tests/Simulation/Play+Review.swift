@@ -22,12 +22,12 @@ struct Review {
 }
 
 extension Play {
-  /// Runs `plan --save`; if that fails, the former file stays.
+  /// Runs `plan --save`; if that fails, the previous file stays.
   mutating func savePlan() async {
     guard let cluster else { return }
     files.write(settings)
     last = nil
-    // A real folder has this key, which seals the plan's files.
+    // A real directory has this key, which seals the plan's files.
     if owner.state.hasAuthorities {
       let keys = URL(filePath: "\(owner.state.pki)/keys")
       try? FileManager.default.createDirectory(at: keys, withIntermediateDirectories: true)

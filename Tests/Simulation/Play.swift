@@ -32,7 +32,7 @@ struct Play {
     uniqueKeysWithValues: Simulation.hosts.enumerated().map { ($0.element, $0.offset + 1) }
   )
   var strangers = 0
-  /// The CAs whose keys were in a state folder that is lost.
+  /// The CAs whose keys were in a state directory that is lost.
   var lostAuthorities: Set<Int> = []
   /// The CAs for which a revoked holder has a key.
   var revokedAuthorities: Set<Int> = []
@@ -46,7 +46,7 @@ struct Play {
   var interrupted: Command?
   /// The writes that the last restore brings back.
   var restoring: Set<Int> = []
-  /// Whether the state folder is from a backup, and may be older than the running cluster.
+  /// Whether the state directory is from a backup, and may be older than the running cluster.
   var hasOldKeys = false
   /// The owner's last run if it wrote nothing: in the same state, `up` ends in the same way.
   var last: (state: World.State, cluster: ClusterSpec, outcome: SimulatedOperator.Outcome)?

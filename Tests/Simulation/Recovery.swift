@@ -17,7 +17,7 @@ import Foundation
 #endif
 
 extension Simulation {
-  /// Returns a sequence in which a cluster with a past loses its state folder.
+  /// Returns a sequence in which a cluster with a past loses its state directory.
   package static func lostFolder(seed: UInt64) -> [Step] {
     var generator = SeededGenerator(seed: seed)
     func oneOf(_ choices: [Step]...) -> [Step] { choices.randomElement(using: &generator) ?? [] }
@@ -55,7 +55,7 @@ extension Play {
     last = nil
   }
 
-  /// nil unless the folder was lost, and the recovery has yet to end.
+  /// nil unless the directory was lost, and the recovery has yet to end.
   var recovery: RecoveryPhase? {
     (try? owner.state.read().recovery)
       ?? (lostAuthorities.isEmpty || owner.state.hasAuthorities ? nil : .lockedOut)

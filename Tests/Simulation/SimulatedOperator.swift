@@ -28,7 +28,7 @@ struct SimulatedBackup {
   let marks: Set<Int>
 }
 
-/// Somebody who runs commands with a state folder of their own.
+/// Somebody who runs commands with a state directory of their own.
 struct SimulatedOperator {
   enum Outcome: Equatable, CustomStringConvertible {
     case applied
@@ -83,7 +83,7 @@ struct SimulatedOperator {
     )
   }
 
-  /// Returns somebody with the same state folder in another world.
+  /// Returns somebody with the same state directory in another world.
   func copy(in other: String, with world: World, _ clock: SimulatedClock) -> Self {
     let parent = String(other[..<(other.lastIndex(of: "/") ?? other.endIndex)])
     try? FileManager.default.createDirectory(atPath: parent, withIntermediateDirectories: true)
@@ -137,7 +137,7 @@ struct SimulatedOperator {
   /// Real restores are more than a second apart.
   private static let seconds = Atomic<Int64>(0)
 
-  /// A restore moves files out of the folder with the unpacked backup.
+  /// A restore moves files out of the directory with the unpacked backup.
   private func unpacked() throws -> String {
     let copy = "\(folder)-unpacked"
     try? FileManager.default.removeItem(atPath: copy)
@@ -147,7 +147,7 @@ struct SimulatedOperator {
 
   /// Runs a command as the command line does, against the simulated hosts.
   ///
-  /// The state folder keeps `text` in place of the spec's text.
+  /// The state directory keeps `text` in place of the spec's text.
   /// - Returns: how it ended, whether there was no plan to agree to, and how much it did.
   func run(_ command: Command, _ cluster: ClusterSpec, text: String, _ review: Review? = nil) async
     -> (Outcome, wroteNothing: Bool, Fuse.Extent)

@@ -4,7 +4,7 @@ import Engine
 import Facts
 import Synchronization
 
-/// The record and the facts of a state folder in memory.
+/// The record and the facts of a state directory in memory.
 final class SimulatedRecords: RecordStore {
   struct Records {
     var record = StateRecord()

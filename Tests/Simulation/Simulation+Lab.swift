@@ -7,7 +7,7 @@ import Values
 extension Simulation {
   /// Runs the sequence of a seed without the steps that lab hosts cannot take.
   ///
-  /// Lab hosts have one release of Kubernetes and the computer's clock, and all that are off boot
+  /// Lab hosts have one release of Kubernetes and the machine's clock, and all that are off boot
   /// together.
   /// - Returns: what `scripts/simulate-on-lab` repeats: the events, and how each `up` ends.
   package static func labScript(seed: UInt64) async -> [String] {

@@ -68,7 +68,7 @@ package enum Simulation {
     }
   }
 
-  /// Whether state folders keep their records in memory, which is faster than their real files.
+  /// Whether state directories keep their records in memory, which is faster than their real files.
   @TaskLocal package static var keepsRecordsInMemory = false
 
   package static let hosts = ["a", "b", "c", "d", "e"]
@@ -77,7 +77,7 @@ package enum Simulation {
   ///
   /// 30 of them share their beginnings: two follow each round of changes, four rounds long. Even
   /// seeds have clusters in use. Odd ones also cut a random operation off at each of its steps.
-  /// Two more sequences have an outage, and a lost state folder.
+  /// Two more sequences have an outage, and a lost state directory.
   package static func explore(seed: UInt64) async -> Outcome {
     // Some seeds show that the files keep all that matters.
     await $keepsRecordsInMemory.withValue(!seed.isMultiple(of: 10)) {
@@ -166,7 +166,7 @@ package enum Simulation {
     }
   }
 
-  /// Runs `body` on a lane, with a folder that is in memory if possible: runs write many small files.
+  /// Runs `body` on a lane, with a directory that is in memory if possible: runs write many small files.
   static func inScratch<Value: Sendable>(
     _ body: @escaping @Sendable (String) async -> Value
   ) async -> Value {

@@ -34,7 +34,7 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
   case pods(Int, budget: Int?)
   case localVolume(String)
   case sources(SimulatedSources)
-  /// Only the spec is left of the operator's computer.
+  /// Only the spec is left of the operator's machine.
   case loseFolder
 
   /// `plan --save`, for the command `upWithPlan`.
@@ -50,7 +50,7 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
   case upWithCutConnection(at: Int)
   /// The kubelet of the spec's minor exits at once.
   case upWithBrokenKubelet
-  /// Somebody else runs `up` with the same spec and without the state folder.
+  /// Somebody else runs `up` with the same spec and without the state directory.
   case upByStranger
   /// The spec has a mistake for this run, which would harm the node on this host.
   case upWith(Mistake, String)
@@ -59,7 +59,7 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
   case run(Command, killedAfter: Int?)
   /// Runs a command that must not fail.
   case succeeds(Command)
-  /// A restore on a new computer, where the backup is all that is left.
+  /// A restore on a new machine, where the backup is all that is left.
   case restoreElsewhere(killedAfter: Int?)
   /// `up`, another command or a restore elsewhere does not come to its end.
   indirect case cutOff(Step, Cut)
@@ -99,14 +99,14 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
       "\(count) pods start" + (budget.map { ", of which \($0) may be unavailable" } ?? "")
     case .localVolume(let host): "\(host) gets a local volume"
     case .sources(let sources): "the sources \(sources.rawValue)"
-    case .loseFolder: "the state folder is lost"
+    case .loseFolder: "the state directory is lost"
     case .savePlan: "plan --save"
     case .up: "up"
     case .upKilled(let count): "up, killed after \(count) changes of hosts"
     case .upWithPowerCut(let number): "up, with a power cut during change \(number)"
     case .upWithCutConnection(let number): "up, with a cut connection during change \(number)"
     case .upWithBrokenKubelet: "up, with a kubelet that exits at once"
-    case .upByStranger: "up by somebody without the state folder"
+    case .upByStranger: "up by somebody without the state directory"
     case .upWith(let mistake, let host): "up with \(mistake.rawValue) (\(host))"
     case .run(let command, let limit):
       "\(command)" + (limit.map { ", killed after \($0) changes of hosts" } ?? "")

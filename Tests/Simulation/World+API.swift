@@ -159,7 +159,7 @@ extension World {
     return Set(stores).flatMap(nodes(in:)).compactMap { $0["metadata"]?["name"]?.string }
   }
 
-  /// Forgets the warnings and the plans of former runs.
+  /// Forgets the warnings and the plans of previous runs.
   func beginRun(_ expected: Expectation) {
     (leftBehind, hasMatched, expectation) = ([], false, expected)
   }

@@ -55,7 +55,7 @@ extension World {
   func mount(_ name: String, _ isMounted: Bool) {
     guard var host = hosts[name] else { return }
     if isMounted, let data = host.unmounted {
-      // A member that joined again meanwhile keeps its new data, but a former disk hides it.
+      // A member that joined again meanwhile keeps its new data, but a previous disk hides it.
       if let hidden = host.disk.member, hidden.cluster != data.cluster {
         lose(hidden)
         host.disk.member = nil

@@ -165,7 +165,7 @@ actor World {
     try count(name)
     guard var host = hosts[name] else { return [] }
     if let owner = host.disk.authority, owner != request.authority {
-      throw Failure(.state, host: name, "trusts another CA", remedy: "copy the state folder")
+      throw Failure(.state, host: name, "trusts another CA", remedy: "copy the state directory")
     }
     guard !host.isFull else { return [nil] }
     host.disk.authority = request.authority

@@ -71,7 +71,7 @@ import Testing
       .restoreElsewhere(killedAfter: nil)
     ),
     Case(
-      "a restore to the former release is undone",
+      "a restore to the previous release is undone",
       three + [run(.backUp), .minor(31), .up, .minor(30)],
       run(.restoreBackup),
       after: [run(.undoRestore)]
@@ -83,7 +83,7 @@ import Testing
     ),
     // The certificates expire, so that the restored member does not answer.
     Case(
-      "former disks return after a restore",
+      "previous disks return after a restore",
       three + [run(.backUp), .unmount("b"), .unmount("c")],
       run(.restoreBackup),
       after: [.pass(days: 400), .mount("b"), .mount("c"), .up]

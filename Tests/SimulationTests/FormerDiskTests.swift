@@ -19,12 +19,12 @@ import Testing
 
   @Test(arguments: [
     SimulationTests.Story(
-      "two members boot with their former disks",
+      "two members boot with their previous disks",
       "restore --from a",
       three + [.unmount("b"), .unmount("c"), restore, .mount("b"), .mount("c"), .up]
     ),
     .init(
-      "one member boots with its former disk",
+      "one member boots with its previous disk",
       "reset --host c",
       three + [.unmount("c"), restore, .mount("c"), .up]
     ),

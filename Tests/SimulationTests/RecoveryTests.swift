@@ -6,7 +6,7 @@ import Spec
 import TestTraits
 import Testing
 
-/// `state recover` after the loss of the state folder.
+/// `state recover` after the loss of the state directory.
 @Suite(.slow) struct RecoveryTests {
   private static let all: Set<Role> = [.etcd, .controlPlane, .worker]
   private static let cluster: [Step] =

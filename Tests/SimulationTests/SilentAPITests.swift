@@ -35,8 +35,8 @@ import Testing
   @Test(
     arguments: Cause.allCases,
     [
-      (Mistake.name, "cannot be renamed"), (.serviceNetwork, "former serviceCIDR"),
-      (.podNetwork, "former podCIDR"), (.domain, "former dnsDomain"),
+      (Mistake.name, "cannot be renamed"), (.serviceNetwork, "previous serviceCIDR"),
+      (.podNetwork, "previous podCIDR"), (.domain, "previous dnsDomain"),
     ]
   )
   func mistakesAreRefused(_ cause: Cause, _ edit: (mistake: Mistake, error: String)) async {

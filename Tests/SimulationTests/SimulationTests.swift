@@ -37,7 +37,7 @@ import Values
       ]
     ),
     Story(
-      "a former control plane may be down once its API server is gone",
+      "a previous control plane may be down once its API server is gone",
       "applied",
       three + [
         .roles("c", [.worker]), .up, .powerOff("c"), .run(.replaceTokenKey, killedAfter: nil),
@@ -121,7 +121,7 @@ import Values
       [.roles("a", all), .roles("b", [.worker]), .up, .unmount("a"), .up]
     ),
     Story(
-      "a former member returns while another host has the newest data",
+      "a previous member returns while another host has the newest data",
       "reset --host c",
       three + [
         .roles("d", all), .up, .powerOff("c"), .roles("a", [.worker]), .roles("b", [.worker]),
@@ -149,7 +149,7 @@ import Values
       three + [.pass(days: 400), .replace("c"), .up]
     ),
     Story(
-      "somebody without the state folder runs up",
+      "somebody without the state directory runs up",
       "the keys of that cluster are not in",
       three + [.upByStranger]
     ),
@@ -251,7 +251,7 @@ import Values
     ),
     Story(
       "a host leaves after it was to found etcd with another",
-      "restore the former roles",
+      "restore the previous roles",
       [.roles("a", all), .roles("d", all), .upKilled(after: 3), .roles("d", []), .up]
     ),
   ]
@@ -283,7 +283,7 @@ import Values
       ]
     ),
     Story(
-      "members that took no part in a restore have a majority of the former cluster",
+      "members that took no part in a restore have a majority of the previous cluster",
       "applied",
       three + [
         .powerOff("c"), .roles("b", []), .roles("c", [.worker]),
@@ -364,7 +364,7 @@ import Values
       ]
     ),
     Story(
-      "somebody without the state folder runs up when only a full worker belongs to the cluster",
+      "somebody without the state directory runs up when only a full worker belongs to the cluster",
       "the keys of that cluster are not in",
       [
         .roles("a", all), .roles("e", [.worker]), .up, .fill("e"), .roles("a", []),

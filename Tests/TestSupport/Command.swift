@@ -44,7 +44,7 @@ package enum Command {
     return Result(exitCode: code, output: result.standardOutput, error: result.standardError)
   }
 
-  /// Where a program is: in $PATH, or in the folders of administrators' programs.
+  /// Where a program is: in $PATH, or in the directories of administrators' programs.
   /// - Throws: `Missing`.
   package static func path(of program: String) throws -> String {
     if program.hasPrefix("/") { return program }

@@ -34,7 +34,7 @@ package enum Userland: String, CaseIterable {
 /// A root file system of its own, in which programs run in namespaces of their own: what a program
 /// does to "the host" happens there.
 ///
-/// systemctl and journalctl are stand-ins that keep their state in /stub. A folder `local` of the
+/// systemctl and journalctl are stand-ins that keep their state in /stub. A directory `local` of the
 /// sandbox stands for /usr/local, and one called `settings` for /proc/sys.
 package struct Sandbox {
   let scratch: Scratch

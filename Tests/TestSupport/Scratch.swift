@@ -8,12 +8,12 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// A folder of one test, 0700, under a short path; gone with its last reference.
+/// A directory of one test, 0700, under a short path; gone with its last reference.
 package final class Scratch: Sendable {
   package let path: String
 
   /// Makes one in `base`; nil: in $TMPDIR or /tmp.
-  /// - Throws: when no folder can be made there.
+  /// - Throws: when no directory can be made there.
   package init(in base: String? = nil) throws {
     let base = base ?? getenv("TMPDIR").map { String(cString: $0) } ?? "/tmp"
     var template = Array("\(base)/kubewright-test-XXXXXX".utf8CString)
@@ -21,13 +21,13 @@ package final class Scratch: Sendable {
     path = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
   }
 
-  /// Writes a file and returns its path; folders on the way are made.
+  /// Writes a file and returns its path; directories on the way are made.
   @discardableResult
   package func write(_ text: String, to name: String, mode: Int = 0o600) throws -> String {
     try write(Array(text.utf8), to: name, mode: mode)
   }
 
-  /// Writes bytes to a file and returns its path; folders on the way are made.
+  /// Writes bytes to a file and returns its path; directories on the way are made.
   @discardableResult
   package func write(_ bytes: [UInt8], to name: String, mode: Int = 0o600) throws -> String {
     let file = URL(filePath: "\(path)/\(name)")
@@ -58,7 +58,7 @@ package final class Scratch: Sendable {
     String(decoding: try Data(contentsOf: URL(filePath: "\(path)/\(name)")), as: UTF8.self)
   }
 
-  /// Removes one of its files, or a folder with all that is in it.
+  /// Removes one of its files, or a directory with all that is in it.
   package func remove(_ name: String) throws {
     try FileManager.default.removeItem(atPath: "\(path)/\(name)")
   }

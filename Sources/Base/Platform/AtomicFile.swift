@@ -13,7 +13,7 @@ package enum AtomicFile {
   private static let manyFiles = Int.max
   #endif
 
-  /// Writes `bytes` to `path`, in an existing folder.
+  /// Writes `bytes` to `path`, in an existing directory.
   ///
   /// A link at `path` is replaced, not followed. With `isSynced`, the file survives a power cut after
   /// this call.
@@ -60,7 +60,7 @@ package enum AtomicFile {
       guard isSynced else { return }
       for folder in Set(files.map { folder(of: $0.path) }) {
         let descriptor = try FileDescriptor.open(folder, .readOnly, options: .closeOnExec)
-        // Some file systems cannot sync folders.
+        // Some file systems cannot sync directories.
         try descriptor.closeAfter {
           if fsync(descriptor.rawValue) != 0, errno != EINVAL { throw Errno(rawValue: errno) }
         }
@@ -71,7 +71,7 @@ package enum AtomicFile {
         .state,
         "cannot write \(path)",
         why: "\(error)",
-        remedy: "free some space, or correct the permissions of its folder"
+        remedy: "free some space, or correct the permissions of its directory"
       )
     }
   }

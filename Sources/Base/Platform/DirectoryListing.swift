@@ -8,9 +8,9 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Lists folders whose content must not be mistaken for missing.
+/// Lists directories whose content must not be mistaken for missing.
 package enum DirectoryListing {
-  /// Returns the sorted names in a folder; none if it does not exist.
+  /// Returns the sorted names in a directory; none if it does not exist.
   /// - Throws: `Failure` (`state`) if it cannot be listed.
   package static func names(in path: String) throws -> [String] {
     if access(path, F_OK) != 0, errno == ENOENT { return [] }

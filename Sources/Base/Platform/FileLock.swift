@@ -18,7 +18,7 @@ package final class FileLock: Sendable {
         .state,
         "cannot lock \(path)",
         why: String(cString: strerror(errno)),
-        remedy: "correct the permissions of its folder"
+        remedy: "correct the permissions of its directory"
       )
     }
     descriptor = open(path, (isReadOnly ? O_RDONLY : O_RDWR | O_CREAT) | O_CLOEXEC, 0o600)

@@ -3,13 +3,13 @@
 import Subprocess
 import Values
 
-/// A command that runs on this computer.
+/// A command that runs on this machine.
 package struct LocalCommand: Sendable, Equatable {
   /// The program's name or path, and its arguments.
   package var words: [String]
   /// Changes to the inherited environment; nil removes a variable.
   package var environment: [String: String?]
-  /// The working folder; nil for this process's.
+  /// The working directory; nil for this process's.
   package var folder: String?
 
   package init(

@@ -9,23 +9,23 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// A temporary folder, which only this user can read.
+/// A temporary directory, which only this user can read.
 ///
 /// It is deleted with its last reference.
 package final class PrivateDirectory: Sendable {
   package let path: String
   private let parent: RunDirectory
 
-  /// - Throws: `Failure` (`state`) if the folder cannot be created.
+  /// - Throws: `Failure` (`state`) if the directory cannot be created.
   package init() throws {
     parent = try RunDirectory.shared()
     path = parent.next()
     guard mkdir(path, 0o700) == 0 else {
       throw Failure(
         .state,
-        "cannot create the temporary folder \(path)",
+        "cannot create the temporary directory \(path)",
         why: String(describing: Errno(rawValue: errno)),
-        remedy: "free some disk space, or set TMPDIR to another folder"
+        remedy: "free some disk space, or set TMPDIR to another directory"
       )
     }
   }
@@ -41,7 +41,7 @@ package final class PrivateDirectory: Sendable {
     try descriptor.closeAfter { _ = try descriptor.writeAll(text.utf8) }
   }
 
-  /// Deletes the folder and all that is in it.
+  /// Deletes the directory and all that is in it.
   deinit {
     // ssh may delete its own files at this moment, so a missing one is no reason to stop.
     for name in (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? [] {

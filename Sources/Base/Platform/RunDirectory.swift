@@ -10,7 +10,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The temporary folder of this process, which only this user can read.
+/// The temporary directory of this process, which only this user can read.
 ///
 /// It exists while there is a `PrivateDirectory`. If the process is killed, the next run removes it.
 package final class RunDirectory: Sendable {
@@ -25,7 +25,7 @@ package final class RunDirectory: Sendable {
 
   private static let current = Mutex(Current())
 
-  /// Returns the folder of this process, and creates it if there is none.
+  /// Returns the directory of this process, and creates it if there is none.
   /// - Throws: `Failure` (`state`) if it cannot be created.
   static func shared() throws -> RunDirectory {
     try current.withLock { current in
@@ -47,9 +47,9 @@ package final class RunDirectory: Sendable {
     guard mkdtemp(&template) != nil else {
       throw Failure(
         .state,
-        "cannot create a temporary folder in \(base)",
+        "cannot create a temporary directory in \(base)",
         why: String(describing: Errno(rawValue: errno)),
-        remedy: "set TMPDIR to a writable folder"
+        remedy: "set TMPDIR to a writable directory"
       )
     }
     path = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
@@ -58,7 +58,7 @@ package final class RunDirectory: Sendable {
     rename("\(path)/new", "\(path)/lock")
   }
 
-  /// Returns the path of a new folder inside.
+  /// Returns the path of a new directory inside.
   func next() -> String {
     names.withLock {
       $0 += 1
@@ -72,13 +72,13 @@ package final class RunDirectory: Sendable {
 
   private static let prefix = "kubewright-"
 
-  /// Removes the folders in `base` whose processes were killed.
+  /// Removes the directories in `base` whose processes were killed.
   package static func removeAbandoned(in base: String) {
     let names = (try? FileManager.default.contentsOfDirectory(atPath: base)) ?? []
     for name in names where name.hasPrefix(prefix) && name.utf8.count == prefix.utf8.count + 6 {
       let folder = "\(base)/\(name)"
       var status = stat()
-      // In the folder of another user, the lock could be a link to any file.
+      // In the directory of another user, the lock could be a link to any file.
       guard lstat(folder, &status) == 0, status.st_mode & S_IFMT == S_IFDIR,
         status.st_uid == geteuid(), access("\(folder)/lock", F_OK) == 0,
         let lock = try? FileLock("\(folder)/lock")

@@ -55,7 +55,7 @@ struct SOPS {
     let (input, log) = ("\(folder.path)/encrypted", "\(folder.path)/log")
     // Git may have changed the line ends, which sops does not accept in every format.
     try folder.write(text.replacing("\r\n", with: "\n"), to: input)
-    // A .sops.yaml of the working folder could change the indentation, and so a host's file.
+    // A .sops.yaml of the working directory could change the indentation, and so a host's file.
     let words = [
       program, "--config", "/dev/null", "--decrypt", "--input-type", format.rawValue,
       "--output-type", format.rawValue, input,

@@ -6,9 +6,9 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Keeps a state folder its owner's when root writes there, by a timer or with sudo.
+/// Keeps a state directory its owner's when root writes there, by a timer or with sudo.
 package enum StateOwner {
-  /// Gives root's file or folder at `path`, and its contents, to the owner of the folder above it.
+  /// Gives root's file or directory at `path`, and its contents, to the owner of the directory above it.
   ///
   /// It does nothing outside `.kubewright`. It leaves links alone, hard ones too, because their
   /// files may belong elsewhere. A file system that has no owners keeps nobody out, so errors do not

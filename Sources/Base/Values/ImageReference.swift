@@ -35,7 +35,7 @@ package struct ImageReference: Sendable, Hashable, Comparable, Codable, CustomSt
     guard description.utf8.count <= Self.longest else { return nil }
   }
 
-  /// The name as Docker lists it, without the default registry and folder.
+  /// The name as Docker lists it, without the default registry and directory.
   package var familiar: String {
     for prefix in [Self.hubLibrary, Self.hub] where description.hasPrefix(prefix) {
       return String(description.dropFirst(prefix.count))

@@ -35,7 +35,7 @@ package struct Remedy: Sendable, Equatable, ExpressibleByStringInterpolation {
       case .giveEtcdRole(let hosts): "give \(hosts.joined(separator: ", ")) the role etcd"
       case .keepControlPlaneRole(let hosts):
         "let \(hosts.joined(separator: ", ")) keep the role control-plane"
-      case .restoreFormerRoles: "restore the former roles in the spec"
+      case .restoreFormerRoles: "restore the previous roles in the spec"
       case .returnHosts: "put the hosts that held it back into the spec"
       case .setRelease(let minor): "set kubernetes.version to a release of \(minor)"
       case .replaceAuthority(let name): "`kubewright certs rotate-ca \(name)`"

@@ -125,7 +125,7 @@ package struct EncryptedFile: Sendable {
     }
   }
 
-  /// Returns the passphrase, and what former releases read from files with a byte order mark.
+  /// Returns the passphrase, and what previous releases read from files with a byte order mark.
   ///
   /// They took every file for UTF-8, so the mark and the encoding became part of the passphrase.
   private static func forms(of passphrase: Sensitive) -> [Sensitive] {

@@ -9,7 +9,7 @@ package import Values
 /// A chart of the spec with its values, ready to be rendered.
 package struct Chart: Sendable {
   package let spec: ChartSpec
-  /// Its folder or archive on this machine.
+  /// Its directory or archive on this machine.
   package let path: String
   var values: JSONValue
   /// Changes with the chart and with its values, but not with their comments or layout.

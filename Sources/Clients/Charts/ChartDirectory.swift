@@ -11,7 +11,7 @@ import Foundation
 
 /// Reads the files of a chart on this machine.
 package enum ChartDirectory {
-  /// Returns a digest of the archive at `path`, or of the files of a folder.
+  /// Returns a digest of the archive at `path`, or of the files of a directory.
   ///
   /// Hidden files do not count, because they differ between the machines of two operators.
   /// - Throws: `Failure` (`invalidInput`) if there is no chart.
@@ -28,7 +28,7 @@ package enum ChartDirectory {
       throw Failure(
         .invalidInput,
         "spec.charts names \(path), which has no Chart.yaml",
-        remedy: "name the folder of a chart; plain objects belong into spec.manifests"
+        remedy: "name the directory of a chart; plain objects belong into spec.manifests"
       )
     }
     let names = try files(in: path).filter { !"/\($0)".contains("/.") }

@@ -143,7 +143,7 @@ package struct ChartRenderer: Sendable {
     let lines = PublicLines(of: objects.map(\.content))
     for (index, pair) in pairs.enumerated() {
       pairs[index].first.decrypted = chart.decrypted
-      // A generated text comes from the cluster, and may hold a former value.
+      // A generated text comes from the cluster, and may hold a previous value.
       guard pair.first.content != pair.second || !lines.others(in: pair.second).isEmpty else {
         continue
       }

@@ -8,7 +8,7 @@ import Values
 extension ChartSpec {
   /// Returns the chart's path, and its entry with the version that is there.
   ///
-  /// If a preset's default cannot be pulled, a former one in a bundle or in the cache serves.
+  /// If a preset's default cannot be pulled, a previous one in a bundle or in the cache serves.
   func fetched(
     for cluster: ClusterSpec,
     artifacts: ArtifactStore,

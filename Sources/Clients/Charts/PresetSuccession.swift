@@ -78,7 +78,8 @@ struct PresetSuccession: Sendable {
           .preflight,
           "\(preset.title) is not the cluster's pod network",
           why: "running pods are connected by \(rival.title)",
-          remedy: "restore the former cni.type: the pod network of a running cluster cannot change"
+          remedy:
+            "restore the previous cni.type: the pod network of a running cluster cannot change"
         )
       }
     }
@@ -102,7 +103,7 @@ struct PresetSuccession: Sendable {
         "\(new) is not the cluster's pod network",
         why: "running pods have their addresses from Calico's pool \(TerminalText.escape(old)), "
           + "which cannot change",
-        remedy: "restore the former network.podCIDR; another network needs a new cluster"
+        remedy: "restore the previous network.podCIDR; another network needs a new cluster"
       )
     }
   }

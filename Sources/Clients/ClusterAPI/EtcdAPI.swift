@@ -48,7 +48,7 @@ package struct EtcdAPI: Sendable {
     package var isLeader: Bool
     /// Whether etcd accepts no writes, because the database of a member has reached its size limit.
     package var isFull: Bool
-    /// The IDs that the alarms CORRUPT name, which may be those of former members, or 0 for none.
+    /// The IDs that the alarms CORRUPT name, which may be those of previous members, or 0 for none.
     package var suspects: [String]
 
     /// Whether etcd accepts no writes, because it has found that its members' data differs.

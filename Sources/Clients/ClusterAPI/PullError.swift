@@ -43,6 +43,6 @@ struct PullError: Sendable, Equatable {
     }
     if says("not found", "manifest unknown") { return "correct the image's name or tag" }
     return "allow the nodes to reach the registry, set a mirror in spec.registries, or put the "
-      + "image's archive into images/ of a folder in spec.artifacts.sources"
+      + "image's archive into images/ of a directory in spec.artifacts.sources"
   }
 }

@@ -90,7 +90,7 @@ package struct SecureClient: Sendable {
         .state,
         "cannot use the certificates for \(base)",
         why: String(describing: error),
-        remedy: "restore the state folder's pki from a backup, or correct the CA in the spec"
+        remedy: "restore the state directory's pki from a backup, or correct the CA in the spec"
       )
     }
     configuration.dnsOverride = [Self.forwardedServer: "127.0.0.1"]

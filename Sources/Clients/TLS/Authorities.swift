@@ -11,17 +11,17 @@ import Foundation
 
 /// The certificate authorities that this machine trusts for HTTPS.
 package struct Authorities: Sendable, Equatable {
-  /// A PEM file of certificates, or a folder with files that are named by their hashes.
+  /// A PEM file of certificates, or a directory with files that are named by their hashes.
   package let path: String
   /// The environment variables that can name another file, in order of precedence.
   package let variables: [String]
 
-  /// Whether `path` is a folder.
+  /// Whether `path` is a directory.
   package let isFolder: Bool
 
-  /// The files and folders of common distributions.
+  /// The files and directories of common distributions.
   ///
-  /// Source: Go 1.24, crypto/x509/root_linux.go; the folder is for systems without a file.
+  /// Source: Go 1.24, crypto/x509/root_linux.go; the directory is for systems without a file.
   package static let usualPlaces = [
     "/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt",
     "/etc/ssl/ca-bundle.pem", "/etc/pki/tls/cacert.pem",
@@ -75,7 +75,7 @@ package struct Authorities: Sendable, Equatable {
     let text: String
   }
 
-  /// Returns whether `path` is a folder; throws if it has no certificates.
+  /// Returns whether `path` is a directory; throws if it has no certificates.
   private static func isFolder(_ path: String) throws(Fault) -> Bool {
     guard let kind = PathKind(at: path) else { throw Fault(text: "does not exist") }
     let isFolder = kind == .folder
@@ -95,7 +95,7 @@ package struct Authorities: Sendable, Equatable {
     return isFolder
   }
 
-  /// Whether OpenSSL finds a file of this name in a folder: `0a1b2c3d.0`.
+  /// Whether OpenSSL finds a file of this name in a directory: `0a1b2c3d.0`.
   private static func isHashed(_ name: String) -> Bool {
     let parts = name.split(separator: ".")
     return parts.count == 2 && parts[0].count == 8 && parts[0].allSatisfy(\.isHexDigit)

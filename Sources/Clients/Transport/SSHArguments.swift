@@ -5,7 +5,7 @@ import Values
 /// The arguments and files for the ssh client.
 struct SSHArguments: Sendable {
   let destination: SSHDestination
-  /// The private folder for the files below.
+  /// The private directory for the files below.
   let folder: String
   var limits = SSHLimits()
 

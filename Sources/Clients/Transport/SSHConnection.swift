@@ -267,7 +267,7 @@ actor SSHConnection {
     throw refused(target, message)
   }
 
-  /// Forwards a Unix socket in the private folder, once for each target.
+  /// Forwards a Unix socket in the private directory, once for each target.
   func privateForward(to address: String, port: Int) async throws -> String {
     let arguments = try await connected().arguments
     let target = Self.target(address, port)

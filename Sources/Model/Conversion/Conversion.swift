@@ -13,7 +13,7 @@ package struct Conversion: Sendable {
     package var release: KubernetesVersion?
     /// The hosts, for files that list none.
     package var logins: [SSHSpec] = []
-    /// The first file's folder with a final slash; empty if the spec is beside the file.
+    /// The first file's directory with a final slash; empty if the spec is beside the file.
     package var folder = ""
     /// nil: the keys and paths decide between k3s and RKE2.
     package var tool: RancherTool?
@@ -40,7 +40,7 @@ package struct Conversion: Sendable {
     try self.init([InputFile(path: file, text: text)], choices: choices)
   }
 
-  /// `unreadable` are the paths of a folder's other files, which get a warning.
+  /// `unreadable` are the paths of a directory's other files, which get a warning.
   /// - Throws: `Failure` (`invalidInput`) if the files are not those of a known installer.
   package init(_ inputs: [InputFile], unreadable: [String] = [], choices: Choices = Choices())
     throws

@@ -70,7 +70,7 @@ extension Draft {
 
   /// Reaches a host without a login at its `nodeIP`, or else leaves an error for the user.
   ///
-  /// A host without `ssh` would be the operator's own computer.
+  /// A host without `ssh` would be the operator's own machine.
   mutating func requireSSH(of host: SpecPath) {
     guard !has(host["ssh"]["address"]) else { return }
     let address = value(at: host["nodeIP"])?.string?.prefix { $0 != "," } ?? ""

@@ -61,7 +61,7 @@ extension Draft {
     set(Self.network["nodePrefix"], Self.scalar(sizes.joined(separator: ",")), from: sources, .kept)
   }
 
-  /// Kubelets must not send pods to the address that the former tool gave its DNS service.
+  /// Kubelets must not send pods to the address that the previous tool gave its DNS service.
   mutating func withdrawFormerDNS() {
     guard value(at: SpecPath("addons", "dns", "type"))?.string != "none",
       let services = networks("serviceCIDR", usual: "10.96.0.0/16").first,

@@ -46,7 +46,7 @@ extension Conversion {
 package struct InputFile: Sendable {
   package let path: String
   package var text: String
-  /// Its path inside the folder that the user named; nil if the user named the file itself.
+  /// Its path inside the directory that the user named; nil if the user named the file itself.
   package let pathInFolder: String?
 
   package init(path: String, text: String, pathInFolder: String? = nil) {

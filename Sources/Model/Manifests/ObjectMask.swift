@@ -41,7 +41,7 @@ struct ObjectMask {
     return Redactor(own + object.secrets).redact(shown)
   }
 
-  /// Removes what a search would miss: short values, and former ones, also in a diff that follows.
+  /// Removes what a search would miss: short values, and previous ones, also in a diff that follows.
   private static func withoutValues(_ message: String) -> String {
     let line = String(message.prefix { !$0.isNewline })
     let unquoted = line.replacing(/(field |webhook |PodSecurity )?"(?:[^"\\]|\\.)*"/) {
@@ -145,7 +145,7 @@ struct ObjectMask {
     if isChanged, let shown = new, old == shown, shown.contains(Redactor.mark) {
       new = shown.replacing(Redactor.mark, with: "[redacted, changed]")
     } else if isChanged, new?.contains(Redactor.mark) == true || isTemplatedText(at: path) {
-      // The former text may have a former password, which nobody knows any more.
+      // The previous text may have a previous password, which nobody knows any more.
       let known = Set((new ?? "").split(separator: "\n") + [""])
       old = old?.split(separator: "\n", omittingEmptySubsequences: false)
         .map { known.contains($0) ? $0 : "(hidden)" }.joined(separator: "\n")

@@ -4,7 +4,7 @@ package import Values
 
 /// The lines that the fields of objects have without any decrypted value.
 ///
-/// A template can turn a secret into any text, and nobody knows a former secret any more. So a plan
+/// A template can turn a secret into any text, and nobody knows a previous secret any more. So a plan
 /// does not search for decrypted values: it shows only these lines.
 package struct PublicLines: Sendable, Equatable {
   private struct Line: Sendable, Hashable {
@@ -27,7 +27,7 @@ package struct PublicLines: Sendable, Equatable {
     }
   }
 
-  /// The annotation of an object with other lines, which tells later plans to hide former values.
+  /// The annotation of an object with other lines, which tells later plans to hide previous values.
   private static let annotation = "kubewright/decrypted"
 
   private let lines: Set<Line>

@@ -125,7 +125,7 @@ extension PKIStore {
     try files.commit(new + [.open(PKIPath.next(name, "crt"), certificate.pem)])
   }
 
-  /// Returns the CA that replaces `present`, from the user's folder, where its key stays; nil if there is
+  /// Returns the CA that replaces `present`, from the user's directory, where its key stays; nil if there is
   /// none.
   private func nextOfUser(
     _ name: AuthorityName,

@@ -47,7 +47,7 @@ package struct CertificateReport: Sendable, Equatable {
     guard missing.isEmpty else {
       throw Failure(
         .state,
-        "certificates are missing in the state folder",
+        "certificates are missing in the state directory",
         why: missing.joined(separator: ", "),
         remedy: "run `kubewright up`"
       )

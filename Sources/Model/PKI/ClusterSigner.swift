@@ -4,7 +4,7 @@ package import Spec
 import Values
 import X509
 
-/// Signs certificates with the cluster's CA that the state folder does not keep: those of people,
+/// Signs certificates with the cluster's CA that the state directory does not keep: those of people,
 /// and those that clients request through the API.
 package struct ClusterSigner: Sendable {
   private let authority: Authority

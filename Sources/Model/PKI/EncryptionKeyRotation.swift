@@ -32,7 +32,7 @@ extension PKIStore {
 
   /// Makes a key that servers only read with.
   ///
-  /// Its name is unique, because a folder from an old backup counts the same numbers again.
+  /// Its name is unique, because a directory from an old backup counts the same numbers again.
   package func addEncryptionKey() throws {
     let number = try (files.numbers(with: ".key") + files.numbers(with: ".new")).max() ?? 0
     let name: String = "key\(number + 1)-\(String(UInt32.random(in: 1 << 28 ... .max), radix: 16))"

@@ -126,7 +126,7 @@ extension PKIRun {
         if request.keepsNames, authority.key != nil, !Set(request.names).isSubset(of: former) {
           request.names += former.filter { !request.names.contains($0) }
         }
-        // Anyone who copied the former CA's key may have this one too.
+        // Anyone who copied the previous CA's key may have this one too.
         needsKey =
           authority.key != nil && present.certificate.publicKey == key.publicKey
           && !present.isSigned(by: authority.certificate.certificate)
@@ -175,7 +175,7 @@ extension PKIRun {
     return signed.map { Credential(certificate: $0.1.pem, key: $0.0.key.pem) }
   }
 
-  /// Makes signing requests, unless the one in the folder already asks for the same.
+  /// Makes signing requests, unless the one in the directory already asks for the same.
   private mutating func request(_ leaves: [KeyedLeaf]) async throws -> [Credential] {
     let files = files
     let requests = try await leaves.concurrentMap { leaf -> NewFile? in

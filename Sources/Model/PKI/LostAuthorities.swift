@@ -11,7 +11,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// What the hosts still have of a cluster whose state folder is lost.
+/// What the hosts still have of a cluster whose state directory is lost.
 package struct SurvivingKeys: Sendable {
   /// The digest by which hosts know whose cluster they belong to.
   package let owner: Digest

@@ -118,7 +118,8 @@ package struct PKIBundle: Sendable, Equatable {
       throw Failure(
         .state,
         "cannot sign certificates: Kubewright has no key of the cluster's CA",
-        remedy: "put ca.key into the folder of spec.pki.userAuthorities, or sign with your own CA "
+        remedy:
+          "put ca.key into the directory of spec.pki.userAuthorities, or sign with your own CA "
           + "and leave spec.pki.requestSigner out"
       )
     }

@@ -21,7 +21,7 @@ package struct PKIOutcome: Sendable, Equatable {
   }
 }
 
-/// A change that `PKIStore` makes in the state folder; its description is a line of the plan.
+/// A change that `PKIStore` makes in the state directory; its description is a line of the plan.
 package enum PKIChange: Sendable, Equatable, CustomStringConvertible {
   case newAuthority(AuthorityName, KeyAlgorithm)
   /// The key comes from an interrupted run.

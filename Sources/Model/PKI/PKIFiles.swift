@@ -9,7 +9,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The names of the store's files, relative to its folder.
+/// The names of the store's files, relative to its directory.
 enum PKIPath {
   static let serviceAccountKey = "service-account.key"
   static let encryption = "encryption"
@@ -37,7 +37,7 @@ struct NewFile: Sendable, Equatable {
   }
 }
 
-/// Reads and writes the store's folder.
+/// Reads and writes the store's directory.
 ///
 /// A file gets its name after its content is on disk, so an interrupted run leaves no incomplete
 /// files except temporary ones.
@@ -55,7 +55,7 @@ struct PKIFiles: Sendable {
     try Self.read(absolute(path))
   }
 
-  /// Reads a file in a folder that the spec names, which may be encrypted.
+  /// Reads a file in a directory that the spec names, which may be encrypted.
   static func readNamed(_ path: String) throws -> [UInt8]? {
     try read(path).map { try SpecFile(stored: $0, path: path, what: "file").bytes }
   }
@@ -77,7 +77,7 @@ struct PKIFiles: Sendable {
       throw failed(String(cString: strerror(errno)))
     }
     defer { close(descriptor) }
-    // Pipes and sockets cannot seek, and a folder's end is beyond the limit.
+    // Pipes and sockets cannot seek, and a directory's end is beyond the limit.
     let size = lseek(descriptor, 0, SEEK_END)
     guard size >= 0, lseek(descriptor, 0, SEEK_SET) == 0 else {
       throw failed("it is not a regular file")
@@ -99,12 +99,12 @@ struct PKIFiles: Sendable {
     return Array(bytes.prefix(length))
   }
 
-  /// Returns the sorted names in a folder; none if it does not exist.
+  /// Returns the sorted names in a directory; none if it does not exist.
   func names(in folder: String) throws -> [String] {
     try DirectoryListing.names(in: absolute(folder))
   }
 
-  /// Creates the folders, restores the modes of folders and keys, and removes temporary files.
+  /// Creates the directories, restores the modes of directories and keys, and removes temporary files.
   func prepare() throws {
     for folder in PKIPath.folders {
       let path = absolute(folder)

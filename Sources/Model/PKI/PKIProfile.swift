@@ -64,7 +64,7 @@ package enum PKIProfile {
   /// The server certificate is also a client's, because etcd's gateway uses it to call its server.
   ///
   /// Members of a cluster that `kubewright adopt` took over compare the address of a new peer with its
-  /// certificate. On switches, it is none of `nodeIP`, but one that the former certificate had too.
+  /// certificate. On switches, it is none of `nodeIP`, but one that the previous certificate had too.
   private static func etcd(_ host: HostSpec, _ cluster: ClusterSpec) -> [LeafRequest] {
     let names: [SubjectName] = [
       .dns(host.name), .dns("localhost"), .address(host.nodeIP), .address(loopback),

@@ -9,7 +9,7 @@ extension PKIStore {
   ///
   /// It can be repeated after an interruption.
   /// - Throws: `Failure` (`state`) if a file is damaged, a key belongs to another certificate, or
-  /// the folder has the CAs of another cluster.
+  /// the directory has the CAs of another cluster.
   package func takeOver(
     authorities: [AuthorityName: Credential],
     serviceAccountKey: Sensitive,
@@ -25,7 +25,7 @@ extension PKIStore {
         throw Failure(
           .state,
           "\(files.root) has the keys of another cluster",
-          remedy: "choose another name with --name, or another folder with --file"
+          remedy: "choose another name with --name, or another directory with --file"
         )
       }
       if let secret = authority.key {

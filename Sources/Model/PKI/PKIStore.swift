@@ -4,7 +4,7 @@ package import Spec
 import Values
 import X509
 
-/// The folder with a cluster's keys and certificates; existing keys are never replaced silently.
+/// The directory with a cluster's keys and certificates; existing keys are never replaced silently.
 ///
 /// A key is written before its certificate. Therefore the next run can finish an interrupted one,
 /// with every key and certificate that exists.
@@ -13,7 +13,7 @@ package struct PKIStore: Sendable {
   let issuance: Issuance
 
   /// - Parameters:
-  ///   - directory: the folder, `SPEC-FOLDER/.kubewright/NAME/pki`, whose parent must exist.
+  ///   - directory: the directory, `SPEC-FOLDER/.kubewright/NAME/pki`, whose parent must exist.
   ///   - issuance: the clock and the random numbers.
   package init(directory: String, issuance: Issuance = .system) {
     files = PKIFiles(root: directory)
@@ -23,7 +23,7 @@ package struct PKIStore: Sendable {
   /// Creates missing keys and certificates, and reissues those that expire soon or no longer match.
   ///
   /// Nothing is written: a plan shows what `save` writes later. Existing keys stay, except those of
-  /// leaves that a former CA signed. The spec's algorithm applies only to new keys, and its lifetime
+  /// leaves that a previous CA signed. The spec's algorithm applies only to new keys, and its lifetime
   /// of CAs to new ones. Certificates that an external CA has to sign are placeholders.
   /// - Throws: `Failure` (`state`) if a file is damaged or a CA is not valid.
   package func draft(cluster: ClusterSpec) async throws -> PKIOutcome {
@@ -33,7 +33,7 @@ package struct PKIStore: Sendable {
 
   /// Writes what `draft` created.
   /// - Throws: `Failure` (`state`) if a file cannot be written, or if an external CA has to sign
-  ///   certificates, whose requests are then in the folder.
+  ///   certificates, whose requests are then in the directory.
   package func save(_ outcome: PKIOutcome) throws {
     try files.prepare()
     try files.commit(outcome.newFiles)
@@ -64,7 +64,7 @@ package struct PKIStore: Sendable {
   ///
   /// It creates nothing, and only checks that keys match their certificates. The bundle lacks
   /// missing leaves and the key of the user's CA.
-  /// - Throws: `Failure` (`state`) if the folder has no keys, or a file is damaged.
+  /// - Throws: `Failure` (`state`) if the directory has no keys, or a file is damaged.
   package func load(cluster: ClusterSpec) async throws -> PKIOutcome {
     let reading = PKIReading(files: files)
     var authorities: [AuthorityName: Credential] = [:]

@@ -2,13 +2,13 @@
 
 package import Values
 
-/// What a state folder has to recognize and to read etcd's data of any age.
+/// What a state directory has to recognize and to read etcd's data of any age.
 package struct HeldKeys: Sendable, Equatable {
   /// The names of the keys of Secrets that API servers have.
   package var active: Set<String>
   /// The names of those that a rotation has retired, or that only the backup has.
   package var retired: Set<String>
-  /// The digests of the certificates of present and former CAs.
+  /// The digests of the certificates of present and previous CAs.
   package var authorities: Set<Digest>
 
   package init(active: Set<String>, retired: Set<String> = [], authorities: Set<Digest> = []) {

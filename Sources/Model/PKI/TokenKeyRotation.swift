@@ -14,7 +14,7 @@ extension PKIPath {
   static let nextServiceAccountKey = "service-account.next.key"
   /// The key that signed tokens before, which are still valid.
   static let oldServiceAccountKey = "service-account.old.key"
-  /// The other public keys that servers accepted when the state folder was lost.
+  /// The other public keys that servers accepted when the state directory was lost.
   static let lostServiceAccountKeys: String = "service-account.lost.pub"
 }
 

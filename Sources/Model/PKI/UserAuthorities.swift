@@ -2,9 +2,9 @@
 
 import Values
 
-/// A folder with the user's own CAs, named as in kubeadm.
+/// A directory with the user's own CAs, named as in kubeadm.
 ///
-/// Kubewright only reads it, and copies no keys from it to the state folder. `ca.next.crt` and
+/// Kubewright only reads it, and copies no keys from it to the state directory. `ca.next.crt` and
 /// `ca.next.key` replace `ca.crt` and `ca.key`.
 struct UserAuthorities: Sendable {
   let folder: String
@@ -15,7 +15,7 @@ struct UserAuthorities: Sendable {
     var key: SigningKey?
   }
 
-  /// Returns the CAs in the folder; Kubewright creates the others.
+  /// Returns the CAs in the directory; Kubewright creates the others.
   ///
   /// `present` are the CAs that the cluster uses: after a replacement, the next one.
   /// - Throws: `Failure` (`state`) if there is none, a file is damaged or a certificate is missing.
@@ -82,7 +82,7 @@ struct UserAuthorities: Sendable {
 }
 
 extension PKIStore {
-  /// Reads the user's own CAs in `folder`, without a state folder.
+  /// Reads the user's own CAs in `folder`, without a state directory.
   /// - Throws: `Failure` (`state`) if there is none, or a file is damaged or missing.
   package static func check(userAuthorities folder: String) throws {
     let authorities = UserAuthorities(folder: folder)

@@ -31,7 +31,7 @@ package enum Addons {
     return try all.filter { $0.isEnabled(in: context.cluster) }.flatMap { try $0.objects(context) }
   }
 
-  /// Whether a Secret only holds a copy of a credential in the state folder.
+  /// Whether a Secret only holds a copy of a credential in the state directory.
   package static func isCopyOfCredential(_ secret: APIObject) -> Bool {
     secret.name == MetricsServer.builder.name && secret.namespace == MetricsServer.builder.namespace
       && secret.release.isEmpty

@@ -5,9 +5,9 @@ import Manifests
 import Spec
 import Values
 
-/// Volumes for PersistentVolumeClaims: folders on the node where a claim's first pod runs.
+/// Volumes for PersistentVolumeClaims: directories on the node where a claim's first pod runs.
 ///
-/// local-path-provisioner creates and deletes each folder with a helper pod on that node.
+/// local-path-provisioner creates and deletes each directory with a helper pod on that node.
 ///
 /// Names and labels are those of the project's manifests, so Kubewright takes over a manual
 /// installation.
@@ -34,7 +34,7 @@ enum LocalPath: Addon {
       "Namespace",
       name: builder.namespace,
       [:],
-      // Its pods mount folders of the node.
+      // Its pods mount directories of the node.
       labels: ["pod-security.kubernetes.io/enforce": "privileged"],
       reason: "The namespace for the pods that create and delete volumes."
     )
@@ -129,7 +129,7 @@ enum LocalPath: Addon {
         ],
         // It must run wherever the volume's pod may run, and on nodes whose disks are full.
         "tolerations": [["operator": "Exists"]],
-        // SELinux does not let other types write to folders of the node.
+        // SELinux does not let other types write to directories of the node.
         "securityContext": ["seLinuxOptions": ["type": "spc_t"]],
       ],
     ]

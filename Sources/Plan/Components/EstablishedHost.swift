@@ -13,7 +13,7 @@ package struct EstablishedHost: Sendable, Equatable {
   package var backend: FlannelBackend?
   /// The domain in which pods look for services; nil if the kubelet's configuration was not read.
   package var domain: String?
-  /// The folder of etcd's data; nil if the host is no member.
+  /// The directory of etcd's data; nil if the host is no member.
   package var etcdFolder: String?
   /// The name of its node; nil if the kubelet's unit was not read.
   package var nodeName: String?
@@ -32,7 +32,7 @@ package struct EstablishedHost: Sendable, Equatable {
   package init(_ resources: [ResourceID], observed: [ResourceID: Observation]? = nil) {
     let ids = Set(resources)
     func has(_ unit: String) -> Bool { ids.contains(ResourceID(kind: Unit.kind, name: unit)) }
-    // On switches, files and folders lie on flash.
+    // On switches, files and directories lie on flash.
     func path(_ kind: String, _ usual: String) -> String? {
       [usual, Layout.flash + usual].first { ids.contains(ResourceID(kind: kind, name: $0)) }
     }

@@ -47,7 +47,7 @@ extension HostContext {
   var isControlPlane: Bool { host.roles.contains(.controlPlane) }
   var isWorker: Bool { host.roles.contains(.worker) }
 
-  /// The folder of static pods on this host.
+  /// The directory of static pods on this host.
   var staticPods: String? { isControlPlane ? cluster.controlPlane.staticPodPath : nil }
 
   var isEOS: Bool { host.profile(by: facts) == .eos }
@@ -56,13 +56,13 @@ extension HostContext {
   var packageManager: PackageManager? { isEOS ? nil : facts.packageManager }
 
   /// Returns a certificate and its key.
-  /// - Throws: `Failure` (`state`) if the state folder does not have them.
+  /// - Throws: `Failure` (`state`) if the state directory does not have them.
   func credential(_ leaf: LeafName) throws -> (certificate: String, key: Sensitive) {
     guard let credential = pki.leaves[leaf], let key = credential.key else {
       throw Failure(
         .state,
         host: host.name,
-        "the \(leaf) certificate or its key is not in the state folder",
+        "the \(leaf) certificate or its key is not in the state directory",
         remedy: MissingKeys.remedy
       )
     }
@@ -128,7 +128,7 @@ extension HostContext {
     of leaves: [LeafName],
     rereadSince feature: Feature
   ) -> Credentials {
-    // Open connections keep the former certificate for up to five minutes, which is too long if it
+    // Open connections keep the previous certificate for up to five minutes, which is too long if it
     // has expired.
     let follows =
       Catalog.standard.has(feature, at: minor) && pki.expiredLeaves.isDisjoint(with: leaves)
@@ -237,7 +237,7 @@ extension HostContext {
 
   /// Returns nil if the file may have another release than the spec asks for.
   ///
-  /// A site may have only a former default, and a folder may have any release of a plugin.
+  /// A site may have only a previous default, and a directory may have any release of a plugin.
   private func release(of program: String, from url: String?) -> String? {
     guard let software = Software(ofFile: program) else { return nil }
     let wanted: String = cluster.version(of: software)

@@ -8,7 +8,7 @@ extension HostContext {
   /// Lets the host's own files stand in for the optional ones that no source has now.
   ///
   /// Components then render the same resources as with a working source, so a failed download
-  /// removes nothing. The user's image archives are a part of the spec: they stay only if a folder
+  /// removes nothing. The user's image archives are a part of the spec: they stay only if a directory
   /// that may have them cannot be read.
   package mutating func keep(_ manifest: [ManifestEntry], hasUnreadFolder: Bool) {
     installed = Set(manifest.map(\.id.atUsualPath))
@@ -38,7 +38,7 @@ extension HostContext {
 }
 
 extension ResourceID {
-  /// The ID without the folder on flash, where switches keep their files.
+  /// The ID without the directory on flash, where switches keep their files.
   package var atUsualPath: ResourceID {
     ResourceID(kind: kind, name: String(name.trimmingPrefix(Layout.flash)))
   }

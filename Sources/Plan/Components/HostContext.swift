@@ -26,7 +26,7 @@ package struct HostContext: Sendable {
   package let pki: PKIBundle
   /// The pod subnet of each host, by host name.
   ///
-  /// The state folder records them, so they never change.
+  /// The state directory records them, so they never change.
   package let podSubnets: [String: PerFamily<CIDR>]
   /// Rendered once for all hosts if there are many.
   package let shared: SharedFiles

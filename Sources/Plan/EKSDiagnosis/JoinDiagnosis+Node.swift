@@ -113,7 +113,7 @@ extension JoinDiagnosis {
         why: "\(message)\n\(networkState)",
         remedy: evidence.cniFiles.isEmpty
           ? missingNetworkRemedy
-          : "the runtime does not accept this configuration: check its CNI folders and the plugins in"
+          : "the runtime does not accept this configuration: check its CNI directories and the plugins in"
             + " /opt/cni/bin, and restart \(probe.runtimeUnit)"
       )
     }

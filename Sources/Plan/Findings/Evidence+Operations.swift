@@ -28,7 +28,7 @@ extension Evidence {
         remedy: "\(condition)run `\(operation.command)`"
       )
       if operation.stopsCluster {
-        finding.remedies.append("to bring the former data back, run `kubewright restore --undo`")
+        finding.remedies.append("to bring the previous data back, run `kubewright restore --undo`")
       }
       return finding
     }

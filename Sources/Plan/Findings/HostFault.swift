@@ -4,7 +4,7 @@
 package struct HostFault: Sendable, Equatable {
   package let rule: String
   package let what: String
-  /// The part that is broken, by a name that the state folder keeps.
+  /// The part that is broken, by a name that the state directory keeps.
   package let part: String
   /// That part, and all that may fail because of it.
   package let parts: [String]

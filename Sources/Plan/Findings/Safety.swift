@@ -24,7 +24,7 @@ package struct Safety: Sendable, Equatable {
     }
   }
 
-  /// Where the present keys are, as far as the state folder knows.
+  /// Where the present keys are, as far as the state directory knows.
   package enum Keys: String, Sendable {
     case notHere = "not-here"
     case onlyHere = "only-here"
@@ -43,7 +43,7 @@ package struct Safety: Sendable, Equatable {
   private let folder: String
   private let now: Int64
 
-  /// `folder` is the state folder, which has told `backupTime` and `keys`.
+  /// `folder` is the state directory, which has told `backupTime` and `keys`.
   package init(
     _ hosts: [HostEvidence],
     hasCopyCommand: Bool,

@@ -118,7 +118,7 @@ package struct DesiredObjects: Sendable {
     return lines
   }
 
-  /// Adds what goes when a hook replaces its former run.
+  /// Adds what goes when a hook replaces its previous run.
   package func addingHookLosses(to lines: [ObjectChange], from data: StoredData) throws(StoredData
     .Question) -> [ObjectChange]
   {

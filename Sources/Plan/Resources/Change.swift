@@ -66,7 +66,7 @@ package struct Change: Sendable, Equatable, Encodable {
   }
 }
 
-/// Files that a service has written for its former settings, and writes again if they are missing.
+/// Files that a service has written for its previous settings, and writes again if they are missing.
 package struct StaleState: Sendable, Equatable {
   let unit: String
   let files: [String]
@@ -75,7 +75,7 @@ package struct StaleState: Sendable, Equatable {
 
   /// The statements that come before the change.
   ///
-  /// After an interruption, the host has either no such files or its former settings, which the
+  /// After an interruption, the host has either no such files or its previous settings, which the
   /// next run finds again.
   var removal: String {
     "systemctl stop \(Shell.quote(unit)) && rm -f \(Shell.command(files)) && sync || return 1\n"

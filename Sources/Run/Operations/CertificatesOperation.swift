@@ -80,7 +80,7 @@ extension [CertificateStatus] {
   }
 }
 
-/// Lists the certificates in the state folder, and renews them before it is time.
+/// Lists the certificates in the state directory, and renews them before it is time.
 package struct CertificatesOperation: Sendable {
   private let session: ClusterSession
 

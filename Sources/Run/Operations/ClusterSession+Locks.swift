@@ -7,7 +7,7 @@ import Values
 
 /// The one place where an operation that changes a cluster takes its locks.
 extension ClusterSession {
-  /// The lock of the state folder, once the running operation has it.
+  /// The lock of the state directory, once the running operation has it.
   private final class Claim: Sendable {
     let lock = Mutex<FileLock?>(nil)
     /// The last version of the shared state that the operation has stored.
@@ -18,11 +18,11 @@ extension ClusterSession {
 
   /// Runs a whole operation while no other run can change the cluster.
   ///
-  /// It locks the state folder, and then the hosts that have shared state. At the end it stores the
+  /// It locks the state directory, and then the hosts that have shared state. At the end it stores the
   /// changed state there. An operation inside another one has its locks already.
   ///
-  /// Without `createsState`, a missing state folder stays missing until `createState`. A body that
-  /// `readsFirst` begins before former control planes answer, and confirms the lock before it writes.
+  /// Without `createsState`, a missing state directory stays missing until `createState`. A body that
+  /// `readsFirst` begins before previous control planes answer, and confirms the lock before it writes.
   /// - Throws: `Failure` (`locked`) if another run has a lock; the errors of `body`.
   package func exclusively<Result: Sendable>(
     createsState: Bool = true,
@@ -63,7 +63,7 @@ extension ClusterSession {
     claim.storedVersion.withLock { $0 = version }
   }
 
-  /// Creates and locks the state folder inside `exclusively`, unless that has happened.
+  /// Creates and locks the state directory inside `exclusively`, unless that has happened.
   /// - Throws: `Failure` (`locked`) if another run has created the cluster in the meantime.
   func createState() throws {
     guard let claim = Self.claim else { throw Failure(.internalError, "this run has no locks") }

@@ -6,7 +6,7 @@ package import Spec
 package import Transport
 import Values
 
-/// The spec, the state folder and the connections that every operation uses.
+/// The spec, the state directory and the connections that every operation uses.
 package struct ClusterSession: Sendable {
   /// The spec, with the members of its open groups and its last automatic patch.
   package private(set) var cluster: ClusterSpec

@@ -15,7 +15,7 @@ package struct ExplainOperation: Sendable {
   /// Returns the answer in lines.
   ///
   /// `subject` is a path, a flag, a field, or a resource as a plan names it. `facts` are used if the
-  /// state folder has none of the host.
+  /// state directory has none of the host.
   package func run(_ subject: String, on host: String, facts: HostFacts?) async throws -> [String] {
     try session.requireHosts([host])
     let contexts = try await session.stateReader.draft(of: [host], given: facts).contexts

@@ -10,7 +10,7 @@ import Foundation
 
 /// Tells which entries of kubectl's files belong to one cluster, and which name it can have there.
 struct KubeconfigEntries {
-  /// The name of the extension in which a cluster's entry records its state folder.
+  /// The name of the extension in which a cluster's entry records its state directory.
   private static let mark = "kubewright"
 
   private let files: [YAMLNode]
@@ -26,7 +26,7 @@ struct KubeconfigEntries {
       .subtracting(others.compactMap { $0["name"]?.text })
   }
 
-  /// Returns the entry of a cluster with the path of its state folder.
+  /// Returns the entry of a cluster with the path of its state directory.
   static func marked(_ cluster: YAMLNode, state: String) -> YAMLNode {
     let details = YAMLNode(content: .mapping([YAMLEntry("state", .text(state))]))
     let entry = [YAMLEntry("name", .text(mark)), YAMLEntry("extension", details)]
@@ -65,10 +65,10 @@ struct KubeconfigEntries {
 
   private func entries(_ list: String) -> [YAMLNode] { files.flatMap { $0[list]?.items ?? [] } }
 
-  /// Two of the CA, the address and the state folder must agree, because each can change or be
+  /// Two of the CA, the address and the state directory must agree, because each can change or be
   /// shared: a restored copy has the same CA, and two sites may have the same private address.
   ///
-  /// For an entry without a state folder, the CA decides.
+  /// For an entry without a state directory, the CA decides.
   private static func isSame(_ found: YAMLNode?, as cluster: YAMLNode) -> Bool {
     guard let found else { return false }
     let sharesCA = !authorities(of: found).isDisjoint(with: authorities(of: cluster))

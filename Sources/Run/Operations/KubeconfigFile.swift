@@ -15,12 +15,12 @@ package struct KubeconfigFile: Sendable {
   package let path: String
   /// The other files of `KUBECONFIG`, whose entries those of the first would hide.
   private let others: [String]
-  /// The absolute path of the cluster's state folder.
+  /// The absolute path of the cluster's state directory.
   private let state: String
 
   /// The file that kubectl writes to: the first of `KUBECONFIG`, or else `~/.kube/config`.
   ///
-  /// `state` is the state folder of the cluster to add or remove.
+  /// `state` is the state directory of the cluster to add or remove.
   package init(environment: [String: String], state: String) {
     let files = (environment["KUBECONFIG"] ?? "").split(separator: ":").map(String.init)
     path = files.first ?? "\(environment["HOME"] ?? "/root")/.kube/config"
@@ -52,9 +52,9 @@ package struct KubeconfigFile: Sendable {
     } catch {
       throw Failure(
         .state,
-        "cannot create the folder \(folder(of: file))",
+        "cannot create the directory \(folder(of: file))",
         why: Failure.reason(of: error),
-        remedy: "correct the permissions of its parent folder"
+        remedy: "correct the permissions of its parent directory"
       )
     }
     try AtomicFile.write(Array(text.utf8), to: file)

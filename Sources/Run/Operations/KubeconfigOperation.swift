@@ -7,7 +7,7 @@ import Planner
 import Spec
 package import Values
 
-/// Creates kubeconfigs from the state folder, without contacting a host.
+/// Creates kubeconfigs from the state directory, without contacting a host.
 package struct KubeconfigOperation: Sendable {
   private let session: ClusterSession
 
@@ -16,7 +16,7 @@ package struct KubeconfigOperation: Sendable {
   }
 
   /// Returns the operator's kubeconfig.
-  /// - Throws: `Failure` (`state`) if `up` has never run with this state folder, or if the
+  /// - Throws: `Failure` (`state`) if `up` has never run with this state directory, or if the
   ///   certificate has expired and the CA cannot sign another.
   package func run() async throws -> Sensitive {
     if session.cluster.manages(.keys) { _ = try await validKeys() }

@@ -14,7 +14,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Writes everything that each host should have to a folder.
+/// Writes everything that each host should have to a directory.
 package struct RenderOperation: Sendable {
   private let session: ClusterSession
   private let folder: String
@@ -40,7 +40,7 @@ package struct RenderOperation: Sendable {
   /// Writes the script that changes each host, and its files unless `isScriptOnly`.
   ///
   /// `facts` are used for hosts whose facts are not recorded; without them these hosts are contacted.
-  /// If the state folder has the cluster's keys, it also keeps new ones for `up`.
+  /// If the state directory has the cluster's keys, it also keeps new ones for `up`.
   ///
   /// - Returns: the number of hosts, and whether the CAs were made for this output only.
   /// - Throws: `Failure` if something cannot be rendered or written.
@@ -95,7 +95,7 @@ package struct RenderOperation: Sendable {
     }
   }
 
-  /// Writes a file of `host`, in folders that only the owner can read: keys are among the files.
+  /// Writes a file of `host`, in directories that only the owner can read: keys are among the files.
   /// - Returns: its path.
   /// - Throws: `Failure` (`state`) if it cannot be written.
   @discardableResult

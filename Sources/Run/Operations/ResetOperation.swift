@@ -16,7 +16,7 @@ package struct ResetOperation: Sendable {
 
   /// An empty list of `hosts` means all hosts; `agrees` asks the user to confirm the removal.
   ///
-  /// With `losesKeys`, the caller deletes the state folder afterwards.
+  /// With `losesKeys`, the caller deletes the state directory afterwards.
   package init(
     _ session: ClusterSession,
     hosts: [String],
@@ -63,7 +63,7 @@ package struct ResetOperation: Sendable {
         "none of these hosts has the data of \(session.cluster.name), so its keys stay in "
           + session.state.path,
         why: "the cluster may run on other hosts",
-        remedy: "if those are gone, run `kubewright reset`, and delete the folder yourself"
+        remedy: "if those are gone, run `kubewright reset`, and delete the directory yourself"
       )
     }
     if !plan.isEmpty {
@@ -91,7 +91,7 @@ package struct ResetOperation: Sendable {
     }
     guard all else { return }
     try session.state.update { ($0.unfinishedRun, $0.reboot) = (nil, nil) }
-    // A new cluster must not trust the CAs of a lost folder.
+    // A new cluster must not trust the CAs of a lost directory.
     guard try session.state.read().recovery != nil, !elsewhere else { return }
     try session.stateReader.store.removeBorrowedLeaves()
     try session.stateReader.store.distrustLostAuthorities()

@@ -114,7 +114,7 @@ package struct SpecFiles: Sendable {
     if access(path, R_OK) != 0 || stat(path, &status) != 0 {
       why = String(cString: strerror(errno))
     } else if (status.st_mode & S_IFMT == S_IFDIR) != isFolder {
-      why = isFolder ? "it is not a folder" : "it is a folder"
+      why = isFolder ? "it is not a directory" : "it is a directory"
     } else {
       return
     }

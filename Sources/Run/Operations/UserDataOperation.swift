@@ -19,7 +19,7 @@ package struct UserDataOperation: Sendable {
   /// Returns the user data of each host of the spec, without contacting the hosts.
   ///
   /// `program` is the URL from which instances fetch Kubewright, or its path in their image; nil if a
-  /// mirror of the spec has it. `facts` are used if the state folder has none of a host.
+  /// mirror of the spec has it. `facts` are used if the state directory has none of a host.
   ///
   /// - Throws: `Failure` if instances would have no place to fetch it from, if the static program is
   ///   missing here, or if their kubelets would be newer than the cluster.

@@ -27,7 +27,7 @@ package struct VerifyOperation: Sendable {
     return try await CISCheck.all(of: session.cluster, session.fleet)
   }
 
-  /// Checks the cluster that the state folder describes.
+  /// Checks the cluster that the state directory describes.
   /// - Throws: `Failure` (`state`) if there is none.
   package func run() async throws -> [Check] {
     guard session.state.exists else {

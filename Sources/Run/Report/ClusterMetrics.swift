@@ -59,13 +59,13 @@ package struct ClusterMetrics {
     )
     add(
       "backup_timestamp_seconds",
-      "When the last backup was made from this state folder.",
+      "When the last backup was made from this state directory.",
       known(safety.backup.seconds)
     )
     guard safety.keys != .notHere else { return }
     add(
       "keys_only_here",
-      "Whether the state folder knows of no other copy of the present keys.",
+      "Whether the state directory knows of no other copy of the present keys.",
       known(safety.keys == .onlyHere ? 1 : 0)
     )
   }

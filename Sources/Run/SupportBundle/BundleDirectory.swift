@@ -17,7 +17,7 @@ struct BundleDirectory: Sendable {
   private let name: String
   private let redactor: Redactor
 
-  /// `name` is the folder that the archive unpacks to.
+  /// `name` is the directory that the archive unpacks to.
   init(name: String, redactor: Redactor) throws {
     folder = try PrivateDirectory()
     self.name = name
@@ -49,7 +49,7 @@ struct BundleDirectory: Sendable {
         .state,
         "cannot pack the support bundle",
         why: outcome.error,
-        remedy: "free some disk space, or set TMPDIR to another folder"
+        remedy: "free some disk space, or set TMPDIR to another directory"
       )
     }
     try AtomicFile.write(Array(bytes), to: path)

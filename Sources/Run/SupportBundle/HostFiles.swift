@@ -25,7 +25,7 @@ struct HostFiles: Sendable {
     """
   }
 
-  /// Returns the text of each file by its name; a name that could leave the folder is dropped.
+  /// Returns the text of each file by its name; a name that could leave the directory is dropped.
   func parse(_ output: String) -> [String: String] {
     let start = Array("\(boundary) ".utf8)
     var files: [String: [UInt8]] = [:]

@@ -15,7 +15,7 @@ import Foundation
 struct CertificateChecks: Sendable {
   let cluster: ClusterSpec
   let clients: ClusterClients
-  /// What the state folder holds.
+  /// What the state directory holds.
   let pki: PKIBundle
   let retries: RetryWindow
 
@@ -30,7 +30,7 @@ struct CertificateChecks: Sendable {
     try await stored() + served()
   }
 
-  /// Checks the certificates in the state folder.
+  /// Checks the certificates in the state directory.
   private func stored() async throws -> [Check] {
     let requests = PKIProfile.leaves(for: cluster)
     let report: CertificateReport
@@ -85,7 +85,7 @@ struct CertificateChecks: Sendable {
       checks.append(
         try await Check.run("certificate", "served by \(host):\(port)", retries: retries) {
           guard try await clients.serves(leaf, on: host, port: port) else {
-            throw CheckFailure("is not the \(leaf) certificate of the state folder")
+            throw CheckFailure("is not the \(leaf) certificate of the state directory")
           }
           return "\(leaf)"
         }

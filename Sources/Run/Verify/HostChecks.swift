@@ -32,7 +32,7 @@ struct HostChecks {
   private func names(_ corefile: String) -> Check? {
     // A switch may have a local cache that knows no other server.
     guard facts.setup?.resolvesNames == true, host.profile(by: facts) != .eos else { return nil }
-    // The first block is for all names. `proxy` is the former name of `forward`.
+    // The first block is for all names. `proxy` is the previous name of `forward`.
     let plugins = corefile.split(separator: "\n").prefix { $0 != "}" }
       .compactMap { $0.split(whereSeparator: \.isWhitespace).first }
     guard Set(plugins).isDisjoint(with: ["forward", "proxy", "import"]) else { return nil }

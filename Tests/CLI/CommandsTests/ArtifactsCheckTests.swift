@@ -16,7 +16,7 @@ struct ArtifactsCheckTests {
     var location: String
   }
 
-  /// Everything that the spec names is on this computer, and nothing listens there.
+  /// Everything that the spec names is on this machine, and nothing listens there.
   @Test func asksTheMirrorsOfTheSpec() async throws {
     let kubewright = try Program()
     try kubewright.folder.write(

@@ -11,7 +11,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Runs the built program in a folder of its own.
+/// Runs the built program in a directory of its own.
 struct Program {
   let folder: Scratch
 
@@ -25,7 +25,7 @@ struct Program {
     let errors: String
   }
 
-  /// The program is beside the test bundle, which is a folder on macOS and an executable on Linux.
+  /// The program is beside the test bundle, which is a directory on macOS and an executable on Linux.
   static var path: String {
     let own = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? ""
     let argument = CommandLine.arguments.first { $0.contains(".xctest") } ?? own

@@ -11,7 +11,7 @@ import Foundation
 #endif
 
 @Suite struct RenderCommandTests {
-  /// The folder has etcd 3.6 without etcdutl, which only restores need.
+  /// The directory has etcd 3.6 without etcdutl, which only restores need.
   fileprivate static func checkout(adding keys: String = "") throws -> Program {
     let kubewright = try Program()
     let place = kubewright.folder

@@ -8,7 +8,7 @@ import Testing
 
 /// Streams, signals and the status line.
 @Suite struct TerminalTests {
-  /// Runs a script in an empty folder, with the program as `$0`.
+  /// Runs a script in an empty directory, with the program as `$0`.
   private func shell(_ script: String) async throws -> LocalCommand.Outcome {
     let folder = try Scratch()
     defer { withExtendedLifetime(folder) {} }

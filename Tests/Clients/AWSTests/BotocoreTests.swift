@@ -76,7 +76,7 @@ import Foundation
     return home
   }
 
-  /// Writes an example's files; `HOME/` and `SERVER/` in it stand for the folder and the server.
+  /// Writes an example's files; `HOME/` and `SERVER/` in it stand for the directory and the server.
   private static func run(
     _ example: CredentialExample,
     number: Int,

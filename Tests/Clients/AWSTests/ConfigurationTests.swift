@@ -143,7 +143,7 @@ struct ConfigurationTests {
     #expect(configuration.settings(over: given)["AWS_CA_BUNDLE"] == "/own.pem")
   }
 
-  @Test("a folder or a long file is an error, a missing file is not")
+  @Test("a directory or a long file is an error, a missing file is not")
   func files() throws {
     let scratch = try Scratch()
     #expect(try BoundedFile.read("\(scratch.path)/none") == nil)

@@ -67,7 +67,7 @@ import Foundation
       try upstream.put(binary("kubelet of the mirror"), as: "kubelet")
       try upstream.put(binary("kubectl of the mirror"), as: "kubectl")
       try await withScratchFolder { folder in
-        try LocalFile.write(binary("kubelet of the folder"), to: "\(folder)/kubelet")
+        try LocalFile.write(binary("kubelet of the directory"), to: "\(folder)/kubelet")
         let found = try await ArtifactStore(cache: "\(folder)/cache").ensure(
           request(.kubelet, .kubectl),
           sources: [.folder(folder), .mirror(upstream.base)],

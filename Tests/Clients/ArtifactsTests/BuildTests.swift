@@ -69,7 +69,7 @@ import Values
     }
   }
 
-  /// Architectures with and without C code, if this computer can compile it.
+  /// Architectures with and without C code, if this machine can compile it.
   private static let builds: [(Architecture, Bool)] = [Architecture.amd64, .x86].flatMap {
     let hasC = Prerequisite.compiler(for: $0)?.allSatisfy(\.isInstalled) == true
     return [($0, false)] + (hasC ? [($0, true)] : [])

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Artifacts
 
-/// How a computer whose apt knows no mirror of Debian finds one.
+/// How a machine whose apt knows no mirror of Debian finds one.
 @Suite struct DebianMirrorTests {
   @Test(arguments: [
     ("#!/bin/sh\nDEF_MIRROR=\"http://a.example/debian\"\nB=\"b\"\n", "http://a.example/debian"),

@@ -156,7 +156,7 @@ extension ArtifactStore {
   }
 }
 
-/// Runs `body` with a new folder, which is removed afterwards.
+/// Runs `body` with a new directory, which is removed afterwards.
 func withScratchFolder<Result>(_ body: (String) async throws -> Result) async throws -> Result {
   let folder = try Scratch()
   defer { folder.remove() }

@@ -36,12 +36,12 @@ import Values
           == "\(path) needs Swift's libraries, which hosts do not have: "
           + "run scripts/static, which builds one without libraries"
       )
-      #expect(failure?.remedy?.contains("amd64/kubewright into a folder") == true)
+      #expect(failure?.remedy?.contains("amd64/kubewright into a directory") == true)
 
       try LocalFile.write(binary("a static one"), to: path)
       #expect(try await ensure(in: folder)[.kubewright]?.path == path)
 
-      // The record of the former file must not hide the new one.
+      // The record of the previous file must not hide the new one.
       try LocalFile.write(binary("", isDynamic: true), to: path)
       await #expect(throws: Failure.self) { try await ensure(in: folder) }
     }

@@ -7,7 +7,7 @@ import Values
 
 @testable import Artifacts
 
-/// For hosts that download their binaries, this computer gets only the digests.
+/// For hosts that download their binaries, this machine gets only the digests.
 @Suite(.needsLinux, .needsPackages) struct RemoteFileTests {
   private static let path = "v1.20.2/bin/linux/amd64/kubelet"
   private static let kubelet = binary("kubelet")

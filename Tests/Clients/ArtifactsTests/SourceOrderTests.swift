@@ -7,7 +7,7 @@ import Values
 
 @testable import Artifacts
 
-/// Folders among other sources of v1.20.2.
+/// Directories among other sources of v1.20.2.
 @Suite(.needsLinux, .needsPackages) struct SourceOrderTests {
   private static func kubelet(_ release: String) -> [UInt8] { binary("archive\0\(release)\0") }
 
@@ -36,7 +36,7 @@ import Values
     }
   }
 
-  /// Earlier versions recorded a folder's file for every release that they were asked for.
+  /// Earlier versions recorded a directory's file for every release that they were asked for.
   @Test(arguments: ["v1.19.4", "v1.20.1"], [true, false])
   func anotherReleaseIsNeverUsed(release: String, isRecorded: Bool) async throws {
     try await FakeUpstream.with { upstream in
@@ -135,7 +135,7 @@ import Values
   }
 }
 
-@Suite(.enabled(if: getenv("KUBEWRIGHT_PROGRAMS") != nil, "KUBEWRIGHT_PROGRAMS names no folder"))
+@Suite(.enabled(if: getenv("KUBEWRIGHT_PROGRAMS") != nil, "KUBEWRIGHT_PROGRAMS names no directory"))
 struct StampedReleaseRealProgramTests {
   @Test func readsWhatEtcdReports() async throws {
     let path = String(cString: try #require(getenv("KUBEWRIGHT_PROGRAMS"))) + "/etcd"

@@ -6,7 +6,7 @@ import Values
 
 @testable import Artifacts
 
-/// Archives of images in the user's folders.
+/// Archives of images in the user's directories.
 @Suite(.needsLinux) struct SuppliedImageTests {
   private static func archive(_ files: [String: String]) -> [UInt8] {
     Tar.archive(

@@ -33,7 +33,7 @@ import Foundation
     #expect(try Data(contentsOf: URL(filePath: "\(scratch.path)/out")) == content)
   }
 
-  /// What former releases read from "horse" with a byte order mark, and in UTF-16.
+  /// What previous releases read from "horse" with a byte order mark, and in UTF-16.
   @Test(arguments: [
     "\u{FEFF}horse", "\u{FFFD}\u{FFFD}h\0o\0r\0s\0e\0", "\u{FFFD}\u{FFFD}\0h\0o\0r\0s\0e\0",
     "\u{FFFD}\u{FFFD}\0h\0o\0r\0s\0e",

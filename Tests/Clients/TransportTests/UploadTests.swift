@@ -42,7 +42,7 @@ struct UploadTests {
   }
 
   @Test(
-    "a file arrives with its mode, in folders that only root can read",
+    "a file arrives with its mode, in directories that only root can read",
     arguments: [0, 1, 20 << 20]
   )
   func whole(size: Int) async throws {

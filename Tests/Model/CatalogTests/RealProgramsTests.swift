@@ -8,8 +8,8 @@ import Values
 
 /// Compares the catalog with what real programs say.
 ///
-/// KUBEWRIGHT_PROGRAMS names a folder with the five server programs of one release.
-@Suite(.enabled(if: RealPrograms.folder != nil, "KUBEWRIGHT_PROGRAMS names no folder"))
+/// KUBEWRIGHT_PROGRAMS names a directory with the five server programs of one release.
+@Suite(.enabled(if: RealPrograms.folder != nil, "KUBEWRIGHT_PROGRAMS names no directory"))
 struct RealProgramsTests {
   /// Flags of the published programs that a build without cloud providers lacks.
   static let providerFlags: Set<String> = [
@@ -84,7 +84,7 @@ struct RealProgramsTests {
   }
 }
 
-/// A folder of server programs, asked on the command line.
+/// A directory of server programs, asked on the command line.
 struct RealPrograms {
   static var folder: String? {
     getenv("KUBEWRIGHT_PROGRAMS").map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 }

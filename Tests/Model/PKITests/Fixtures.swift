@@ -17,7 +17,7 @@ import Foundation
 /// A fixed point in time: 2026-01-01T00:00:00Z.
 let newYear = Date(timeIntervalSince1970: 1_767_225_600)
 
-/// The folder of `KUBEWRIGHT_PROGRAMS`: with kubeadm and kubectl.
+/// The directory of `KUBEWRIGHT_PROGRAMS`: with kubeadm and kubectl.
 let programs = getenv("KUBEWRIGHT_PROGRAMS").map { String(cString: $0) }
 
 extension Issuance {

@@ -16,7 +16,7 @@ private struct Difference: Hashable {
 
 /// Compares our certificates with kubeadm's, field by field.
 struct KubeadmComparisonTests {
-  @Test(.enabled(if: programs != nil, "KUBEWRIGHT_PROGRAMS names no folder with kubeadm"))
+  @Test(.enabled(if: programs != nil, "KUBEWRIGHT_PROGRAMS names no directory with kubeadm"))
   func `certificates equal kubeadm's except for deliberate differences`() async throws {
     let folder = try Scratch()
     let cluster = ClusterSpec.sample(pki: PKISpec(algorithm: .rsa2048))

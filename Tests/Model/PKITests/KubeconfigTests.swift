@@ -44,7 +44,7 @@ import Foundation
     #expect(plain(credential.user["client-key-data"]) == "KEY\n")
   }
 
-  @Test(.enabled(if: programs != nil, "KUBEWRIGHT_PROGRAMS names no folder with kubectl"))
+  @Test(.enabled(if: programs != nil, "KUBEWRIGHT_PROGRAMS names no directory with kubectl"))
   func `kubectl accepts it`() async throws {
     let folder = try Scratch()
     let bundle = try await PKIStore(directory: folder.store).draft(cluster: .sample()).bundle

@@ -235,7 +235,7 @@ extension BadFile {
       expected: [
         "c.yaml:17:20: error: spec.pki.algorithm: 'ecdsaP265' is not a key algorithm (allowed: rsa2048, rsa3072, rsa4096, ecdsaP256, ecdsaP384); did you mean 'ecdsaP256'?",
         "c.yaml:17:42: error: spec.pki.leafHours: '0' is not a number from 1 to 876000",
-        "c.yaml:17:62: error: spec.pki.userAuthorities: '' is not a folder, such as authorities",
+        "c.yaml:17:62: error: spec.pki.userAuthorities: '' is not a directory, such as authorities",
       ]
     ),
     Self(

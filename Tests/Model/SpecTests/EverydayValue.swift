@@ -212,8 +212,8 @@ struct EverydayValue: Sendable {
     Self(.api, "audit-log-path", "/etc/audit.log", .refused("cannot write")),
     Self(.api, "audit-log-path", "/var/../home/a/audit.log", .refused("cannot write")),
     Self(.api, "audit-log-path", "/dev/stdout", .refused("cannot write")),
-    Self(.api, "audit-log-path", "/data/audit/", .refused("is a folder")),
-    Self(.api, "audit-log-path", "/var/log/kubernetes/audit", .refused("is a folder")),
+    Self(.api, "audit-log-path", "/data/audit/", .refused("is a directory")),
+    Self(.api, "audit-log-path", "/var/log/kubernetes/audit", .refused("is a directory")),
     Self(.etcd, "heartbeat-interval", "[100, 200]", .refused("one value")),
   ]
 }

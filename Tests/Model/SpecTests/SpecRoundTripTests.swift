@@ -60,7 +60,7 @@ struct SpecRoundTripTests {
         authorityHours: 9000,
         leafHours: pick([1, 9000]),
         userAuthorities: pick([
-          nil, "my: folder", "~/x", "#1", "'", "\"q\" \\", "ü {a}", "1e3", "null",
+          nil, "my: directory", "~/x", "#1", "'", "\"q\" \\", "ü {a}", "1e3", "null",
         ])
       )
     }

@@ -76,12 +76,12 @@ struct SpecSchemaTests {
 
   private static let program = """
     import json, sys, yaml, jsonschema
-    folder = sys.argv[1]
-    schema = json.load(open(folder + "/schema.json"))
+    directory = sys.argv[1]
+    schema = json.load(open(directory + "/schema.json"))
     validator = jsonschema.Draft202012Validator(schema)
     validator.check_schema(schema)
     for number in range(int(sys.argv[2])):
-        text = open(f"{folder}/{number}.yaml", encoding="utf-8").read()
+        text = open(f"{directory}/{number}.yaml", encoding="utf-8").read()
         print("valid" if validator.is_valid(yaml.safe_load(text)) else "invalid")
     """
 

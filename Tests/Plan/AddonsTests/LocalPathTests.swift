@@ -30,7 +30,7 @@ import Values
     #expect(rule == ["key": "kubernetes.io/hostname", "values": ["w0", "w2"]])
   }
 
-  /// Pods that mount folders of the node need a policy up to 1.24, and later a namespace label.
+  /// Pods that mount directories of the node need a policy up to 1.24, and later a namespace label.
   @Test(arguments: [(20, true), (24, true), (25, false), (36, false)])
   func itsPodsMayMountFolders(minor: Int, byPolicy: Bool) throws {
     let objects = LocalPath.objects(.sample(addons, minor: minor))

@@ -9,9 +9,9 @@ import Values
 
 /// Traces what a real kube-proxy writes to the kernel's connection tracking table.
 ///
-/// KUBEWRIGHT_PROGRAMS names a folder with the binaries of 1.20. The files that crash a switch are
+/// KUBEWRIGHT_PROGRAMS names a directory with the binaries of 1.20. The files that crash a switch are
 /// fakes here, in the test's own namespaces.
-@Suite(.enabled(if: ConntrackTrace.folder != nil, "KUBEWRIGHT_PROGRAMS names no folder"))
+@Suite(.enabled(if: ConntrackTrace.folder != nil, "KUBEWRIGHT_PROGRAMS names no directory"))
 struct ConntrackRealProgramTests {
   @Test("our configuration does not write to the table's files")
   func doesNotWriteToTheTable() async throws {

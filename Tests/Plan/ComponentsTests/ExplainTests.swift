@@ -33,7 +33,7 @@ import Values
     ("/etc/kubernetes/pki/apiserver.crt", "read by: kube-apiserver.service"),
     ("/etc/kubernetes/pki/apiserver.crt", "set by: spec.pki"),
     ("/usr/local/bin/etcd", "set by: spec.etcd.version"),
-    ("/var/lib/etcd/member/wal", "Kubewright manages the folder of /var/lib/etcd/member/wal"),
+    ("/var/lib/etcd/member/wal", "Kubewright manages the directory of /var/lib/etcd/member/wal"),
     ("sysctl:net.ipv4.ip_forward", "net.ipv4.ip_forward (sysctl, stage prepare)"),
     ("net.ipv4.ip_forward", "net.ipv4.ip_forward (sysctl, stage prepare)"),
     ("kubelet.service", "kubelet.service (unit, stage workers)"), ("swap:off", "off (swap, "),

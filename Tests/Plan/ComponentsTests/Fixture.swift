@@ -11,7 +11,7 @@ import Values
 /// A cluster with fixed, made-up key material, so that what is rendered is the same at each run.
 struct Fixture {
   var cluster: ClusterSpec
-  /// Programs that a user put into a folder.
+  /// Programs that a user put into a directory.
   var supplied: [String] = []
   /// The cluster of EKS that its hosts join.
   var membership: EKSMembership?

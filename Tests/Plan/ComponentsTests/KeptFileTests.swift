@@ -8,7 +8,7 @@ import Values
 
 @testable import Components
 
-/// What a host keeps when a source or a probe fails, and which of its folders hold data.
+/// What a host keeps when a source or a probe fails, and which of its directories hold data.
 @Suite struct KeptFileTests {
   private static let archive = "docker.io+library+web@1.tar"
 

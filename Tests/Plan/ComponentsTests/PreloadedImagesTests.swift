@@ -8,7 +8,7 @@ import Values
 
 @testable import Components
 
-/// Image archives from a folder of the user.
+/// Image archives from a directory of the user.
 @Suite struct PreloadedImagesTests {
   private static func context(_ names: [String], isOCILayout: Bool = false) throws -> HostContext {
     let context = Fixture(KubernetesVersion(1, 20, 2)).context("gamma")

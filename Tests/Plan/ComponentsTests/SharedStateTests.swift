@@ -16,7 +16,7 @@ import Values
     try await Command.run("sh", "-c", here(script))
   }
 
-  /// The script with the test's own folder.
+  /// The script with the test's own directory.
   private func here(_ script: String) -> String {
     script.replacing("/var/lib/kubewright/shared", with: scratch.path)
       .replacing("/run/kubewright-operator", with: scratch.path + "/run")

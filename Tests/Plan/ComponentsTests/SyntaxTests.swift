@@ -47,9 +47,9 @@ import Values
     except ImportError:
         # What we write of YAML is also read line by line in other tests.
         yaml = None
-    folder, count = sys.argv[1], 0
-    for name in sorted(os.listdir(folder)):
-        text = open(os.path.join(folder, name)).read()
+    directory, count = sys.argv[1], 0
+    for name in sorted(os.listdir(directory)):
+        text = open(os.path.join(directory, name)).read()
         kind = name.rsplit(".", 1)[1]
         if kind in ("yaml", "conf"):
             assert yaml is None or yaml.safe_load(text)["apiVersion"], name

@@ -13,7 +13,7 @@ enum Tool {
     return (String(decoding: output, as: UTF8.self), code)
   }
 
-  /// Runs `body` with a folder of its own that goes afterwards.
+  /// Runs `body` with a directory of its own that goes afterwards.
   static func withFolder<Result>(_ body: (String) throws -> Result) throws -> Result {
     let folder = try Scratch()
     defer { folder.remove() }

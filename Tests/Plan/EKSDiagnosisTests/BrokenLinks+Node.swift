@@ -64,7 +64,7 @@ extension JoinDiagnosisTests {
       )(&found, &expected)
       found.cniFiles = []
     },
-    .init("CNI, no folder", "/etc/cni/net.d does not exist") { found, expected in
+    .init("CNI, no directory", "/etc/cni/net.d does not exist") { found, expected in
       notReady("Network plugin returns error: cni plugin not initialized")(&found, &expected)
       (found.cniFiles, found.hasCNIFolder) = ([], false)
     },

@@ -79,7 +79,7 @@ import Values
     #expect(Self.warnings(files) { $0.manifestCluster = "demo" } == [], "it was adopted")
   }
 
-  @Test(arguments: [("ours", 1), ("of the former spec", 0)])
+  @Test(arguments: [("ours", 1), ("of the previous spec", 0)])
   func anEditOnTheHostIsToldFromOneOfTheSpec(_ startedWith: String, _ count: Int) {
     let unit = Unit(name: "a.service", dependsOn: [Self.file("/a").id], reason: "")
     let stamp = unit.stamp(HostScript.fingerprints(of: [Self.file("/a", startedWith)]))

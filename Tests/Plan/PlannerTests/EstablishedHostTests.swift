@@ -56,7 +56,7 @@ import Values
   }
 
   @Test(
-    "a folder in the place of a link is named before anything changes",
+    "a directory in the place of a link is named before anything changes",
     arguments: [true, false]
   )
   func folder(isOurs: Bool) {

@@ -53,7 +53,7 @@ import Values
   }
 
   @Test(
-    "former data is refused with any record, even if it has more members",
+    "previous data is refused with any record, even if it has more members",
     arguments: [
       ("2/2-1 2/2-1 1/2-1", Remedy.Action.resetHost("c")),
       ("2/2-1 1/2-1 1/2-1", .restoreFrom("a")), ("1/1 2/2-1 1/1", .restoreFrom("b")),

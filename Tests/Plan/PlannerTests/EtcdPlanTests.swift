@@ -29,9 +29,9 @@ import Values
     var moved = ""
     /// Members that leave at the end.
     var retiring = ""
-    /// Hosts that held members according to the state folder.
+    /// Hosts that held members according to the state directory.
     var recorded = ""
-    /// The folder where `adopt` found the data of host a.
+    /// The directory where `adopt` found the data of host a.
     var adopted: String?
     /// Part of the expected error.
     var refusal: String?

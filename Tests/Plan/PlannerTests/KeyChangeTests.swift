@@ -51,7 +51,7 @@ struct KeyChangeTests {
       $0.running.serviceNetworks = $0.cluster.network.serviceCIDRs.all
       $0.services = "10.96.0.0/16,fd00:2::/112"
     },
-    Edit("network.nodePrefix", "restore the former nodePrefix") {
+    Edit("network.nodePrefix", "restore the previous nodePrefix") {
       $0.cluster.network.nodePrefix = 25
     },
     Edit("network.nodePorts", "shop/web has 30080") {
@@ -61,10 +61,12 @@ struct KeyChangeTests {
       $0.cluster.network.nodePorts = 30000...31000
     },
     Edit("network.nodePorts", nil) { $0.cluster.network.nodePorts = 30050...32000 },
-    Edit("network.dnsDomain", "restore the former dnsDomain") {
+    Edit("network.dnsDomain", "restore the previous dnsDomain") {
       $0.cluster.network.dnsDomain = "a.b"
     },
-    Edit("network.cni.type", "restore the former cni.type") { $0.wanted["flanneld.service"] = "" },
+    Edit("network.cni.type", "restore the previous cni.type") {
+      $0.wanted["flanneld.service"] = ""
+    },
     Edit("network.cni.backend", "restore the backend vxlan") {
       $0.has("flanneld.service")
       $0.has("/etc/kube-flannel/net-conf.json", #"{"Backend": {"Type": "vxlan"}}"#)
@@ -95,7 +97,7 @@ struct KeyChangeTests {
     Edit("hosts.name", "a node cannot be renamed") {
       $0.has("/etc/systemd/system/kubelet.service", RunningNode.unit("hostname-override=b"))
     },
-    Edit("hosts.nodeIP", "restore the former nodeIP") {
+    Edit("hosts.nodeIP", "restore the previous nodeIP") {
       $0.cluster.hosts[0].nodeIPs.second = IPAddress("2001:db8::1")
       ($0.pods, $0.services) = ("10.244.0.0/16,fd00::/48", "10.96.0.0/16,fd00:1::/112")
     },

@@ -7,7 +7,7 @@ import Resources
 import Spec
 import Values
 
-/// Lets tests vary the parts of a survey; a part that is set counts as read.
+/// Lets tests vary the parts of an observed state; a part that is set counts as read.
 ///
 /// EngineTests has a link to this file.
 extension ObservedState {

@@ -33,7 +33,7 @@ import Values
   @Test(
     arguments: [
       (["/usr/local/bin", "/opt", "/usr"], nil, "make it writable"),
-      // A folder of its own, which the site may have mounted.
+      // A directory of its own, which the site may have mounted.
       (["/usr/local/bin"], nil, "make it writable"),
       // Programs go to /opt.
       (["/usr/local/bin", "/usr"], nil, nil),

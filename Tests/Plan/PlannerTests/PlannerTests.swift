@@ -342,7 +342,7 @@ import Foundation
       PlanText.render(plan, .changes) == """
         Plan for test (v1.20.2)
 
-        Credentials (created on this machine, stored in the state folder)
+        Credentials (created on this machine, stored in the state directory)
           + etcd-server@a: new key and certificate
 
         Stage 1: etcd

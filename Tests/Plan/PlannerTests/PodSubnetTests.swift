@@ -52,7 +52,7 @@ import Values
     )
   }
 
-  /// The network has four subnets, and `gone` says in which order those of former hosts may go.
+  /// The network has four subnets, and `gone` says in which order those of previous hosts may go.
   @Test func aFullNetworkTakesTheSubnetsOfHostsThatLeft() throws {
     let recorded = try PodSubnets.allocate(
       for: cluster(pods: "10.16.0.0/22", hosts: ["old", "older", "a"]),

@@ -15,7 +15,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The steps that follow from a survey.
+/// The steps that follow from an observed state.
 @Suite struct RunOrderTests {
   private static func change(_ kind: String, _ name: String, _ action: Change.Action) -> Change {
     Change(id: ResourceID(kind: kind, name: name), action: action, summary: "", reason: "")
@@ -188,7 +188,7 @@ import Foundation
       addresses: keepsIt ? [IPAddress(raw: 9)] : []
     )
     let faults = try PreflightCheck.failures(.hosts, of: observedState, for: .up)
-    #expect(faults.contains { $0.what.hasSuffix("is the former address of cp") } == isRefused)
+    #expect(faults.contains { $0.what.hasSuffix("is the previous address of cp") } == isRefused)
   }
 
   @Test(arguments: [true, false]) func theLastAPIServerRestartsOnlyToRenew(renews: Bool) throws {

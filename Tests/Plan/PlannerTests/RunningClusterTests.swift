@@ -75,7 +75,10 @@ import Values
     #expect(fault(["b": "theirs"], of: "other") == nil, "another check reports it")
   }
 
-  @Test("a state folder without the key of secrets or tokens is refused", arguments: [true, false])
+  @Test(
+    "a state directory without the key of secrets or tokens is refused",
+    arguments: [true, false]
+  )
   func lostKey(_ signsTokens: Bool) {
     func fault(_ hosts: [String: String]) -> String? {
       let facts = hosts.mapValues { key in

@@ -10,7 +10,7 @@ import Values
 
 /// A cluster of one host that runs, and the spec for its next `up`.
 ///
-/// Its resources are texts by name: a path, a folder with a slash at its end, a unit, or `KIND:NAME`.
+/// Its resources are texts by name: a path, a directory with a slash at its end, a unit, or `KIND:NAME`.
 struct RunningNode {
   static let config = "/var/lib/kubelet/config.yaml"
 

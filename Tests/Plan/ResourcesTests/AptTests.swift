@@ -5,7 +5,7 @@ import TestSupport
 import TestTraits
 import Testing
 
-/// Packages and keys with the real apt, dpkg and gpg, and a repository in a folder.
+/// Packages and keys with the real apt, dpkg and gpg, and a repository in a directory.
 @Suite(.needsRoot) struct AptTests {
   /// A host whose repository has packages with these further fields.
   ///

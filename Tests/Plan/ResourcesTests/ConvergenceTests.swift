@@ -80,7 +80,7 @@ import Values
     let reset = try await sandbox.reset()
     #expect(reset.exitCode == 0, "\(Unexpected(reset))")
     let after = try await sandbox.snapshot()
-    // Modes of folders that were there stay as the cluster had them.
+    // Modes of directories that were there stay as the cluster had them.
     let ignored = { (text: String) in
       text.split(separator: "\n").filter {
         !$0.hasSuffix(" etc/demo -> ") && !$0.hasSuffix(" var/lib/demo -> ")
@@ -127,7 +127,7 @@ import Values
         let again = try await sandbox.reset()
         #expect(again.exitCode == 0, "\(context): \(Unexpected(again))")
       }
-      // The folder was there before, so its mode is ours to keep.
+      // The directory was there before, so its mode is ours to keep.
       let left = try await sandbox.snapshot().split(separator: "\n").filter {
         !$0.hasSuffix(" etc/demo -> ")
       }

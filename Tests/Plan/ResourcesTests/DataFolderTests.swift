@@ -5,7 +5,7 @@ import TestSupport
 import TestTraits
 import Testing
 
-/// What `reset` does to the folders in which a cluster keeps its data.
+/// What `reset` does to the directories in which a cluster keeps its data.
 @Suite(.needsRoot) struct DataFolderTests {
   private static let path = "/var/lib/kubelet"
   private static let folder = Resource.directory(

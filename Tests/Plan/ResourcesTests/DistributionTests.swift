@@ -75,7 +75,7 @@ import Testing
   }
 
   /// The shell of busybox says that root can write everywhere.
-  @Test("read-only folders of programs are found", arguments: Userland.wrappable)
+  @Test("read-only directories of programs are found", arguments: Userland.wrappable)
   func readOnly(_ userland: Userland) async throws {
     let sandbox = try await Sandbox(userland)
     func folders() async throws -> [String]? {

@@ -59,7 +59,7 @@ import Foundation
   }
 
   @Test(
-    "a reset keeps the data if the folder is older, but the host can join again",
+    "a reset keeps the data if the directory is older, but the host can join again",
     arguments: Userland.allCases
   )
   func reset(_ userland: Userland) async throws {

@@ -5,7 +5,7 @@ import TestSupport
 import TestTraits
 import Testing
 
-/// Rules of kube-proxy's former mode.
+/// Rules of kube-proxy's previous mode.
 @Suite(.needsRoot) struct ProxyRulesTests {
   /// What modes make, in a network namespace; a bridge stands for the dummy interface of ipvs.
   private static let rules = [

@@ -155,7 +155,7 @@ import Testing
     #expect(try await calls("/bin/b", "2") == ["daemon-reload", "restart a.service"])
   }
 
-  /// A kubeconfig that names its certificate, where former ones contain it.
+  /// A kubeconfig that names its certificate, where previous ones contain it.
   private static func kubeconfig(_ certificate: String, isNew: Bool = true) -> [Resource] {
     let former = File(path: "/etc/conf", text: "contains \(certificate)", reason: "")
     guard isNew else {

@@ -42,7 +42,7 @@ import Values
     #expect(result.error.isEmpty, "\(result.error)")
   }
 
-  @Test("only known folders are reported")
+  @Test("only known directories are reported")
   func foldersWithoutTypes() throws {
     let answer = """
       kubewright-probe 1

@@ -41,7 +41,7 @@ import Values
     }
   }
 
-  @Test("noexec counts only on the mount that holds a folder", arguments: Userland.allCases)
+  @Test("noexec counts only on the mount that holds a directory", arguments: Userland.allCases)
   func noexec(_ userland: Userland) async throws {
     let sandbox = try await Sandbox(userland)
     let closed = "mount -t tmpfs -o noexec disk /opt"

@@ -38,7 +38,7 @@ import Values
     #expect(diff?.contains("-one\n+two") == true)
   }
 
-  /// Nodes may reach no registry, and pods of the former release still start there.
+  /// Nodes may reach no registry, and pods of the previous release still start there.
   @Test func oldImagesStayOnNodes() {
     func image(_ tag: String) -> Resource {
       .image(

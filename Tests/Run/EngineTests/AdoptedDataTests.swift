@@ -22,9 +22,9 @@ import Values
 
     """
 
-  /// Returns the folder that `up` continues with on a host that has data in `place`.
+  /// Returns the directory that `up` continues with on a host that has data in `place`.
   ///
-  /// A `service` that somebody else set up there names its folder.
+  /// A `service` that somebody else set up there names its directory.
   private static func folder(
     _ record: EtcdRecord,
     place: String?,
@@ -70,7 +70,7 @@ import Values
   }
 
   @Test(
-    "it is found in its folder, unless the host has joined again",
+    "it is found in its directory, unless the host has joined again",
     arguments: [
       (record(nil), "/data", true), (record(nil), "/mnt/flash/kubernetes/data", true),
       (record(nil), nil, false), (record(nil), "/other", false), (record(.new), "/data", true),
@@ -82,7 +82,7 @@ import Values
     #expect(try await Self.folder(record, place: place) == (isFound ? place : nil))
   }
 
-  /// A reset brings the former service back, but does not start it.
+  /// A reset brings the previous service back, but does not start it.
   @Test(
     "the data of a service that is there does not return after a reset",
     arguments: [

@@ -93,7 +93,7 @@ extension ApplierTests {
 
   /// The kubelet started at second 40.75; `lease` is the second of its renewal, or an HTTP status.
   @Test(
-    "the last report of the former kubelet does not count for the new one",
+    "the last report of the previous kubelet does not count for the new one",
     arguments: [
       ("38", "41.000000", false), ("39", "39.500000", false), ("40", "40.700000", false),
       ("40", "40.900000", true), ("41", "39.500000", true), ("40", "404", true),

@@ -9,7 +9,7 @@ import Values
 
 @testable import Engine
 
-/// A state folder that knows the server a and the worker b, beside a spec with one empty host.
+/// A state directory that knows the server a and the worker b, beside a spec with one empty host.
 @Suite struct CopiedFolderTests {
   private static func host(_ name: String, login: String, number: UInt32) -> HostSpec {
     HostSpec(

@@ -12,7 +12,7 @@ import Values
 @testable import Engine
 @testable import Resources
 
-/// Checks of EKS workers during a survey.
+/// Checks of EKS workers during an observed state.
 @Suite(.needsLinux, .needsPackages) struct EKSSurveyTests {
   private let membership = EKSMembership(
     cluster: "prod",

@@ -12,7 +12,7 @@ import Values
 
 @testable import Engine
 
-/// When the answers count that a survey has asked for ahead of their turn.
+/// When the answers count that an observed state has asked for ahead of their turn.
 @Suite struct EarlyReadingTests {
   /// Its API server answers `/readyz` with `readiness`, and the list of nodes with `nodes`, if any.
   private func reader(readiness: Int, nodes: Int?, _ record: Recording) -> ObjectReader {

@@ -12,8 +12,8 @@ private let folder = getenv("KUBEWRIGHT_PROGRAMS").map { String(cString: $0) } ?
 
 /// Asks the programs of a known release in the way that `up` asks those of an unknown one.
 ///
-/// KUBEWRIGHT_PROGRAMS names a folder with the five server programs.
-@Suite(.enabled(if: !folder.isEmpty, "KUBEWRIGHT_PROGRAMS names no folder"))
+/// KUBEWRIGHT_PROGRAMS names a directory with the five server programs.
+@Suite(.enabled(if: !folder.isEmpty, "KUBEWRIGHT_PROGRAMS names no directory"))
 struct NewReleaseRealProgramTests {
   private let minor: Minor
 

@@ -10,7 +10,7 @@ import Values
 
 @testable import Engine
 
-/// What a survey makes of the answers of programs that the catalog does not know.
+/// What an observed state makes of the answers of programs that the catalog does not know.
 @Suite struct NewReleaseSurveyTests {
   /// The numbers count minors after the newest known one.
   @Test(

@@ -8,7 +8,7 @@ import Values
 
 /// A real kube-apiserver with its etcd on loopback, without controllers.
 enum RealAPIServer {
-  /// The folder that KUBEWRIGHT_PROGRAMS names, if it has both programs.
+  /// The directory that KUBEWRIGHT_PROGRAMS names, if it has both programs.
   static var folder: String? {
     guard let folder = getenv("KUBEWRIGHT_PROGRAMS").map({ String(cString: $0) }),
       ["etcd", "kube-apiserver"].allSatisfy({ access("\(folder)/\($0)", X_OK) == 0 })

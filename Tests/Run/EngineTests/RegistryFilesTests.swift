@@ -24,7 +24,7 @@ import Values
     )
   }
 
-  /// A folder with a certificate, its key, and both in one file.
+  /// A directory with a certificate, its key, and both in one file.
   private static func folder() async throws -> Scratch {
     let folder = try Scratch()
     let made = try await Command.run([

@@ -68,7 +68,7 @@ import Values
     #expect((found != nil) == fails)
   }
 
-  /// An event does not count if all pods exist, or if it is about a former object of that name.
+  /// An event does not count if all pods exist, or if it is about a previous object of that name.
   @Test(arguments: [(0, "1", true), (5, "1", false), (0, "0", false)])
   func refusedPodsAreExplained(_ created: Int, _ uid: String, _ isNamed: Bool) async throws {
     let event: JSONValue = [

@@ -12,7 +12,7 @@ import Values
 @testable import Engine
 @testable import Planner
 
-/// What a survey learns from the API of a running cluster.
+/// What an observed state learns from the API of a running cluster.
 @Suite(.needsPackages) struct RunningClusterSurveyTests {
   @Test("a node that left the spec keeps its routes, until the API no longer lists it")
   func otherNodes() async throws {

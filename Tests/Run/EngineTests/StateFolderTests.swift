@@ -57,7 +57,7 @@ import Foundation
     }
   }
 
-  @Test("git ignores the folder, also one of an earlier version")
+  @Test("git ignores the directory, also one of an earlier version")
   func ignoredByGit() async throws {
     try await with { state, folder in
       try FileManager.default.createDirectory(

@@ -16,7 +16,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-@Suite("An old state folder after its CA was replaced", .needsPackages)
+@Suite("An old state directory after its CA was replaced", .needsPackages)
 struct TrustedAuthorityTests {
   private static func host(
     _ name: String,
@@ -46,7 +46,7 @@ struct TrustedAuthorityTests {
       }
       let replaced = Self.host("a", path, has: "our CA\n" + new, gets: old)
       #expect(fault(replaced) == "a")
-      // Another host has the file of this state folder, so `a` was edited.
+      // Another host has the file of this state directory, so `a` was edited.
       #expect(fault(replaced, Self.host("b", path, has: nil, gets: old)) == nil)
       // While a CA is replaced, hosts trust both.
       #expect(fault(Self.host("a", path, has: old, gets: old + new)) == nil)

@@ -12,13 +12,13 @@ import Values
 
 @testable import Engine
 
-/// Whether a state folder has the keys that the control planes use, which a backup needs.
+/// Whether a state directory has the keys that the control planes use, which a backup needs.
 @Suite struct UsedKeysTests {
   enum Key: CaseIterable {
     case present, other, unreachable
   }
 
-  @Test("an old state folder is refused", arguments: Key.allCases)
+  @Test("an old state directory is refused", arguments: Key.allCases)
   func requiresUsedKeys(_ key: Key) async throws {
     let scratch = try Scratch()
     let cluster = ClusterSpec(

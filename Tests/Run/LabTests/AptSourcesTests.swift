@@ -97,7 +97,7 @@ import Testing
     #expect(sources.archive(of: .debian, for: "bookworm")?.uri == expected)
   }
 
-  /// On a computer with Debian, and on one with Ubuntu.
+  /// On a machine with Debian, and on one with Ubuntu.
   @Test(arguments: [
     ("deb http://a.example/debian bookworm main", nil),
     (

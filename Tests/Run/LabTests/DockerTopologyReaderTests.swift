@@ -6,7 +6,7 @@ import Values
 @testable import Lab
 
 @Suite struct DockerTopologyReaderTests {
-  /// Files by path, in the folder `lab/config`.
+  /// Files by path, in the directory `lab/config`.
   private static func files(_ texts: [String: String]) -> TopologyFiles {
     TopologyFiles(read: { texts[$0] }, isDirectory: { $0 == "lab/config" })
   }
@@ -258,7 +258,7 @@ import Values
     ),
     (
       "[{endpoints: [\"a:eth1\", \"b:eth1\"]}]\nCONF_DIR: ./nowhere",
-      "4:11: error: CONF_DIR: there is no folder lab/nowhere"
+      "4:11: error: CONF_DIR: there is no directory lab/nowhere"
     ),
     (
       "[{endpoints: [\"a:eth1\", \"b:eth1\"]}]\nCONF_DIR: config",

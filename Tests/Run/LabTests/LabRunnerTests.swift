@@ -184,7 +184,7 @@ import Values
     #expect(
       try await output(1, "find /sys/fs/cgroup -name kubepods") == ""
     )
-    // What else fills the computer's disk does not count for a kubelet.
+    // What else fills the machine's disk does not count for a kubelet.
     let device = "stat -c %d /var/lib"
     let computer = try await LocalCommand("stat", "-c", "%d", runner.folder.path).run("stat")
     let devices: Set = [computer, try await output(0, device), try await output(1, device)]

@@ -169,7 +169,7 @@ import Values
       text: "/k8s"
     ),
     Obstacle(
-      testDescription: "rc.eos starts the former services after a reload",
+      testDescription: "rc.eos starts the previous services after a reload",
       file: "boot",
       text: "systemctl start etcd"
     ),
@@ -185,7 +185,7 @@ import Values
       text: "malformed HTTP response"
     ),
     Obstacle(
-      testDescription: "its etcd.service does not name the folder of its data",
+      testDescription: "its etcd.service does not name the directory of its data",
       etcdData: nil
     ),
   ]

@@ -23,7 +23,7 @@ struct ConvertOperationTests {
   }
 
   @Test(arguments: [
-    ("c.yaml", "c.yaml", "exists already"), ("c.yaml", "r.example.password", "another folder"),
+    ("c.yaml", "c.yaml", "exists already"), ("c.yaml", "r.example.password", "another directory"),
     ("r.example.password", "other", "one of its files"),
   ])
   func overwritesNothing(spec: String, existing: String, reason: String) async throws {

@@ -10,9 +10,9 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// A host that runs scripts on this machine, with `folder` in place of the folders `moved`.
+/// A host that runs scripts on this machine, with `folder` in place of the directories `moved`.
 ///
-/// It takes no new script while that folder has the file `down`.
+/// It takes no new script while that directory has the file `down`.
 struct FolderHost: Transport {
   let host = "one"
   let moved: [String]

@@ -11,7 +11,7 @@ import Values
 
 @testable import Operations
 
-/// Hosts without `nodeIP`, over several runs with one state folder.
+/// Hosts without `nodeIP`, over several runs with one state directory.
 @Suite final class HostAddressTests {
   /// Has addresses like `eth0=192.0.2.1/24`, and its default route on eth0; it is down without any.
   private struct Machine: Transport {

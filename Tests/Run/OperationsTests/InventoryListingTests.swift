@@ -7,7 +7,7 @@ import TestTraits
 import Testing
 import Values
 
-/// Converts folders with the real Ansible.
+/// Converts directories with the real Ansible.
 @Suite(.needsPackages) struct InventoryListingTests {
   private static let inventory = """
     bastion ansible_host=192.0.2.9 ansible_user=gate

@@ -103,7 +103,7 @@ import Foundation
     #expect(try folder.text(of: place).filter(\.isLetter).contains(content.filter(\.isLetter)))
   }
 
-  /// The first cluster has the address a, the CA A and the state folder /a.
+  /// The first cluster has the address a, the CA A and the state directory /a.
   @Test(arguments: [
     ("b", "A", "/a", "new"), ("a", "B", "/a", "new"), ("a", "A", "/b", "new"),
     ("b", "A-----END CERTIFICATE-----\nB", "/a", "new"), ("b", "A", "/b", "new-2"),

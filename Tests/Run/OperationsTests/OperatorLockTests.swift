@@ -20,7 +20,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The operators' lock on control planes that are folders, and what `status` learns about runs.
+/// The operators' lock on control planes that are directories, and what `status` learns about runs.
 @Suite(.needsLinux, .needsPackages) struct OperatorLockTests {
   /// Each pause counts as a minute, and takes no time.
   private final class Haste: TimeSource {

@@ -131,7 +131,7 @@ import Foundation
   }
 
   @Test(arguments: [
-    ("", ":", "is a folder"),
+    ("", ":", "is a directory"),
     ("no", ":", "cannot read"),
     ("a.db", "rm a.state", "--from HOST --snapshot"),
     ("a.state", "rm a.db", "download its snapshot"),

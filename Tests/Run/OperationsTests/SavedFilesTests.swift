@@ -49,7 +49,7 @@ import Foundation
     #expect(
       lines == [
         "lost is back, from the backup", "deep/lost is back, from the backup",
-        "../outside is missing; the backup has it in its folder files",
+        "../outside is missing; the backup has it in its directory files",
         "word is back, from the backup", "phrase is back, from the backup",
       ]
     )

@@ -46,7 +46,7 @@ import Foundation
     StateDirectory(besideSpec: "\(scratch.path)/\(person)/cluster.yaml", cluster: cluster.name)
   }
 
-  /// Runs `body` for an operator with a state folder of their own.
+  /// Runs `body` for an operator with a state directory of their own.
   private func with<Result: Sendable>(
     _ person: String,
     events: @escaping EventSink = { _ in },
@@ -82,7 +82,7 @@ import Foundation
     _ = try await PKIStore(directory: state.pki).ensure(cluster: cluster)
   }
 
-  /// Returns Alice's folder, of which the host has version 1.
+  /// Returns Alice's directory, of which the host has version 1.
   private func share() async throws -> StateDirectory {
     let alice = state(of: "alice")
     try await makeKeys(in: alice)

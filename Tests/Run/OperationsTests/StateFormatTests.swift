@@ -38,7 +38,7 @@ import Foundation
     #expect(record.changedWorkers.isEmpty)
   }
 
-  /// Runs `body` with a copy of a fixture's folder as `.kubewright/c`.
+  /// Runs `body` with a copy of a fixture's directory as `.kubewright/c`.
   private func with(format: Int, _ body: (StateDirectory, Scratch) throws -> Void) throws {
     let scratch = try Scratch()
     defer { scratch.remove() }

@@ -119,7 +119,9 @@ import Values
     let error = #expect(throws: Failure.self) {
       try AdoptedFiles(of: settings, in: scratch.path + "/").write()
     }
-    #expect(error?.description.contains("cannot create the folder \(scratch.path)/adopted") == true)
+    #expect(
+      error?.description.contains("cannot create the directory \(scratch.path)/adopted") == true
+    )
   }
 
   @Test func containerdKeepsWhatItMigrates() throws {

@@ -71,7 +71,7 @@ private func store() -> ArtifactStore {
   ArtifactStore(cache: cacheFolder() + "/artifacts")
 }
 
-/// Returns the newest Kubernetes release that this computer can download or build.
+/// Returns the newest Kubernetes release that this machine can download or build.
 func newestRelease(_ console: Console) async throws -> KubernetesVersion {
   try await store().newestAvailable(
     candidates: [Catalog.standard.newest],
@@ -150,7 +150,7 @@ struct ArtifactsFetchCommand: ConsoleCommand {
   @Option(help: ArgumentHelp("A mirror of the projects' download sites.", valueName: "url"))
   var mirror: String?
 
-  @Option(help: ArgumentHelp("A folder of binaries.", valueName: "dir"))
+  @Option(help: ArgumentHelp("A directory of binaries.", valueName: "dir"))
   var folder: String?
 
   func run(_ console: Console) async throws {
@@ -233,7 +233,7 @@ struct ArtifactsBundleCommand: ConsoleCommand {
         await console.say(
           "warning: no source has the image \(image), so hosts will pull it; to add it, "
             + (image.contains("@") ? "name it by its tag alone, and " : "")
-            + "save it as images/NAME.tar in a folder among spec.artifacts.sources"
+            + "save it as images/NAME.tar in a directory among spec.artifacts.sources"
         )
       }
       await console.out(path)

@@ -20,7 +20,7 @@ struct AdoptCommand: ConsoleCommand {
     abstract: "Take over a cluster of kubeadm or kubespray, or one made by hand.",
     discussion: """
       Name all its hosts. This writes a spec that describes the cluster, and copies its keys to the \
-      state folder; the hosts stay as they are. `kubewright plan` then shows what `up` would change: \
+      state directory; the hosts stay as they are. `kubewright plan` then shows what `up` would change: \
       static pods and services are replaced, one host at a time, and pods keep running.
 
         kubewright adopt --name production admin@192.0.2.11 admin@192.0.2.12

@@ -32,7 +32,7 @@ struct BackupCommand: ConsoleCommand {
   @Option(
     name: .shortAndLong,
     help: ArgumentHelp(
-      "Write this file, or NAME-DATE.backup in this folder (default: here).",
+      "Write this file, or NAME-DATE.backup in this directory (default: here).",
       valueName: "path"
     )
   )
@@ -40,7 +40,7 @@ struct BackupCommand: ConsoleCommand {
 
   @Option(
     help: ArgumentHelp(
-      "Afterwards, delete all but this many of the cluster's backups in the folder.",
+      "Afterwards, delete all but this many of the cluster's backups in the directory.",
       valueName: "count"
     )
   )
@@ -50,7 +50,7 @@ struct BackupCommand: ConsoleCommand {
     guard let keep else { return }
     guard keep > 0 else { throw ValidationError("--keep must be at least 1") }
     guard output == nil || isFolder else {
-      throw ValidationError("--keep needs a folder that exists as --output")
+      throw ValidationError("--keep needs a directory that exists as --output")
     }
   }
 

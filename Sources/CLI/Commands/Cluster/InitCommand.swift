@@ -43,7 +43,9 @@ struct InitCommand: ConsoleCommand {
   )
   var example: String?
 
-  @Option(help: ArgumentHelp("Convert this file or folder; repeat it for more.", valueName: "path"))
+  @Option(
+    help: ArgumentHelp("Convert this file or directory; repeat it for more.", valueName: "path")
+  )
   var from: [String] = []
 
   @Option(help: "Convert with the defaults of k3s or rke2 (default: as keys and paths suggest).")
@@ -81,7 +83,7 @@ struct InitCommand: ConsoleCommand {
   @Option(help: ArgumentHelp("Wait this long for slow hosts.", valueName: "seconds"))
   var timeout: Int?
 
-  /// The former name of --timeout.
+  /// The previous name of --timeout.
   @Option(help: .hidden)
   var patience: Int?
 
@@ -149,7 +151,7 @@ struct InitCommand: ConsoleCommand {
     guard !hosts.isEmpty else {
       let name = example ?? SpecExample.names[0]
       let advice: String =
-        "# Before you commit this folder, add the .gitignore of docs/secrets.md.\n"
+        "# Before you commit this directory, add the .gitignore of docs/secrets.md.\n"
       await console.out(try advice + (SpecExample.text(named: name, release: version()) ?? ""))
       return
     }
@@ -212,7 +214,7 @@ struct InitCommand: ConsoleCommand {
     )
   }
 
-  /// Makes a path absolute, because a relative one in a spec starts at the spec's folder.
+  /// Makes a path absolute, because a relative one in a spec starts at the spec's directory.
   private static func independentOfSpec(_ path: String) -> String {
     path.hasPrefix("/") || path.hasPrefix("~/")
       ? path : "\(FileManager.default.currentDirectoryPath)/\(path)"

@@ -18,7 +18,7 @@ struct KubeconfigCommand: ConsoleCommand {
     commandName: "kubeconfig",
     abstract: "Print a kubeconfig, or add the administrator's to kubectl's.",
     discussion: """
-      No host is contacted: the credentials are in the state folder. For an EKS cluster the file \
+      No host is contacted: the credentials are in the state directory. For an EKS cluster the file \
       names this program, which gets tokens for your AWS credentials.
 
         kubewright kubeconfig --merge                  # adds a context to ~/.kube/config

@@ -9,11 +9,11 @@ import Values
 struct RenderCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
     commandName: "render",
-    abstract: "Write everything that each host should have to a folder, and change no host.",
+    abstract: "Write everything that each host should have to a directory, and change no host.",
     discussion: """
       DIR/hosts/NAME/rootfs has the files as on the host, and DIR/hosts/NAME/apply.sh is the script \
-      that up would send. Facts about the hosts come from the state folder, where up records them, \
-      from --facts, or else from the hosts. The output holds secrets. If the state folder has no \
+      that up would send. Facts about the hosts come from the state directory, where up records them, \
+      from --facts, or else from the hosts. The output holds secrets. If the state directory has no \
       keys yet, those in the output are samples, and are not kept.
 
       With --format cloud-init, DIR/groups/NAME has the user data of each group with `join`, for \

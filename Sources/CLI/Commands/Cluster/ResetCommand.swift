@@ -17,7 +17,7 @@ struct ResetCommand: ConsoleCommand {
     commandName: "reset",
     abstract: "Remove the cluster and its data from the hosts.",
     discussion: """
-      Removes everything that Kubewright put on the hosts. The state folder with the keys stays, so \
+      Removes everything that Kubewright put on the hosts. The state directory with the keys stays, so \
       that up can create the same cluster again; --forget removes it too, and the context that \
       kubeconfig --merge added. With --host the cluster continues without that host: its member \
       leaves etcd, and its node is deleted.
@@ -37,7 +37,9 @@ struct ResetCommand: ConsoleCommand {
   @Flag(name: .shortAndLong, help: "Remove without asking.")
   var yes = false
 
-  @Flag(help: "Remove the state folder too: its keys, certificates and records cannot be restored.")
+  @Flag(
+    help: "Remove the state directory too: its keys, certificates and records cannot be restored."
+  )
   var forget = false
 
   func validate() throws {

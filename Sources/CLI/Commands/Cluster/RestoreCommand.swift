@@ -59,7 +59,7 @@ struct RestoreCommand: ConsoleCommand {
   )
   var snapshot: String?
 
-  @Flag(help: "Bring back only the state folder, and leave the hosts and their data alone.")
+  @Flag(help: "Bring back only the state directory, and leave the hosts and their data alone.")
   var keysOnly = false
 
   @Flag(help: "Prove the data and show the plan, but change nothing.")
@@ -68,7 +68,7 @@ struct RestoreCommand: ConsoleCommand {
   @Flag(help: "Begin anew, although the last restore was the same; this discards later writes.")
   var again: Bool = false
 
-  @Flag(help: "Bring the former data back, while a restore has stopped the cluster.")
+  @Flag(help: "Bring the previous data back, while a restore has stopped the cluster.")
   var undo: Bool = false
 
   @OptionGroup var spec: SpecOptions
@@ -184,7 +184,7 @@ struct RestoreCommand: ConsoleCommand {
     try await spec.session(console, addresses: .restoring(backup: nil)) { session in
       try await UndoOperation(session, timeout: spec.healthLimit).run { steps in
         for line in StepText.lines(steps) { await console.say(line) }
-        try await console.require("Bring the former data of \(session.cluster.name) back?", yes)
+        try await console.require("Bring the previous data of \(session.cluster.name) back?", yes)
       }
     }
   }

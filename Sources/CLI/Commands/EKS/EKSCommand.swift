@@ -95,7 +95,7 @@ struct EKSDiscoverCommand: ConsoleCommand {
   @Option(help: ArgumentHelp("How long to wait for instance metadata.", valueName: "seconds"))
   var timeout: Int = 30
 
-  /// The former name of --timeout.
+  /// The previous name of --timeout.
   @Option(help: .hidden)
   var patience: Int?
 

@@ -16,7 +16,8 @@ struct StateCommand: AsyncParsableCommand {
 private struct ShareCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
     commandName: "share",
-    abstract: "Keep the state folder on the control-plane hosts too, encrypted with a passphrase.",
+    abstract:
+      "Keep the state directory on the control-plane hosts too, encrypted with a passphrase.",
     discussion: "Later commands store their changes there by themselves."
   )
 
@@ -56,7 +57,7 @@ private struct PullCommand: ConsoleCommand {
 private struct RecoverCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
     commandName: "recover",
-    abstract: "Take a running cluster back after its state folder is lost.",
+    abstract: "Take a running cluster back after its state directory is lost.",
     discussion: """
       It needs only the spec and SSH. It reads the keys of tokens and Secrets from the control \
       planes, and replaces the CAs. Services restart host by host, and all workloads once. Data and \

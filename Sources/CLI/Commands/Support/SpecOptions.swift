@@ -49,7 +49,7 @@ struct SpecOptions: ParsableArguments {
   )
   var seconds: Int?
 
-  /// The former name of --timeout.
+  /// The previous name of --timeout.
   @Option(name: .customLong("patience"), help: .hidden)
   var formerSeconds: Int?
 
@@ -254,7 +254,7 @@ struct SpecArguments: ParsableArguments {
   }
 }
 
-/// The folder for binaries and root file systems: `${XDG_CACHE_HOME:-~/.cache}/kubewright`.
+/// The directory for binaries and root file systems: `${XDG_CACHE_HOME:-~/.cache}/kubewright`.
 func cacheFolder() -> String {
   let environment = ProcessInfo.processInfo.environment
   if let cache = environment["XDG_CACHE_HOME"], cache.hasPrefix("/") {

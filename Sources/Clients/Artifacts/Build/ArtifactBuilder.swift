@@ -2,7 +2,7 @@
 
 import Values
 
-/// Builds binaries on this computer, or unpacks them from Debian's packages.
+/// Builds binaries on this machine, or unpacks them from Debian's packages.
 struct ArtifactBuilder: Sendable {
   let cache: String
   let artifactCache: ArtifactCache

@@ -21,7 +21,7 @@ struct GoToolchain: Sendable {
     return try LocalFile.read(program)
   }
 
-  /// Returns the environment for a build for `architecture`; nil stands for this computer's.
+  /// Returns the environment for a build for `architecture`; nil stands for this machine's.
   func environment(
     for architecture: Architecture?,
     tree: SourceTree? = nil,
@@ -41,7 +41,7 @@ struct GoToolchain: Sendable {
     }
     if let tree {
       environment["GOPATH"] = tree.goPath
-      // Go takes its folder's path from PWD. Without PWD it follows the link to the tree, whose
+      // Go takes its directory's path from PWD. Without PWD it follows the link to the tree, whose
       // real path is outside the Go path.
       environment["PWD"] = mode == .goPath ? tree.folderInGoPath : tree.folder
     }

@@ -29,7 +29,7 @@ struct KubernetesBuild: Sendable {
 
   private static let targetPrefix = "programs-"
 
-  /// Builds the binaries, and returns their folder.
+  /// Builds the binaries, and returns their directory.
   func run() async throws -> String {
     try checkDisk()
     let clock = ContinuousClock()
@@ -37,7 +37,7 @@ struct KubernetesBuild: Sendable {
     let stage = "build Kubernetes \(version) for \(architecture.rawValue)"
     await progress(.started(stage: "\(stage): \(names.map(\.rawValue).joined(separator: ", "))"))
     let overlay = try await overlay()
-    // Each run has its own folder, because the Go process of a killed run may still be writing.
+    // Each run has its own directory, because the Go process of a killed run may still be writing.
     for name in LocalFile.names(in: work) where name.hasPrefix(Self.targetPrefix) {
       try LocalFile.remove("\(work)/\(name)")
     }
@@ -134,7 +134,7 @@ struct KubernetesBuild: Sendable {
       .artifact,
       "building Kubernetes needs \(needed >> 30) GiB of free disk space at \(work)",
       why: "\(free >> 20) MiB are free",
-      remedy: "delete some files, or set XDG_CACHE_HOME to a folder on another disk"
+      remedy: "delete some files, or set XDG_CACHE_HOME to a directory on another disk"
     )
   }
 }

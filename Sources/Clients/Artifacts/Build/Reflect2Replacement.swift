@@ -9,7 +9,7 @@ import Values
 struct Reflect2Replacement: Sendable {
   let tree: SourceTree
   let debian: DebianArchive
-  /// The folder for the library; the source tree is not changed.
+  /// The directory for the library; the source tree is not changed.
   let output: String
 
   private static let library = "github.com/modern-go/reflect2"

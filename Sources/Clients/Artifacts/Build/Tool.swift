@@ -49,7 +49,7 @@ struct Prerequisite: Sendable, Equatable {
     package: "debian-archive-keyring"
   )
 
-  /// Returns what static C code for `architecture` needs; nil if this computer cannot build it.
+  /// Returns what static C code for `architecture` needs; nil if this machine cannot build it.
   static func compiler(for architecture: Architecture) -> [Self]? {
     let gcc = Self(path: "gcc", package: "gcc")
     return switch architecture {
@@ -83,7 +83,7 @@ struct Prerequisite: Sendable, Equatable {
         .artifact,
         "\(purpose) needs packages that are not installed: \(packages)",
         remedy: missing.contains(apt)
-          ? "build on Debian, or add a mirror or a folder of binaries to spec.artifacts.sources"
+          ? "build on Debian, or add a mirror or a directory of binaries to spec.artifacts.sources"
           : "apt-get install \(packages)"
       )
     }

@@ -26,7 +26,7 @@ package struct Availability: Sendable, Equatable, Encodable {
 }
 
 extension Availability {
-  /// Creates the state of an image in an archive on this computer.
+  /// Creates the state of an image in an archive on this machine.
   package init(_ name: String, for architecture: Architecture, foundAt path: String) {
     self = SourceAnswer(.found, at: path).of(name, architecture)
   }

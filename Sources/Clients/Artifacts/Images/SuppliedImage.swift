@@ -10,7 +10,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// An archive of images in one of the user's folders.
+/// An archive of images in one of the user's directories.
 package struct SuppliedImage: Sendable, Equatable, Codable {
   /// Absolute.
   package var path: String
@@ -24,7 +24,7 @@ package struct SuppliedImage: Sendable, Equatable, Codable {
 }
 
 extension ArtifactSource {
-  /// The folder of this source whose files are not known; nil if there is none.
+  /// The directory of this source whose files are not known; nil if there is none.
   ///
   /// An empty source counts, because its disk may not be mounted.
   package var unreadFolder: String? {
@@ -38,7 +38,7 @@ extension ArtifactSource {
 }
 
 extension ArtifactStore {
-  /// Returns the archives for `architecture` in the folders and bundles of `sources`:
+  /// Returns the archives for `architecture` in the directories and bundles of `sources`:
   /// `ARCH/images/*.tar` and `images/*.tar`.
   ///
   /// An archive is read again only after it has changed.

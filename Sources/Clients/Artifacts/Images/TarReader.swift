@@ -39,7 +39,7 @@ struct TarReader {
         }
         let name = Self.name(in: header)
         offset += blockSize
-        // Links, devices, folders and pipes have no content, whatever their size says.
+        // Links, devices, directories and pipes have no content, whatever their size says.
         if (0x31...0x36).contains(header[156]) { continue }
         if let wanted = names.first(where: { $0 == name || "./" + $0 == name }),
           [0, 0x30].contains(header[156])

@@ -7,7 +7,7 @@ extension ArtifactDownloader {
   struct Offer: Sendable {
     let release: DownloadSite.Release
     let expectation: Download.Expectation
-    /// nil if this computer needs the file itself, or if the site does not say.
+    /// nil if this machine needs the file itself, or if the site does not say.
     let size: Int?
   }
 
@@ -39,7 +39,7 @@ extension ArtifactDownloader {
     return try await download.size(of: release.url)
   }
 
-  /// Returns what hosts need to download the binaries; nothing if this computer must fetch them.
+  /// Returns what hosts need to download the binaries; nothing if this machine must fetch them.
   func remoteFiles(of offer: Offer, _ request: ArtifactRequest) -> [RemoteFile] {
     guard let size = offer.size, let digest = offer.expectation.sha256 else { return [] }
     let release = offer.release

@@ -152,7 +152,7 @@ struct ArtifactDownloader: Sendable {
     return .file(path, try digest ?? LocalFile.digest(of: path))
   }
 
-  /// Unpacks the members of the archive at `path`, and returns their folder, which the caller
+  /// Unpacks the members of the archive at `path`, and returns their directory, which the caller
   /// removes.
   func unpack(_ release: DownloadSite.Release, _ path: String) async throws -> String {
     let members: [String] = release.names.compactMap { release.members[$0] }

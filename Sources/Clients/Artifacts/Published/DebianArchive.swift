@@ -11,7 +11,7 @@ import Foundation
 
 /// Fetches packages from Debian's archive through apt, with separate package lists and settings.
 ///
-/// It uses the mirror in this computer's apt configuration, and does not change that. apt checks
+/// It uses the mirror in this machine's apt configuration, and does not change that. apt checks
 /// signatures and digests.
 struct DebianArchive: Sendable {
   /// `apt` in the cache.
@@ -90,7 +90,7 @@ struct DebianArchive: Sendable {
     return newest
   }
 
-  /// Fetches the source package of Kubernetes, and unpacks it with its patches to the new folder
+  /// Fetches the source package of Kubernetes, and unpacks it with its patches to the new directory
   /// `target`.
   func unpackKubernetes(into target: String) async throws {
     let downloads = "\(folder)/kubernetes"
@@ -173,7 +173,7 @@ struct DebianArchive: Sendable {
     return try await body(options)
   }
 
-  /// Returns the Debian mirror that this computer's apt uses, or else that of debootstrap.
+  /// Returns the Debian mirror that this machine's apt uses, or else that of debootstrap.
   /// - Throws: `Failure(.artifact)` if there is none.
   private func mirror() async throws -> String {
     let outcome = try? await LocalCommand([
@@ -191,7 +191,7 @@ struct DebianArchive: Sendable {
       throw Failure(
         .artifact,
         "this computer knows no mirror of Debian's archive",
-        remedy: "run `apt-get install debootstrap`, or add a mirror or a folder of binaries to "
+        remedy: "run `apt-get install debootstrap`, or add a mirror or a directory of binaries to "
           + "spec.artifacts.sources"
       )
     }

@@ -32,13 +32,13 @@ struct Download: Sendable {
     }
   }
 
-  /// The folder for partial files, with which later runs continue.
+  /// The directory for partial files, with which later runs continue.
   var folder: String
   /// The pause before each further attempt.
   var pauses: [Duration] = [.seconds(1), .seconds(3), .seconds(8)]
   /// Changes to the environment that curl inherits.
   var variables: [String: String?] = [:]
-  /// A file with the certificate authorities to trust; nil for those of this computer.
+  /// A file with the certificate authorities to trust; nil for those of this machine.
   var authorityFile: String?
   private let environment: [String: String]
 
@@ -57,7 +57,7 @@ struct Download: Sendable {
   /// curl's exit code if the answer is larger than `--max-filesize`.
   private static let tooLarge: Int32 = 63
 
-  /// Whether `url` uses HTTPS, or HTTP on this computer.
+  /// Whether `url` uses HTTPS, or HTTP on this machine.
   static func isAllowed(_ url: String) -> Bool {
     if url.hasPrefix("https://") { return true }
     guard url.hasPrefix("http://") else { return false }

@@ -65,7 +65,7 @@ struct DownloadSite: Sendable {
     let version = request.version(of: name)
     let project: String = name.software?.project ?? ""
 
-    /// `list` is a file of checksums in the same folder; without one, the file has its own.
+    /// `list` is a file of checksums in the same directory; without one, the file has its own.
     func file(
       _ site: String,
       _ folder: String,

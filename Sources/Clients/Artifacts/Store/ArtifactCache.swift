@@ -154,7 +154,7 @@ struct ArtifactCache: Sendable {
     }
   }
 
-  /// Removes the file of an artifact, its record, and the folders that are empty then.
+  /// Removes the file of an artifact, its record, and the directories that are empty then.
   func remove(_ artifact: StoredArtifact) throws {
     try LocalFile.remove(artifact.path + ".json")
     try LocalFile.remove(artifact.path)

@@ -70,7 +70,7 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   /// Whether clusters work without it: nodes pull images, and etcd is not saved or restored.
   var isOptional: Bool { family == .image || self == .etcdctl || self == .etcdutl }
 
-  /// Whether a file in a folder of the user wins over a download, wherever the folder stands.
+  /// Whether a file in a directory of the user wins over a download, wherever the directory stands.
   var prefersFolders: Bool {
     [.flannel, .flannelPlugin, .kubeRouter, .crictl, .kata, .gvisor, .containerd, .runc].contains(
       family
@@ -97,7 +97,7 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
     case cloudProvider
     case kata
     case gvisor
-    /// Only the user can supply it, in a folder.
+    /// Only the user can supply it, in a directory.
     case supplied
   }
 

@@ -20,10 +20,10 @@ package struct ArtifactRequest: Sendable, Equatable {
   package var needed: [ArtifactName]
   package var needs = Need.files
   package var pins = Pins()
-  /// The software that may have a former default, if no source has the present one.
+  /// The software that may have a previous default, if no source has the present one.
   private var defaulted: Set<Software> = []
 
-  /// What this computer needs of the binaries.
+  /// What this machine needs of the binaries.
   package enum Need: Sendable {
     case files
     /// Hosts download them, or the archives that have them.
@@ -131,7 +131,7 @@ extension String {
   }
 }
 
-/// A binary or image archive on this computer.
+/// A binary or image archive on this machine.
 package struct StoredArtifact: Sendable, Equatable, Codable {
   package var name: ArtifactName
   /// The version as its project writes it, or an image's reference.
@@ -152,7 +152,7 @@ package struct StoredArtifact: Sendable, Equatable, Codable {
   package var url: String?
   /// The SHA-256 digest of the file at `url`, which may be an archive.
   package var published: Digest?
-  /// The release that a folder's etcd names, whatever was requested.
+  /// The release that a directory's etcd names, whatever was requested.
   package var release: KubernetesVersion?
 
   /// The file's path in the archive at `url`; nil if that is the file itself.

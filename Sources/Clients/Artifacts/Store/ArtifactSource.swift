@@ -8,14 +8,14 @@ package enum ArtifactSource: Sendable, Equatable {
   case published
   /// A mirror with the paths of these sites under one base URL.
   case mirror(String)
-  /// A folder of binaries (`ARCH/NAME` or `NAME`) and image archives (`ARCH/images` or `images`),
+  /// A directory of binaries (`ARCH/NAME` or `NAME`) and image archives (`ARCH/images` or `images`),
   /// which are used in place.
   case folder(String)
   /// A file that `kubewright artifacts bundle` wrote.
   case bundle(String)
   /// The running kubewright binary, by path, for hosts that need one.
   case own(String)
-  /// Built on this computer from Debian's source package, or unpacked from its binary packages.
+  /// Built on this machine from Debian's source package, or unpacked from its binary packages.
   case build
 
   /// The minor of Kubernetes in Debian's source package.
@@ -33,7 +33,7 @@ package enum ArtifactSource: Sendable, Equatable {
     }
   }
 
-  /// The source's folder in the cache.
+  /// The source's directory in the cache.
   var folderName: String {
     switch self {
     case .published: "published"

@@ -8,9 +8,9 @@ package import FoundationEssentials
 package import Foundation
 #endif
 
-/// Fetches or builds the binaries and images that clusters need, and caches them on this computer.
+/// Fetches or builds the binaries and images that clusters need, and caches them on this machine.
 package struct ArtifactStore: Sendable {
-  /// The folder of binaries, source trees and Go's build cache; created on first use.
+  /// The directory of binaries, source trees and Go's build cache; created on first use.
   package let cache: String
 
   /// The kubewright binary for hosts that need one, if no source has it.
@@ -20,7 +20,7 @@ package struct ArtifactStore: Sendable {
   /// The site of the source `published`.
   var publishedSite = DownloadSite.official
 
-  /// Creates a store in the folder `cache`.
+  /// Creates a store in the directory `cache`.
   ///
   /// `own` is the path of the running binary, if hosts may get a copy of it.
   package init(cache: String, own: String? = nil) {
@@ -140,7 +140,7 @@ package struct ArtifactStore: Sendable {
     return stored
   }
 
-  /// Builds the artifacts of `request` on this computer.
+  /// Builds the artifacts of `request` on this machine.
   ///
   /// Kubernetes is built from the source tree `tree` or from Debian's source package. etcd, CNI
   /// plugins and busybox come from Debian's binary packages. A given tree is built every time,

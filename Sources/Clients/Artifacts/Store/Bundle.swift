@@ -51,7 +51,7 @@ struct Bundle: Sendable {
     try LocalFile.settle("\(path).part", at: path)
   }
 
-  /// Unpacks it below `cache`, unless that has been done, and returns the folder.
+  /// Unpacks it below `cache`, unless that has been done, and returns the directory.
   /// - Throws: `Failure(.artifact)` if it is no bundle, or a file in it is damaged.
   func unpacked(in cache: String) async throws -> String {
     guard let status = FileStatus(of: path) else {
@@ -118,7 +118,7 @@ struct Bundle: Sendable {
 extension ArtifactStore {
   /// Writes a bundle with binaries and image archives of one release.
   ///
-  /// `others` has further files: their paths on this machine, by their paths in a folder source.
+  /// `others` has further files: their paths on this machine, by their paths in a directory source.
   package func bundle(
     _ files: [Architecture: (stored: [StoredArtifact], images: [SuppliedImage])],
     others: [String: String] = [:],
@@ -140,7 +140,7 @@ extension ArtifactStore {
     try await Bundle(path: path.absolutePath).write(contents, work: "\(cache)/work")
   }
 
-  /// Returns the sources with folders in the place of bundles.
+  /// Returns the sources with directories in the place of bundles.
   func opened(_ sources: [ArtifactSource], for release: KubernetesVersion) async throws
     -> [ArtifactSource]
   {

@@ -27,7 +27,7 @@ package struct ChartArchive: Sendable, Equatable {
 
 extension ArtifactStore {
   /// Returns the path of a chart's archive: in a bundle, in the cache, or after `pull` has put it
-  /// into the empty folder that it gets.
+  /// into the empty directory that it gets.
   ///
   /// Without a digest in the spec, a download must have the `known` one.
   /// - Throws: `Failure(.artifact)` if the archive has another digest, and the errors of `pull`.

@@ -42,14 +42,14 @@ package enum HelmProgram {
     "v" + pins.version(of: .helm, at: Catalog.standard.newest.minor)
   }
 
-  /// Returns its path in a folder source or a bundle, which is also that in Helm's own archive.
+  /// Returns its path in a directory source or a bundle, which is also that in Helm's own archive.
   package static func member(for machine: OperatorMachine) -> String { "\(machine)/helm" }
 }
 
 extension ArtifactStore {
-  /// Returns the path of Helm for `machine`: from a folder, a bundle, the cache or a site.
+  /// Returns the path of Helm for `machine`: from a directory, a bundle, the cache or a site.
   ///
-  /// `release` selects the folder of a bundle.
+  /// `release` selects the directory of a bundle.
   /// - Throws: `Failure(.artifact)` with the reason of each source.
   package func helm(
     for machine: OperatorMachine = .current,
@@ -62,7 +62,7 @@ extension ArtifactStore {
     let sources = try await opened(sources, for: release)
     let supplied = supplied([member] + (machine == .current ? ["helm"] : []), in: sources)
     let sites = try sources.compactMap { try downloader(for: $0, progress: progress) }
-    // The cache does not keep the archive, so the folder's name tells which pin it has matched.
+    // The cache does not keep the archive, so the directory's name tells which pin it has matched.
     let pin: Pin? = DownloadSite.official.helm(for: machine, pins: pins).pin
     let suffix: String = pin.map { "-\($0.digest.short)" } ?? ""
     func cached(_ site: ArtifactDownloader) -> String {
@@ -94,7 +94,7 @@ extension ArtifactStore {
         "no source has Helm \(wanted), which renders spec.charts",
         why: reasons.isEmpty ? nil : reasons.joined(separator: "\n"),
         remedy:
-          "unpack \(DownloadSite.official.helm(for: machine, pins: pins).url) in a folder, and add "
+          "unpack \(DownloadSite.official.helm(for: machine, pins: pins).url) in a directory, and add "
           + "{folder: PATH} to spec.artifacts.sources\(unchecked ?? "")"
       )
     }
@@ -125,7 +125,7 @@ extension ArtifactStore {
     }
   }
 
-  /// Returns the first of the files `names` that a folder among `sources` has.
+  /// Returns the first of the files `names` that a directory among `sources` has.
   func supplied(_ names: [String], in sources: [ArtifactSource]) -> String? {
     for case .folder(let folder) in sources {
       let paths = names.map { "\(folder)/\($0)" }

@@ -12,16 +12,16 @@ import Foundation
 
 /// Reads, writes and moves files of the cache; readers never see a partial file.
 enum LocalFile {
-  /// Creates the folder `path` and its parents.
+  /// Creates the directory `path` and its parents.
   static func makeFolder(_ path: String) throws {
     do {
       try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: true)
     } catch {
-      throw Failure(.state, "cannot create the folder \(path)", why: Failure.reason(of: error))
+      throw Failure(.state, "cannot create the directory \(path)", why: Failure.reason(of: error))
     }
   }
 
-  /// Removes the file or folder at `path`, if there is one.
+  /// Removes the file or directory at `path`, if there is one.
   static func remove(_ path: String) throws {
     do {
       try FileManager.default.removeItem(atPath: path)
@@ -87,7 +87,7 @@ enum LocalFile {
     }
   }
 
-  /// Moves the folder at `source` to `target`, which must not exist.
+  /// Moves the directory at `source` to `target`, which must not exist.
   static func move(_ source: String, to target: String) throws {
     guard rename(source, target) == 0 else {
       throw Failure(
@@ -115,7 +115,7 @@ enum LocalFile {
     return lstat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFLNK
   }
 
-  /// Returns the sorted names in the folder at `path`; empty if there is no folder.
+  /// Returns the sorted names in the directory at `path`; empty if there is no directory.
   static func names(in path: String) -> [String] {
     ((try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []).sorted()
   }

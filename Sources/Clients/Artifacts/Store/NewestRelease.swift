@@ -67,7 +67,7 @@ extension ArtifactStore {
     }
   }
 
-  /// Returns the newest Kubernetes release that this computer can download or build.
+  /// Returns the newest Kubernetes release that this machine can download or build.
   ///
   /// That is the newest of `candidates` on a download site of `sources`, or else the release that
   /// can be built.

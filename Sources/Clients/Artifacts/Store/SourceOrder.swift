@@ -10,7 +10,7 @@ struct SourceOrder: Sendable {
 
   /// Returns the artifacts that are settled, each from the first source that has it.
   ///
-  /// A new file in a folder is not settled until the sites and builds before it have been asked.
+  /// A new file in a directory is not settled until the sites and builds before it have been asked.
   func settled(_ request: ArtifactRequest) -> [ArtifactName: StoredArtifact] {
     var found: [ArtifactName: StoredArtifact] = [:]
     for name in request.needed {
@@ -24,7 +24,7 @@ struct SourceOrder: Sendable {
     return found
   }
 
-  /// Returns a note for each folder whose binaries are passed over, because of their release.
+  /// Returns a note for each directory whose binaries are passed over, because of their release.
   func notes(on stored: [ArtifactName: StoredArtifact], _ request: ArtifactRequest) -> [String] {
     sources.indices.compactMap { index in
       let later = Set(sources[index...].dropFirst().map(\.label))

@@ -9,7 +9,7 @@ struct SourceResult: Sendable {
   var reasons: [String] = []
   /// Whether a download site says that it does not have this release of Kubernetes.
   var lacksRelease = false
-  /// Whether a folder has binaries of another release of Kubernetes.
+  /// Whether a directory has binaries of another release of Kubernetes.
   var hasOtherRelease = false
 
   mutating func merge(_ other: SourceResult) {
@@ -32,7 +32,7 @@ struct SourceResult: Sendable {
         !Catalog.publishedArchitectures.contains(request.architecture)
       {
         "Kubernetes publishes few releases or none for \(request.architecture.rawValue): use a 64-bit "
-          + "system, or add a folder with your own build to spec.artifacts.sources"
+          + "system, or add a directory with your own build to spec.artifacts.sources"
       } else if lacksRelease, lacksKubernetes {
         "choose a release that https://kubernetes.io/releases lists"
       } else if hasOtherRelease, lacksKubernetes {
@@ -40,9 +40,9 @@ struct SourceResult: Sendable {
           + "kubernetes.version"
       } else if supplied.isEmpty {
         "if this machine needs a proxy, set HTTPS_PROXY, and have the proxy allow these sites; "
-          + "otherwise add a mirror or a folder that has them to spec.artifacts.sources"
+          + "otherwise add a mirror or a directory that has them to spec.artifacts.sources"
       } else {
-        "put \(supplied.joined(separator: " and ")) into a folder, and add {folder: PATH} to "
+        "put \(supplied.joined(separator: " and ")) into a directory, and add {folder: PATH} to "
           + "spec.artifacts.sources; Kubewright cannot download them"
           + (missing.contains(.kubewright)
             ? "; or run the kubewright that scripts/static builds: hosts get a copy of it" : "")

@@ -67,7 +67,7 @@ package enum FactKey: String, Sendable, CaseIterable {
   case watchGauge
   /// The label of control-plane nodes.
   case controlPlaneLabel
-  /// The CRI-O project's repository of packages for a CRI-O minor, without its last folder (`rpm`,
+  /// The CRI-O project's repository of packages for a CRI-O minor, without its last directory (`rpm`,
   /// `deb`); empty where there is none.
   case crioRepository
   /// The address in the user ID of the key that signs this repository; empty where there is none.

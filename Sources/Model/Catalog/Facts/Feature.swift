@@ -40,7 +40,7 @@ package enum Feature: String, Sendable, CaseIterable {
   case clientsRereadCertificates
   /// The API server takes renewed certificates without a restart, at the latest after a minute.
   ///
-  /// In 1.25 and before, its open connections to kubelets keep the former one until kubelets
+  /// In 1.25 and before, its open connections to kubelets keep the previous one until kubelets
   /// restart.
   case apiServerRereadsCertificates
   /// Pods get tokens that expire, instead of one in a secret, which is valid as long as the secret

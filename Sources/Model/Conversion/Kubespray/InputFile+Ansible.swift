@@ -4,7 +4,7 @@ import Spec
 package import Values
 import YAML
 
-/// The kinds of files in the folder of an inventory.
+/// The kinds of files in the directory of an inventory.
 extension InputFile {
   package static let variableFolders = ["group_vars", "host_vars"]
 
@@ -57,7 +57,7 @@ extension InputFile {
     if hasExtraVariables { return .group("all") }
     let parts = (pathInFolder ?? "").split(separator: "/").map { String($0) }
     guard parts.count > 1, Self.variableFolders.contains(parts[0]) else { return nil }
-    // In the folder of a group, Ansible skips files such as all.yml.bak.
+    // In the directory of a group, Ansible skips files such as all.yml.bak.
     guard parts.count == 2 || mayBeYAML || parts.last?.contains(".") == false else { return nil }
     let name = parts[1].replacing(/\.(?:ya?ml|json)$/, with: "")
     return parts[0] == "group_vars" ? .group(name) : .host(name)

@@ -97,7 +97,7 @@ extension Kubespray {
     let key = ssh("identityFile", host)
     draft.copy(key, to: path["identityFile"], .kept)
     if let first = key?.text?.first, first != "/", first != "~" {
-      draft.remark(key, "this path now starts at the folder of the spec: check it")
+      draft.remark(key, "this path now starts at the directory of the spec: check it")
     }
   }
 

@@ -108,7 +108,7 @@ struct Kubespray: Tool {
       draft.warn(
         root,
         "this listing lacks the group k8s_cluster and its group_vars, because kubespray adds that "
-          + "group only when it runs: convert the inventory's folder instead"
+          + "group only when it runs: convert the inventory's directory instead"
       )
     }
     let owners: Set<AnsibleVariables.Owner> = Set(inventory.hosts.flatMap(AnsibleVariables.owners))

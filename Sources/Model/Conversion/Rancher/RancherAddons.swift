@@ -146,7 +146,7 @@ struct RancherAddons {
     draft.remark(
       root,
       routine: "server/manifests",
-      "nothing applies the folder server/manifests, or HelmChart and HelmChartConfig objects: move "
+      "nothing applies the directory server/manifests, or HelmChart and HelmChartConfig objects: move "
         + "yours to spec.manifests and spec.charts"
     )
   }

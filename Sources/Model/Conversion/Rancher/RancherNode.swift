@@ -3,7 +3,7 @@
 import Values
 import YAML
 
-/// The configuration of one node of k3s or RKE2: a file, and those in its folder `FILE.d`.
+/// The configuration of one node of k3s or RKE2: a file, and those in its directory `FILE.d`.
 struct RancherNode {
   let file: String
   let root: Source

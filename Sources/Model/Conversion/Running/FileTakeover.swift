@@ -42,7 +42,7 @@ struct FileTakeover {
 
   /// Returns the new path of a file, in which the paths of further files are new too.
   ///
-  /// The former program still reads its own files, which may lie among the cluster's keys.
+  /// The previous program still reads its own files, which may lie among the cluster's keys.
   private func relocate(_ path: String, depth: Int, _ account: inout TakeoverDraft) -> String {
     let parent: Substring = path[...(path.lastIndex(of: "/") ?? path.startIndex)]
     let text: String = (program.files[path] ?? "").replacing(/(?m)^([^#\n]*: *["']?)([\w.\/-]+)/) {

@@ -6,7 +6,7 @@ import YAML
 
 /// The spec with which a running cluster keeps its behaviour, and all that changes nevertheless.
 package struct Takeover: Sendable {
-  /// The folder beside the spec for copies of the hosts' files, whose names the hosts choose.
+  /// The directory beside the spec for copies of the hosts' files, whose names the hosts choose.
   package static let folder: String = "adopted"
 
   /// The content of cluster.yaml.

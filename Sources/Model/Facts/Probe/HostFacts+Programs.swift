@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 extension HostFacts {
-  /// Whether Kubewright mounts a folder of its own at /usr/local, because /usr is read-only.
+  /// Whether Kubewright mounts a directory of its own at /usr/local, because /usr is read-only.
   ///
   /// Once it is mounted, /usr/local is writable. If only /usr/local is read-only, it belongs to the
   /// site.

@@ -4,7 +4,7 @@ package import Values
 
 /// The capabilities that the probe found on a host, independent of its distribution.
 ///
-/// They are stored in the state folder, so that rendering and planning do not need the host.
+/// They are stored in the state directory, so that rendering and planning do not need the host.
 package struct HostFacts: Sendable, Equatable, Codable {
   /// `uname -n`.
   package var hostname: String
@@ -105,16 +105,16 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var firewalld: FirewalldFacts?
   /// The user's own nftables chains that refuse traffic; nil if there are none.
   package var filterChains: [FilterChain]?
-  /// Image folders on file systems without file types in directories (XFS with ftype=0), which
+  /// Image directories on file systems without file types in directories (XFS with ftype=0), which
   /// overlays need; nil if there are none.
   package var withoutFileTypes: [String]?
   /// The programs of a control plane that kubeadm runs here as static pods; nil if there are none.
   package var staticPods: [String]?
-  /// The folder of an etcd service with data that somebody else set up; nil if there is none.
+  /// The directory of an etcd service with data that somebody else set up; nil if there is none.
   package var etcdData: String?
   /// The cgroup driver of an installed kubelet.
   package var kubeletDriver: String?
-  /// The folders in `Probe.programFolders` that are on read-only file systems; nil if there are
+  /// The directories in `Probe.programFolders` that are on read-only file systems; nil if there are
   /// none.
   package var readOnlyFolders: [String]?
   /// The file from which cloud-init writes /etc/hosts at each boot; nil if it does not.

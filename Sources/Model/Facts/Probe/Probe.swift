@@ -54,7 +54,7 @@ package enum Probe {
   /// The file that makes runc the default runtime of CRI-O.
   package static let crioRuntime = "/etc/crio/crio.conf.d/15-kubewright-runc.conf"
 
-  /// The folder that Kubewright mounts at /usr/local where /usr is read-only.
+  /// The directory that Kubewright mounts at /usr/local where /usr is read-only.
   package static let mountedPrograms = "/opt/kubewright-usr-local"
 
   /// Where kubeadm's packages put settings for kubelet.service.
@@ -85,7 +85,7 @@ package enum Probe {
     "/var/lib/rancher/rke2", "/var/snap/microk8s", "/var/lib/etcd/member",
   ]
 
-  /// The folders of our programs, and that of packages.
+  /// The directories of our programs, and that of packages.
   package static let programFolders = ["/usr/local/bin", "/opt", "/usr"]
 
   /// systemd units of time services.
@@ -100,12 +100,12 @@ package enum Probe {
   /// systemd units of firewalls.
   static let filterServices = ["firewalld.service"]
 
-  /// The folders in which runtimes store images.
+  /// The directories in which runtimes store images.
   static let storageFolders = [
     "/var/lib/containerd", "/var/lib/containers/storage", "/var/lib/docker",
   ]
 
-  /// The functions that check whether overlays work in these folders.
+  /// The functions that check whether overlays work in these directories.
   static let storageFunctions = Shell.library(PackageResources.storage_sh)
 
   /// Returns the script for the host's sh; `parse` reads its output.

@@ -6,7 +6,7 @@ package import Values
 package struct SystemSettings: Sendable, Equatable, Codable {
   /// The entries of NO_PROXY if systemd gives all services a proxy for HTTPS; nil if it does not.
   package var proxyExceptions: [String]?
-  /// The mount points of the folders for programs that are mounted with noexec, by folder.
+  /// The mount points of the directories for programs that are mounted with noexec, by directory.
   package var noexecMounts: [String: String] = [:]
   /// The chains that drop by default in the iptables backend that the command `iptables` does not
   /// use, by the program for that backend.
@@ -28,7 +28,7 @@ package struct SystemSettings: Sendable, Equatable, Codable {
 
   package init() {}
 
-  /// The folders that system.sh checks for noexec.
+  /// The directories that system.sh checks for noexec.
   package static let programs = "/usr/local/bin"
   package static let plugins = "/opt/cni/bin"
 

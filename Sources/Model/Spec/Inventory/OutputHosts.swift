@@ -204,7 +204,7 @@ struct OutputHosts {
   {
     var host: YAMLNode = value
     if case .scalar(let scalar) = value.content {
-      // A null must not become `ssh: null`, which is the operator's own computer.
+      // A null must not become `ssh: null`, which is the operator's own machine.
       guard scalar.kind == .text, let login = SSHSpec(argument: scalar.text) else {
         context.error(
           name.map { SpecPath("hosts", $0) } ?? SpecPath(),

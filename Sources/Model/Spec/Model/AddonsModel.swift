@@ -85,7 +85,7 @@ enum AddonsModel {
     .distinct(Codec<ManifestSource>.manifestSource.asLocalPath),
     change: .limited("A field that the API server keeps immutable; delete that object first.")
   ) {
-    "Kubernetes objects to apply: YAML or JSON files, folders of them, or https URLs with a "
+    "Kubernetes objects to apply: YAML or JSON files, directories of them, or https URLs with a "
       + "digest. Objects that you remove here are deleted from the cluster."
   }
 
@@ -106,7 +106,7 @@ enum AddonsModel {
   private static let storageType = Codec.choice(of: "a kind of storage") { (type: StorageType) in
     switch type {
     case .none: "Pods with such a claim wait until you install a default StorageClass."
-    case .localPath: "A folder on the node where the claim's first pod runs."
+    case .localPath: "A directory on the node where the claim's first pod runs."
     }
   }
 
@@ -151,7 +151,7 @@ extension Codec where Value == String {
 extension Codec where Value == ManifestSource {
   fileprivate static var manifestSource: Self {
     text(
-      "a file, a folder, or an https URL with its digest",
+      "a file, a directory, or an https URL with its digest",
       example: "manifests/",
       pattern: "^[^-].*$",
       maximumLength: 4096

@@ -22,7 +22,9 @@ enum ChartModel {
     none: "",
     absent: "required, except for a preset",
     change: .applied
-  ) { "The chart's name in the repository, or else its folder or archive, relative to this file." }
+  ) {
+    "The chart's name in the repository, or else its directory or archive, relative to this file."
+  }
 
   private static let fields: [Field<ChartSpec>] = [
     .required("name", \.name, .releaseName, change: .applied) {
@@ -38,7 +40,7 @@ enum ChartModel {
       absent: "`chart` is a path",
       change: .applied
     ) {
-      "The https URL of a chart repository, or the `oci://` URL of a registry's folder."
+      "The https URL of a chart repository, or the `oci://` URL of a registry's directory."
     },
     .optional(
       "login",

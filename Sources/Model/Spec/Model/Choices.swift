@@ -112,7 +112,7 @@ enum Choices {
     case .containerd: "containerd with runc."
     case .crio: "CRI-O, of the same minor as Kubernetes, with runc or crun."
     case .docker:
-      "Docker Engine. From Kubernetes 1.24 on, you provide cri-dockerd in a folder."
+      "Docker Engine. From Kubernetes 1.24 on, you provide cri-dockerd in a directory."
     }
   }
 
@@ -215,10 +215,10 @@ extension Codec where Value == ArtifactsSpec.Source {
         ),
         Pair(
           key: "folder",
-          doc: "A folder of binaries, as `ARCH/NAME` or `NAME`, and of image archives, as "
+          doc: "A directory of binaries, as `ARCH/NAME` or `NAME`, and of image archives, as "
             + "`ARCH/images/*.tar` or `images/*.tar`, relative to this file. Every worker loads "
             + "the images.",
-          codec: .path("a folder", example: "programs"),
+          codec: .path("a directory", example: "programs"),
           make: { .folder($0) },
           get: { if case .folder(let path) = $0 { path } else { nil } }
         ),

@@ -163,7 +163,7 @@ enum ClusterModel {
       .hostPath(example: "/etc/kubernetes/manifests"),
       absent: "kubelets run no static pods",
       change: .applied
-    ) { "A folder for manifests of static pods on control-plane hosts, such as kube-vip." },
+    ) { "A directory for manifests of static pods on control-plane hosts, such as kube-vip." },
     .conditional(
       "tokenIssuer",
       \.controlPlane.tokenIssuers,

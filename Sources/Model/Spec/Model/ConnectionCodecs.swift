@@ -87,7 +87,7 @@ extension Codec where Value == String {
     }
   }
 
-  /// A path on the operator's side: absolute, of the home folder, or beside the spec.
+  /// A path on the operator's side: absolute, of the home directory, or beside the spec.
   static func path(_ noun: String, example: String) -> Self {
     text(noun, example: example, pattern: "^[^-].*$", maximumLength: 4096) { text in
       !text.isEmpty && !text.hasPrefix("-") && text.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F })

@@ -126,7 +126,7 @@ extension Codec where Value == EKSSpec.Authenticator {
         (
           "kubewright", .kubewright,
           "`kubewright eks token`. Hosts get the program that `scripts/static` builds: from a "
-            + "folder, or the one that you run."
+            + "directory, or the one that you run."
         ),
         ("aws-cli", .awsCLI, "`aws eks get-token`, if the hosts have the AWS CLI."),
       ],

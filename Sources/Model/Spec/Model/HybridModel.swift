@@ -27,11 +27,11 @@ enum HybridModel {
     .optional(
       "certificates",
       \.certificates,
-      .path("a folder", example: "certificates"),
+      .path("a directory", example: "certificates"),
       absent: absent,
       change: .applied
     ) {
-      "A folder with the certificate and the key of each host, `NAME.crt` and `NAME.key`, "
+      "A directory with the certificate and the key of each host, `NAME.crt` and `NAME.key`, "
         + "relative to this file."
     },
   ]

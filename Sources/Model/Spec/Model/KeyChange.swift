@@ -17,7 +17,7 @@ indirect enum KeyChange: Sendable, Equatable {
   case applied
   /// It only tells commands how to work, and the cluster does not have it.
   case nextRun
-  /// `up` applies it, but something keeps the former value. The plan warns with this text, which
+  /// `up` applies it, but something keeps the previous value. The plan warns with this text, which
   /// says how to finish the change.
   case deferred(String, Scope = .every)
   /// `plan` refuses it. The text is the way out.
@@ -30,13 +30,13 @@ indirect enum KeyChange: Sendable, Equatable {
   static let needsNewCluster: Self = .refused("Make a new cluster.")
   static let needsReset: Self = .refused("Run `kubewright reset --host` first.")
   static let keptByPods: Self = .deferred(
-    "Running pods keep the former value until they are created again, as by `kubewright reboot`."
+    "Running pods keep the previous value until they are created again, as by `kubewright reboot`."
   )
   static let keptByPackages: Self = .deferred(
     "Installed packages stay until `kubewright reboot --update`."
   )
   static let keptByKubeconfigs: Self = .deferred(
-    "Users' kubeconfigs keep the former address until `kubewright kubeconfig --merge`."
+    "Users' kubeconfigs keep the previous address until `kubewright kubeconfig --merge`."
   )
 
   var deferral: (text: String, scope: Scope)? {

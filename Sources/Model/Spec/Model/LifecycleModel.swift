@@ -38,7 +38,7 @@ enum LifecycleModel {
         .command(example: "./storage-is-healthy"),
         absent: "none",
         change: .nextRun
-      ) { "Runs on your machine, in the folder of the spec, repeatedly until it succeeds." },
+      ) { "Runs on your machine, in the directory of the spec, repeatedly until it succeeds." },
       .defaulted("timeout", \.upgrade.between.timeout, .integer(1...86400), change: .nextRun) {
         "Seconds to wait for the workloads, and for the command. Then the run stops."
       }

@@ -3,7 +3,7 @@
 import Values
 
 extension Codec where Value == String {
-  /// A DNS label, such as the cluster's name: it becomes a folder and a context's name.
+  /// A DNS label, such as the cluster's name: it becomes a directory and a context's name.
   static var label: Self {
     name(
       "a name of lower-case letters, digits and dashes",

@@ -89,7 +89,7 @@ enum NetworkModel {
           "To or from `wireguard`; make a new cluster.",
           otherwise: .deferred(
             "Pods on different nodes may not reach each other until all nodes have changed."
-              + " They keep their MTU, and a former tunnel listens, until `kubewright reboot`."
+              + " They keep their MTU, and a previous tunnel listens, until `kubewright reboot`."
           )
         )
       ) {

@@ -48,18 +48,18 @@ enum PKIModel {
     .optional(
       "userAuthorities",
       \.pki.userAuthorities,
-      .path("a folder", example: "authorities"),
+      .path("a directory", example: "authorities"),
       absent: "Kubewright makes them",
       change: .limited(
         "Another CA; run `kubewright certs rotate-ca`.",
         otherwise: .deferred(
-          "Without the folder, Kubewright cannot sign with your CAs: replace them with "
+          "Without the directory, Kubewright cannot sign with your CAs: replace them with "
             + "`kubewright certs rotate-ca`.",
           .removal
         )
       )
     ) {
-      "A folder with your own certificate authorities (`ca.crt`, `ca.key`, …), relative to "
+      "A directory with your own certificate authorities (`ca.crt`, `ca.key`, …), relative to "
         + "this file."
     },
     AccessModel.requestSigner

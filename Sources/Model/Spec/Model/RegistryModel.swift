@@ -136,7 +136,7 @@ private enum RegistrySyntax {
 
   /// A host name or IPv4 address, with a port or without.
   ///
-  /// What has neither dot nor port is taken for a folder of Docker Hub in an image's name.
+  /// What has neither dot nor port is taken for a directory of Docker Hub in an image's name.
   static func isRegistry(_ text: String) -> Bool {
     let parts = text.split(separator: ":", omittingEmptySubsequences: false)
     guard parts.count <= 2, parts.count == 1 || Ports.number(parts[1]) != nil else { return false }

@@ -82,7 +82,7 @@ extension Codec where Value == String {
     )
   }
 
-  /// A registry: a host, perhaps with a port and a folder.
+  /// A registry: a host, perhaps with a port and a directory.
   static var registry: Self {
     text("a registry", example: "docker.io", pattern: "^[A-Za-z0-9][A-Za-z0-9.:_/-]*$") {
       (text) throws(ParseError) in

@@ -191,13 +191,13 @@ enum SettingsModel {
       .hostPath(example: "/data/containerd"),
       absent: "the host's, usually `/var/lib/containerd`",
       change: .limited(
-        "Another folder on a node; run `kubewright reset --host` first.",
+        "Another directory on a node; run `kubewright reset --host` first.",
         otherwise: .deferred(
-          "If you take it out, the folder stays in use until `kubewright reset --host`.",
+          "If you take it out, the directory stays in use until `kubewright reset --host`.",
           .removal
         )
       )
-    ) { "The folder for images and containers." },
+    ) { "The directory for images and containers." },
     .defaulted(
       "config",
       \.runtime.containerd.config,

@@ -27,7 +27,7 @@ package enum DeferredChanges {
       switch field.shape {
       case .record(let inner): found += warnings(inner, at: "\(key).", old, new)
       case .list(.record(let inner), _):
-        // An item that is new or gone has nothing that could keep a former value.
+        // An item that is new or gone has nothing that could keep a previous value.
         let former = Dictionary(grouping: old?.array ?? []) { $0["name"]?.string }
         for item in new?.array ?? [] {
           guard let name = item["name"]?.string, let twin = former[name]?.first else { continue }

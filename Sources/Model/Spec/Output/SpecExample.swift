@@ -54,7 +54,7 @@ package enum SpecExample {
       name: "eks-hybrid",
       introduction:
         "A machine outside AWS that joins an Amazon EKS cluster as a hybrid node. Put "
-        + "aws_signing_helper into the folder programs, as amd64/aws_signing_helper.",
+        + "aws_signing_helper into the directory programs, as amd64/aws_signing_helper.",
       spec: eksHybrid
     ),
     Example(

@@ -25,7 +25,7 @@ package enum SpecReference {
 
       - `up`: the change is in effect when `up` ends. The plan names its restarts and drains.
       - next run: the key only tells commands how to work.
-      - **Later**: something keeps the former value. The plan says so, and how to finish the change.
+      - **Later**: something keeps the previous value. The plan says so, and how to finish the change.
       - **Refused**: `plan` and `up` refuse, and name the way out.
       """
     )

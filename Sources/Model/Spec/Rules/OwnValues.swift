@@ -159,7 +159,7 @@ package struct OwnValues {
     return values
   }
 
-  /// The setting of containerd that names the folder with the settings of registries.
+  /// The setting of containerd that names the directory with the settings of registries.
   package static let registryFolder = OwnedSettings.cri + ["registry", "config_path"]
 
   package static let containerd: [[String]: JSONValue] = [

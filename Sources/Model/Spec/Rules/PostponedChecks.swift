@@ -22,7 +22,7 @@ extension ClusterSpec {
     throw Failure(
       .state,
       host: hosts.first { $0.nodeIP == .unspecified }?.name,
-      "has no nodeIP, and the state folder has no address for it",
+      "has no nodeIP, and the state directory has no address for it",
       remedy: "set its nodeIP in the spec; otherwise `kubewright up` chooses one for a new host, "
         + "and `kubewright state pull` brings those that other operators have chosen"
     )

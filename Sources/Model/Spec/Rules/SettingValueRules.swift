@@ -90,7 +90,7 @@ enum SettingValueRules {
     }
     let place = "/\(levels.joined(separator: "/"))/"
     if file.hasSuffix("/") || usual.hasPrefix(place) {
-      context.error(path, "is a folder: \(remedy)")
+      context.error(path, "is a directory: \(remedy)")
     } else if let closed = unwritable.first(where: { place.hasPrefix("\($0)/") }) {
       // It may have ReadWritePaths.
       let hasDropIn = spec.hosts.flatMap(\.system.files).contains {

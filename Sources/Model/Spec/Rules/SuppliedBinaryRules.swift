@@ -8,11 +8,11 @@ enum SuppliedBinaryRules {
   static let all = [docker, signingHelper]
 
   private static let supply =
-    "copy the binaries to a folder as ARCH/NAME (amd64/cri-dockerd) and add "
+    "copy the binaries to a directory as ARCH/NAME (amd64/cri-dockerd) and add "
     + "{folder: PATH} to spec.artifacts.sources"
 
   private static func hasFolder(_ spec: ClusterSpec, _ context: DecodingContext) -> Bool {
-    // An invalid entry may be meant as the folder.
+    // An invalid entry may be meant as the directory.
     guard context.isSound(SpecPath("spec", "artifacts", "sources")) else { return true }
     return spec.artifacts.sources.contains { source in
       switch source {
@@ -23,7 +23,7 @@ enum SuppliedBinaryRules {
   }
 
   private static let docker = SpecRule(
-    "From Kubernetes 1.24 on, the engine docker needs `cri-dockerd` in a folder among "
+    "From Kubernetes 1.24 on, the engine docker needs `cri-dockerd` in a directory among "
       + "`artifacts.sources`."
   ) { spec, context in
     let minor = spec.kubernetes.version.minor
@@ -41,7 +41,7 @@ enum SuppliedBinaryRules {
   }
 
   private static let signingHelper = SpecRule(
-    "Hybrid nodes with certificates need `aws_signing_helper` in a folder among `artifacts.sources`."
+    "Hybrid nodes with certificates need `aws_signing_helper` in a directory among `artifacts.sources`."
   ) { spec, context in
     let path = ControlPlaneRules.eks["hybrid"]
     guard spec.controlPlane.eks?.hybrid?.usesSystemsManager == false, context.isSound(path),

@@ -39,7 +39,7 @@ enum SystemRules {
     (["/etc/fstab"], "has lines that Kubewright changes"),
     (
       ["/etc/kubernetes/pki", "/etc/etcd", "/var/lib/etcd", "/var/lib/kubewright"],
-      "is in a folder that belongs to Kubewright: choose another, such as /etc/kubernetes/extra"
+      "is in a directory that belongs to Kubewright: choose another, such as /etc/kubernetes/extra"
     ),
   ]
 

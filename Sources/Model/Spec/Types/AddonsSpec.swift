@@ -122,7 +122,7 @@ package struct DNSServer: Sendable, Hashable, CustomStringConvertible {
 
 /// A source of manifests to apply.
 package enum ManifestSource: Sendable, Equatable, CustomStringConvertible {
-  /// A file, or a folder whose files are read in the order of their names.
+  /// A file, or a directory whose files are read in the order of their names.
   case path(String)
   /// A download, which must match the digest.
   case url(String, Digest)

@@ -10,7 +10,7 @@ package struct ChartSpec: Sendable, Equatable {
   package var namespace: String
   /// An `https://` or `oci://` URL; nil if `chart` is a path.
   package var repository: String?
-  /// The chart's name in the repository, or else the path of its folder or archive.
+  /// The chart's name in the repository, or else the path of its directory or archive.
   package var chart: String
   /// The chart's version in the repository.
   package var version: String?
@@ -121,7 +121,7 @@ package struct ChartSpec: Sendable, Equatable {
   /// Whether another tool applies it, so that Kubewright neither reads nor renders it.
   package var isHandedOver: Bool { manager != .kubewright }
 
-  /// Whether `chart` is a folder or an archive; an entry for a preset may leave it empty.
+  /// Whether `chart` is a directory or an archive; an entry for a preset may leave it empty.
   package var isPath: Bool { repository == nil && !chart.isEmpty }
 
   /// The chart and its version for plans, which are the same in every checkout.

@@ -133,7 +133,7 @@ package struct ControlPlaneSpec: Sendable, Equatable {
   package var disabledAdmissionPlugins: [String]
   /// What pods outside of kube-system may do; nil: what the release allows by default.
   package var podSecurity: PodSecurity?
-  /// The folder of static pods on control-plane hosts; nil: none.
+  /// The directory of static pods on control-plane hosts; nil: none.
   package var staticPodPath: String?
   /// The issuer of service accounts' tokens; nil: the name of the API's service.
   package var tokenIssuer: String?
@@ -209,7 +209,7 @@ package struct PKISpec: Sendable, Equatable {
   package var hostHours: Int?
   /// A shorter lifetime, to try renewals.
   package var leafMinutes: Int?
-  /// A folder with the user's own CAs (ca.crt, ca.key, …), absolute or relative to the spec.
+  /// A directory with the user's own CAs (ca.crt, ca.key, …), absolute or relative to the spec.
   package var userAuthorities: String?
   package var requestSigner = RequestSigner.operator
 
@@ -304,7 +304,7 @@ package struct ArtifactsSpec: Sendable, Equatable {
     case published
     /// A mirror with the same layout.
     case mirror(String)
-    /// A folder of binaries, `ARCH/NAME` or `NAME`, and of image archives in `ARCH/images` or
+    /// A directory of binaries, `ARCH/NAME` or `NAME`, and of image archives in `ARCH/images` or
     /// `images`.
     case folder(String)
     /// A file that `kubewright artifacts bundle` wrote, with binaries and images.
@@ -340,7 +340,7 @@ package struct ArtifactsSpec: Sendable, Equatable {
 extension ClusterSpec {
   /// Returns a path of a spec as an absolute one.
   ///
-  /// Relative paths start at the folder of the spec, `file`, not at the working directory. A
+  /// Relative paths start at the directory of the spec, `file`, not at the working directory. A
   /// leading `~/` stands for `home`.
   package static func resolved(_ path: String, besideSpec file: String, home: String) -> String {
     if path.hasPrefix("/") { return path }

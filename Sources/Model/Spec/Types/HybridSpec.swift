@@ -15,7 +15,7 @@ package struct HybridSpec: Sendable, Equatable, Codable {
   package var profileARN: String?
   /// The role of the nodes.
   package var roleARN: String
-  /// A folder with `NAME.crt` and `NAME.key` of each host, absolute or relative to the spec.
+  /// A directory with `NAME.crt` and `NAME.key` of each host, absolute or relative to the spec.
   package var certificates: String?
 
   package init(

@@ -24,7 +24,7 @@ package struct ContainerdSpec: Sendable, Equatable {
   }
 
   package var source = Source.distribution
-  /// The folder of images and containers; nil: it stays where it is.
+  /// The directory of images and containers; nil: it stays where it is.
   package var root: String?
   /// Settings for version 2 of containerd's file.
   package var config: JSONValue = [:]

@@ -44,7 +44,7 @@ package enum APIServer: Component {
       ]).staged(.controlPlane)
   }
 
-  /// The CAs are only read: they show whether the state folder is out of date.
+  /// The CAs are only read: they show whether the state directory is out of date.
   package static func renewable(_ context: HostContext) throws -> [StagedResource] {
     guard context.isControlPlane else { return [] }
     return try [CertificateFiles.clusterCA(context)].staged(.prepare)

@@ -5,7 +5,7 @@ import Values
 
 /// Which etcd cluster is meant, and which ones it has replaced.
 ///
-/// The state folder and each member's host have a copy. IDs are hexadecimal, as etcdctl prints them.
+/// The state directory and each member's host have a copy. IDs are hexadecimal, as etcdctl prints them.
 package struct EtcdIdentity: Sendable, Hashable, Codable {
   /// etcd's cluster ID; nil until a run has read it from the data.
   package var id: String?

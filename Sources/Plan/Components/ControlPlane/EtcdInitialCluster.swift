@@ -17,7 +17,7 @@ package struct EtcdInitialCluster: Sendable, Equatable, Codable {
   /// `NAME=PEER_URL` of all members at that time, including this one.
   package var members: [String]
   package var state: State
-  /// What makes the IDs differ from those of a former cluster; nil for the cluster's name.
+  /// What makes the IDs differ from those of a previous cluster; nil for the cluster's name.
   package private(set) var token: String?
   /// Whether a restore has made the data of the first member, before etcd started there.
   package private(set) var isRestored: Bool?

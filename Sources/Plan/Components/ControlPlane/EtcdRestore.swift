@@ -14,10 +14,10 @@ package struct EtcdRestore: Sendable, Equatable {
     case report, begin, prove, room, discard, keep, stop, close, refresh, `switch`, undo, resume
   }
 
-  /// It names the folder with the former data, until the restore has ended.
+  /// It names the directory with the previous data, until the restore has ended.
   package static let aside: String = "\(Layout.etcdData)/aside"
 
-  /// The folder in which a member's host makes the new data.
+  /// The directory in which a member's host makes the new data.
   package static let beside: String = "\(Layout.etcdData)/restore-by-kubewright"
 
   /// The places that `begin` offers for an upload.
@@ -38,7 +38,7 @@ package struct EtcdRestore: Sendable, Equatable {
 
   private var settings: [String: String]
 
-  /// The former data moves to `replaced-STAMP`, and the new etcd cluster has `id`.
+  /// The previous data moves to `replaced-STAMP`, and the new etcd cluster has `id`.
   package init(stamp: String, id: String) {
     let balancer = String(LocalLoadBalancer.unit.dropLast(".service".count))
     settings = ["stamp": stamp, "id": id, "balancer": balancer]

@@ -53,7 +53,7 @@ package enum EtcdSnapshots: Component {
     return restores == "etcdctl" ? [restores] : ["etcdctl", restores]
   }
 
-  /// The program that makes a data folder from a snapshot.
+  /// The program that makes a data directory from a snapshot.
   package static func restoringTool(of cluster: ClusterSpec) -> String {
     Catalog.standard.etcdctlRestores(at: Etcd.version(for: cluster)) ? "etcdctl" : "etcdutl"
   }

@@ -11,7 +11,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The files of a host from which a lost state folder is made again.
+/// The files of a host from which a lost state directory is made again.
 ///
 /// Of a worker, it has only the kubelet's own certificate, whatever else the host sends.
 package struct SurvivingFiles: Sendable {

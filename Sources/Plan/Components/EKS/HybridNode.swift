@@ -41,7 +41,7 @@ package enum HybridNode {
         .state,
         host: context.host.name,
         "has no certificate for IAM Roles Anywhere",
-        remedy: "save it in the folder spec.controlPlane.eks.hybrid.certificates"
+        remedy: "save it in the directory spec.controlPlane.eks.hybrid.certificates"
       )
     }
     let command = [

@@ -10,8 +10,8 @@ import Values
 /// Their root file system is in memory, and only /mnt/flash survives a reload.
 ///
 /// Files and binaries are below /mnt/flash/kubernetes, and their usual paths are links to them.
-/// Folders of data, and folders with only our files, are links as a whole. Everything else (links,
-/// folders, users, kernel settings, lines in /etc/hosts, images, running units) is restored at
+/// Directories of data, and directories with only our files, are links as a whole. Everything else (links,
+/// directories, users, kernel settings, lines in /etc/hosts, images, running units) is restored at
 /// boot: EOS runs /mnt/flash/rc.eos, our block in it starts a unit, and the unit runs the script of
 /// `HostScript.restore`. On FAT, /mnt/flash/kubernetes is a `FlashImage`, which the block mounts.
 struct FlashPlacement {
@@ -20,7 +20,7 @@ struct FlashPlacement {
   static let hook = "/mnt/flash/rc.eos"
   static let unit = "kubewright-restore.service"
 
-  /// Folders that are links as a whole.
+  /// Directories that are links as a whole.
   private static let linkedFolders = [
     Layout.kubernetes, "/etc/etcd", Layout.etcdData, Layout.auditLogs, Layout.proxy,
     EtcdSnapshots.folder,

@@ -32,7 +32,7 @@ struct ExplainedHost {
     return found.isEmpty ? nil : found.flatMap { describe($0.resource, stage: $0.stage) }
   }
 
-  /// Returns lines about the nearest of our folders around the path.
+  /// Returns lines about the nearest of our directories around the path.
   private func folder(of path: String) -> [String] {
     let folders = resources.filter { item in
       guard case .directory(let directory) = item.resource else { return false }
@@ -40,7 +40,7 @@ struct ExplainedHost {
     }
     guard let nearest = folders.max(by: { $0.resource.id.name.count < $1.resource.id.name.count })
     else { return [] }
-    return ["Kubewright manages the folder of \(path), but not the path itself:"]
+    return ["Kubewright manages the directory of \(path), but not the path itself:"]
       + describe(nearest.resource, stage: nearest.stage)
   }
 
@@ -76,7 +76,7 @@ struct ExplainedHost {
   private static func form(of resource: Resource) -> String {
     switch resource {
     case .file(let file): "file, \(file.mode) \(file.owner):\(file.group)"
-    case .directory(let folder): "folder, \(folder.mode) \(folder.owner):\(folder.group)"
+    case .directory(let folder): "directory, \(folder.mode) \(folder.owner):\(folder.group)"
     case .link(let link): "link to \(link.target)"
     case .binary(let binary):
       binary.member.map { "binary, from the archive with sha256 \($0.archive.short)" }

@@ -3,7 +3,7 @@
 import Catalog
 package import Spec
 
-/// The folder in which runtimes look for a pod network.
+/// The directory in which runtimes look for a pod network.
 package enum CNIDirectory {
   /// Returns the paths of the files that a runtime would prefer to the cluster's own.
   ///

@@ -5,11 +5,11 @@ import Resources
 import Spec
 import Values
 
-/// The reference CNI plugins, which all our pod networks use, and their folders.
+/// The reference CNI plugins, which all our pod networks use, and their directories.
 enum CNIPlugins {
   /// - Throws: `Failure` (`artifact`) if the binary of a plugin is missing.
   static func resources(_ context: HostContext) throws -> [StagedResource] {
-    // aws-vpc-cni-init copies its own plugins into the folder at every start; other pod networks do
+    // aws-vpc-cni-init copies its own plugins into the directory at every start; other pod networks do
     // the same.
     let isShared = context.eks != nil
     let plugins = try ["bridge", "host-local", "loopback", "portmap"].map {

@@ -9,7 +9,7 @@ import Values
 package enum NodeLists {
   private static let paths: [String] = [Layout.nodeList, Layout.podRoutes]
 
-  /// Whether `id` is such a list; switches have them below another folder.
+  /// Whether `id` is such a list; switches have them below another directory.
   package static func contains(_ id: ResourceID) -> Bool {
     paths.contains { id.name.hasSuffix($0) }
   }

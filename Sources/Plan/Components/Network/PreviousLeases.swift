@@ -4,7 +4,7 @@ package import Resources
 
 /// The addresses of the pods that run when an adopted node gets Kubewright's pod network.
 ///
-/// host-local keeps a folder of leases for each network's name, and would assign them again. It
+/// host-local keeps a directory of leases for each network's name, and would assign them again. It
 /// ignores copies outside its subnet, and frees the others when their pods end.
 /// Source: plugins/ipam/host-local/backend/disk of containernetworking/plugins.
 package enum PreviousLeases {

@@ -162,7 +162,7 @@ package enum CRIOPackages {
 
   /// Returns the project's repository, and who signs it.
   ///
-  /// Hosts keep its former repository as long as the spec has the key of that.
+  /// Hosts keep its previous repository as long as the spec has the key of that.
   private static func projectRepository(
     for keys: String?,
     at minor: Minor

@@ -160,7 +160,7 @@ package enum Containerd: Component {
     ]
   }
 
-  /// Returns the lines for the host's own folders, which have its images and running containers.
+  /// Returns the lines for the host's own directories, which have its images and running containers.
   ///
   /// The next probe finds them in our file, so they stay.
   private static func folders(_ facts: HostFacts) -> String {

@@ -4,7 +4,7 @@ import Resources
 import Spec
 import Values
 
-/// The settings of registries for containerd, which reads them at each pull: a folder for each
+/// The settings of registries for containerd, which reads them at each pull: a directory for each
 /// registry with its CA, and a hosts.toml if there are mirrors or plain HTTP.
 ///
 /// Source: containerd docs/hosts.md; remotes/docker/config/hosts.go of 1.6.20, core/… of 2.3.4.
@@ -14,9 +14,9 @@ enum ContainerdRegistries {
       + context.cluster.registries.filter(hasHosts).map { .file(hosts(of: $0, context)) }
   }
 
-  /// Returns the table of config.toml that names the folder; empty if the folder is not needed.
+  /// Returns the table of config.toml that names the directory; empty if the directory is not needed.
   ///
-  /// One folder only: with several, the transfer service of 2.1 to 2.3 finds none of them.
+  /// One directory only: with several, the transfer service of 2.1 to 2.3 finds none of them.
   /// AWS's own nodes always name it, and some DaemonSets write their mirrors there.
   static func table(_ context: HostContext) -> String {
     let isUsed = context.cluster.registries.contains { $0.caFile != nil || hasHosts($0) }

@@ -223,7 +223,7 @@ extension HostContext {
         host: host.name,
         "the binary \(program) for \(architecture) is missing",
         why: "kubewright cannot download it",
-        remedy: "copy it to a folder as \(architecture)/\(program) and add {folder: PATH} to "
+        remedy: "copy it to a directory as \(architecture)/\(program) and add {folder: PATH} to "
           + "spec.artifacts.sources"
       )
     }

@@ -64,7 +64,7 @@ package enum HandlerArchive: String, Sendable, CaseIterable {
   /// The path of its shim on hosts.
   var shim: String { "\(layout.folder)/\(layout.programs[0])" }
 
-  /// The first program is the shim; the configuration files of Kata expect its folder.
+  /// The first program is the shim; the configuration files of Kata expect its directory.
   private var layout: (folder: String, top: String, programs: [String]) {
     switch self {
     case .kata: ("/opt/kata", "opt/kata", ["runtime-rs/bin/containerd-shim-kata-v2"])
@@ -73,10 +73,10 @@ package enum HandlerArchive: String, Sendable, CaseIterable {
     }
   }
 
-  /// The archive stays there, so that `up` can repair the folder.
+  /// The archive stays there, so that `up` can repair the directory.
   private static let store = "/var/lib/kubewright/archives"
 
-  /// Returns the archive, its folder, and what its programs need.
+  /// Returns the archive, its directory, and what its programs need.
   /// - Throws: `Failure` (`artifact`) if the store does not have it.
   func resources(_ context: HostContext) throws -> [Resource] {
     let file = try context.binary(

@@ -13,12 +13,12 @@ package enum Handlers: Component {
   /// The runtime of Clear Containers' packages, which Kubewright does not install.
   package static let clearContainersRuntime = "/usr/bin/cc-runtime"
 
-  /// Returns the folders below which sandboxes mount the volumes of their pods.
+  /// Returns the directories below which sandboxes mount the volumes of their pods.
   static func mountFolders(_ context: HostContext) -> [String] {
     let hasKata = context.handlerPrograms.contains {
       $0.handler.type == .kata || $0.shim?.name == "kata"
     }
-    // Its shim uses containerd's folder with any runtime.
+    // Its shim uses containerd's directory with any runtime.
     let hasGVisor =
       context.host.runtime.engine == .crio && context.handlerPrograms.contains(where: \.isGVisor)
     return (hasKata ? ["/run/kata-containers"] : []) + (hasGVisor ? ["/run/containerd/runsc"] : [])

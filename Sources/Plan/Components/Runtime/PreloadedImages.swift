@@ -135,7 +135,7 @@ package enum ShellImage {
   package static let delivered = "kubewright.local/busybox:1"
   /// The image that nodes pull otherwise.
   package static let published = Catalog.standard.fact(.testImage, at: minor)
-  /// The image that earlier versions of Kubewright named, which old bundles and folders have.
+  /// The image that earlier versions of Kubewright named, which old bundles and directories have.
   package static let former = Catalog.standard.former(.testImage, at: minor)
 
   private static let minor = Catalog.standard.newest.minor

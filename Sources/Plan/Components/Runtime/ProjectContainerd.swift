@@ -6,12 +6,12 @@ package import Spec
 
 /// containerd and runc from their projects' releases.
 ///
-/// They have a folder of their own, which only containerd searches. So other software keeps the
+/// They have a directory of their own, which only containerd searches. So other software keeps the
 /// host's runc, and the probe finds only the host's containerd.
 package enum ProjectContainerd {
   package static let programs = ["containerd", "containerd-shim-runc-v2", "runc", "ctr"]
 
-  /// SELinux lets systemd start programs in folders with the name `bin`.
+  /// SELinux lets systemd start programs in directories with the name `bin`.
   static let folder = "/usr/local/kubewright/bin"
 
   package static let daemon = ResourceID(kind: Binary.kind, name: "\(folder)/containerd")

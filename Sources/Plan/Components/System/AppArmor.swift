@@ -27,7 +27,7 @@ enum AppArmor: Component {
     return [.sysctl(Sysctl(key: key, value: "0", optional: true, reason: reason))]
   }
 
-  /// Lets curl use our files; its profile allows only home and temporary folders.
+  /// Lets curl use our files; its profile allows only home and temporary directories.
   private static func curl(_ context: HostContext) -> [Resource] {
     guard context.facts.paths.contains("/etc/apparmor.d/curl") else { return [] }
     var rules = ["\(HostScript.stateFolder)/{cache,tmp}/* rw,", "\(Layout.pki)/ca.crt r,"]

@@ -32,11 +32,11 @@ package struct FileReaders {
     return found
   }
 
-  /// A folder stands for its files only if it is one of drop-ins, such as `conf.d`.
+  /// A directory stands for its files only if it is one of drop-ins, such as `conf.d`.
   private static func has(_ paths: Set<String>, _ file: ResourceID) -> Bool {
     let path = usualPath(of: file)
     let folder = folder(of: path)
-    // Runtimes watch this folder.
+    // Runtimes watch this directory.
     guard folder != Layout.cniConfigurations else { return false }
     return paths.contains(path) || folder.hasSuffix(".d") && paths.contains(folder)
       || paths.contains { $0.hasPrefix(folder + "/*") }

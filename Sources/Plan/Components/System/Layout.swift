@@ -8,7 +8,7 @@ enum Layout {
   static let binaries = "/usr/local/bin"
   static let kubernetes = "/etc/kubernetes"
   static let pki = "/etc/kubernetes/pki"
-  /// etcd's keys have their own folder: CIS 1.1.19 requires root:root below /etc/kubernetes/pki,
+  /// etcd's keys have their own directory: CIS 1.1.19 requires root:root below /etc/kubernetes/pki,
   /// but etcd runs as its own user.
   static let etcdPKI = "/etc/etcd/pki"
   static let etcdData = "/var/lib/etcd"

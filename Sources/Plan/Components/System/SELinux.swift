@@ -37,7 +37,7 @@ enum SELinux {
 
   /// Returns a drop-in that labels the project's containerd as a runtime, if it confines pods.
   ///
-  /// With the label of its folder, it could not start pods of the type spc_t. A label at each start
+  /// With the label of its directory, it could not start pods of the type spc_t. A label at each start
   /// outlasts updates and relabeling, and needs no semanage, which minimal systems lack. The drop-in
   /// alone restarts nothing.
   ///

@@ -13,12 +13,12 @@ package enum SharedStateScripts {
   /// Prints the version that the host has.
   package static let version = library + "shared_version\n"
 
-  /// Makes the folder; fails on a host that belongs to no cluster.
+  /// Makes the directory; fails on a host that belongs to no cluster.
   package static let prepare = library + "prepare_shared\n"
 
   private static let folder = "/var/lib/kubewright/shared"
 
-  /// Ends the sharing with a version that has no file, so that all former folders are outdated.
+  /// Ends the sharing with a version that has no file, so that all previous directories are outdated.
   package static func abandon(as version: Int) -> String { library + "abandon_shared \(version)\n" }
 
   /// Where a file is uploaded to; operators who store a version at the same time use different files.

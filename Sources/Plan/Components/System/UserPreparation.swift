@@ -72,7 +72,7 @@ struct UserPreparation {
     )
     if looksSecret, spec.mode == nil { file.previousMode = 0o644 }
     file.decryptedFrom = try context.userFiles.encryptedDigest(of: spec)
-    // A folder or a mount of a component must be there before the files in it.
+    // A directory or a mount of a component must be there before the files in it.
     let folders = wanted.indices.filter {
       wanted[$0].resource.id.kind == Directory.kind
         && spec.path.hasPrefix(wanted[$0].resource.id.name + "/")

@@ -10,9 +10,9 @@ package struct Evidence: Sendable {
   package var hosts: [HostEvidence]
   package var api = Answer<APIEvidence>.unasked
   package var expiries: [Expiry] = []
-  /// The digests of the state folder's public keys for tokens.
+  /// The digests of the state directory's public keys for tokens.
   package var tokenKeys: [Digest] = []
-  /// Why this machine has no state folder.
+  /// Why this machine has no state directory.
   package var missingState: Failure?
   /// Why the servers reject this machine's keys.
   package var outdatedKeys: Failure?

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// An operation that has begun and has not come to its end, according to the state folder.
+/// An operation that has begun and has not come to its end, according to the state directory.
 package enum UnfinishedOperation: Sendable, Equatable {
   package enum RestoreProgress: Sendable {
     /// The cluster is stopped, and only a restore may start it.
@@ -50,7 +50,7 @@ package enum UnfinishedOperation: Sendable, Equatable {
 /// What the locks and the shared state say about other runs.
 package enum Activity: Sendable, Equatable {
   case idle
-  /// `by` is nil for a run with this state folder.
+  /// `by` is nil for a run with this state directory.
   case running(by: String?)
   /// Another operator has stored a newer record, so that this machine's says nothing.
   case outdated

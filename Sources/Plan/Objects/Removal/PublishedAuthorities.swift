@@ -62,7 +62,7 @@ package enum PublishedAuthorities {
     return ["metadata": ["annotations": annotations], "data": .object(data)]
   }
 
-  /// Returns the CAs that the state folder lacks, for the fields that have some.
+  /// Returns the CAs that the state directory lacks, for the fields that have some.
   private static func others(in object: JSONValue, _ pki: PKIBundle) -> [String: [String]] {
     // API servers break the lines of a user's CA anew, and drop the text before it.
     func bare(_ text: String) -> String {

@@ -25,7 +25,7 @@ package struct EtcdPlan: Sendable {
   }
 
   let cluster: ClusterSpec
-  /// What the state folder keeps before the first change.
+  /// What the state directory keeps before the first change.
   package internal(set) var record: EtcdRecord
   package internal(set) var leaving: [Removal] = []
   /// Members on hosts that lose the role, which leave after the others have joined.
@@ -47,7 +47,7 @@ package struct EtcdPlan: Sendable {
   package let leader: String?
   /// How many members vote now; 0 if none answers.
   private(set) var voterCount: Int = 0
-  /// Whether no member answers, so that only a later survey can compare them with the spec.
+  /// Whether no member answers, so that only a later observed state can compare them with the spec.
   package private(set) var isUnknown = false
   /// Hosts that cannot join before this run has repaired a member, because none answers.
   package private(set) var postponed: [String] = []

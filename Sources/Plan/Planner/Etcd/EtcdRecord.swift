@@ -16,13 +16,13 @@ package enum EtcdPhase: String, Sendable, Codable {
   case restoring
 }
 
-/// What the state folder keeps about etcd; only `after` changes its phase and its identity.
+/// What the state directory keeps about etcd; only `after` changes its phase and its identity.
 package struct EtcdRecord: Sendable, Equatable, Codable {
   package private(set) var phase: EtcdPhase
   package private(set) var identity = EtcdIdentity()
   /// etcd's initial cluster on each host, by host name.
   package var initialClusters: [String: EtcdInitialCluster]
-  /// The folders of data that `adopt` found outside of /var/lib/etcd, by host name.
+  /// The directories of data that `adopt` found outside of /var/lib/etcd, by host name.
   package var adoptedData: [String: String]?
   /// Hosts that an unfinished run was to add, and that may have no vote yet.
   package var learners: [String]?
@@ -70,7 +70,7 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
       let replaced = Set(
         identity.replaced + [phase == .founding ? nil : identity.id].compactMap(\.self)
       )
-      // With the same token, the same hosts would get the ID of the former cluster.
+      // With the same token, the same hosts would get the ID of the previous cluster.
       let token = replaced.isEmpty ? nil : "\(name)-\(Digest(of: replaced.sorted().joined()).short)"
       let id = EtcdIdentity.id(of: hosts.map(Etcd.peerURL), token: token ?? name)
       next = Self(.founding)
@@ -99,9 +99,9 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
     return next
   }
 
-  /// Returns the folder that still has the data of the member on `host`, as far as the record tells.
+  /// Returns the directory that still has the data of the member on `host`, as far as the record tells.
   ///
-  /// A member that joined again has new data, and the folder may have the former.
+  /// A member that joined again has new data, and the directory may have the previous.
   package func adoptedData(of host: String) -> String? {
     phase == .adopted || isFormed && initialClusters[host]?.state == .new ? adoptedData?[host] : nil
   }

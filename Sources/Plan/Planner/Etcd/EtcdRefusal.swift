@@ -69,11 +69,11 @@ package enum EtcdRefusal {
     Failure(
       .state,
       "the members of etcd cannot get new addresses all at once",
-      why: "they find each other by the former ones: \(hosts.joined(separator: ", "))",
+      why: "they find each other by the previous ones: \(hosts.joined(separator: ", "))",
       remedy: Remedy(
         """
-        keep the former address of one host, also in the spec, until `kubewright up` is done; only \
-        if all former addresses are gone, run \(.restoreFrom(hosts[0])), which continues with the \
+        keep the previous address of one host, also in the spec, until `kubewright up` is done; only \
+        if all previous addresses are gone, run \(.restoreFrom(hosts[0])), which continues with the \
         data of that host
         """
       )

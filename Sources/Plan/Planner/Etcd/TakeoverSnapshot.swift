@@ -9,7 +9,7 @@ import Values
 /// The snapshot of etcd that `up` saves before it replaces the members of an adopted cluster.
 package struct TakeoverSnapshot {
   private let observedState: ObservedState
-  /// The hosts that still have their former members.
+  /// The hosts that still have their previous members.
   private let former: [String]
 
   package init(_ observedState: ObservedState) {

@@ -73,7 +73,7 @@ extension ObservedState {
   /// The hosts and nodes that leave the cluster.
   package struct Leaving: Sendable {
     package var departures: [Departure]
-    /// The nodes of former hosts whose machines are gone.
+    /// The nodes of previous hosts whose machines are gone.
     package var lostNodes: [String]
     /// The hosts that have left the spec, and that no step can take out of the cluster.
     package var remaining: [Failure] = []

@@ -44,7 +44,7 @@ extension ObservedState {
   package var recordedFacts: [String: HostFacts] { machines?.recordedFacts ?? [:] }
   package var formerAddresses: [String: IPAddress] { machines?.formerAddresses ?? [:] }
 
-  /// Returns the survey with these facts, and with the rest of what the probes have found.
+  /// Returns the observed state with these facts, and with the rest of what the probes have found.
   package func with(facts: [String: HostFacts]) -> Self {
     var found: Machines = machines ?? Machines(facts: facts)
     found.facts = facts
@@ -74,7 +74,7 @@ extension ObservedState {
     return on(hosts, .identify)
   }
 
-  /// Returns what scripts expect of a host: the machine that this survey has found.
+  /// Returns what scripts expect of a host: the machine that this observed state has found.
   package func hostGuard(for host: String) -> HostGuard {
     let departure: Departure? = departures.first { $0.host.name == host }
     let spec: HostSpec? = departure?.host ?? cluster.hosts.first { $0.name == host }

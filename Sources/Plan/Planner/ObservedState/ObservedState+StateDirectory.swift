@@ -3,15 +3,15 @@
 package import Values
 
 extension ObservedState {
-  /// What earlier runs have recorded; the defaults are those of a new state folder.
+  /// What earlier runs have recorded; the defaults are those of a new state directory.
   package struct Record: Sendable {
     package var folder: String
-    /// Whether the cluster needs keys that the state folder does not have.
+    /// Whether the cluster needs keys that the state directory does not have.
     package var lacksKeys: Bool
-    /// The version of the shared state in the state folder.
+    /// The version of the shared state in the state directory.
     package var sharedVersion: Int
     package var etcd: EtcdRecord
-    /// The digest of the cluster's CA; nil if the folder has none that can be read.
+    /// The digest of the cluster's CA; nil if the directory has none that can be read.
     package var owner: Digest?
     /// The IDs of the machines that earlier runs have found at the addresses of each host.
     package var machines: [String: Set<String>]
@@ -61,7 +61,7 @@ extension ObservedState {
   package var restore: RestoreRecord? { record.restore }
   package var recovery: RecoveryPhase? { record.recovery }
 
-  /// The keys of the state folder, with those that this run has drafted.
+  /// The keys of the state directory, with those that this run has drafted.
   package struct Keys: Sendable {
     package var authority: Digest
     package var secrets: [Digest]

@@ -36,7 +36,7 @@ extension ObservedState {
   package var later: [LaterUpgrade] { course.later }
   package var nextBinaries: [String: [Binary]] { course.nextBinaries }
 
-  /// Returns the survey for the next spec on the route, if there is one.
+  /// Returns the observed state for the next spec on the route, if there is one.
   package func advanced() -> Self {
     guard !route.isEmpty else { return self }
     var rest: UpgradePath = course
@@ -44,7 +44,7 @@ extension ObservedState {
     return with(rest)
   }
 
-  /// Returns the survey with one more later upgrade, whose own survey is `next`.
+  /// Returns the observed state with one more later upgrade, whose own observed state is `next`.
   package func followed(by next: ObservedState, objects: [ObjectChange]) -> Self {
     var (longer, upgrade) = (course, LaterUpgrade(next))
     upgrade.objects = objects
@@ -60,7 +60,7 @@ extension Planner {
     stops(observedState).filter { $0.begun == nil }.map(\.minor)
   }
 
-  /// Returns the survey with the route of its upgrades; `patches` are those of `missingMinors`.
+  /// Returns the observed state with the route of its upgrades; `patches` are those of `missingMinors`.
   /// - Throws: `Failure` or `Failures` if a `PreflightCheck` applies.
   package static func routed(
     _ observedState: ObservedState,
@@ -77,7 +77,7 @@ extension Planner {
     return routed
   }
 
-  /// Returns the survey with the members of etcd, and their plan for the first spec on the route.
+  /// Returns the observed state with the members of etcd, and their plan for the first spec on the route.
   /// - Throws: `Failure` (`state`) if there is no safe way.
   package static func planningEtcd(_ observedState: ObservedState, members: EtcdObservation) throws
     -> ObservedState
@@ -99,7 +99,7 @@ extension Planner {
       .map { minor in (minor, running.releases.values.filter { $0.minor == minor }.max()) }
   }
 
-  /// Keeps etcd at a former default during an outage, which forbids upgrades.
+  /// Keeps etcd at a previous default during an outage, which forbids upgrades.
   ///
   /// Nobody has asked for the new default, so it must not block a repair.
   static func postponingDefaultEtcd(_ observedState: ObservedState) -> ObservedState {

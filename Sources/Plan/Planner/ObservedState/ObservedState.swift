@@ -6,9 +6,9 @@ package import Resources
 package import Spec
 package import Values
 
-/// What was read from the state folder, the hosts and the cluster.
+/// What was read from the state directory, the hosts and the cluster.
 ///
-/// Each reading gives one part, and `with` returns a survey that has it. A part is nil if it was not
+/// Each reading gives one part, and `with` returns an observed state that has it. A part is nil if it was not
 /// read. Parts are in the order of their readings, and dictionaries are by host name.
 ///
 /// Shorthands such as `facts` and `hosts` list what was found so far. To conclude that something
@@ -65,7 +65,7 @@ extension ObservedState {
   /// The hosts whose resources were compared with the spec.
   package var hosts: [HostState] { resources ?? [] }
 
-  /// Whether a part of the cluster does not answer, so that a later survey may find more.
+  /// Whether a part of the cluster does not answer, so that a later observed state may find more.
   package var isPartial: Bool {
     etcd?.isUnknown == true || comparison?.isPartial == true || leaving?.isPartial == true
   }

@@ -181,7 +181,7 @@ package struct LaterUpgrade: Sendable, Equatable, Encodable {
 }
 
 extension LaterUpgrade {
-  /// The upgrade to the survey's release, with the changes of its hosts.
+  /// The upgrade to the observed state's release, with the changes of its hosts.
   package init(_ observedState: ObservedState) {
     self.init(
       kubernetes: observedState.cluster.kubernetes.version,

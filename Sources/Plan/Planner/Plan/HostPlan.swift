@@ -30,7 +30,7 @@ package struct HostPlan: Sendable, Equatable, Encodable {
 
   /// What the changes do to pods.
   package var disruptions: Set<Disruption> {
-    // A new node has no former runtime.
+    // A new node has no previous runtime.
     Set(changes.flatMap(\.disruptions))
       .subtracting(startsKubelet ? [.runtimeSource] : [])
   }

@@ -124,7 +124,7 @@ struct PlanMeaning {
       : [Deed("changes", "change", " without a restart")]
   }
 
-  /// What happens in the API and in the state folder, besides what comes with a new host.
+  /// What happens in the API and in the state directory, besides what comes with a new host.
   private var counts: [String] {
     let new: Set<String> = Set(hosts.hosts(where: isNew))
     let objects: [ObjectChange] =

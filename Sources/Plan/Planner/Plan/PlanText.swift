@@ -38,7 +38,7 @@ package enum PlanText {
     }
     var lines = heading(plan)
     if !plan.credentials.isEmpty {
-      lines.append("Credentials (created on this machine, stored in the state folder)")
+      lines.append("Credentials (created on this machine, stored in the state directory)")
       lines += plan.credentials.map { "  + \($0)" }
       lines.append("")
     }

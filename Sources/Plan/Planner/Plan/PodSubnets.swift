@@ -26,7 +26,7 @@ package enum PodSubnets {
         host: host,
         "a running cluster cannot change between one IP family and two",
         why: "Kubernetes never changes the pod subnet of a node, which is \(subnets)",
-        remedy: "restore the former nodeIP, podCIDR and serviceCIDR, or create another cluster"
+        remedy: "restore the previous nodeIP, podCIDR and serviceCIDR, or create another cluster"
       )
     }
     let families = cluster.network.byFamily
@@ -63,10 +63,10 @@ package enum PodSubnets {
           "the host's pod subnet \(subnet) is outside network.podCIDR "
             + "\(network.podCIDR)",
           remedy:
-            "restore the former podCIDR: the pod network of a running cluster cannot change"
+            "restore the previous podCIDR: the pod network of a running cluster cannot change"
         )
       }
-      // A node's subnet cannot be changed in the API, and its bridge would keep the former address.
+      // A node's subnet cannot be changed in the API, and its bridge would keep the previous address.
       guard subnet.prefix == network.nodePrefix else {
         throw Failure(
           .invalidInput,
@@ -74,7 +74,7 @@ package enum PodSubnets {
           "the host's pod subnet \(subnet) does not have the length /\(network.nodePrefix) of "
             + "network.nodePrefix",
           remedy:
-            "restore the former nodePrefix: the subnets of a running cluster cannot change"
+            "restore the previous nodePrefix: the subnets of a running cluster cannot change"
         )
       }
     }

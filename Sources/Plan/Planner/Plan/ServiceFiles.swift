@@ -89,7 +89,7 @@ struct ServiceFiles {
     for (_, stage, unit) in services {
       for file in former.files(among: files, readBy: unit) { removals[file] = .notBefore(stage) }
     }
-    // Pulls need the former settings until the node has the new ones.
+    // Pulls need the previous settings until the node has the new ones.
     for file in files where RegistryFiles.includes(file.name) {
       removals[file] = .notBefore(.workers)
     }

@@ -22,7 +22,7 @@ package enum Admittance {
     return desired.filter { lists.contains($0.resource.id) }
   }
 
-  /// Returns the survey in which the other hosts only get the lists of nodes.
+  /// Returns the observed state in which the other hosts only get the lists of nodes.
   package static func narrowed(_ observedState: ObservedState) -> ObservedState {
     let newcomers: [String] = observedState.newcomers
     let hosts: [HostState] = observedState.hosts.map { host in

@@ -93,7 +93,7 @@ package enum ContainerdChecks {
       if change.action == .create, !dropIns.isEmpty {
         return fault(
           "has drop-ins that replace the command of containerd",
-          why: "the former containerd would start again",
+          why: "the previous containerd would start again",
           remedy: "run `\(Shell.command(["rm"] + dropIns))`"
         )
       }

@@ -94,7 +94,7 @@ struct DiscardedSettings {
     guard host.changes.contains(where: { $0.id == Self.containerdFile && $0.action == .update })
     else { return nil }
     let keys = setup.containerdKeys.filter { key in
-      // Debian's package sets the folder of the plugin opt.
+      // Debian's package sets the directory of the plugin opt.
       setup.containerdFolders[key] == nil && !key.hasSuffix(".opt.path")
         && !Self.clusterKeys.contains(key.split(separator: ".").last ?? "")
     }

@@ -62,7 +62,7 @@ extension ObservedState {
     return cluster.hosts(with: .controlPlane).filter { formerAddresses[$0.name] == address }.map {
       Failure(
         .preflight,
-        "controlPlane.endpoint \(endpoint) is the former address of \($0.name)",
+        "controlPlane.endpoint \(endpoint) is the previous address of \($0.name)",
         why: "no node would reach the API there",
         remedy: "set controlPlane.endpoint to "
           + "\(Endpoint(host: $0.nodeIP.description, port: endpoint.port)), or remove it"

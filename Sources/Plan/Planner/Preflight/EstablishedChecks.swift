@@ -39,7 +39,7 @@ package enum EstablishedChecks {
           why: "controlPlane.eks makes it a worker of Amazon EKS",
           remedy:
             "use other hosts; or run `kubewright backup` and then `kubewright reset` with the "
-            + "former spec"
+            + "previous spec"
         )
       )
     }
@@ -75,7 +75,7 @@ package enum EstablishedChecks {
     let remedy: String =
       cluster.hosts.contains { $0.name == node }
       ? "correct the addresses in the spec; if it is a clone, run `kubewright reset --host \(host)`"
-      : "restore its former name; or run `kubewright reset --host` with that name, and rename it then"
+      : "restore its previous name; or run `kubewright reset --host` with that name, and rename it then"
     return Failure(
       .preflight,
       host: host,
@@ -102,7 +102,7 @@ package enum EstablishedChecks {
             ? "its nodes wait for a network that you install, or have one"
             : "running pods are connected by the type \(former.podNetwork.rawValue)",
           remedy:
-            "restore the former cni.type: the pod network of a running cluster cannot change; a "
+            "restore the previous cni.type: the pod network of a running cluster cannot change; a "
             + "cluster without data is quickly made again with `kubewright reset` and `kubewright up`"
         )
       )
@@ -127,15 +127,15 @@ package enum EstablishedChecks {
           .preflight,
           "network.dnsDomain \(cluster.network.dnsDomain) is not the cluster's domain",
           why: "running pods look for services in \(TerminalText.escape(domain))",
-          remedy: "restore the former dnsDomain: the domain of a running cluster cannot change"
+          remedy: "restore the previous dnsDomain: the domain of a running cluster cannot change"
         )
       )
     }
     return faults
   }
 
-  /// Returns an error for each folder in the place of a link: `up` would stop there, because it never
-  /// deletes a folder of somebody else.
+  /// Returns an error for each directory in the place of a link: `up` would stop there, because it never
+  /// deletes a directory of somebody else.
   package static func folderFaults(of host: HostState) -> [Failure] {
     let removed = host.changes.filter { $0.action == .remove }.map(\.id)
     return host.desired.compactMap { item in
@@ -146,10 +146,10 @@ package enum EstablishedChecks {
       return Failure(
         .preflight,
         host: host.host,
-        "\(link.path) is a folder, and Kubewright needs a link to \(link.target) there",
+        "\(link.path) is a directory, and Kubewright needs a link to \(link.target) there",
         why: item.resource.reason,
         remedy:
-          "stop the programs that use the folder, move it to \(link.target), and run "
+          "stop the programs that use the directory, move it to \(link.target), and run "
           + "`ln -s \(link.target) \(link.path)`; if nobody needs it, delete it"
       )
     }

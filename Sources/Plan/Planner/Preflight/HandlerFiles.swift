@@ -4,7 +4,7 @@ import Components
 import Resources
 package import Values
 
-/// The programs of handlers that hosts lack, and folders that are in the way of an archive.
+/// The programs of handlers that hosts lack, and directories that are in the way of an archive.
 package struct HandlerFiles {
   package private(set) var faults: [Failure] = []
   /// Binaries that are missing on hosts whose runtime does not change, and outdated sandboxes.
@@ -61,7 +61,7 @@ package struct HandlerFiles {
         host: host.host,
         "\(archive.folder) exists, and Kubewright did not create it",
         why: "Kubewright installs this handler there",
-        remedy: "name the shim in that folder as the handler's runtime, or remove the folder"
+        remedy: "name the shim in that directory as the handler's runtime, or remove the directory"
       )
     )
   }

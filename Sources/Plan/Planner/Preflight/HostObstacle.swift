@@ -74,7 +74,7 @@ package struct HostObstacle: Sendable {
       }
   }
 
-  /// The others are about the state folder, which has findings of its own.
+  /// The others are about the state directory, which has findings of its own.
   private static func refusals(of observedState: ObservedState) throws -> [Failure] {
     try [PreflightCheck.Phase.answers, .hosts].flatMap {
       try PreflightCheck.failures($0, of: observedState, for: .up)

@@ -51,7 +51,7 @@ package enum IdentityChecks {
       if let own = observedState.authority, let owner = facts.owner, owner != own {
         let why: String = "the host trusts the CA \(owner.short), not \(own.short)"
         var failure: Failure = KeyChecks.foreignCA(observedState.cluster.name, host: host, why: why)
-        // The state folder is right if any host has its CA.
+        // The state directory is right if any host has its CA.
         if observedState.facts.values.contains(where: { $0.owner == own }) {
           failure.kind = .preflight
         }

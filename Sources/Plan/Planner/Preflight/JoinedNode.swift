@@ -61,7 +61,7 @@ struct JoinedNode {
       "its node \(old) would become \(new)",
       why: "pods cannot stay on a node that gets another name",
       remedy: "restore the host's name and controlPlane.eks.hybrid in the spec, or run `kubewright "
-        + "reset --host \(isRegistered ? host.host : old)` with the former spec first"
+        + "reset --host \(isRegistered ? host.host : old)` with the previous spec first"
     )
   }
 

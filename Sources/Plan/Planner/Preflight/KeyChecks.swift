@@ -6,7 +6,7 @@ import PKI
 package import Spec
 package import Values
 
-/// Checks that the state folder has the keys of the cluster.
+/// Checks that the state directory has the keys of the cluster.
 package enum KeyChecks {
   /// New keys would lock out the hosts of an existing cluster.
   static func missingKeys(_ observedState: ObservedState) -> [Failure] {
@@ -37,12 +37,12 @@ package enum KeyChecks {
   private static let neverPulled = Failure(
     .state,
     "the control planes have shared state, which this machine has not pulled",
-    why: "its keys and records may be newer than those of a backup or a copied folder",
+    why: "its keys and records may be newer than those of a backup or a copied directory",
     remedy: "run `kubewright state pull`, then the same command again; only if its passphrase is "
       + "lost, delete /var/lib/kubewright/shared/version on the control planes"
   )
 
-  /// The error for a state folder that lacks what others have shared since.
+  /// The error for a state directory that lacks what others have shared since.
   package static func outdated(_ folder: String) -> Failure {
     Failure(
       .state,
@@ -52,7 +52,7 @@ package enum KeyChecks {
     )
   }
 
-  /// Returns why this state folder must not change the cluster: its hosts trust another cluster CA.
+  /// Returns why this state directory must not change the cluster: its hosts trust another cluster CA.
   ///
   /// New certificates would lock out every host. A single host with another file and no other
   /// owner is drift, which `up` repairs.
@@ -60,7 +60,7 @@ package enum KeyChecks {
   /// - Parameters:
   ///   - cluster: the cluster.
   ///   - facts: the facts about its hosts, by host name.
-  ///   - ca: the digest of the cluster CA's certificate in the state folder.
+  ///   - ca: the digest of the cluster CA's certificate in the state directory.
   /// - Returns: nil if the hosts trust the CA, or if they do not belong to the cluster yet.
   package static func foreignCA(
     _ cluster: ClusterSpec,
@@ -79,10 +79,10 @@ package enum KeyChecks {
     )
   }
 
-  /// Returns why this state folder must not change the cluster: it lacks the key of its secrets.
+  /// Returns why this state directory must not change the cluster: it lacks the key of its secrets.
   ///
   /// A copy from before a new key, or one that is not complete, would make all secrets unreadable.
-  /// `keys` are the digests of the keys in the state folder.
+  /// `keys` are the digests of the keys in the state directory.
   package static func lostSecretsKey(
     _ cluster: ClusterSpec,
     facts: [String: HostFacts],
@@ -92,10 +92,10 @@ package enum KeyChecks {
       Failure(
         .state,
         host: host,
-        "encrypts secrets with a key that this state folder does not have",
+        "encrypts secrets with a key that this state directory does not have",
         why: "without it, nobody could read the cluster's secrets any more",
         remedy: unlessMissed(
-          "use the newest state folder, or put pki/encryption back from a backup; the host has the "
+          "use the newest state directory, or put pki/encryption back from a backup; the host has the "
             + "key in /etc/kubernetes/encryption-config.yaml"
         )
       )
@@ -130,10 +130,10 @@ package enum KeyChecks {
     )
   }
 
-  /// Returns why this state folder must not change the cluster: it lacks the key of its tokens.
+  /// Returns why this state directory must not change the cluster: it lacks the key of its tokens.
   ///
   /// A copy from before a new key would make the tokens of all pods invalid, and those of the old
-  /// key valid again. `keys` are the digests of the public keys in the state folder.
+  /// key valid again. `keys` are the digests of the public keys in the state directory.
   package static func lostTokenKey(
     _ cluster: ClusterSpec,
     facts: [String: HostFacts],
@@ -143,10 +143,10 @@ package enum KeyChecks {
       Failure(
         .state,
         host: host,
-        "signs the tokens of service accounts with a key that this state folder does not have",
+        "signs the tokens of service accounts with a key that this state directory does not have",
         why: "without it, pods could not use the API any more",
         remedy: unlessMissed(
-          "use the newest state folder; if it is lost, copy /etc/kubernetes/pki/sa.key of the host "
+          "use the newest state directory; if it is lost, copy /etc/kubernetes/pki/sa.key of the host "
             + "to pki/service-account.key"
         )
       )
@@ -159,7 +159,7 @@ package enum KeyChecks {
     \(remedy)
       if the host was away while you replaced the key, \(.restoreFormerRoles) and apply \
     that
-      or move this state folder away, and get the keys:
+      or move this state directory away, and get the keys:
       \(MissingKeys.remedy)
     """
   }
@@ -181,15 +181,15 @@ package enum KeyChecks {
     return used.contains { keys.contains($0.key) } ? nil : used.first?.host
   }
 
-  /// The error for a host that another state folder manages.
+  /// The error for a host that another state directory manages.
   package static func foreignCA(_ cluster: String, host: String, why: String) -> Failure {
     Failure(
       .state,
       host: host,
-      "belongs to a cluster '\(cluster)' with another CA than the one in this state folder",
+      "belongs to a cluster '\(cluster)' with another CA than the one in this state directory",
       why: why,
       remedy:
-        "correct its address in the spec, or move this state folder away first\n  "
+        "correct its address in the spec, or move this state directory away first\n  "
         + MissingKeys.remedy
     )
   }

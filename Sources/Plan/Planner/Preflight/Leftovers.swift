@@ -41,7 +41,7 @@ struct Leftovers {
     return Conflict(
       installsNetwork ? .fatal : .doubtful,
       "has the configuration of another pod network",
-      why: "the runtime uses the first file in the folder, and finds "
+      why: "the runtime uses the first file in the directory, and finds "
         + paths.joined(separator: ", "),
       remedy: "unless the cluster is to use that network (network.cni.type: none), run "
         + "`\(Shell.command(["rm"] + paths))`"

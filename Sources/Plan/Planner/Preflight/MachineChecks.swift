@@ -40,7 +40,7 @@ package enum MachineChecks {
   }
 
   private static func wayBack(to owner: String) -> String {
-    "a cluster cannot be renamed: set metadata.name back to '\(owner)', with its state folder in "
+    "a cluster cannot be renamed: set metadata.name back to '\(owner)', with its state directory in "
       + ".kubewright/\(owner)\n  if this spec is for another cluster, correct the host's address, "
       + "or take the host out of '\(owner)' first"
   }

@@ -23,7 +23,7 @@ struct NodeChanges {
       host: host.host,
       "\(what) while it is a node",
       why: why,
-      remedy: "restore the former value, or run `kubewright reset --host \(host.host)` first"
+      remedy: "restore the previous value, or run `kubewright reset --host \(host.host)` first"
         + cluster.caution(beforeResetOf: host.host)
     )
   }

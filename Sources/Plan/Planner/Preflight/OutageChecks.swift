@@ -21,7 +21,7 @@ struct OutageChecks {
   var restore: Failure {
     outage.refusal(
       to: "restore the cluster",
-      because: "a restore must stop every server that uses the former data",
+      because: "a restore must stop every server that uses the previous data",
       ifLost: "remove it from the spec, and run \(.repeatRestore)"
     )
   }
@@ -29,7 +29,7 @@ struct OutageChecks {
   private var upgrade: Failure {
     outage.refusal(
       to: "upgrade the cluster",
-      because: "a server that returns with the former release may not work with the others"
+      because: "a server that returns with the previous release may not work with the others"
     )
   }
 

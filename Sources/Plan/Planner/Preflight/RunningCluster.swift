@@ -119,7 +119,7 @@ package struct RunningCluster: Sendable, Equatable {
         (host == nil ? "the cluster last ran" : "runs")
           + " Kubernetes \(running), which cannot go back to \(wanted)",
         why: "an older minor does not read what a newer one wrote to etcd"
-          + (host == nil ? "; the release is from state.json in the state folder" : ""),
+          + (host == nil ? "; the release is from state.json in the state directory" : ""),
         remedy: Remedy("\(.setRelease(running.minor)) or later, or \(restore)")
       )
     }
@@ -159,7 +159,7 @@ package struct RunningCluster: Sendable, Equatable {
         "network.serviceCIDR \(network.serviceCIDR) is not the cluster's service network",
         why: why,
         remedy:
-          "restore the former serviceCIDR: the service network of a running cluster cannot change"
+          "restore the previous serviceCIDR: the service network of a running cluster cannot change"
       )
     ]
   }
@@ -186,7 +186,8 @@ package struct RunningCluster: Sendable, Equatable {
         host: host.name,
         "is a new machine, but the node with this name still runs on \(address.first)",
         why: "both machines would run its pods",
-        remedy: "give the new machine another name; or turn the former one off for good, and wait "
+        remedy:
+          "give the new machine another name; or turn the previous one off for good, and wait "
           + "a minute until its node is no longer Ready"
       )
     }

@@ -54,7 +54,7 @@ package struct ServerChanges {
     guard observedState.services == nil, shrinksRanges else { return [] }
     return [
       "the API did not list its services; any outside the new network.serviceCIDR or "
-        + "network.nodePorts may stop working, so keep the former range until the API answers"
+        + "network.nodePorts may stop working, so keep the previous range until the API answers"
     ]
   }
 
@@ -138,7 +138,7 @@ package struct ServerChanges {
       what,
       why: (found.prefix(10) + rest).joined(separator: "\n"),
       remedy:
-        "restore the former value; or delete these services, or make them again inside the new range"
+        "restore the previous value; or delete these services, or make them again inside the new range"
     )
   }
 

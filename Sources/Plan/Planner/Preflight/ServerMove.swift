@@ -23,7 +23,7 @@ extension ObservedState {
 
   /// Refuses to stop all API servers that working nodes know before these learn of the new ones.
   ///
-  /// If the former servers do not listen, the nodes have nothing to lose, and the move is a repair.
+  /// If the previous servers do not listen, the nodes have nothing to lose, and the move is a repair.
   /// One that listens but does not list the nodes may only be busy, so all nodes count as Ready.
   var serverMoveFaults: [Failure] {
     let former: [String] = hosts.filter { $0.action(of: APIServer.name) == .remove }.map(\.host)

@@ -11,16 +11,16 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Checks that the hosts trust the CAs of this state folder.
+/// Checks that the hosts trust the CAs of this state directory.
 ///
-/// An old copy of the folder, or an old backup, has only the CA from before `certs rotate-ca`. `up`
+/// An old copy of the directory, or an old backup, has only the CA from before `certs rotate-ca`. `up`
 /// would bring that back, and every host and pod would reject the others.
 package enum TrustedAuthority {
   private static let authorities: [(key: AuthorityName, value: String)] =
     ServerTrust.authorityFiles.sorted { $0.value < $1.value }
   private static let separator: String = "end-of-file"
 
-  /// Returns an error if no host of the cluster trusts what this folder would give it.
+  /// Returns an error if no host of the cluster trusts what this directory would give it.
   ///
   /// A single host with another file is drift, which `up` repairs. So are CAs that have expired.
   static func fault(
@@ -83,9 +83,9 @@ package enum TrustedAuthority {
     Failure(
       .state,
       host: host,
-      "trusts a newer CA than this state folder has",
+      "trusts a newer CA than this state directory has",
       why: "somebody has replaced the \(name.rawValue) CA since",
-      remedy: "use the newest state folder, or move this one away first\n  "
+      remedy: "use the newest state directory, or move this one away first\n  "
         + MissingKeys.remedy
     )
   }

@@ -92,7 +92,7 @@ package enum UpgradeChecks {
     ]
   }
 
-  /// A folder's etcd stands for any release, so the route does not tell what members get.
+  /// A directory's etcd stands for any release, so the route does not tell what members get.
   static func etcdFaults(_ observedState: ObservedState) -> [Failure] {
     let wanted: KubernetesVersion = Etcd.version(for: observedState.cluster)
     let faults: [Failure] = observedState.newEtcd.compactMap { etcd -> Failure? in
@@ -112,7 +112,7 @@ package enum UpgradeChecks {
         "etcd \(etcd.old) cannot be replaced by \(etcd.source), which is \(etcd.new)",
         why: why,
         remedy:
-          "put etcd \(min(stop ?? wanted, wanted)) into the folder in spec.artifacts.sources, "
+          "put etcd \(min(stop ?? wanted, wanted)) into the directory in spec.artifacts.sources, "
           + "or remove its etcd so that the next source counts"
       )
     }

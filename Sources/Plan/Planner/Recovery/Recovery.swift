@@ -8,7 +8,7 @@ import Values
 
 /// How far `state recover` has come.
 package enum RecoveryPhase: String, Sendable, Codable {
-  /// The state folder may lack keys and pod subnets, and the servers may reject the operator.
+  /// The state directory may lack keys and pod subnets, and the servers may reject the operator.
   case lockedOut
   /// Hosts and pods learn the new CAs. All other commands work from here on.
   case trusting
@@ -27,7 +27,7 @@ enum Recovery {
 
   static let unfinished = Failure(
     .state,
-    "the recovery of the lost state folder is unfinished",
+    "the recovery of the lost state directory is unfinished",
     remedy: "run `kubewright state recover` again: it continues"
   )
 
@@ -73,7 +73,7 @@ enum Recovery {
         .preflight,
         "workers would lose the API, because its certificate on \(ShortList.of(lacking)) lacks \(name)",
         why: "a lost CA has signed it, so it gets no new name until the recovery ends",
-        remedy: "set controlPlane.endpoint to its former value, or to a control plane's nodeIP, "
+        remedy: "set controlPlane.endpoint to its previous value, or to a control plane's nodeIP, "
           + "and finish `kubewright state recover`; then change the endpoint"
       )
     ]

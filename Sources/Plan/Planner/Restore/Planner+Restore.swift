@@ -36,7 +36,7 @@ extension Planner {
     }
   }
 
-  /// `up` refuses an outdated state folder, but an old backup may be all that is left.
+  /// `up` refuses an outdated state directory, but an old backup may be all that is left.
   private static func newerKeys(_ observedState: ObservedState) -> [Loss] {
     guard let keys = observedState.keys else { return [] }
     let (cluster, facts) = (observedState.cluster, observedState.facts)
@@ -46,7 +46,7 @@ extension Planner {
       ("CA", TrustedAuthority.fault(of: observedState.hosts, observedState.manifests)),
     ]
     return found.filter { $0.fault != nil }.map {
-      Loss(.discarded, "the hosts' \($0.name)", detail: "use a newer state folder to keep it")
+      Loss(.discarded, "the hosts' \($0.name)", detail: "use a newer state directory to keep it")
     }
   }
 }
@@ -127,7 +127,7 @@ extension HostState {
     }
   }
 
-  /// Only the load balancer of a former worker ends, because it holds the API server's port.
+  /// Only the load balancer of a previous worker ends, because it holds the API server's port.
   var withoutRemovals: HostState {
     let balancer = ResourceID(kind: Unit.kind, name: LocalLoadBalancer.unit)
     var state: HostState = self

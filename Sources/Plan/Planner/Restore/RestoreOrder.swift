@@ -59,7 +59,7 @@ package struct RestoreOrder {
 
   /// The units that reload for such files; they wait for the plan after the switch.
   ///
-  /// Before it, they would read the former files, and get the stamp of the new ones.
+  /// Before it, they would read the previous files, and get the stamp of the new ones.
   private var lateUnits: Set<ResourceID> {
     var units: Set<ResourceID> = []
     for case .unit(let unit) in observedState.hosts.flatMap(\.desired).map(\.resource)

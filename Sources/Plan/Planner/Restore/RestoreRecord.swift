@@ -6,7 +6,7 @@ import Resources
 import Spec
 package import Values
 
-/// The last restore; the state folder has it from the stop of the cluster on.
+/// The last restore; the state directory has it from the stop of the cluster on.
 package struct RestoreRecord: Sendable, Equatable, Codable {
   package enum Phase: String, Sendable, Codable {
     /// No API server has served the new data, as far as a run has seen.
@@ -23,7 +23,7 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
   package let source: RestoreSource
   /// The host of the first member.
   package let seed: String
-  /// Names the folders with the former data; all attempts during one stop share it.
+  /// Names the directories with the previous data; all attempts during one stop share it.
   package let stamp: String
   let token: String
   /// The record of the new etcd cluster.
@@ -72,7 +72,7 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
   /// The ID of the new etcd cluster.
   package var id: String { etcd.identity.id ?? "" }
 
-  /// Where members keep the former data.
+  /// Where members keep the previous data.
   package var formerData: String { "/var/lib/etcd/replaced-\(stamp)" }
 
   package func scripts(_ observedState: ObservedState) -> EtcdRestore {
@@ -116,7 +116,7 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
         remedy: Remedy(
           """
           to continue, fix the cause on the host or in the spec, and run \(.repeatRestore): \(source.command)
-            to bring the former data back, run `kubewright restore --undo`
+            to bring the previous data back, run `kubewright restore --undo`
           """
         )
       )

@@ -17,7 +17,7 @@ package enum RestoreStep: Sendable, Equatable {
     case .run(.close, _, _): "stop the API server"
     case .run(.refresh, _, _): "stop the member, and take its newest data"
     case .run(.switch, _, _): "stop the servers, and set etcd's data aside"
-    case .run(.undo, _, _): "put the former data and files back"
+    case .run(.undo, _, _): "put the previous data and files back"
     case .run(.resume, _, _): "start the services that ran before"
     case .run, .announce, .record: nil
     }

@@ -55,8 +55,10 @@ package struct RestoreValidation: Sendable {
       .preflight,
       "\(source.title) is from another cluster than \(cluster.name)",
       why: isEmpty
-        ? "it has no objects of Kubernetes" : "it names no CA that this state folder has ever had",
-      remedy: "name a snapshot of this cluster, or use that cluster's state folder or .state file"
+        ? "it has no objects of Kubernetes"
+        : "it names no CA that this state directory has ever had",
+      remedy:
+        "name a snapshot of this cluster, or use that cluster's state directory or .state file"
     )
   }
 
@@ -66,12 +68,12 @@ package struct RestoreValidation: Sendable {
     return Failure(
       .state,
       "nobody could read the Secrets in \(source.title)",
-      why: "this state folder lacks their key "
+      why: "this state directory lacks their key "
         + TerminalText.escape(missing.joined(separator: ", ")),
       remedy: Remedy(
         """
         choose other data; or copy pki/encryption/keyN.key from a backup of that time into the state \
-        folder, as keyN.retired; or move the folder away and run \(.restoreBackup)
+        directory, as keyN.retired; or move the directory away and run \(.restoreBackup)
         """
       )
     )

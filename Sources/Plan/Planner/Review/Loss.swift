@@ -90,7 +90,7 @@ extension EtcdPlan {
   var losses: [Loss] {
     if reusesKeys {
       let detail: String =
-        "this is a new, empty cluster, but the former one was never reset; if that still runs, "
+        "this is a new, empty cluster, but the previous one was never reset; if that still runs, "
         + "the admins of each control both; \(EtcdRefusal.secondCluster)"
       return [Loss(.reusedKeys, "the keys of \(cluster.name)", detail: detail)]
     }

@@ -11,9 +11,9 @@ package struct SavedPlan: Sendable, Equatable, Codable {
   /// Tells whether files have the same contents as before, without giving them away.
   package struct KeyedDigest: Sendable, Equatable, Codable {
     package enum Method: String, Sendable, Codable {
-      /// With a key of the state folder.
+      /// With a key of the state directory.
       case hmac
-      /// For a state folder without keys.
+      /// For a state directory without keys.
       case scrypt
     }
 

@@ -2,7 +2,7 @@
 
 /// How a host was before a run began to change it.
 ///
-/// It stays in the state folder until the host is no worse than that, so no later run can take the
+/// It stays in the state directory until the host is no worse than that, so no later run can take the
 /// harm for something that was broken before.
 package struct Baseline: Sendable, Equatable, Codable {
   /// What was done to the host, which decides the way back.

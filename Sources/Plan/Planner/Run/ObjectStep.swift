@@ -5,7 +5,7 @@
 /// Releases are named `NAMESPACE/NAME`.
 package enum ObjectStep: Sendable, Equatable {
   case apply([ObjectChange])
-  /// Makes the release due until `recordRelease`, even if its former values return to the spec.
+  /// Makes the release due until `recordRelease`, even if its previous values return to the spec.
   case beginRelease(String)
   /// Runs the hooks of one event, and then deletes the temporary ones.
   case runHooks([ObjectChange])
@@ -39,7 +39,7 @@ package enum ObjectStep: Sendable, Equatable {
     case .runHooks: ("runHooks", "run hooks\(owner)")
     case .storeDeleteHooks: ("storeDeleteHooks", "store the delete hooks\(owner)")
     case .awaitRollout: ("awaitRollout", "wait for the rollout\(owner)")
-    case .prune: ("pruneObjects", "remove former objects\(owner)")
+    case .prune: ("pruneObjects", "remove previous objects\(owner)")
     case .recordRelease: ("recordRelease", nil)
     }
   }

@@ -6,7 +6,7 @@ import Spec
 import Values
 
 extension Planner {
-  /// Returns what a run does about a survey, after it has applied the plans `earlier`.
+  /// Returns what a run does about an observed state, after it has applied the plans `earlier`.
   /// - Throws: `Failure` or `Failures` if a `PreflightCheck` applies, or if an upgrade makes no progress.
   package static func plan(
     _ observedState: ObservedState,
@@ -142,7 +142,7 @@ extension Planner {
     _ plan: ClusterPlan,
     _ observedState: ObservedState
   ) -> ClusterPlan.Next {
-    // A worker's former tunnel listens until a reboot.
+    // A worker's previous tunnel listens until a reboot.
     let closesPort: Bool = observedState.cluster.hosts.contains { host in
       observedState.cluster.closingPorts(of: host, observedState.facts[host.name]).contains {
         !$0.isUDP || !host.roles.contains(.worker)

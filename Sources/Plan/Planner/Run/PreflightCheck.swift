@@ -184,7 +184,7 @@ package struct PreflightCheck: Sendable {
   private static func list(_ failure: Failure?) -> [Failure] { failure.map { [$0] } ?? [] }
 
   /// - Throws: `Failures` with all refusals of a phase, in the order of the spec's hosts. A wrong state
-  ///   folder is reported alone, as a `Failure`, because it may cause all others.
+  ///   directory is reported alone, as a `Failure`, because it may cause all others.
   package static func check(
     _ phase: Phase,
     of observedState: ObservedState,

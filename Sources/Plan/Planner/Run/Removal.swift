@@ -8,7 +8,7 @@ package import Values
 
 /// A host that is reset, and leaves the cluster.
 package struct Departure: Sendable {
-  /// Which machine the state folder has under the host's name, and its `nodeIP`.
+  /// Which machine the state directory has under the host's name, and its `nodeIP`.
   package enum Holder: Sendable, Equatable {
     case unknown
     case same(IPAddress)
@@ -22,7 +22,7 @@ package struct Departure: Sendable {
   /// Everything that the cluster put on the host.
   package let manifest: [ManifestEntry]
   package var holder: Holder = .unknown
-  /// The addresses that the state folder has for other machines with other names.
+  /// The addresses that the state directory has for other machines with other names.
   package var addressesOfOthers: Set<IPAddress> = []
 
   package init(_ host: HostSpec, facts: HostFacts, recorded: HostFacts?, manifest: [ManifestEntry])
@@ -185,8 +185,8 @@ package struct Removal {
       ? Failure(
         .state,
         "the spec has etcd only on \(names), but \(observedState.stateFolder) has it on other machines",
-        why: "if the folder is outdated, this would delete the only data and snapshots",
-        remedy: "use the newest spec and state folder; only if the cluster has been restored "
+        why: "if the directory is outdated, this would delete the only data and snapshots",
+        remedy: "use the newest spec and state directory; only if the cluster has been restored "
           + "elsewhere and works there, run `systemctl stop etcd && rm -r /var/lib/etcd/member` "
           + "on the machines that you want to reset"
       )

@@ -8,9 +8,9 @@ import Values
 
 /// A run that renews certificates, and leaves every other difference from the spec alone.
 ///
-/// Its survey has only the resources of `Component.renewable`.
+/// Its observed state has only the resources of `Component.renewable`.
 package enum Renewal {
-  /// Returns the survey with only the changes of credentials, and without the user's waits.
+  /// Returns the observed state with only the changes of credentials, and without the user's waits.
   package static func narrowed(_ observedState: ObservedState) -> ObservedState {
     let hosts: [HostState] = observedState.hosts.map { host in
       let isMember =

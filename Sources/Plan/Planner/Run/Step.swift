@@ -12,7 +12,7 @@ package struct Step: Sendable, Equatable {
   package enum Action: Sendable, Equatable {
     /// Announces the stage, or else a removal, with the number of changes on hosts.
     case begin(changes: Int)
-    /// Writes to the state folder.
+    /// Writes to the state directory.
     case record(Milestone)
     /// Writes an ID and the host's name onto each machine.
     case identify
@@ -37,7 +37,7 @@ package struct Step: Sendable, Equatable {
     ///
     /// Unless it is a repair, it first waits for the pods that an earlier run has ended elsewhere.
     case noteReplicas(isRepair: Bool)
-    /// Writes to the state folder how the hosts are, for the condition `noWorse`.
+    /// Writes to the state directory how the hosts are, for the condition `noWorse`.
     case noteBaseline(Baseline.Change)
     /// Stops the services of nodes and discards their state. The next `change` starts them.
     case discardState
@@ -55,7 +55,7 @@ package struct Step: Sendable, Equatable {
     /// Deletes the nodes that a restore has brought back, and that no kubelet serves.
     case deleteLostNodes
     case restore(RestoreStep)
-    /// Removes the working files of a restore; the former data stays.
+    /// Removes the working files of a restore; the previous data stays.
     case endRestore
     /// Removes the member of a host that is about to be reset, through one on the other hosts.
     case leaveEtcd(peerURL: String, asking: [String])
@@ -71,7 +71,7 @@ package struct Step: Sendable, Equatable {
     case updatePackages
     /// Ends when the hosts answer with another boot ID.
     case reboot(isIfNeeded: Bool)
-    /// Writes to the state folder which hosts are not finished.
+    /// Writes to the state directory which hosts are not finished.
     case recordReboots(RebootRequest, pending: [String])
   }
 
@@ -100,7 +100,7 @@ package struct Step: Sendable, Equatable {
   }
 
   package enum Milestone: String, Sendable {
-    /// The user has agreed, so the keys and the survey are kept.
+    /// The user has agreed, so the keys and the observed state are kept.
     case agreed
     /// The same, if everything matches the spec already.
     case unchanged
@@ -113,7 +113,7 @@ package struct Step: Sendable, Equatable {
     /// Their services need no more check.
     case servicesChecked
     case applied
-    /// A restored cluster runs, and hosts still have the services of their former roles.
+    /// A restored cluster runs, and hosts still have the services of their previous roles.
     case restored
     /// A renewal has ended. It leaves what an interrupted `up` has recorded.
     case renewed

@@ -80,7 +80,7 @@ extension RunningCluster {
 struct NewEtcd {
   /// What the member runs, or else the oldest of the others.
   let old: KubernetesVersion
-  /// A folder's program may have another release than the spec.
+  /// A directory's program may have another release than the spec.
   let new: KubernetesVersion
   let source: String
 }

@@ -5,7 +5,7 @@ package import Values
 /// The data of an etcd service that somebody else set up, which Kubewright's own service continues
 /// with.
 package struct EtcdData: Sendable, Equatable {
-  /// The folder that the other service uses.
+  /// The directory that the other service uses.
   package var folder: String
   package var reason: String
 

@@ -19,7 +19,7 @@ package struct FirewalldPolicies: Sendable, Equatable {
 extension FirewalldPolicies: HostResource {
   package static let kind = "firewalld"
 
-  /// The folder with the administrator's policies.
+  /// The directory with the administrator's policies.
   package static let folder = "/etc/firewalld/policies"
 
   package var id: ResourceID { ResourceID(kind: Self.kind, name: "policies") }

@@ -10,7 +10,7 @@ package struct Footprint: Sendable, Equatable {
   package var name: String
   /// Names of network interfaces, or prefixes with `*`; a bridge's veth interfaces are included.
   package var interfaces: [String]
-  /// The folders below which everything is unmounted.
+  /// The directories below which everything is unmounted.
   package var mountsBelow: [String]
   /// Prefixes of iptables and ip6tables chains (`KUBE-`); rules that lead to them are included.
   package var chainPrefixes: [String]
@@ -28,7 +28,7 @@ package struct Footprint: Sendable, Equatable {
   package var nftTables: [String]
   /// Whether the pod network is the Amazon VPC CNI plugin; `VPCCNI` describes what it leaves.
   package var vpcCNI: Bool
-  /// Files and folders that the pods of a pod network write to the host.
+  /// Files and directories that the pods of a pod network write to the host.
   package var networkPaths: [String] = []
   package var reason: String
 
@@ -113,8 +113,8 @@ extension Footprint: HostResource {
     return calls.map { $0 + " || return 1\n" }.joined() + "return 0\n"
   }
 
-  /// The folder with the containers' configurations, which have their secrets, and the programs that
-  /// use it; by the folder of a runtime's mounts.
+  /// The directory with the containers' configurations, which have their secrets, and the programs that
+  /// use it; by the directory of a runtime's mounts.
   private static let runtimeStates = [
     "/run/containerd": ["/run/containerd", "containerd|dockerd"],
     "/run/containerd/runsc": ["/run/containerd", "containerd|dockerd"],

@@ -99,7 +99,7 @@ extension ManagedBlock: HostResource {
       + "replace_other \(Shell.quote(path)) || return 1\n" + loading(path)
   }
 
-  /// The folder of additions to the profiles of AppArmor, which have the same names.
+  /// The directory of additions to the profiles of AppArmor, which have the same names.
   package static let profileAdditions = "/etc/apparmor.d/local/"
 
   private static func loading(_ path: String) -> String {

@@ -23,7 +23,7 @@ struct ManagedPath {
   /// The copy of the file that was there before Kubewright.
   var kept: String { "\(HostScript.stateFolder)/prior/\(Digest(of: path).short)" }
 
-  /// The folders with unit files; systemd must reload after changes there.
+  /// The directories with unit files; systemd must reload after changes there.
   private static let unitFolders = [
     "/etc/systemd/system/", "/usr/lib/systemd/system/", "/lib/systemd/system/",
   ]

@@ -181,7 +181,7 @@ extension Unit: HostResource {
       switch change.action {
       case .restart: "restart"
       case .reload: "reload-or-restart"
-      // A unit that is just starting may have read the former certificates.
+      // A unit that is just starting may have read the previous certificates.
       case .start where renewedStamp != nil: "restart"
       case .create, .update, .start, .remove: "start"
       }

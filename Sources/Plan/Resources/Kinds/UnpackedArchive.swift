@@ -2,17 +2,17 @@
 
 package import Values
 
-/// A folder with the files of a tar archive that is compressed with zstd, or with xz if its name
+/// A directory with the files of a tar archive that is compressed with zstd, or with xz if its name
 /// ends in `.xz`.
 ///
 /// It is replaced as a whole. A file in it names the archive; Kubewright neither replaces nor
-/// removes a folder without that file.
+/// removes a directory without that file.
 package struct UnpackedArchive: Sendable, Equatable {
   package var folder: String
   /// The archive's path on the host; a `Binary` installs it.
   package var archive: String
   package var digest: Digest
-  /// The folder in the archive that has the files: `opt/kata`, or `.` for all.
+  /// The directory in the archive that has the files: `opt/kata`, or `.` for all.
   package var top: String
   /// The programs that it must have, relative to `folder`.
   package var programs: [String]
@@ -34,12 +34,12 @@ package struct UnpackedArchive: Sendable, Equatable {
     self.reason = reason
   }
 
-  /// Whether the folder has the files of another archive.
+  /// Whether the directory has the files of another archive.
   package func replaces(_ observed: Observation?) -> Bool {
     observed?["stamp"].map { $0 != digest.hex } ?? false
   }
 
-  /// Whether somebody else has put something at the folder's path.
+  /// Whether somebody else has put something at the directory's path.
   package static func isForeign(_ observed: Observation) -> Bool {
     observed.exists && observed["stamp"] == nil
   }

@@ -34,7 +34,7 @@ package struct HostGuard: Sendable, Equatable {
 
   /// `owner` is the digest of the cluster's first CA.
   ///
-  /// The state folder `isOnFlash` if the host loses its root file system at every boot, and in
+  /// The state directory `isOnFlash` if the host loses its root file system at every boot, and in
   /// `image` if the host has one.
   package init(
     cluster: String,
@@ -69,7 +69,7 @@ package struct HostGuard: Sendable, Equatable {
   /// identity.
   ///
   /// Output and exit code are those of `script`, which must not take the lock itself. No part of it
-  /// runs if it is cut off. The first check keeps the lock and its folder off other machines.
+  /// runs if it is cut off. The first check keeps the lock and its directory off other machines.
   package func locked(_ script: String) -> String {
     """
     \(ChangeScript.cutOffTrap)

@@ -85,7 +85,7 @@ extension HostScript {
 
   /// Returns whether an image stays although it is not among `desired`.
   ///
-  /// During an upgrade, pods of the former release still start on nodes, which may reach no
+  /// During an upgrade, pods of the previous release still start on nodes, which may reach no
   /// registry. Kubelets remove unused images when a disk gets full, and `reset` removes all.
   private static func keepsImages(_ desired: [Resource]) -> (ResourceID) -> Bool {
     let isNode = desired.contains { $0.id.kind == ContainerImage.kind }

@@ -47,7 +47,7 @@ extension Resource {
   /// Whether the resource survives a reload.
   fileprivate func outlivesReload(keeping folder: String) -> Bool {
     switch self {
-    // They are in the folder, or below a link to it.
+    // They are in the directory, or below a link to it.
     case .file, .binary, .flashImage: true
     // A host that loses its root file system at every boot installs no packages.
     case .package, .keptPackages, .rpmKey: true

@@ -16,10 +16,10 @@ package enum HostScript {
 
   /// The shell functions that let only one run work at a time.
   ///
-  /// They lock the folder `$state`, and call `stop` if they cannot.
+  /// They lock the directory `$state`, and call `stop` if they cannot.
   package static var lockFunctions: String { Shell.library(PackageResources.lock_sh) }
 
-  /// The folder for the manifest, stamps and cached binaries; only root can read it.
+  /// The directory for the manifest, stamps and cached binaries; only root can read it.
   package static let stateFolder = "/var/lib/kubewright"
 
   /// The list of everything that Kubewright installed on the host.
@@ -28,7 +28,7 @@ package enum HostScript {
   /// The script that cloud-init runs at every boot on hosts that joined by user data.
   package static let bootScript = "/var/lib/cloud/scripts/per-boot/kubewright"
 
-  /// The folder for the spec, the state and the downloads of the boot script.
+  /// The directory for the spec, the state and the downloads of the boot script.
   package static let bootFolder = stateFolder + "/boot"
 
   /// Returns the path of a binary until it is installed.

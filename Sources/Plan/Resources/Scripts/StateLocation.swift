@@ -2,9 +2,9 @@
 
 package import Values
 
-/// The real location of a host's state folder.
+/// The real location of a host's state directory.
 ///
-/// Some hosts lose their root file system at every reload. Their state folder is a link to a folder
+/// Some hosts lose their root file system at every reload. Their state directory is a link to a directory
 /// that survives, which may be in an image.
 struct StateLocation: Equatable {
   /// The link's id; scripts create the link before the first step, and remove it after the last.

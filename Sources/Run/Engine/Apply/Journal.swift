@@ -9,7 +9,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The log of all changes in the state folder, with one JSON object a line.
+/// The log of all changes in the state directory, with one JSON object a line.
 ///
 /// It is for people: entries can be lost, and no decision may depend on them.
 package actor Journal {
@@ -46,7 +46,7 @@ package actor Journal {
   private let path: String
   private let run: String
 
-  /// If the state folder is not writable, entries are dropped.
+  /// If the state directory is not writable, entries are dropped.
   package init(in state: StateDirectory, run: String) {
     path = state.path + "/journal.jsonl"
     self.run = run
@@ -93,7 +93,7 @@ package actor Journal {
     _ = bytes.withUnsafeBytes { Platform.write(descriptor, $0.baseAddress, bytes.count) }
   }
 
-  /// Returns the newest entries of a state folder, the oldest first.
+  /// Returns the newest entries of a state directory, the oldest first.
   package static func recent(in folder: String) -> [Entry] {
     let file = URL(filePath: folder + "/journal.jsonl")
     guard let bytes = try? Data(contentsOf: file, options: .mappedIfSafe) else { return [] }

@@ -93,7 +93,7 @@ package struct ClusterClients: Sendable {
     }
   }
 
-  /// Whether the server at a port of `host` serves this certificate of the state folder.
+  /// Whether the server at a port of `host` serves this certificate of the state directory.
   /// - Throws: `Failure` (`unreachable`) if it does not answer.
   package func serves(_ leaf: LeafName, on host: String, port: Int) async throws -> Bool {
     guard simulated == nil else { return true }
@@ -199,7 +199,7 @@ package struct ClusterClients: Sendable {
     guard let pki, let credential = pki.leaves[leaf], let key = credential.key else {
       throw Failure(
         .state,
-        "the \(leaf) certificate is not in the state folder",
+        "the \(leaf) certificate is not in the state directory",
         remedy: "`kubewright certs renew --due` issues it again"
       )
     }

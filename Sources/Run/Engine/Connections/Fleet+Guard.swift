@@ -55,7 +55,7 @@ extension ScriptResult {
     throw Failure(
       .preflight,
       host: host,
-      "is not the machine that this spec and this state folder expect",
+      "is not the machine that this spec and this state directory expect",
       why: standardError,
       remedy: "check its address in the spec; `kubewright plan` says more"
     )

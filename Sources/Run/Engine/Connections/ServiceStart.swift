@@ -23,7 +23,7 @@ package struct ServiceStart: Sendable, Equatable {
     self.age = age
   }
 
-  /// Whether a report at this time may be from the former process as well as from the new one.
+  /// Whether a report at this time may be from the previous process as well as from the new one.
   func mayFollow(report time: String) -> Bool {
     time >= earliest && time.prefix(Self.wholeSeconds) <= latest.prefix(Self.wholeSeconds)
   }

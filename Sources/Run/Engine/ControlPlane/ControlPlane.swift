@@ -9,10 +9,10 @@ package import Values
 
 /// The cluster's control plane, which runs on hosts of the spec or in Amazon EKS.
 package protocol ControlPlane: Sendable {
-  /// Reads only the state folder.
+  /// Reads only the state directory.
   init(recordedBy stateReader: StateReader) async throws
 
-  /// Finds the control plane, and returns it with a survey that has what was read.
+  /// Finds the control plane, and returns it with an observed state that has what was read.
   /// - Throws: `Failure` or `Failures`, also for a `PreflightCheck`.
   static func read(
     _ source: ControlPlaneSource,
@@ -21,14 +21,14 @@ package protocol ControlPlane: Sendable {
   )
     async throws -> (ObservedState, any ControlPlane)
 
-  /// nil if the state folder does not keep them.
+  /// nil if the state directory does not keep them.
   var keys: ObservedState.Keys? { get }
 
   var clients: ClusterClients { get }
 
   func credentials(of host: String, _ facts: HostFacts) -> HostCredentials
 
-  /// Writes credentials and records to the state folder.
+  /// Writes credentials and records to the state directory.
   func save(_ observedState: ObservedState, in state: StateDirectory) throws
 
   /// The operator's kubeconfig.
@@ -46,7 +46,7 @@ package struct HostCredentials {
 
 /// What a control plane is read from.
 package enum ControlPlaneSource: Sendable, Equatable {
-  /// The state folder and the facts of hosts; missing credentials are drafted.
+  /// The state directory and the facts of hosts; missing credentials are drafted.
   case draft(Intent)
   /// The running cluster too.
   case live(Intent)

@@ -7,7 +7,7 @@ import Planner
 import Spec
 import Values
 
-/// A control plane on hosts of the spec, whose keys are in the state folder.
+/// A control plane on hosts of the spec, whose keys are in the state directory.
 struct OwnControlPlane: ControlPlane {
   let clients: ClusterClients
   private let credentials: PKIOutcome
@@ -102,7 +102,7 @@ struct OwnControlPlane: ControlPlane {
     guard let admin = credentials.bundle.leaves[.admin] else {
       throw Failure(
         .state,
-        "the admin certificate is not in the state folder",
+        "the admin certificate is not in the state directory",
         remedy: "`kubewright certs renew --due` issues it again"
       )
     }
@@ -117,7 +117,7 @@ struct OwnControlPlane: ControlPlane {
 }
 
 extension ObservedState {
-  /// Returns the survey with the pod subnets of the hosts, and the other nodes.
+  /// Returns the observed state with the pod subnets of the hosts, and the other nodes.
   ///
   /// Subnets stay the same while any host belongs to the cluster, or its data waits to be restored.
   /// After a reset, they are assigned again.

@@ -7,7 +7,7 @@ import Resources
 import Spec
 import Values
 
-/// Asks the API what the changes of a survey mean for pods and clients.
+/// Asks the API what the changes of an observed state mean for pods and clients.
 ///
 /// This includes the later upgrades, because users agree to all at once. An API that does not
 /// answer is skipped: the run may repair it.
@@ -40,7 +40,7 @@ struct Consequences {
     return observedState.with(services: services)
   }
 
-  /// Returns the survey with what `reset` does to pods and volumes; it also works without the API.
+  /// Returns the observed state with what `reset` does to pods and volumes; it also works without the API.
   func added(toReset observedState: ObservedState) async throws -> ObservedState {
     try await SuccessorCheck(clients: clients).run(observedState)
     let leaving = Removal(observedState).nodes
@@ -102,7 +102,7 @@ struct Consequences {
     }
     guard !pods.isEmpty else { return [] }
     return [
-      "these static pods end, because their kubelets no longer read the folder of their manifests: "
+      "these static pods end, because their kubelets no longer read the directory of their manifests: "
         + ShortList.of(pods.sorted())
     ]
   }

@@ -18,7 +18,7 @@ struct DepartedHosts {
   let fleet: Fleet
   let clients: ClusterClients
 
-  /// Returns them with the nodes that the survey has found to be lost.
+  /// Returns them with the nodes that the observed state has found to be lost.
   func leaving(_ observedState: ObservedState) async throws -> ObservedState.Leaving {
     var leaving: ObservedState.Leaving = observedState.leaving ?? ObservedState.Leaving()
     let known = try state.formerHosts(in: observedState).filter { fleet[$0.name] != nil }
@@ -60,7 +60,7 @@ struct DepartedHosts {
             host.remains("its kubelet does not report to this cluster", remedy: remedy)
           )
         } else {
-          // A new machine that was never a node; the former one had this name.
+          // A new machine that was never a node; the previous one had this name.
           leaving.lostNodes.append(host.name)
         }
       case _ where node(of: host)?.ready == false: leaving.lostNodes.append(host.name)

@@ -123,7 +123,7 @@ package struct HostProbe: Sendable {
     return try !Manifest.parse(probe.manifest).entries.contains { $0.id == server }
   }
 
-  /// Reads the facts of a host, and corrects those that only the state folder can tell.
+  /// Reads the facts of a host, and corrects those that only the state directory can tell.
   private func read(_ member: Fleet.Member) async throws -> ProbeResult {
     var probe = try await member.access.probe()
     try await findAdoptedData(of: member, &probe.facts)
@@ -156,13 +156,13 @@ package struct HostProbe: Sendable {
     return probe
   }
 
-  /// Corrects the folder where a host has the data of an adopted cluster's etcd.
+  /// Corrects the directory where a host has the data of an adopted cluster's etcd.
   ///
-  /// A reload of a switch deletes the service that names the folder, but not what is on flash.
+  /// A reload of a switch deletes the service that names the directory, but not what is on flash.
   private func findAdoptedData(of member: Fleet.Member, _ facts: inout HostFacts) async throws {
     let record = try state.etcd()
     if let found = facts.etcdData {
-      // Nobody else's data may get into the cluster, and no former data of a host that was reset.
+      // Nobody else's data may get into the cluster, and no previous data of a host that was reset.
       if record.adoptedData(of: member.spec.name) != found { facts.etcdData = nil }
       return
     }

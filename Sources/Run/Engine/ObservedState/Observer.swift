@@ -11,14 +11,14 @@ import Resources
 import Spec
 package import Values
 
-/// Reads the state folder, the hosts and the cluster into a `ObservedState`, and changes nothing.
+/// Reads the state directory, the hosts and the cluster into a `ObservedState`, and changes nothing.
 ///
 /// Each reading needs the earlier ones, so a `PreflightCheck` ends it early. Each host is contacted twice:
 /// a probe reads its facts, and an observation reads its resources.
 package struct Observer: Sendable {
   let stateReader: StateReader
   let intent: Intent
-  /// The former addresses of hosts that an earlier plan of the run has moved.
+  /// The previous addresses of hosts that an earlier plan of the run has moved.
   package var moved: [String: IPAddress] = [:]
   package var naming = MemberNaming.archive
   /// The workers on which this run has failed, and which it leaves out from now on.
@@ -150,7 +150,7 @@ package struct Observer: Sendable {
     try PreflightCheck.check(.resources, of: observedState, for: intent)
     let objects = try objectReader(observedState, [], [], controlPlane.clients)
     observedState = Renewal.narrowed(observedState)
-    // A recovered folder does not tell which keys the lost one had.
+    // A recovered directory does not tell which keys the lost one had.
     if objects.spec.sharedKeys.wereIssued || observedState.recovery != nil,
       observedState.hasDifferences
     {
@@ -231,7 +231,7 @@ package struct Observer: Sendable {
     )
   }
 
-  /// Checks the keys of the state folder against the facts of hosts.
+  /// Checks the keys of the state directory against the facts of hosts.
   package func checkKeys(with facts: [String: HostFacts]) async throws {
     let keys: ObservedState.Keys? = try await stateReader.recordedControlPlane().keys
     let blank = ObservedState(cluster, record: ObservedState.Record(folder: state.path))

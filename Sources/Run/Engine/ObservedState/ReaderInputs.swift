@@ -7,7 +7,7 @@ package import PKI
 package import Spec
 package import Values
 
-/// What a survey takes from this machine.
+/// What an observed state takes from this machine.
 ///
 /// Simulations replace it, and leave the hosts and the cluster to their own transports.
 package struct ReaderInputs: Sendable {

@@ -16,7 +16,7 @@ package struct Renderer: Sendable {
   let artifactEvents: @Sendable (ArtifactEvent) async -> Void
   let inputs: ReaderInputs
 
-  /// Returns the context of each host whose facts the survey has.
+  /// Returns the context of each host whose facts the observed state has.
   func contexts(
     _ observedState: ObservedState,
     _ controlPlane: any ControlPlane,
@@ -71,7 +71,7 @@ package struct Renderer: Sendable {
     }
   }
 
-  /// Returns whether hosts may have files from a folder that cannot be read now.
+  /// Returns whether hosts may have files from a directory that cannot be read now.
   private func reportUnreadFolders(_ observedState: ObservedState) async -> Bool {
     guard observedState.manifests.values.contains(where: { !$0.isEmpty }) else { return false }
     let folders: [String] = observedState.cluster.artifacts.sources.compactMap {
@@ -80,7 +80,7 @@ package struct Renderer: Sendable {
     for folder in folders {
       await artifactEvents(
         .note(
-          "the folder \(folder) is empty or cannot be read: nodes keep their images, and binaries "
+          "the directory \(folder) is empty or cannot be read: nodes keep their images, and binaries "
             + "come from the other sources"
         )
       )

@@ -16,7 +16,7 @@ struct ServerObserver: Sendable {
 
   private var cluster: ClusterSpec { stateReader.cluster }
 
-  /// Returns the survey with the servers, and with the course that the planner takes from there.
+  /// Returns the observed state with the servers, and with the course that the planner takes from there.
   func observe(after hosts: ObservedState, hasExpiredCA: Bool) async throws -> ObservedState {
     let (state, fleet, events, facts) = (
       stateReader.state, stateReader.fleet, stateReader.events, hosts.facts
@@ -90,7 +90,7 @@ struct ServerObserver: Sendable {
     // Control planes use their own API servers.
     servers.isEndpointBroken =
       endpoint?.host.map { !observedState.apiServers.contains($0) } ?? false
-    // The API lists a server's former address until its lease ends.
+    // The API lists a server's previous address until its lease ends.
     let former = Set(observedState.formerAddresses.values)
     servers.running?.apiServers.removeAll(where: former.contains)
     // `DepartedHosts` looks at those that have left the spec.

@@ -8,7 +8,7 @@ package import Planner
 package import Spec
 import Values
 
-/// What a reading has found: the survey, and the keys and clients that steps need.
+/// What a reading has found: the observed state, and the keys and clients that steps need.
 package struct ObservedCluster: Sendable {
   package internal(set) var observedState: ObservedState
   let objects: ObjectReader
@@ -54,7 +54,7 @@ package struct StateReader: Sendable {
     simulated = inputs
   }
 
-  /// Returns a surveyor for the same cluster with other hosts, or another release.
+  /// Returns a reader for the same cluster with other hosts, or another release.
   package func with(_ cluster: ClusterSpec, fleet: Fleet) -> Self {
     Self(
       cluster: cluster,
@@ -112,8 +112,8 @@ package struct StateReader: Sendable {
     return try Planner.plan(try await reader.observe().observedState, for: intent)
   }
 
-  /// Returns the control plane from the state folder, without asking the hosts.
-  /// - Throws: `Failure` (`state`) if the state folder has no such cluster.
+  /// Returns the control plane from the state directory, without asking the hosts.
+  /// - Throws: `Failure` (`state`) if the state directory has no such cluster.
   package func recordedControlPlane() async throws -> any ControlPlane {
     try await cluster.controlPlaneType.init(recordedBy: self)
   }

@@ -28,8 +28,9 @@ struct SuccessorCheck {
         .state,
         host: name,
         "serves its node, but \(observedState.record.folder) has another machine with this name",
-        why: "the folder may be outdated, and the node would not be drained",
-        remedy: "if this is the new machine, use the newest state folder; if it is the former one, "
+        why: "the directory may be outdated, and the node would not be drained",
+        remedy:
+          "if this is the new machine, use the newest state directory; if it is the previous one, "
           + "run `systemctl stop kubelet` on it, and try again in a minute"
       )
     }

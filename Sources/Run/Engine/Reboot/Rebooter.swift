@@ -35,7 +35,7 @@ struct Rebooter: Sendable {
 
   /// Reboots hosts, and waits until they answer with another boot ID.
   ///
-  /// The former ID is on record before a host is told, so no host reboots twice.
+  /// The previous ID is on record before a host is told, so no host reboots twice.
   func reboot(_ hosts: [String], isIfNeeded: Bool) async throws {
     let recorded = try state.read().reboot?.boots ?? [:]
     let boots = try await fleet.all(of: hosts) { member -> String? in

@@ -9,7 +9,7 @@ import Spec
 import Transport
 import Values
 
-/// Reads a cluster whose state folder is lost.
+/// Reads a cluster whose state directory is lost.
 package struct RecoveryObserver: Sendable {
   private let stateReader: StateReader
 
@@ -73,7 +73,7 @@ package struct RecoveryObserver: Sendable {
     return SurvivingFiles(of: member.spec, output: result.standardOutput)
   }
 
-  /// Compares the servers with the keys that the state folder has by now.
+  /// Compares the servers with the keys that the state directory has by now.
   package func servers(of hosts: ObservedState) async throws -> (ObservedCluster, AccessOrder) {
     let servers: ObservedState = hosts.with(facts: hosts.facts.filter { hosts.hasServer($0.key) })
     let (drafted, controlPlane) = try await OwnControlPlane.read(

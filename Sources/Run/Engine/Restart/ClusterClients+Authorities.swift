@@ -5,7 +5,7 @@ import Objects
 import Values
 
 extension ClusterClients {
-  /// Removes the CAs that the state folder no longer trusts; no API server may still have them.
+  /// Removes the CAs that the state directory no longer trusts; no API server may still have them.
   package func withdrawFormerAuthorities() async throws {
     guard let pki else { return }
     try await withAnyAPI { api in

@@ -74,7 +74,7 @@ struct OldPods {
           "their workloads cannot restart while a pod has no working node, or needs a cordoned one",
         remedy:
           "do not delete them: they may not come back. Repair, replace or uncordon that node, then run "
-          + "the same command again; until then, the former credentials still work\n  "
+          + "the same command again; until then, the previous credentials still work\n  "
           + "for a workload that does not use the API, add --tolerate NAMESPACE/NAME"
       )
     }

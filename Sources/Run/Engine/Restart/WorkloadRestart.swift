@@ -73,7 +73,7 @@ package struct WorkloadRestart: Sendable {
 
   /// Workloads that cannot restart only cause a warning, as long as no pod of theirs runs.
   /// - Throws: `Failure` if a workload breaks by the restart, if its budget forbids the restart, or if
-  ///   running pods of workloads are still the old ones. These would lose the API with the former CA or key.
+  ///   running pods of workloads are still the old ones. These would lose the API with the previous CA or key.
   package func run() async throws {
     await events(.phase("restart all workloads"))
     try await awaitClients()
@@ -155,7 +155,7 @@ package struct WorkloadRestart: Sendable {
     }
   }
 
-  /// Waits until proxies watch the API again; before, they would send requests to the former pods.
+  /// Waits until proxies watch the API again; before, they would send requests to the previous pods.
   private func awaitClients() async throws {
     guard let serverAge else { return }
     // For tokens, servers restart twice and kube-proxy does not, so it may make two long pauses.

@@ -80,7 +80,7 @@ package struct RestoreObserver: Sendable {
       found = try await observer.observeHosts(of: observedState)
     }
     try PreflightCheck.check(.resources, of: found.observedState, for: .restore)
-    // The state folder keeps this until the cluster stops.
+    // The state directory keeps this until the cluster stops.
     found.observedState = found.observedState.with(hosts.record)
     return found
   }

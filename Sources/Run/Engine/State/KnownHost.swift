@@ -58,7 +58,7 @@ package struct KnownHost: Sendable, Equatable, Codable {
 
   /// Compares its machine with the one that a spec has under its name.
   ///
-  /// A former machine has no identity if it was down since before Kubewright wrote them.
+  /// A previous machine has no identity if it was down since before Kubewright wrote them.
   func holder(for host: HostSpec, with facts: HostFacts) -> Departure.Holder {
     guard let machine, facts.manifestCluster != nil, facts.identity?.id != machine,
       !hasLogin(of: host)
@@ -190,8 +190,8 @@ extension StateDirectory {
 
   /// Adds the hosts of the spec.
   ///
-  /// Until `up` is done, hosts that move keep their former addresses here: the members of etcd know
-  /// only those. A former control plane keeps its role until a run has removed its API server.
+  /// Until `up` is done, hosts that move keep their previous addresses here: the members of etcd know
+  /// only those. A previous control plane keeps its role until a run has removed its API server.
   func recordHosts(of observedState: ObservedState, at milestone: Step.Milestone) throws {
     let known: [KnownHost] = try knownHosts()
     let isDone: Bool = milestone != .agreed

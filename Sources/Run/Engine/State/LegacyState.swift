@@ -11,14 +11,14 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The migration from format 0, in which a folder had one JSON file for each kind of record.
+/// The migration from format 0, in which a directory had one JSON file for each kind of record.
 ///
-/// Reading changes nothing. The first write makes `state.json`, and then retires the former files.
+/// Reading changes nothing. The first write makes `state.json`, and then retires the previous files.
 /// They count until that begins, so either program can continue after an interruption.
 struct LegacyState {
   let path: String
 
-  /// What stays in the folder, because a program of format 0 would take missing files for a new
+  /// What stays in the directory, because a program of format 0 would take missing files for a new
   /// cluster.
   ///
   /// It cannot decode these, and prints the sentence as the bad value. They are recognized by their
@@ -38,7 +38,7 @@ struct LegacyState {
     }
   }
 
-  /// Returns what the folder has in format 0; nil if it has nothing.
+  /// Returns what the directory has in format 0; nil if it has nothing.
   /// - Throws: `Failure` (`state`) if a file is damaged.
   func record() throws -> StateRecord? {
     let names = Self.barriers.map(\.0) + Self.others
@@ -59,7 +59,7 @@ struct LegacyState {
     return record
   }
 
-  /// Replaces the former files, after `state.json` has their content.
+  /// Replaces the previous files, after `state.json` has their content.
   func retire() throws {
     for (name, text) in Self.barriers {
       try AtomicFile.update("\(path)/\(name)", to: Array(text.utf8))

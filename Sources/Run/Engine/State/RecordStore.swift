@@ -11,7 +11,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Where a state folder keeps its record and the hosts' facts; simulations keep them in memory.
+/// Where a state directory keeps its record and the hosts' facts; simulations keep them in memory.
 package protocol RecordStore: Sendable {
   func read() throws -> StateRecord
   func update(_ change: (inout StateRecord) throws -> Void) throws
@@ -77,10 +77,10 @@ final class RecordFiles: RecordStore {
   }
 }
 
-/// Reads and writes the JSON files of a state folder.
+/// Reads and writes the JSON files of a state directory.
 enum JSONRecord {
   static let remedy =
-    "put back a copy of it; or move the state folder away, and run `kubewright state pull` or "
+    "put back a copy of it; or move the state directory away, and run `kubewright state pull` or "
     + "`kubewright restore BACKUP --keys-only`"
 
   /// nil if there is no such file.

@@ -58,7 +58,7 @@ extension StateDirectory {
 
   /// Takes the operators' lock again where the run has lost it, if the state is shared.
   ///
-  /// If the run `writes` next, this also waits for the answers of former control planes.
+  /// If the run `writes` next, this also waits for the answers of previous control planes.
   /// - Throws: `Failure` or `Failures` if the run must stop.
   package func confirmLock(writes: Bool = true) async throws {
     try await Self.sharing?.confirmLock(writes)
@@ -79,7 +79,7 @@ extension StateDirectory {
     return record
   }
 
-  /// The newest version of the shared state that has nothing new for this folder.
+  /// The newest version of the shared state that has nothing new for this directory.
   package func sharedVersion() throws -> Int {
     try shared()?.version ?? read().abandonedVersion ?? 0
   }

@@ -10,7 +10,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Backups and shared state contain a state folder, with the keys and the record.
+/// Backups and shared state contain a state directory, with the keys and the record.
 extension StateDirectory {
   /// Its name in an archive.
   ///
@@ -18,13 +18,13 @@ extension StateDirectory {
   /// it before they change anything.
   package static let archiveName = "state"
 
-  /// The state folder of an archive that was unpacked into `folder`.
+  /// The state directory of an archive that was unpacked into `folder`.
   package init(unpackedIn folder: String) {
     let inner = "\(folder)/\(Self.archiveName)"
     self.init(path: access(inner, F_OK) == 0 ? inner : folder)
   }
 
-  /// The folder of the spec that this one is beside.
+  /// The directory of the spec that this one is beside.
   package var specFolder: String {
     path.split(separator: "/", omittingEmptySubsequences: false).dropLast(2).joined(separator: "/")
   }
@@ -43,7 +43,7 @@ extension StateDirectory {
 
   /// The same for a backup: a cluster that is restored elsewhere must not find the original's hosts.
   ///
-  /// So the known hosts gain only those of `specs` that may still have a former API server.
+  /// So the known hosts gain only those of `specs` that may still have a previous API server.
   package func install(backup copy: StateDirectory, for specs: [HostSpec]) throws {
     var record: StateRecord = try copy.read()
     let known: [KnownHost] = try read().hosts
@@ -70,7 +70,7 @@ extension StateDirectory {
   private func install(_ record: StateRecord, keysOf copy: StateDirectory) throws {
     try create()
     try update { $0 = record }
-    // Last, because a folder with keys counts as complete.
+    // Last, because a directory with keys counts as complete.
     try replaceKeys { try FileManager.default.moveItem(atPath: copy.pki, toPath: $0) }
   }
 
@@ -89,7 +89,7 @@ extension StateDirectory {
     try hasAuthorities && (read() != copy.read() || !Set(keyLines()).isSubset(of: copy.keyLines()))
   }
 
-  /// Copies the keys and the record into a folder inside this one, and returns its path.
+  /// Copies the keys and the record into a directory inside this one, and returns its path.
   package func setAside() throws -> String {
     let folder = "\(path)/unshared-\(try digest().short)"
     try Self.make(folder)

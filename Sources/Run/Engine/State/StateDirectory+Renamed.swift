@@ -4,7 +4,7 @@ import PKI
 import Platform
 
 extension StateDirectory {
-  /// The remedy for missing keys, which may be beside this folder under the cluster's former name.
+  /// The remedy for missing keys, which may be beside this directory under the cluster's previous name.
   package var waysToGetKeys: String {
     let parent = String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)])
     let names: [String] = ((try? DirectoryListing.names(in: parent)) ?? []).filter {

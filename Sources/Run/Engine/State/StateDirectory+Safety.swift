@@ -5,7 +5,7 @@ import Planner
 package import Spec
 import Values
 
-/// The last backup that was made from a state folder.
+/// The last backup that was made from a state directory.
 ///
 /// It is no part of the record, because a backup must not change shared state.
 private struct BackupMark: Codable {

@@ -12,7 +12,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The folder `.kubewright/NAME/` beside the spec, which holds all state on the operator's machine.
+/// The directory `.kubewright/NAME/` beside the spec, which holds all state on the operator's machine.
 ///
 /// Its mode is 0700. The keys and the `StateRecord` count; facts and journal can be lost.
 package struct StateDirectory: Sendable {
@@ -22,7 +22,7 @@ package struct StateDirectory: Sendable {
   package var distrusted: Set<String> = []
 
   /// - Parameters:
-  ///   - specPath: the cluster.yaml; the folder is next to it.
+  ///   - specPath: the cluster.yaml; the directory is next to it.
   ///   - cluster: the cluster's name, already validated as a DNS label.
   package init(besideSpec specPath: String, cluster: String) {
     let slash = specPath.lastIndex(of: "/")
@@ -38,7 +38,7 @@ package struct StateDirectory: Sendable {
   package var pki: String { path + "/pki" }
   package var kubeconfig: String { path + "/admin.conf" }
 
-  /// Creates the folder with mode 0700, and keeps it out of git.
+  /// Creates the directory with mode 0700, and keeps it out of git.
   /// - Throws: `Failure` (`state`).
   package func create() throws {
     let parent = String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)])
@@ -53,9 +53,9 @@ package struct StateDirectory: Sendable {
     guard errno != EEXIST else { return }
     throw Failure(
       .state,
-      "cannot create the state folder \(folder)",
+      "cannot create the state directory \(folder)",
       why: String(cString: strerror(errno)),
-      remedy: "make the spec's folder writable, or copy the spec to another one"
+      remedy: "make the spec's directory writable, or copy the spec to another one"
     )
   }
 
@@ -64,7 +64,7 @@ package struct StateDirectory: Sendable {
   /// Whether `up` has changed hosts from here.
   package var wasApplied: Bool { access(path + "/journal.jsonl", F_OK) == 0 }
 
-  /// Whether the folder has the keys of the certificate authorities.
+  /// Whether the directory has the keys of the certificate authorities.
   package var hasAuthorities: Bool { access(pki + "/authorities", F_OK) == 0 }
 
   /// The digest of the cluster CA's certificate; nil if there is none yet.
@@ -77,7 +77,7 @@ package struct StateDirectory: Sendable {
     (try? Data(contentsOf: URL(filePath: kubeconfig))).map { Sensitive(Array($0)) }
   }
 
-  /// Removes the folder and everything in it.
+  /// Removes the directory and everything in it.
   package func remove() throws {
     do {
       try FileManager.default.removeItem(atPath: path)
@@ -165,7 +165,7 @@ package struct StateDirectory: Sendable {
         remedy: "wait until it ends, then run the same command again"
       )
     }
-    // The lock may be new, and earlier versions have left files to root. Other folders are the
+    // The lock may be new, and earlier versions have left files to root. Other directories are the
     // disks of lab hosts, if the cluster's name is `lab`.
     for name in (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
     where ["pki", "facts", "lock"].contains(name) || name.contains(".") {
@@ -174,9 +174,9 @@ package struct StateDirectory: Sendable {
     return lock
   }
 
-  /// Runs `body`, which changes no host, with the folder locked.
+  /// Runs `body`, which changes no host, with the directory locked.
   ///
-  /// If `body` only reads the folder, the folder may be read-only.
+  /// If `body` only reads the directory, the directory may be read-only.
   /// - Throws: the errors of `lock` and `body`.
   package func locked<Result: Sendable>(
     onlyReads: Bool = false,

@@ -59,7 +59,7 @@ struct BetweenHosts: Sendable {
     return workload.missing
   }
 
-  /// Repeats a command on this machine, in the folder of the spec.
+  /// Repeats a command on this machine, in the directory of the spec.
   ///
   /// It finds `hosts` in the environment `variable`.
   func wait(for text: String, before hosts: [String], variable: String = "KUBEWRIGHT_HOSTS")

@@ -170,9 +170,9 @@ struct HostHealthCheck {
     let lags: [Lag] = Self.lines(regressions)
     let back: String =
       switch change {
-      case .reboot: "undo the update on the host, or boot its former kernel"
+      case .reboot: "undo the update on the host, or boot its previous kernel"
       case .upgrade:
-        "set the former release in the spec, and run `kubewright plan`, which names the snapshot to restore"
+        "set the previous release in the spec, and run `kubewright plan`, which names the snapshot to restore"
       case .spec: "take back any edit of the spec, and run `kubewright up`"
       }
     var failure: Failure = Failure(

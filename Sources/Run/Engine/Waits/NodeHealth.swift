@@ -88,7 +88,7 @@ struct NodeHealth {
 
   /// Names the hosts whose kubelets have not renewed their leases since they started.
   ///
-  /// Reports have whole seconds, so the last one of the former kubelet can look like the first one
+  /// Reports have whole seconds, so the last one of the previous kubelet can look like the first one
   /// of the new kubelet. Leases have microseconds.
   private func leaseProblem(_ starts: [String: ServiceStart]) async throws -> String? {
     do {

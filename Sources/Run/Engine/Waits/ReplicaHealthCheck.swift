@@ -4,7 +4,7 @@ import ClusterAPI
 import Spec
 import Values
 
-/// Keeps counts of ready pods in the state folder until the pods are back, so that a repeated run
+/// Keeps counts of ready pods in the state directory until the pods are back, so that a repeated run
 /// waits for them too.
 struct ReplicaHealthCheck {
   enum Moment {

@@ -13,7 +13,7 @@ struct ServerHealth {
 
   private var gate: HealthCheck { health.gate }
 
-  /// Waits until the servers show the certificates of the state folder in a TLS handshake, and
+  /// Waits until the servers show the certificates of the state directory in a TLS handshake, and
   /// restarts those that do not, one at a time.
   func confirmCertificates(of hosts: [String]) async throws {
     // Some releases read their files again once a minute.
@@ -25,7 +25,7 @@ struct ServerHealth {
     )
     for host in hosts {
       while try await !serves(host) {
-        if try await poll.again("\(host) still serves the former one") { continue }
+        if try await poll.again("\(host) still serves the previous one") { continue }
         await gate.events(.note("the API server on \(host) restarts for its new certificate"))
         _ = try await health.fleet.all(of: [host]) {
           try await $0.output(

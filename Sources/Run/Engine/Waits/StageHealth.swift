@@ -76,7 +76,7 @@ struct StageHealth: Sendable {
       await gate.events(
         .note(
           "warning: \(hosts.joined(separator: ", ")) can work for 15 minutes at most without valid "
-            + "AWS credentials; to keep the former ones, restore the certificates and the settings in "
+            + "AWS credentials; to keep the previous ones, restore the certificates and the settings in "
             + "controlPlane.eks.hybrid, and run `kubewright up` again"
         )
       )

@@ -49,13 +49,13 @@ extension DockerTopologyReader {
 
   /// Reads each device's configuration.
   ///
-  /// If the file names a folder for them, a switch without a configuration is an error. docker-topo
+  /// If the file names a directory for them, a switch without a configuration is an error. docker-topo
   /// would start it without a message.
   mutating func readConfigurations(_ entry: Entry?, prefix: String) {
     let given = entry.flatMap { document.text(of: $0) }
     let folder = Self.path(given ?? "config", beside: document.file)
     guard files.isDirectory(folder) else {
-      if let entry, given != nil { document.error(at: entry, "there is no folder \(folder)") }
+      if let entry, given != nil { document.error(at: entry, "there is no directory \(folder)") }
       return
     }
     for index in devices.indices {

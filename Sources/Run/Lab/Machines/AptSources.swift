@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The package archives in this computer's apt configuration, in both formats of sources.list(5).
+/// The package archives in this machine's apt configuration, in both formats of sources.list(5).
 struct AptSources: Sendable, Equatable {
   /// One archive and suite of binary packages.
   struct Entry: Sendable, Equatable {

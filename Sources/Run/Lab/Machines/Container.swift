@@ -3,7 +3,7 @@
 import Platform
 import Values
 
-/// A machine that shares this computer's kernel; its disk is an overlay of the root file system.
+/// A machine that shares this machine's kernel; its disk is an overlay of the root file system.
 struct Container: MachineKind {
   let machine: Machine
 
@@ -15,7 +15,7 @@ struct Container: MachineKind {
     )
   }
 
-  /// On an idle computer, a boot takes two seconds.
+  /// On an idle machine, a boot takes two seconds.
   var pace: MachinePace {
     MachinePace(boot: .seconds(120), greeting: 2, pause: .milliseconds(100))
   }

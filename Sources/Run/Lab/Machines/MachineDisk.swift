@@ -20,7 +20,7 @@ struct MachineDisk: Sendable {
   /// Creates the disk on top of the root file system at `lower`, unless it exists.
   ///
   /// Changes to the topology and its configurations take effect at a switch's next boot. The disk
-  /// of a computer is not changed any more.
+  /// of a machine is not changed any more.
   /// - Throws: `Failure` (`state`) if it was made from another root file system.
   func make(over lower: String, key: String) async throws {
     if let made = TextFile.read(directory.madeFrom) {
@@ -73,7 +73,7 @@ struct MachineDisk: Sendable {
   }
 
   /// `sh -s SEED LOWER HOME`: files that are also in the root file system get its owner and mode,
-  /// and the home folder belongs to the login user.
+  /// and the home directory belongs to the login user.
   static let owners = Shell.library(PackageResources.owners_sh)
 
   /// Returns 128 random bits in the format of machine-id(5).

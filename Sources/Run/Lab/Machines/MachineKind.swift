@@ -13,10 +13,10 @@ protocol MachineKind: Sendable {
 
   var pace: MachinePace { get }
 
-  /// The limit for the machine's processes on this computer, in bytes; nil for none.
+  /// The limit for the machine's processes on this machine, in bytes; nil for none.
   var memoryLimit: Int? { get }
 
-  /// Returns what this computer lacks to run the machine.
+  /// Returns what this machine lacks to run the machine.
   func missingPrerequisites(searchPath: String) -> [MissingPrerequisite]
 
   /// Creates what such machines share in the cache, and returns the root file system's path.
@@ -28,7 +28,7 @@ protocol MachineKind: Sendable {
   /// Creates the disk from the root file system and the seed, which are in `directory`.
   func makeDisk(in directory: MachineDirectory) async throws
 
-  /// Decides how the machine boots on this computer.
+  /// Decides how the machine boots on this machine.
   func boot(_ scripts: MachineScripts, cache: RootFileSystemCache) async throws -> MachineBoot
 }
 

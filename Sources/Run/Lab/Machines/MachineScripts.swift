@@ -12,12 +12,12 @@ struct MachineScripts: Sendable, Equatable {
   let ports: [Fabric.Port]
   let gateway: IPAddress
   let directory: MachineDirectory
-  /// Files and folders of this computer that the machine also has.
+  /// Files and directories of this machine that the machine also has.
   var binds: [BindMount] = []
 
   /// Returns the command that runs the start script in the background.
   ///
-  /// If this computer runs systemd, the machine gets its control groups from a delegated scope
+  /// If this machine runs systemd, the machine gets its control groups from a delegated scope
   /// (systemd's CGROUP_DELEGATION).
   func launch(underSystemd: Bool) -> LocalCommand {
     var words = ["setsid", "--fork"]
@@ -51,7 +51,7 @@ struct MachineScripts: Sendable, Equatable {
   }
 }
 
-/// A file or folder of this computer that is mounted in a machine.
+/// A file or directory of this machine that is mounted in a machine.
 struct BindMount: Sendable, Equatable {
   var source: String
   var target: String

@@ -25,7 +25,7 @@ struct MachineSeed: Sendable {
   /// Reads a file of the shared root file system.
   let lower: @Sendable (_ path: String) -> String?
 
-  /// The login user's home folder.
+  /// The login user's home directory.
   var home: String { machine.user == "root" ? "root" : "home/\(machine.user)" }
 
   var files: [File] {
@@ -109,6 +109,6 @@ struct MachineSeed: Sendable {
 
   /// Runs runc without negative OOM scores, which it cannot set without CAP_SYS_RESOURCE.
   ///
-  /// Machines use it only if this computer lacks that capability.
+  /// Machines use it only if this machine lacks that capability.
   static let runc = "#!/bin/sh\n" + Shell.library(PackageResources.runc_sh) + "\n"
 }

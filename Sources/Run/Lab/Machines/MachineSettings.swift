@@ -40,7 +40,7 @@ struct MachineSettings: Sendable, Equatable {
     )
   }
 
-  /// The machine's fields in the cluster's spec; nil for a computer that is not a host of the
+  /// The machine's fields in the cluster's spec; nil for a machine that is not a host of the
   /// cluster.
   var specFields: [SpecField]? {
     guard system == .eos else { return node }

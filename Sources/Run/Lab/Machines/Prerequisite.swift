@@ -3,7 +3,7 @@
 import Platform
 import Values
 
-/// Something that a lab needs and this computer does not have.
+/// Something that a lab needs and this machine does not have.
 package struct MissingPrerequisite: Sendable, Equatable, CustomStringConvertible {
   /// What is missing: "the command systemd-nspawn".
   package var what: String
@@ -15,7 +15,7 @@ package struct MissingPrerequisite: Sendable, Equatable, CustomStringConvertible
   }
 }
 
-/// What a lab needs on this computer.
+/// What a lab needs on this machine.
 enum Prerequisites {
   private static let commands = [
     ("ip", "iproute2"), ("unshare", "util-linux"), ("nsenter", "util-linux"),
@@ -90,7 +90,7 @@ enum Prerequisites {
 }
 
 extension Architecture {
-  /// Whether this computer's processor runs such programs.
+  /// Whether this machine's processor runs such programs.
   var runsHere: Bool {
     #if arch(x86_64)
     self == .amd64 || self == .x86

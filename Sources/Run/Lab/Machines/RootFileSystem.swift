@@ -43,7 +43,7 @@ struct RootFileSystem: Sendable, Equatable {
   }
 
   /// The file that tells the kernel how to emulate the system's programs (binfmt.d(5)); nil if
-  /// this computer runs them itself.
+  /// this machine runs them itself.
   var foreignFormat: String? {
     if userland.architecture.runsHere { return nil }
     return "/usr/lib/binfmt.d/qemu-\(userland.architecture == .arm64 ? "aarch64" : "x86_64").conf"

@@ -9,7 +9,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The root file systems on this computer, in `CACHE/rootfs`, one for each recipe.
+/// The root file systems on this machine, in `CACHE/rootfs`, one for each recipe.
 struct RootFileSystemCache: Sendable {
   let folder: String
 
@@ -31,7 +31,7 @@ struct RootFileSystemCache: Sendable {
     return path
   }
 
-  /// Creates the folder `path` of the cache if it is missing; `fill` gets a new, empty folder.
+  /// Creates the directory `path` of the cache if it is missing; `fill` gets a new, empty directory.
   ///
   /// An interrupted build is never used, and two runs at the same time build it only once.
   func create(
@@ -47,7 +47,7 @@ struct RootFileSystemCache: Sendable {
     } body: {
       if TextFile.exists(path) { return }
       try await step(what, progress) {
-        // The programs of a killed build may still be writing, so each build has its own folder.
+        // The programs of a killed build may still be writing, so each build has its own directory.
         let removal = LocalCommand("sh", "-c", #"rm -rf --one-file-system "$0".new*"#, path)
         _ = try await removal.outcome()
         let target = "\(path).new-\(UInt32.random(in: 0...UInt32.max))"
@@ -134,7 +134,7 @@ struct RootFileSystemCache: Sendable {
     }
   }
 
-  /// Returns the distribution's archive in this computer's apt configuration.
+  /// Returns the distribution's archive in this machine's apt configuration.
   private static func archive(for userland: Userland) -> AptSources.Entry? {
     var sources = AptSources()
     let folder = "/etc/apt/sources.list.d"

@@ -5,7 +5,7 @@ import Values
 /// The network of a lab: a network namespace with a bridge for the management network and one for
 /// each link.
 ///
-/// Only one interface is outside the namespace. This computer's bridge filters and the names of
+/// Only one interface is outside the namespace. This machine's bridge filters and the names of
 /// other labs therefore have no effect, and deleting the namespace removes everything. Because each
 /// link has a bridge, an interface stays when the machine at the other end reboots.
 struct Fabric: Sendable, Equatable {
@@ -105,13 +105,13 @@ struct Fabric: Sendable, Equatable {
   }
 }
 
-/// The names of everything that a lab creates on this computer.
+/// The names of everything that a lab creates on this machine.
 ///
 /// They depend on the topology's name and the lab's directory, so that two clones of a repository
 /// can run their labs at the same time.
 struct LabNames: Sendable, Equatable {
   /// `kwl-NAME-HASH`, at most 15 characters: the lab's network namespace, its interface on this
-  /// computer and its control group.
+  /// machine and its control group.
   let lab: String
 
   init(topology: String, directory: String) {
@@ -121,7 +121,7 @@ struct LabNames: Sendable, Equatable {
     lab = "kwl-\(head)-\(hash)"
   }
 
-  /// Returns a machine's name for systemd-nspawn and this computer's systemd; at most 64 bytes.
+  /// Returns a machine's name for systemd-nspawn and this machine's systemd; at most 64 bytes.
   func machine(_ host: String) -> String { "\(lab)-\(host)" }
 
   /// Returns a locally administered MAC address, which is always the same for an interface.

@@ -4,15 +4,15 @@ import Platform
 import Values
 
 /// The mounts with which the operator can use Kubewright on a machine of the lab: this binary, the
-/// topology's folder with the cluster's spec, keys and state, and the cache.
+/// topology's directory with the cluster's spec, keys and state, and the cache.
 struct OperatorMounts: Sendable, Equatable {
-  /// The folder of the binary on the machine.
+  /// The directory of the binary on the machine.
   static let folder = "/opt/kubewright"
 
-  /// The folder of Swift's libraries on the machine; the binary looks for them beside itself.
+  /// The directory of Swift's libraries on the machine; the binary looks for them beside itself.
   static let libraries = folder + "/lib"
 
-  /// The topology's folder, absolute; the machine has it under the same path, because specs contain
+  /// The topology's directory, absolute; the machine has it under the same path, because specs contain
   /// absolute paths.
   let workspace: String?
   let cache: String
@@ -55,8 +55,8 @@ struct OperatorMounts: Sendable, Equatable {
     return binds
   }
 
-  /// Returns the folder of the Swift libraries that this process uses; nil if they are in the
-  /// binary or in a system folder.
+  /// Returns the directory of the Swift libraries that this process uses; nil if they are in the
+  /// binary or in a system directory.
   static func libraryFolder(maps: String) -> String? {
     let name = "/libswiftCore.so"
     let line = maps.split(separator: "\n").first { $0.hasSuffix(name) }

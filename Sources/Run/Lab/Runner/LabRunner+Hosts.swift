@@ -46,7 +46,7 @@ package struct LabHostStatus: Sendable, Equatable, Encodable {
 }
 
 extension LabRunner {
-  /// Returns what this topology needs and this computer does not have.
+  /// Returns what this topology needs and this machine does not have.
   package func checkPrerequisites() async throws -> [MissingPrerequisite] {
     Prerequisites.missing(
       for: topology,

@@ -5,7 +5,7 @@ import Values
 
 /// Images for clusters of the lab.
 extension LabRunner {
-  /// The folder of image archives, which `clusterSpecText` adds to the sources of binaries.
+  /// The directory of image archives, which `clusterSpecText` adds to the sources of binaries.
   var images: String { "\(artifacts.cache)/lab" }
 
   /// One for each architecture of the cluster's hosts.
@@ -16,7 +16,7 @@ extension LabRunner {
   }
 
   /// Makes the images that the cluster's hosts need, unless they are up to date.
-  /// - Returns: a warning for each image that this computer cannot get; hosts run without it.
+  /// - Returns: a warning for each image that this machine cannot get; hosts run without it.
   /// - Throws: `Failure` (`artifact`) for a damaged download.
   package func makeImages() async throws -> [String] {
     var warnings: [String] = []
@@ -28,7 +28,7 @@ extension LabRunner {
         }
       }
       guard let reasons else { continue }
-      let result = image.exists ? "hosts get the former image" : "`lab spec` turns DNS off"
+      let result = image.exists ? "hosts get the previous image" : "`lab spec` turns DNS off"
       warnings.append("cannot get \(name), so \(result)\n\(reasons.indented(by: 2))")
     }
     return warnings

@@ -171,7 +171,7 @@ extension LabRunner {
     ]).run("create the lab's key")
   }
 
-  /// Fails if another interface of this computer has an address in the management network.
+  /// Fails if another interface of this machine has an address in the management network.
   func checkManagementNetwork() async throws {
     let listing = try await LocalCommand("ip", "-4", "-o", "address", "show").run("list addresses")
     for line in listing.split(separator: "\n") {

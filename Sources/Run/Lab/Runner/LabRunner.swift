@@ -4,7 +4,7 @@ import Artifacts
 import Platform
 import Values
 
-/// Runs the machines of a topology on this computer.
+/// Runs the machines of a topology on this machine.
 ///
 /// All its state is in the lab's directory, so another process can continue at any time.
 package struct LabRunner: Sendable {
@@ -16,10 +16,10 @@ package struct LabRunner: Sendable {
   let operatorMounts: OperatorMounts
   let progress: LabProgress
 
-  /// Creates a runner, without any effect on the computer.
+  /// Creates a runner, without any effect on the machine.
   ///
   /// `directory` is for the hosts' disks, keys and logs, `cache` for root file systems that labs
-  /// share. Both may be relative, and need not exist. `workspace` is a folder that the lab's
+  /// share. Both may be relative, and need not exist. `workspace` is a directory that the lab's
   /// operator machine, if there is one, sees under the same path.
   package init(
     topology: Topology,
@@ -47,7 +47,7 @@ package struct LabRunner: Sendable {
   var fabric: Fabric { Fabric(names: names, topology: topology) }
 
   /// Starts the hosts that are not running, and waits until all answer and have their routes.
-  /// - Throws: `Failure`: `preflight` if this computer already uses the management network,
+  /// - Throws: `Failure`: `preflight` if this machine already uses the management network,
   ///   `locked` while another process changes the lab, `step` or `deadline` with the console of a
   ///   host that does not start.
   package func up() async throws -> [LabHost] {
@@ -204,7 +204,7 @@ package struct LabRunner: Sendable {
 
 /// Progress of a lab.
 package enum LabEvent: Sendable {
-  /// A step began, on a host or on this computer.
+  /// A step began, on a host or on this machine.
   case began(host: String?, String)
   /// A line about the current step; the next one replaces it.
   case detail(String)

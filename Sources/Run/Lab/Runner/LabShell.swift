@@ -10,7 +10,7 @@ struct LabShell: Sendable, Equatable {
 
   /// Returns the ssh command that runs `command` as root on `machine`, with every word unchanged.
   ///
-  /// `timeout` is how many seconds sshd may take to answer: on a busy computer, several.
+  /// `timeout` is how many seconds sshd may take to answer: on a busy machine, several.
   func command(
     _ command: [String],
     on machine: Machine,

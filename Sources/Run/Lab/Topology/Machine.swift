@@ -6,12 +6,12 @@ package import Values
 package struct Machine: Sendable, Equatable {
   /// How a machine behaves, apart from its packages.
   package enum System: String, Sendable, CaseIterable {
-    /// An ordinary computer: root logs in, and the disk keeps its files.
+    /// An ordinary machine: root logs in, and the disk keeps its files.
     case linux
     /// A fake of Arista EOS: `admin` logs in and has sudo, there is no package manager, and only
     /// /mnt/flash survives a reboot. `SwitchModel` has the details.
     case eos
-    /// A host on which nothing runs but sshd, so that hundreds fit on one computer.
+    /// A host on which nothing runs but sshd, so that hundreds fit on one machine.
     ///
     /// A stand-in for `systemctl` records which units would run.
     case sshd
@@ -38,7 +38,7 @@ package struct Machine: Sendable, Equatable {
   package var managementVRF: String?
   /// Whether it forwards packets after a boot.
   package var isRouter = false
-  /// Whether it has the kubewright binary, the topology's folder and the cache.
+  /// Whether it has the kubewright binary, the topology's directory and the cache.
   package var isOperator = false
   /// Its fields in the cluster's spec, from the topology file; nil if it is not a host of the
   /// cluster.

@@ -42,7 +42,7 @@ package struct TopologyFiles: Sendable {
   var read: @Sendable (_ path: String) throws -> String?
   var isDirectory: @Sendable (_ path: String) -> Bool
 
-  /// The files on this computer.
+  /// The files on this machine.
   package static let onDisk = TopologyFiles(
     read: { path in
       guard PathKind(at: path) == .file else { return nil }

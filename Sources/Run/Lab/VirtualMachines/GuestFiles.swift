@@ -35,7 +35,7 @@ struct GuestFiles: Sendable {
   /// The default routes that services need.
   ///
   /// Nobody has the addresses of these gateways, so packets cannot leave the lab, even if this
-  /// computer is a router.
+  /// machine is a router.
   private var managementSettings: [String] {
     [
       "Address=\(machine.address6)/64", "Gateway=\(management.base)", "Gateway=fe80::1", "",

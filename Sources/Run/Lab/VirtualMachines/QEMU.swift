@@ -10,7 +10,7 @@ struct QEMU: Sendable, Equatable {
     case emulation = "software emulation"
   }
 
-  /// The computer that QEMU provides for an architecture.
+  /// The machine that QEMU provides for an architecture.
   struct Board: Sendable, Equatable {
     var architecture: Architecture
     var program: String
@@ -35,16 +35,16 @@ struct QEMU: Sendable, Equatable {
     // The console is a file, whose last lines are quoted in errors.
     var kernel = ["root=/dev/vda", "rw", "net.ifnames=0", "systemd.show_status=1", "TERM=dumb"]
     if accelerator == .emulation {
-      // An emulated processor cannot speculate, and its timers are late on a busy computer.
+      // An emulated processor cannot speculate, and its timers are late on a busy machine.
       kernel += ["mitigations=off", "no_timer_check", "tsc=reliable"]
     }
     var words = board.words(accelerator, memory: memory, kernel: kernel)
-    // Emulation of a second processor costs more than it gains on a small computer.
+    // Emulation of a second processor costs more than it gains on a small machine.
     words += ["-smp", accelerator == .kvm ? "2" : "1", "-initrd", "lower/boot/initrd.img"]
     words += ["-chardev", "file,id=console,path=/dev/stderr,append=on"]
     words += ["-serial", "chardev:console", "-qmp", "stdio", "-device", "virtio-rng-pci"]
     for disk in ["disk", "swap"] {
-      // The computer's page cache outlives QEMU, so a guest whose power is cut loses no more than
+      // The machine's page cache outlives QEMU, so a guest whose power is cut loses no more than
       // with a real disk.
       words += ["-drive", "file=\(disk),format=raw,if=virtio,cache=unsafe"]
     }

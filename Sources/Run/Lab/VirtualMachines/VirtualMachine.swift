@@ -54,7 +54,7 @@ struct VirtualMachine: MachineKind {
     )
   }
 
-  /// Under software emulation on a busy computer, a login takes several seconds, and uses
+  /// Under software emulation on a busy machine, a login takes several seconds, and uses
   /// processor time that the boot needs.
   var pace: MachinePace { MachinePace(boot: .seconds(900), greeting: 60, pause: .seconds(2)) }
 
@@ -103,7 +103,7 @@ struct VirtualMachine: MachineKind {
     )
   }
 
-  /// Returns the script that runs `qemu`, and serves the folder `packages` to it.
+  /// Returns the script that runs `qemu`, and serves the directory `packages` to it.
   func script(_ scripts: MachineScripts, qemu: QEMU, packages: String) -> String {
     let plugs = scripts.ports.map { "  plug " + Shell.command([$0.name, $0.bridge, $0.interface]) }
     return """

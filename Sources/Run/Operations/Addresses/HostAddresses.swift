@@ -16,9 +16,9 @@ package enum AddressLookup: Sendable, Equatable {
   case recorded
   /// Like `recorded`, but a new host gets the IP address of its login.
   case assumed
-  /// It asks all hosts, which may be new machines with the former names.
+  /// It asks all hosts, which may be new machines with the previous names.
   ///
-  /// The unpacked backup in this folder stands in for a lost state folder.
+  /// The unpacked backup in this directory stands in for a lost state directory.
   case restoring(backup: String?)
   /// The command needs no addresses, and cannot plan or render.
   case unneeded

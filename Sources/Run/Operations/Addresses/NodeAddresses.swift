@@ -71,7 +71,7 @@ enum NodeAddresses {
 
   /// Returns an address of `family` for each host, by name, in a cluster that has `peers` already.
   ///
-  /// A host keeps its former address while it has it. Otherwise one in a subnet of a peer wins,
+  /// A host keeps its previous address while it has it. Otherwise one in a subnet of a peer wins,
   /// then the first of its interface, and then the choice for a new cluster.
   /// - Throws: `Failure` or `Failures` (`preflight`) if hosts have no such address.
   static func choose(_ family: IPAddress.Family, for hosts: [Host], beside peers: Set<IPAddress>)

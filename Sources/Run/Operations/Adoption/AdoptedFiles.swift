@@ -25,7 +25,7 @@ package struct AdoptedFiles {
     where FileManager.default.contents(atPath: folder + file) != Data(text.utf8) {
       try InitOperation.requireFree(
         folder + file,
-        remedy: "name a file in another folder with --file"
+        remedy: "name a file in another directory with --file"
       )
     }
   }
@@ -39,9 +39,9 @@ package struct AdoptedFiles {
     } catch {
       throw Failure(
         .state,
-        "cannot create the folder \(path)",
+        "cannot create the directory \(path)",
         why: Failure.reason(of: error),
-        remedy: "move a file of that name away, or correct the permissions of its parent folder"
+        remedy: "move a file of that name away, or correct the permissions of its parent directory"
       )
     }
     try AtomicFile.write(

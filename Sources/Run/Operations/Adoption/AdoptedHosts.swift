@@ -133,7 +133,7 @@ struct AdoptedHosts {
     return RuntimeSpec(engine: found.hasPrefix("docker:") ? .docker : .containerd)
   }
 
-  /// The folders with the data of etcd services, by the names of `spec`; nil if there are none.
+  /// The directories with the data of etcd services, by the names of `spec`; nil if there are none.
   func etcdData(_ spec: ClusterSpec) -> [String: String]? {
     let folders = zip(cluster.hosts, spec.hosts).compactMap { host, spec in
       host.facts.etcdData.map { (spec.name, $0) }

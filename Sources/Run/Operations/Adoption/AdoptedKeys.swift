@@ -5,7 +5,7 @@ import PKI
 import Spec
 import Values
 
-/// The keys of an existing cluster, which the state folder gets.
+/// The keys of an existing cluster, which the state directory gets.
 struct AdoptedKeys {
   let cluster: ExistingCluster
 

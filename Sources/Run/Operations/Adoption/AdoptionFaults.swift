@@ -39,7 +39,7 @@ struct AdoptionFaults {
         "its API server encrypts what Kubewright's could not read: \(TerminalText.words(cluster.encryption.faults))",
         "keep the flag and all keys; put a key of 32 bytes with a name of its own first for secrets, "
           + "and `identity` first for other resources; write all of them again, and only then remove "
-          + "the former entries"
+          + "the previous entries"
       )
     ]
   }

@@ -7,7 +7,7 @@ import PKI
 import Spec
 import Values
 
-/// What prevents former and new control planes from working together while `up` replaces one host
+/// What prevents previous and new control planes from working together while `up` replaces one host
 /// after the other.
 struct ControlPlaneFaults {
   let cluster: ExistingCluster
@@ -55,7 +55,7 @@ struct ControlPlaneFaults {
     )
   }
 
-  /// The former API server has to reach etcd until its own turn comes.
+  /// The previous API server has to reach etcd until its own turn comes.
   private func storeFaults(_ host: ExistingHost, _ spec: ClusterSpec) -> [Failure] {
     let flags = host.flags(of: "kube-apiserver")
     let names = PKIProfile.leaves(for: spec).filter { request in

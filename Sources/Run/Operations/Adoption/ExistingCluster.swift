@@ -93,7 +93,7 @@ package struct ExistingCluster: Sendable {
       "the cluster's API does not answer",
       why: first.failedRequest,
       remedy: isByHand
-        ? "check that kubectl is there, in the API server's folder or in PATH, and that "
+        ? "check that kubectl is there, in the API server's directory or in PATH, and that "
           + "kube-controller-manager reaches the API, for which its certificate must be valid"
         : "check that `kubectl --kubeconfig /etc/kubernetes/admin.conf get nodes` works there, and run this "
           + "command again; `kubeadm certs renew all` renews expired certificates"

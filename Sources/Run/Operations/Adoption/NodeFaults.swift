@@ -40,7 +40,7 @@ struct NodeFaults {
     )
   }
 
-  /// CRI-O uses the first file in the folder, and `up` deletes the examples of its packages.
+  /// CRI-O uses the first file in the directory, and `up` deletes the examples of its packages.
   private func exampleFault(_ host: ExistingHost) -> Failure? {
     guard let name = host.facts.setup?.cniFiles.min(), CRIOFiles.packagedNetworks.contains(name)
     else { return nil }
@@ -68,7 +68,7 @@ struct NodeFaults {
     )
   }
 
-  /// `up` sets the usual folders, in which the runtime would not find another pod network.
+  /// `up` sets the usual directories, in which the runtime would not find another pod network.
   private func pluginFault(_ host: ExistingHost, _ spec: HostSpec) -> Failure? {
     let (program, settings): (String, [String]) =
       switch spec.runtime.engine {
@@ -97,7 +97,7 @@ struct NodeFaults {
     }
   }
 
-  /// The folders of CNI plugins and their configuration in containerd's file, without the usual
+  /// The directories of CNI plugins and their configuration in containerd's file, without the usual
   /// ones.
   private static func pluginSettings(_ file: Sensitive?) -> [String] {
     let usual = [

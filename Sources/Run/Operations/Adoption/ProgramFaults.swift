@@ -24,7 +24,7 @@ struct ProgramFaults {
           host,
           "has copies in /etc/kubernetes/manifests, which start when the originals end: "
             + TerminalText.words(copies),
-          "move them to another folder"
+          "move them to another directory"
         )
       )
     }
@@ -83,7 +83,7 @@ struct ProgramFaults {
       faults.append(
         Failure.obstacle(
           host,
-          "its /mnt/flash/rc.eos starts the former services after a reload",
+          "its /mnt/flash/rc.eos starts the previous services after a reload",
           "remove its lines with `etcd` and `kube`, and run `kubewright up` soon, which adds its own"
         )
       )
@@ -93,12 +93,12 @@ struct ProgramFaults {
       faults.append(
         Failure.obstacle(
           host,
-          "its etcd.service does not name the folder of its data",
+          "its etcd.service does not name the directory of its data",
           "set --data-dir in /etc/systemd/system/etcd.service"
         )
       )
     }
-    // Kubewright's etcd.service is not root, and does not see all folders.
+    // Kubewright's etcd.service is not root, and does not see all directories.
     let folder = "\(host.facts.etcdData ?? "")/"
     let hidden = ["/home/", "/root/", "/run/", "/tmp/", "/var/tmp/", "/etc/", "/usr/", "/boot/"]
       .first { folder.hasPrefix($0) }
@@ -108,7 +108,7 @@ struct ProgramFaults {
           host,
           "its etcd has its data below \(TerminalText.words([closed])), where only root may write",
           host.facts.isEOS
-            ? "run `chmod o+x` for that folder"
+            ? "run `chmod o+x` for that directory"
             : "move the data to /var/lib/etcd while etcd is stopped, and change --data-dir"
         )
       )

@@ -50,7 +50,7 @@ package struct BackupOperation: Sendable {
         await session.events(.phase("encrypt"))
         try await ClusterBackup(path).pack(folder, session.state, passphrase: passphrase)
       }
-      // The state folder may be read-only.
+      // The state directory may be read-only.
       try? session.state.markBackup()
     }
   }

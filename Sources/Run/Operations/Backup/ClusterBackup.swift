@@ -33,7 +33,7 @@ package struct ClusterBackup: Sendable {
     try file.write(archive, passphrase: passphrase)
   }
 
-  /// Unpacks it into the new folder `folder`.
+  /// Unpacks it into the new directory `folder`.
   /// - Throws: `Failure` (`invalidInput`) if the passphrase is wrong, or the file is damaged.
   package func unpack(into folder: String, passphrase: Sensitive) async throws {
     let archive = "\(folder)/backup.tar.gz"
@@ -71,7 +71,7 @@ package struct ClusterBackup: Sendable {
   }
 
   /// Gives a new machine the keys of a running cluster, from an unpacked archive.
-  /// - Throws: `Failure` (`state`) if the state folder has keys already.
+  /// - Throws: `Failure` (`state`) if the state directory has keys already.
   package static func bringKeys(
     from folder: String,
     to state: StateDirectory,
@@ -84,7 +84,7 @@ package struct ClusterBackup: Sendable {
       throw Failure(
         .state,
         "\(state.path) has the keys of a cluster already",
-        remedy: "use them, or move that folder away first"
+        remedy: "use them, or move that directory away first"
       )
     }
     let copy: StateDirectory = StateDirectory(unpackedIn: folder)

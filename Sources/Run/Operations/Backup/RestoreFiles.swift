@@ -38,7 +38,7 @@ package struct RestoreFiles: Sendable {
     }
     try Self.require(
       state,
-      remedy: "a snapshot needs its keys: download that file too. If you have the state folder, "
+      remedy: "a snapshot needs its keys: download that file too. If you have the state directory, "
         + "you can also put the snapshot on a host of etcd, and run "
         + "`kubewright restore --from HOST --snapshot PATH`"
     )
@@ -52,7 +52,7 @@ package struct RestoreFiles: Sendable {
     (encrypted, snapshot) = (state, path)
   }
 
-  /// Fills the new folder `folder` with the contents of a backup.
+  /// Fills the new directory `folder` with the contents of a backup.
   /// - Throws: `Failure` (`invalidInput`) if the passphrase is wrong, or a file is not whole.
   package func unpack(into folder: String, passphrase: Sensitive, needsData: Bool) async throws
     -> Kind
@@ -92,7 +92,7 @@ package struct RestoreFiles: Sendable {
       throw Failure(.invalidInput, "cannot read \(path)", why: why, remedy: remedy)
     }
     if PathKind(at: path) == .folder {
-      throw Failure(.invalidInput, "'\(path)' is a folder", remedy: remedy)
+      throw Failure(.invalidInput, "'\(path)' is a directory", remedy: remedy)
     }
   }
 }

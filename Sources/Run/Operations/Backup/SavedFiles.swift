@@ -13,10 +13,10 @@ import Foundation
 
 /// The files in a backup that its spec puts on hosts: without them, a restore cannot set hosts up.
 package struct SavedFiles {
-  /// Their folder in the archive.
+  /// Their directory in the archive.
   static let name = "files"
 
-  /// The folder with the backup's contents.
+  /// The directory with the backup's contents.
   private let folder: String
   /// The path of the user's cluster.yaml.
   private let spec: String
@@ -62,7 +62,7 @@ package struct SavedFiles {
     }
   }
 
-  /// Writes the files that are missing in the spec's folder; returns a line about each missing one.
+  /// Writes the files that are missing in the spec's directory; returns a line about each missing one.
   package func bringBack() throws -> [String] {
     try paths.compactMap { path in
       let target = URL(filePath: original(path))
@@ -71,7 +71,7 @@ package struct SavedFiles {
       else { return nil }
       // A backup does not get to write anywhere on this machine.
       guard !path.hasPrefix("/"), !path.hasPrefix("~/"), !path.split(separator: "/").contains("..")
-      else { return "\(path) is missing; the backup has it in its folder \(Self.name)" }
+      else { return "\(path) is missing; the backup has it in its directory \(Self.name)" }
       try FileManager.default.createDirectory(
         at: target.deletingLastPathComponent(),
         withIntermediateDirectories: true

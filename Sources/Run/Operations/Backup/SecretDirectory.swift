@@ -10,11 +10,11 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// A folder that only this user can read, for secrets on their way.
+/// A directory that only this user can read, for secrets on their way.
 package enum SecretDirectory {
-  /// Runs `body` with the absolute path of an empty folder, and removes it.
+  /// Runs `body` with the absolute path of an empty directory, and removes it.
   ///
-  /// The folder is beside the state of the spec's cluster, or in `$TMPDIR` if that is read-only.
+  /// The directory is beside the state of the spec's cluster, or in `$TMPDIR` if that is read-only.
   package static func with<Result>(
     besideSpec spec: String,
     _ body: (String) async throws -> Result
@@ -29,9 +29,9 @@ package enum SecretDirectory {
     var parent = String(state.path[..<(state.path.lastIndex(of: "/") ?? state.path.startIndex)])
     let isNew: Bool = mkdir(parent, 0o700) == 0
     guard isNew || errno == EEXIST else {
-      throw failure(parent, remedy: "make the spec's folder writable")
+      throw failure(parent, remedy: "make the spec's directory writable")
     }
-    // It stays if `body` has made a state folder there.
+    // It stays if `body` has made a state directory there.
     defer { if isNew { rmdir(parent) } }
     var prefix = ".work-"
     if access(parent, W_OK) != 0 {
@@ -45,13 +45,16 @@ package enum SecretDirectory {
     // Other users must not be able to guess the name.
     let folder = "\(parent)/\(prefix)\(getpid())-\(UUID().uuidString)"
     guard mkdir(folder, 0o700) == 0 else {
-      throw failure(folder, remedy: "make the spec's folder writable, or set TMPDIR to one that is")
+      throw failure(
+        folder,
+        remedy: "make the spec's directory writable, or set TMPDIR to one that is"
+      )
     }
     defer { try? FileManager.default.removeItem(atPath: folder) }
     return try await body(folder)
   }
 
-  /// Removes this user's folders whose process has ended, because they may hold keys.
+  /// Removes this user's directories whose process has ended, because they may hold keys.
   private static func removeAbandoned(_ prefix: String, in parent: String) {
     let names = (try? FileManager.default.contentsOfDirectory(atPath: parent)) ?? []
     for name in names where name.hasPrefix(prefix) {

@@ -9,7 +9,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The folder of a new spec, which people commit and colleagues clone.
+/// The directory of a new spec, which people commit and colleagues clone.
 package struct Checkout: Sendable {
   /// The names that commands and the manual give to secrets.
   ///
@@ -32,7 +32,7 @@ package struct Checkout: Sendable {
     return path.hasSuffix("/") ? path : path + "/"
   }
 
-  /// Returns a path as the spec should have it: from its folder, or else from `~/`.
+  /// Returns a path as the spec should have it: from its directory, or else from `~/`.
   func portable(
     _ path: String,
     home: String = ProcessInfo.processInfo.environment["HOME"] ?? "/root"
@@ -48,7 +48,7 @@ package struct Checkout: Sendable {
     return path == absolute && plain.hasPrefix(home) ? "~/\(plain.dropFirst(home.count))" : path
   }
 
-  /// Appends the missing names of secrets to `.gitignore`, and those `files` that are in the folder.
+  /// Appends the missing names of secrets to `.gitignore`, and those `files` that are in the directory.
   /// - Throws: `Failure` (`state`) if it cannot be written.
   package func ignoreSecrets(and files: [String] = []) throws {
     let path: String = folder + ".gitignore"
@@ -80,7 +80,7 @@ package struct Checkout: Sendable {
         .state,
         "cannot write \(path)",
         why: "\(error)",
-        remedy: "check that its folder exists, and that you may write to both"
+        remedy: "check that its directory exists, and that you may write to both"
       )
     }
   }

@@ -18,7 +18,7 @@ package struct ConvertOperation: Sendable {
   private let sources: [String]
   private let file: String
 
-  /// `sources` are files and folders, and `file` is the path of the new spec.
+  /// `sources` are files and directories, and `file` is the path of the new spec.
   package init(from sources: [String], to file: String) {
     self.sources = sources
     self.file = file
@@ -36,7 +36,7 @@ package struct ConvertOperation: Sendable {
     choices.keyFile = { checkout.portable($0) }
     var inputs: [InputFile] = []
     var unreadable: [String] = []
-    // k3s and RKE2 read the folder FILE.d together with FILE.
+    // k3s and RKE2 read the directory FILE.d together with FILE.
     let dropIns = sources.map { $0 + ".d" }.filter { path in
       FileManager.default.fileExists(atPath: path + "/.")
         && !sources.contains { $0.hasPrefix(path) }
@@ -83,7 +83,10 @@ package struct ConvertOperation: Sendable {
     }
     try InitOperation.requireFree(file)
     for new in files.dropLast() {
-      try InitOperation.requireFree(new.path, remedy: "name a file in another folder with --file")
+      try InitOperation.requireFree(
+        new.path,
+        remedy: "name a file in another directory with --file"
+      )
     }
     let found = SpecReader.read(text: conversion.text, file: file).diagnostics
     try Task.checkCancellation()
@@ -92,7 +95,7 @@ package struct ConvertOperation: Sendable {
     return (conversion, found.filter { $0.severity == .error })
   }
 
-  /// Returns the folder of `source` as the spec names it, with a final slash; empty for its own.
+  /// Returns the directory of `source` as the spec names it, with a final slash; empty for its own.
   ///
   /// Only a relative path works in another checkout, which is likely to hold both files if the
   /// source is below the spec, or if the user named both by relative paths.
@@ -116,22 +119,22 @@ package struct ConvertOperation: Sendable {
         path,
         limit: .spec,
         what: "configuration",
-        remedy: "name a file or a folder of a tool that docs/other-tools.md lists"
+        remedy: "name a file or a directory of a tool that docs/other-tools.md lists"
       )
     }
   }
 
-  /// Opening a pipe in a folder would wait for ever.
+  /// Opening a pipe in a directory would wait for ever.
   private static func isRegular(_ path: String) -> Bool {
     let target = URL(filePath: path).resolvingSymlinksInPath().path
     let found = try? FileManager.default.attributesOfItem(atPath: target)
     return found?[.type] as? FileAttributeType == .typeRegular
   }
 
-  /// Returns the paths in a folder that are not hidden, outer ones first; nil if it is no folder.
+  /// Returns the paths in a directory that are not hidden, outer ones first; nil if it is no directory.
   private static func names(in folder: String) throws -> [String]? {
     func entries(_ path: String) -> [String]? {
-      // The final dot fails for everything but a folder, or a link to one.
+      // The final dot fails for everything but a directory, or a link to one.
       guard FileManager.default.fileExists(atPath: path + "/.") else { return nil }
       return (try? FileManager.default.contentsOfDirectory(atPath: path + "/."))?.filter {
         !$0.hasPrefix(".")
@@ -151,7 +154,7 @@ package struct ConvertOperation: Sendable {
     throw Failure(
       .invalidInput,
       "\(folder) has more than \(mostFiles) files",
-      remedy: "name the folder of one cluster, or each file with its own --from"
+      remedy: "name the directory of one cluster, or each file with its own --from"
     )
   }
 }

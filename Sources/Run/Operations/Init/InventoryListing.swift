@@ -14,7 +14,7 @@ import Foundation
 /// Lets the user's own Ansible read an inventory of kubespray, with its rules of precedence.
 ///
 /// Ansible gets a private copy without the encrypted files, and only the plugins for static files.
-/// So it runs no script of the folder, and opens no vault.
+/// So it runs no script of the directory, and opens no vault.
 enum InventoryListing {
   /// kubespray adds these groups while it runs; without them, Ansible skips their `group_vars`.
   private static let groups = """

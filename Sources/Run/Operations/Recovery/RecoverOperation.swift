@@ -8,7 +8,7 @@ import Resources
 import Spec
 import Values
 
-/// Takes a running cluster back whose state folder is lost, with the spec and SSH alone.
+/// Takes a running cluster back whose state directory is lost, with the spec and SSH alone.
 ///
 /// It is a rotation of all CAs. The lost ones can sign nothing, so the servers first learn the new
 /// ones in a step that needs no API, and hosts keep their certificates until pods trust both.
@@ -67,7 +67,7 @@ package struct RecoverOperation: Sendable {
     .state,
     "the control planes have shared state, with all keys",
     remedy: "run `kubewright state pull`, which restarts nothing; only if nobody has its "
-      + "passphrase or a state folder, add --lost-passphrase"
+      + "passphrase or a state directory, add --lost-passphrase"
   )
 
   private func firstPhase() throws -> RecoveryPhase {
@@ -78,7 +78,7 @@ package struct RecoverOperation: Sendable {
       "\(state.path) has keys, so there is nothing to recover",
       remedy:
         "if somebody has copied them, run `kubewright revoke --operator`; if they are damaged "
-        + "or outdated, move that folder away, and run the same command again"
+        + "or outdated, move that directory away, and run the same command again"
     )
   }
 

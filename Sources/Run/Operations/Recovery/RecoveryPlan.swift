@@ -92,7 +92,7 @@ package struct RecoveryPlan: Sendable {
     let lines: [String] =
       [
         "\(cluster.name) is yours again, and rejects the certificates of the lost CAs.", "",
-        "A thief of the lost folder still has these. Replace them, with all servers up:",
+        "A thief of the lost directory still has these. Replace them, with all servers up:",
         "  the key of tokens, which can act as any pod: `kubewright tokens rotate-key`",
         "  the key of Secrets, which opens snapshots: `kubewright secrets rotate-key`",
       ] + own + [

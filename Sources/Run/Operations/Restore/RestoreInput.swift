@@ -16,7 +16,7 @@ import Foundation
 /// The data that the user wants back, and the keys that come with it.
 package struct RestoreInput: Sendable {
   let source: RestoreSource
-  /// The folder of an unpacked backup.
+  /// The directory of an unpacked backup.
   private let folder: String?
   /// Whether the data and the keys come from one file, and so from one cluster.
   private(set) var cameWithKeys: Bool = false
@@ -51,11 +51,11 @@ package struct RestoreInput: Sendable {
     if case .member = source { record.former.release } else { try copy?.etcd().release }
   }
 
-  /// Returns what reads the hosts before the user has agreed: a new computer uses the backup's keys
+  /// Returns what reads the hosts before the user has agreed: a new machine uses the backup's keys
   /// where they are.
   func stateReader(in session: ClusterSession) throws -> StateReader {
     guard let copy, !session.state.hasAuthorities else { return session.stateReader }
-    // Former addresses show an endpoint that leads nowhere; other hosts may run the original.
+    // Previous addresses show an endpoint that leads nowhere; other hosts may run the original.
     let names = Set<String>(session.cluster.hosts.map(\.name))
     try copy.update { ($0.hosts, $0.restore) = ($0.hosts.filter { names.contains($0.name) }, nil) }
     var stateReader: StateReader = session.stateReader
@@ -69,11 +69,11 @@ package struct RestoreInput: Sendable {
     throw Failure(
       .state,
       "the backup is from another cluster: it has another CA than \(stateReader.state.path)",
-      remedy: "if you want the backup's cluster, move that folder away and run restore again"
+      remedy: "if you want the backup's cluster, move that directory away and run restore again"
     )
   }
 
-  /// Gives the state folder the keys that the data needs.
+  /// Gives the state directory the keys that the data needs.
   func installKeys(for data: DataReport, in session: ClusterSession) throws {
     try session.createState()
     if let copy, !session.state.hasAuthorities {

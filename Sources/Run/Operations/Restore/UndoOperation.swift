@@ -5,7 +5,7 @@ package import Planner
 import Spec
 import Values
 
-/// Brings the former data back, while a restore has stopped the cluster.
+/// Brings the previous data back, while a restore has stopped the cluster.
 package struct UndoOperation: Sendable {
   private let session: ClusterSession
   private let timeout: Duration
@@ -25,15 +25,15 @@ package struct UndoOperation: Sendable {
       try await agrees(steps)
       let applier = Applier(found, session.stateReader, timeout: timeout)
       try await applier.run(steps)
-      await session.events(.note("the former data is back, and the services start"))
+      await session.events(.note("the previous data is back, and the services start"))
       await session.events(
-        .note("servers have their former settings; correct the spec before `kubewright up`")
+        .note("servers have their previous settings; correct the spec before `kubewright up`")
       )
       for host in found.observedState.skipped.keys.sorted() {
         await session.events(.note("warning: \(host) does not answer: run `kubewright up` later"))
       }
       guard record.hadAPI else { return }
-      try await applier.gate.until("the API serves the former data", host: nil) {
+      try await applier.gate.until("the API serves the previous data", host: nil) {
         try await found.clients.withAnyAPI { _ in nil }
       }
       await session.events(
@@ -48,7 +48,7 @@ package struct UndoOperation: Sendable {
       let folder: String = record?.formerData ?? "/var/lib/etcd/replaced-DATE"
       throw Failure(
         .state,
-        "this state folder has no restore that can be undone",
+        "this state directory has no restore that can be undone",
         remedy: "to go back to the data from before a restore, run `kubewright restore --from "
           + "HOST --snapshot \(folder)/snap/db`"
       )
@@ -57,10 +57,10 @@ package struct UndoOperation: Sendable {
     throw Failure(
       .state,
       "cannot undo the restore without \(record.seed)",
-      why: "it may come back with the restored data, beside the former cluster",
+      why: "it may come back with the restored data, beside the previous cluster",
       remedy:
         "put it back into the spec; if it is lost, `kubewright restore --from HOST` continues "
-        + "with the former data of another member"
+        + "with the previous data of another member"
     )
   }
 }

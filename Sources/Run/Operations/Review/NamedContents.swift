@@ -15,7 +15,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The contents of the files that a spec names, wherever its folder is.
+/// The contents of the files that a spec names, wherever its directory is.
 ///
 /// SSH keys do not count, because each operator has their own. Binaries are in the plan with their
 /// digests.

@@ -36,7 +36,7 @@ package struct ReviewedPlan: Sendable {
     guard key != nil || seal.method == .scrypt else {
       throw Failure(
         .state,
-        "cannot check \(file), because the state folder has no keys",
+        "cannot check \(file), because the state directory has no keys",
         remedy: "run `kubewright state pull` first"
       )
     }

@@ -90,7 +90,7 @@ struct RotationSteps: Sendable {
     try await clients().withdrawFormerAuthorities()
   }
 
-  /// With this snapshot, a restore brings back no retired key and no former token.
+  /// With this snapshot, a restore brings back no retired key and no previous token.
   ///
   /// Older ones still work, so a failure must not make anybody repeat the rotation.
   func saveEtcd() async throws {
@@ -141,7 +141,7 @@ struct RotationSteps: Sendable {
     }
   }
 
-  /// Checks that the API's endpoint outlives the former kubeconfigs.
+  /// Checks that the API's endpoint outlives the previous kubeconfigs.
   func requireLastingEndpoint() async throws {
     try await EndpointPods.requireNone(
       clients(),
@@ -186,7 +186,7 @@ struct RotationSteps: Sendable {
     }
   }
 
-  /// Changes the keys or CAs in the state folder.
+  /// Changes the keys or CAs in the state directory.
   ///
   /// Other operators get them before any host does. If this run is interrupted, one of them may have to
   /// finish it.

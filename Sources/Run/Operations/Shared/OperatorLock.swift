@@ -14,9 +14,9 @@ actor OperatorLock {
   private let session: ClusterSession
   /// The members of etcd and then the other control planes of the spec, each sorted.
   private let voters: [String]
-  /// Also on former control planes, where an operator with the former spec looks for the lock.
+  /// Also on previous control planes, where an operator with the previous spec looks for the lock.
   private let holds: [String: HostHold]
-  /// Asks the former control planes, of which a dead one takes an SSH timeout.
+  /// Asks the previous control planes, of which a dead one takes an SSH timeout.
   private var asking: Task<Void, Never>?
   private var countsFormerHosts: Bool = false
   /// Why the run has lost the lock for good.
@@ -117,7 +117,7 @@ actor OperatorLock {
 
   private func nameFormerHosts() async {
     for name in await tally().versions.keys.sorted() where !voters.contains(name) {
-      await session.events(.note("this run also locks the former control plane \(name)"))
+      await session.events(.note("this run also locks the previous control plane \(name)"))
     }
   }
 

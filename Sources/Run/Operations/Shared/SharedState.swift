@@ -198,7 +198,7 @@ package struct SharedState: Sendable {
   }
 
   static let unshared = EngineEvent.note(
-    "warning: no control-plane host has the newest shared state, so keep this state folder: its "
+    "warning: no control-plane host has the newest shared state, so keep this state directory: its "
       + "next run stores it"
   )
 
@@ -246,7 +246,7 @@ package struct SharedState: Sendable {
         .state,
         "the control-plane hosts have no shared state",
         remedy:
-          "run `kubewright state share` where the cluster was created; if that folder is lost, "
+          "run `kubewright state share` where the cluster was created; if that directory is lost, "
           + "run `kubewright restore BACKUP --keys-only` or `kubewright state recover`"
       )
     }
@@ -262,7 +262,7 @@ package struct SharedState: Sendable {
         throw Failure(
           .state,
           "\(state.path) has the keys of another cluster",
-          remedy: "move that folder away, and run the same command again"
+          remedy: "move that directory away, and run the same command again"
         )
       }
       // Hosts cannot change what is in the file, but they can offer an old one. Early copies of
@@ -276,7 +276,7 @@ package struct SharedState: Sendable {
           why: "it has version \(found)"
             + (found == version ? ", and this machine has a newer one" : ", not \(version)"),
           remedy:
-            "find out who changed /var/lib/kubewright/shared there, remove that folder, and run the "
+            "find out who changed /var/lib/kubewright/shared there, remove that directory, and run the "
             + "same command again"
         )
       }
@@ -294,7 +294,7 @@ package struct SharedState: Sendable {
     return version
   }
 
-  /// Protects the changes that only this folder has; returns whether `copy` replaces its content.
+  /// Protects the changes that only this directory has; returns whether `copy` replaces its content.
   private func makeWay(for copy: StateDirectory, _ version: Int) async throws -> Bool {
     let known = try state.shared()
     guard try state.hasMore(than: copy), try state.digest() != known?.digest else { return true }
@@ -302,14 +302,14 @@ package struct SharedState: Sendable {
       await session.events(
         .note(
           "kept the local changes in \(state.path), because the state on the hosts is not newer; "
-            + "the next run uploads them. To discard them, move the folder away and pull again"
+            + "the next run uploads them. To discard them, move the directory away and pull again"
         )
       )
       return false
     }
     await session.events(
       .note(
-        "warning: the hosts have a newer state, and may never have got this folder's keys and "
+        "warning: the hosts have a newer state, and may never have got this directory's keys and "
           + "record; they are now in \(try state.setAside()). Run `kubewright plan`, and finish an "
           + "interrupted command; for `reboot`, name the hosts that are left. Then delete that copy"
       )

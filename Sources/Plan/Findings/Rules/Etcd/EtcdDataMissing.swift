@@ -2,7 +2,7 @@
 
 import Spec
 
-/// A member does not start, because its folder is empty.
+/// A member does not start, because its directory is empty.
 enum EtcdDataMissing: HostRule {
   static let name = "etcd-data-missing"
 

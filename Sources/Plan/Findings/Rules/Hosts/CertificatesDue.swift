@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Certificates in the state folder or of charts expire soon, or have expired.
+/// Certificates in the state directory or of charts expire soon, or have expired.
 enum CertificatesDue: Rule {
   static let name = "certificates-due"
 

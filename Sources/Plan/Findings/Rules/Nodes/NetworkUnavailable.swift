@@ -17,7 +17,7 @@ enum NetworkUnavailable: HostRule {
         remedies: [
           "repair the pod network's pod there: "
             + "`kubectl get pods -A --field-selector spec.nodeName=\(host.name)`",
-          "if a former pod network has left the condition, remove it with "
+          "if a previous pod network has left the condition, remove it with "
             + "`kubectl edit node \(host.name) --subresource status`",
         ]
       )

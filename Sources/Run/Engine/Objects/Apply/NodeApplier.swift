@@ -10,7 +10,7 @@ import Values
 struct NodeApplier: Sendable {
   let planner: NodePlanner
 
-  /// Patches the nodes, and deletes those of former workers that are `listed`.
+  /// Patches the nodes, and deletes those of previous workers that are `listed`.
   func apply(_ listed: [ObjectChange], _ api: KubernetesAPI, events: EventSink) async throws {
     let nodes = try await patch(api, events: events)
     for name in planner.former

@@ -17,7 +17,7 @@ import Foundation
 package enum ManifestFiles {
   private static let suffixes = [".yaml", ".yml", ".json"]
 
-  /// Returns the objects in the order of `sources`; files of a folder are sorted by name.
+  /// Returns the objects in the order of `sources`; files of a directory are sorted by name.
   /// - Throws: `Failures` (`invalidInput`) with every error; `Failure` if a download fails.
   package static func read(
     _ sources: [ManifestSource],
@@ -26,7 +26,7 @@ package enum ManifestFiles {
     try await read(sources) { try await artifacts.pinnedFile($0, digest: $1) }
   }
 
-  /// Reads the files and folders among `sources`, and leaves the URLs out.
+  /// Reads the files and directories among `sources`, and leaves the URLs out.
   package static func readLocal(_ sources: [ManifestSource]) async throws -> [APIObject] {
     try await read(sources) { _, _ in nil }
   }
@@ -84,13 +84,13 @@ package enum ManifestFiles {
     return objects
   }
 
-  /// Returns the file itself, or the manifests in a folder.
+  /// Returns the file itself, or the manifests in a directory.
   static func files(at path: String) throws(Failure) -> [String] {
     guard let kind = PathKind(at: path) else {
       throw Failure(
         .invalidInput,
         "spec.manifests names \(path), which does not exist",
-        remedy: "correct the path; a relative path starts at the spec's folder"
+        remedy: "correct the path; a relative path starts at the spec's directory"
       )
     }
     guard kind == .folder else { return [path] }
@@ -98,7 +98,11 @@ package enum ManifestFiles {
     do {
       names = try FileManager.default.contentsOfDirectory(atPath: path)
     } catch {
-      throw Failure(.invalidInput, "cannot read the folder \(path)", why: Failure.reason(of: error))
+      throw Failure(
+        .invalidInput,
+        "cannot read the directory \(path)",
+        why: Failure.reason(of: error)
+      )
     }
     let folder = path.hasSuffix("/") ? String(path.dropLast()) : path
     return names.filter { name in suffixes.contains { name.hasSuffix($0) } && !name.hasPrefix(".") }

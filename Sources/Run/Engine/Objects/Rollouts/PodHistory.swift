@@ -76,7 +76,7 @@ struct PodHistory {
 
   /// Whether the pod crashed before the wait, and the run may have repaired the cause.
   ///
-  /// It gets two more starts: at the first, it may still see the former ConfigMap.
+  /// It gets two more starts: at the first, it may still see the previous ConfigMap.
   private mutating func mayRecover(_ pod: JSONValue) -> Bool {
     var restarts: [String: Int] = [:]
     for key in ["initContainerStatuses", "containerStatuses"] {
