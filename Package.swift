@@ -198,7 +198,7 @@ let package = Package(
       dependencies: ["Values", "Catalog", "ClusterAPI", "Operations", "Findings", "Verify"],
       plugins: ["Embed"]
     ),
-    // Machines to try it all on, from a topology file, on one computer.
+    // Machines to try it all on, from a topology file, on one machine.
     .target(
       name: "Lab",
       dependencies: ["Values", "Platform", "Artifacts", "YAML"],
@@ -414,7 +414,7 @@ let package = Package(
   ]
 )
 
-// The folders of Sources and of Tests, bottom-up.
+// The directories of Sources and of Tests, bottom-up.
 let layers: KeyValuePairs<String, [String]> = [
   "Base": ["Values", "Platform", "YAML"],
   "Model": ["Catalog", "Manifests", "Spec", "Releases", "Conversion", "Facts", "PKI"],

@@ -67,7 +67,8 @@ package enum MaintenanceService: Component {
     metadata: {name: "\(context.cluster.name)"}
     spec:
       kubernetes: {version: v\(context.minor).0}
-      hosts: [{name: "\(context.host.name)", roles: [etcd, control-plane]}]
+      hosts:
+        - {name: "\(context.host.name)", nodeIP: "\(context.host.nodeIP)", roles: [etcd, control-plane]}
 
     """
   }
