@@ -91,10 +91,8 @@ private struct Page {
         section("`\(inner)`", path: inner, fields)
       case .list(.record(let fields), _): section("`\(inner)[]`", path: "\(inner)[]", fields)
       case .map(_, .hostKeys(let keys)):
-        let path: String = "\(inner).NAME.\(MaintenanceModel.joinKey)"
-        for key in keys where key.key == MaintenanceModel.joinKey {
-          if case .record(let fields) = key.shape { section("`\(path)`", path: path, fields) }
-        }
+        let own: [FieldShape] = keys.filter { $0.key == MaintenanceModel.joinKey }
+        section("`\(inner).NAME`", path: "\(inner).NAME", own)
       default: break
       }
     }

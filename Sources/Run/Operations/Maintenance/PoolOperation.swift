@@ -129,7 +129,9 @@ package struct PoolOperation: Sendable {
     while true {
       let batch: [HostSpec] = Array(waiting.prefix(width))
       var cluster: ClusterSpec = try session.state.read().completing(session.cluster)
-      cluster.hosts += batch.filter { new in !cluster.hosts.contains { $0.name == new.name } }
+      let new: [HostSpec] = batch.filter { new in !cluster.hosts.contains { $0.name == new.name } }
+      // Later runs get the order of the record, and the lists of nodes must stay the same.
+      cluster.hosts = cluster.listedHosts + (cluster.members + new).sorted { $0.name < $1.name }
       let later: [String] = waiting.dropFirst(width).map(\.name)
       var absent: [String: Failure] = leftOut
       for name in later where cluster.hosts.contains(where: { $0.name == name }) {
