@@ -16,8 +16,8 @@ if [ -e /etc/systemd/system/kubelet.service ] && [ -e $posted ] && [ $(($(date +
   exit 0
 fi
 
-read -r group <group
-read -r servers <servers
+group=$(cat group)
+servers=$(cat servers)
 name=$(uname -n | tr '[:upper:]' '[:lower:]')
 key=
 for type in ed25519 ecdsa rsa; do
