@@ -120,7 +120,7 @@ package struct PreflightCheck: Sendable {
     Self(.plan, [.reset]) { Removal($0).faults },
     Self(.plan, [.up], UpgradeChecks.etcdFaults),
     Self(.plan, [.renew], Renewal.unfinishedRun),
-    Self(.plan, [.admit], Admittance.faults),
+    Self(.plan, [.admit], JoinScope.faults),
     Self(changing) { observedState, plan in try observedState.etcd?.requireStart(in: plan) },
     Self([.recover], ofPlan: Recovery.requireOnlyCredentials),
     Self(changing.union([.renew]).subtracting([.recover])) { observedState, plan in

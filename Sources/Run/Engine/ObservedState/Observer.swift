@@ -178,12 +178,12 @@ package struct Observer: Sendable {
     observedState = observedState.with(hosts: try await resources(wanted, observedState))
     let new: [HostState] = observedState.hosts.filter { observedState.newcomers.contains($0.host) }
     try PreflightCheck.check(.resources, of: observedState.with(hosts: new), for: intent)
-    observedState = Admittance.narrowed(observedState)
+    observedState = JoinScope.narrowed(observedState)
     var objects: ObjectReader = try objectReader(observedState, [], [], controlPlane.clients)
     let all: [Stage: [ObjectChange]] = try await changes(&objects, observedState, known: nil)
     observedState = observedState.with(
       ObservedState.Comparison(
-        changes: Admittance.narrowed(all, in: observedState),
+        changes: JoinScope.narrowed(all, in: observedState),
         scope: .infrastructure
       )
     )
@@ -376,7 +376,7 @@ package struct Observer: Sendable {
       let host = member.spec.name
       let all: [StagedResource] = desired[host] ?? []
       let answer = try await member.access.observe(
-        (intent == .admit ? Admittance.observed(of: all, on: host, in: observedState) : all)
+        (intent == .admit ? JoinScope.observed(of: all, on: host, in: observedState) : all)
           .map(\.resource),
         observedState.eks.map { ConnectionCheck(of: host, $0) }
       )

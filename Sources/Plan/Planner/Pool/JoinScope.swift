@@ -6,7 +6,7 @@ import Spec
 import Values
 
 /// A run that sets up the machines that join open groups, and leaves other differences alone.
-package enum Admittance {
+package enum JoinScope {
   /// Returns the resources that the run reads on a host.
   package static func observed(
     of desired: [StagedResource],
