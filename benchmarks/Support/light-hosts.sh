@@ -8,6 +8,7 @@ keeper=
 
 remove_fleet() {
   [ -z "$keeper" ] || kill "$keeper"
+  keeper=
   remove_hosts
 }
 
@@ -55,12 +56,13 @@ log_in() {
     | xargs -P 32 -L 1 ssh -n -o BatchMode=yes -o "UserKnownHostsFile=$work/known_hosts"
 }
 
-# new_fleet COUNT: $groups are the control groups of these light hosts.
+# new_fleet COUNT [SPARE]: $groups are the control groups of these light hosts. The host SPARE is not in the spec.
 new_fleet() {
   names=$(seq -f w%g "$1")
   mapfile -t entries < <(seq -f 'name: w%g, system: sshd' "$1")
-  start_hosts 0 'name: node-1' 'name: node-2' "${entries[@]}"
+  start_hosts 0 'name: node-1' 'name: node-2' ${2:+"name: $2"} "${entries[@]}"
   preparing "getting Kubernetes $version" write_spec
+  [ -z "${2:-}" ] || sed -i "/name: \"$2\"/,/roles:/d" "$spec"
   logins >"$work/logins"
   read -r _ servers _ <"$work/logins"
   awk '/- name:/ {number++} number < 3' "$spec" >"$work/two.yaml"
