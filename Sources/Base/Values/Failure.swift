@@ -48,6 +48,8 @@ package struct Failure: Error, Sendable, Equatable, CustomStringConvertible {
   package private(set) var actions: [Remedy.Action] = []
   /// The HTTP status with which an API refused the request, if it did.
   package var status: Int?
+  /// Whether the host showed the expected SSH host key, and then rejected the login.
+  package var isRejectedLogin: Bool = false
 
   package init(
     _ kind: Kind,

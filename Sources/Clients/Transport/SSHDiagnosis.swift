@@ -46,7 +46,9 @@ struct SSHDiagnosis: Sendable {
 
   /// Explains why the connection failed.
   var failure: Failure {
-    keyFailure ?? jumpFailure ?? loginFailure ?? networkFailure ?? settingsFailure
+    var rejection: Failure? = loginFailure
+    rejection?.isRejectedLogin = true
+    return keyFailure ?? jumpFailure ?? rejection ?? networkFailure ?? settingsFailure
       ?? Failure(
         .unreachable,
         host: host,

@@ -144,6 +144,7 @@ struct SSHDiagnosisTests {
       remedy.contains($0)
     }
     #expect(diagnosis.failure.what == example.what)
+    #expect(diagnosis.failure.isRejectedLogin == (example.key == "ssh.identityFile"))
     #expect(keys.first == example.key && keys.count < 2 && !diagnosis.isDropped)
   }
 

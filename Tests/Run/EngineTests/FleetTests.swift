@@ -5,6 +5,12 @@ import Spec
 import Testing
 import Values
 
+private struct FastTime: TimeSource {
+  var now: Duration { .zero }
+
+  func sleep(for duration: Duration) async throws { try await Task.sleep(for: duration / 1000) }
+}
+
 @Suite struct FleetTests {
   private func fleet(_ names: [String], width: Int = 4, record: Recording = Recording()) -> Fleet {
     Fleet(
@@ -36,6 +42,21 @@ import Values
     #expect(values.count == names.count)
     #expect(await record.mostAtOnce <= width)
     #expect(await record.mostAtOnce >= 1)
+  }
+
+  @Test(arguments: [(["quick", "hung"], false), (["hung"], true)])
+  func aHostThatKeepsOthersWaitingIsInterrupted(hosts: [String], hasQueue: Bool) async throws {
+    let slow = SlowHosts(among: Set(hosts), limit: .seconds(30)) { hasQueue }
+    let (first, second) = try await Time.$source.withValue(FastTime()) {
+      try await slow.watching {
+        let first = try await fleet(hosts).each {
+          if $0.spec.name == "hung" { try await Task.sleep(for: .seconds(60)) }
+        }
+        return (first, try await fleet(["hung", "unwatched"]).each { _ in })
+      }
+    }
+    #expect(first.failures().mapValues(\.kind) == ["hung": .deadline])
+    #expect(Array(second.failures().keys) == ["hung"])
   }
 
   @Test func allFailuresAreReported() async throws {

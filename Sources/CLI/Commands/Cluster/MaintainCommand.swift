@@ -12,7 +12,8 @@ struct MaintainCommand: ConsoleCommand {
     abstract: "Admit and remove machines, renew certificates and install patches, until stopped.",
     discussion: """
       It works from the spec that was applied last, asks nothing, and applies no edit of the spec. \
-      It takes the operators' lock only while it changes something.
+      It takes the operators' lock while it changes something, and for its hourly check of \
+      certificates.
       """
   )
 

@@ -96,8 +96,11 @@ struct PlanCommand: AsyncParsableCommand {
       }
       var pool: PoolPlan = PoolPlan()
       if !session.cluster.openGroups.isEmpty, !plan.isFirst, host.isEmpty {
-        // The plan above reports an API that is down.
-        pool = (try? await arguments.spec.pool(session, console).plan()) ?? pool
+        do { pool = try await arguments.spec.pool(session, console).plan() } catch let error
+          where error is Failure || error is Failures
+        {
+          plan.leftovers.append("cannot list the machines of open groups: \(error)")
+        }
         plan.warnings += pool.lines + pool.notes.map(\.text)
       }
       // A plan with changes may be what resolves the leftovers.

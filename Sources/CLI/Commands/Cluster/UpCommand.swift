@@ -51,20 +51,21 @@ struct UpCommand: ConsoleCommand {
     try await arguments.spec.session(console, showsWarnings: true, isUp: true) { session in
       // A saved plan admits no machine, and an edit of the spec must reach the cluster first.
       let pool: PoolOperation = arguments.spec.pool(session, console)
-      guard saved == nil, pool.isReady else {
-        try await apply(saved, session, console)
-        if saved == nil, pool.isReady { try await changeMembers(pool, console) }
-        return
+      var early: Result<Void, Incomplete>?
+      if saved == nil, pool.isReady {
+        do { early = .success(try await changeMembers(pool, console)) } catch let error
+          where error is Failure || error is Failures
+        {
+          // The plan that follows may be the repair.
+          await console.say("warning: open groups must wait until the plan is applied: \(error)")
+        } catch let error as Incomplete { early = .failure(error) }
       }
-      var failure: (any Error)?
-      do { try await changeMembers(pool, console) } catch let error
-        where error is Failure || error is Failures
-      {
-        // The plan that follows may be the repair.
-        await console.say("warning: open groups stay as they are: \(error)")
-      } catch let error as Incomplete { failure = error }
-      try await pool.withMembers { try await apply(saved, $0, console) }
-      if let failure { throw failure }
+      try await pool.withMembers { current in
+        try await apply(saved, current, console)
+        let late: PoolOperation = arguments.spec.pool(current, console)
+        if saved == nil, early == nil, late.isReady { try await changeMembers(late, console) }
+      }
+      try early?.get()
     }
   }
 

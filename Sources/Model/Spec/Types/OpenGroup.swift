@@ -59,6 +59,11 @@ package struct Membership: Sendable, Equatable, Codable {
   package var phase: Phase
 }
 
+extension HostSpec {
+  /// False only for a member of an open group whose setup is incomplete.
+  package var hasJoined: Bool { membership?.phase ?? .joined == .joined }
+}
+
 extension ClusterSpec {
   /// The hosts of the file.
   package var listedHosts: [HostSpec] { hosts.filter { $0.membership == nil } }

@@ -40,6 +40,11 @@ package struct JoinAccess: Sendable {
   /// Source: kubernetes.io/docs/reference/access-authn-authz/bootstrap-tokens.
   package var token: Sensitive { Sensitive("\(id).\(secret)") }
 
+  /// The file with which a machine passes the token to curl; join.sh writes the same bytes.
+  package var curlConfig: Sensitive {
+    Sensitive("header = \"Authorization: Bearer \(token.revealText())\"\n")
+  }
+
   package var objects: [ClusterObject] {
     let namespace: String = Self.namespace(of: group.name)
     let minor: Minor = cluster.kubernetes.version.minor

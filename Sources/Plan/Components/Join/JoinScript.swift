@@ -9,9 +9,10 @@ import Values
 package struct JoinScript: Sendable {
   private static let directory: String = "/etc/kubewright-join"
 
-  /// Prints what the machine has announced, and in a second line whether it has been a node.
+  /// Prints the machine's announcement, the digests of its tokens, and whether it has been a node.
   package static let confirmation: String = """
     cat \(directory)/announced
+    sha256sum \(directory)/curlrc \(MemberCredentials.directory)/curlrc 2>/dev/null
     [ ! -e /etc/systemd/system/kubelet.service ] || echo installed
 
     """

@@ -3,9 +3,9 @@
 package import Resources
 import Values
 
-/// The addresses and pod subnets of all nodes, for a host that has left the spec.
+/// The addresses and pod subnets of all nodes, which every host needs to reach new nodes.
 ///
-/// It has no desired state, but its pods must reach new nodes until they have moved.
+/// A script installs the lists on hosts for which a run renders no desired state.
 package enum NodeLists {
   private static let paths: [String] = [Layout.nodeList, Layout.podRoutes]
 

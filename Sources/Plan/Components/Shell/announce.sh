@@ -17,7 +17,6 @@ if [ -e /etc/systemd/system/kubelet.service ] && [ -e $posted ] && [ $(($(date +
 fi
 
 group=$(cat group)
-servers=$(cat servers)
 name=$(uname -n | tr '[:upper:]' '[:lower:]')
 key=
 for type in ed25519 ecdsa rsa; do
@@ -30,25 +29,36 @@ case $name$provider in
   *[!A-Za-z0-9._:/@-]*) stop "the name '$name' or the provider ID '$provider' has an invalid character" ;;
 esac
 
-request() { curl -q -gsS -K curlrc --cacert ca.crt --connect-timeout 5 --max-time 20 -o /dev/null "$@"; }
+request() {
+  curl -q -gsS -K "$credentials/curlrc" --cacert "$authority" --connect-timeout 5 --max-time 20 --noproxy '*' \
+    -o /dev/null "$@"
+}
 
-for server in $servers; do
-  address=$(request --noproxy '*' -w '%{local_ip}' "$server/version") || continue
+# post SERVER ends the script if the server accepts the announcement.
+post() {
+  address=$(request -w '%{local_ip}' "$1/version") || return 0
   # Kubewright reads this over SSH, so nobody else can announce the machine.
   echo "$group $name $address $provider" >announced.new
   mv announced.new announced
   id=$(echo "$name $address $key $provider" | cksum | cut -d ' ' -f 1)
-  status=$(request --noproxy '*' -w '%{http_code}' -H 'Content-Type: application/json' \
+  status=$(request -w '%{http_code}' -H 'Content-Type: application/json' \
     -d "{\"metadata\": {\"name\": \"machine-$id\"}, \"data\": {\"name\": \"$name\", \"address\": \"$address\",
       \"hostKey\": \"$key\", \"providerID\": \"$provider\"}}" \
-    "$server/api/v1/namespaces/kubewright-join-$group/configmaps") || continue
+    "$1/api/v1/namespaces/kubewright-join-$group/configmaps") || return 0
   case $status in
     201 | 409)
       date +%s >$posted
       exit 0
       ;;
-    401) echo "kubewright: $server rejects the token; render the user data again" >&2 ;;
-    *) echo "kubewright: $server answers with HTTP $status" >&2 ;;
+    401) echo "kubewright: $1 rejects the token; render the user data again" >&2 ;;
+    *) echo "kubewright: $1 answers with HTTP $status" >&2 ;;
   esac
+}
+
+# Kubewright keeps the first directory up to date on members. The second directory comes from the user data.
+for authority in /etc/kubernetes/join/authority /etc/kubewright-join/ca.crt; do
+  credentials=${authority%/*}
+  servers=$(cat "$credentials/servers" 2>/dev/null) || continue
+  for server in $servers; do post "$server"; done
 done
 stop "cannot announce this machine; the timer tries again"

@@ -39,6 +39,7 @@ printf '%s\n' '[Unit]' 'Description=Announce this machine to its cluster' 'Wants
   "ExecStart=/bin/sh $directory/announce" >/etc/systemd/system/kubewright-join.service
 printf '%s\n' '[Unit]' 'Description=Announce this machine to its cluster' '[Timer]' 'OnActiveSec=0' \
   'OnUnitInactiveSec=30' 'AccuracySec=1' '[Install]' 'WantedBy=timers.target' >/etc/systemd/system/kubewright-join.timer
+rm -f /run/kubewright-join.posted
 systemctl daemon-reload
 systemctl enable --quiet kubewright-join.timer
 systemctl restart --no-block kubewright-join.timer

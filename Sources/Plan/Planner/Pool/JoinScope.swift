@@ -58,6 +58,19 @@ package enum JoinScope {
     ]
   }
 
+  /// Returns the workers that get the new lists of nodes with a single script.
+  ///
+  /// A later run reads these workers, and updates their other resources that list nodes.
+  static func unreadWorkers(in observedState: ObservedState) -> [String] {
+    let hasLists: Bool = observedState.newcomers.contains { host in
+      observedState.desired(on: host).contains { NodeLists.contains($0.resource.id) }
+    }
+    guard hasLists else { return [] }
+    let ready: Set<String> = Set((observedState.running?.nodes ?? []).filter(\.isReady).map(\.name))
+    return observedState.cluster.hosts.filter { $0.roles == [.worker] }.map(\.name)
+      .filter { observedState.skipped[$0] != nil && ready.contains($0) }
+  }
+
   /// Refuses a cluster that only `up` can bring into a known state.
   static func faults(_ observedState: ObservedState) -> [Failure] {
     guard let why = Renewal.unfinishedServers(observedState) else { return [] }
@@ -73,8 +86,8 @@ package enum JoinScope {
 }
 
 extension ObservedState {
-  /// The members of open groups whose join is not complete.
+  /// The members of open groups that this run sets up.
   package var newcomers: [String] {
-    cluster.members.filter { $0.membership?.phase != .joined }.map(\.name)
+    cluster.members.filter { !$0.hasJoined && skipped[$0.name] == nil }.map(\.name)
   }
 }

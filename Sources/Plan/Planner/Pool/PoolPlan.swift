@@ -63,7 +63,7 @@ package struct PoolNote: Sendable, Equatable, Codable {
     switch kind {
     case .refused: "the machine \(machine) was refused: \(reason)"
     case .failed: "the machine \(machine) could not join: \(reason)"
-    case .held: "the member \(machine) is gone, but stays in the cluster: \(reason)"
+    case .held: "the member \(machine) is silent, but stays in the cluster: \(reason)"
     }
   }
 }

@@ -95,13 +95,13 @@ package struct PoolPolicy: Sendable {
     withVolumes: Set<String>
   ) -> PoolPlan {
     var plan: PoolPlan = PoolPlan()
-    for member in suspects where unreachable.contains(member.name) {
-      if nodes[member.name] == nil {
-        plan.removals[member.name] = "its node was deleted, and it does not answer"
-      } else if let reason = hold(of: member, withVolumes) {
+    for member in suspects {
+      if let reason = hold(of: member, withVolumes) {
         plan.notes.append(PoolNote(.held, member.name, reason, at: now))
-      } else {
-        plan.removals[member.name] = "it has been silent for too long"
+      } else if unreachable.contains(member.name) {
+        plan.removals[member.name] =
+          nodes[member.name] == nil
+          ? "its node was deleted, and it does not answer" : "it has been silent for too long"
       }
     }
     var admitted: [HostSpec] = []
@@ -146,8 +146,9 @@ package struct PoolPolicy: Sendable {
     return plan
   }
 
-  /// Returns why a member that is gone waits for a person.
-  private func hold(of member: HostSpec, _ withVolumes: Set<String>) -> String? {
+  /// Returns why a silent member stays until a person deletes its node.
+  package func hold(of member: HostSpec, _ withVolumes: Set<String>) -> String? {
+    guard nodes[member.name] != nil else { return nil }
     if withVolumes.contains(member.name) { return "it has local volumes" }
     let group: [HostSpec] = cluster.members.filter {
       $0.membership?.group == member.membership?.group && nodes[$0.name] != nil

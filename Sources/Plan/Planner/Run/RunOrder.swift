@@ -88,21 +88,18 @@ struct RunOrder {
     addonCredentials
   }
 
-  /// Waits only for the new nodes, so that a broken one elsewhere holds up no join.
+  /// Waits only until the new nodes have registered, so that a node that never becomes Ready delays
+  /// no other join.
   @StepList var admission: [Step] {
-    let newcomers: [String] = observedState.workers.filter(observedState.newcomers.contains)
     Step.Action.record(.agreed)
     observedState.identification
+    // Pods on the new nodes must be reachable from their start.
+    on(JoinScope.unreadWorkers(in: observedState), .shareNodes)
     for stage in stages where stage.stage != .addons {
       (transfers.steps(before: stage.stage) + steps(of: stage)).within(stage.stage)
     }
-    on(newcomers, .wait(.ready))
-    on(observedState.cluster.network.proxyMode == .none ? [] : newcomers, .wait(.proxySynced))
     Step.Action.record(.admitted)
-    for stage in stages where stage.stage == .addons {
-      steps(of: stage.objects).within(.addons)
-      Step.Action.wait(.rolledOut)
-    }
+    for stage in stages where stage.stage == .addons { steps(of: stage.objects).within(.addons) }
   }
 
   /// Nothing tells whether an interrupted renewal has come this far, so each one does it.

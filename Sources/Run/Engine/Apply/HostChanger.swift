@@ -58,7 +58,8 @@ struct HostChanger: Sendable {
       _ = try await member.run(
         script,
         or: "cannot update its list of nodes, so its pods may not reach new nodes",
-        remedy: Applier.continueRemedy
+        remedy: Applier.continueRemedy,
+        within: observedState.skipped[member.spec.name] == nil ? nil : .seconds(30)
       )
     }
     try await tolerateFailedScripts(outcomes)
@@ -67,7 +68,8 @@ struct HostChanger: Sendable {
   /// A broken disk must not hold up other hosts; a change of its own host reports it again.
   private func tolerateFailedScripts(_ outcomes: Fleet.Outcomes<Void>) async throws {
     let failures: [Failure] = outcomes.failures().sorted { $0.key < $1.key }.map(\.value)
-    guard failures.allSatisfy({ $0.kind == .step }) else { throw Failures(failures) }
+    guard failures.allSatisfy({ $0.kind == .step || observedState.skipped[$0.host ?? ""] != nil })
+    else { throw Failures(failures) }
     for failure in failures { await events(.note("warning: \(failure)")) }
   }
 

@@ -53,7 +53,11 @@ extension ObservedCluster {
         {
           record.hosts[index].membership?.phase = .joined
         }
-        record.set(outdatedHosts: observedState.skipped.keys)
+        let skipped: Set<String> = Set(observedState.skipped.keys)
+        let previous: [String] = record.outdatedHosts ?? []
+        record.set(
+          outdatedHosts: observedState.newcomers.isEmpty ? skipped.intersection(previous) : skipped
+        )
       }
     case .leaving: try state.recordLeaving(hosts)
     case .left: try state.forgetHosts(hosts)

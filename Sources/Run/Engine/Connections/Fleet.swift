@@ -55,6 +55,7 @@ package struct Fleet: Sendable {
   ) async throws -> Outcomes<Value> {
     let names = hosts.map { Set($0) }
     let chosen = members.filter { names?.contains($0.spec.name) ?? true }
+    let round: SlowHosts.Round = SlowHosts.Round()
     return try await withThrowingTaskGroup(
       of: (String, Result<Value, Failure>).self
     ) { group in
@@ -62,14 +63,14 @@ package struct Fleet: Sendable {
       var next = 0
       while next < min(width, chosen.count) {
         let member = chosen[next]
-        group.addTask { try await Self.outcome(of: member, work) }
+        group.addTask { try await Self.outcome(of: member, in: round, work) }
         next += 1
       }
       while let (host, outcome) = try await group.next() {
         outcomes[host] = outcome
         if next < chosen.count {
           let member = chosen[next]
-          group.addTask { try await Self.outcome(of: member, work) }
+          group.addTask { try await Self.outcome(of: member, in: round, work) }
           next += 1
         }
       }
@@ -108,10 +109,17 @@ package struct Fleet: Sendable {
 
   private static func outcome<Value: Sendable>(
     of member: Member,
-    _ work: @Sendable (Member) async throws -> Value
+    in round: SlowHosts.Round,
+    _ work: @escaping @Sendable (Member) async throws -> Value
   ) async throws -> (String, Result<Value, Failure>) {
     do {
-      return (member.spec.name, .success(try await work(member)))
+      guard let slow = SlowHosts.current else {
+        return (member.spec.name, .success(try await work(member)))
+      }
+      let value: Value = try await slow.run(on: member.spec.name, in: round) {
+        try await work(member)
+      }
+      return (member.spec.name, .success(value))
     } catch var failure as Failure {
       failure.host = failure.host ?? member.spec.name
       return (member.spec.name, .failure(failure))

@@ -20,10 +20,15 @@ extension Fleet.Member {
   ///
   /// `what` fails if the script does: `cannot restore etcd`.
   /// - Throws: `Failure` (`step`) with the script's errors, and the errors of `Transport.run`.
-  package func run(_ script: String, or what: String, remedy: Remedy) async throws -> String {
+  package func run(
+    _ script: String,
+    or what: String,
+    remedy: Remedy,
+    within deadline: Duration? = nil
+  ) async throws -> String {
     let result = try await transport.run(
       script: script,
-      deadline: Self.deadline,
+      deadline: deadline ?? Self.deadline,
       onLine: { _ in }
     )
     return try output(of: result, or: what, remedy: remedy)

@@ -65,7 +65,7 @@ extension ClusterSpec {
   var userDataNotice: [String] {
     guard !openGroups.isEmpty else { return [] }
     return [
-      "Open groups need new user data afterwards, for new machines and for members that rejoin: "
+      "Open groups need new user data afterwards: "
         + "run `kubewright render --format cloud-init`."
     ]
   }

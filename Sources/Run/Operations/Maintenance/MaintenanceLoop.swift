@@ -26,6 +26,7 @@ package actor MaintenanceLoop {
   private let connect: PoolOperation.Connect
   private var lastRuns: [Job: Duration] = [:]
   private var errors: [String: String] = [:]
+  private var hasFailedMachines: Bool = false
   /// Since when each job has waited for another operator.
   private var postponed: [Job: Duration] = [:]
   /// When hosts that have missed a change are tried next, and the pause after that.
@@ -40,7 +41,7 @@ package actor MaintenanceLoop {
   }
 
   /// Whether the last run of a job has failed, or was postponed.
-  package var hasErrors: Bool { !errors.isEmpty || !postponed.isEmpty }
+  package var hasErrors: Bool { !errors.isEmpty || !postponed.isEmpty || hasFailedMachines }
 
   /// Makes all jobs due, because another spec was applied.
   package func reset() { lastRuns = lastRuns.filter { $0.key == .certificates } }
@@ -64,7 +65,7 @@ package actor MaintenanceLoop {
         if !isDue {
           guard job == .groups, await hasAnnouncements(session, clients) else { continue }
         }
-        await run(job, isDue: isDue, session, clients)
+        await run(job, isDue: isDue, once: once, session, clients)
         try Task.checkCancellation()
         // The run of an operator can also change the keys, the spec or the members.
         guard try session.state.digest() == keys else { return false }
@@ -93,12 +94,18 @@ package actor MaintenanceLoop {
       == false
   }
 
-  private func run(_ job: Job, isDue: Bool, _ session: ClusterSession, _ clients: ClusterClients)
+  private func run(
+    _ job: Job,
+    isDue: Bool,
+    once: Bool,
+    _ session: ClusterSession,
+    _ clients: ClusterClients
+  )
     async
   {
     let previous: String? = errors[job.rawValue]
     do {
-      try await perform(job, session, clients)
+      try await perform(job, once: once, session, clients)
       errors[job.rawValue] = nil
       postponed[job] = nil
       if isDue { lastRuns[job] = Time.now }
@@ -121,7 +128,7 @@ package actor MaintenanceLoop {
     if errors[job.rawValue] != previous { try? await report(errors, as: .errors, clients) }
   }
 
-  private func perform(_ job: Job, _ session: ClusterSession, _ clients: ClusterClients)
+  private func perform(_ job: Job, once: Bool, _ session: ClusterSession, _ clients: ClusterClients)
     async throws
   {
     switch job {
@@ -130,20 +137,42 @@ package actor MaintenanceLoop {
       let pool: PoolOperation = PoolOperation(session, timeout: timeout, connect: connect)
       guard !session.cluster.openGroups.isEmpty else { return }
       if try session.state.read().outdatedHosts == nil { retry = nil }
-      _ = try await pool.run(clients, retries: { await self.takeRetry() }, agrees: { _ in true })
-    case .certificates:
-      let approval: Approval = Approval(allowsLosses: false) { plan in
-        await session.events(.follows(plan))
-        return true
-      }
-      _ = try await ApplyOperation(
-        session,
-        for: .renew,
-        timeout: timeout,
-        verifies: false,
-        approval: approval
-      ).run()
+      let failed: [PoolNote] = try await pool.run(
+        clients,
+        yields: !once,
+        retries: { await self.takeRetry() },
+        agrees: { _ in true }
+      ).failed
+      // `status` shows such machines as advice, because the cluster still works.
+      hasFailedMachines = hasFailedMachines || once && !failed.isEmpty
+    case .certificates: try await renew(session)
     case .patches: try await PatchOperation(session, timeout: timeout).run(clients)
+    }
+  }
+
+  /// - Throws: `Failures` for the hosts that the renewal skips, and for its regressions.
+  private func renew(_ session: ClusterSession) async throws {
+    let approval: Approval = Approval(allowsLosses: false) { plan in
+      await session.events(.follows(plan))
+      return true
+    }
+    let operation: ApplyOperation = ApplyOperation(
+      session,
+      for: .renew,
+      timeout: timeout,
+      verifies: false,
+      approval: approval
+    )
+    switch try await operation.run() {
+    case .declined: return
+    case .applied(_, _, let left), .unchanged(_, _, let left):
+      // Machines of open groups disappear all the time, and the job `groups` removes them.
+      let skipped: [Failure] = session.cluster.hosts.compactMap { host in
+        left.failures[host.name].flatMap { host.membership != nil && $0.isAbsence ? nil : $0 }
+      }
+      guard skipped.isEmpty, left.leftovers.isEmpty else {
+        throw Failures(skipped + left.leftovers)
+      }
     }
   }
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import ClusterAPI
+import Components
 package import Engine
 package import Planner
 package import Spec
@@ -38,30 +40,61 @@ package struct PoolOperation: Sendable {
     -> Value
   {
     guard try !session.isCurrent() else { return try await body(session) }
-    return try await with(session.state.read().completing(session.cluster), body)
+    return try await session.with(
+      session.state.read().completing(session.cluster),
+      connect: connect,
+      body
+    )
   }
 
   /// Changes the members if the user `agrees`, and returns the machines that have failed to join.
+  ///
+  /// The result includes nodes that do not become Ready, although they stay members.
   @discardableResult
   package func run(agrees: (PoolPlan) async throws -> Bool = { _ in true }) async throws
     -> [PoolNote]
   {
     let clients: ClusterClients = try await session.stateReader.recordedControlPlane().clients
-    return try await run(clients, retries: { true }, agrees: agrees)
+    let outcome: Outcome = try await run(clients, yields: false, retries: { true }, agrees: agrees)
+    guard !outcome.joined.isEmpty else { return outcome.failed }
+    let check: HealthCheck = HealthCheck(
+      clients: clients,
+      timeout: timeout,
+      awaitsNetwork: session.cluster.needsPodNetwork,
+      events: session.events
+    )
+    do {
+      try await check.pass(.nodes, hosts: outcome.joined)
+      return outcome.failed
+    } catch let failure as Failure where failure.kind == .deadline {
+      return try await outcome.failed
+        + clients.nodes(outcome.joined).filter { !$0.ready }.map {
+          PoolNote(.failed, $0.name, "its node is not Ready: \($0.reason)", at: .now())
+        }
+    }
   }
 
+  struct Outcome {
+    var joined: [String] = []
+    var failed: [PoolNote] = []
+  }
+
+  /// Changes the members, and does not wait until new nodes are Ready.
+  ///
+  /// A run that `yields` leaves slow work to the next run if further machines announce themselves.
   /// `retries` says whether to update the hosts now that have missed a change of the members.
   func run(
     _ clients: ClusterClients,
+    yields: Bool,
     retries: @Sendable () async -> Bool,
     agrees: (PoolPlan) async throws -> Bool
   )
     async throws
-    -> [PoolNote]
+    -> Outcome
   {
     let client: PoolClient = PoolClient(clients)
-    let observedState: PoolState = try await PoolState(session, clients, connect: connect)
     let record: StateRecord = try session.state.read()
+    let observedState: PoolState = try await PoolState(session, clients, connect: connect)
     let known: [String] = session.cluster.hosts.map(\.name) + observedState.plan.joining.map(\.name)
     // The kubelet of a removed member registers again when it starts.
     let strays: [String] = observedState.nodes.keys.filter {
@@ -73,133 +106,68 @@ package struct PoolOperation: Sendable {
     var hasWork: Bool = observedState.plan.changesMembers || !strays.isEmpty
     let outdated: [HostSpec] = session.cluster.hosts.filter {
       record.outdatedHosts?.contains($0.name) == true
-        && observedState.nodes[$0.name]?.silentSince == nil
+        && $0.canBeUpdated(with: observedState.nodes)
     }
     if !hasWork, !outdated.isEmpty, await retries() {
       hasWork = try await PoolState.silent(outdated, connect).count < outdated.count
     }
-    var failed: [PoolNote] = []
-    if hasWork {
-      if observedState.plan.changesMembers, try await !agrees(observedState.plan) { return [] }
-      failed = try await session.exclusively(createsState: false) {
-        guard isReady else { throw Failure(.locked, "another spec was applied in the meantime") }
-        for name in strays { try await client.deleteNode(name) }
-        try await remove(observedState.plan.removals, client)
-        // A member whose node was deleted, or whose system is new, joins again.
-        try session.state.update { record in
-          for index in record.hosts.indices {
-            let again: HostSpec? = observedState.plan.joining.first {
-              $0.name == record.hosts[index].name
-            }
-            guard let phase = again?.membership?.phase else { continue }
-            record.hosts[index].membership?.phase = phase
-          }
-        }
-        return try await admit(observedState, client)
-      }
+    guard hasWork else {
+      try await publish(observedState.plan.notes, after: observedState, to: clients)
+      return Outcome()
     }
-    try await publish(observedState.plan.notes + failed, after: observedState, to: clients)
-    try await client.delete(observedState.postings.filter { wanted.contains($0.title) })
-    return failed
-  }
-
-  private func remove(_ members: [String: String], _ client: PoolClient) async throws {
-    guard !members.isEmpty else { return }
-    for (name, reason) in members.sorted(by: { $0.key < $1.key }) {
-      try await client.deleteNode(name)
-      await session.events(.note("\(name) is removed: \(reason)"))
+    if observedState.plan.changesMembers, try await !agrees(observedState.plan) { return Outcome() }
+    let answered: [String] =
+      wanted + session.cluster.members.map(\.title)
+      + (observedState.notes + observedState.plan.notes).map(\.machine)
+    let setup: MemberSetup = MemberSetup(
+      session: session,
+      client: client,
+      connect: connect,
+      limit: max(timeout / 6, .seconds(30))
+    ) {
+      guard yields, let postings = try? await client.postings(of: session.cluster.openGroups)
+      else { return false }
+      return postings.contains { !answered.contains($0.title) }
     }
-    try session.state.forgetMembers(Array(members.keys), of: session.cluster)
-    try await session.state.share()
-  }
-
-  /// Sets up all machines together, and goes on without each host that fails.
-  private func admit(_ observedState: PoolState, _ client: PoolClient) async throws -> [PoolNote] {
-    var waiting: [HostSpec] = observedState.plan.joining
-    var width: Int = waiting.count
-    var failed: [PoolNote] = []
-    var leftOut: [String: Failure] = [:]
-    for host in session.cluster.hosts where host.roles == [.worker] {
-      guard observedState.nodes[host.name]?.silentSince != nil,
-        observedState.plan.removals[host.name] == nil,
-        !waiting.contains(where: { $0.name == host.name })
-      else { continue }
-      leftOut[host.name] = Failure(.unreachable, host: host.name, "its node is silent")
-    }
-    while true {
-      let batch: [HostSpec] = Array(waiting.prefix(width))
-      var cluster: ClusterSpec = try session.state.read().completing(session.cluster)
-      let new: [HostSpec] = batch.filter { new in !cluster.hosts.contains { $0.name == new.name } }
-      // Later runs get the order of the record, and the lists of nodes must stay the same.
-      cluster.hosts = cluster.listedHosts + (cluster.members + new).sorted { $0.name < $1.name }
-      let later: [String] = waiting.dropFirst(width).map(\.name)
-      var absent: [String: Failure] = leftOut
-      for name in later where cluster.hosts.contains(where: { $0.name == name }) {
-        absent[name] = Failure(.step, host: name, "it joins later")
+    return try await session.exclusively(createsState: false) {
+      guard isReady, try session.state.read().revocation == record.revocation else {
+        throw Failure(.locked, "another run has changed this cluster in the meantime")
       }
-      do {
-        try await with(cluster) { try await setUp(batch, in: $0, without: absent) }
-        for host in batch { await session.events(.note("\(host.name) has joined")) }
-        waiting.removeFirst(batch.count)
-        if waiting.isEmpty { return failed }
-      } catch {
-        let joined: [String] = try session.state.knownHosts().filter {
-          $0.membership?.phase == .joined
-        }.map(\.name)
-        let open: [HostSpec] = batch.filter { !joined.contains($0.name) }
-        let blame: Blame = Blame(error, newcomers: open.map(\.name), in: cluster, leftOut: leftOut)
-        if blame.needsSingleRuns {
-          width = 1
-          continue
-        }
-        guard !blame.newcomers.isEmpty || !blame.others.isEmpty else { throw error }
-        leftOut.merge(blame.others) { $1 }
-        for host in open {
-          guard let failure = blame.newcomers[host.name] else { continue }
-          let reason: String = failure.what + (failure.why.map { ": \($0)" } ?? "")
-          failed.append(
-            PoolNote(failed: host.title, reason, after: observedState.notes, at: .now())
-          )
-          waiting.removeAll { $0.name == host.name }
-          guard try session.state.knownHosts().contains(where: { $0.name == host.name }) else {
-            continue
-          }
-          try await remove([host.name: "it could not join"], client)
-        }
-      }
+      for name in strays { try await client.deleteNode(name) }
+      let outcome: Outcome = try await changeMembers(observedState, setup)
+      try await publish(
+        observedState.plan.notes + outcome.failed,
+        after: observedState,
+        to: clients
+      )
+      try await client.delete(observedState.postings.filter { wanted.contains($0.title) })
+      try await setup.updateOutdatedHosts()
+      return outcome
     }
   }
 
-  private func setUp(_ batch: [HostSpec], in run: ClusterSession, without absent: [String: Failure])
-    async throws
+  private func changeMembers(_ observedState: PoolState, _ setup: MemberSetup) async throws
+    -> Outcome
   {
-    var observer: Observer = run.stateReader.observer(for: .admit, in: .infrastructure)
-    observer.failed = absent
-    // The pod network of a machine that returns may have the subnet of another node.
-    observer.rebuilds = batch.filter { $0.membership?.phase == .returning }.map(\.name)
-    let found: ObservedCluster = try await observer.observe()
-    let skipped: [Failure] = batch.compactMap { host in
-      var failure: Failure? = found.observedState.skipped[host.name]
-      failure?.host = host.name
-      return failure
+    let joining: [HostSpec] = observedState.plan.joining
+    try await setup.remove(observedState.plan.removals)
+    // A member whose node was deleted, or whose system is new, joins again.
+    try session.state.update { record in
+      for (index, host) in record.hosts.enumerated() {
+        guard let phase = joining.first(where: { $0.name == host.name })?.membership?.phase
+        else { continue }
+        record.hosts[index].membership?.phase = phase
+      }
     }
-    guard skipped.isEmpty else { throw Failures(skipped) }
-    let plan: ClusterPlan = try Planner.plan(found.observedState, for: .admit)
-    if let loss = plan.losses.first {
-      let host: String? = observer.rebuilds.first { loss.name.hasPrefix("\($0):") }
-      throw Failure(.state, host: host, "joining would \(loss)", remedy: "reset the machine")
-    }
-    await run.events(.follows(plan))
-    try await Applier(found, run.stateReader, timeout: timeout).run(plan.steps)
-  }
-
-  private func with<Value>(_ cluster: ClusterSpec, _ body: (ClusterSession) async throws -> Value)
-    async throws -> Value
-  {
-    let new: [HostSpec] = cluster.members.filter { session.fleet[$0.name]?.spec.ssh != $0.ssh }
-    return try await PoolState.with(connect(new)) {
-      try await body(session.with(cluster, adding: $0.members))
-    }
+    let failures: [String: Failure] = try await setup.admit(joining)
+    return Outcome(
+      joined: joining.map(\.name).filter { failures[$0] == nil },
+      failed: joining.compactMap { host in
+        guard let failure = failures[host.name] else { return nil }
+        let reason: String = failure.what + (failure.why.map { ": \($0)" } ?? "")
+        return PoolNote(failed: host.title, reason, after: observedState.notes, at: .now())
+      }
+    )
   }
 
   private func publish(
@@ -231,35 +199,4 @@ package struct PoolOperation: Sendable {
 extension HostSpec {
   /// The same as that of its announcement.
   fileprivate var title: String { "\(name) at \(nodeIP)" }
-}
-
-/// The hosts that an error of a join is about.
-private struct Blame {
-  var newcomers: [String: Failure] = [:]
-  /// Workers that the next try leaves out.
-  var others: [String: Failure] = [:]
-  /// Whether one of several machines has failed, and the error does not say which.
-  var needsSingleRuns: Bool = false
-
-  init(
-    _ error: any Error,
-    newcomers names: [String],
-    in cluster: ClusterSpec,
-    leftOut: [String: Failure]
-  ) {
-    let failures: [Failure] = Failures(in: error).failures
-    let workers: [String] = cluster.hosts.filter { $0.roles == [.worker] }.map(\.name)
-    for failure in failures {
-      guard let host = failure.host else { continue }
-      if names.contains(host) {
-        newcomers[host] = failure
-      } else if workers.contains(host), leftOut[host] == nil {
-        others[host] = failure
-      }
-    }
-    guard newcomers.isEmpty, others.isEmpty, let failure = failures.first, failure.host == nil,
-      [.deadline, .preflight].contains(failure.kind), let only = names.first
-    else { return }
-    if names.count > 1 { needsSingleRuns = true } else { newcomers[only] = failure }
-  }
 }

@@ -2,6 +2,7 @@
 
 import Components
 import Engine
+import PKI
 import Planner
 import Spec
 import Values
@@ -25,6 +26,10 @@ struct PoolState: Sendable {
     let now: Timestamp = .now()
     let policy: PoolPolicy = PoolPolicy(cluster, nodes: nodes, at: now)
     let paused: [String] = notes.filter { $0.isPaused(at: now) }.map(\.machine)
+    // A stolen machine could otherwise join under another name, and get the new keys.
+    let revoking: String? = try session.state.read().revocation.map {
+      "`\($0.command)` is unfinished"
+    }
     var refused: [PoolNote] = []
     var machines: [Announcement] = []
     for posting in postings where !paused.contains(posting.title) {
@@ -34,20 +39,28 @@ struct PoolState: Sendable {
       case .success(let machine) where policy.isKnown(machine) || machines.contains(machine):
         continue
       case .success(let machine):
-        if let reason = policy.refusal(of: machine) {
+        if let reason = revoking ?? policy.refusal(of: machine) {
           refused.append(PoolNote(.refused, posting.title, reason, at: now))
         } else {
           machines.append(machine)
         }
       }
     }
-    let answers: [PoolPolicy.Answer] = try await Self.ask(machines, in: cluster, connect)
+    let answers: [PoolPolicy.Answer] = try await Self.ask(
+      machines,
+      in: cluster,
+      pki: clients.pki,
+      connect
+    )
     let needsVolumes: Bool = !policy.suspects.isEmpty || !machines.isEmpty
+    let withVolumes: Set<String> =
+      needsVolumes ? try await client.nodesWithVolumes(among: policy.silentMembers) : []
+    // A member can be held for days, and each login would delay the joins by SSH's timeout.
+    let removable: [HostSpec] = policy.suspects.filter { policy.hold(of: $0, withVolumes) == nil }
     plan = policy.plan(
       answers: Array(zip(machines, answers)),
-      unreachable: try await Self.silent(policy.suspects, connect),
-      withVolumes: needsVolumes
-        ? try await client.nodesWithVolumes(among: policy.silentMembers) : []
+      unreachable: try await Self.silent(removable, connect),
+      withVolumes: withVolumes
     )
     plan.notes += refused
   }
@@ -62,6 +75,7 @@ struct PoolState: Sendable {
   private static func ask(
     _ machines: [Announcement],
     in cluster: ClusterSpec,
+    pki: PKIBundle?,
     _ connect: PoolOperation.Connect
   ) async throws -> [PoolPolicy.Answer] {
     // Names can repeat, so each login gets its index.
@@ -73,12 +87,18 @@ struct PoolState: Sendable {
       return host
     }
     let outputs: Fleet.Outcomes<String> = try await with(connect(logins)) {
-      try await $0.each { try await $0.output(of: JoinScript.confirmation) }
+      try await $0.each { try await $0.output(of: JoinScript.confirmation, within: .seconds(15)) }
     }
     return machines.enumerated().map { index, machine in
       switch outputs["\(index)"] {
       case .success(let output) where output.prefix { $0 != "\n" } == machine.confirmation:
-        return .confirmed(isInstalled: output.split(separator: "\n").count > 1)
+        // An announcement outlives its token, which `revoke` may have replaced.
+        let lines: [Substring] = Array(output.split(separator: "\n").dropFirst())
+        guard let pki, let group = cluster.openGroup(machine.group),
+          let access = JoinAccess(group, of: cluster, pki: pki),
+          lines.contains(where: { $0.hasPrefix(Digest(of: access.curlConfig.reveal()).hex) })
+        else { return .failed("it has an outdated token; render the user data again") }
+        return .confirmed(isInstalled: lines.contains("installed"))
       case .failure(let failure):
         return .failed("no SSH login with the announced host key: \(failure.what)")
       case .success, nil: return .failed("the machine at that address has not announced this")
@@ -101,9 +121,28 @@ struct PoolState: Sendable {
   }
 }
 
+extension ClusterSession {
+  /// Runs `body` with a session for `other`, which may have further members.
+  func with<Value>(
+    _ other: ClusterSpec,
+    connect: PoolOperation.Connect,
+    _ body: (ClusterSession) async throws -> Value
+  ) async throws -> Value {
+    let new: [HostSpec] = other.members.filter { fleet[$0.name]?.spec.ssh != $0.ssh }
+    return try await PoolState.with(connect(new)) {
+      try await body(with(other, adding: $0.members))
+    }
+  }
+}
+
+extension Failure {
+  /// Whether the machine may be gone; a machine that rejects the login still runs.
+  var isAbsence: Bool { isSilence && !isRejectedLogin }
+}
+
 extension Fleet {
   func silent(among hosts: [String]) async throws -> Set<String> {
     let answers: Outcomes<String> = try await each(of: hosts) { try await $0.output(of: ":\n") }
-    return Set(answers.failures().filter(\.value.isSilence).keys)
+    return Set(answers.failures().filter(\.value.isAbsence).keys)
   }
 }

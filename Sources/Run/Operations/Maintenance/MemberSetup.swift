@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Engine
+import Planner
+import Spec
+import Values
+
+/// Sets up admitted machines, and updates the lists of nodes on the other hosts.
+///
+/// The caller holds the locks.
+struct MemberSetup: Sendable {
+  let session: ClusterSession
+  let client: PoolClient
+  let connect: PoolOperation.Connect
+  /// How long a host may keep other machines waiting.
+  let limit: Duration
+  /// Returns whether further machines have announced themselves, so that the run should end early.
+  let hasArrivals: @Sendable () async -> Bool
+
+  /// Deletes the nodes of members and forgets the members; each value is the reason.
+  func remove(_ members: [String: String]) async throws {
+    guard !members.isEmpty else { return }
+    for (name, reason) in members.sorted(by: { $0.key < $1.key }) {
+      try await client.deleteNode(name)
+      await session.events(.note("\(name) is removed: \(reason)"))
+    }
+    try session.state.forgetMembers(Array(members.keys), of: cluster())
+    try await session.state.share()
+  }
+
+  /// Sets up the machines together, and returns the failures by name.
+  ///
+  /// A machine that fails is removed. A slow machine continues after the other machines.
+  func admit(_ machines: [HostSpec]) async throws -> [String: Failure] {
+    var batches: [[HostSpec]] = [machines]
+    var failed: [String: Failure] = [:]
+    while !batches.isEmpty {
+      let batch: [HostSpec] = batches.removeFirst()
+      guard !batch.isEmpty else { continue }
+      let slow: SlowHosts = SlowHosts(
+        among: Set(try cluster(with: batch).hosts.filter(\.isOnlyWorker).map(\.name)),
+        limit: limit,
+        hasQueue: hasArrivals
+      )
+      do {
+        try await slow.watching { try await run(on: batch) }
+        for host in batch { await session.events(.note("\(host.name) has joined")) }
+      } catch {
+        try Task.checkCancellation()
+        let joined: [String] = try cluster().members.filter(\.hasJoined).map(\.name)
+        let open: [HostSpec] = batch.filter { !joined.contains($0.name) }
+        let late: [HostSpec] = open.filter { slow.interrupted.contains($0.name) }
+        guard let causes = try await causes(of: error, among: open.map(\.name)) else {
+          batches = open.map { [$0] } + batches
+          continue
+        }
+        let broken: [String: Failure] = causes.filter { !slow.interrupted.contains($0.key) }
+        guard !broken.isEmpty || !late.isEmpty else { throw error }
+        failed.merge(broken) { $1 }
+        let recorded: [String] = try cluster().members.map(\.name)
+        try await remove(
+          broken.filter { recorded.contains($0.key) }.mapValues { _ in "it could not join" }
+        )
+        for host in late {
+          await session.events(.note("\(host.name) is slow, so other machines join first"))
+        }
+        batches.insert(open.filter { broken[$0.name] == nil && !late.contains($0) }, at: 0)
+        // Otherwise the next run finds the slow machines in the record, or announced again.
+        if await !hasArrivals() { batches.append(late) }
+      }
+    }
+    return failed
+  }
+
+  /// Updates the hosts that have missed a change of the members.
+  ///
+  /// Workers follow in batches, so that a machine that arrives does not wait for a large cluster.
+  func updateOutdatedHosts() async throws {
+    guard let names = try session.state.read().outdatedHosts else { return }
+    let nodes: [String: PoolNode] = try await client.nodes()
+    var pending: [HostSpec] = try cluster().hosts.filter {
+      names.contains($0.name) && $0.canBeUpdated(with: nodes)
+    }
+    while !pending.isEmpty {
+      let batch: [HostSpec] = Array(pending.prefix(session.fleet.width))
+      let workers: Set<String> = Set(batch.filter(\.isOnlyWorker).map(\.name))
+      do {
+        try await SlowHosts(among: workers, limit: limit, hasQueue: hasArrivals).watching {
+          try await run(on: batch)
+        }
+        pending.removeFirst(batch.count)
+      } catch {
+        let broken: Set<String> = workers.intersection(
+          Failures(in: error).failures.compactMap(\.host)
+        )
+        guard !broken.isEmpty else { throw error }
+        await session.events(.note("warning: \(error)"))
+        pending.removeAll { broken.contains($0.name) }
+      }
+      if await hasArrivals() { return }
+    }
+  }
+
+  /// Returns the machines that caused `error`; nil if only a run for each machine can tell.
+  private func causes(of error: any Error, among machines: [String]) async throws
+    -> [String: Failure]?
+  {
+    let failures: [Failure] = Failures(in: error).failures
+    var causes: [String: Failure] = [:]
+    for name in machines { causes[name] = failures.first { $0.host == name } }
+    guard causes.isEmpty, let failure = failures.first, failure.host == nil,
+      [.deadline, .preflight].contains(failure.kind)
+    else { return causes }
+    if failure.kind == .deadline {
+      let nodes: [String: PoolNode] = try await client.nodes()
+      let missing: [String] = machines.filter { nodes[$0] == nil }
+      if missing.count < machines.count { for name in missing { causes[name] = failure } }
+    }
+    guard causes.isEmpty, let only = machines.first else { return causes }
+    return machines.count == 1 ? [only: failure] : nil
+  }
+
+  /// Returns the spec with the recorded members and `hosts`.
+  private func cluster(with hosts: [HostSpec] = []) throws -> ClusterSpec {
+    var cluster: ClusterSpec = try session.state.read().completing(session.cluster)
+    let new: [HostSpec] = hosts.filter { new in !cluster.hosts.contains { $0.name == new.name } }
+    // Later runs get the order of the record, and the lists of nodes must stay the same.
+    cluster.hosts = cluster.listedHosts + (cluster.members + new).sorted { $0.name < $1.name }
+    return cluster
+  }
+
+  /// Reads and changes `hosts` and the servers.
+  private func run(on hosts: [HostSpec]) async throws {
+    let names: Set<String> = Set(hosts.map(\.name))
+    try await session.with(cluster(with: hosts), connect: connect) { run in
+      var observer: Observer = run.stateReader.observer(for: .admit, in: .infrastructure)
+      for host in run.cluster.hosts where host.isOnlyWorker && !names.contains(host.name) {
+        observer.failed[host.name] = Failure(.step, host: host.name, "is not part of this run")
+      }
+      // The pod network of a machine that returns may have the subnet of another node.
+      observer.rebuilds = hosts.filter { $0.membership?.phase == .returning }.map(\.name)
+      let found: ObservedCluster = try await observer.observe()
+      let skipped: [Failure] = hosts.filter { !$0.hasJoined }.compactMap { host in
+        var failure: Failure? = found.observedState.skipped[host.name]
+        failure?.host = host.name
+        return failure
+      }
+      guard skipped.isEmpty else { throw Failures(skipped) }
+      var plan: ClusterPlan = try Planner.plan(found.observedState, for: .admit)
+      if let loss = plan.losses.first {
+        let host: String? = observer.rebuilds.first { loss.name.hasPrefix("\($0):") }
+        throw Failure(.state, host: host, "joining would \(loss)", remedy: "reset the machine")
+      }
+      plan.skippedHosts.removeAll { observer.failed[$0] != nil }
+      plan.skipped = plan.skippedHosts.compactMap { found.observedState.skipped[$0]?.description }
+      if !plan.isEmpty { await run.events(.follows(plan)) }
+      try await Applier(found, run.stateReader, timeout: limit).run(plan.steps)
+    }
+  }
+}
+
+extension HostSpec {
+  fileprivate var isOnlyWorker: Bool { roles == [.worker] }
+
+  /// Whether the host is likely to answer, and to pass the health check after a change.
+  func canBeUpdated(with nodes: [String: PoolNode]) -> Bool {
+    hasJoined && nodes[name].map { $0.silentSince == nil } ?? !isOnlyWorker
+  }
+}
