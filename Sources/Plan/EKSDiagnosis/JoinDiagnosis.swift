@@ -22,10 +22,7 @@ package struct JoinExpectations: Sendable, Equatable {
 }
 
 /// Explains why a host does not join its EKS cluster, from the results of a probe.
-package struct JoinDiagnosis {
-  let evidence: JoinEvidence
-  let expected: JoinExpectations
-
+package enum JoinDiagnosis {
   /// Returns the broken links in the order of the chain.
   ///
   /// The list is empty if the node is Ready, or if nothing is wrong.
@@ -36,34 +33,14 @@ package struct JoinDiagnosis {
     _ evidence: JoinEvidence,
     _ expected: JoinExpectations
   ) -> [Failure] {
-    JoinDiagnosis(evidence: evidence, expected: expected).findings
-  }
-
-  var probe: JoinProbe { expected.probe }
-
-  /// Whether the host is a machine outside AWS.
-  var isHybrid: Bool { probe.credentialService != nil }
-
-  /// How the cluster maps the host's role.
-  var part: AccessMapping.Part { isHybrid ? .hybridNode : .node }
-
-  /// The tolerated clock difference in seconds.
-  ///
-  /// AWS refuses signatures that are five minutes off. The margin allows for slow requests.
-  static let clockTolerance = 240
-
-  var findings: [Failure] {
     if evidence.isReady { return [] }
-    guard evidence.hasCurl else { return [noCurl] + services }
-    var found = links
-    // Without a valid token, the other responses have no new information.
-    if let broken { found.append(broken) }
-    if let name { found.append(name) }
-    return found + services
+    let input: DiagnosisInput = DiagnosisInput(evidence: evidence, expected: expected)
+    let node: [Failure] =
+      NodeDiagnosis(input: input).failures + ImageDiagnosis(input: input).failures
+    guard evidence.hasCurl else { return [NetworkDiagnosis(input: input).noCurl] + node }
+    let access: [Failure?] = [rejection(input), MappingDiagnosis(input: input).failure]
+    return links(input) + access.compactMap { $0 } + node
   }
-
-  /// Why the host has no token that the cluster accepts.
-  private var broken: Failure? { credential ?? identity }
 
   /// Returns why the cluster does not accept the host's AWS credentials; none if it does.
   ///
@@ -72,87 +49,34 @@ package struct JoinDiagnosis {
     _ evidence: JoinEvidence,
     _ expected: JoinExpectations
   ) -> [Failure] {
-    let diagnosis = JoinDiagnosis(evidence: evidence, expected: expected)
-    guard evidence.hasCurl, let broken = diagnosis.broken else { return [] }
-    return diagnosis.links + [broken]
+    let input: DiagnosisInput = DiagnosisInput(evidence: evidence, expected: expected)
+    guard evidence.hasCurl, let rejection = rejection(input) else { return [] }
+    return links(input) + [rejection]
   }
 
-  /// The links that need no credentials: network, clock, region and credential service.
-  var links: [Failure] {
-    let network = network
-    var found = network.map { [$0] } ?? []
-    if let clock {
-      // A wrong clock explains a certificate that has expired or is not valid yet.
-      found.insert(clock, at: isAboutTime(network) ? 0 : found.count)
-    }
-    if let region { found.append(region) }
-    if let credentialService { found.append(credentialService) }
-    return found
+  /// Returns the broken links among those that `JoinProbe.links` checks.
+  package static func links(
+    _ evidence: JoinEvidence,
+    _ expected: JoinExpectations
+  ) -> [Failure] {
+    guard evidence.hasCurl, evidence.connection != nil else { return [] }
+    return links(DiagnosisInput(evidence: evidence, expected: expected))
   }
 
-  private func isAboutTime(_ network: Failure?) -> Bool {
-    network != nil && [.expired, .notYetValid].contains(tlsFault)
+  /// Checks the links that need no credentials: network, clock, region and credential service.
+  private static func links(_ input: DiagnosisInput) -> [Failure] {
+    let network: NetworkDiagnosis = NetworkDiagnosis(input: input)
+    var found: [Failure?] = [network.failure, ClockDiagnosis(input: input).failure]
+    // A wrong clock explains a certificate that has expired or is not valid yet.
+    if [.expired, .notYetValid].contains(network.tlsFault) { found.reverse() }
+    found.append(RegionDiagnosis(input: input).failure)
+    found.append(CredentialDiagnosis(input: input).serviceFailure)
+    return found.compactMap { $0 }
   }
 
-  private var noCurl: Failure {
-    finding(
-      "curl is not on the host, so its connection to the cluster cannot be checked",
-      remedy: "install curl, or see the kubelet's log"
-    )
-  }
-
-  func finding(
-    as kind: Failure.Kind = .preflight,
-    _ what: String,
-    why: String? = nil,
-    remedy: String
-  ) -> Failure {
-    Failure(kind, host: expected.host, what, why: why?.isEmpty == true ? nil : why, remedy: remedy)
-  }
-
-  // MARK: Clock
-
-  /// The host's clock minus a reference clock, and the owner of that clock.
-  private var skew: (seconds: Int, witness: String)? {
-    // The cluster's clock decides. The operator's clock helps if the cluster is not reachable.
-    if let skew = evidence.serverSkew { return (skew, "the cluster's") }
-    guard let theirs = evidence.clock, let ours = expected.clock else { return nil }
-    return (theirs &- ours, "this machine's")
-  }
-
-  var isClockOff: Bool { skew.map { $0.seconds.magnitude >= Self.clockTolerance } ?? false }
-
-  private var clock: Failure? {
-    guard isClockOff, let skew else { return nil }
-    let side = skew.seconds > 0 ? "ahead of" : "behind"
-    return finding(
-      "its clock is \(skew.seconds.magnitude) s \(side) \(skew.witness)",
-      why: "AWS and the cluster refuse signatures that are more than 5 minutes off",
-      remedy: "set the clock, and keep a time service running (chrony, ntpd, systemd-timesyncd);"
-        + " in a VPC 169.254.169.123 serves the time"
-    )
-  }
-
-  // MARK: Region
-
-  /// The region in `HASH.gr7.us-west-2.eks.amazonaws.com`; nil for other names.
-  private var endpointRegion: String? {
-    let labels = probe.endpointHost.split(separator: ".")
-    guard let eks = labels.lastIndex(of: "eks"), eks > 1 else { return nil }
-    let region = String(labels[eks - 1])
-    let suffix = labels[(eks + 1)...].joined(separator: ".")
-    return AWSPartition.of(region: region).suffix == suffix ? region : nil
-  }
-
-  private var region: Failure? {
-    guard let endpointRegion, let wanted = expected.region, endpointRegion != wanted else {
-      return nil
-    }
-    return finding(
-      "the endpoint is in another region: \(endpointRegion), and the cluster is in \(wanted)",
-      why: probe.endpoint,
-      remedy: "use the region and the endpoint of the same cluster:"
-        + " aws eks describe-cluster --name \(Shell.quote(probe.cluster)) --region \(wanted)"
-    )
+  /// Returns why the host has no token that the cluster accepts.
+  private static func rejection(_ input: DiagnosisInput) -> Failure? {
+    // Without a valid token, the responses of STS and the API server have no new information.
+    CredentialDiagnosis(input: input).failure ?? TokenDiagnosis(input: input).failure
   }
 }

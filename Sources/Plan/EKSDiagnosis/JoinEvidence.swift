@@ -134,6 +134,14 @@ package struct JoinEvidence: Sendable, Equatable {
     }
     return nil
   }
+
+  /// Whether the API accepted the token, even if it refused the request.
+  var isAuthenticated: Bool {
+    [node, whoami].contains { answer in
+      answer.map { $0.exitCode == 0 && $0.status != 401 && (200..<500).contains($0.status) }
+        ?? false
+    }
+  }
 }
 
 extension JoinEvidence {

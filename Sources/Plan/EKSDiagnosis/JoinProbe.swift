@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import Values
+import Values
 
 /// Finds out on a host why it does not join its EKS cluster, with a script that changes nothing.
 ///
@@ -161,16 +161,5 @@ extension JoinProbe {
     \(Shell.library(PackageResources.links_sh))
 
     """
-  }
-}
-
-extension JoinDiagnosis {
-  /// Returns the broken links among those that `JoinProbe.links` checks.
-  package static func links(
-    _ evidence: JoinEvidence,
-    _ expected: JoinExpectations
-  ) -> [Failure] {
-    guard evidence.hasCurl, evidence.connection != nil else { return [] }
-    return JoinDiagnosis(evidence: evidence, expected: expected).links
   }
 }

@@ -2,9 +2,11 @@
 
 import Values
 
-/// Checks the host's units, the node's conditions and image pulls.
-extension JoinDiagnosis {
-  var services: [Failure] {
+/// Checks the host's units, and the node's registration and conditions.
+struct NodeDiagnosis: LinkDiagnosis {
+  let input: DiagnosisInput
+
+  var failures: [Failure] {
     var found: [Failure] = []
     if let runtime = stopped(evidence.runtime, unit: probe.runtimeUnit) { found.append(runtime) }
     if let kubelet = stopped(evidence.kubelet, unit: probe.kubeletUnit) {
@@ -12,9 +14,7 @@ extension JoinDiagnosis {
     } else if let unregistered {
       found.append(unregistered)
     }
-    found += conditions
-    found += images
-    return found
+    return found + conditions
   }
 
   /// Describes a unit that does not run; returns nil if it runs, or if the host has no systemd.
@@ -42,7 +42,9 @@ extension JoinDiagnosis {
 
   /// The node does not exist, although the cluster accepts the host and the kubelet runs.
   private var unregistered: Failure? {
-    guard evidence.node?.exitCode == 0, evidence.node?.status == 404, name == nil else {
+    guard evidence.node?.exitCode == 0, evidence.node?.status == 404,
+      MappingDiagnosis(input: input).failure == nil
+    else {
       return nil
     }
     return finding(
@@ -56,7 +58,7 @@ extension JoinDiagnosis {
   /// Returns the last error in a log, or else the last line.
   ///
   /// klog starts the line of an error with E or F and the date (`E0102`).
-  static func lastError(of log: [String]) -> String? {
+  private static func lastError(of log: [String]) -> String? {
     let isError = { (line: String) in
       guard let first = line.first, first == "E" || first == "F" else {
         return line.contains("rror:") || line.contains("unknown flag")
@@ -163,63 +165,5 @@ extension JoinDiagnosis {
         ? "free disk space for /var/lib/kubelet and the runtime's images"
         : "stop the processes that use it, or use a larger machine"
     )
-  }
-
-  // MARK: Images
-
-  /// Images that the kubelet or the runtime could not pull, each once with the latest reason.
-  private var images: [Failure] {
-    var reasons: [(image: String, reason: String)] = []
-    for line in evidence.kubelet.log + evidence.runtime.log {
-      guard let image = Self.image(in: line) else { continue }
-      // A later line may only report the wait before the next attempt.
-      let isReason = !line.contains("ImagePullBackOff")
-      if let known = reasons.firstIndex(where: { $0.image == image }) {
-        if isReason { reasons[known].reason = line }
-      } else {
-        reasons.append((image, line))
-      }
-    }
-    return reasons.prefix(4).map { image, reason in
-      let isPause = image.contains("/pause")
-      return finding(
-        as: .step,
-        "an image cannot be pulled from \(Self.registry(of: image)): \(image)"
-          + (isPause ? ", which every pod needs" : ""),
-        why: reason,
-        remedy: Self.registry(of: image).contains(".dkr.ecr.")
-          ? "the node's role needs AmazonEC2ContainerRegistryReadOnly, and the host must reach the"
-            + " registry and S3 (by NAT, or by the VPC endpoints ecr.api, ecr.dkr and s3)"
-          : "check the image's name, and that the host reaches the registry, its proxy or its mirror"
-            + (isPause ? "; or run `kubewright up`, which loads this image from an archive" : "")
-      )
-    }
-  }
-
-  /// Returns the image if the log line reports a failed pull.
-  static func image(in line: String) -> String? {
-    let isFault =
-      line.contains("ailed to pull") || line.contains("ErrImagePull")
-      || line.contains("ImagePullBackOff") || line.contains("failed to get sandbox image")
-      || line.contains("PullImage") && line.contains("failed")
-    guard isFault else { return nil }
-    let text = line.replacing("\\", with: "")
-    let places = [
-      "get sandbox image \"", "pulling image \"", "pull image \"", "image=\"", "PullImage \"",
-      "unpack image \"", "resolve reference \"",
-    ]
-    for place in places {
-      guard let range = text.ranges(of: place).first else { continue }
-      let name = String(text[range.upperBound...].prefix { $0 != "\"" })
-      if !name.isEmpty, name.utf8.count < 256, !name.contains(" ") { return name }
-    }
-    return nil
-  }
-
-  /// Returns the image's registry, which is `docker.io` if the name has none.
-  static func registry(of image: String) -> String {
-    let first = image.split(separator: "/").first.map(String.init) ?? ""
-    let isHost = first.contains(".") || first.contains(":") || first == "localhost"
-    return image.contains("/") && isHost ? first : "docker.io"
   }
 }

@@ -3,7 +3,12 @@
 import Values
 
 /// Checks how the cluster maps the host's AWS identity.
-extension JoinDiagnosis {
+struct MappingDiagnosis: LinkDiagnosis {
+  let input: DiagnosisInput
+
+  /// How the cluster maps the host's role.
+  private var part: AccessMapping.Part { isHybrid ? .hybridNode : .node }
+
   private static let namePrefix = AccessMapping.nodePrefix
 
   /// Explains how to map an identity that the cluster does not know.
@@ -57,7 +62,7 @@ extension JoinDiagnosis {
   }
 
   /// Explains why a host with a valid token may not use its node.
-  var name: Failure? {
+  var failure: Failure? {
     guard let node = evidence.node, node.exitCode == 0, node.status != 401, node.status < 500 else {
       return nil
     }

@@ -2,60 +2,13 @@
 
 import Values
 
-/// A certificate or TLS error, recognized by curl's message.
-enum TLSFault: Equatable {
-  case unknownIssuer
-  case wrongName
-  case expired
-  case notYetValid
-  case badAuthorityFile
-  case handshake
+/// Checks the endpoint's name, the connection and the certificate.
+///
+/// Only the first error counts, because it causes the other errors.
+struct NetworkDiagnosis: LinkDiagnosis {
+  let input: DiagnosisInput
 
-  /// Parts of the messages; curl uses exit code 60 for all these errors, and 51 before 7.62.
-  ///
-  /// The sources are crypto/x509/x509_txt.c and curl's lib/vtls/openssl.c for OpenSSL, the
-  /// SEC_ERROR and SSL_ERROR texts in CentOS 7's curl for NSS, and lib/vtls/gtls.c for GnuTLS.
-  private static let words: [(Self, [String])] = [
-    (.notYetValid, ["not yet valid", "not activated yet", "not yet been activated"]),
-    (.expired, ["has expired", "certificate expired", "expiration date has passed", "(-8181)"]),
-    (
-      .wrongName,
-      [
-        "does not match target", "no alternative certificate subject name",
-        "requested domain name does not match", "(-12276)", "Hostname mismatch",
-        "IP address mismatch", "no matching subject name",
-      ]
-    ),
-    (
-      .unknownIssuer,
-      [
-        "unable to get local issuer", "unable to get issuer", "self signed certificate",
-        "self-signed certificate", "issuer is not recognized", "not trusted by the user",
-        "(-8179)", "(-8172)", "certificate verification failed", "unable to verify the first",
-        "certificate signature failure",
-      ]
-    ),
-  ]
-
-  init?(exitCode: Int, message: String) {
-    for (fault, words) in Self.words where words.contains(where: { message.contains($0) }) {
-      self = fault
-      return
-    }
-    switch exitCode {
-    case 51: self = .wrongName
-    case 60: self = .unknownIssuer
-    case 77: self = .badAuthorityFile
-    case 35, 53, 54, 55, 56, 58, 59, 66, 83: self = .handshake
-    default: return nil
-    }
-  }
-}
-
-/// Checks the name, the connection and the certificate. Only the first error counts, because the
-/// others follow from it.
-extension JoinDiagnosis {
-  var network: Failure? {
+  var failure: Failure? {
     if case .failed = evidence.resolution { return unresolved }
     if evidence.connection?.exitCode == 6 { return unresolved }
     if evidence.authority != .ok { return noAuthority }
@@ -67,6 +20,13 @@ extension JoinDiagnosis {
   var tlsFault: TLSFault? {
     guard let connection = evidence.connection, connection.exitCode != 0 else { return nil }
     return TLSFault(exitCode: connection.exitCode, message: connection.message)
+  }
+
+  var noCurl: Failure {
+    finding(
+      "curl is not on the host, so its connection to the cluster cannot be checked",
+      remedy: "install curl, or see the kubelet's log"
+    )
   }
 
   private var unresolved: Failure {
@@ -149,7 +109,7 @@ extension JoinDiagnosis {
       return finding(
         "the endpoint's certificate \(state) by this host's clock",
         why: message,
-        remedy: isClockOff
+        remedy: ClockDiagnosis(input: input).isClockOff
           ? "set the clock"
           : "check that this is the cluster's endpoint: AWS renews its certificates"
       )
