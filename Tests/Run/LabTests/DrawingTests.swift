@@ -79,7 +79,7 @@ import Values
     var topology = Self.topology(["a", "b"], [("a", "b")])
     topology.links[0].ends[0].address = InterfaceAddress("10.0.0.0/31")
     topology.machines[0].memory = 2 << 30
-    let svg = LabRunner.draw(topology)
+    let svg = Drawing(topology).svg
     for text in [
       ">a<", ">b<", ">10.0.0.11<", ">eth1<", ">10.0.0.0/31<", "2048 MiB", "operator 10.0.0.1",
     ] {
@@ -95,6 +95,6 @@ import Values
     )
     var topology = Self.topology(["a"])
     topology.name = "<script>"
-    #expect(!LabRunner.draw(topology).contains("<script>"))
+    #expect(!Drawing(topology).svg.contains("<script>"))
   }
 }

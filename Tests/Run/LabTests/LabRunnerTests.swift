@@ -71,13 +71,14 @@ import Values
     let folder = try Scratch(in: "/var/tmp")
     let home = getenv("HOME").map { String(cString: $0) } ?? "/root"
     let cache = getenv("XDG_CACHE_HOME").map { String(cString: $0) } ?? home + "/.cache"
-    let runner = LabRunner(
+    let lab = LabContext(
       topology: topology,
       directory: folder.path + "/lab",
       cache: cache + "/kubewright",
       progress: { _ in }
     )
-    try await runner.installPrerequisites()
+    let runner = LabRunner(lab: lab)
+    try await LabSetup(lab: lab).installPrerequisites()
     do {
       try await body(runner)
       #expect(controlGroups(of: runner) != [])
@@ -93,9 +94,9 @@ import Values
   private func route(_ runner: LabRunner) async throws {
     let hosts = try await runner.up()
     #expect(hosts.map(\.user) == ["admin", "admin"])
-    let machines = runner.topology.machines
+    let machines = runner.lab.topology.machines
     func outcome(_ machine: Int, _ script: String) async throws -> LocalCommand.Outcome {
-      try await runner.shell.command(["sh", "-c", script], on: machines[machine]).outcome()
+      try await runner.lab.shell.command(["sh", "-c", script], on: machines[machine]).outcome()
     }
     func output(_ machine: Int, _ script: String) async throws -> String {
       let outcome = try await outcome(machine, script)
@@ -120,7 +121,7 @@ import Values
       try await output(1, "vtysh -c 'show ip ospf neighbor' | grep -c Full/-") == "1\n"
     )
 
-    try await runner.cut("veos-2:eth1")
+    try await LabCables(lab: runner.lab).cut("veos-2:eth1")
     #expect(try await runner.status().map(\.cut) == [["eth1"], ["eth1"]])
     for machine in 0...1 {
       #expect(try await output(machine, "cat /sys/class/net/eth1/carrier") == "0\n")
@@ -142,11 +143,11 @@ import Values
       try await output(0, "cat /etc/machine-id /etc/ssh/ssh_host_ed25519_key.pub") == identity
     )
     #expect(try await output(0, "cat /sys/class/net/eth1/carrier") == "0\n")
-    try await runner.mend("veos-1:eth1")
+    try await LabCables(lab: runner.lab).mend("veos-1:eth1")
     #expect(try await reaches(1, "10.212.1.1"))
     #expect(try await runner.status().map(\.cut) == [[], []])
 
-    let spec = try runner.clusterSpecText(version: "v1.20.2")
+    let spec = try LabClusterSpec(lab: runner.lab).text(version: "v1.20.2")
     for text in [
       "endpoint: \"10.212.1.1:6443\"", "nodeIP: 10.212.1.2", "user: admin", "profile: eos",
       "runtime: {engine: docker}", "roles: [worker]",
@@ -159,9 +160,9 @@ import Values
     let hosts = try await runner.up()
     #expect(hosts.map(\.name) == ["one", "two"])
     func output(_ host: Int, _ script: String) async throws -> String {
-      let outcome = try await runner.shell.command(
+      let outcome = try await runner.lab.shell.command(
         ["sh", "-c", script],
-        on: runner.topology.machines[host]
+        on: runner.lab.topology.machines[host]
       ).outcome()
       #expect(outcome.exitCode == 0, "\(script): \(outcome.error)")
       return outcome.output
@@ -186,7 +187,7 @@ import Values
     )
     // What else fills the machine's disk does not count for a kubelet.
     let device = "stat -c %d /var/lib"
-    let computer = try await LocalCommand("stat", "-c", "%d", runner.folder.path).run("stat")
+    let computer = try await LocalCommand("stat", "-c", "%d", runner.lab.folder.path).run("stat")
     let devices: Set = [computer, try await output(0, device), try await output(1, device)]
     #expect(devices.count == 3)
     // A mount and a process that must not survive a reboot or `down`.
@@ -195,7 +196,7 @@ import Values
       "mount -t tmpfs x /mnt; (setsid sleep 1000 </dev/null >/dev/null 2>&1 &)"
     )
 
-    let pid = TextFile.read(runner.folder.directory(of: "two").process)
+    let pid = TextFile.read(runner.lab.folder.directory(of: "two").process)
     try await runner.reboot(host: "one")
     #expect(try await output(0, "findmnt -n /mnt || echo gone") == "gone\n")
     #expect(try await output(0, "find /sys/fs/cgroup -name kubepods") == "")
@@ -205,7 +206,7 @@ import Values
     #expect(try await runner.status().map(\.state) == [.stopped, .running])
     _ = try await runner.up()
     #expect(try await output(0, "cat /root/file /var/lib/file") == "kept\nkept\n")
-    #expect(TextFile.read(runner.folder.directory(of: "two").process) == pid)
+    #expect(TextFile.read(runner.lab.folder.directory(of: "two").process) == pid)
     #expect(try await runner.status().map(\.state) == [.running, .running])
 
     try await runner.kill(host: "one", losesDisk: true)
@@ -213,14 +214,14 @@ import Values
     #expect(try await output(0, "cat /root/file || echo gone") == "gone\n")
     #expect(others[0].hostKey != hosts[0].hostKey && others[1].hostKey == hosts[1].hostKey)
 
-    let spec = try runner.clusterSpecText(version: "v1.20.2")
+    let spec = try LabClusterSpec(lab: runner.lab).text(version: "v1.20.2")
     for host in others { #expect(spec.contains("hostKey: \(host.hostKey)\n")) }
     #expect(spec.contains("roles: [etcd, control-plane, worker]"))
-    let both = try runner.clusterSpecText(version: "v1.20.2", controlPlanes: 2)
+    let both = try LabClusterSpec(lab: runner.lab).text(version: "v1.20.2", controlPlanes: 2)
     #expect(both.ranges(of: "roles: [etcd, control-plane, worker]").count == 2)
     #expect(spec.contains("endpoint:") && !both.contains("endpoint:"))
     #expect(throws: Failure.self) {
-      try runner.clusterSpecText(version: "v1.20.2", controlPlanes: 3)
+      try LabClusterSpec(lab: runner.lab).text(version: "v1.20.2", controlPlanes: 3)
     }
     await #expect(throws: Failure.self) { try await runner.reboot(host: "three") }
   }
@@ -240,7 +241,7 @@ import Values
       let name = withUnsafeBytes(of: &entry.pointee.d_name) {
         String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
       }
-      if name.hasPrefix(runner.names.lab) {
+      if name.hasPrefix(runner.lab.names.lab) {
         found.append("\(parent)/\(name)")
       } else if name != "." && name != ".." {
         found += controlGroups(of: runner, in: "\(parent)/\(name)")
@@ -250,17 +251,17 @@ import Values
   }
 
   private func expectNothingLeft(_ runner: LabRunner) async throws {
-    #expect(!TextFile.exists(runner.folder.path))
-    #expect(!TextFile.exists("/run/netns/\(runner.names.lab)"))
+    #expect(!TextFile.exists(runner.lab.folder.path))
+    #expect(!TextFile.exists("/run/netns/\(runner.lab.names.lab)"))
     let links = try await LocalCommand("ip", "-brief", "link").run("list links")
-    #expect(!links.contains(runner.names.lab))
+    #expect(!links.contains(runner.lab.names.lab))
     #expect(controlGroups(of: runner) == [])
-    #expect(TextFile.read("/proc/self/mounts")?.contains(runner.names.lab) == false)
-    #expect(TextFile.read("/proc/self/mounts")?.contains(runner.folder.path) == false)
+    #expect(TextFile.read("/proc/self/mounts")?.contains(runner.lab.names.lab) == false)
+    #expect(TextFile.read("/proc/self/mounts")?.contains(runner.lab.folder.path) == false)
     let loops = try await LocalCommand("losetup", "--all").run("list loop devices")
-    #expect(!loops.contains(runner.folder.path))
+    #expect(!loops.contains(runner.lab.folder.path))
     let processes = try await LocalCommand("ps", "-e", "-o", "args").run("list processes")
-    #expect(!processes.contains(runner.names.machine("")))
+    #expect(!processes.contains(runner.lab.names.machine("")))
     #expect(try await runner.status().map(\.state) == [.absent, .absent])
   }
 }

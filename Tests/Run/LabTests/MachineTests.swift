@@ -164,30 +164,34 @@ import Values
   @Test func clusterSpecHasDNSOnlyWithItsImage() throws {
     let scratch = try Scratch()
     defer { scratch.remove() }
-    let runner = LabRunner(
+    let lab = LabContext(
       topology: try topology(),
       directory: scratch.path + "/lab",
       cache: scratch.path + "/cache",
       progress: { _ in }
     )
-    for machine in runner.topology.machines {
+    for machine in lab.topology.machines {
       try MachineSeed.File(path: "etc/ssh/ssh_host_ed25519_key.pub", text: "ssh-ed25519 AAAA\n")
-        .write(below: runner.folder.directory(of: machine.name).seed)
+        .write(below: lab.folder.directory(of: machine.name).seed)
     }
-    let before = try runner.clusterSpecText(version: "v1.20.2")
-    try MachineSeed.File(path: "amd64/images/coredns.tar", text: "").write(below: runner.images)
-    let after = try runner.clusterSpecText(version: "v1.20.2")
+    let before = try LabClusterSpec(lab: lab).text(version: "v1.20.2")
+    try MachineSeed.File(path: "amd64/images/coredns.tar", text: "").write(
+      below: LabImages(lab: lab).directory
+    )
+    let after = try LabClusterSpec(lab: lab).text(version: "v1.20.2")
     #expect(before.contains("addons: {dns: {type: none}}") && !after.contains("addons"))
   }
 
   @Test func clusterSpecNeedsTheHostKeys() throws {
-    let runner = LabRunner(
+    let lab = LabContext(
       topology: try topology(),
       directory: "/nowhere/lab",
       cache: "/nowhere/cache",
       progress: { _ in }
     )
-    let failure = #expect(throws: Failure.self) { try runner.clusterSpecText(version: "v1.20.2") }
+    let failure = #expect(throws: Failure.self) {
+      try LabClusterSpec(lab: lab).text(version: "v1.20.2")
+    }
     #expect(failure?.kind == .state)
     #expect(failure?.remedy?.contains("lab up") == true)
   }

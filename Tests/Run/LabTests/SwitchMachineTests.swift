@@ -223,8 +223,8 @@ import Values
     #expect(shell.command(["id"], on: machines[1]).words.suffix(2) == ["root@172.30.77.3", "id"])
   }
 
-  private func runner() throws -> LabRunner {
-    LabRunner(
+  private func lab() throws -> LabContext {
+    LabContext(
       topology: try topology(),
       directory: "/nowhere/lab",
       cache: "/nowhere/cache",
@@ -238,11 +238,13 @@ import Values
     ("host-c:eth2", ["host-c:eth2"]),
   ])
   func cuttingACableDisconnectsBothEnds(end: String, expected: [String]) throws {
-    #expect(try runner().disconnectedEnds(end).map(\.description) == expected)
+    #expect(try LabCables(lab: lab()).disconnectedEnds(end).map(\.description) == expected)
   }
 
   @Test func suggestsTheEndsOfLinks() throws {
-    let failure = #expect(throws: Failure.self) { try runner().disconnectedEnds("veos:eth3") }
+    let failure = #expect(throws: Failure.self) {
+      try LabCables(lab: lab()).disconnectedEnds("veos:eth3")
+    }
     #expect(failure?.kind == .invalidInput)
     #expect(failure?.remedy?.contains("veos:eth") == true)
   }
@@ -278,7 +280,7 @@ import Values
     let layout = DrawingLayout(topology)
     #expect(layout.boxes.map(\.node.name).contains("segment 2"))
     #expect(layout.cables.count == 4)
-    let svg = LabRunner.draw(topology)
+    let svg = Drawing(topology).svg
     for text in [">lo 1.1.1.1/32<", ">EOS<", ">operator&#39;s machine<", ">segment 2<"] {
       #expect(svg.contains(text), "\(text)")
     }

@@ -58,10 +58,10 @@ struct TopologyOptions: ParsableArguments {
     return topology
   }
 
-  func runner(_ console: Console, notes: Bool = false) async throws -> LabRunner {
+  func lab(_ console: Console, notes: Bool = false) async throws -> LabContext {
     let topology = try await read(console, notes: notes)
     let folder = file.lastIndex(of: "/").map { String(file[..<$0]) } ?? "."
-    return LabRunner(
+    return LabContext(
       topology: topology,
       directory: "\(folder)/.kubewright/lab/\(topology.name)",
       cache: cacheFolder(),
@@ -105,8 +105,9 @@ struct LabUpCommand: ConsoleCommand {
   var yes = false
 
   func run(_ console: Console) async throws {
-    let runner = try await topology.runner(console, notes: true)
-    let missing = try await runner.checkPrerequisites()
+    let lab: LabContext = try await topology.lab(console, notes: true)
+    let setup: LabSetup = LabSetup(lab: lab)
+    let missing = try await setup.checkPrerequisites()
     if !missing.isEmpty {
       guard yes else {
         throw Failure(
@@ -116,11 +117,11 @@ struct LabUpCommand: ConsoleCommand {
           remedy: "install the missing packages yourself, or pass --yes"
         )
       }
-      try await runner.installPrerequisites()
+      try await setup.installPrerequisites()
     }
-    for warning in try await runner.prepareMachine() { await console.say("warning: \(warning)") }
-    for warning in try await runner.makeImages() { await console.say("warning: \(warning)") }
-    let hosts = try await runner.up()
+    for warning in try await setup.prepareMachine() { await console.say("warning: \(warning)") }
+    for warning in try await LabImages(lab: lab).make() { await console.say("warning: \(warning)") }
+    let hosts = try await LabRunner(lab: lab).up()
     await console.out(
       FittedTable.text(
         [["HOST", "ADDRESS", "LOGIN"]]
@@ -140,9 +141,9 @@ struct LabDownCommand: ConsoleCommand {
   @OptionGroup var topology: TopologyOptions
 
   func run(_ console: Console) async throws {
-    let runner = try await topology.runner(console)
-    try await runner.down()
-    await console.say("removed the hosts of \(runner.topology.name)")
+    let lab: LabContext = try await topology.lab(console)
+    try await LabRunner(lab: lab).down()
+    await console.say("removed the hosts of \(lab.topology.name)")
   }
 }
 
@@ -158,7 +159,7 @@ struct LabStatusCommand: ConsoleCommand {
   var output: OutputFormat = .text
 
   func run(_ console: Console) async throws {
-    let hosts = try await topology.runner(console).status()
+    let hosts = try await LabRunner(lab: topology.lab(console)).status()
     let text = try listing(hosts, output, "HOST ADDRESS STATE UP CUT") {
       [
         $0.name, $0.address.description, $0.state.rawValue, $0.uptime.map { "\($0) s" } ?? "-",
@@ -185,7 +186,7 @@ struct LabExecCommand: ConsoleCommand {
 
   func run(_ console: Console) async throws {
     let words = command.first == "--" ? Array(command.dropFirst()) : command
-    let code = try await topology.runner(console).exec(
+    let code = try await LabRunner(lab: topology.lab(console)).exec(
       host: host,
       command: words.isEmpty ? ["/bin/bash", "-l"] : words
     )
@@ -205,7 +206,7 @@ struct LabRebootCommand: ConsoleCommand {
   var host: String
 
   func run(_ console: Console) async throws {
-    try await topology.runner(console).reboot(host: host)
+    try await LabRunner(lab: topology.lab(console)).reboot(host: host)
   }
 }
 
@@ -224,7 +225,7 @@ struct LabKillCommand: ConsoleCommand {
   var host: String
 
   func run(_ console: Console) async throws {
-    try await topology.runner(console).kill(host: host, losesDisk: loseDisk)
+    try await LabRunner(lab: topology.lab(console)).kill(host: host, losesDisk: loseDisk)
   }
 }
 
@@ -255,11 +256,11 @@ struct LabSpecCommand: ConsoleCommand {
   var dualStack = false
 
   func run(_ console: Console) async throws {
-    let runner = try await topology.runner(console)
+    let lab: LabContext = try await topology.lab(console)
     let version =
       if let version { version } else { try await newestRelease(console).description }
     await console.out(
-      try runner.clusterSpecText(
+      try LabClusterSpec(lab: lab).text(
         version: version,
         controlPlanes: controlPlanes,
         isIPv6: ipv6,
@@ -278,7 +279,7 @@ struct LabDrawCommand: ConsoleCommand {
   @OptionGroup var topology: TopologyOptions
 
   func run(_ console: Console) async throws {
-    await console.out(LabRunner.draw(try await topology.read(console, notes: true)))
+    await console.out(Drawing(try await topology.read(console, notes: true)).svg)
   }
 }
 
@@ -294,7 +295,7 @@ struct LabCutCommand: ConsoleCommand {
   var end: String
 
   func run(_ console: Console) async throws {
-    try await topology.runner(console).cut(end)
+    try await LabCables(lab: topology.lab(console)).cut(end)
   }
 }
 
@@ -310,6 +311,6 @@ struct LabMendCommand: ConsoleCommand {
   var end: String
 
   func run(_ console: Console) async throws {
-    try await topology.runner(console).mend(end)
+    try await LabCables(lab: topology.lab(console)).mend(end)
   }
 }

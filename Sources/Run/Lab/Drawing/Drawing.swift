@@ -2,28 +2,21 @@
 
 import Values
 
-extension LabRunner {
-  /// Returns an SVG drawing of a topology's hosts, links and addresses.
-  package static func draw(_ topology: Topology) -> String {
-    Drawing(topology).svg
-  }
-}
-
 /// Draws a topology: machines as boxes, the management network as thick lines around them, and
 /// links with their interfaces and addresses.
-struct Drawing {
+package struct Drawing {
   /// The length of a cable's straight part at its port, which leaves room for labels.
   private static let stub = 40
 
   private let topology: Topology
   private let layout: DrawingLayout
 
-  init(_ topology: Topology) {
+  package init(_ topology: Topology) {
     self.topology = topology
     layout = DrawingLayout(topology)
   }
 
-  var svg: String {
+  package var svg: String {
     let size = "\(layout.width) \(layout.height)"
     var lines = [
       #"<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 \#(size)" width="\#(layout.width)" height="\#(layout.height)" font-family="sans-serif" font-size="12">"#,

@@ -48,3 +48,13 @@ struct MachineProcess: Sendable, Equatable {
     return (fields[0], start)
   }
 }
+
+extension MachineProcess {
+  /// Reads the process that the machine's start script has recorded.
+  init?(at directory: MachineDirectory) {
+    guard let process = TextFile.read(directory.process).flatMap({ MachineProcess($0) }) else {
+      return nil
+    }
+    self = process
+  }
+}

@@ -1,86 +1,60 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Artifacts
 import Platform
 import Values
 
-/// Runs the machines of a topology on this machine.
-///
-/// All its state is in the lab's directory, so another process can continue at any time.
+/// Starts and stops the machines of a topology on this machine.
 package struct LabRunner: Sendable {
-  package let topology: Topology
-  let folder: LabDirectory
-  let names: LabNames
-  let cache: RootFileSystemCache
-  let artifacts: ArtifactStore
-  let operatorMounts: OperatorMounts
-  let progress: LabProgress
+  let lab: LabContext
 
-  /// Creates a runner, without any effect on the machine.
-  ///
-  /// `directory` is for the hosts' disks, keys and logs, `cache` for root file systems that labs
-  /// share. Both may be relative, and need not exist. `workspace` is a directory that the lab's
-  /// operator machine, if there is one, sees under the same path.
-  package init(
-    topology: Topology,
-    directory: String,
-    cache: String,
-    workspace: String? = nil,
-    progress: @escaping LabProgress
-  ) {
-    self.topology = topology
-    folder = LabDirectory(directory)
-    names = LabNames(topology: topology.name, directory: folder.path)
-    self.cache = RootFileSystemCache(cache: LabDirectory(cache).path)
-    artifacts = ArtifactStore(cache: LabDirectory(cache).path + "/artifacts")
-    operatorMounts = OperatorMounts(
-      workspace: workspace.map { LabDirectory($0).path },
-      cache: LabDirectory(cache).path
-    )
-    self.progress = progress
-  }
+  package init(lab: LabContext) { self.lab = lab }
 
   /// With hundreds of hosts that start at the same time, none would answer before its deadline.
   private static let startsAtOnce = 16
 
-  var shell: LabShell { LabShell(folder: folder) }
-  var fabric: Fabric { Fabric(names: names, topology: topology) }
+  private var keys: LabKeys { LabKeys(lab: lab) }
+  private var network: LabNetworkChecks { LabNetworkChecks(lab: lab) }
+  private var starter: MachineStarter { MachineStarter(lab: lab) }
+  private var controlGroups: LabControlGroups { LabControlGroups(lab: lab) }
 
   /// Starts the hosts that are not running, and waits until all answer and have their routes.
   /// - Throws: `Failure`: `preflight` if this machine already uses the management network,
   ///   `locked` while another process changes the lab, `step` or `deadline` with the console of a
   ///   host that does not start.
   package func up() async throws -> [LabHost] {
-    try await checkManagementNetwork()
-    try TextFile.makeDirectory(folder.path, mode: 0o700)
-    return try await locked {
+    try await network.checkManagementNetwork()
+    try TextFile.makeDirectory(lab.folder.path, mode: 0o700)
+    return try await lab.locked {
       var roots: [String: String] = [:]
-      for machine in topology.machines {
-        roots[machine.name] = try await machine.kind.prepare(in: cache, progress: progress)
+      for machine in lab.topology.machines {
+        roots[machine.name] = try await machine.kind.prepare(in: lab.cache, progress: lab.progress)
       }
-      try await makeKey()
-      _ = try await topology.machines.concurrentMap { [roots] machine in
+      try await keys.makeKey()
+      _ = try await lab.topology.machines.concurrentMap { [roots] machine in
         try await MachineDisk(
-          topology: topology,
+          topology: lab.topology,
           machine: machine,
-          ports: fabric.ports(of: machine),
-          directory: folder.directory(of: machine.name),
-          folder: folder
+          ports: lab.fabric.ports(of: machine),
+          directory: lab.folder.directory(of: machine.name),
+          folder: lab.folder
         ).make(over: roots[machine.name] ?? "", key: machine.kind.rootFileSystem.key)
       }
-      try TextFile.write(try knownHosts(), to: folder.knownHosts)
-      try await LocalCommand("sh", "-s").run("create the lab's network", input: fabric.setupScript)
-      try await checkRoutes()
-      for machines in topology.machines.chunks(of: Self.startsAtOnce) {
+      try TextFile.write(try keys.knownHosts(), to: lab.folder.knownHosts)
+      try await LocalCommand("sh", "-s").run(
+        "create the lab's network",
+        input: lab.fabric.setupScript
+      )
+      try await network.checkRoutes()
+      for machines in lab.topology.machines.chunks(of: Self.startsAtOnce) {
         try await withThrowingTaskGroup { group in
           for machine in machines {
-            group.addTask { try await start(machine) }
+            group.addTask { try await starter.start(machine) }
           }
           try await group.waitForAll()
         }
       }
-      try await waitForRoutes()
-      return try topology.machines.map(host)
+      try await network.waitForRoutes()
+      return try lab.topology.machines.map(keys.host)
     }
   }
 
@@ -89,27 +63,28 @@ package struct LabRunner: Sendable {
   ///
   /// This includes hosts that are no longer in the topology.
   package func down() async throws {
-    guard TextFile.exists(folder.path) else {
+    guard TextFile.exists(lab.folder.path) else {
       try await LocalCommand("sh", "-s").run(
         "remove the lab's network",
-        input: Fabric.removalScript(lab: names.lab)
+        input: Fabric.removalScript(lab: lab.names.lab)
       )
       return
     }
-    try await locked {
-      for name in folder.machines {
-        MachineProcess(at: folder.directory(of: name))?.kill()
+    try await lab.locked {
+      for name in lab.folder.machines {
+        MachineProcess(at: lab.folder.directory(of: name))?.kill()
       }
-      for name in folder.machines { try await clearGroups(of: name) }
+      for name in lab.folder.machines { try await controlGroups.remove(of: name) }
       try await LocalCommand("sh", "-s").run(
         "remove the lab's network",
-        input: Fabric.removalScript(lab: names.lab)
+        input: Fabric.removalScript(lab: lab.names.lab)
       )
-      for hierarchy in try controlGroupRoots() { rmdir("\(hierarchy)/\(names.lab)") }
+      controlGroups.removeParents()
       // Nothing should be mounted below. If something is, its files must not be deleted.
-      try await LocalCommand("rm", "-rf", "--one-file-system", folder.hosts, folder.path).run(
-        "remove \(folder.path)"
-      )
+      try await LocalCommand("rm", "-rf", "--one-file-system", lab.folder.hosts, lab.folder.path)
+        .run(
+          "remove \(lab.folder.path)"
+        )
     }
   }
 
@@ -117,20 +92,20 @@ package struct LabRunner: Sendable {
   package func status() async throws -> [LabHostStatus] {
     let now = Int(time(nil))
     return try await withThrowingTaskGroup { group in
-      for (index, machine) in topology.machines.enumerated() {
+      for (index, machine) in lab.topology.machines.enumerated() {
         group.addTask {
-          let directory = folder.directory(of: machine.name)
+          let directory = lab.folder.directory(of: machine.name)
           var status = LabHostStatus(
             name: machine.name,
             address: machine.address,
             state: TextFile.exists(directory.madeFrom) ? .stopped : .absent,
             uptime: nil,
-            cut: fabric.ports(of: machine).map(\.interface).filter {
+            cut: lab.fabric.ports(of: machine).map(\.interface).filter {
               TextFile.exists(directory.cut($0))
             }
           )
           if MachineProcess(at: directory)?.isAlive == true {
-            status.state = try await shell.answers(machine) ? .running : .starting
+            status.state = try await lab.shell.answers(machine) ? .running : .starting
             let booted = TextFile.read(directory.booted)?.split(separator: "\n").first.flatMap {
               Int($0)
             }
@@ -149,8 +124,8 @@ package struct LabRunner: Sendable {
   /// - Returns: its exit code; 255 if the host does not answer.
   /// - Throws: `Failure` (`unreachable`) if the host is not running.
   package func exec(host: String, command: [String]) async throws -> Int32 {
-    let machine = try machine(host)
-    guard MachineProcess(at: folder.directory(of: host))?.isAlive == true else {
+    let machine = try lab.machine(host)
+    guard MachineProcess(at: lab.folder.directory(of: host))?.isAlive == true else {
       throw Failure(
         .unreachable,
         host: host,
@@ -158,15 +133,15 @@ package struct LabRunner: Sendable {
         remedy: "start it first: kubewright lab up"
       )
     }
-    return try await shell.command(command, on: machine, terminal: isatty(0) == 1)
+    return try await lab.shell.command(command, on: machine, terminal: isatty(0) == 1)
       .runInForeground()
   }
 
   /// Reboots a host cleanly, and waits until it answers again.
   /// - Throws: `Failure` (`unreachable`) if it does not answer before the reboot.
   package func reboot(host: String) async throws {
-    let machine = try machine(host)
-    guard let before = try await shell.bootID(machine) else {
+    let machine = try lab.machine(host)
+    guard let before = try await lab.shell.bootID(machine) else {
       throw Failure(
         .unreachable,
         host: host,
@@ -174,11 +149,11 @@ package struct LabRunner: Sendable {
         remedy: "cut its power and start it again: kubewright lab kill \(host); kubewright lab up"
       )
     }
-    try await step("rebooting", host: host, progress) {
+    try await step("rebooting", host: host, lab.progress) {
       // The connection may end before the answer.
-      _ = try await shell.command(["systemctl", "reboot"], on: machine).outcome()
-      try await wait(for: machine) {
-        let boot = try await shell.bootID(machine)
+      _ = try await lab.shell.command(["systemctl", "reboot"], on: machine).outcome()
+      try await starter.wait(for: machine) {
+        let boot = try await lab.shell.bootID(machine)
         return boot != nil && boot != before
       }
     }
@@ -188,45 +163,16 @@ package struct LabRunner: Sendable {
   ///
   /// With `losesDisk`, the disk is deleted too, and `up` creates a new machine with new keys.
   package func kill(host: String, losesDisk: Bool = false) async throws {
-    let machine = try machine(host)
-    guard TextFile.exists(folder.path) else { return }
-    try await locked {
-      let directory = folder.directory(of: machine.name)
+    let machine = try lab.machine(host)
+    guard TextFile.exists(lab.folder.path) else { return }
+    try await lab.locked {
+      let directory = lab.folder.directory(of: machine.name)
       MachineProcess(at: directory)?.kill()
-      try await clearGroups(of: machine.name)
+      try await controlGroups.remove(of: machine.name)
       guard losesDisk else { return }
       try await LocalCommand("rm", "-rf", "--one-file-system", directory.path).run(
         "remove \(directory.path)"
       )
     }
   }
-}
-
-/// Progress of a lab.
-package enum LabEvent: Sendable {
-  /// A step began, on a host or on this machine.
-  case began(host: String?, String)
-  /// A line about the current step; the next one replaces it.
-  case detail(String)
-  /// The lab runs, but not as its topology suggests.
-  case warning(host: String, String)
-  /// A step succeeded.
-  case finished(host: String?, String, Duration)
-}
-
-package typealias LabProgress = @Sendable (LabEvent) async -> Void
-
-/// Runs `body`, and reports its start and end to `progress`.
-func step<Result>(
-  _ what: String,
-  host: String? = nil,
-  _ progress: LabProgress,
-  body: () async throws -> Result
-) async throws -> Result {
-  let clock = ContinuousClock()
-  let start = clock.now
-  await progress(.began(host: host, what))
-  let result = try await body()
-  await progress(.finished(host: host, what, clock.now - start))
-  return result
 }

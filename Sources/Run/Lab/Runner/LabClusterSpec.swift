@@ -3,7 +3,14 @@
 import Artifacts
 import Values
 
-extension LabRunner {
+/// Writes the spec of a cluster on a lab's hosts.
+package struct LabClusterSpec: Sendable {
+  let lab: LabContext
+
+  package init(lab: LabContext) { self.lab = lab }
+
+  private var images: LabImages { LabImages(lab: lab) }
+
   /// Returns a cluster.yaml for the lab's hosts, with their host keys.
   ///
   /// All hosts are workers, and the first ones also run etcd and the control plane, unless the
@@ -18,7 +25,7 @@ extension LabRunner {
   /// - Returns: the file's text.
   /// - Throws: `Failure`: `state` if the lab was never started, `invalidInput` if it has too few
   ///   hosts.
-  package func clusterSpecText(
+  package func text(
     version: String,
     controlPlanes: Int = 1,
     isIPv6: Bool = false,
@@ -29,7 +36,7 @@ extension LabRunner {
       let both = isIPv6 ? (machine.address6, ipv4) : (ipv4, machine.address6)
       return PerFamily(both.0, isDualStack ? both.1 : nil)
     }
-    let nodes = topology.machines.filter { $0.node != nil }
+    let nodes = lab.topology.machines.filter { $0.node != nil }
     guard let first = nodes.first else {
       throw Failure(
         .invalidInput,
@@ -46,31 +53,32 @@ extension LabRunner {
     }
     let endpoint = nodeAddress(first).first.host
     var lines = [
-      "# Written by kubewright lab spec for the lab \(topology.name).",
+      "# Written by kubewright lab spec for the lab \(lab.topology.name).",
       "apiVersion: kubewright/v1alpha1",
       "kind: Cluster",
-      "metadata: {name: \(topology.name)}",
+      "metadata: {name: \(lab.topology.name)}",
       "spec:",
       "  kubernetes: {version: \(version)}",
     ]
     // Nodes reach several control planes through haproxy, which cannot be installed on switches.
     let needsEndpoint = controlPlanes == 1 || nodes.contains { $0.system == .eos }
-    if needsEndpoint, !topology.cluster.contains(where: { $0.key == "controlPlane" }) {
+    if needsEndpoint, !lab.topology.cluster.contains(where: { $0.key == "controlPlane" }) {
       lines.append("  controlPlane: {endpoint: \"\(endpoint):6443\"}")
     }
-    if !topology.cluster.contains(where: { $0.key == "artifacts" }) {
+    if !lab.topology.cluster.contains(where: { $0.key == "artifacts" }) {
       // No registry has the images that the lab builds.
-      let folder = images.jsonQuoted
+      let folder = images.directory.jsonQuoted
       lines.append("  artifacts: {sources: [published, build, {folder: \(folder)}]}")
-      if !dnsImages.allSatisfy(\.exists), !topology.cluster.contains(where: { $0.key == "addons" })
+      if !images.dnsImages.allSatisfy(\.exists),
+        !lab.topology.cluster.contains(where: { $0.key == "addons" })
       {
         lines.append("  addons: {dns: {type: none}}  # lab up could not get CoreDNS")
       }
     }
-    lines += topology.cluster.flatMap { Self.indented($0.text, by: 2) }
+    lines += lab.topology.cluster.flatMap { Self.indented($0.text, by: 2) }
     lines.append("  hosts:")
     for (index, machine) in nodes.enumerated() {
-      let host = try host(machine)
+      let host = try LabKeys(lab: lab).host(machine)
       lines += [
         "    - name: \(host.name.jsonQuoted)",
         "      ssh:",

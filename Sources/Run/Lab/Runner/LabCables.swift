@@ -3,7 +3,12 @@
 import Platform
 import Values
 
-extension LabRunner {
+/// Cuts and reconnects the cables between a lab's machines.
+package struct LabCables: Sendable {
+  let lab: LabContext
+
+  package init(lab: LabContext) { self.lab = lab }
+
   /// Cuts the cable at `HOST:INTERFACE`: both ends lose their carrier, also after a reboot.
   ///
   /// On a segment of more than two machines, only this end is disconnected.
@@ -20,7 +25,7 @@ extension LabRunner {
 
   /// Returns the ends that lose their carrier if the cable is cut at the end `text`.
   func disconnectedEnds(_ text: String) throws -> [LinkEnd] {
-    let ends = topology.links.flatMap { link in
+    let ends = lab.topology.links.flatMap { link in
       link.ends.map { (end: $0, disconnected: link.isCable ? link.ends : [$0]) }
     }
     if let match = ends.first(where: { $0.end.description == text }) { return match.disconnected }
@@ -35,19 +40,19 @@ extension LabRunner {
 
   private func setCable(at text: String, isCut: Bool) async throws {
     let ends = try disconnectedEnds(text)
-    guard TextFile.exists(folder.path) else {
+    guard TextFile.exists(lab.folder.path) else {
       throw Failure(.state, "the lab is not running", remedy: "start it: kubewright lab up")
     }
-    try await locked {
+    try await lab.locked {
       for end in ends {
-        let file = folder.directory(of: end.machine).cut(end.interface)
+        let file = lab.folder.directory(of: end.machine).cut(end.interface)
         if isCut { try TextFile.write("", to: file) } else { unlink(file) }
-        let machine = try machine(end.machine)
-        let port = fabric.ports(of: machine).first { $0.interface == end.interface }
+        let machine = try lab.machine(end.machine)
+        let port = lab.fabric.ports(of: machine).first { $0.interface == end.interface }
         // A stopped machine has no port. It will find the file when it boots.
-        if let port, MachineProcess(at: folder.directory(of: end.machine))?.isAlive == true {
+        if let port, MachineProcess(at: lab.folder.directory(of: end.machine))?.isAlive == true {
           try await LocalCommand([
-            "ip", "-n", names.lab, "link", "set", "dev", port.name, isCut ? "down" : "up",
+            "ip", "-n", lab.names.lab, "link", "set", "dev", port.name, isCut ? "down" : "up",
           ]).run("\(isCut ? "cut" : "reconnect") the cable at \(end)")
         }
       }
