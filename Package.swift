@@ -62,7 +62,7 @@ let package = Package(
     // Kubernetes objects as people write them: read, ordered, compared.
     .target(name: "Manifests", dependencies: ["Values", "YAML", crypto]),
     // The user's cluster.yaml: decoded and validated whole, with positions.
-    .target(name: "Spec", dependencies: ["Values", "Catalog", "YAML"]),
+    .target(name: "Spec", dependencies: ["Values", "Catalog", "YAML"], plugins: ["Embed"]),
     // Rendered charts: their objects, hooks, order and records.
     .target(name: "Releases", dependencies: ["Values", "Manifests", "Spec"]),
     // The files of other installers, as a spec.
@@ -93,7 +93,10 @@ let package = Package(
       plugins: ["Embed"]
     ),
     // What is installed into a cluster: its DNS, metrics, storage.
-    .target(name: "Addons", dependencies: ["Values", "Catalog", "Manifests", "Spec", "PKI"]),
+    .target(
+      name: "Addons",
+      dependencies: ["Values", "Catalog", "Manifests", "Spec", "PKI", "YAML"]
+    ),
     // Desired minus observed: stages, gates, order across hosts, diffs.
     .target(
       name: "Planner",

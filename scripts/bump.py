@@ -19,6 +19,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 
+ROOT = Path(__file__).resolve().parent.parent
+ADDONS = Path("Sources/Model/Spec/Addons/Addon.swift")
 FACTS = Path("Sources/Model/Catalog/Tables/facts.txt")
 PUBLICATIONS = Path("Sources/Model/Catalog/Tables/publications.txt")
 MINORS = Path("Sources/Model/Catalog/Tables/end-of-life.txt")
@@ -42,6 +44,15 @@ class Part:
     follows_minors: bool = False
 
 
+def addons() -> list[Part]:
+    """Returns the rows of `Addon.all`."""
+    table = (ROOT / ADDONS).read_text()
+    rows = re.findall(r'Addon\(\s*name: "(.+?)",\s*image: \.(\w+)', table)
+    if len(rows) != table.count("Addon("):
+        sys.exit(f"{ADDONS}: each row must begin with a literal name and image")
+    return [Part(name, fact) for name, fact in rows]
+
+
 PARTS = [
     Part("etcd", "etcdVersion", "etcd-io/etcd"),
     Part("cni-plugins", "cniPluginsVersion", "containernetworking/plugins"),
@@ -57,9 +68,7 @@ PARTS = [
     Part("kata-legacy", "legacyKataVersion"),
     Part("gvisor", "gvisorVersion"),
     Part("helm", "helmVersion", "helm/helm"),
-    Part("coredns", "coreDNSImage"),
-    Part("metrics-server", "metricsServerImage"),
-    Part("local-path", "localPathProvisionerImage"),
+    *addons(),
     Part("cilium", "ciliumChart", "https://helm.cilium.io", ("cilium",)),
     Part("calico", "calicoChart", "https://docs.tigera.io/calico/charts",
          ("tigera-operator", "crd.projectcalico.org.v1")),
@@ -260,7 +269,7 @@ def main() -> int:
     if unknown := set(options.names) - {part.name for part in PARTS}:
         parser.error(f"unknown: {', '.join(sorted(unknown))}")
     sites = Sites(options.sites.resolve() if options.sites else None)
-    os.chdir(Path(__file__).resolve().parent.parent)
+    os.chdir(ROOT)
     if options.check:
         if manual() != MANUAL.read_text():
             sys.exit(f"{MANUAL} differs from the Catalog: run scripts/bump.py --docs")

@@ -1,23 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 package import Manifests
 import PKI
 package import Spec
 import Values
 
-/// Something that Kubewright installs into a cluster as API objects.
+/// Renders the API objects of the add-ons.
 ///
-/// Plans, pruning, the wait for rollouts and the images of a bundle all follow from its objects.
-protocol Addon {
-  static func isEnabled(in cluster: ClusterSpec) -> Bool
-  /// - Throws: `Failure` (`internalError`) if a certificate is missing.
-  static func objects(_ context: AddonContext) throws -> [APIObject]
-}
-
-/// The add-ons that Kubewright installs into a cluster.
+/// Plans, pruning, the wait for rollouts and the images of a bundle all follow from these objects.
 package enum Addons {
-  private static var all: [any Addon.Type] {
-    [CoreDNS.self, MetricsServer.self, LocalPath.self, ComponentMetrics.self]
+  private static let templates: Result<[AddonTemplate], any Error> = Result {
+    try Addon.all.map {
+      try AddonTemplate(String(decoding: $0.manifest, as: UTF8.self), file: "\($0.name).yaml")
+    }
   }
 
   /// Returns the objects of all add-ons in the spec; with `hasForeignDNS`, none for the DNS.
@@ -26,15 +22,52 @@ package enum Addons {
     _ context: AddonContext,
     hasForeignDNS: Bool = false
   ) throws -> [APIObject] {
-    var context = context
-    if hasForeignDNS { context.cluster.addons.dns.type = DNSType.none }
-    return try all.filter { $0.isEnabled(in: context.cluster) }.flatMap { try $0.objects(context) }
+    var cluster: ClusterSpec = context.cluster
+    // Without workers, there are no pods that need DNS.
+    if hasForeignDNS || cluster.hosts(with: .worker).isEmpty {
+      cluster.addons.dns.type = DNSType.none
+    }
+    var objects: [APIObject] = []
+    for (addon, template) in zip(Addon.all, try templates.get()) where addon.isEnabled(cluster) {
+      let values: [String: JSONValue] = try computedValues(of: addon, context)
+      objects += try template.objects { values[$0] ?? commonValue($0, of: addon, context) }
+    }
+    return objects + ComponentMetrics.objects(cluster)
+  }
+
+  /// Returns the values of the placeholders that only this add-on has.
+  private static func computedValues(
+    of addon: Addon,
+    _ context: AddonContext
+  ) throws -> [String: JSONValue] {
+    switch addon.name {
+    case "coredns": CoreDNS.values(context, image: context.cluster.image(of: addon))
+    case "metrics-server": try MetricsServer.values(context)
+    case "local-path": LocalPath.values(context)
+    default: [:]
+    }
+  }
+
+  /// Returns a value that every manifest can use: `$image`, `$tolerations`, or any `FactKey`.
+  private static func commonValue(
+    _ name: String,
+    of addon: Addon,
+    _ context: AddonContext
+  ) -> JSONValue? {
+    switch name {
+    case "image": return .string(context.cluster.image(of: addon))
+    case "tolerations":
+      // A pod tolerates control planes only if no other node can run the pod.
+      guard context.cluster.workers(tolerating: []).isEmpty else { return .null }
+      return .array(Taint.controlPlaneKeys.map { ["key": .string($0), "operator": "Exists"] })
+    default:
+      return FactKey(rawValue: name).map { .string(Catalog.standard.fact($0, at: context.minor)) }
+    }
   }
 
   /// Whether a Secret only holds a copy of a credential in the state directory.
   package static func isCopyOfCredential(_ secret: APIObject) -> Bool {
-    secret.name == MetricsServer.builder.name && secret.namespace == MetricsServer.builder.namespace
-      && secret.release.isEmpty
+    secret.name == "metrics-server" && secret.namespace == "kube-system" && secret.release.isEmpty
   }
 
   /// Returns the images in the objects of all add-ons in the spec, without asking any host.

@@ -10,14 +10,12 @@ import Values
 /// Endpoints unless `serviceDiscoveryRole` says otherwise, so there are both kinds of address lists.
 ///
 /// Source: prometheus-community/helm-charts, templates/exporters of kube-prometheus-stack 88.5.3.
-enum ComponentMetrics: Addon {
+enum ComponentMetrics {
   /// The API server accepts no more in one EndpointSlice.
   private static let sliceSize = 1000
 
-  static func isEnabled(in cluster: ClusterSpec) -> Bool { cluster.addons.componentMetrics != nil }
-
-  static func objects(_ context: AddonContext) -> [APIObject] {
-    let cluster = context.cluster
+  static func objects(_ cluster: ClusterSpec) -> [APIObject] {
+    guard cluster.addons.componentMetrics != nil else { return [] }
     var targets: [String: (port: Int, addresses: [IPAddress])] = [:]
     for host in cluster.hosts {
       for service in cluster.services(on: host) {
@@ -38,11 +36,12 @@ enum ComponentMetrics: Addon {
     addresses: [IPAddress],
     _ cluster: ClusterSpec
   ) -> [APIObject] {
-    let builder = AddonBuilder(name: "kubewright-\(job)")
+    let name: String = "kubewright-\(job)"
     let ports: JSONValue = [["name": "http-metrics", "port": .integer(port), "protocol": "TCP"]]
-    let service = builder.object(
+    let service = object(
       "v1",
       "Service",
+      name: name,
       ["spec": ["clusterIP": "None", "ports": ports]],
       labels: [
         "app": "kube-prometheus-stack-\(job)", "jobLabel": .string(job),
@@ -51,9 +50,10 @@ enum ComponentMetrics: Addon {
       reason: "Lets kube-prometheus-stack find the metrics of \(job)."
     )
     let list = JSONValue.array(addresses.map { ["ip": .string($0.description)] })
-    let endpoints = builder.object(
+    let endpoints = object(
       "v1",
       "Endpoints",
+      name: name,
       ["subsets": [["addresses": list, "ports": ports]]],
       // Kubernetes would copy them into slices, but only the first thousand.
       labels: ["endpointslice.kubernetes.io/skip-mirror": "true"],
@@ -63,21 +63,34 @@ enum ComponentMetrics: Addon {
       let members = addresses[start...].prefix(sliceSize).map { address -> JSONValue in
         ["addresses": [.string(address.description)], "conditions": ["ready": true]]
       }
-      return builder.object(
+      return object(
         "discovery.k8s.io/v1",
         "EndpointSlice",
-        name: "\(builder.name)-\(start / sliceSize + 1)",
+        name: "\(name)-\(start / sliceSize + 1)",
         [
           "addressType": cluster.network.isIPv6 ? "IPv6" : "IPv4", "ports": ports,
           "endpoints": .array(members),
         ],
         labels: [
-          "kubernetes.io/service-name": .string(builder.name),
+          "kubernetes.io/service-name": .string(name),
           "endpointslice.kubernetes.io/managed-by": "kubewright",
         ],
         reason: "The hosts that run \(job)."
       )
     }
     return [service, endpoints] + slices
+  }
+
+  private static func object(
+    _ apiVersion: JSONValue,
+    _ kind: JSONValue,
+    name: String,
+    _ body: JSONValue,
+    labels: JSONValue,
+    reason: String
+  ) -> APIObject {
+    let metadata: JSONValue = ["name": .string(name), "labels": labels, "namespace": "kube-system"]
+    let header: JSONValue = ["apiVersion": apiVersion, "kind": kind, "metadata": metadata]
+    return APIObject(header.merging(body), reason: reason)
   }
 }

@@ -100,10 +100,12 @@ import Values
       (["w0": true, "w1": false, "w2": false], false, []), (["w0": false], false, []),
     ] as [([String: Bool], Bool, [String])]
   )
-  func oneBrokenResolverEndsNoForwarding(known: [String: Bool], forwards: Bool, avoided: [String]) {
+  func oneBrokenResolverEndsNoForwarding(known: [String: Bool], forwards: Bool, avoided: [String])
+    throws
+  {
     var context = AddonContext.sample(AddonsSpec())
     context.hasNameServer = known
-    let objects = CoreDNS.objects(context)
+    let objects = try Addons.objects(context)
     let corefile = objects.first { $0.kind == "ConfigMap" }?.content["data"]?["Corefile"]?.string
     #expect(corefile?.contains("forward") == forwards)
     let pod = objects.first { $0.kind == "Deployment" }?.content["spec"]?["template"]?["spec"]

@@ -10,12 +10,12 @@ import Values
 @testable import Addons
 
 @Suite struct MetricsServerTests {
-  private let addons = AddonsSpec(metrics: .metricsServer)
+  private let addons = AddonsSpec(dns: DNSSpec(type: DNSType.none), metrics: .metricsServer)
 
   /// The API server connects to the service, and accepts only a certificate with this name.
   @Test func theCertificateIsForTheService() throws {
     let context = AddonContext.sample(addons)
-    let objects = try MetricsServer.objects(context)
+    let objects = try Addons.objects(context)
     let place = try objects.first("APIService")["spec"]?["service"]
     let name = "\(place?["name"]?.string ?? "").\(place?["namespace"]?.string ?? "").svc"
     let leaf = PKIProfile.leaves(for: context.cluster).first { $0.name == .metricsServer }
@@ -25,7 +25,7 @@ import Values
   }
 
   @Test func theAPIServerVerifiesTheCertificate() throws {
-    let objects = try MetricsServer.objects(.sample(addons))
+    let objects = try Addons.objects(.sample(addons))
     let registration = try objects.first("APIService")["spec"]
     #expect(registration?["caBundle"] == "YXV0aG9yaXR5")
     #expect(registration?["insecureSkipTLSVerify"] == false)
@@ -35,12 +35,12 @@ import Values
   @Test func failsWithoutItsCertificate() {
     var context = AddonContext.sample(addons)
     context.pki.leaves = [:]
-    #expect(throws: Failure.self) { try MetricsServer.objects(context) }
+    #expect(throws: Failure.self) { try Addons.objects(context) }
   }
 
   @Test(arguments: [(3, "200Mi"), (100, "200Mi"), (101, "400Mi"), (1000, "2000Mi")])
   func memoryDependsOnTheNumberOfNodes(workers: Int, memory: JSONValue) throws {
-    let deployment = try MetricsServer.objects(.sample(addons, workers: workers))
+    let deployment = try Addons.objects(.sample(addons, workers: workers))
       .first("Deployment")
     let container = deployment["spec"]?["template"]?["spec"]?["containers"]?[0]
     #expect(container?["resources"]?["requests"]?["memory"] == memory)
@@ -59,9 +59,11 @@ import Values
     cluster.hosts[0].taints = [
       Taint(key: Taint.controlPlaneKeys[0], value: "", effect: .noSchedule)
     ]
-    let context = AddonContext.sample(cluster)
-    for objects in [try MetricsServer.objects(context), LocalPath.objects(context)] {
-      let pod = try objects.first("Deployment")["spec"]?["template"]?["spec"]
+    cluster.addons.storage = .localPath
+    let deployments = try Addons.objects(.sample(cluster)).filter { $0.kind == "Deployment" }
+    #expect(deployments.count == 2)
+    for deployment in deployments {
+      let pod = deployment.content["spec"]?["template"]?["spec"]
       let keys = pod?["tolerations"]?.array.compactMap { $0["key"]?.string }
       #expect(keys == (workers == 1 ? Taint.controlPlaneKeys : nil))
     }

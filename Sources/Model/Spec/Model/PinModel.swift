@@ -6,7 +6,7 @@ import Values
 /// The keys that replace the catalog's releases, digests and images.
 enum PinModel {
   private static let programs: [String] = Software.allCases.filter { !$0.hasOwnKey }.map(\.rawValue)
-  private static let addons: [String] = AddonImage.allCases.map(\.rawValue)
+  private static let addons: [String] = Addon.all.map(\.name)
 
   static let versions: Field<ClusterSpec> = .conditional(
     "versions",

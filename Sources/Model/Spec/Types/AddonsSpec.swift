@@ -11,7 +11,7 @@ package struct AddonsSpec: Sendable, Equatable {
   /// nil: Kubewright gives LoadBalancer services no address.
   package var loadBalancer: LoadBalancerSpec?
   package var ingress = IngressType.none
-  /// The images that replace the catalog's, by the names of `AddonImage`.
+  /// The images that replace the catalog's, by `Addon.name`.
   package var images: [String: String] = [:]
 
   package init(

@@ -3,21 +3,6 @@
 package import Catalog
 package import Values
 
-/// An add-on with an image, by its name in `addons.images`.
-package enum AddonImage: String, Sendable, CaseIterable {
-  case coreDNS = "coredns"
-  case metricsServer = "metrics-server"
-  case localPath = "local-path"
-
-  package var fact: FactKey {
-    switch self {
-    case .coreDNS: .coreDNSImage
-    case .metricsServer: .metricsServerImage
-    case .localPath: .localPathProvisionerImage
-    }
-  }
-}
-
 extension ClusterSpec {
   package var pins: Pins { Pins(versions: artifacts.versions, digests: artifacts.digests) }
 
@@ -34,7 +19,7 @@ extension ClusterSpec {
     return pins.version(of: software, at: kubernetes.version.minor)
   }
 
-  package func image(of addon: AddonImage) -> String {
-    addons.images[addon.rawValue] ?? Catalog.standard.fact(addon.fact, at: kubernetes.version.minor)
+  package func image(of addon: Addon) -> String {
+    addons.images[addon.name] ?? Catalog.standard.fact(addon.image, at: kubernetes.version.minor)
   }
 }

@@ -9,19 +9,12 @@ import Values
 extension ClusterSpec {
   /// The programs, add-ons and presets that the cluster gets from Kubewright.
   var versionedParts: [VersionedPart] {
-    var parts: [VersionedPart] = software.map { part(of: $0) }
-    if !isEKS, addons.dns.type != DNSType.none {
-      parts.append(part(of: .coreDNS, at: "kube-system/deployments/coredns"))
+    let binaries: [VersionedPart] = software.map { part(of: $0) }
+    // EKS provides its own CoreDNS.
+    let enabled: [Addon] = Addon.all.filter {
+      $0.isEnabled(self) && !(isEKS && $0.name == "coredns")
     }
-    if addons.metrics == .metricsServer {
-      parts.append(part(of: .metricsServer, at: "kube-system/deployments/metrics-server"))
-    }
-    if addons.storage == .localPath {
-      parts.append(
-        part(of: .localPath, at: "local-path-storage/deployments/local-path-provisioner")
-      )
-    }
-    return parts + presets.compactMap { part(ofPreset: $0) }
+    return binaries + enabled.map { part(of: $0) } + presets.compactMap { part(ofPreset: $0) }
   }
 
   private func part(of software: Software) -> VersionedPart {
@@ -45,17 +38,17 @@ extension ClusterSpec {
     return part
   }
 
-  private func part(of addon: AddonImage, at workload: String) -> VersionedPart {
+  private func part(of addon: Addon) -> VersionedPart {
     func tag(_ image: String) -> String { String(image.split(separator: ":").last ?? "") }
     let own: String = String(image(of: addon).prefix { $0 != "@" })
     let repository: String = String(own.dropLast(tag(own).count))
     return VersionedPart(
-      name: addon.rawValue,
+      name: addon.name,
       version: tag(own),
-      known: Catalog.standard.values(addon.fact).filter { $0.hasPrefix(repository) }.map(tag),
+      known: Catalog.standard.values(addon.image).filter { $0.hasPrefix(repository) }.map(tag),
       list: .image(own),
-      line: "addons.images.\(addon.rawValue): \(repository)VERSION",
-      workload: workload
+      line: "addons.images.\(addon.name): \(repository)VERSION",
+      workload: addon.workload
     )
   }
 
