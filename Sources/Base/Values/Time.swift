@@ -4,9 +4,15 @@
 package protocol TimeSource: Sendable {
   /// The time since some fixed moment.
   var now: Duration { get }
+  /// The date of a simulation; nil for the date of the system.
+  var date: Timestamp? { get }
 
   /// - Throws: only cancellation.
   func sleep(for duration: Duration) async throws
+}
+
+extension TimeSource {
+  package var date: Timestamp? { nil }
 }
 
 /// The clock of all waits in a run.

@@ -16,7 +16,9 @@ package struct Timestamp: Sendable, Hashable, Comparable, CustomStringConvertibl
   }
 
   /// The current time.
-  package static func now() -> Self { Self(seconds: Int64(Date().timeIntervalSince1970)) }
+  package static func now() -> Self {
+    Time.source.date ?? Self(seconds: Int64(Date().timeIntervalSince1970))
+  }
 
   package func advanced(bySeconds count: Int64) -> Self { Self(seconds: seconds + count) }
 

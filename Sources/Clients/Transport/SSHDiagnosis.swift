@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Values
+package import Values
 
 /// Explains a failed connection from the output of `ssh -v`.
-struct SSHDiagnosis: Sendable {
+package struct SSHDiagnosis: Sendable {
   let log: String
   let host: String
   /// The destination for messages: `user@address port N`.
@@ -12,6 +12,11 @@ struct SSHDiagnosis: Sendable {
   var isPinned = false
   var limits = SSHLimits()
   var identity: IdentityFile?
+
+  /// Explains the log of a login with a pinned host key.
+  package static func failure(in log: String, host: String, destination: String) -> Failure {
+    Self(log: log, host: host, destination: destination, isPinned: true).failure
+  }
 
   /// The lines of the log without debugging messages.
   var lines: [String] {

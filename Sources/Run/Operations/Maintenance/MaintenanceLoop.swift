@@ -50,14 +50,8 @@ package actor MaintenanceLoop {
   /// when each job has run.
   package func serve(_ session: ClusterSession, once: Bool) async throws -> Bool {
     let clients: ClusterClients = try await session.stateReader.recordedControlPlane().clients
-    let heartbeat: Task<Void, any Error> = Task {
-      while !once {
-        try? await report(Timestamp.now().seconds, as: .heartbeat, clients)
-        try? await report(errors, as: .errors, clients)
-        try await Time.sleep(for: .seconds(60))
-      }
-    }
-    defer { heartbeat.cancel() }
+    // The end of this scope cancels the heartbeats.
+    async let _: Void = once ? () : sendHeartbeats(clients)
     let keys: Digest = try session.state.digest()
     while true {
       for job in Job.allCases {
@@ -73,6 +67,14 @@ package actor MaintenanceLoop {
       if once { return true }
       // An idle connection to the API closes after 3 seconds.
       try await Time.sleep(for: .seconds(2))
+    }
+  }
+
+  private func sendHeartbeats(_ clients: ClusterClients) async throws {
+    while true {
+      try? await report(Timestamp.now().seconds, as: .heartbeat, clients)
+      try? await report(errors, as: .errors, clients)
+      try await Time.sleep(for: .seconds(60))
     }
   }
 
