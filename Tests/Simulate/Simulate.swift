@@ -14,6 +14,8 @@ import Foundation
 ///
 /// Without a seed, it begins with a random one.
 ///
+/// `simulate pool COUNT [FIRST-SEED]` runs only sequences with an open group.
+///
 /// `simulate script SEED` prints a sequence for `scripts/simulate-on-lab`.
 @main
 enum Simulate {
@@ -23,6 +25,7 @@ enum Simulate {
       for line in await Simulation.labScript(seed: arguments.first ?? 1) { print(line) }
       return
     }
+    let isPoolOnly = CommandLine.arguments.dropFirst().first == "pool"
     let wanted = arguments.first ?? 1000
     let first = arguments.dropFirst().first ?? .random(in: 1000..<1 << 40)
     print("first seed: \(first)")
@@ -34,7 +37,11 @@ enum Simulate {
       var next = first
       func add() {
         guard count < wanted else { return }
-        group.addTask { [next] in await Simulation.explore(seed: next) }
+        group.addTask { [next] in
+          var outcome = await Simulation.explorePool(seed: next)
+          if !isPoolOnly { outcome.add(await Simulation.explore(seed: next)) }
+          return outcome
+        }
         next += 1
       }
       for _ in 0..<min(wanted / 30 + 1, UInt64(ProcessInfo.processInfo.activeProcessorCount)) {

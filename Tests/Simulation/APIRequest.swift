@@ -22,6 +22,8 @@ struct ServedKind: Equatable {
     Self("PersistentVolume", isNamespaced: false), Self("Namespace", isNamespaced: false),
     Self("StatefulSet", "apps"), Self("Deployment", "apps"), Self("Job", "batch"),
     Self("PodDisruptionBudget", "policy"),
+    Self("ResourceQuota"), Self("Role", "rbac.authorization.k8s.io"),
+    Self("RoleBinding", "rbac.authorization.k8s.io"),
     Self("EndpointSlice", "discovery.k8s.io"),
     Self("ClusterRole", "rbac.authorization.k8s.io", isNamespaced: false),
     Self("ClusterRoleBinding", "rbac.authorization.k8s.io", isNamespaced: false),

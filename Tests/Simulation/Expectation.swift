@@ -136,6 +136,8 @@ extension World {
   func agree(toText text: String) { expectation.read(text: text) }
 
   func witness(_ happening: Happening) {
+    // The service asks nobody, so other rules apply.
+    guard pool == nil else { return checkPool(after: happening) }
     if !expectation.allows(happening) { violate(happening.invariant, "\(happening)") }
   }
 

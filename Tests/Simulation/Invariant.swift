@@ -54,6 +54,15 @@ package enum Invariant: String, Sendable, CaseIterable {
   case applicationsBlockNothing = "a broken application changes no outcome for hosts or credentials"
   case idempotent = "a second `up` changes nothing"
 
+  // Open groups.
+  case groupsKeepLimit = "a group never has more than `join.max` members"
+  case membersAreGenuine = "each member is a machine in `join.networks` that has announced itself"
+  case liveHostsStay = "no live host loses its name, its address or its node"
+  case partitionsRemoveNobody = "a partition of most members removes no member"
+  case volumesKeepNodes = "a node with local volumes stays"
+  case subnetsDiffer = "no two nodes share a pod subnet"
+  case groupsSettle = "in the end, exactly the working machines have nodes, rights and routes"
+
   // In the end, when all machines work again.
   case finishes = "each operation can finish, with the remedies of its errors"
   case nodesMatchSpec = "the nodes are the workers of the spec, and none is cordoned"

@@ -12,30 +12,54 @@ final class Lane: TaskExecutor, TimeSource {
     var now = Duration.zero
     /// The jobs in the queue.
     var pending = 0
-    var sleepers: [(end: Duration, task: CheckedContinuation<Void, Never>)] = []
+    var sleeps = 0
+    var sleepers: [(id: Int, end: Duration, task: CheckedContinuation<Void, Never>)] = []
   }
 
   /// Simulated machines do all at once, so asking them more often finds nothing new.
-  private static let shortestSleep = Duration.seconds(60)
+  private let shortestSleep: Duration
+  /// nil if the date is that of the system.
+  private let start: Timestamp?
 
   private let queue = DispatchQueue(label: "simulation")
   private let state = Mutex(State())
 
-  static func run<Result: Sendable>(_ body: @Sendable @escaping () async -> Result) async -> Result
-  {
-    let lane = Lane()
-    return await Time.$source.withValue(lane) {
-      await Task(executorPreference: lane, operation: body).value
+  static var current: Lane? { Time.source as? Lane }
+
+  init(shortestSleep: Duration = .seconds(60), start: Timestamp? = nil) {
+    self.shortestSleep = shortestSleep
+    self.start = start
+  }
+
+  func run<Result: Sendable>(_ body: @Sendable @escaping () async -> Result) async -> Result {
+    await Time.$source.withValue(self) {
+      await Task(executorPreference: self, operation: body).value
     }
   }
 
   var now: Duration { state.withLock { $0.now } }
+  var date: Timestamp? { start?.advanced(bySeconds: now.components.seconds) }
 
   func sleep(for duration: Duration) async throws {
+    try await sleep(exactly: max(duration, shortestSleep))
+  }
+
+  func sleep(exactly duration: Duration) async throws {
     try Task.checkCancellation()
-    await withCheckedContinuation { task in
-      state.withLock { $0.sleepers.append(($0.now + max(duration, Self.shortestSleep), task)) }
-      post {}
+    let id = state.withLock { state in
+      state.sleeps += 1
+      return state.sleeps
+    }
+    await withTaskCancellationHandler {
+      await withCheckedContinuation { task in
+        state.withLock { $0.sleepers.append((id, $0.now + duration, task)) }
+        post {}
+      }
+    } onCancel: {
+      state.withLock { state in
+        guard let index = state.sleepers.firstIndex(where: { $0.id == id }) else { return }
+        state.sleepers[index].end = state.now
+      }
     }
     try Task.checkCancellation()
   }

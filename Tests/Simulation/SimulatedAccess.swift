@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Components
 import Engine
 import Facts
 import Planner
@@ -12,9 +13,19 @@ import Values
 struct SimulatedAccess: HostAccess, Transport {
   let world: World
   let host: String
+  /// With an open group, the address and the host key decide which machine answers.
+  var login: HostSpec?
+
+  /// Returns the name of the machine in the world; with a `login`, the request takes time.
+  private func machine(after duration: Duration = .milliseconds(50)) async throws -> String {
+    guard let login else { return host }
+    try await Lane.current?.sleep(exactly: duration)
+    return try await world.logIn(to: login)
+  }
 
   private func answering() async throws -> SimulatedHost {
-    guard let found = await world.hosts[host], found.isUp else {
+    let name = try await machine()
+    guard let found = await world.hosts[name], found.isUp else {
       throw Failure(.unreachable, host: host, "no route to host", remedy: "start the host")
     }
     return found
@@ -44,7 +55,7 @@ struct SimulatedAccess: HostAccess, Transport {
     _ events: @escaping EventSink,
     onStep: @Sendable (StepEvent) async -> Void
   ) async throws -> ScriptResult {
-    let steps = try await world.apply(request, to: host)
+    let steps = try await world.apply(request, to: machine(after: .seconds(1)))
     for case let step? in steps { await onStep(StepEvent(phase: .ok, id: step)) }
     return ScriptResult(
       exitCode: steps.contains(nil) ? 1 : 0,
@@ -59,7 +70,7 @@ struct SimulatedAccess: HostAccess, Transport {
     _ events: @escaping EventSink,
     onStep: @Sendable (StepEvent) async -> Void
   ) async throws -> ScriptResult {
-    try await world.removeCluster(from: host)
+    try await world.removeCluster(from: machine())
     return ScriptResult(exitCode: 0, standardOutput: "", standardError: "")
   }
 
@@ -82,7 +93,7 @@ struct SimulatedAccess: HostAccess, Transport {
   func run(_ work: Maintenance, of cluster: String, _ events: @escaping EventSink) async throws
     -> ScriptResult
   {
-    if case .reboot(let boot) = work { try await world.reboot(host, from: boot) }
+    if case .reboot(let boot) = work { try await world.reboot(machine(), from: boot) }
     return ScriptResult(exitCode: 0, standardOutput: "", standardError: "")
   }
 
@@ -94,12 +105,14 @@ struct SimulatedAccess: HostAccess, Transport {
     onLine: @Sendable (String) async -> Void
   ) async throws -> ScriptResult {
     let script: String = script.unguarded
+    let name = try await machine()
+    if script == JoinScript.confirmation { return await world.confirmation(on: name) }
     if script.hasPrefix("identify ") {
       _ = try await answering()
-      try await world.identify(host, by: script)
+      try await world.identify(name, by: script)
     }
     if script.contains("etcd") { _ = try await answering() }
-    return try await world.run(script, on: host)
+    return try await world.run(script, on: name)
   }
 
   func upload(
@@ -110,7 +123,7 @@ struct SimulatedAccess: HostAccess, Transport {
     onProgress: @Sendable (Int) async -> Void
   ) async throws {
     _ = try await answering()
-    try await world.upload(file, to: path, on: host)
+    try await world.upload(file, to: path, on: machine())
   }
 
   /// The number of the host is in front of the port's five digits.

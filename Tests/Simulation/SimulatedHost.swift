@@ -47,6 +47,8 @@ struct SimulatedHost: Equatable {
     /// The key that signs tokens, and those whose tokens are valid.
     var tokenKey = ""
     var validTokens: [String] = []
+    /// Whether a kubelet has registered its node.
+    var hasRegistered = false
   }
 
   private static let ports = [
@@ -55,6 +57,8 @@ struct SimulatedHost: Equatable {
   ]
 
   let name: String
+  /// Machines of an open group can have the same host name.
+  var hostname: String
   var address: String
   var disk = Disk()
   /// The services that run.
@@ -71,6 +75,7 @@ struct SimulatedHost: Equatable {
 
   init(name: String, number: Int) {
     self.name = name
+    hostname = name
     address = Self.address(number)
   }
 
@@ -116,7 +121,7 @@ struct SimulatedHost: Equatable {
 
   var facts: HostFacts {
     var facts = HostFacts(
-      hostname: name,
+      hostname: hostname,
       paths: (disk.member == nil ? [] : ["/var/lib/etcd/member"])
         + (disk.aside == nil ? [] : [EtcdRestore.aside])
         + (file("/etc/etcd/founded") == nil ? [] : ["/etc/etcd/founded"]),

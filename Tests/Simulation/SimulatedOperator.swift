@@ -170,6 +170,29 @@ struct SimulatedOperator {
     _ text: String,
     _ work: (ClusterSession) async throws -> Outcome
   ) async -> Outcome {
+    await world.beginRun(Expectation(of: command, pods: cluster.upgrade.pods))
+    let before = await world.wantedServices(of: cluster)
+    do {
+      return try await withSession(cluster, text, work)
+    } catch is CancellationError {
+      return .killed
+    } catch {
+      let failures = Failures(in: error).failures
+      guard !failures.isEmpty else { return .broken(.errorsAreForUsers, "\(error)") }
+      if failures.contains(where: {
+        [.invalidInput, .preflight, .state, .artifact].contains($0.kind)
+      }) {
+        await world.checkNothingStopped(.refusalsStopNothing, of: cluster, since: before)
+      }
+      return Self.outcome(of: failures)
+    }
+  }
+
+  func withSession<Value: Sendable>(
+    _ cluster: ClusterSpec,
+    _ text: String,
+    _ work: (ClusterSession) async throws -> Value
+  ) async throws -> Value {
     let world = world
     let sources = await world.sources
     var inputs = ReaderInputs(
@@ -194,35 +217,21 @@ struct SimulatedOperator {
     inputs.shell = { await world.witness(.ran($0)) }
     inputs.now = { Timestamp(seconds: Self.seconds.add(1, ordering: .relaxed).newValue) }
     inputs.charts = { SimulatedChart.load($0, in: world) }
-    await world.beginRun(Expectation(of: command, pods: cluster.upgrade.pods))
-    let before = await world.wantedServices(of: cluster)
-    do {
-      return try await ClusterSession.with(
-        cluster,
-        text: text,
-        state: state,
-        artifacts: ArtifactStore(cache: state.path + "/artifacts"),
-        fleet: fleet,
-        events: { event in
-          if Self.isShown, case .follows(let plan) = event { print(PlanText.render(plan, .brief)) }
-          if Self.isShown, case .note(let text) = event { print(text) }
-        },
-        artifactEvents: { _ in },
-        inputs: inputs,
-        work
-      )
-    } catch is CancellationError {
-      return .killed
-    } catch {
-      let failures = Failures(in: error).failures
-      guard !failures.isEmpty else { return .broken(.errorsAreForUsers, "\(error)") }
-      if failures.contains(where: {
-        [.invalidInput, .preflight, .state, .artifact].contains($0.kind)
-      }) {
-        await world.checkNothingStopped(.refusalsStopNothing, of: cluster, since: before)
-      }
-      return Self.outcome(of: failures)
-    }
+    return try await ClusterSession.with(
+      cluster,
+      text: text,
+      state: state,
+      artifacts: ArtifactStore(cache: state.path + "/artifacts"),
+      fleet: { cluster.openGroups.isEmpty ? fleet($0) : world.connect(to: $0) },
+      events: { event in
+        if Self.isShown, case .follows(let plan) = event { print(PlanText.render(plan, .brief)) }
+        if Self.isShown, case .note(let text) = event { print(text) }
+        if case .note(let text) = event { await world.log(text) }
+      },
+      artifactEvents: { _ in },
+      inputs: inputs,
+      work
+    )
   }
 
   /// For people who look into a sequence.

@@ -13,17 +13,20 @@ enum SimulatedRendering {
 
   @Sendable static func resources(_ context: HostContext) throws -> [StagedResource] {
     let resources = try known.result(for: Input(context)) { try render(context) }
-    guard context.scope == .everything, context.facts.hasFirewall || context.cluster.showsMetrics
+    guard context.scope == .everything,
+      context.facts.hasFirewall || context.cluster.showsMetrics
+        || !context.cluster.openGroups.isEmpty
     else { return resources }
     return try (resources + PodRoutes.resources(context)).sorted { $0.stage < $1.stage }
   }
 
   private static func render(_ context: HostContext) throws -> [StagedResource] {
     let version = context.cluster.kubernetes.version
-    // A host with a runtime counts as a node.
-    let unit = Unit(name: "containerd.service", reason: "")
+    // A host with a runtime counts as a node, and a join waits for kube-proxy.
+    let units = ["containerd"] + (context.cluster.openGroups.isEmpty ? [] : ["kube-proxy"])
     let runtime =
-      context.host.roles.contains(.worker) ? [StagedResource(.workers, .unit(unit))] : []
+      context.host.roles.contains(.worker)
+      ? units.map { StagedResource(.workers, .unit(Unit(name: "\($0).service", reason: ""))) } : []
     return try runtime + names(context)
       + DesiredState.resources(
         for: context,

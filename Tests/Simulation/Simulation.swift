@@ -168,6 +168,7 @@ package enum Simulation {
 
   /// Runs `body` on a lane, with a directory that is in memory if possible: runs write many small files.
   static func inScratch<Value: Sendable>(
+    on lane: Lane = Lane(),
     _ body: @escaping @Sendable (String) async -> Value
   ) async -> Value {
     let base = access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "/tmp"
@@ -175,7 +176,7 @@ package enum Simulation {
     defer { try? FileManager.default.removeItem(atPath: folder) }
     // Runs seal the spec's files with scrypt, which would take most of the time.
     return await Sensitive.$digestWork.withValue(8) {
-      await Lane.run { await body(folder) }
+      await lane.run { await body(folder) }
     }
   }
 }

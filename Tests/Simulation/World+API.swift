@@ -209,18 +209,21 @@ extension World {
   private func register(in store: Int) {
     guard !derived.registered.contains(SIMD2(store, clock.hour)) else { return }
     defer { derived.registered.insert(SIMD2(store, clock.hour)) }
+    guard pool == nil else { return reportNodes(to: store) }
     for host in hosts.values where isReady(host) {
       // The kubelet of a control plane uses the API server on its host, which needs etcd.
       if host.runs("kube-apiserver"), self.store(of: host) == nil { continue }
-      let path = "/api/v1/nodes/\(host.name)"
-      guard etcds[store].objects[path] == nil else { continue }
-      etcds[store].objects[path] = [
-        "metadata": [
-          "name": .string(host.name), "labels": ["kubernetes.io/hostname": .string(host.name)],
-        ]
-      ]
+      addNode(host.name, to: store)
     }
     schedule()
+  }
+
+  func addNode(_ name: String, to store: Int) {
+    let path = "/api/v1/nodes/\(name)"
+    guard etcds[store].objects[path] == nil else { return }
+    etcds[store].objects[path] = [
+      "metadata": ["name": .string(name), "labels": ["kubernetes.io/hostname": .string(name)]]
+    ]
   }
 
   private func nodes(in store: Int) -> [JSONValue] {
@@ -229,7 +232,8 @@ extension World {
   }
 
   private func live(_ node: JSONValue) -> JSONValue {
-    let name = node["metadata"]?["name"]?.string ?? ""
+    let nodeName = node["metadata"]?["name"]?.string ?? ""
+    let name = pool?.heartbeats[nodeName]?.machine ?? nodeName
     let ready = hosts[name].map(isReady) == true
     let condition: JSONValue = [
       "type": "Ready", "status": ready ? "True" : "Unknown", "message": "simulated",
@@ -240,7 +244,8 @@ extension World {
     return node.merging([
       "status": [
         "addresses": [["type": "InternalIP", "address": .string(address)]],
-        "conditions": [condition], "nodeInfo": ["kubeletVersion": .string(kubelet)],
+        "conditions": [condition.merging(pool?.condition(of: nodeName) ?? [:])],
+        "nodeInfo": ["kubeletVersion": .string(kubelet)],
       ]
     ])
   }

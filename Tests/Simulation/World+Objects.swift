@@ -69,6 +69,10 @@ extension World {
       let body = Self.refusal(422, "Invalid", "spec.template: field is immutable").body
       return (422, body.merging(["details": ["causes": [cause]]]))
     }
+    if pool != nil, let subnet = present?["spec"]?["podCIDR"], subnet != object["spec"]?["podCIDR"]
+    {
+      return Self.refusal(422, "Invalid", "node updates may not change podCIDR")
+    }
     if violatesPolicy(object, in: store) {
       return Self.refusal(403, "Forbidden", "ask the platform team")
     }

@@ -36,6 +36,8 @@ actor World {
   /// Whether the last run has ended with nothing left out or over.
   var hasMatched = false
   var sources = SimulatedSources.complete
+  /// nil without an open group.
+  var pool: SimulatedPool?
   var expectation = Expectation()
   /// The etcd cluster behind the last answer of the API.
   var lastStore: Int?
@@ -266,6 +268,7 @@ actor World {
         validTokens: host.tokenKeys(in: "sa.pub")
       )
     case "kubelet":
+      if pool?.machines[name]?.defect == .setupFails { return false }
       // It exits right after systemd has reported that it is active.
       if let broken = faults.brokenKubelet, version(of: service, on: host)?.minor.minor == broken {
         return true

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import TestSupport
+
+/// An event in a cluster with an open group; only `wait` lets time pass.
+package enum PoolStep: Sendable, Equatable {
+  package enum Defect: Sendable, CaseIterable {
+    /// systemd cannot start the kubelet.
+    case setupFails
+    case neverReady
+    case rejectsLogin
+  }
+
+  /// Boots a new machine at 10.0.0.`at`, and ends the previous machine of the group at that address.
+  case launch(String, at: Int, hostname: String? = nil, defect: Defect? = nil)
+  /// Posts an announcement that no machine has made, with the host key of the machine `keyOf`.
+  case post(name: String, at: Int, keyOf: String)
+  case terminate(String)
+  case powerOff(String)
+  case powerOn(String)
+  /// Cuts these machines off from the API and from SSH, and connects all other machines.
+  case partition([String])
+  case setDefect(String, Defect?)
+  case stopKubelet(String)
+  case deleteNode(String)
+  case localVolume(String)
+  /// Restarts the service, and kills it once before this effect.
+  case startService(killedBefore: Int? = nil)
+  case stopService
+  /// Starts `up` beside the service.
+  case startUp
+  case wait(seconds: Int)
+
+  /// Returns the sequence of a seed, for a cluster with these control planes.
+  static func sequence(seed: UInt64, servers: [String]) -> [Self] {
+    var draw = Draw(generator: SeededGenerator(seed: seed), servers: servers)
+    var steps = (0..<draw.number(2...4)).map { _ in draw.launch() } + [.wait(seconds: 60)]
+    for _ in 0..<8 {
+      if draw.number(1...4) == 1 { steps.append(.startService(killedBefore: draw.number(1...30))) }
+      steps += draw.event()
+      if draw.number(1...5) == 1 { steps.append(.startUp) }
+      steps.append(.wait(seconds: draw.one(of: [1, 3, 30, 33, 60, 240])))
+    }
+    return steps
+  }
+}
+
+/// Draws events for the machines that a sequence has launched so far.
+private struct Draw {
+  var generator: SeededGenerator
+  let servers: [String]
+  var machines: [(name: String, address: Int)] = []
+
+  mutating func number(_ range: ClosedRange<Int>) -> Int { .random(in: range, using: &generator) }
+
+  mutating func one<Value>(of values: [Value]) -> Value { values[number(0...values.count - 1)] }
+
+  mutating func launch(
+    at address: Int? = nil,
+    hostname: String? = nil,
+    defect: PoolStep.Defect? = nil
+  ) -> PoolStep {
+    let machine = (name: "m\(machines.count + 1)", address: address ?? machines.count + 21)
+    machines.append(machine)
+    return .launch(machine.name, at: machine.address, hostname: hostname, defect: defect)
+  }
+
+  mutating func event() -> [PoolStep] {
+    let (name, address) = one(of: machines)
+    switch number(0...17) {
+    case 0, 1: return (0..<number(1...2)).map { _ in launch() }
+    case 2, 3: return [launch(defect: one(of: PoolStep.Defect.allCases)), launch()]
+    case 4: return [launch(at: address, hostname: one(of: [name, nil]))]
+    case 5: return [launch(hostname: one(of: [name, "a", "d", "localhost"]))]
+    case 6: return [launch(at: 200 + machines.count)]
+    case 7:
+      return (0..<3).map { _ in
+        .post(
+          name: one(of: [name, "d", "other", "not a name"]),
+          at: one(of: [address, 4, 99]),
+          keyOf: one(of: [name, "d", "other"])
+        )
+      }
+    case 8: return [.terminate(name)]
+    case 9: return [.terminate(name), .deleteNode(name)]
+    case 10: return [.deleteNode(name)]
+    case 11: return [.powerOff(name), .wait(seconds: one(of: [10, 60, 240])), .powerOn(name)]
+    case 12: return [.partition(machines.map(\.name)), .wait(seconds: 240), .partition([name])]
+    case 13: return [.partition(machines.map(\.name).filter { _ in number(0...1) == 0 })]
+    case 14: return [.localVolume(name), one(of: [.powerOff(name), .terminate(name)])]
+    case 15: return [.setDefect(name, .rejectsLogin), .stopKubelet(name)]
+    default:
+      let dead = servers.count > 1 ? one(of: servers) : "d"
+      return servers.map(PoolStep.powerOn) + [.powerOff(dead), launch()]
+    }
+  }
+}

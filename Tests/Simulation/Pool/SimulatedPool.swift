@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+#if canImport(FoundationEssentials)
+import FoundationEssentials
+#else
+import Foundation
+#endif
+
+/// The machines of an open group, their network, and the heartbeats of all nodes.
+struct SimulatedPool {
+  struct Machine {
+    /// The token in its user data.
+    let token: String
+    var defect: PoolStep.Defect?
+    var isPartitioned = false
+    /// When the machine has booted, or its partition has ended.
+    var reachableSince = Time.now
+    var nextAnnouncement = Time.now
+    /// When the API has last accepted an announcement since the boot.
+    var posted: Duration?
+    /// The contents of /etc/kubewright-join/announced.
+    var announced = ""
+  }
+
+  static let group = "pool"
+  static let maximum = 4
+  /// 10.0.0.0 to 10.0.0.127, which includes the listed hosts.
+  static let network = CIDR(base: IPAddress(raw: 10 << 24), prefix: 25)
+  /// The default of the controller manager's `--node-monitor-grace-period` in Kubernetes 1.30.
+  private static let gracePeriod: Int64 = 40
+
+  var machines: [String: Machine] = [:]
+  var terminated: Set<String> = []
+  /// By the name of the node.
+  var heartbeats: [String: (machine: String, time: Timestamp)] = [:]
+  /// The machines that have completed a join, and are still on record.
+  var joined: Set<String> = []
+  /// The hosts that the current command of the operator may remove.
+  var released: Set<String> = []
+  var logins: [(machine: String, time: Duration)] = []
+  /// When each node first was Ready with a pod subnet.
+  var readyTimes: [String: Duration] = [:]
+  var log: [String] = []
+
+  static func hostKey(of machine: String) -> String {
+    "ssh-ed25519 " + Data([0, 0, 0, 11] + "ssh-ed25519\(machine)".utf8).base64EncodedString()
+  }
+
+  /// Returns since when the node controller takes a node for silent.
+  func silence(of node: String) -> Timestamp? {
+    let end = heartbeats[node]?.time.advanced(bySeconds: Self.gracePeriod)
+    return end.flatMap { $0 < .now() ? $0 : nil }
+  }
+
+  /// Returns the fields of the condition `Ready`.
+  func condition(of node: String) -> JSONValue {
+    if let since = silence(of: node) {
+      return ["status": "Unknown", "lastTransitionTime": .string(since.description)]
+    }
+    let defect = heartbeats[node].flatMap { machines[$0.machine]?.defect }
+    return defect == .neverReady
+      ? ["status": "False", "message": "container runtime is down"] : ["status": "True"]
+  }
+}

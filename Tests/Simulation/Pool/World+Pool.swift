@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Engine
+import Spec
+import Transport
+import Values
+
+#if canImport(FoundationEssentials)
+import FoundationEssentials
+#else
+import Foundation
+#endif
+
+/// What the machines of an open group do.
+extension World {
+  private static let namespace = JoinAccess.namespace(of: SimulatedPool.group)
+
+  /// The etcd cluster behind the API.
+  var activeStore: Int? {
+    Simulation.hosts.compactMap { hosts[$0] }.filter { $0.runs("kube-apiserver") }
+      .compactMap(store(of:)).first
+  }
+
+  var objects: [String: JSONValue] { activeStore.map { etcds[$0].objects } ?? [:] }
+
+  func openPool() { pool = SimulatedPool() }
+
+  func log(_ text: String) { pool?.log.append("\(Time.now.components.seconds) s: \(text)") }
+
+  func isReachable(_ name: String) -> Bool {
+    hosts[name]?.isUp == true && pool?.machines[name]?.isPartitioned != true
+  }
+
+  /// `token` is the token in the launch template.
+  func take(_ step: PoolStep, token: String) {
+    switch step {
+    case .launch(let name, let number, let hostname, let defect):
+      var host = SimulatedHost(name: name, number: number)
+      host.hostname = hostname ?? name
+      for other in hosts.values where other.address == host.address { terminate(other.name) }
+      hosts[name] = host
+      pool?.machines[name] = SimulatedPool.Machine(token: token, defect: defect)
+    case .post(let name, let number, let owner):
+      _ = post(name, at: SimulatedHost.address(number), keyOf: owner, token: token)
+    case .terminate(let name): terminate(name)
+    case .powerOff(let name): setPower(of: name, on: false)
+    case .powerOn(let name):
+      guard hosts[name]?.isUp == false, pool?.terminated.contains(name) == false else { break }
+      setPower(of: name, on: true)
+      pool?.machines[name]?.posted = nil
+      pool?.machines[name]?.reachableSince = Time.now
+    case .partition(let names):
+      for (name, machine) in pool?.machines ?? [:] {
+        if machine.isPartitioned { pool?.machines[name]?.reachableSince = Time.now }
+        pool?.machines[name]?.isPartitioned = names.contains(name)
+      }
+    case .setDefect(let name, let defect): pool?.machines[name]?.defect = defect
+    case .stopKubelet(let name): hosts[name]?.services["kubelet"] = nil
+    case .deleteNode(let name):
+      if let store = activeStore { etcds[store].objects["/api/v1/nodes/\(name)"] = nil }
+    case .localVolume(let name): addVolume(on: name)
+    case .startService, .stopService, .startUp, .wait: break
+    }
+  }
+
+  private func terminate(_ name: String) {
+    setPower(of: name, on: false)
+    pool?.terminated.insert(name)
+  }
+
+  /// Repairs the network and all machines that still exist.
+  func repairPool() {
+    take(.partition([]), token: "")
+    for (name, host) in hosts.sorted(by: { $0.key < $1.key }) {
+      pool?.machines[name]?.defect = nil
+      if host.unit("kubelet") != nil, !host.runs("kubelet") { setPower(of: name, on: false) }
+      take(.powerOn(name), token: "")
+    }
+  }
+
+  // MARK: Timers
+
+  /// Runs the heartbeats of the kubelets, and announce.sh where its timer is due.
+  func runTimers() {
+    guard let store = activeStore else { return }
+    reportNodes(to: store)
+    for (name, machine) in (pool?.machines ?? [:]).sorted(by: { $0.key < $1.key }) {
+      guard Time.now >= machine.nextAnnouncement, isReachable(name), let host = hosts[name] else {
+        continue
+      }
+      pool?.machines[name]?.nextAnnouncement = Time.now + .seconds(30)
+      if host.unit("kubelet") != nil, let last = machine.posted, Time.now - last < .seconds(600) {
+        continue
+      }
+      pool?.machines[name]?.announced = "\(SimulatedPool.group) \(host.hostname) \(host.address) \n"
+      if post(host.hostname, at: host.address, keyOf: name, token: machine.token) {
+        pool?.machines[name]?.posted = Time.now
+      }
+    }
+  }
+
+  /// A kubelet registers once after its start, so a deleted node does not return before a restart.
+  func reportNodes(to store: Int) {
+    derived.nodes = [:]
+    for (name, host) in hosts.sorted(by: { $0.key < $1.key })
+    where isReachable(name) && isReady(host) {
+      let node = host.hostname
+      if host.services["kubelet"]?.hasRegistered == false {
+        hosts[name]?.services["kubelet"]?.hasRegistered = true
+        addNode(node, to: store)
+      }
+      pool?.heartbeats[node] = (name, .now())
+      if pool?.readyTimes[node] == nil, pool?.condition(of: node)["status"] == "True",
+        etcds[store].objects["/api/v1/nodes/\(node)"]?["spec"]?["podCIDR"] != nil
+      {
+        pool?.readyTimes[node] = Time.now
+      }
+    }
+  }
+
+  /// Returns whether the API has the announcement afterwards.
+  private func post(_ name: String, at address: String, keyOf owner: String, token: String) -> Bool
+  {
+    let secret = objects[
+      "/api/v1/namespaces/kube-system/secrets/bootstrap-token-\(token.prefix(6))"
+    ]
+    guard let store = activeStore,
+      secret?["data"]?["token-secret"]?.string
+        == Data(token.utf8.dropFirst(7)).base64EncodedString()
+    else { return false }
+    let id = "machine-" + Digest(of: "\(name) \(address) \(owner)").hex.prefix(10)
+    let path = "/api/v1/namespaces/\(Self.namespace)/configmaps/\(id)"
+    guard objects[path] == nil else { return true }
+    let metadata = [
+      "name": id, "namespace": Self.namespace, "creationTimestamp": "\(Timestamp.now())",
+    ]
+    let data = [
+      "name": name, "address": address, "hostKey": SimulatedPool.hostKey(of: owner),
+      "providerID": "",
+    ]
+    etcds[store].objects[path] = [
+      "kind": "ConfigMap", "metadata": .object(metadata.mapValues(JSONValue.string)),
+      "data": .object(data.mapValues(JSONValue.string)),
+    ]
+    return true
+  }
+
+  // MARK: SSH
+
+  nonisolated func connect(to hosts: [HostSpec]) -> Fleet {
+    Fleet(
+      members: hosts.map { host in
+        let access = SimulatedAccess(world: self, host: host.name, login: host)
+        return Fleet.Member(spec: host, transport: access, access: access)
+      }
+    )
+  }
+
+  /// Returns the machine that accepts the login.
+  /// - Throws: the real diagnosis of OpenSSH's message.
+  func logIn(to spec: HostSpec) async throws -> String {
+    let address = spec.nodeIP.description
+    func failure(_ log: String) -> Failure {
+      SSHDiagnosis.failure(in: log, host: spec.name, destination: address)
+    }
+    guard let name = hosts.first(where: { $1.address == address && isReachable($0) })?.key else {
+      // Linux gives up after three ARP requests.
+      try await Lane.current?.sleep(exactly: .seconds(3))
+      throw failure("ssh: connect to host \(address) port 22: No route to host")
+    }
+    if let key = spec.ssh?.hostKey, key != SimulatedPool.hostKey(of: name) {
+      throw failure("Host key verification failed.")
+    }
+    if pool?.machines[name]?.defect == .rejectsLogin {
+      throw failure("root@\(address): Permission denied (publickey).")
+    }
+    pool?.logins.append((name, Time.now))
+    return name
+  }
+
+  func confirmation(on name: String) -> ScriptResult {
+    let announced = pool?.machines[name]?.announced ?? ""
+    let installed = hosts[name]?.unit("kubelet") == nil ? "" : "installed\n"
+    return ScriptResult(exitCode: 0, standardOutput: announced + installed, standardError: "")
+  }
+}

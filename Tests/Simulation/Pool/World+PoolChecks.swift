@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Resources
+import Spec
+import Values
+
+/// The invariants of open groups.
+extension World {
+  /// A run cannot know what has changed in the seconds since its observation.
+  private static let margin: Int64 = 15
+
+  /// The pod subnet of each node; empty for a node without a subnet.
+  var subnets: [String: String] {
+    objects.reduce(into: [:]) { subnets, entry in
+      guard entry.key.hasPrefix("/api/v1/nodes/"),
+        let name = entry.value["metadata"]?["name"]?.string
+      else { return }
+      subnets[name] = entry.value["spec"]?["podCIDR"]?.string ?? ""
+    }
+  }
+
+  /// The members for which `status` asks a person to delete the node.
+  var heldMembers: [String] {
+    let status = objects["/api/v1/namespaces/kube-system/configmaps/kubewright-maintenance"]
+    let notes = JSONValue.parse(Array((status?["data"]?["notes"]?.string ?? "").utf8))?.array ?? []
+    return notes.filter { $0["kind"] == "held" }.compactMap { $0["machine"]?.string }
+  }
+
+  /// Allows the removal of these hosts, and of the data of etcd if all its members are among them.
+  func release(_ names: [String]) {
+    pool?.released = Set(names)
+    for store in etcds.indices
+    where !names.isEmpty && holders(of: store).keys.allSatisfy(names.contains) {
+      etcds[store].isDestroyed = true
+    }
+  }
+
+  func checkPool(after happening: Happening) {
+    switch happening {
+    case .wrote(let title) where title.hasPrefix("node/"):
+      let used = subnets.values.filter { !$0.isEmpty }
+      if Set(used).count < used.count { violate(.subnetsDiffer, "\(used.sorted())") }
+    case .deleted(let title) where title.hasPrefix("node/"):
+      checkDeletion(of: String(title.dropFirst(5)))
+    case .wiped(let name) where pool?.released.contains(name) == false:
+      violate(.liveHostsStay, "\(name) is wiped")
+    default: break
+    }
+  }
+
+  private func checkDeletion(of node: String) {
+    guard let pool, !pool.released.contains(node), let name = pool.heartbeats[node]?.machine,
+      pool.joined.contains(name) || pool.machines[name] == nil
+    else { return }
+    if isLive(name) { violate(.liveHostsStay, "the node \(node) is deleted") }
+    if objects[Self.volume(on: node)] != nil { violate(.volumesKeepNodes, node) }
+    let nodes = (subnets.keys + [node]).filter { !Simulation.hosts.contains($0) }
+    let limit = Timestamp.now().advanced(bySeconds: -Self.margin)
+    let silent = nodes.count { pool.silence(of: $0).map { $0 < limit } == true }
+    if hosts[name]?.isUp == true, !isReachable(name), 2 * silent > nodes.count {
+      violate(.partitionsRemoveNobody, node)
+    }
+  }
+
+  private func isLive(_ name: String) -> Bool {
+    guard let machine = pool?.machines[name] else { return true }
+    return isReachable(name) && Time.now - machine.reachableSince > .seconds(Self.margin)
+  }
+
+  private func machine(of member: HostSpec) -> String? {
+    hosts.first { name, host in
+      host.hostname == member.name && host.address == member.nodeIP.description
+        && SimulatedPool.hostKey(of: name) == member.ssh?.hostKey
+    }?.key
+  }
+
+  /// Compares the members on record with the machines, and with the previous members.
+  func check(members: [HostSpec]) {
+    if members.count > SimulatedPool.maximum { violate(.groupsKeepLimit, "\(members.map(\.name))") }
+    var missing = pool?.joined ?? []
+    for member in members {
+      guard let name = machine(of: member), SimulatedPool.network.contains(member.nodeIP) else {
+        violate(.membersAreGenuine, member.name)
+        continue
+      }
+      missing.remove(name)
+      if member.membership?.phase == .joined { pool?.joined.insert(name) }
+    }
+    pool?.joined.subtract(missing)
+    for name in missing.subtracting(pool?.released ?? []) where isLive(name) {
+      violate(.liveHostsStay, "\(name) is no longer a member")
+    }
+  }
+
+  /// Returns the first difference from a settled group; `cluster` includes the members.
+  func unsettled(_ cluster: ClusterSpec) -> String? {
+    for member in cluster.members {
+      if machine(of: member).map(isReachable) != true {
+        return "\(member.name) is gone, but a member"
+      }
+      if member.membership?.phase != .joined { return "\(member.name) still joins" }
+    }
+    let taken = cluster.hosts.map(\.name) + ["localhost"]
+    let waiting = hosts.filter { name, host in
+      pool?.machines[name] != nil && host.isUp && !taken.contains(host.hostname)
+        && IPAddress(host.address).map { SimulatedPool.network.contains($0) } == true
+    }
+    if cluster.members.count < SimulatedPool.maximum, let name = waiting.keys.min() {
+      return "\(name) is not a member"
+    }
+    let workers = cluster.hosts(with: .worker)
+    let names = workers.map(\.name).sorted()
+    let subnets = subnets
+    if subnets.keys.sorted() != names {
+      return "the nodes are \(subnets.keys.sorted()), not \(names)"
+    }
+    if let name = names.first(where: { pool?.condition(of: $0)["status"] != "True" }) {
+      return "\(name) is not Ready"
+    }
+    if let name = closedNodes.first { return "\(name) is cordoned" }
+    let binding = objects[WorkerRights.bindingPath(WorkerRights.bindingNames[0])]
+    let users = (binding?["subjects"]?.array ?? []).compactMap { $0["name"]?.string }.sorted()
+    if users != names.map(WorkerRights.user) { return "\(users) have the rights of \(names)" }
+    let wanted = workers.map { "\(subnets[$0.name] ?? "") \($0.nodeIP)" }.sorted()
+    for host in cluster.hosts {
+      let found = routes(on: machine(of: host) ?? host.name)
+      if found != wanted { return "\(host.name) has the routes \(found), not \(wanted)" }
+    }
+    return nil
+  }
+
+  private func routes(on name: String) -> [String] {
+    let list = hosts[name]?.file("/usr/local/libexec/kubewright-pod-routes")
+    guard case .file(let file)? = list?.resource else { return [] }
+    return file.bytes.split(separator: 10).map { String(decoding: $0, as: UTF8.self) }.sorted()
+  }
+}

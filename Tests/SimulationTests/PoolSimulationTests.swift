@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import PKI
+import Simulation
+import TestTraits
+import Testing
+import Values
+
+/// Open groups under the real service; each story must also end with a settled group.
+@Suite(.slow) struct PoolSimulationTests {
+  private static func launch(_ number: Int, _ defect: PoolStep.Defect? = nil) -> PoolStep {
+    .launch("m\(number)", at: 20 + number, defect: defect)
+  }
+
+  /// Runs `body` after the members m1, m2 and so on have joined.
+  private func story(
+    members count: Int,
+    servers: [String] = ["a"],
+    pace: Duration = .seconds(30),
+    _ body: @escaping @Sendable (PoolPlay) async -> Void
+  ) async {
+    let result = await Simulation.runPool(servers: servers, pace: pace) { play in
+      await play.take((0..<count).map { Self.launch($0 + 1) } + [.wait(seconds: 45)])
+      #expect(await play.members.count == count)
+      await body(play)
+    }
+    #expect(result.violations.isEmpty, "\(result.log.joined(separator: "\n"))")
+  }
+
+  @Test(arguments: UInt64(1)...4) func randomSequencesBreakNoInvariant(seed: UInt64) async {
+    for finding in await Simulation.explorePool(seed: seed).findings { Issue.record("\(finding)") }
+  }
+
+  // MARK: Joins
+
+  @Test func onlyGenuineMachinesJoinUpToTheLimit() async {
+    await story(members: 1) { play in
+      await play.take([
+        .launch("twin", at: 40, hostname: "m1"), .launch("outside", at: 200),
+        .post(name: "other", at: 4, keyOf: "d"), .post(name: "other", at: 40, keyOf: "twin"),
+        .post(name: "not a name", at: 41, keyOf: "other"),
+      ])
+      await play.expect(["m1"], after: 60)
+      await play.take((2...5).map { Self.launch($0) } + [.startUp, .wait(seconds: 90)])
+      #expect(await play.members.count == 4)
+    }
+  }
+
+  @Test func aMachineJoinsWhileAControlPlaneIsDown() async {
+    await story(members: 0, servers: ["a", "b", "c"]) { play in
+      await play.take([.powerOff("a"), Self.launch(1)])
+      await play.expect(["m1"], after: 90)
+    }
+  }
+
+  @Test(arguments: [PoolStep.Defect.neverReady, .setupFails])
+  func aBrokenMachineDelaysNoOtherMachine(defect: PoolStep.Defect) async {
+    await story(members: 0, pace: .seconds(4)) { play in
+      await play.take([Self.launch(1, defect), Self.launch(2)])
+      await play.expect(["m2"], after: 45)
+      await play.take([Self.launch(3)])
+      await play.expect(["m2", "m3"], after: 45)
+      await play.take([.terminate("m1")])
+    }
+  }
+
+  @Test func aNewcomerIsReadyBeforeOtherWorkersAreContacted() async {
+    await story(members: 1, pace: .seconds(2)) { play in
+      let start = Time.now
+      await play.take([Self.launch(2)])
+      await play.expect(["m1", "m2"], after: 20)
+      let ready = await play.readyTime(of: "m2") ?? start
+      let contacted = await play.logins(during: start..<ready)
+      #expect(contacted == ["a", "m2"])
+      let difference = await play.unsettled
+      #expect(difference == nil)
+    }
+  }
+
+  /// Each round replaces the member, so the kills hit the removal and the join.
+  @Test func theServiceCanBeKilledAtEachWrite() async {
+    await story(members: 1) { play in
+      for effect in 1...100 {
+        let next = effect + 1
+        await play.take([
+          .stopService, .terminate("m\(effect)"), .deleteNode("m\(effect)"), Self.launch(next),
+          .wait(seconds: 1), .startService(killedBefore: effect),
+        ])
+        await play.expect(["m\(next)"], after: 55)
+        let difference = await play.unsettled
+        #expect(difference == nil, "killed before effect \(effect)")
+        if await play.kills < effect { break }
+      }
+      #expect((10..<100).contains(await play.kills))
+    }
+  }
+
+  // MARK: Departures
+
+  @Test func aPartitionRemovesOnlyAMinority() async {
+    await story(members: 3) { play in
+      await play.take([.partition(["m1", "m2"])])
+      await play.expect(["m1", "m2", "m3"], after: 300)
+      await play.take([.partition(["m1"])])
+      await play.expect(["m2", "m3"], after: 90)
+    }
+  }
+
+  @Test func aMemberWithVolumesIsNeitherRemovedNorReplaced() async {
+    await story(members: 2) { play in
+      await play.take([.localVolume("m1"), .launch("m3", at: 21)])
+      await play.expect(["m1", "m2"], after: 300)
+    }
+  }
+
+  @Test func aMemberThatRejectsTheLoginIsNotGone() async {
+    await story(members: 2) { play in
+      await play.take([.setDefect("m1", .rejectsLogin), .stopKubelet("m1")])
+      await play.expect(["m1", "m2"], after: 300)
+    }
+  }
+
+  @Test func aLiveMemberGetsItsDeletedNodeBack() async {
+    await story(members: 1) { await $0.take([.deleteNode("m1")]) }
+  }
+
+  // MARK: Other commands
+
+  @Test func aSingleRunFailsIfTheRenewalLeavesOutAListedHost() async {
+    await story(members: 1) { play in
+      await play.take([.stopService, .powerOff("m1")])
+      #expect(await play.maintainOnce())
+      await play.take([.powerOff("d")])
+      #expect(await !play.maintainOnce())
+    }
+  }
+
+  @Test(arguments: [Command.replaceAuthority(.cluster), .revoke(["m2"])])
+  func aNewAuthorityKeepsMembersAndReplacesTheToken(command: Command) async {
+    await story(members: 2) { play in
+      await play.expectSuccess(of: command)
+      let kept = command == .revoke(["m2"]) ? ["m1"] : ["m1", "m2"]
+      await play.take([Self.launch(3)])
+      await play.render()
+      await play.take([Self.launch(4), .powerOff("m2"), .powerOn("m2")])
+      await play.expect(kept + ["m4"], after: 90)
+      await play.take([.terminate("m2"), .terminate("m3")])
+    }
+  }
+
+  @Test func aRestoreKeepsTheMembersThatJoinedAfterTheBackup() async {
+    await story(members: 2) { play in
+      await play.expectSuccess(of: .backUp)
+      await play.take([.terminate("m1"), .deleteNode("m1"), Self.launch(3)])
+      await play.expect(["m2", "m3"], after: 90)
+      await play.expectSuccess(of: .restoreBackup)
+      await play.expect(["m2", "m3"], after: 30)
+    }
+  }
+
+  @Test func membersJoinAgainAfterAReset() async {
+    await story(members: 2) { play in
+      #expect(await play.reset(["m1"]) == ["m1"])
+      await play.expect(["m1", "m2"], after: 90)
+      await play.take([.stopService, .terminate("m2")])
+      #expect(await play.reset() == ["a", "d", "m1"])
+      await play.expect([], after: 0)
+      #expect(await play.up() != nil)
+    }
+  }
+}
+
+extension PoolPlay {
+  fileprivate func expect(
+    _ names: [String],
+    after seconds: Int,
+    at location: SourceLocation = #_sourceLocation
+  ) async {
+    await take([.wait(seconds: seconds)])
+    let log = await log
+    #expect(members == names, "\(log)", sourceLocation: location)
+  }
+
+  fileprivate func expectSuccess(
+    of command: Command,
+    at location: SourceLocation = #_sourceLocation
+  ) async {
+    let outcome = await run(command)
+    #expect(outcome == "applied", sourceLocation: location)
+  }
+}
