@@ -36,8 +36,11 @@ package struct ReportPage {
   private func text(_ text: String) -> String { MarkupText.escape(text) }
 
   /// Returns a message whose commands, which are in backticks, appear as code.
+  ///
+  /// A message can quote a host's log, where backticks need not be pairs. So code must be on one
+  /// line, and must neither start nor end with a space.
   private func prose(_ message: String) -> String {
-    text(message).replacing(#/`([^`]+)`/#) { "<code>\($0.output.1)</code>" }
+    text(message).replacing(#/`(?!\s)([^`\n]*[^`\s])`/#) { "<code>\($0.output.1)</code>" }
   }
 
   private var head: [String] {

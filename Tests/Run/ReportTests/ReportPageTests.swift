@@ -102,6 +102,24 @@ import Testing
     #expect(page.contains("&lt;script&gt;"))
   }
 
+  @Test(arguments: [
+    ("run `a`, or `b c`", "run <code>a</code>, or <code>b c</code>"),
+    ("`</code><b>&`", "<code>&lt;/code&gt;&lt;b&gt;&amp;</code>"),
+    ("no chain `A' in `nat'", "no chain `A&#39; in `nat&#39;"),
+    ("no chain `A'; run `up`", "no chain `A&#39;; run <code>up</code>"),
+  ])
+  func onlyPairsOfBackticksBecomeCode(message: String, html: String) {
+    let page = ReportPage(report(problem: message, difference: message)).html
+    #expect(page.contains("<li>a: \(html)</li>"))
+    #expect(page.contains("\"Evidence\">\(html)</td>"))
+    #expect(page.contains("\"Remedies\">\(html)</td>"))
+    #expect(page.contains("<pre>\(html)</pre>"))
+  }
+
+  @Test func codeDoesNotSpanLines() {
+    #expect(ReportPage(report(difference: "a`b\nc`d")).html.contains("<pre>a`b\nc`d</pre>"))
+  }
+
   @Test func theHistoryShowsWhatARunPrinted() {
     var report = report(problem: "run `kubewright up`")
     report.runs[0].upgrade = ("v1.33.4", "v1.34.3")
