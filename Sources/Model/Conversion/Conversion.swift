@@ -71,8 +71,8 @@ package struct Conversion: Sendable {
     Self.setRelease(tool.version, chosen: choices.release, root: root, &draft)
     try Task.checkCancellation()
     try tool.convert(into: &draft, choices: choices)
-    draft.withdrawFormerDNS()
-    draft.warnOfCalicosDataPlane(at: root)
+    NetworkConverter.withdrawFormerDNS(in: &draft)
+    PodNetworkConverter.warnOfCalicosDataPlane(at: root, in: &draft)
     let pki = SpecPath("pki")
     let hasLifetimes: Bool = draft.has(pki["leafHours"]) || draft.has(pki["authorityHours"])
     if !hasLifetimes { draft.set(pki["hostHours"], .integer(SpecExample.hostHours)) }

@@ -21,6 +21,13 @@ struct Draft {
     let refused: Refused
   }
 
+  static let hosts = SpecPath("hosts")
+  static let controlPlane = SpecPath("controlPlane")
+  static let network = SpecPath("network")
+  static let controlPlaneTaint: JSONValue = "node-role.kubernetes.io/control-plane:NoSchedule"
+  static let oneValue = "the spec has one value for all nodes"
+  static let mirrorAdvice = "name mirrors in spec.registries and spec.artifacts.sources"
+
   /// In the order of the spec; the assignments of one slot give one path the same value.
   private var slots: [[Assignment]] = []
   private var slotsOfPaths: [SpecPath: [Int]] = [:]
@@ -59,6 +66,24 @@ struct Draft {
   /// Sets a text as it is written, if there is one.
   mutating func copy(_ source: Source?, to path: SpecPath, _ refused: Refused = .leftOut) {
     if let text = source?.text { set(path, .string(text), from: source, refused) }
+  }
+
+  /// Sets a duration of Go, such as `8760h0m0s`, as a number of units of `unit` seconds.
+  mutating func set(_ path: SpecPath, duration source: Source?, unit: Int) {
+    leaveOut(source, "spec.\(path) needs a whole number")
+    guard let match = source?.text?.wholeMatch(of: /(?:(\d{1,9})h)?(?:(\d{1,9})m)?(?:(\d{1,9})s)?/)
+    else { return }
+    var seconds = 0
+    for part in [match.output.1, match.output.2, match.output.3] {
+      seconds = seconds * 60 + (Int(part ?? "") ?? 0)
+    }
+    if seconds % unit == 0 { set(path, .integer(seconds / unit), from: source) }
+  }
+
+  /// Returns a number or a Boolean without quotes, if it reads the same then.
+  static func scalar(_ text: String) -> JSONValue {
+    if let number = Int32(text), "\(number)" == text { return .integer(Int(number)) }
+    return Bool(text).map(JSONValue.bool) ?? .string(text)
   }
 
   /// Adds an item to a list, unless the list has it.
@@ -101,6 +126,13 @@ struct Draft {
   /// Returns what was last set at, or added to, exactly this path.
   func value(at path: SpecPath) -> JSONValue? {
     slotsOfPaths[path]?.last.flatMap { slots[$0].last?.value }
+  }
+
+  /// The path of the first entry of `charts` that is free.
+  var nextChart: SpecPath {
+    var index: Int = 0
+    while has(SpecPath("charts")[index]["name"]) { index += 1 }
+    return SpecPath("charts")[index]
   }
 
   /// Whether the value at this path comes from the files.

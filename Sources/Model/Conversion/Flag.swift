@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import YAML
-
 /// A flag of a program, wherever an installer keeps it.
 struct Flag {
   /// Without dashes.
@@ -19,96 +17,5 @@ struct Flag {
   static func pair(_ text: String) -> (key: String, value: String) {
     let key = text.prefix { $0 != "=" }
     return (String(key), String(text.dropFirst(key.count + 1)))
-  }
-}
-
-/// Reading flags settles nothing: each becomes a leaf that needs a fate of its own.
-extension Draft {
-  /// Returns the flags of a mapping, or of a list of `name=value` or `{name: …, value: …}`.
-  mutating func flags(in source: Source?) -> [Flag] {
-    var flags: [Flag] = []
-    for (name, value) in source?.members ?? [] where !value.node.isNull {
-      guard let text = value.node.text else { continue }
-      flags.append(Flag(name: String(name.drop { $0 == "-" }), value: text, source: value))
-    }
-    for item in source?.items ?? [] {
-      if let text = item.text {
-        flags.append(flag(text, 0, at: item, madeOf: [item]))
-      } else if let name = item["name"], let value = item["value"], let key = name.text,
-        let text = value.node.text
-      {
-        flags.append(flag("\(key)=\(text)", 0, at: item, madeOf: [name, value]))
-      }
-    }
-    return flags
-  }
-
-  /// Returns the flags of a command line, in one text or in a list: `--a=1 --b 2 --c="--d=3 --e"`.
-  mutating func flags(inWords source: Source?) -> [Flag] {
-    var words: [(text: String, source: Source)] = []
-    for item in source?.items ?? [] {
-      for word in Self.words(item.text ?? "") { words.append((word, item)) }
-    }
-    var rest = words[...]
-    var flags: [Flag] = []
-    while let word = rest.popFirst() {
-      let (index, place) = (rest.startIndex, word.source)
-      if !word.text.hasPrefix("-") {
-        ledger.divide(place, into: place.piece(index, word.text, named: "a word that is no flag"))
-      } else if !word.text.contains("="), let next = rest.first,
-        !next.text.hasPrefix("-") || word.text.hasSuffix("-args")
-      {
-        rest.removeFirst()
-        flags.append(
-          flag("\(word.text)=\(next.text)", index, at: place, madeOf: [place, next.source])
-        )
-      } else {
-        flags.append(flag(word.text, index, at: place, madeOf: [place]))
-      }
-    }
-    return flags
-  }
-
-  /// Returns the names in a list or between commas; warnings quote them, so they are no secrets.
-  mutating func names(in source: Source?) -> [Source] {
-    var names: [Source] = []
-    for item in source?.items ?? [] {
-      for name in Flag(name: "", value: item.text ?? "", source: item).list {
-        let piece = item.piece(names.count, name, named: name)
-        ledger.divide(item, into: piece)
-        names.append(piece)
-      }
-    }
-    return names
-  }
-
-  private mutating func flag(
-    _ text: String,
-    _ index: Int,
-    at place: Source,
-    madeOf leaves: [Source]
-  ) -> Flag {
-    let (name, written) = Flag.pair(String(text.drop { $0 == "-" }))
-    let value = text.contains("=") ? written : "true"
-    let piece = place.piece(index, value, named: "--\(name.prefix { !$0.isWhitespace })")
-    for leaf in leaves { ledger.divide(leaf, into: piece) }
-    return Flag(name: name, value: value, source: piece)
-  }
-
-  private static func words(_ text: String) -> [String] {
-    var words = [""]
-    var quote: Character?
-    for character in text {
-      if character == quote {
-        quote = nil
-      } else if quote == nil, character == "\"" || character == "'" {
-        quote = character
-      } else if quote == nil, character.isWhitespace {
-        words.append("")
-      } else {
-        words[words.count - 1].append(character)
-      }
-    }
-    return words.filter { !$0.isEmpty }
   }
 }

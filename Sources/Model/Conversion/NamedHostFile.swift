@@ -25,7 +25,7 @@ struct NamedHostFile {
   func add(to draft: inout Draft) {
     guard draft.has(program["flags"][flag.name]) else { return }
     let copy: String = "host-files" + flag.value
-    for host in draft.hostPaths where runs(on: host, draft) {
+    for host in HostConverter.hostPaths(in: draft) where runs(on: host, draft) {
       draft.add(
         host["system"]["files"],
         ["path": .string(flag.value), "from": .string(copy)],
@@ -37,7 +37,7 @@ struct NamedHostFile {
   }
 
   private func runs(on host: SpecPath, _ draft: Draft) -> Bool {
-    let roles: [Role] = draft.roles(of: host)
+    let roles: [Role] = HostConverter.roles(of: host, in: draft)
     if program == SpecPath("etcd") { return roles.contains(.etcd) }
     if program.steps.first == Draft.controlPlane.steps.first {
       return roles.contains(.controlPlane)

@@ -40,9 +40,10 @@ struct K0sctl: Tool {
     api(&draft)
     storage(&draft)
     for program in ["controllerManager", "scheduler"] {
-      draft.set(
-        flags: draft.flags(in: config?[program]?["extraArgs"]),
-        of: Draft.controlPlane[program]
+      FlagConverter.set(
+        flags: FlagReader.flags(in: config?[program]?["extraArgs"], &draft),
+        of: Draft.controlPlane[program],
+        in: &draft
       )
     }
     for gate in config?["featureGates"]?.items ?? [] {
@@ -60,7 +61,7 @@ struct K0sctl: Tool {
       draft.set(SpecPath("upgrade", "pods"), "stay", from: drain?["enabled"])
     }
     charts(&draft)
-    draft.keepSwap()
+    HostConverter.keepSwap(in: &draft)
     var hosts = K0sctlHosts(
       profiles: config?["workerProfiles"]?.items ?? [],
       folder: choices.folder
@@ -70,8 +71,8 @@ struct K0sctl: Tool {
       hosts.convert(host, into: &draft)
     }
     draft.leaveOut(config?["workerProfiles"], "no host uses it")
-    draft.set(externalEtcd: config?["storage"]?["etcd"]?["externalCluster"])
-    draft.remarkOnNames(at: root)
+    HostConverter.set(externalEtcd: config?["storage"]?["etcd"]?["externalCluster"], in: &draft)
+    HostConverter.remarkOnNames(at: root, in: &draft)
     addresses(&draft)
     for leaf in root.leaves + (own?.leaves ?? []) where draft.ledger.isSettled(leaf) {
       guard let text = leaf.text, text.contains("$"), text.contains(/\$[{A-Za-z_$]/) else {
@@ -109,7 +110,7 @@ struct K0sctl: Tool {
       host["privateAddress"]?.text ?? (host["ssh"] ?? host["openSSH"])?["address"]?.text
     }
     let api = config?["api"]?["address"]
-    draft.add(names: api)
+    NetworkConverter.add(names: api, in: &draft)
     for source in [api, config?["storage"]?["etcd"]?["peerAddress"]] {
       guard let address = source?.text,
         !known.contains(where: { draft.same(source, as: .string($0)) })
@@ -130,35 +131,41 @@ struct K0sctl: Tool {
     if balancing?["enabled"]?.isTrue == true, let address = virtual?.text {
       let value = JSONValue.string(String(address.prefix { $0 != "/" }))
       draft.set(Draft.controlPlane["virtualIP"], value, from: [virtual, balancing?["enabled"]])
-      draft.add(names: api?["externalAddress"])
+      NetworkConverter.add(names: api?["externalAddress"], in: &draft)
     } else if let host = api?["externalAddress"]?.text {
       let endpoint = Endpoint(host: host, port: port)
       draft.set(Draft.controlPlane["endpoint"], "\(endpoint)", from: api?["externalAddress"], .kept)
     }
-    draft.add(names: api?["sans"])
+    NetworkConverter.add(names: api?["sans"], in: &draft)
     draft.skip(api, "k0sApiPort")
     for ca in [config?["storage"]?["etcd"]?["ca"], api?["ca"]] {
       draft.set(SpecPath("pki", "authorityHours"), duration: ca?["expiresAfter"], unit: 3600)
       draft.set(SpecPath("pki", "leafHours"), duration: ca?["certificatesExpireAfter"], unit: 3600)
     }
-    draft.set(flags: draft.flags(in: api?["extraArgs"]), of: Draft.controlPlane["apiServer"])
+    FlagConverter.set(
+      flags: FlagReader.flags(in: api?["extraArgs"], &draft),
+      of: Draft.controlPlane["apiServer"],
+      in: &draft
+    )
   }
 
   private func network(_ draft: inout Draft) {
     let network = config?["network"]
     let second = network?["dualStack"].flatMap { $0["enabled"]?.isTrue == true ? $0 : nil }
     draft.same(network?["dualStack"]?["enabled"], as: .bool(second?["IPv6podCIDR"]?.text != nil))
-    draft.set(
+    NetworkConverter.set(
       network: "podCIDR",
       network?["podCIDR"],
       second?["IPv6podCIDR"],
-      usual: "10.244.0.0/16"
+      usual: "10.244.0.0/16",
+      in: &draft
     )
-    draft.set(
+    NetworkConverter.set(
       network: "serviceCIDR",
       network?["serviceCIDR"],
       second?["IPv6serviceCIDR"],
-      usual: "10.96.0.0/12"
+      usual: "10.96.0.0/12",
+      in: &draft
     )
     draft.copy(network?["clusterDomain"], to: Draft.network["dnsDomain"], .kept)
     draft.skip(network, "nodeLocalLoadBalancing", "calico")
@@ -177,11 +184,11 @@ struct K0sctl: Tool {
           + "network has no BGP, and needs hosts in one subnet; docs/pod-networks.md has others"
       )
     } else if provider == "calico" {
-      draft.set(podNetwork: provider, from: [place], root: root)
+      PodNetworkConverter.set(podNetwork: provider, from: [place], root: root, in: &draft)
       draft.leaveOut(network?["calico"], "these are values of Calico's chart")
     } else {
       draft.set(Draft.network["cni"]["type"], "none", from: provider == "custom" ? place : nil)
-      draft.remark(place, Draft.noPodNetwork)
+      draft.remark(place, PodNetworkConverter.noPodNetwork)
     }
     let proxy = network?["kubeProxy"]
     let path = Draft.network["proxy"]
@@ -190,7 +197,7 @@ struct K0sctl: Tool {
       return draft.set(path["mode"], "none", from: proxy?["disabled"], .kept)
     }
     draft.copy(proxy?["mode"], to: path["mode"])
-    draft.set(fields: proxy, at: path["config"], except: "disabled", "mode")
+    FieldConverter.set(fields: proxy, at: path["config"], except: "disabled", "mode", in: &draft)
   }
 
   private func storage(_ draft: inout Draft) {
@@ -198,7 +205,11 @@ struct K0sctl: Tool {
     for key in ["type", "kine"] {
       draft.leaveOut(storage?[key], "Kubewright keeps the data in etcd")
     }
-    draft.set(flags: draft.flags(in: storage?["etcd"]?["extraArgs"]), of: SpecPath("etcd"))
+    FlagConverter.set(
+      flags: FlagReader.flags(in: storage?["etcd"]?["extraArgs"], &draft),
+      of: SpecPath("etcd"),
+      in: &draft
+    )
   }
 
   private func charts(_ draft: inout Draft) {

@@ -41,7 +41,7 @@ struct K0sctlHosts {
     }
     draft.skip(host, "os", "uploadBinary", "k0sBinaryPath", "k0sDownloadURL", "k0sInstallPath")
     draft.copy(host["privateAddress"], to: path["nodeIP"], .kept)
-    let flags = draft.flags(inWords: host["installFlags"])
+    let flags = FlagReader.flags(inWords: host["installFlags"], &draft)
     roles(host, flags, path, &draft)
     profile(flags, path, &draft)
     for flag in flags { install(flag, path, &draft) }
@@ -50,7 +50,7 @@ struct K0sctlHosts {
     }
     draft.leaveOut(host["privateInterface"], "the host has a nodeIP")
     if login != nil || !draft.same(host["localhost"]?["enabled"], as: true) {
-      draft.requireSSH(of: path)
+      HostConverter.requireSSH(of: path, in: &draft)
     } else {
       draft.warn(host["localhost"], "\(name) is the computer that runs kubewright: it has no ssh")
     }
@@ -92,7 +92,7 @@ struct K0sctlHosts {
     let user = bastion["user"]?.text ?? "root"
     draft.set(
       path["jump"],
-      Draft.jump(user: user, address: address, port: bastion["port"]?.text),
+      HostConverter.jump(user: user, address: address, port: bastion["port"]?.text),
       from: [bastion["user"], bastion["address"], bastion["port"]],
       .kept
     )
@@ -130,12 +130,18 @@ struct K0sctlHosts {
     draft.set(path["group"], .string(name), from: [flag?.source, profile["name"]], .kept)
     guard !draft.has(SpecPath("groups", name)) else { return }
     draft.set(SpecPath("groups", name), [:], .kept)
-    draft.set(fields: profile["values"], at: SpecPath("groups", name, "kubelet", "config"))
+    FieldConverter.set(
+      fields: profile["values"],
+      at: SpecPath("groups", name, "kubelet", "config"),
+      in: &draft
+    )
   }
 
   /// Converts a flag of `k0s install`.
   private func install(_ flag: Flag, _ path: SpecPath, _ draft: inout Draft) {
-    func kubelet(_ flags: [Flag]) { draft.set(flags: flags, of: path["kubelet"], host: path) }
+    func kubelet(_ flags: [Flag]) {
+      FlagConverter.set(flags: flags, of: path["kubelet"], host: path, in: &draft)
+    }
     func kubelet(_ name: String, _ value: String) {
       kubelet([Flag(name: name, value: value, source: flag.source)])
     }
@@ -145,10 +151,10 @@ struct K0sctlHosts {
     case "taints": kubelet("register-with-taints", flag.value)
     case "enable-cloud-provider" where flag.value == "true": kubelet("cloud-provider", "external")
     case "kubelet-extra-args":
-      let flags = draft.flags(inWords: flag.source)
+      let flags = FlagReader.flags(inWords: flag.source, &draft)
       kubelet(flags)
     case "disable-components":
-      for name in draft.names(in: flag.source) { disable(name, &draft) }
+      for name in FlagReader.names(in: flag.source, &draft) { disable(name, &draft) }
     default: draft.leaveOut(flag.source, "it is a flag of k0s")
     }
   }
@@ -203,8 +209,10 @@ struct K0sctlHosts {
 
   private func proxy(_ environment: Source?, _ draft: inout Draft) {
     for key in ["HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy"] {
-      draft.set(proxy: environment?[key])
+      ProxyConverter.set(proxy: environment?[key], in: &draft)
     }
-    for key in ["NO_PROXY", "no_proxy"] { draft.add(noProxy: environment?[key]) }
+    for key in ["NO_PROXY", "no_proxy"] {
+      ProxyConverter.add(noProxy: environment?[key], in: &draft)
+    }
   }
 }

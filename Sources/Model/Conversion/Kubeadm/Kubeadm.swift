@@ -50,7 +50,7 @@ struct Kubeadm: Tool {
     kubelet(&draft)
     for phase in first("InitConfiguration")?["skipPhases"]?.items ?? [] { skip(phase, &draft) }
     hosts.convert(into: &draft, logins: choices.logins)
-    draft.set(externalEtcd: cluster?["etcd"]?["external"])
+    HostConverter.set(externalEtcd: cluster?["etcd"]?["external"], in: &draft)
   }
 
   /// API servers listen on `bindPort`, whatever port the endpoint has.
@@ -72,14 +72,15 @@ struct Kubeadm: Tool {
 
   private func kubelet(_ draft: inout Draft) {
     let kubelet = first("KubeletConfiguration")
-    draft.set(
+    FieldConverter.set(
       fields: kubelet,
       at: SpecPath("hostDefaults", "kubelet", "config"),
       usual: KubeadmDefaults.kubelet,
       except: "staticPodPath",
-      "rotateCertificates"
+      "rotateCertificates",
+      in: &draft
     )
-    if kubelet?["failSwapOn"]?.node.value.bool == false { draft.keepSwap() }
+    if kubelet?["failSwapOn"]?.node.value.bool == false { HostConverter.keepSwap(in: &draft) }
     draft.same(kubelet, keys: ["staticPodPath": "", "rotateCertificates": false])
     draft.leaveOut(
       kubelet?["rotateCertificates"],
@@ -91,20 +92,28 @@ struct Kubeadm: Tool {
   }
 
   private func controlPlane(_ draft: inout Draft) {
-    draft.add(names: cluster?["apiServer"]?["certSANs"])
+    NetworkConverter.add(names: cluster?["apiServer"]?["certSANs"], in: &draft)
     draft.skip(cluster, "certificatesDir", "useHyperKubeImage")
     draft.same(cluster?["imageRepository"], as: "registry.k8s.io", "k8s.gcr.io")
     draft.leaveOut(cluster?["imageRepository"], Draft.mirrorAdvice)
     draft.skip(cluster?["apiServer"], "timeoutForControlPlane")
     for name in ["apiServer", "controllerManager", "scheduler"] {
-      draft.set(flags: draft.flags(in: cluster?[name]?["extraArgs"]), of: Draft.controlPlane[name])
+      FlagConverter.set(
+        flags: FlagReader.flags(in: cluster?[name]?["extraArgs"], &draft),
+        of: Draft.controlPlane[name],
+        in: &draft
+      )
       draft.leaveOut(
         cluster?[name]?["extraVolumes"],
         "the program sees the host's files, and system.files puts them there"
       )
     }
     let etcd = cluster?["etcd"]?["local"]
-    draft.set(flags: draft.flags(in: etcd?["extraArgs"]), of: SpecPath("etcd"))
+    FlagConverter.set(
+      flags: FlagReader.flags(in: etcd?["extraArgs"], &draft),
+      of: SpecPath("etcd"),
+      in: &draft
+    )
     draft.leaveOut(etcd?["dataDir"], "mount the disk at /var/lib/etcd instead")
     let periods = [
       ("caCertificateValidityPeriod", "authorityHours"), ("certificateValidityPeriod", "leafHours"),
@@ -120,16 +129,27 @@ struct Kubeadm: Tool {
 
   private func network(_ draft: inout Draft) {
     let networking = cluster?["networking"]
-    draft.set(network: "podCIDR", networking?["podSubnet"])
-    draft.set(network: "serviceCIDR", networking?["serviceSubnet"], usual: "10.96.0.0/12")
+    NetworkConverter.set(network: "podCIDR", networking?["podSubnet"], in: &draft)
+    NetworkConverter.set(
+      network: "serviceCIDR",
+      networking?["serviceSubnet"],
+      usual: "10.96.0.0/12",
+      in: &draft
+    )
     draft.copy(networking?["dnsDomain"], to: Draft.network["dnsDomain"], .kept)
     draft.set(Draft.network["cni"]["type"], "none")
-    draft.remark(networking ?? cluster ?? documents.first, Draft.noPodNetwork)
+    draft.remark(networking ?? cluster ?? documents.first, PodNetworkConverter.noPodNetwork)
     let proxy = first("KubeProxyConfiguration")
     let path = Draft.network["proxy"]
     draft.copy(proxy?["mode"], to: path["mode"])
     draft.same(proxy?["mode"], as: "")
-    draft.set(fields: proxy, at: path["config"], usual: KubeadmDefaults.proxy, except: "mode")
+    FieldConverter.set(
+      fields: proxy,
+      at: path["config"],
+      usual: KubeadmDefaults.proxy,
+      except: "mode",
+      in: &draft
+    )
     for (key, path) in [("proxy", path["mode"]), ("dns", SpecPath("addons", "dns", "type"))] {
       let disabled = cluster?[key]?["disabled"]
       draft.same(disabled, as: false)

@@ -78,9 +78,9 @@ struct KubeadmHosts {
       let text = draft.value(at: Draft.hosts[index]["nodeIP"])?.string ?? ""
       return text.split(separator: ",").map { $0.lowercased() }
     }
-    for (index, login) in Draft.pair(logins, with: addresses).enumerated() {
-      if let login { draft.set(ssh: login, of: Draft.hosts[index]) }
-      draft.requireSSH(of: Draft.hosts[index])
+    for (index, login) in HostConverter.pair(logins, with: addresses).enumerated() {
+      if let login { HostConverter.set(ssh: login, of: Draft.hosts[index], in: &draft) }
+      HostConverter.requireSSH(of: Draft.hosts[index], in: &draft)
     }
     if hosts.count > 1, hosts.allSatisfy(\.isServer), hosts.allSatisfy(isTainted) {
       draft.warn(
@@ -88,7 +88,7 @@ struct KubeadmHosts {
         "all hosts are tainted control planes: for your pods, add a worker or remove the taints"
       )
     }
-    draft.remarkOnNames(at: root)
+    HostConverter.remarkOnNames(at: root, in: &draft)
     guard logins.isEmpty else { return }
     draft.remark(
       nodes.first ?? root,
@@ -117,13 +117,14 @@ struct KubeadmHosts {
       draft.remark(registration, "\(hosts.count) hosts get these settings, as the group \(group)")
       for host in hosts { draft.set(host["group"], .string(group), .kept) }
     }
-    let flags = draft.flags(in: registration?["kubeletExtraArgs"])
+    let flags = FlagReader.flags(in: registration?["kubeletExtraArgs"], &draft)
     taints(registration?["taints"], isServer: server != nil, shared, &draft)
     runtime(registration?["criSocket"], shared, &draft)
-    draft.set(
+    FlagConverter.set(
       flags: flags.filter { !Self.ownFlags.contains($0.name) },
       of: shared["kubelet"],
-      host: shared
+      host: shared,
+      in: &draft
     )
 
     let own = flags.filter { Self.ownFlags.contains($0.name) }
@@ -139,7 +140,7 @@ struct KubeadmHosts {
     if let text = name?.text {
       draft.set(first["name"], .string(text.lowercased()), from: name, .kept)
     }
-    draft.set(flags: own, of: first["kubelet"], host: first)
+    FlagConverter.set(flags: own, of: first["kubelet"], host: first, in: &draft)
     guard isChosen else { return }
     guard let nodeIP = draft.value(at: first["nodeIP"])?.string else {
       return draft.copy(address, to: first["nodeIP"], .kept)
@@ -147,7 +148,7 @@ struct KubeadmHosts {
     guard address?.text != nil,
       !draft.same(address, as: .string(String(nodeIP.prefix { $0 != "," })))
     else { return }
-    draft.add(names: address)
+    NetworkConverter.add(names: address, in: &draft)
     draft.warn(address, "is only a name in the certificate: the API server advertises the nodeIP")
   }
 
@@ -171,7 +172,7 @@ struct KubeadmHosts {
     case "/run/containerd/containerd.sock": draft.same(socket, as: .string(text))
     case "/run/crio/crio.sock": draft.set(path["runtime"]["engine"], "crio", from: socket)
     case "/run/dockershim.sock", "/run/cri-dockerd.sock":
-      draft.set(engine: "docker", of: path, from: socket)
+      HostConverter.set(engine: "docker", of: path, from: socket, in: &draft)
     default: draft.leaveOut(socket, "the socket follows from the host's runtime.engine")
     }
   }

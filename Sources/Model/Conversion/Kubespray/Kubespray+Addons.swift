@@ -52,7 +52,7 @@ extension Kubespray {
     }
     func entry(_ url: String, from source: Source?) -> SpecPath {
       let name = String(bare(url).prefix { $0 != "/" })
-      let path = draft.registry(name, from: source)
+      let path = RegistryConverter.registry(name, from: source, in: &draft)
       if url.hasPrefix("http://") { draft.set(path["protocol"], "http", from: source) }
       return path
     }
@@ -65,7 +65,7 @@ extension Kubespray {
         )
       }
       let path = entry(registry, from: named)
-      let place = Draft.registryName(bare(url).replacing(#/[/]v2(?=/|$)/#, with: ""))
+      let place = RegistryConverter.registryName(bare(url).replacing(#/[/]v2(?=/|$)/#, with: ""))
       if url.hasPrefix("http://") || place == registry { _ = entry(url, from: source) }
       if place != registry { draft.add(path["mirrors"], .string(place), from: source) }
     }
@@ -87,7 +87,14 @@ extension Kubespray {
       else { continue }
       let path = entry(url, from: item["registry"])
       let sources = [item["username"], item["password"]]
-      draft.set(login: path, name: bare(url), user: user, password: password, from: sources)
+      Secrets.set(
+        login: path,
+        name: bare(url),
+        user: user,
+        password: password,
+        from: sources,
+        in: &draft
+      )
     }
   }
 }

@@ -43,7 +43,7 @@ extension Kubespray {
 
   func convertControlPlane(_ draft: inout Draft) {
     setEndpoint(&draft)
-    draft.add(names: self["supplementary_addresses_in_ssl_keys"])
+    NetworkConverter.add(names: self["supplementary_addresses_in_ssl_keys"], in: &draft)
     var server = flags(Self.apiServer)
     if !draft.same(self["event_ttl_duration"], as: "1h0m0s") {
       server += flags(["event_ttl_duration": "event-ttl"])
@@ -59,9 +59,9 @@ extension Kubespray {
       ("scheduler", "scheduler", []),
     ]
     for (ours, theirs, named) in programs {
-      let extra = draft.flags(in: self["kube_kubeadm_\(theirs)_extra_args"])
+      let extra = FlagReader.flags(in: self["kube_kubeadm_\(theirs)_extra_args"], &draft)
       for list in [named + flags(Self.tls), extra] {
-        draft.set(flags: list, of: Draft.controlPlane[ours])
+        FlagConverter.set(flags: list, of: Draft.controlPlane[ours], in: &draft)
       }
     }
     for source in Self.gatePrefixes.compactMap({ self["\($0)_feature_gates"] })
@@ -69,13 +69,13 @@ extension Kubespray {
       let gates: [Flag] = source.items.compactMap { item in
         item.text.map { Flag(name: "feature-gates", value: $0, source: item) }
       }
-      draft.set(flags: gates, of: Draft.controlPlane["apiServer"])
+      FlagConverter.set(flags: gates, of: Draft.controlPlane["apiServer"], in: &draft)
       draft.remark(source, "all programs get these gates")
     }
     if !isOn("drain_nodes", &draft, usually: true) {
       draft.set(SpecPath("upgrade", "pods"), "stay")
     }
-    draft.set(flags: flags(Self.etcd), of: SpecPath("etcd"))
+    FlagConverter.set(flags: flags(Self.etcd), of: SpecPath("etcd"), in: &draft)
     if isOn("kube_encrypt_secret_data", &draft) {
       draft.copy(self["kube_encryption_algorithm"], to: SpecPath("secretsEncryption", "provider"))
     }
@@ -124,13 +124,13 @@ extension Kubespray {
       draft.same(self["kube_vip_arp_enabled"], as: true)
       draft.same(balancer, keys: ["address": .string(text), "port": .string(apiPort)])
       draft.leaveOut(balancer, "the API is at the virtual IP, on the port of the API servers")
-      draft.add(names: domain)
+      NetworkConverter.add(names: domain, in: &draft)
     } else if balancer != nil, let host = domain?.text ?? address?.text {
       port = balancer?["port"]?.text ?? apiPort
       let endpoint = host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
       let sources = [domain, balancer?["port"]]
       draft.set(Draft.controlPlane["endpoint"], .string(endpoint), from: sources, .kept)
-      draft.add(names: address)
+      NetworkConverter.add(names: address, in: &draft)
       if let ip = address?.text, IPAddress(ip) != nil, IPAddress(host) == nil {
         // Older releases of kubespray write the name to /etc/hosts, so DNS may not know it.
         let alias: JSONValue = ["ip": .string(ip), "hostnames": .strings([host])]
@@ -140,7 +140,7 @@ extension Kubespray {
         draft.remark(domain, "your machine must resolve this name too")
       }
     } else {
-      draft.add(names: domain)
+      NetworkConverter.add(names: domain, in: &draft)
     }
     if apiPort == port {
       draft.same(listener, as: .string(port))

@@ -108,7 +108,7 @@ extension Kubespray {
     _ draft: inout Draft
   ) {
     let (user, port) = (ssh("user", bastion) ?? ssh("user", host), ssh("port", bastion))
-    let jump = Draft.jump(user: user?.text, address: address(bastion), port: port?.text)
+    let jump = HostConverter.jump(user: user?.text, address: address(bastion), port: port?.text)
     draft.set(path["jump"], jump, from: [ssh("address", bastion), user, port], .kept)
     draft.warn(ssh("identityFile", bastion), "add the bastion's key to your agent or to ssh_config")
   }
@@ -167,7 +167,7 @@ extension Kubespray {
     if engine?.text == nil || draft.same(engine, as: "containerd") {
       draft.copy(own["containerd_storage_dir"], to: path["runtime"]["containerd"]["root"])
     } else {
-      draft.set(engine: engine?.text ?? "", of: path, from: engine)
+      HostConverter.set(engine: engine?.text ?? "", of: path, from: engine, in: &draft)
     }
     if let swap = own["kubelet_fail_swap_on"], let fails = swap.ansibleBool {
       draft.set(path["system"]["swap"], fails ? "disable" : "keep", from: swap)
@@ -186,9 +186,9 @@ extension Kubespray {
         draft.copy(own[name], to: config["\(scope)Reserved"][resource])
       }
     }
-    draft.set(fields: own["eviction_hard"], at: config["evictionHard"])
-    draft.set(fields: own["kubelet_config_extra_args"], at: config)
-    let flags = draft.flags(inWords: own["kubelet_custom_flags"])
-    draft.set(flags: flags, of: path["kubelet"], host: path)
+    FieldConverter.set(fields: own["eviction_hard"], at: config["evictionHard"], in: &draft)
+    FieldConverter.set(fields: own["kubelet_config_extra_args"], at: config, in: &draft)
+    let flags = FlagReader.flags(inWords: own["kubelet_custom_flags"], &draft)
+    FlagConverter.set(flags: flags, of: path["kubelet"], host: path, in: &draft)
   }
 }

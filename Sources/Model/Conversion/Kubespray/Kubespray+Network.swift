@@ -51,7 +51,7 @@ extension Kubespray {
       let texts = zip(sources, used).map { source, family -> String in
         source == nil ? family[keyPath: usual] : source?.text ?? ""
       }
-      let value = Draft.scalar(texts.map(Draft.masked).joined(separator: ","))
+      let value = Draft.scalar(texts.map(NetworkConverter.masked).joined(separator: ","))
       draft.set(Draft.network[key], value, from: sources, .kept)
     }
     let domain = self["dns_domain"] ?? self["cluster_name"]
@@ -61,18 +61,20 @@ extension Kubespray {
     draft.same(self["cluster_name"], as: .string(domain?.text ?? ""))
     setPodNetwork(&draft)
     setKubeProxy(&draft)
-    for name in ["https_proxy", "http_proxy"] { draft.set(proxy: self[name]) }
-    for name in ["no_proxy", "additional_no_proxy"] { draft.add(noProxy: self[name]) }
+    for name in ["https_proxy", "http_proxy"] { ProxyConverter.set(proxy: self[name], in: &draft) }
+    for name in ["no_proxy", "additional_no_proxy"] {
+      ProxyConverter.add(noProxy: self[name], in: &draft)
+    }
   }
 
   private func setPodNetwork(_ draft: inout Draft) {
     let (plugin, path) = (self["kube_network_plugin"], Draft.network["cni"])
     switch podNetwork {
     case "calico", "cilium", "flannel", "none":
-      draft.set(podNetwork: podNetwork, from: [plugin], root: root)
+      PodNetworkConverter.set(podNetwork: podNetwork, from: [plugin], root: root, in: &draft)
     case "cni":
       draft.set(path["type"], "none", from: plugin)
-      draft.remark(plugin, Draft.noPodNetwork)
+      draft.remark(plugin, PodNetworkConverter.noPodNetwork)
     case "kube-router":
       draft.set(Draft.network["policy"], "kube-router", from: plugin)
       draft.warn(plugin, "the spec has Kubewright's own pod network without BGP, and policies")
@@ -98,7 +100,7 @@ extension Kubespray {
     if let metrics = self["kube_proxy_metrics_bind_address"],
       !draft.same(metrics, as: "127.0.0.1:10249"), metrics.text == "0.0.0.0:10249"
     {
-      draft.openMetrics(metrics)
+      MetricsConverter.openMetrics(metrics, in: &draft)
     }
     for name in ["kube_proxy_nodeport_addresses", "kube_proxy_nodeport_addresses_cidr"] {
       for item in self[name]?.items ?? [] {

@@ -13,7 +13,7 @@ struct RancherAddons {
 
   init(_ cluster: RancherCluster, _ draft: inout Draft) {
     self.cluster = cluster
-    disabled = cluster["disable"].flatMap { draft.names(in: $0) }
+    disabled = cluster["disable"].flatMap { FlagReader.names(in: $0, &draft) }
   }
 
   /// Returns the items of `disable` that name a component.
@@ -75,7 +75,7 @@ struct RancherAddons {
   private func choice(_ key: String, known: [String], usual: [String], _ draft: inout Draft)
     -> (name: String, sources: [Source?])
   {
-    let written = cluster[key].flatMap { draft.names(in: $0) }
+    let written = cluster[key].flatMap { FlagReader.names(in: $0, &draft) }
     let names = written.isEmpty ? usual : written.compactMap(\.text)
     let name = names.first { known.contains($0) && off($0).isEmpty } ?? "none"
     let sources: [Source] = written.filter { $0.text == name } + known.flatMap { off($0) }
@@ -85,7 +85,12 @@ struct RancherAddons {
   private func podNetwork(_ draft: inout Draft) {
     let known = ["canal", "calico", "cilium", "flannel"]
     let (name, sources) = choice("cni", known: known, usual: ["canal"], &draft)
-    draft.set(podNetwork: name == "canal" ? "flannel" : name, from: sources, root: cluster.root)
+    PodNetworkConverter.set(
+      podNetwork: name == "canal" ? "flannel" : name,
+      from: sources,
+      root: cluster.root,
+      in: &draft
+    )
     guard name == "canal" else { return }
     draft.set(Draft.network["policy"], "kube-router")
     draft.warn(

@@ -67,7 +67,12 @@ struct RancherCluster {
     for (theirs, ours, usual) in keys {
       draft.set(Draft.network[ours], .string(usual), .kept)
       for server in servers {
-        draft.set(network: ours, server[theirs].first, server[theirs].dropFirst().first)
+        NetworkConverter.set(
+          network: ours,
+          server[theirs].first,
+          server[theirs].dropFirst().first,
+          in: &draft
+        )
       }
     }
     let services = draft.value(at: Draft.network["serviceCIDR"])?.string ?? ""
@@ -78,13 +83,15 @@ struct RancherCluster {
       draft.copy(source, to: Draft.network["dnsDomain"], .kept)
     }
     for source in self["service-node-port-range"] {
-      draft.set(nodePorts: source.text ?? "", from: source)
+      NetworkConverter.set(nodePorts: source.text ?? "", from: source, in: &draft)
     }
     for port in self["https-listen-port"] where !draft.same(port, as: 6443) {
       draft.set(Draft.controlPlane["apiPort"], Draft.scalar(port.text ?? ""), from: port, .kept)
     }
     for source in self["tls-san"] {
-      for name in draft.names(in: source) { draft.add(names: name) }
+      for name in FlagReader.names(in: source, &draft) {
+        NetworkConverter.add(names: name, in: &draft)
+      }
     }
     // Clients may use these addresses, but they still get a warning: no node has them.
     for source in self["node-external-ip"] + self["advertise-address"] {
@@ -103,7 +110,7 @@ struct RancherCluster {
     for node in nodes {
       for flag in node.flags("kube-proxy-arg", &draft) {
         if flag.name == "metrics-bind-address", ["0.0.0.0", "0.0.0.0:10249"].contains(flag.value) {
-          draft.openMetrics(flag.source)
+          MetricsConverter.openMetrics(flag.source, in: &draft)
         } else if flag.name == "bind-address" {
           draft.same(flag.source, as: "0.0.0.0")
           draft.leaveOut(flag.source, "kube-proxy takes the host's nodeIP")
@@ -127,9 +134,11 @@ struct RancherCluster {
       + server.flags("pod-security-admission-config-file", as: "admission-control-config-file")
     for (key, path) in programs {
       let flags = (path == apiServer ? files : []) + server.flags(key, &draft)
-      draft.set(flags: flags, of: path)
+      FlagConverter.set(flags: flags, of: path, in: &draft)
     }
-    if let source = server.on("etcd-expose-metrics") { draft.openMetrics(source) }
+    if let source = server.on("etcd-expose-metrics") {
+      MetricsConverter.openMetrics(source, in: &draft)
+    }
   }
 
   private func snapshots(_ draft: inout Draft) {

@@ -27,14 +27,14 @@ struct RancherHosts {
     while hosts.count < servers { hosts.append(Host(node: nil, isServer: true)) }
     hosts += agents.map { Host(node: $0, isServer: false) }
     while hosts.count < logins.count { hosts.append(Host(node: nil, isServer: false)) }
-    let paired = Draft.pair(logins, with: hosts.map { $0.node?.addresses ?? [] })
+    let paired = HostConverter.pair(logins, with: hosts.map { $0.node?.addresses ?? [] })
     for index in hosts.indices { hosts[index].login = paired[index] }
     self.cluster = cluster
     self.hosts = hosts
   }
 
   func convert(into draft: inout Draft) throws {
-    draft.keepSwap()
+    HostConverter.keepSwap(in: &draft)
     var taken = Set(cluster.nodes.flatMap(\.addresses))
     var number: Int = 0
     for (index, host) in hosts.enumerated() {
@@ -46,7 +46,7 @@ struct RancherHosts {
       let name = source?.text?.lowercased() ?? "node-\(number)"
       taken.insert(name)
       draft.set(path["name"], .string(name), from: source, .kept)
-      if let login = host.login { draft.set(ssh: login, of: path) }
+      if let login = host.login { HostConverter.set(ssh: login, of: path, in: &draft) }
       roles(of: host, path, &draft)
       if let node = host.node {
         let role = host.isServer ? "server" : "agent"
@@ -58,9 +58,9 @@ struct RancherHosts {
         let shared = group("\(role)-\(index + 1)", of: node, path, &draft)
         settings(of: node, host: path, shared: shared ?? path, &draft)
       }
-      draft.requireSSH(of: path)
+      HostConverter.requireSSH(of: path, in: &draft)
     }
-    draft.remarkOnNames(at: cluster.root)
+    HostConverter.remarkOnNames(at: cluster.root, in: &draft)
     guard hosts.contains(where: { $0.login == nil }) else { return }
     draft.remark(
       cluster.root,
@@ -128,13 +128,13 @@ struct RancherHosts {
     for flag in node.flags("kubelet-arg", &draft) {
       switch flag.name {
       case "node-ip", "hostname-override", "provider-id":
-        draft.set(flags: [flag], of: host["kubelet"], host: host)
+        FlagConverter.set(flags: [flag], of: host["kubelet"], host: host, in: &draft)
       case "feature-gates", "cloud-provider":
         if cluster.isShared(flag, in: "kubelet-arg", &draft) { flags.append(flag) }
       default: flags.append(flag)
       }
     }
-    draft.set(flags: flags, of: shared["kubelet"], host: shared)
+    FlagConverter.set(flags: flags, of: shared["kubelet"], host: shared, in: &draft)
     if !draft.has(host["nodeIP"]) {
       draft.copy(node["flannel-iface"].last, to: shared["nodeInterface"])
     }

@@ -78,7 +78,7 @@ struct RancherNode {
   }
 
   func flags(_ key: String, _ draft: inout Draft) -> [Flag] {
-    self[key].flatMap { draft.flags(in: $0) }
+    self[key].flatMap { FlagReader.flags(in: $0, &draft) }
   }
 
   /// Returns the values of a key that stands for a flag of a program.

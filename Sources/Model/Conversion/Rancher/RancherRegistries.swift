@@ -39,7 +39,7 @@ enum RancherRegistries {
       if key.contains(where: { "*/@".contains($0) }) {
         draft.leaveOut(value, "spec.registries needs the host of each registry")
       } else {
-        found.append((Draft.registryName(key), value))
+        found.append((RegistryConverter.registryName(key), value))
       }
     }
     return found
@@ -50,15 +50,15 @@ enum RancherRegistries {
     guard let match = endpoint.text?.wholeMatch(of: form) else {
       return draft.leaveOut(endpoint, "a mirror has the form https://HOST or https://HOST/v2/PATH")
     }
-    let host = Draft.registryName(String(match.output.2))
+    let host = RegistryConverter.registryName(String(match.output.2))
     let mirror = host + String(match.output.3 ?? "")
     let isPlain = match.output.1 == "http://"
     if mirror != name {
-      let path = draft.registry(name)
+      let path = RegistryConverter.registry(name, in: &draft)
       draft.add(path["mirrors"], .string(mirror), from: endpoint)
     }
     if isPlain || mirror == name {
-      let path = draft.registry(host)
+      let path = RegistryConverter.registry(host, in: &draft)
       draft.set(path["protocol"], isPlain ? "http" : "https", from: endpoint)
     }
   }
@@ -66,13 +66,14 @@ enum RancherRegistries {
   private static func login(_ auth: Source?, at name: String, _ draft: inout Draft) {
     draft.leaveOut(auth, "a login in spec.registries has a username and a passwordFile")
     guard let user = auth?["username"]?.text, let password = auth?["password"]?.text else { return }
-    let path = draft.registry(name)
-    draft.set(
+    let path = RegistryConverter.registry(name, in: &draft)
+    Secrets.set(
       login: path,
       name: name,
       user: user,
       password: password,
-      from: [auth?["username"], auth?["password"]]
+      from: [auth?["username"], auth?["password"]],
+      in: &draft
     )
   }
 
@@ -80,7 +81,7 @@ enum RancherRegistries {
     draft.same(tls?["insecure_skip_verify"], as: false)
     draft.leaveOut(tls?["insecure_skip_verify"], "nodes verify each registry: set its caFile")
     guard let source = tls?["ca_file"], let theirs = source.text else { return }
-    let path = draft.registry(name)
+    let path = RegistryConverter.registry(name, in: &draft)
     let file = "\(Conversion.label(name))-ca.crt"
     draft.set(path["caFile"], .string(file), from: source)
     draft.warn(source, "copy \(theirs) from a host to \(file), beside the spec")

@@ -82,7 +82,7 @@ struct ContainerdTakeover {
       }
       let copy: String = account.copy("\(name)-ca.crt", text)
       if text.contains("PRIVATE KEY") { account.secrets.insert(copy) }
-      let path: SpecPath = account.draft.registry(name)
+      let path: SpecPath = RegistryConverter.registry(name, in: &account.draft)
       account.draft.set(path["caFile"], .string(copy), .kept)
       account.replace("ca_file", of: program.name)
       texts["\(name).tls.ca_file"] = .string(text)

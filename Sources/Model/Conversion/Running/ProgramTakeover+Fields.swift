@@ -101,7 +101,7 @@ extension ProgramTakeover {
       )
     }
     let settled: JSONValue = walk(config, [])
-    account.draft.set(fields: config, at: configPath, usual: settled)
+    FieldConverter.set(fields: config, at: configPath, usual: settled, in: &account.draft)
     account.draft.same(config, as: [:])
     return carried
   }
@@ -134,7 +134,7 @@ extension ProgramTakeover {
     } else if let fate = SettingOutcome.of(name, among: names) {
       apply(fate, to: name, value.string ?? value.flow, shown: shown, &account)
     } else if name == "metricsBindAddress" || name == "apiVersion" || name == "kind" {
-      // `Draft` knows them.
+      // `FieldConverter` handles these fields.
       return own.has(value, for: name, among: names)
     } else if own.has(value, for: name, among: names) || name == "failSwapOn"
       || isIdle(levels, value)

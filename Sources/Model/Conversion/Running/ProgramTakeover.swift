@@ -70,7 +70,7 @@ struct ProgramTakeover {
       account.draft.leaveOut(variable, "put the variable into a drop-in in system.files")
     }
     var carried: [String: JSONValue] = convertFields(root["config"], &account)
-    let flags: [Flag] = account.draft.flags(in: root["flags"]).filter { flag in
+    let flags: [Flag] = FlagReader.flags(in: root["flags"], &account.draft).filter { flag in
       guard !settles(flag, &account) else { return false }
       guard server != .proxy else {
         carried.merge(convertProxy(flag, &account)) { $1 }
@@ -93,7 +93,12 @@ struct ProgramTakeover {
       )
       return !carries(flag, &account)
     }
-    account.draft.set(flags: flags, of: path, host: server == .kubelet ? hostPath : nil)
+    FlagConverter.set(
+      flags: flags,
+      of: path,
+      host: server == .kubelet ? hostPath : nil,
+      in: &account.draft
+    )
     addDefaults(&account)
     switch server {
     case .kubelet: completeKubelet(&account)
@@ -161,11 +166,11 @@ struct ProgramTakeover {
   private static let ofCluster: String =
     "oidc-* audit-* service-* node-* cloud-* authentication-* enable-admission* disable-admission*"
 
-  /// The flags that `Draft` turns into keys of the spec.
+  /// The flags that `FlagConverter` turns into keys of the spec.
   private static let keyed: String =
     "audit-log-max* oidc-* cloud-provider max-pods eviction-hard bind-address"
 
-  /// Returns whether it has dealt with a flag that `Draft` cannot take as it is.
+  /// Returns whether it has dealt with a flag that `FlagConverter` cannot take as it is.
   private func carries(_ flag: Flag, _ account: inout TakeoverDraft) -> Bool {
     let (name, value, source): (String, String, Source) = (flag.name, flag.value, flag.source)
     let own: SpecPath = path["flags"][name]
@@ -179,7 +184,7 @@ struct ProgramTakeover {
       account.replace("--\(name)", of: program.name)
     case (nil, "listen-metrics-urls"):
       if flag.list.contains(where: { !$0.contains("//127.0.0.1") }) {
-        account.draft.openMetrics(source)
+        MetricsConverter.openMetrics(source, in: &account.draft)
       }
       account.change(
         "etcd serves metrics without certificates only with addons.componentMetrics, on port 2381 "
@@ -196,7 +201,7 @@ struct ProgramTakeover {
         to: own,
         &account
       )
-    case (_, "bind-address") where !Draft.opensMetrics(flag, of: path):
+    case (_, "bind-address") where !MetricsConverter.opensMetrics(flag, of: path):
       account.change("\(program.name) serves its metrics only on 127.0.0.1 (--\(name))")
     case _ where SettingOutcome.matches(name, Self.keyed) && !value.hasPrefix("/"): return false
     default:

@@ -5,41 +5,40 @@ import Spec
 import Values
 import YAML
 
-extension Draft {
+/// Converts a pod network to a preset or a chart.
+enum PodNetworkConverter {
   static let noPodNetwork: String =
     "the files install no pod network: add yours to spec.charts or spec.manifests, or remove "
     + "spec.network.cni to get Kubewright's (docs/pod-networks.md)"
 
   private static let calicoValues: String = "calico-values.yaml"
 
-  /// The path of the first entry of `charts` that is free.
-  var nextChart: SpecPath {
-    var index: Int = 0
-    while has(SpecPath("charts")[index]["name"]) { index += 1 }
-    return SpecPath("charts")[index]
-  }
-
   /// Sets the pod network's preset; for an older release, a chart that fits, or else none.
   ///
   /// A running cluster can go from `none` to a preset, but not back to an older release.
-  mutating func set(podNetwork name: String, from sources: [Source?], root: Source) {
-    let path = Self.network["cni"]["type"]
-    let version = value(at: SpecPath("kubernetes", "version"))?.string ?? ""
+  static func set(
+    podNetwork name: String,
+    from sources: [Source?],
+    root: Source,
+    in draft: inout Draft
+  ) {
+    let path = Draft.network["cni"]["type"]
+    let version = draft.value(at: SpecPath("kubernetes", "version"))?.string ?? ""
     guard let preset = CNIType(rawValue: name)?.preset, let main = preset.releases.last,
       let minor = KubernetesVersion(version)?.minor, minor < main.firstMinor
-    else { return set(path, .string(name), from: sources, .kept) }
-    set(path, "none", from: sources, .kept)
+    else { return draft.set(path, .string(name), from: sources, .kept) }
+    draft.set(path, "none", from: sources, .kept)
     let place: Source = sources.compactMap { $0 }.first ?? root
     let why: String =
       "Kubewright installs \(preset.title) only from Kubernetes \(main.firstMinor) on"
     let former: String = Catalog.standard.fact(.formerCalicoChart, at: minor)
     if name == "calico", !former.isEmpty {
-      add(calico: former, preset, main)
+      add(calico: former, preset, main, in: &draft)
       let message: String = """
         \(why), so spec.charts has the chart \(main.chart) \(former), which its makers test \
         with \(minor), and Kubewright does not: check its values, and upgrade it yourself
         """
-      return warn(place, message)
+      return draft.warn(place, message)
     }
     let message = """
       the spec has no pod network, as \(why). Set spec.kubernetes.version to \
@@ -47,27 +46,32 @@ extension Draft {
       your version of the chart \(main.chart) from \(preset.repository) to spec.charts \
       (docs/pod-networks.md)
       """
-    warn(place, message)
+    draft.warn(place, message)
   }
 
   /// The values that `set(podNetwork:)` writes need a kube-proxy with iptables or IPVS.
-  mutating func warnOfCalicosDataPlane(at root: Source) {
-    guard publicFiles.contains(where: { $0.hasSuffix(Self.calicoValues) }),
-      let mode = value(at: Self.network["proxy"]["mode"])?.string,
+  static func warnOfCalicosDataPlane(at root: Source, in draft: inout Draft) {
+    guard draft.publicFiles.contains(where: { $0.hasSuffix(calicoValues) }),
+      let mode = draft.value(at: Draft.network["proxy"]["mode"])?.string,
       ["nftables", "none"].contains(mode)
     else { return }
     let message: String = """
       Calico's default data plane does not fit network.proxy.mode \(mode): choose iptables, or \
-      configure another data plane in \(Self.calicoValues)
+      configure another data plane in \(calicoValues)
       """
-    warn(root, message)
+    draft.warn(root, message)
   }
 
   /// Adds the chart with the preset's network: VXLAN between the nodes' addresses.
-  private mutating func add(calico version: String, _ preset: Preset, _ release: Preset.Release) {
+  private static func add(
+    calico version: String,
+    _ preset: Preset,
+    _ release: Preset.Release,
+    in draft: inout Draft
+  ) {
     var lines: [String] = ["installation:", "  flexVolumePath: None", "  calicoNetwork:"]
     var pools: [String] = ["    ipPools:"]
-    for pods in networks("podCIDR", usual: "10.244.0.0/16") {
+    for pods in NetworkConverter.networks("podCIDR", usual: "10.244.0.0/16", in: draft) {
       let isIPv4: Bool = pods.family.width == 32
       lines.append("    nodeAddressAutodetectionV\(isIPv4 ? 4 : 6): {kubernetes: NodeInternalIP}")
       let pool: JSONValue = [
@@ -76,21 +80,21 @@ extension Draft {
       ]
       pools.append("      - \(pool.flow)")
     }
-    let values: JSONValue = file(Self.calicoValues, (lines + pools).map { $0 + "\n" }.joined())
-    if let name = values.string { publicFiles.insert(name) }
+    let values: JSONValue = draft.file(calicoValues, (lines + pools).map { $0 + "\n" }.joined())
+    if let name = values.string { draft.publicFiles.insert(name) }
     let chart: JSONValue = [
       "name": .string(release.name), "namespace": .string(preset.namespace),
       "repository": .string(preset.repository), "chart": .string(release.chart),
       "version": .string(version), "values": values, "podSecurity": "privileged",
     ]
-    let path: SpecPath = nextChart
-    for (key, value) in chart.entries { set(path[key], value, .kept) }
+    let path: SpecPath = draft.nextChart
+    for (key, value) in chart.entries { draft.set(path[key], value, .kept) }
     for port in preset.ports {
       switch port {
       case .exposed: break
-      case .tcp(let number, _): add(Self.network["clusterPorts"], "\(number)/tcp")
+      case .tcp(let number, _): draft.add(Draft.network["clusterPorts"], "\(number)/tcp")
       case .udp(let number, _), .tunnel(let number, _):
-        add(Self.network["clusterPorts"], "\(number)/udp")
+        draft.add(Draft.network["clusterPorts"], "\(number)/udp")
       }
     }
   }

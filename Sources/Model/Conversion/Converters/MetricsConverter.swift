@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+import Values
+
+/// Converts settings that expose metrics to `addons.componentMetrics`.
+enum MetricsConverter {
+  static func opensMetrics(_ flag: Flag, of program: SpecPath) -> Bool {
+    if flag.name == "listen-metrics-urls" { return flag.value == "http://0.0.0.0:2381" }
+    return flag.name == "bind-address" && ["0.0.0.0", "::"].contains(flag.value)
+      && [Draft.controlPlane["controllerManager"], Draft.controlPlane["scheduler"]].contains(
+        program
+      )
+  }
+
+  static func openMetrics(_ source: Source, in draft: inout Draft) {
+    draft.set(SpecPath("addons", "componentMetrics"), [:], from: source)
+    draft.remark(source, "addons.componentMetrics opens the metrics of all programs to the cluster")
+  }
+}
