@@ -19,7 +19,7 @@ extension InputFile {
 
   /// Whether it is the output of `ansible-inventory --list`, with hosts in kubespray's groups.
   package var listsKubesprayHosts: Bool {
-    listing?.hosts.contains { !Kubespray.roles(of: $0).isEmpty } == true
+    listing?.hosts.contains { !KubesprayCluster.roles(of: $0).isEmpty } == true
   }
 
   /// Whether it has variables of a group or a host, and is not encrypted.

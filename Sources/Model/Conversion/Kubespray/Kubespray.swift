@@ -10,26 +10,21 @@ import YAML
 struct Kubespray: Tool {
   static let title = "kubespray"
 
-  let inventory: AnsibleInventory
-  /// The hosts with a role; control planes come first.
-  let hosts: [AnsibleInventory.Host]
-  let variables: AnsibleVariables
-  /// The place for notes about defaults.
-  let root: Source
+  private let cluster: KubesprayCluster
   private let files: [InputFile]
-  /// Each variable of the first host that has it.
-  private var shared: [String: Source] = [:]
 
   static func recognizes(_ files: [InputFile]) -> Bool {
     files.contains { $0.listsKubesprayHosts }
   }
 
-  /// The listing repeats each variable for each host, so `variables` stands in for its content.
+  /// The listing repeats each variable for each host, so `AnsibleVariables` holds its content.
   static func documents(of file: InputFile) throws -> [YAMLNode]? {
     if file.owner != nil { return [] }
     guard let listing = file.listing else { return nil }
     if listing.hosts.isEmpty { return [] }
-    guard listing.hosts.contains(where: { !roles(of: $0).isEmpty }) else { return nil }
+    guard listing.hosts.contains(where: { !KubesprayCluster.roles(of: $0).isEmpty }) else {
+      return nil
+    }
     return [YAMLNode(position: start(of: file), content: AnsibleVariables.null.content)]
   }
 
@@ -45,43 +40,23 @@ struct Kubespray: Tool {
         remedy: "name one of them with --from"
       )
     }
-    let members = inventory.hosts.filter { !Self.roles(of: $0).isEmpty }
-    let servers = members.filter { Self.roles(of: $0).contains(.controlPlane) }
-    self.root = root
     self.files = files
-    self.inventory = inventory
-    hosts = servers + members.filter { !Self.roles(of: $0).contains(.controlPlane) }
-    variables = AnsibleVariables(
-      inventory.hosts.filter { !Self.roles(of: $0).isEmpty || $0.isBastion },
-      files: files,
-      start: root.position
-    )
-    for host in hosts { shared.merge(variables.ofHosts[host.name] ?? [:]) { first, _ in first } }
+    cluster = KubesprayCluster(inventory, root: root, files: files)
   }
 
   /// `cluster_name` is the DNS domain.
   var name: Source? { nil }
-  var version: Source? { self["kube_version"] }
-
-  /// Returns a variable of the whole cluster, from the first host that has it.
-  subscript(_ name: String) -> Source? { shared[name] }
-
-  /// Returns a switch that the caller carries over in both of its states.
-  func isOn(_ name: String, _ draft: inout Draft, usually usual: Bool = false) -> Bool {
-    guard let source = self[name], let value = source.ansibleBool else { return usual }
-    draft.same(source, as: source.node.value)
-    return value
-  }
+  var version: Source? { cluster["kube_version"] }
 
   func convert(into draft: inout Draft, choices: Conversion.Choices) throws {
-    try choices.refuseLogins(for: root)
+    try choices.refuseLogins(for: cluster.root)
     warnOfMissingVariables(&draft)
-    try convertHosts(&draft)
-    forAllNodes(&draft, convertNetwork)
-    convertControlPlane(&draft)
-    convertAddons(&draft)
-    forAllNodes(&draft, convertRegistries)
-    accountForTheRest(&draft)
+    try KubesprayHosts(cluster: cluster).convert(&draft)
+    forAllNodes(&draft, KubesprayNetwork(cluster: cluster).convert)
+    KubesprayControlPlane(cluster: cluster).convert(&draft)
+    KubesprayAddons(cluster: cluster).convert(&draft)
+    forAllNodes(&draft, KubesprayRegistries(cluster: cluster).convert)
+    KubesprayUnusedVariables(cluster: cluster).report(&draft)
   }
 
   /// Warns of the variables that `convert` takes for the cluster, although some nodes lack them.
@@ -89,8 +64,8 @@ struct Kubespray: Tool {
     let before = draft.ledger
     convert(&draft)
     let after = draft.ledger
-    let nodes = hosts.filter { Self.roles(of: $0) != [.etcd] }
-    for variable in variables.all {
+    let nodes = cluster.hosts.filter { KubesprayCluster.roles(of: $0) != [.etcd] }
+    for variable in cluster.variables.all {
       guard
         variable.source.leaves.contains(where: { after.isSettled($0) && !before.isSettled($0) }),
         let other = nodes.first(where: { $0.variables[variable.name] == nil })
@@ -104,14 +79,16 @@ struct Kubespray: Tool {
   }
 
   private func warnOfMissingVariables(_ draft: inout Draft) {
-    if hosts.allSatisfy({ $0.groups.isDisjoint(with: Self.clusterGroups) }) {
+    if cluster.hosts.allSatisfy({ $0.groups.isDisjoint(with: KubesprayCluster.clusterGroups) }) {
       draft.warn(
-        root,
+        cluster.root,
         "this listing lacks the group k8s_cluster and its group_vars, because kubespray adds that "
           + "group only when it runs: convert the inventory's directory instead"
       )
     }
-    let owners: Set<AnsibleVariables.Owner> = Set(inventory.hosts.flatMap(AnsibleVariables.owners))
+    let owners: Set<AnsibleVariables.Owner> = Set(
+      cluster.inventory.hosts.flatMap(AnsibleVariables.owners)
+    )
     for file in files {
       guard let owner = file.owner else { continue }
       let place = AnsibleVariables.place(SpecPath(), at: Self.start(of: file))

@@ -4,8 +4,10 @@ import Spec
 import Values
 import YAML
 
-/// The variables that have no key in the spec; kubespray's sample alone sets more than a hundred.
-extension Kubespray {
+/// Reports the variables that have no key in the spec; kubespray's sample sets more than a hundred.
+struct KubesprayUnusedVariables {
+  let cluster: KubesprayCluster
+
   /// The values with which kubespray does what Kubewright does.
   private static let ours: JSONValue = [
     "ansible_connection": "ssh", "ansible_become": true, "ansible_become_user": "root",
@@ -71,7 +73,7 @@ extension Kubespray {
 
   /// By the beginnings of the variables.
   private static let advice: KeyValuePairs<[String], String> = [
-    ["etcd_access_", "etcd_events_"]: separateEtcd,
+    ["etcd_access_", "etcd_events_"]: KubesprayHosts.separateEtcd,
     ["kube_api_anonymous_auth"]: "anonymous clients can at most read the API's health",
     ["ingress_"]: "add its chart to spec.charts, or set spec.addons.ingress to get Traefik",
     ["argocd_", "cert_manager_", "dashboard_", "node_feature_", "local_volume_"]:
@@ -87,18 +89,18 @@ extension Kubespray {
       .mirrorAdvice,
   ]
 
-  func accountForTheRest(_ draft: inout Draft) {
-    let cache = self["enable_nodelocaldns"]
-    if isOn("enable_nodelocaldns", &draft, usually: true) {
+  func report(_ draft: inout Draft) {
+    let cache = cluster["enable_nodelocaldns"]
+    if cluster.isOn("enable_nodelocaldns", &draft, usually: true) {
       draft.ledger.omit(
-        cache ?? root,
+        cache ?? cluster.root,
         "pods ask CoreDNS",
         subject: "kubespray's DNS cache on each node (nodelocaldns_*) "
       )
     }
     let idle = idlePrefixes(&draft)
     var named: Set<String> = []
-    for variable in variables.all {
+    for variable in cluster.variables.all {
       let (name, source) = (variable.name, variable.source)
       if idle.contains(where: { name.hasPrefix($0) }), !Self.independent.contains(name) { continue }
       if let value = Self.ours[name] {
@@ -114,7 +116,7 @@ extension Kubespray {
     guard !named.isEmpty else { return }
     let list = named.sorted().joined(separator: ", ")
     draft.remark(
-      root,
+      cluster.root,
       routine: "kubespray's own variables",
       "left out, because \(Draft.ownWay): \(list)"
     )
@@ -128,7 +130,7 @@ extension Kubespray {
     draft.same(source, as: "", [], [:])
     if let known = Self.advice.first(where: { $0.key.contains { name.hasPrefix($0) } }) {
       draft.leaveOut(source, known.value)
-    } else if let first = self[name], first.id != source.id,
+    } else if let first = cluster[name], first.id != source.id,
       first.leaves.allSatisfy(draft.ledger.isSettled), !draft.same(source, as: first.node.value)
     {
       draft.leaveOut(source, "the spec takes this variable from other hosts only")
@@ -139,20 +141,20 @@ extension Kubespray {
   /// Returns the beginnings of the variables whose feature is off on every host.
   private func idlePrefixes(_ draft: inout Draft) -> [String] {
     func sources(_ name: String) -> [Source] {
-      variables.all.filter { $0.name == name }.map(\.source)
+      cluster.variables.all.filter { $0.name == name }.map(\.source)
     }
     func isOff(_ name: String) -> Bool { sources(name).allSatisfy { $0.ansibleBool == false } }
     // The cache has a warning of its own.
     var idle = ["ip", "health_", "second", "bind_"].map { "nodelocaldns_\($0)" }
     for name in Self.features where isOff("\(name)_enabled") { idle.append("\(name)_") }
     for (name, prefixes) in Self.switches where isOff(name) { idle += [name] + prefixes }
-    for (name, prefixes) in Self.podNetworks where name != podNetwork { idle += prefixes }
+    for (name, prefixes) in Self.podNetworks where name != cluster.podNetwork { idle += prefixes }
     if sources("container_manager").allSatisfy({ ["containerd", "crio"].contains($0.text ?? "") }) {
       idle += ["bin", "container", "daemon", "dns", "iptables", "log", "options", "rpm"].map {
         "docker_\($0)"
       }
     }
-    if families(&draft).allSatisfy({ $0.suffix.isEmpty }) {
+    if cluster.families(&draft).allSatisfy({ $0.suffix.isEmpty }) {
       idle += [
         "kube_pods_subnet_ipv6", "kube_service_addresses_ipv6", "kube_network_node_prefix_ipv6",
       ]
@@ -160,12 +162,14 @@ extension Kubespray {
     if draft.value(at: Draft.network["proxy"]["mode"])?.string == "none" {
       idle.append("kube_proxy_")
     }
-    if self["kubeadm_patches"]?["enabled"]?.ansibleBool == false { idle.append("kubeadm_patches") }
+    if cluster["kubeadm_patches"]?["enabled"]?.ansibleBool == false {
+      idle.append("kubeadm_patches")
+    }
     // The sample's template only passes on a variable with a longer name, if that is set.
     let ports = "kube_proxy_nodeport_addresses"
     let template = "{%- if \(ports)_cidr is defined"
-    if self["\(ports)_cidr"] == nil,
-      hosts.allSatisfy({ host in
+    if cluster["\(ports)_cidr"] == nil,
+      cluster.hosts.allSatisfy({ host in
         guard let value = host.variables[ports] else { return true }
         return value.text?.hasPrefix(template) == true
       })

@@ -2,9 +2,11 @@
 
 import Spec
 import Values
-import YAML
 
-extension Kubespray {
+/// Converts kubespray's API endpoint, and the flags of the control plane and etcd.
+struct KubesprayControlPlane {
+  let cluster: KubesprayCluster
+
   /// Variables, and the flags that they stand for.
   private typealias Names = KeyValuePairs<String, String>
 
@@ -41,15 +43,15 @@ extension Kubespray {
     "etcd_heartbeat_interval": "heartbeat-interval", "etcd_election_timeout": "election-timeout",
   ]
 
-  func convertControlPlane(_ draft: inout Draft) {
+  func convert(_ draft: inout Draft) {
     setEndpoint(&draft)
-    NetworkConverter.add(names: self["supplementary_addresses_in_ssl_keys"], in: &draft)
+    NetworkConverter.add(names: cluster["supplementary_addresses_in_ssl_keys"], in: &draft)
     var server = flags(Self.apiServer)
-    if !draft.same(self["event_ttl_duration"], as: "1h0m0s") {
+    if !draft.same(cluster["event_ttl_duration"], as: "1h0m0s") {
       server += flags(["event_ttl_duration": "event-ttl"])
     }
-    if isOn("kube_oidc_auth", &draft) { server += flags(Self.oidc) }
-    if isOn("kubernetes_audit", &draft) {
+    if cluster.isOn("kube_oidc_auth", &draft) { server += flags(Self.oidc) }
+    if cluster.isOn("kubernetes_audit", &draft) {
       server += flags(Self.audit)
       setAuditPolicy(&draft)
     }
@@ -59,12 +61,12 @@ extension Kubespray {
       ("scheduler", "scheduler", []),
     ]
     for (ours, theirs, named) in programs {
-      let extra = FlagReader.flags(in: self["kube_kubeadm_\(theirs)_extra_args"], &draft)
+      let extra = FlagReader.flags(in: cluster["kube_kubeadm_\(theirs)_extra_args"], &draft)
       for list in [named + flags(Self.tls), extra] {
         FlagConverter.set(flags: list, of: Draft.controlPlane[ours], in: &draft)
       }
     }
-    for source in Self.gatePrefixes.compactMap({ self["\($0)_feature_gates"] })
+    for source in Self.gatePrefixes.compactMap({ cluster["\($0)_feature_gates"] })
     where !source.isEmpty {
       let gates: [Flag] = source.items.compactMap { item in
         item.text.map { Flag(name: "feature-gates", value: $0, source: item) }
@@ -72,19 +74,22 @@ extension Kubespray {
       FlagConverter.set(flags: gates, of: Draft.controlPlane["apiServer"], in: &draft)
       draft.remark(source, "all programs get these gates")
     }
-    if !isOn("drain_nodes", &draft, usually: true) {
+    if !cluster.isOn("drain_nodes", &draft, usually: true) {
       draft.set(SpecPath("upgrade", "pods"), "stay")
     }
     FlagConverter.set(flags: flags(Self.etcd), of: SpecPath("etcd"), in: &draft)
-    if isOn("kube_encrypt_secret_data", &draft) {
-      draft.copy(self["kube_encryption_algorithm"], to: SpecPath("secretsEncryption", "provider"))
+    if cluster.isOn("kube_encrypt_secret_data", &draft) {
+      draft.copy(
+        cluster["kube_encryption_algorithm"],
+        to: SpecPath("secretsEncryption", "provider")
+      )
     }
     for name in ["kubernetes_audit", "kube_encrypt_secret_data"]
-    where self[name]?.ansibleBool == false {
-      draft.ledger.omit(self[name], "the new cluster has this on (docs/security.md)")
+    where cluster[name]?.ansibleBool == false {
+      draft.ledger.omit(cluster[name], "the new cluster has this on (docs/security.md)")
     }
-    if isOn("kube_pod_security_use_default", &draft) {
-      let level = self["kube_pod_security_default_enforce"]
+    if cluster.isOn("kube_pod_security_use_default", &draft) {
+      let level = cluster["kube_pod_security_default_enforce"]
       let value = JSONValue.string(level?.text ?? "baseline")
       draft.set(Draft.controlPlane["podSecurity"], value, from: level, .kept)
     }
@@ -93,7 +98,7 @@ extension Kubespray {
   private func flags(_ names: Names) -> [Flag] {
     var found: [Flag] = []
     for (variable, name) in names {
-      for item in self[variable]?.items ?? [] {
+      for item in cluster[variable]?.items ?? [] {
         if let text = item.text { found.append(Flag(name: name, value: text, source: item)) }
       }
     }
@@ -101,8 +106,8 @@ extension Kubespray {
   }
 
   private func setAuditPolicy(_ draft: inout Draft) {
-    guard let rules = self["audit_policy_custom_rules"], let text = rules.text else {
-      return draft.remark(self["kubernetes_audit"], "the cluster gets Kubewright's audit policy")
+    guard let rules = cluster["audit_policy_custom_rules"], let text = rules.text else {
+      return draft.remark(cluster["kubernetes_audit"], "the cluster gets Kubewright's audit policy")
     }
     let policy = "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n\(text)\n"
     let file = draft.file("audit-policy.yaml", policy)
@@ -111,17 +116,18 @@ extension Kubespray {
 
   private func setEndpoint(_ draft: inout Draft) {
     let (balancer, domain) = (
-      self["loadbalancer_apiserver"], self["apiserver_loadbalancer_domain_name"]
+      cluster["loadbalancer_apiserver"], cluster["apiserver_loadbalancer_domain_name"]
     )
-    let (address, listener) = (balancer?["address"], self["kube_apiserver_port"])
+    let (address, listener) = (balancer?["address"], cluster["kube_apiserver_port"])
     let apiPort = listener?.text ?? "6443"
     var port = "6443"
-    if isOn("kube_vip_enabled", &draft), isOn("kube_vip_controlplane_enabled", &draft),
-      let virtual = self["kube_vip_address"], let text = virtual.text
+    if cluster.isOn("kube_vip_enabled", &draft),
+      cluster.isOn("kube_vip_controlplane_enabled", &draft),
+      let virtual = cluster["kube_vip_address"], let text = virtual.text
     {
       draft.copy(virtual, to: Draft.controlPlane["virtualIP"], .kept)
       draft.remark(virtual, "keepalived holds this address, instead of kube-vip")
-      draft.same(self["kube_vip_arp_enabled"], as: true)
+      draft.same(cluster["kube_vip_arp_enabled"], as: true)
       draft.same(balancer, keys: ["address": .string(text), "port": .string(apiPort)])
       draft.leaveOut(balancer, "the API is at the virtual IP, on the port of the API servers")
       NetworkConverter.add(names: domain, in: &draft)
@@ -134,7 +140,7 @@ extension Kubespray {
       if let ip = address?.text, IPAddress(ip) != nil, IPAddress(host) == nil {
         // Older releases of kubespray write the name to /etc/hosts, so DNS may not know it.
         let alias: JSONValue = ["ip": .string(ip), "hostnames": .strings([host])]
-        for index in hosts.indices {
+        for index in cluster.hosts.indices {
           draft.add(Draft.hosts[index]["system"]["hostAliases"], alias, from: address)
         }
         draft.remark(domain, "your machine must resolve this name too")
