@@ -26,6 +26,8 @@ struct SettingValueTests {
 
   private static let head = "apiVersion: audit.k8s.io/v1\nkind: Policy\n"
   private static let rules = "rules: [{level: None}]\n"
+  private static let flow = "{apiVersion: audit.k8s.io/v1, rules: [{level: None}]}"
+  private static let json = #"{"apiVersion": "audit.k8s.io/v1", "rules": [{"level": "None"}]}"#
 
   /// Policies with a part of their error in Kubernetes 1.34; nil if they have none.
   static let policies: [(String, String?)] = [
@@ -35,6 +37,13 @@ struct SettingValueTests {
     ("\(head)rules:\n\t- level: None", "tab"),
     ("```yaml\n\(head)\(rules)", "Markdown"),
     ("\(head)rules: [{level:\u{A0}None}]", "space"),
+    (flow, "invalid JSON"),
+    ("\n \(flow)", "a:2:3"),
+    ("\(json)\n# comment", "invalid JSON"),
+    ("\(json.dropLast()),}", "invalid JSON"),
+    (json, nil),
+    ("---\n\(flow)", nil),
+    ("# comment\n\(flow)", nil),
     ("- level: None", "must be a mapping"),
     ("\(rules)", "apiVersion must be"),
     ("apiVersion: audit.k8s.io/v1beta1\n\(rules)", "apiVersion must be"),

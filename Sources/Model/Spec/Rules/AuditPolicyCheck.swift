@@ -16,6 +16,10 @@ package struct AuditPolicyCheck {
 
   package init(_ text: String, file: String, at minor: Minor) {
     self.minor = minor
+    if let error = Self.jsonError(in: Array(text.utf8), file: file) {
+      diagnostics = [error]
+      return
+    }
     let root: YAMLNode?
     do {
       root = try Self.firstDocument(of: text, file: file)
@@ -33,6 +37,23 @@ package struct AuditPolicyCheck {
     if diagnostics.contains(where: { $0.severity == .error }), let stray = root.strayCharacter {
       diagnostics = [stray.diagnostic]
     }
+  }
+
+  /// The API server parses a file that begins with `{` as JSON, and does not fall back to YAML.
+  private static func jsonError(in bytes: [UInt8], file: String) -> Diagnostic? {
+    guard bytes.first(where: { !" \t\r\n".utf8.contains($0) }) == UInt8(ascii: "{"),
+      let offset = JSONValue.offsetOfFault(in: bytes)
+    else { return nil }
+    let lines: [ArraySlice<UInt8>] = bytes[..<offset].split(
+      separator: UInt8(ascii: "\n"),
+      omittingEmptySubsequences: false
+    )
+    return Diagnostic(
+      .error,
+      at: SourcePosition(file: file, line: lines.count, column: (lines.last?.count ?? 0) + 1),
+      "invalid JSON: the API server reads a policy that begins with '{' as JSON; correct the "
+        + "JSON, or add '---' as the first line to use YAML"
+    )
   }
 
   /// The API server does not look at the rest, not even at its syntax.
