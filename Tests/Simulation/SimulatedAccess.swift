@@ -55,7 +55,8 @@ struct SimulatedAccess: HostAccess, Transport {
     _ events: @escaping EventSink,
     onStep: @Sendable (StepEvent) async -> Void
   ) async throws -> ScriptResult {
-    let steps = try await world.apply(request, to: machine(after: .seconds(1)))
+    let isSlow = await world.pool?.machines[host]?.defect == .slow
+    let steps = try await world.apply(request, to: machine(after: .seconds(isSlow ? 120 : 1)))
     for case let step? in steps { await onStep(StepEvent(phase: .ok, id: step)) }
     return ScriptResult(
       exitCode: steps.contains(nil) ? 1 : 0,
@@ -107,6 +108,9 @@ struct SimulatedAccess: HostAccess, Transport {
     let script: String = script.unguarded
     let name = try await machine()
     if script == JoinScript.confirmation { return await world.confirmation(on: name) }
+    if login != nil, script.suffix(40).contains(PodRoutes.unit) {
+      try await world.shareLists(by: script, on: name)
+    }
     if script.hasPrefix("identify ") {
       _ = try await answering()
       try await world.identify(name, by: script)

@@ -87,6 +87,11 @@ struct SimulatedHost: Equatable {
     disk.resources[ResourceID(kind: File.kind, name: path)]
   }
 
+  func text(_ path: String) -> String? {
+    guard case .file(let file)? = file(path)?.resource else { return nil }
+    return String(decoding: file.bytes, as: UTF8.self)
+  }
+
   func certificates(_ path: String) -> SimulatedCertificates {
     file(path)?.certificates ?? SimulatedCertificates()
   }

@@ -22,15 +22,16 @@ enum SimulatedRendering {
 
   private static func render(_ context: HostContext) throws -> [StagedResource] {
     let version = context.cluster.kubernetes.version
-    // A host with a runtime counts as a node, and a join waits for kube-proxy.
-    let units = ["containerd"] + (context.cluster.openGroups.isEmpty ? [] : ["kube-proxy"])
+    // A host with a runtime counts as a node.
+    let unit = Unit(name: "containerd.service", reason: "")
     let runtime =
-      context.host.roles.contains(.worker)
-      ? units.map { StagedResource(.workers, .unit(Unit(name: "\($0).service", reason: ""))) } : []
+      context.host.roles.contains(.worker) ? [StagedResource(.workers, .unit(unit))] : []
     return try runtime + names(context)
       + DesiredState.resources(
         for: context,
-        components: [Etcd.self, EtcdSnapshots.self, APIServer.self, Kubelet.self]
+        components: [
+          Etcd.self, EtcdSnapshots.self, APIServer.self, Kubelet.self, MemberCredentials.self,
+        ]
       ).map { item in
         // The last line tells for which version the unit was written.
         guard case .file(let unit) = item.resource else { return item }

@@ -53,25 +53,26 @@ import Values
     }
   }
 
-  @Test(arguments: [PoolStep.Defect.neverReady, .setupFails])
+  @Test(arguments: [PoolStep.Defect.neverReady, .neverRegisters, .setupFails, .slow])
   func aBrokenMachineDelaysNoOtherMachine(defect: PoolStep.Defect) async {
     await story(members: 0, pace: .seconds(4)) { play in
       await play.take([Self.launch(1, defect), Self.launch(2)])
-      await play.expect(["m2"], after: 45)
+      let registered = defect == .neverReady ? ["m1"] : []
+      await play.expect(registered + ["m2"], after: 50)
       await play.take([Self.launch(3)])
-      await play.expect(["m2", "m3"], after: 45)
-      await play.take([.terminate("m1")])
+      await play.expect(registered + ["m2", "m3"], after: 50)
+      await play.take([.terminate("m1"), .deleteNode("m1")])
     }
   }
 
-  @Test func aNewcomerIsReadyBeforeOtherWorkersAreContacted() async {
+  @Test func otherWorkersGetOneScriptBeforeANewcomerIsReady() async {
     await story(members: 1, pace: .seconds(2)) { play in
       let start = Time.now
       await play.take([Self.launch(2)])
       await play.expect(["m1", "m2"], after: 20)
       let ready = await play.readyTime(of: "m2") ?? start
       let contacted = await play.logins(during: start..<ready)
-      #expect(contacted == ["a", "m2"])
+      #expect(contacted.filter { $0 != "a" && $0 != "m2" }.sorted() == ["d", "m1"])
       let difference = await play.unsettled
       #expect(difference == nil)
     }
@@ -144,7 +145,8 @@ import Values
       await play.render()
       await play.take([Self.launch(4), .powerOff("m2"), .powerOn("m2")])
       await play.expect(kept + ["m4"], after: 90)
-      await play.take([.terminate("m2"), .terminate("m3")])
+      // The user data of m1 is outdated, so m1 needs the new token to get its node back.
+      await play.take([.terminate("m2"), .terminate("m3"), .deleteNode("m1")])
     }
   }
 

@@ -11,7 +11,7 @@ import Values
 /// Calls the operations for a cluster with an open group in the same order as the command line.
 struct PoolCommands {
   static let specText = "pool"
-  private static let timeout = Duration.seconds(300)
+  private static let timeout = HealthCheck.defaultTimeout
 
   var owner: SimulatedOperator
   let spec: ClusterSpec

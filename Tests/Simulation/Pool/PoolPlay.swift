@@ -44,8 +44,8 @@ package actor PoolPlay {
 
   package func readyTime(of node: String) async -> Duration? { await world.pool?.readyTimes[node] }
 
-  package func logins(during period: Range<Duration>) async -> Set<String> {
-    Set(await world.pool?.logins.filter { period.contains($0.time) }.map(\.machine) ?? [])
+  package func logins(during period: Range<Duration>) async -> [String] {
+    await world.pool?.logins.filter { period.contains($0.time) }.map(\.machine) ?? []
   }
 
   // MARK: Events

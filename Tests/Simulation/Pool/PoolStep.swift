@@ -7,7 +7,10 @@ package enum PoolStep: Sendable, Equatable {
   package enum Defect: Sendable, CaseIterable {
     /// systemd cannot start the kubelet.
     case setupFails
+    case neverRegisters
     case neverReady
+    /// Each change takes two minutes.
+    case slow
     case rejectsLogin
   }
 

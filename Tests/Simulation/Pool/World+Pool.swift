@@ -2,6 +2,7 @@
 
 import Components
 import Engine
+import Resources
 import Spec
 import Transport
 import Values
@@ -94,7 +95,8 @@ extension World {
         continue
       }
       pool?.machines[name]?.announced = "\(SimulatedPool.group) \(host.hostname) \(host.address) \n"
-      if post(host.hostname, at: host.address, keyOf: name, token: machine.token) {
+      let tokens = curlConfigs(on: name).map { String($0.dropLast(2).suffix(23)) }
+      if tokens.contains(where: { post(host.hostname, at: host.address, keyOf: name, token: $0) }) {
         pool?.machines[name]?.posted = Time.now
       }
     }
@@ -104,7 +106,7 @@ extension World {
   func reportNodes(to store: Int) {
     derived.nodes = [:]
     for (name, host) in hosts.sorted(by: { $0.key < $1.key })
-    where isReachable(name) && isReady(host) {
+    where isReachable(name) && isReady(host) && pool?.machines[name]?.defect != .neverRegisters {
       let node = host.hostname
       if host.services["kubelet"]?.hasRegistered == false {
         hosts[name]?.services["kubelet"]?.hasRegistered = true
@@ -179,9 +181,34 @@ extension World {
     return name
   }
 
+  /// Returns the files with a token: the file of a member, and the file that join.sh writes.
+  private func curlConfigs(on name: String) -> [String] {
+    let first = pool?.machines[name].map { "header = \"Authorization: Bearer \($0.token)\"\n" }
+    return [hosts[name]?.text("/etc/kubernetes/join/curlrc"), first].compactMap(\.self)
+  }
+
+  /// Runs the calls of `share_list` in a script.
+  func shareLists(by script: String, on name: String) throws {
+    let calls = script.split(separator: "\nshare_list ").dropFirst()
+    if !calls.isEmpty { try count(name) }
+    for call in calls {
+      let words = call.split(separator: "'", omittingEmptySubsequences: false)
+      guard let list = hosts[name]?.file(String(words[0].dropLast())),
+        case .file(var file) = list.resource
+      else { continue }
+      file.content = .open(Array(words[1].utf8))
+      hosts[name]?.disk.resources[list.id] = InstalledResource.of(.file(file))
+    }
+  }
+
   func confirmation(on name: String) -> ScriptResult {
     let announced = pool?.machines[name]?.announced ?? ""
+    let digests = curlConfigs(on: name).map { "\(Digest(of: $0).hex)  curlrc\n" }.joined()
     let installed = hosts[name]?.unit("kubelet") == nil ? "" : "installed\n"
-    return ScriptResult(exitCode: 0, standardOutput: announced + installed, standardError: "")
+    return ScriptResult(
+      exitCode: 0,
+      standardOutput: announced + digests + installed,
+      standardError: ""
+    )
   }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
-import Resources
 import Spec
 import Values
 
@@ -131,8 +130,7 @@ extension World {
   }
 
   private func routes(on name: String) -> [String] {
-    let list = hosts[name]?.file("/usr/local/libexec/kubewright-pod-routes")
-    guard case .file(let file)? = list?.resource else { return [] }
-    return file.bytes.split(separator: 10).map { String(decoding: $0, as: UTF8.self) }.sorted()
+    let list = hosts[name]?.text("/usr/local/libexec/kubewright-pod-routes")
+    return (list ?? "").split(separator: "\n").map(String.init).sorted()
   }
 }

@@ -8,10 +8,10 @@ import Values
 /// The current API addresses, CA and token, which announce.sh prefers to those of the user data.
 ///
 /// With these files, a member can rejoin although its user data predates a new CA or endpoint.
-enum MemberCredentials: Component {
+package enum MemberCredentials: Component {
   static let directory: String = "\(Layout.kubernetes)/join"
 
-  static func resources(_ context: HostContext) throws -> [StagedResource] {
+  package static func resources(_ context: HostContext) throws -> [StagedResource] {
     guard let name = context.host.membership?.group, let group = context.cluster.openGroup(name),
       let access = JoinAccess(group, of: context.cluster, pki: context.pki)
     else { return [] }
