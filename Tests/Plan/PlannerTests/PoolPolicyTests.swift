@@ -147,12 +147,16 @@ struct PoolPolicyTests {
     #expect(phases(isInstalled: true) == [.joining])
   }
 
-  @Test func eachFailureDoublesThePause() {
+  @Test func eachFailureDoublesThePause() throws {
+    let machine = try Pool().machine("m", 2)
     let start = Timestamp(seconds: 0)
-    let first = PoolNote(failed: "m", "no space", after: [], at: start)
-    let second = PoolNote(failed: "m", "no space", after: [first], at: start)
-    #expect(!first.isPaused(at: Timestamp(seconds: 300)))
-    #expect(second.isPaused(at: Timestamp(seconds: 599)))
+    func note(after notes: [PoolNote]) -> PoolNote {
+      PoolNote(failed: machine.title, hostKey: machine.hostKey, "no space", after: notes, at: start)
+    }
+    let first = note(after: [])
+    #expect(!first.pauses(machine, at: Timestamp(seconds: 300)))
+    #expect(note(after: [first]).pauses(machine, at: Timestamp(seconds: 599)))
+    #expect(!first.pauses(try Pool().machine("m", 2, key: 9), at: start), "it was reinstalled")
   }
 
   /// Draws machines that start and end, reused addresses, partitions, and an operator who deletes nodes.

@@ -61,9 +61,14 @@ struct UpCommand: ConsoleCommand {
         } catch let error as Incomplete { early = .failure(error) }
       }
       try await pool.withMembers { current in
-        try await apply(saved, current, console)
+        // A dead host or a failed check must not keep machines from joining.
+        var failure: (any Error)?
+        do { try await apply(saved, current, console) } catch let error
+          where error is Incomplete || error is ChecksFailed
+        { failure = error }
         let late: PoolOperation = arguments.spec.pool(current, console)
         if saved == nil, early == nil, late.isReady { try await changeMembers(late, console) }
+        if let failure { throw failure }
       }
       try early?.get()
     }
@@ -72,13 +77,15 @@ struct UpCommand: ConsoleCommand {
   private func changeMembers(_ pool: PoolOperation, _ console: Console) async throws {
     let failed: [PoolNote] = try await pool.run { plan in
       guard !losses.noDestroy || plan.removals.isEmpty else {
-        await console.say("warning: --no-destroy leaves the members of open groups as they are")
-        return false
+        let reason: String = "--no-destroy leaves the members of open groups as they are"
+        await console.say("error: \(reason)")
+        throw Incomplete(description: reason)
       }
       await console.say((["Open groups"] + plan.lines.map { "  \($0)" }).joined(separator: "\n"))
       return yes ? true : try await console.confirm("Change the members?", flag: "--yes")
     }
     guard !failed.isEmpty else { return }
+    for note in failed { await console.say("error: \(note.text)") }
     throw Incomplete(description: failed.map(\.text).joined(separator: "\n"))
   }
 

@@ -54,7 +54,8 @@ package enum JoinScope {
       .nodes: kept[.nodes, default: []].filter {
         $0.host.map(observedState.newcomers.contains) == true
       },
-      .addons: kept[.addons, default: []],
+      // Add-ons depend on the images that the workers have.
+      .addons: observedState.workers.isEmpty ? [] : kept[.addons, default: []],
     ]
   }
 

@@ -40,6 +40,8 @@ package struct PoolNote: Sendable, Equatable, Codable {
   package let time: Int64
   /// The seconds for which a machine is not tried again.
   private var pause: Int64?
+  /// Tells the machine that has failed from a new machine with the same name and address.
+  private var hostKey: String?
 
   package init(_ kind: Kind, _ machine: String, _ reason: String, at time: Timestamp) {
     self.kind = kind
@@ -49,13 +51,22 @@ package struct PoolNote: Sendable, Equatable, Codable {
   }
 
   /// Each failure doubles the pause, because other machines wait while one is tried.
-  package init(failed machine: String, _ reason: String, after notes: [Self], at time: Timestamp) {
+  package init(
+    failed machine: String,
+    hostKey: String?,
+    _ reason: String,
+    after notes: [Self],
+    at time: Timestamp
+  ) {
     self.init(.failed, machine, reason, at: time)
-    let previous: Int64? = notes.first { $0.machine == machine }?.pause
+    self.hostKey = hostKey
+    let previous: Int64? = notes.first { $0.machine == machine && $0.hostKey == hostKey }?.pause
     pause = previous.map { 2 * min($0, 3 * 3600) } ?? 300
   }
 
-  package func isPaused(at now: Timestamp) -> Bool { now.seconds - time < pause ?? 0 }
+  package func pauses(_ announced: Announcement, at now: Timestamp) -> Bool {
+    machine == announced.title && hostKey == announced.hostKey && now.seconds - time < pause ?? 0
+  }
 
   package func isRecent(at now: Timestamp) -> Bool { now.seconds - time - (pause ?? 0) < 1800 }
 

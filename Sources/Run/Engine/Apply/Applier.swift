@@ -23,6 +23,8 @@ package struct Applier: Sendable {
   private let stateReader: StateReader
   package let journal: Journal
   package let gate: HealthCheck
+  /// False for a run that waits for no rollout, and so leaves no wait to the next run.
+  package var recordsRollouts: Bool = true
 
   /// `timeout` is the time limit of each wait.
   package init(_ found: ObservedCluster, _ stateReader: StateReader, timeout: Duration) {
@@ -246,7 +248,7 @@ package struct Applier: Sendable {
         )
       )
     case .objects(let step):
-      if case .apply(let changes) = step {
+      if case .apply(let changes) = step, recordsRollouts {
         try await setPendingRollouts { $0.union(changes.workloads) }
       }
       try await objects.run(step, gate, events: journal.recordingObjects(events))

@@ -30,7 +30,7 @@ package actor MaintenanceLoop {
   /// Since when each job has waited for another operator.
   private var postponed: [Job: Duration] = [:]
   /// When hosts that have missed a change are tried next, and the pause after that.
-  private var retry: (time: Duration, pause: Duration)?
+  private var retry: (hosts: [String], time: Duration, pause: Duration)?
 
   /// `passphrase` is that of the shared state, and `timeout` the time limit of each wait.
   package init(timeout: Duration, passphrase: Sensitive?, connect: @escaping PoolOperation.Connect)
@@ -141,8 +141,8 @@ package actor MaintenanceLoop {
       if try session.state.read().outdatedHosts == nil { retry = nil }
       let failed: [PoolNote] = try await pool.run(
         clients,
-        yields: !once,
-        retries: { await self.takeRetry() },
+        asService: !once,
+        retries: { await self.takeRetry(for: $0) },
         agrees: { _ in true }
       ).failed
       // `status` shows such machines as advice, because the cluster still works.
@@ -179,10 +179,11 @@ package actor MaintenanceLoop {
   }
 
   /// A host that stays broken must not make the service take the operators' lock all the time.
-  private func takeRetry() -> Bool {
+  private func takeRetry(for hosts: [String]) -> Bool {
+    if retry?.hosts != hosts { retry = nil }
     guard retry.map({ Time.now >= $0.time }) ?? true else { return false }
     let pause: Duration = retry?.pause ?? .seconds(60)
-    retry = (Time.now + pause, min(pause * 2, .seconds(900)))
+    retry = (hosts, Time.now + pause, min(pause * 2, .seconds(900)))
     return true
   }
 

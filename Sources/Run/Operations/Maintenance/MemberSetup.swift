@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Components
 import Engine
 import Planner
 import Spec
@@ -28,12 +29,12 @@ struct MemberSetup: Sendable {
     try await session.state.share()
   }
 
-  /// Sets up the machines together, and returns the failures by name.
+  /// Sets up the machines together, and adds their failures to `failed`, by name.
   ///
-  /// A machine that fails is removed. A slow machine continues after the other machines.
-  func admit(_ machines: [HostSpec]) async throws -> [String: Failure] {
+  /// A slow machine continues after the other machines.
+  func admit(_ machines: [HostSpec], failed: inout [String: Failure]) async throws {
+    let previous: [String: PoolNode] = try await client.nodes()
     var batches: [[HostSpec]] = [machines]
-    var failed: [String: Failure] = [:]
     while !batches.isEmpty {
       let batch: [HostSpec] = batches.removeFirst()
       guard !batch.isEmpty else { continue }
@@ -57,10 +58,7 @@ struct MemberSetup: Sendable {
         let broken: [String: Failure] = causes.filter { !slow.interrupted.contains($0.key) }
         guard !broken.isEmpty || !late.isEmpty else { throw error }
         failed.merge(broken) { $1 }
-        let recorded: [String] = try cluster().members.map(\.name)
-        try await remove(
-          broken.filter { recorded.contains($0.key) }.mapValues { _ in "it could not join" }
-        )
+        try await giveUp(Set(broken.keys), nodesBefore: previous)
         for host in late {
           await session.events(.note("\(host.name) is slow, so other machines join first"))
         }
@@ -69,7 +67,23 @@ struct MemberSetup: Sendable {
         if await !hasArrivals() { batches.append(late) }
       }
     }
-    return failed
+  }
+
+  /// Removes the machines whose setup has failed.
+  ///
+  /// A machine that already had a node may have pods and volumes, so it stays for `up` to repair.
+  private func giveUp(_ machines: Set<String>, nodesBefore: [String: PoolNode]) async throws {
+    var removals: [String: String] = [:]
+    try session.state.update { record in
+      for (index, host) in record.hosts.enumerated() where machines.contains(host.name) {
+        if nodesBefore[host.name]?.hasSubnet == true {
+          record.hosts[index].membership?.phase = .joined
+        } else if host.membership != nil {
+          removals[host.name] = "it could not join"
+        }
+      }
+    }
+    try await remove(removals)
   }
 
   /// Updates the hosts that have missed a change of the members.
@@ -113,8 +127,7 @@ struct MemberSetup: Sendable {
     else { return causes }
     if failure.kind == .deadline {
       let nodes: [String: PoolNode] = try await client.nodes()
-      let missing: [String] = machines.filter { nodes[$0] == nil }
-      if missing.count < machines.count { for name in missing { causes[name] = failure } }
+      for name in machines where nodes[name] == nil { causes[name] = failure }
     }
     guard causes.isEmpty, let only = machines.first else { return causes }
     return machines.count == 1 ? [only: failure] : nil
@@ -147,14 +160,20 @@ struct MemberSetup: Sendable {
       }
       guard skipped.isEmpty else { throw Failures(skipped) }
       var plan: ClusterPlan = try Planner.plan(found.observedState, for: .admit)
-      if let loss = plan.losses.first {
+      // A member pulls its images again.
+      let imageStores: [String] = found.observedState.hosts.compactMap { host in
+        host.rebuild?.sharedImageStore.map { "\(host.host):\($0)" }
+      }
+      if let loss = plan.losses.first(where: { !imageStores.contains($0.name) }) {
         let host: String? = observer.rebuilds.first { loss.name.hasPrefix("\($0):") }
         throw Failure(.state, host: host, "joining would \(loss)", remedy: "reset the machine")
       }
       plan.skippedHosts.removeAll { observer.failed[$0] != nil }
       plan.skipped = plan.skippedHosts.compactMap { found.observedState.skipped[$0]?.description }
       if !plan.isEmpty { await run.events(.follows(plan)) }
-      try await Applier(found, run.stateReader, timeout: limit).run(plan.steps)
+      var applier: Applier = Applier(found, run.stateReader, timeout: limit)
+      applier.recordsRollouts = false
+      try await applier.run(plan.steps)
     }
   }
 }

@@ -117,9 +117,22 @@ package struct PatchOperation: Sendable {
           (error as? Failure)?.kind != .locked
         {
           try set(.halted, reason: String("\(error)".prefix(2000)))
+          try withdrawUnstartedUpgrade()
         }
         throw error
       }
+    }
+  }
+
+  /// An unfinished upgrade blocks joins and renewals, which a failed download must not do.
+  private func withdrawUnstartedUpgrade() throws {
+    let running: KubernetesVersion = session.cluster.kubernetes.version
+    try session.state.update { record in
+      guard let run = record.unfinishedRun, let release = run.upgrade, release != running,
+        run.hasChangedServers == false
+      else { return }
+      record.unfinishedRun = nil
+      record.patching?.release = running
     }
   }
 

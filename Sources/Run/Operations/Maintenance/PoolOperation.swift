@@ -55,12 +55,18 @@ package struct PoolOperation: Sendable {
     -> [PoolNote]
   {
     let clients: ClusterClients = try await session.stateReader.recordedControlPlane().clients
-    let outcome: Outcome = try await run(clients, yields: false, retries: { true }, agrees: agrees)
+    let outcome: Outcome = try await run(
+      clients,
+      asService: false,
+      retries: { _ in true },
+      agrees: agrees
+    )
     guard !outcome.joined.isEmpty else { return outcome.failed }
     let check: HealthCheck = HealthCheck(
       clients: clients,
       timeout: timeout,
-      awaitsNetwork: session.cluster.needsPodNetwork,
+      awaitsNetwork: session.cluster.needsPodNetwork && session.cluster.manifests.isEmpty
+        && session.cluster.allCharts.isEmpty,
       events: session.events
     )
     do {
@@ -77,16 +83,19 @@ package struct PoolOperation: Sendable {
   struct Outcome {
     var joined: [String] = []
     var failed: [PoolNote] = []
+    /// Why the setup ended early, if no machine was the cause.
+    fileprivate var error: (any Error)?
   }
 
   /// Changes the members, and does not wait until new nodes are Ready.
   ///
-  /// A run that `yields` leaves slow work to the next run if further machines announce themselves.
+  /// The service skips machines that have just failed, and leaves slow work to its next run if
+  /// further machines announce themselves.
   /// `retries` says whether to update the hosts now that have missed a change of the members.
   func run(
     _ clients: ClusterClients,
-    yields: Bool,
-    retries: @Sendable () async -> Bool,
+    asService: Bool,
+    retries: @Sendable ([String]) async -> Bool,
     agrees: (PoolPlan) async throws -> Bool
   )
     async throws
@@ -94,7 +103,12 @@ package struct PoolOperation: Sendable {
   {
     let client: PoolClient = PoolClient(clients)
     let record: StateRecord = try session.state.read()
-    let observedState: PoolState = try await PoolState(session, clients, connect: connect)
+    let observedState: PoolState = try await PoolState(
+      session,
+      clients,
+      pausesFailed: asService,
+      connect: connect
+    )
     let known: [String] = session.cluster.hosts.map(\.name) + observedState.plan.joining.map(\.name)
     // The kubelet of a removed member registers again when it starts.
     let strays: [String] = observedState.nodes.keys.filter {
@@ -108,7 +122,7 @@ package struct PoolOperation: Sendable {
       record.outdatedHosts?.contains($0.name) == true
         && $0.canBeUpdated(with: observedState.nodes)
     }
-    if !hasWork, !outdated.isEmpty, await retries() {
+    if !hasWork, !outdated.isEmpty, await retries(outdated.map(\.name)) {
       hasWork = try await PoolState.silent(outdated, connect).count < outdated.count
     }
     guard hasWork else {
@@ -125,13 +139,17 @@ package struct PoolOperation: Sendable {
       connect: connect,
       limit: max(timeout / 6, .seconds(30))
     ) {
-      guard yields, let postings = try? await client.postings(of: session.cluster.openGroups)
+      guard asService, let postings = try? await client.postings(of: session.cluster.openGroups)
       else { return false }
       return postings.contains { !answered.contains($0.title) }
     }
     return try await session.exclusively(createsState: false) {
-      guard isReady, try session.state.read().revocation == record.revocation else {
-        throw Failure(.locked, "another run has changed this cluster in the meantime")
+      // A member may have returned while the user was asked.
+      let nodes: [String: PoolNode] = try await client.nodes()
+      guard isReady, try session.state.read().revocation == record.revocation,
+        observedState.plan.removals.keys.allSatisfy({ nodes[$0] == observedState.nodes[$0] })
+      else {
+        throw Failure(.locked, "the cluster has changed in the meantime")
       }
       for name in strays { try await client.deleteNode(name) }
       let outcome: Outcome = try await changeMembers(observedState, setup)
@@ -140,6 +158,7 @@ package struct PoolOperation: Sendable {
         after: observedState,
         to: clients
       )
+      if let error = outcome.error { throw error }
       try await client.delete(observedState.postings.filter { wanted.contains($0.title) })
       try await setup.updateOutdatedHosts()
       return outcome
@@ -159,14 +178,25 @@ package struct PoolOperation: Sendable {
         record.hosts[index].membership?.phase = phase
       }
     }
-    let failures: [String: Failure] = try await setup.admit(joining)
+    var failures: [String: Failure] = [:]
+    var interruption: (any Error)?
+    do { try await setup.admit(joining, failed: &failures) } catch  where !Task.isCancelled {
+      interruption = error
+    }
     return Outcome(
       joined: joining.map(\.name).filter { failures[$0] == nil },
       failed: joining.compactMap { host in
         guard let failure = failures[host.name] else { return nil }
         let reason: String = failure.what + (failure.why.map { ": \($0)" } ?? "")
-        return PoolNote(failed: host.title, reason, after: observedState.notes, at: .now())
-      }
+        return PoolNote(
+          failed: host.title,
+          hostKey: host.ssh?.hostKey,
+          reason,
+          after: observedState.notes,
+          at: .now()
+        )
+      },
+      error: interruption
     )
   }
 

@@ -15,7 +15,12 @@ struct PoolState: Sendable {
   let notes: [PoolNote]
   private(set) var plan: PoolPlan = PoolPlan()
 
-  init(_ session: ClusterSession, _ clients: ClusterClients, connect: PoolOperation.Connect)
+  init(
+    _ session: ClusterSession,
+    _ clients: ClusterClients,
+    pausesFailed: Bool = false,
+    connect: PoolOperation.Connect
+  )
     async throws
   {
     let cluster: ClusterSpec = session.cluster
@@ -25,19 +30,20 @@ struct PoolState: Sendable {
     notes = try await MaintenanceStatus(readFrom: clients).notes
     let now: Timestamp = .now()
     let policy: PoolPolicy = PoolPolicy(cluster, nodes: nodes, at: now)
-    let paused: [String] = notes.filter { $0.isPaused(at: now) }.map(\.machine)
+    let pauses: [PoolNote] = pausesFailed ? notes : []
     // A stolen machine could otherwise join under another name, and get the new keys.
     let revoking: String? = try session.state.read().revocation.map {
       "`\($0.command)` is unfinished"
     }
     var refused: [PoolNote] = []
     var machines: [Announcement] = []
-    for posting in postings where !paused.contains(posting.title) {
+    for posting in postings {
       switch posting.content {
       case .failure(let failure):
         refused.append(PoolNote(.refused, posting.title, failure.what, at: now))
       case .success(let machine) where policy.isKnown(machine) || machines.contains(machine):
         continue
+      case .success(let machine) where pauses.contains { $0.pauses(machine, at: now) }: continue
       case .success(let machine):
         if let reason = revoking ?? policy.refusal(of: machine) {
           refused.append(PoolNote(.refused, posting.title, reason, at: now))
