@@ -122,8 +122,12 @@ extension World {
     let users = (binding?["subjects"]?.array ?? []).compactMap { $0["name"]?.string }.sorted()
     if users != names.map(WorkerRights.user) { return "\(users) have the rights of \(names)" }
     let wanted = workers.map { "\(subnets[$0.name] ?? "") \($0.nodeIP)" }.sorted()
+    // Control planes have a pod subnet, but no node.
+    let servers = cluster.hosts(with: .controlPlane).map { " \($0.nodeIP)" }
     for host in cluster.hosts {
-      let found = routes(on: machine(of: host) ?? host.name)
+      let found = routes(on: machine(of: host) ?? host.name).filter {
+        !servers.contains(where: $0.hasSuffix)
+      }
       if found != wanted { return "\(host.name) has the routes \(found), not \(wanted)" }
     }
     return nil
