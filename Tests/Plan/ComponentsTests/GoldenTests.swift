@@ -50,13 +50,20 @@ import Values
     )
   }
 
-  /// Workers of systems that EKS users have.
+  /// Workers of systems that EKS users have: one complete file, and a diff for each other worker.
   @Test(arguments: RecordedWorker.all)
   func recordedWorkersMatchTheGoldenFile(_ worker: RecordedWorker) throws {
-    try Self.compare(
-      try worker.fixture().resources("worker").map(Self.describe).joined(separator: "\n"),
-      "worker-\(worker).txt"
-    )
+    func text(_ worker: RecordedWorker) throws -> String {
+      try worker.fixture().resources("worker").map(Self.describe).joined(separator: "\n")
+    }
+    let base = try #require(RecordedWorker.all.first { $0.host == .rhel9 })
+    let file = "worker-\(base).txt"
+    if "\(worker)" == "\(base)" { return try Self.compare(text(base), file) }
+    let old = Array(try text(base).utf8)
+    let new = Array(try text(worker).utf8)
+    let diff = try #require(UnifiedDiff.text(old: old, new: new, path: file))
+    #expect(!diff.contains("\n…"), "the diff is truncated")
+    try Self.compare(diff, "worker-\(worker).diff")
   }
 
   /// A machine outside AWS that joins an EKS cluster.
