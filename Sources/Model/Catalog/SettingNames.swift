@@ -3,7 +3,7 @@
 package import Values
 
 /// The flags, fields or feature gates that a program accepts, in all supported minors.
-package enum SettingNames: Sendable, Equatable {
+package enum SettingNames: Sendable, Hashable {
   case flags(ServerProgram)
   /// They go by etcd's own minor, at its last patch release.
   case etcdFlags

@@ -406,12 +406,4 @@ import Values
     let text = try fixture.resources("gamma").text("/var/lib/kubelet/config.yaml")
     #expect(text.contains("\nmaxPods: 29\n"))
   }
-
-  @Test func everyReasonBelongsToAFlagOfSomeMinor() {
-    for program in ServerProgram.allCases {
-      for flag in FlagReasons.flags(of: program.rawValue) {
-        #expect(Catalog.standard.record(flag: flag, of: program) != nil, "\(program) --\(flag)")
-      }
-    }
-  }
 }

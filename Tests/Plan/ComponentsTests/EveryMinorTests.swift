@@ -23,7 +23,7 @@ import Values
           Catalog.standard.has(flag: flag, of: program, at: minor),
           "\(host): \(argument)"
         )
-        #expect(FlagReasons.reason(for: flag, of: program.rawValue) != nil)
+        #expect(SettingNames.flags(program).reason(for: flag) != nil)
       }
     }
   }

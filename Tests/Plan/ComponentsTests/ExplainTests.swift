@@ -105,12 +105,7 @@ import Values
       for line in lines where line.first?.isLetter == true {
         let field = String(line.prefix { $0 != ":" })
         guard !["apiVersion", "kind"].contains(field) else { continue }
-        #expect(FlagReasons.reason(for: field, of: kind) != nil, "\(field)")
-      }
-    }
-    for (program, fields) in FlagReasons.fieldOfFlag {
-      for flag in fields.keys {
-        #expect(Catalog.standard.record(flag: flag, of: program) != nil, "\(program) \(flag)")
+        #expect(SettingNames.fields(kind).reason(for: field) != nil, "\(field)")
       }
     }
   }

@@ -16,7 +16,8 @@ struct OwnValuesTests {
   private static let unwritten: Set<String> = [
     "address", "auto-tls", "enableServer", "etcd-prefix", "insecure-port",
     "leaderElection.leaderElect", "memorySwap.swapBehavior", "peer-auto-tls", "port",
-    "registerNode", "root-dir", "rotateCertificates", "serverTLSBootstrap", "storage-backend",
+    "registerNode", "root-dir", "rotate-server-certificates", "rotateCertificates",
+    "serverTLSBootstrap", "storage-backend",
   ]
 
   private static func fixture(_ minor: Int) -> Fixture {
@@ -55,7 +56,7 @@ struct OwnValuesTests {
     let programs = ServerProgram.allCases.map { ($0.rawValue, SettingNames.flags($0)) }
     for (program, names) in programs + [("etcd", .etcdFlags)] {
       for flag in own.all(among: names).keys
-      where program != "kubelet" || OwnValues.kubeletFieldsByFlag[flag] == nil {
+      where names.setting(flag)?.field == nil {
         check(flag, names, resources.value(of: flag, of: program).map(JSONValue.string))
       }
     }
@@ -97,11 +98,11 @@ struct OwnValuesTests {
   @Test func containerdChangesOnlyIfItLacksTheFolderOfRegistries() throws {
     var fixture = Self.fixture(34)
     let before = try fixture.resources("alpha").text(Layout.containerdConfig)
-    for (keys, value) in OwnValues.containerd {
+    for (keys, value) in OwnedContainerdSettings.values {
       fixture.cluster.hosts[0].runtime.containerd.config = Self.nested(keys, value)
       let text = try fixture.resources("alpha").text(Layout.containerdConfig)
       #expect(text.contains("\(keys.last ?? "") = \(value.json)"))
-      #expect((text == before) == (keys != OwnValues.registryFolder))
+      #expect((text == before) == (keys != OwnedContainerdSettings.registryDirectory))
     }
   }
 }

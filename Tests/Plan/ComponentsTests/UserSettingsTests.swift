@@ -130,7 +130,7 @@ struct UserSettingsTests {
       .map { ($0.rawValue, SettingNames.flags($0)) }
     let open = try (programs + [("etcd", .etcdFlags)]).flatMap { program, names in
       try words(of: program).dropFirst().map { String($0.dropFirst(2).prefix { $0 != "=" }) }
-        .filter { OwnedSettings.advice(for: $0, among: names) == nil }
+        .filter { names.setting($0)?.advice == nil }
     }
     #expect(
       Set(open) == [

@@ -211,7 +211,7 @@ import Foundation
     #expect(cluster.losses(spec).contains { $0.contains("of the pool 10.64.0.0/10") })
   }
 
-  /// A new flag of Kubewright needs a row in `OwnDefault`.
+  /// A new flag of Kubewright needs a `missing` cell in `settings.txt`.
   @Test func eachFlagThatHostsGetIsAccountedFor() throws {
     let folder = URL(filePath: #filePath).appending(path: "../../../Plan/ComponentsTests/Goldens")
       .standardized

@@ -118,7 +118,7 @@ struct ContainerdTakeover {
     let value: JSONValue = source.node.value
     let tails: [String] = keys.indices.map { keys[$0...].joined(separator: ".") }
     let isOwn: Bool = tails.contains {
-      SettingOutcome.matches($0, Self.ownKeys)
+      NamePatterns.matches($0, Self.ownKeys)
         && ($0.contains(".") || keys.count == 1 || $0.hasPrefix("restrict"))
     }
     let pause: String = Catalog.standard.fact(.pauseImage, at: minor)
@@ -129,13 +129,13 @@ struct ContainerdTakeover {
         source,
         "version 2 of containerd's file, which Kubewright writes, lacks it"
       )
-    } else if keys == OwnValues.registryFolder {
+    } else if keys == OwnedContainerdSettings.registryDirectory {
       let folder: String = "/etc/containerd/certs.d"
       if value.string?.split(separator: ":").first != folder[...] {
         refuse("config_path: \(value.string ?? "") (move it to \(folder))", &account)
       }
       account.draft.set(keys.reduce(path) { $0[$1] }, .string(folder), from: source)
-    } else if let advice = OwnedSettings.advice(forContainerd: keys) {
+    } else if let advice = OwnedContainerdSettings.advice(for: keys) {
       refuse("\(keys.suffix(3).joined(separator: ".")) (\(advice))", &account)
     } else {
       account.offers["sandbox_image"] = "Kubewright's default: \(pause)"

@@ -31,7 +31,7 @@ struct FileTakeover {
       account.draft.set(Draft.controlPlane["oidc"]["caFile"], name, from: flag.source, .kept)
     case "authentication-config": convertAuthentication(text, &account)
     case "authorization-config":
-      let advice: String? = OwnedSettings.advice(for: flag.name, among: .flags(.apiServer))
+      let advice: String? = SettingNames.flags(.apiServer).setting(flag.name)?.advice
       let shown: String = "--\(flag.name)=\(flag.value)" + (advice.map { " (\($0))" } ?? "")
       account.refuse(shown, of: program.name, on: host.name)
     default:
@@ -47,7 +47,7 @@ struct FileTakeover {
     let parent: Substring = path[...(path.lastIndex(of: "/") ?? path.startIndex)]
     let text: String = (program.files[path] ?? "").replacing(/(?m)^([^#\n]*: *["']?)([\w.\/-]+)/) {
       let named: String = String($0.output.2.hasPrefix("/") ? $0.output.2 : parent + $0.output.2)
-      guard depth < 3, program.files[named] != nil, !SettingOutcome.matches(named, Self.renewed)
+      guard depth < 3, program.files[named] != nil, !NamePatterns.matches(named, Self.renewed)
       else {
         return String($0.output.0)
       }

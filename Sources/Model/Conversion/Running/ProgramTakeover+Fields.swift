@@ -7,9 +7,7 @@ import YAML
 
 /// The configuration files of the kubelet, kube-proxy and the scheduler.
 extension ProgramTakeover {
-  private var kind: ConfigKind? {
-    ["kubelet": .kubelet, "kube-proxy": .kubeProxy, "kube-scheduler": .scheduler][program.name]
-  }
+  private var kind: ConfigKind? { server?.configKind }
 
   private var configPath: SpecPath {
     switch kind {
@@ -88,9 +86,9 @@ extension ProgramTakeover {
           let (levels, value): ([String], JSONValue) = (levels + [key], field.node.value)
           let isWhole: Bool = field.members.isEmpty || key == "featureGates"
           guard isWhole else { return (key, walk(field, levels)) }
-          let hasFate: Bool =
-            SettingOutcome.of(levels.joined(separator: "."), among: .fields(kind)) != nil
-          if value.isNull || !hasFate && Self.value(in: usual, at: levels) == value
+          let hasAdoption: Bool =
+            SettingNames.fields(kind).setting(levels.joined(separator: "."))?.adoption != nil
+          if value.isNull || !hasAdoption && Self.value(in: usual, at: levels) == value
             || settles(field: levels, value, kind, &account)
           {
             return (key, value)
@@ -131,8 +129,8 @@ extension ProgramTakeover {
       for (gate, state) in value.entries {
         account.add(gate: gate, state == true, of: program.name)
       }
-    } else if let fate = SettingOutcome.of(name, among: names) {
-      apply(fate, to: name, value.string ?? value.flow, shown: shown, &account)
+    } else if let adoption = names.setting(name)?.adoption {
+      apply(adoption, to: name, value.string ?? value.flow, shown: shown, &account)
     } else if name == "metricsBindAddress" || name == "apiVersion" || name == "kind" {
       // `FieldConverter` handles these fields.
       return own.has(value, for: name, among: names)
@@ -153,7 +151,7 @@ extension ProgramTakeover {
   private func needsOtherFile(_ name: String, _ kind: ConfigKind) -> Bool {
     let version: String = Catalog.standard.fact(.schedulerConfigAPIVersion, at: minor)
     return kind == .scheduler && program.config?["apiVersion"]?.string != version
-      && SettingOutcome.matches(name, "profiles extenders schedulerName algorithmSource.policy*")
+      && NamePatterns.matches(name, "profiles extenders schedulerName algorithmSource.policy*")
   }
 
   private func settles(
@@ -192,8 +190,11 @@ extension ProgramTakeover {
     for field in ["tlsCertFile", "tlsPrivateKeyFile", "registerWithTaints", "staticPodPath"] {
       account.replace(field, of: program.name)
     }
-    if configuration?["tlsCipherSuites"] == nil {
-      account.change("kubelet \(OwnDefault.ciphers) (tlsCipherSuites)")
+    for row in SettingNames.fields(.kubelet).settings {
+      guard case .warn(let effect) = row.whenMissing, configuration?[row.name] == nil else {
+        continue
+      }
+      account.change("kubelet \(effect) (\(row.name))")
     }
     for signal in Self.thresholds.object.keys.sorted() {
       let path: SpecPath = configPath["evictionHard"][signal]
@@ -210,27 +211,19 @@ extension ProgramTakeover {
     )
   }
 
-  /// The fields of kube-proxy by the flags of the same meaning.
-  private static let proxyFields: [String: [String]] = [
-    "conntrack-max-per-core": ["conntrack", "maxPerCore"], "conntrack-min": ["conntrack", "min"],
-    "conntrack-tcp-timeout-close-wait": ["conntrack", "tcpCloseWaitTimeout"],
-    "conntrack-tcp-timeout-established": ["conntrack", "tcpEstablishedTimeout"],
-    "masquerade-all": ["iptables", "masqueradeAll"], "ipvs-scheduler": ["ipvs", "scheduler"],
-    "ipvs-strict-arp": ["ipvs", "strictARP"], "healthz-bind-address": ["healthzBindAddress"],
-  ]
-
   /// Turns a flag into its field, and returns what the spec gets; other hosts may have a file.
   func convertProxy(_ flag: Flag, _ account: inout TakeoverDraft) -> [String: JSONValue] {
     account.settle(flag.source)
-    guard let levels = Self.proxyFields[flag.name] else {
+    guard let row = names.setting(flag.name), row.adoption == .convert, let field = row.field else {
       refuse("--\(flag.name)=\(flag.value)", &account)
       return [:]
     }
+    let levels: [String] = field.split(separator: ".").map(String.init)
     let value: JSONValue = Draft.scalar(flag.value)
     account.replace("--\(flag.name)", of: program.name)
     guard !isIdle(levels, value) else { return [:] }
     account.draft.set(levels.reduce(configPath) { $0[$1] }, value, from: flag.source)
-    return [levels.joined(separator: "."): value]
+    return [field: value]
   }
 
   /// Whether kube-proxy does not resize the table of connections, as with Kubewright's default.

@@ -26,8 +26,8 @@ struct ProgramTakeover {
   }
 
   var minor: Minor { cluster.kubernetes.version.minor }
-  private var server: ServerProgram? { ServerProgram(rawValue: program.name) }
-  private var names: SettingNames { server.map(SettingNames.flags) ?? .etcdFlags }
+  var server: ServerProgram? { ServerProgram(rawValue: program.name) }
+  var names: SettingNames { server.map(SettingNames.flags) ?? .etcdFlags }
 
   /// The key of the program in the spec.
   private var path: SpecPath {
@@ -56,7 +56,7 @@ struct ProgramTakeover {
       values.map { "\(name)=\($0)" }
     }
     let variables: [String] = program.variables.filter {
-      !SettingOutcome.matches($0, Self.idleVariables) && !RunningProgram.isOfService($0)
+      !NamePatterns.matches($0, Self.idleVariables) && !RunningProgram.isOfService($0)
     }
     let root: Source = account.document(
       program.name,
@@ -80,7 +80,7 @@ struct ProgramTakeover {
       // Root on a worker can report any flag, and some would become keys of the whole cluster.
       guard
         server.map({ Catalog.standard.has(flag: flag.name, of: $0, at: minor) })
-          ?? !SettingOutcome.matches(
+          ?? !NamePatterns.matches(
             flag.name,
             Self.ofCluster
           )
@@ -116,19 +116,20 @@ struct ProgramTakeover {
   private func settles(_ flag: Flag, _ account: inout TakeoverDraft) -> Bool {
     let (name, value): (String, String) = (flag.name, flag.value)
     let isRepeated: Bool = program.flags[name]?.count ?? 0 > 1
-    let fate: SettingOutcome? =
+    let adoption: ComponentSetting.Adoption? =
       switch (server, name) {
       // It ignores its flags beside a file.
-      case (.proxy, _) where program["config"] != nil && name != "v": .replaced
-      case (.kubelet, _) where isField(name): .replaced
-      case (.kubelet, "pod-infra-container-image") where host.runtime.engine != .docker: .replaced
-      case (.apiServer, "service-account-key-file") where isRepeated: .replacedIf([])
-      case (nil, "data-dir"): program.mounts.isEmpty ? .replaced : dataFolder
-      case (_, "cloud-provider") where value != "external": .replacedIf([""])
-      default: SettingOutcome.of(name, among: names)
+      case (.proxy, _) where program["config"] != nil && name != "v": .replace
+      case (.kubelet, _) where isField(name): .replace
+      case (.kubelet, "pod-infra-container-image") where host.runtime.engine != .docker: .replace
+      case (.apiServer, "service-account-key-file") where isRepeated: .replaceIf([])
+      case (nil, "data-dir"): program.mounts.isEmpty ? .replace : dataFolder
+      case (_, "cloud-provider") where value != "external": .replaceIf([""])
+      default: names.setting(name)?.adoption
       }
-    if let fate {
-      apply(fate, to: "--\(name)", value, shown: "--\(name)=\(value)", &account)
+    guard adoption != .convert else { return false }
+    if let adoption {
+      apply(adoption, to: "--\(name)", value, shown: "--\(name)=\(value)", &account)
     } else if !OwnValues(cluster, on: host).has(.string(value), for: name, among: names) {
       return false
     } else {
@@ -138,20 +139,20 @@ struct ProgramTakeover {
     return true
   }
 
-  private var dataFolder: SettingOutcome {
-    program["data-dir"].flatMap(program.onHost) == "/var/lib/etcd" ? .replaced : .replacedIf([])
+  private var dataFolder: ComponentSetting.Adoption {
+    program["data-dir"].flatMap(program.onHost) == "/var/lib/etcd" ? .replace : .replaceIf([])
   }
 
   func apply(
-    _ fate: SettingOutcome,
+    _ adoption: ComponentSetting.Adoption,
     to setting: String,
     _ value: String,
     shown: String,
     _ account: inout TakeoverDraft
   ) {
-    switch fate {
-    case .replacedIf(let values) where !values.contains(value): refuse(shown, &account)
-    case .changed(let effect, let usual) where !usual.contains(value):
+    switch adoption {
+    case .replaceIf(let values) where !values.contains(value): refuse(shown, &account)
+    case .warn(let effect, let usual) where !usual.contains(value):
       account.change("\(program.name) \(effect) (\(setting))")
     default: account.replace(setting, of: program.name)
     }
@@ -159,7 +160,7 @@ struct ProgramTakeover {
 
   func refuse(_ shown: String, _ account: inout TakeoverDraft) {
     let name: String = String(shown.trimmingPrefix("--").prefix { $0 != "=" && $0 != ":" })
-    let advice: String? = OwnedSettings.advice(for: name, among: names)
+    let advice: String? = names.setting(name)?.advice
     account.refuse(shown + (advice.map { " (\($0))" } ?? ""), of: program.name, on: host.name)
   }
 
@@ -203,12 +204,12 @@ struct ProgramTakeover {
       )
     case (_, "bind-address") where !MetricsConverter.opensMetrics(flag, of: path):
       account.change("\(program.name) serves its metrics only on 127.0.0.1 (--\(name))")
-    case _ where SettingOutcome.matches(name, Self.keyed) && !value.hasPrefix("/"): return false
+    case _ where NamePatterns.matches(name, Self.keyed) && !value.hasPrefix("/"): return false
     default:
       // A pod has its files at other paths than its host, and a new control plane has none of them.
       let namesFile: Bool = server != .kubelet && value.hasPrefix("/") && !name.hasSuffix("-dir")
       guard
-        namesFile || OwnedSettings.advice(for: name, among: names) != nil
+        namesFile || names.setting(name)?.advice != nil
           || Secrets.isSecret(.string(value), at: own)
       else { return isOurs(flag, &account) }
       let isSecret: Bool = Secrets.isSecret(.string(value), at: own)
@@ -223,29 +224,28 @@ struct ProgramTakeover {
   }
 
   private func isOurs(_ flag: Flag, _ account: inout TakeoverDraft) -> Bool {
-    OwnDefault.all(of: names, in: cluster).contains { row in
-      guard row.flags.contains(flag.name), case .kept(_, let ours) = row.effect else {
-        return false
-      }
-      return account.draft.same(flag.source, as: ours)
-    }
+    guard case .keep(_, let ours) = names.setting(flag.name)?.whenMissing else { return false }
+    return account.draft.same(flag.source, as: ours)
   }
 
   private func addDefaults(_ account: inout TakeoverDraft) {
-    for row in OwnDefault.all(of: names, in: cluster) {
-      for name in row.flags {
-        let isKnown: Bool =
-          server.map { Catalog.standard.has(flag: name, of: $0, at: minor) } ?? true
-        let isOpen: Bool = name == "anonymous-auth" && program[name]?.lowercased() == "true"
-        guard isKnown, program[name] == nil || isOpen else { continue }
-        switch row.effect {
-        case .kept(let usual, let ours):
-          account.draft.set(path["flags"][name], usual)
-          account.offers["flags.\(name)"] = "Kubewright's default: \(ours.flow)"
-          account.keep("--\(name)", of: program.name)
-        case .none: account.replace("--\(name)", of: program.name)
-        case .named(let effect): account.change("\(program.name) \(effect) (--\(name))")
-        }
+    for row in names.settings {
+      guard let whenMissing = row.whenMissing else { continue }
+      let name: String = row.name
+      let isKnown: Bool = server.map { Catalog.standard.has(flag: name, of: $0, at: minor) } ?? true
+      let isOpen: Bool = name == "anonymous-auth" && program[name]?.lowercased() == "true"
+      guard isKnown, program[name] == nil || isOpen else { continue }
+      switch whenMissing {
+      case .keep(let usual, let ours):
+        account.draft.set(path["flags"][name], usual)
+        account.offers["flags.\(name)"] = "Kubewright's default: \(ours.flow)"
+        account.keep("--\(name)", of: program.name)
+      case .replace: account.replace("--\(name)", of: program.name)
+      case .warn where name == "anonymous-auth" && Catalog.standard.has(.anonymousPaths, at: minor):
+        account.change(
+          "\(program.name) answers anonymous clients only about its health (--\(name))"
+        )
+      case .warn(let effect): account.change("\(program.name) \(effect) (--\(name))")
       }
     }
   }

@@ -124,7 +124,7 @@ enum SettingNameRules {
       -> Bool
     {
       if own.owns(name, among: names), !own.has(value, for: name, among: names),
-        let advice = OwnedSettings.advice(for: name, among: names)
+        let advice = names.setting(name)?.advice
       {
         context.error(path, "cannot be set here: \(advice)")
         return false

@@ -162,9 +162,9 @@ enum SettingValueRules {
         continue
       }
       for (keys, value) in host.runtime.containerd.settings
-      where OwnValues.containerd[keys] != value {
+      where OwnedContainerdSettings.values[keys] != value {
         let path = keys.reduce(path["containerd"]["config"]) { $0[$1] }
-        if let advice = OwnedSettings.advice(forContainerd: keys) {
+        if let advice = OwnedContainerdSettings.advice(for: keys) {
           context.error(path, "cannot be set here: \(advice)")
         } else if hasNull(value) {
           context.error(path, "is empty, and TOML has no null: give a value, or remove the key")

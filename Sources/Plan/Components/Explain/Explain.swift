@@ -54,7 +54,7 @@ package enum Explain {
     return "\(parts.joined(separator: ", ")) (\(record.source))"
   }
 
-  static func lines(_ reason: FlagReason?, _ record: FlagRecord?) -> [String] {
+  static func lines(_ reason: ComponentSetting.Reason?, _ record: FlagRecord?) -> [String] {
     var lines: [String] = []
     if let reason { lines.append("  \(reason.why)") }
     if let record { lines.append("  version: \(history(record))") }

@@ -100,25 +100,27 @@ struct ExplainedHost {
     }
   }
 
-  private func reason(for flag: String, of program: String) -> FlagReason? {
+  private func reason(for flag: String, of program: String) -> ComponentSetting.Reason? {
     let key: String? = UserSettings(context).key(ofFlag: flag, of: program)
-    return located(key.map(FlagReason.init(setBy:)) ?? FlagReasons.reason(for: flag, of: program))
-  }
-
-  private func reason(for field: Field, of kind: ConfigKind) -> FlagReason? {
-    let key: String? = UserSettings(context).key(ofField: field.levels, of: kind)
     return located(
-      key.map(FlagReason.init(setBy:)) ?? FlagReasons.reason(for: field.name, of: kind)
+      key.map(ComponentSetting.Reason.setBy) ?? SettingNames(flagsOf: program)?.reason(for: flag)
     )
   }
 
-  private func located(_ reason: FlagReason?) -> FlagReason? {
-    var result: FlagReason? = reason
+  private func reason(for field: Field, of kind: ConfigKind) -> ComponentSetting.Reason? {
+    let key: String? = UserSettings(context).key(ofField: field.levels, of: kind)
+    return located(
+      key.map(ComponentSetting.Reason.setBy) ?? SettingNames.fields(kind).reason(for: field.name)
+    )
+  }
+
+  private func located(_ reason: ComponentSetting.Reason?) -> ComponentSetting.Reason? {
+    var result: ComponentSetting.Reason? = reason
     result?.specKey = reason?.specKey.map { context.cluster.located($0, on: context.host) }
     return result
   }
 
-  private static func inOneLine(_ reason: FlagReason?) -> String {
+  private static func inOneLine(_ reason: ComponentSetting.Reason?) -> String {
     guard let reason else { return "" }
     return "  # \(reason.why)" + (reason.specKey.map { " [\($0)]" } ?? "")
   }
@@ -143,7 +145,9 @@ struct ExplainedHost {
           + Explain.lines(reason(for: name, of: program), record)
       }
       guard let server, let record else { return [] }
-      if let field = FlagReasons.fieldOfFlag[server]?[name] {
+      if let field = SettingNames.flags(server).setting(name)?.field, let kind = server.configKind,
+        SettingNames.fields(kind).reason(for: field) != nil
+      {
         let shown = self.field(field)
         if !shown.isEmpty {
           return ["\(program) --\(name) is not set: the configuration file has the value"] + shown

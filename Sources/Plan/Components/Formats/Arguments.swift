@@ -64,7 +64,7 @@ struct Arguments: Sendable {
       guard seen.insert(flag.name).inserted || flag.isRepeated else {
         throw Failure(.internalError, "--\(flag.name) is given to \(program) twice")
       }
-      guard FlagReasons.reason(for: flag.name, of: program) != nil else {
+      guard SettingNames(flagsOf: program)?.setting(flag.name)?.reason != nil else {
         throw Failure(.internalError, "--\(flag.name) of \(program) has no reason to explain it")
       }
       guard knows(flag.name) else {

@@ -182,7 +182,7 @@ package enum Containerd: Component {
         file.set(["plugins", "io.containerd.grpc.v1.cri", key], to: false)
       }
     }
-    for (keys, value) in wanted.settings where OwnValues.containerd[keys] == nil {
+    for (keys, value) in wanted.settings where OwnedContainerdSettings.values[keys] == nil {
       file.set(keys, to: value)
     }
     guard let root = wanted.root else { return file.text }

@@ -21,7 +21,7 @@ enum ContainerdRegistries {
   static func table(_ context: HostContext) -> String {
     let isUsed = context.cluster.registries.contains { $0.caFile != nil || hasHosts($0) }
     let settings = context.host.runtime.containerd.settings
-    let isAsked = settings.contains { $0.keys == OwnValues.registryFolder }
+    let isAsked = settings.contains { $0.keys == OwnedContainerdSettings.registryDirectory }
     guard isUsed || isAsked || context.eks != nil else { return "" }
     return """
 

@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Matches a name against a list of names with spaces between them; a final `*` matches any suffix.
+enum NamePatterns {
+  static func matches(_ name: String, _ list: String) -> Bool {
+    list.split(separator: " ").contains {
+      $0.hasSuffix("*") ? name.hasPrefix($0.dropLast()) : name == $0
+    }
+  }
+}
