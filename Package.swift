@@ -3,8 +3,8 @@
 
 import PackageDescription
 
-// Targets are listed bottom-up. Each declares what it imports and no more, which
-// scripts/check-imports.py checks. CONTRIBUTING.md says which layers are pure.
+// Targets are listed bottom-up. Each declares exactly the modules that it imports;
+// scripts/check-imports.py enforces this. CONTRIBUTING.md says which layers are pure.
 
 let argumentParser = Target.Dependency.product(
   name: "ArgumentParser",
@@ -55,32 +55,32 @@ let package = Package(
     .target(name: "Values", dependencies: [crypto]),
     // The C library under one name on every system; atomic files, locks, local commands.
     .target(name: "Platform", dependencies: ["Values", subprocess, system]),
-    // What depends on a Kubernetes version, as data with its source.
+    // Facts that depend on the Kubernetes version, each with its source.
     .target(name: "Catalog", dependencies: ["Values"], plugins: ["Embed"]),
     // YAML documents with the position of each part, over libyaml.
     .target(name: "YAML", dependencies: ["Values", yams]),
-    // Kubernetes objects as people write them: read, ordered, compared.
+    // Reads, orders and compares Kubernetes manifests.
     .target(name: "Manifests", dependencies: ["Values", "YAML", crypto]),
     // The user's cluster.yaml: decoded and validated whole, with positions.
     .target(name: "Spec", dependencies: ["Values", "Catalog", "YAML"], plugins: ["Embed"]),
     // Rendered charts: their objects, hooks, order and records.
     .target(name: "Releases", dependencies: ["Values", "Manifests", "Spec"]),
-    // The files of other installers, as a spec.
+    // Converts the configuration files of other installers to a spec.
     .target(name: "Conversion", dependencies: ["Values", "Catalog", "YAML", "Spec"]),
-    // What a probe found on a host.
+    // The facts that a probe collects on a host.
     .target(name: "Facts", dependencies: ["Values"], plugins: ["Embed"]),
-    // Why a host does not become a node of an EKS cluster: asked on the host, told with the remedy.
+    // Diagnoses on a host why it fails to join an EKS cluster, and suggests a fix.
     .target(
       name: "EKSDiagnosis",
       dependencies: ["Values"],
       plugins: ["Embed"]
     ),
-    // Authorities, leaves, kubeconfigs, service account and encryption keys.
+    // CAs, leaf certificates, kubeconfigs, service account and encryption keys.
     .target(
       name: "PKI",
       dependencies: ["Values", "Platform", "Spec", crypto, cryptoExtras, swiftASN1, x509]
     ),
-    // The kinds of thing a host can hold: how each is observed, converged, removed, described.
+    // Host resource types: how each is observed, converged, removed and described.
     .target(
       name: "Resources",
       dependencies: ["Values"],
@@ -92,17 +92,17 @@ let package = Package(
       dependencies: ["Values", "Spec", "Catalog", "Facts", "PKI", "Resources", crypto],
       plugins: ["Embed"]
     ),
-    // What is installed into a cluster: its DNS, metrics, storage.
+    // Cluster add-ons: DNS, metrics, storage.
     .target(
       name: "Addons",
       dependencies: ["Values", "Catalog", "Manifests", "Spec", "PKI", "YAML"]
     ),
-    // Desired minus observed: stages, gates, order across hosts, diffs.
+    // Plans from desired and observed state: stages, health checks, host order, diffs.
     .target(
       name: "Planner",
       dependencies: ["Values", "Catalog", "Spec", "Facts", "PKI", "Resources", "Components"]
     ),
-    // Objects and nodes of the API: desired minus read, as the lines of a plan.
+    // Plans changes to API objects and nodes from their desired and live state.
     .target(
       name: "Objects",
       dependencies: [
@@ -110,24 +110,24 @@ let package = Package(
         "Releases", "Resources", "Spec",
       ]
     ),
-    // What is wrong with a cluster: rules that turn evidence into findings.
+    // Diagnostic rules that turn evidence about a cluster into findings.
     .target(
       name: "Findings",
       dependencies: ["Values", "Spec", "Facts", "PKI", "Components"],
       plugins: ["Embed"]
     ),
-    // Whom this machine trusts for HTTPS, and why a server's certificate was not taken.
+    // The HTTPS trust store, and explanations for rejected server certificates.
     .target(
       name: "TLS",
       dependencies: ["Values", "Platform", nioCore, nioPosix, nioSSL, swiftASN1, x509]
     ),
-    // Programs (binaries) a cluster needs: listed, fetched, built, cached by content.
+    // Lists, downloads, builds and caches the binaries that a cluster needs.
     .target(
       name: "Artifacts",
       dependencies: ["Values", "Platform", "Catalog", "TLS", crypto, system],
       plugins: ["Embed"]
     ),
-    // Delivers programs to hosts: OpenSSH, this machine.
+    // Runs scripts on hosts, over OpenSSH or locally.
     .target(name: "Transport", dependencies: ["Values", "Platform", subprocess, system]),
     // The Kubernetes API and etcd's, over HTTPS with client certificates.
     .target(
@@ -137,7 +137,7 @@ let package = Package(
         nioPosix, nioSSL,
       ]
     ),
-    // A file that is encrypted with a passphrase, and a snapshot of etcd.
+    // Passphrase-encrypted files and etcd snapshots.
     .target(
       name: "BackupFiles",
       dependencies: ["Values", "Platform", crypto, cryptoExtras, system]
@@ -150,7 +150,7 @@ let package = Package(
         "BackupFiles", "Releases",
       ]
     ),
-    // AWS as far as a node needs it: instance metadata, credentials, signatures, EKS, EC2, STS.
+    // The AWS APIs that a node needs: instance metadata, credentials, signing, EKS, EC2, STS.
     .target(
       name: "AWS",
       dependencies: [
@@ -169,7 +169,7 @@ let package = Package(
       ],
       plugins: ["Embed"]
     ),
-    // Assertions a person would make, against the running cluster.
+    // Functional checks against the running cluster.
     .target(
       name: "Verify",
       dependencies: [
@@ -177,7 +177,7 @@ let package = Package(
       ],
       plugins: ["Embed"]
     ),
-    // What a user can do with a cluster, without the command line: apply, verify, reset.
+    // Cluster operations, independent of the command line: apply, verify, reset.
     .target(
       name: "Operations",
       dependencies: [
@@ -186,7 +186,7 @@ let package = Package(
         "BackupFiles", "YAML", "Addons", "Charts", "Conversion", "Findings", "Releases", system,
       ]
     ),
-    // Logs of hosts, and a bundle of all that helps to find a fault, without secrets.
+    // Collects host logs and support bundles, with secrets redacted.
     .target(
       name: "SupportBundle",
       dependencies: [
@@ -201,20 +201,20 @@ let package = Package(
       dependencies: ["Values", "Catalog", "ClusterAPI", "Operations", "Findings", "Verify"],
       plugins: ["Embed"]
     ),
-    // Machines to try it all on, from a topology file, on one machine.
+    // Runs disposable test hosts on one machine, from a topology file.
     .target(
       name: "Lab",
       dependencies: ["Values", "Platform", "Artifacts", "YAML"],
       plugins: ["Embed"]
     ),
-    // The commit in `kubewright version`: Swift has no constants from outside.
+    // Embeds the commit for `kubewright version`: Swift has no build-time constants.
     .target(
       name: "Revision",
       cSettings: [
         .define("KUBEWRIGHT_COMMIT", to: "\"\(Context.environment["KUBEWRIGHT_COMMIT"] ?? "")\"")
       ]
     ),
-    // The command line: one file a verb.
+    // The command line, with one file for each command.
     .target(
       name: "Commands",
       dependencies: [
@@ -230,9 +230,9 @@ let package = Package(
         "Platform", argumentParser,
       ]
     ),
-    // How glibc finds names, which a static program must settle by itself.
+    // Configures glibc's name resolution, which a static binary must do itself.
     .systemLibrary(name: "CNameService"),
-    // What a thousand hosts cost on the operator's side.
+    // Benchmarks the load that a thousand hosts put on the operator's machine.
     .executableTarget(
       name: "scale",
       dependencies: [
@@ -246,9 +246,9 @@ let package = Package(
       dependencies: ["Values", "Platform", "Resources", "Transport", subprocess],
       path: "Tests/TestSupport"
     ),
-    // What a test needs. Not in TestSupport, because `simulate` must not link Swift Testing.
+    // Test prerequisites. Not in TestSupport, because `simulate` must not link Swift Testing.
     .target(name: "TestTraits", path: "Tests/TestTraits"),
-    // Machines in memory, on which the real operations run: what happens to living clusters.
+    // In-memory hosts on which the real operations run, to test changes to running clusters.
     .target(
       name: "Simulation",
       dependencies: [
@@ -465,7 +465,7 @@ for target in package.targets where target.type != .system && target.type != .pl
   if Context.environment["KUBEWRIGHT_WARNINGS"] == "error" {
     target.swiftSettings?.append(.treatAllWarnings(as: .error))
   }
-  // scripts/test builds without an index, but on Linux SwiftPM needs that of the tests.
+  // scripts/test builds without an index, but on Linux SwiftPM needs an index of the tests.
   if target.isTest, let index = Context.environment["KUBEWRIGHT_TEST_INDEX"] {
     target.swiftSettings?.append(
       .unsafeFlags(["-index-store-path", index, "-index-ignore-system-modules"])

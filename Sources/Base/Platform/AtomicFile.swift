@@ -3,10 +3,10 @@
 import SystemPackage
 package import Values
 
-/// Replaces files at once: a reader sees the old content or the new one.
+/// Replaces files atomically: a reader sees the old content or the new one.
 package enum AtomicFile {
   #if os(Linux)
-  /// Above this number of files, one `sync` is cheaper than one for each.
+  /// Above this number of files, one `sync` is cheaper than syncing each file.
   private static let manyFiles = 8
   #else
   // Only Linux's `sync` waits for the disk.

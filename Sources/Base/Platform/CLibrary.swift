@@ -21,7 +21,7 @@ extension stat {
   }
 }
 
-/// The types of sockets, which are numbers in some C libraries only.
+/// The socket type constants, which are plain integers in only some C libraries.
 package enum SocketType {
   #if canImport(Glibc)
   package static let stream = Int32(SOCK_STREAM.rawValue)

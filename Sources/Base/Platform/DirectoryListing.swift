@@ -8,14 +8,14 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Lists directories whose content must not be mistaken for missing.
+/// Lists directories, and never mistakes an unreadable directory for an empty one.
 package enum DirectoryListing {
   /// Returns the sorted names in a directory; none if it does not exist.
   /// - Throws: `Failure` (`state`) if it cannot be listed.
   package static func names(in path: String) throws -> [String] {
     if access(path, F_OK) != 0, errno == ENOENT { return [] }
     do {
-      // The dot follows a link, and fails for a file.
+      // The trailing dot makes the call follow a symbolic link, and fail for a regular file.
       return try FileManager.default.contentsOfDirectory(atPath: path + "/.").sorted()
     } catch {
       let why: String = Failure.reason(of: error)

@@ -35,7 +35,7 @@ private func fileReason(_ error: CocoaError) -> String {
   }
 }
 
-/// Returns the place and the error: `at roles: wrong type`.
+/// Returns the key path and the error: `at roles: wrong type`.
 private func decodingReason(_ error: DecodingError) -> String {
   func place(_ context: DecodingError.Context) -> String {
     let keys = context.codingPath.map { $0.intValue.map { "[\($0)]" } ?? $0.stringValue }

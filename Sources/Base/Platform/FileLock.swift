@@ -30,7 +30,8 @@ package final class FileLock: Sendable {
   }
 
   deinit {
-    // A child process has all open files from its fork until its exec, and would keep the lock.
+    // A child process inherits all open files from its fork until its exec, and would keep the
+    // lock.
     flock(descriptor, LOCK_UN)
     close(descriptor)
   }

@@ -5,7 +5,7 @@ import Values
 
 /// A command that runs on this machine.
 package struct LocalCommand: Sendable, Equatable {
-  /// The program's name or path, and its arguments.
+  /// The executable's name or path, and its arguments.
   package var words: [String]
   /// Changes to the inherited environment; nil removes a variable.
   package var environment: [String: String?]
@@ -36,13 +36,13 @@ package struct LocalCommand: Sendable, Equatable {
 
   /// How many lines of standard error are kept.
   private static let keptLines = 40
-  /// In bytes; lists of packages are the longest output.
+  /// The output limit in bytes; package lists are the longest output.
   private static let outputLimit = 64 << 20
 
-  /// Runs it with `input`, and returns its outcome for every exit code.
+  /// Runs the command with `input`, and returns its outcome for every exit code.
   ///
-  /// Cancelling the task ends it. `takes` gets each line of standard error, and the outcome does not
-  /// include the lines for which it returns true.
+  /// Cancelling the task terminates the command. `takes` gets each line of standard error, and the
+  /// outcome does not include the lines for which it returns true.
   /// - Throws: `Failure` (`artifact`) if it cannot be started, `CancellationError`.
   package func outcome(
     input: String = "",
@@ -91,7 +91,7 @@ package struct LocalCommand: Sendable, Equatable {
     }
   }
 
-  /// Runs it on the terminal of this process, and returns its exit code.
+  /// Runs the command on the terminal of this process, and returns its exit code.
   package func runInForeground() async throws -> Int32 {
     let result = try await Subprocess.run(
       executable,

@@ -25,16 +25,17 @@ package enum OpenFileLimit {
     return getrlimit(resource, &limit) == 0 ? Int(clamping: limit.rlim_cur) : 0
   }
 
-  /// Whether the sessions of a run still have room if `descriptor` was the lowest free number.
+  /// Whether enough file descriptors remain for SSH sessions, given that `descriptor` was the
+  /// lowest free one.
   ///
-  /// 32 hosts at the same time need up to 10 for each.
+  /// Each of 32 concurrent hosts needs up to 10 descriptors.
   package static func hasRoom(above descriptor: Int32, limit: Int = current) -> Bool {
     Int(descriptor) < limit - min(320, limit / 2)
   }
 
   /// Raises the limit as far as the system allows and `up` can use.
   ///
-  /// The usual one, 1024, is too low for a cluster of many hosts.
+  /// The usual limit, 1024, is too low for a cluster of many hosts.
   package static func raise() {
     var limit = rlimit()
     guard getrlimit(resource, &limit) == 0 else { return }

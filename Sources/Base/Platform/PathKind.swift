@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What a path leads to, after links are followed.
+/// The type of the file at a path, after following symbolic links.
 package enum PathKind: Sendable {
   case folder
   /// Anything else, also a pipe or a device.

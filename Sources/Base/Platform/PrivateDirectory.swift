@@ -41,9 +41,9 @@ package final class PrivateDirectory: Sendable {
     try descriptor.closeAfter { _ = try descriptor.writeAll(text.utf8) }
   }
 
-  /// Deletes the directory and all that is in it.
+  /// Deletes the directory and its contents.
   deinit {
-    // ssh may delete its own files at this moment, so a missing one is no reason to stop.
+    // ssh may delete its own files at this moment, so a missing file is not an error.
     for name in (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? [] {
       try? FileManager.default.removeItem(atPath: "\(path)/\(name)")
     }

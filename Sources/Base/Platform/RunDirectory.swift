@@ -15,7 +15,7 @@ import Foundation
 /// It exists while there is a `PrivateDirectory`. If the process is killed, the next run removes it.
 package final class RunDirectory: Sendable {
   let path: String
-  /// A killed process no longer holds it.
+  /// Marks the directory as in use; the kernel releases the lock if the process is killed.
   private let lock: FileLock?
   private let names = Mutex(0)
 
@@ -53,7 +53,8 @@ package final class RunDirectory: Sendable {
       )
     }
     path = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
-    // Under its final name, the lock always has a holder as long as the process lives.
+    // Lock the file before renaming it, so that other runs never see it unlocked while this process
+    // runs.
     lock = try FileLock("\(path)/new")
     rename("\(path)/new", "\(path)/lock")
   }

@@ -16,10 +16,11 @@ struct SOPS {
   let path: String
   let format: SOPSFormat
 
-  /// The environment of `sops`, with the PATH that has it.
+  /// The environment for `sops`, including the PATH in which to find it.
   @TaskLocal static var environment: [String: String] = ProcessInfo.processInfo.environment
 
-  /// Each start may ask for a passphrase or a touch, so a failure is not repeated either.
+  /// Caches failures too, because each run of `sops` may ask for a passphrase or a hardware key
+  /// touch.
   private static let results = Mutex<[Digest: Result<Sensitive, Failure>]>([:])
 
   /// Returns the clear text; it blocks while `sops` runs, once for each file and text.
@@ -85,7 +86,7 @@ struct SOPS {
     }
   }
 
-  /// Runs a program without suspending, unlike `LocalCommand`, and takes its bytes from a pipe.
+  /// Runs a command synchronously, unlike `LocalCommand`, and reads its output from a pipe.
   private static func output(of words: [String], log: String) throws -> (Int32, [UInt8]?) {
     let (reader, writer) = try FileDescriptor.pipe()
     let (child, output) = try reader.closeAfter { () throws -> (pid_t, [UInt8]?) in
@@ -114,7 +115,7 @@ struct SOPS {
     posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO)
     posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0)
     posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, log, O_WRONLY | O_CREAT, 0o600)
-    // Ctrl-C must end it, although this process ignores or blocks the signal.
+    // Ctrl-C must terminate the child, although this process ignores or blocks the signal.
     posix_spawnattr_init(&attributes)
     defer { posix_spawnattr_destroy(&attributes) }
     var signals = sigset_t()

@@ -6,13 +6,14 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Keeps a state directory its owner's when root writes there, by a timer or with sudo.
+/// Preserves the ownership of a state directory when root writes to it, from a timer or with sudo.
 package enum StateOwner {
-  /// Gives root's file or directory at `path`, and its contents, to the owner of the directory above it.
+  /// Gives root's file or directory at `path`, and its contents, to the owner of the directory
+  /// above it.
   ///
-  /// It does nothing outside `.kubewright`. It leaves links alone, hard ones too, because their
-  /// files may belong elsewhere. A file system that has no owners keeps nobody out, so errors do not
-  /// count.
+  /// Does nothing outside `.kubewright`. Skips symbolic and hard links, because their targets may
+  /// belong elsewhere. Ignores errors, because a file system without owners does not restrict
+  /// access.
   package static func keep(_ path: String) {
     guard path.split(separator: "/").dropLast().contains(".kubewright"), geteuid() == 0,
       let slash = path.lastIndex(of: "/")

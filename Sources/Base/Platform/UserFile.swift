@@ -68,7 +68,7 @@ package enum UserFile {
     while true {
       let length = try chunk.withUnsafeMutableBytes { try file.read(into: $0) }
       if length == 0 { return bytes }
-      // Pipes and devices do not tell their size.
+      // Pipes and devices do not report their size.
       guard bytes.count + length <= most else { return nil }
       bytes += chunk[..<length]
     }

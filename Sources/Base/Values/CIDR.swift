@@ -63,7 +63,7 @@ package struct CIDR: Sendable, Hashable, TextCodable, LosslessStringConvertible 
     guard (prefix...family.width).contains(length),
       length - prefix >= 32 || UInt64(index) < 1 << UInt64(length - prefix)
     else { return nil }
-    // How far the index is from the right, in 128 bits.
+    // The index's bit offset from the right of the 128-bit address.
     let shift = family.width - length
     let offset = UInt64(index).multipliedFullWidth(by: 1 << UInt64(shift % 64))
     let subnet =

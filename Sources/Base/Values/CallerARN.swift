@@ -9,7 +9,7 @@ package struct CallerARN: Sendable, Hashable, CustomStringConvertible {
     case assumedRole(role: String, session: String)
     /// `user/PATH/NAME`, without the word `user`.
     case user(String)
-    /// The account itself, or another kind that nodes do not have.
+    /// The account root, or another kind of identity that nodes do not use.
     case other(String)
   }
 

@@ -3,7 +3,7 @@
 /// The address of the cluster's DNS service.
 package struct ClusterDNS: Sendable, Equatable {
   package let address: IPAddress
-  /// How it was chosen.
+  /// How the address was chosen.
   package let source: String
 
   /// Takes the tenth address of the service network, like EKS and kubeadm; nil if there is none.

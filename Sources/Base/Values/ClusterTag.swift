@@ -13,7 +13,8 @@ package enum ClusterTag {
     named(in: tags).filter { values.contains(tags[key(of: $0)] ?? "") }
   }
 
-  /// Returns the same for tags with any value: Kubernetes' AWS code reads only the keys.
+  /// Returns the cluster names regardless of the tags' values: Kubernetes' AWS code reads only the
+  /// keys.
   package static func named(in tags: [String: String]) -> [String] {
     tags.keys.filter { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count)) }
       .filter { !$0.isEmpty }.sorted()

@@ -6,7 +6,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Foundation reads several files for this.
+/// Cached, because Foundation reads several files to count the cores.
 private let cores = ProcessInfo.processInfo.activeProcessorCount
 
 extension Array where Element: Sendable {
@@ -18,9 +18,10 @@ extension Array where Element: Sendable {
     try await concurrentMap(limit: cores, transform)
   }
 
-  /// The same for work that mostly waits: at a time, elements whose `weight` adds up to `limit`.
+  /// Transforms the elements concurrently for I/O-bound work, with a total `weight` of at most
+  /// `limit` in flight.
   ///
-  /// A heavier one runs alone.
+  /// An element that exceeds `limit` runs alone.
   package func concurrentMap<Result: Sendable>(
     limit: Int,
     weight: (Element) -> Int = { _ in 1 },

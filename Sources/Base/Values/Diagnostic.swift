@@ -36,7 +36,7 @@ package struct Diagnostic: Sendable, Hashable, CustomStringConvertible {
   package var allowed: [String]
   /// The closest valid spelling.
   package var suggestion: String?
-  /// Whether it is about something in the file that the result lacks.
+  /// Whether the diagnostic reports input that was omitted from the result.
   package var isOmission: Bool = false
 
   package init(
@@ -55,7 +55,8 @@ package struct Diagnostic: Sendable, Hashable, CustomStringConvertible {
     self.suggestion = suggestion
   }
 
-  /// The same place in a decrypted text, without a message that could quote it.
+  /// This diagnostic for a decrypted file: the same position, but no message that could quote a
+  /// secret.
   package var withoutContent: Diagnostic {
     let message = "the decrypted text is not valid here; the reason is hidden, as it may quote it"
     return Diagnostic(severity, at: position, keyPath: keyPath, message)

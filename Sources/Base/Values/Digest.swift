@@ -18,7 +18,7 @@ package struct Digest: Sendable, Hashable, TextCodable {
     self.init(of: text.utf8)
   }
 
-  /// The digest of all pieces that `next` returns; an empty piece ends them.
+  /// The digest of all pieces that `next` returns; an empty piece ends the input.
   package init(pieces next: () throws -> [UInt8]) rethrows {
     var hash = SHA256()
     while true {
@@ -37,7 +37,7 @@ package struct Digest: Sendable, Hashable, TextCodable {
 
   package init?(text: String) { self.init(hex: text) }
 
-  /// Splits `PATH@sha256:HEX`; any other text is a path as a whole.
+  /// Splits `PATH@sha256:HEX`; any other text is treated as a plain path.
   package static func split(from text: String) -> (path: String, digest: Digest?) {
     guard let mark = text.ranges(of: "@sha256:").last,
       let digest = Digest(hex: String(text[mark.upperBound...]))

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Quotes text of the user for messages, short and on one line.
+/// Quotes user input for messages, short and on one line.
 package enum Excerpt {
   package static func quoted(_ text: String) -> String {
     var shown = ""

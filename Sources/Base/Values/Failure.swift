@@ -38,7 +38,7 @@ package struct Failure: Error, Sendable, Equatable, CustomStringConvertible {
   package var host: String?
   /// What failed, without a full stop.
   package var what: String
-  /// The reason, as the failing program reported it; may have several lines.
+  /// The reason, as the failing command reported it; may have several lines.
   package var why: String?
   /// What the user can do about it.
   package var remedy: String? {
@@ -83,7 +83,7 @@ package struct Failure: Error, Sendable, Equatable, CustomStringConvertible {
     actions = remedy.actions
   }
 
-  /// Returns the failure with another way out, after those that it has.
+  /// Returns the failure with another remedy appended.
   package func adding(remedy other: String) -> Self {
     var failure: Self = self
     failure.remedy = remedy.map { "\($0)\n  \(other)" } ?? other

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The parts of `HOST` or `HOST:PORT`; an IPv6 address stands in brackets.
+/// The parts of `HOST` or `HOST:PORT`; an IPv6 address is in brackets.
 package struct HostAndPort: Sendable, Equatable {
   /// A name or an address, without brackets; not checked.
   package let host: String

@@ -14,7 +14,7 @@ package enum HostKeyRule: Sendable, Equatable, CustomStringConvertible {
   case fingerprint(String)
   /// The public key that signs the host's certificate.
   case authority(String)
-  /// The key that a new host shows first.
+  /// Trust on first use: the first key that a new host presents.
   case firstUse
 
   private static let authorityMark: String = "@cert-authority"
@@ -28,7 +28,7 @@ package enum HostKeyRule: Sendable, Equatable, CustomStringConvertible {
     } else if let word = words.prefix(2).first(where: {
       $0.wholeMatch(of: #/SHA256:[A-Za-z0-9+/]{43}/#) != nil
     }) {
-      // ssh prints the key's type before it, and ssh-keygen the key's size.
+      // ssh prints the key's type before the fingerprint, and ssh-keygen the key's size.
       self = .fingerprint(word)
     } else if words.first == Self.authorityMark, let key = Self.key(in: words.dropFirst()) {
       self = .authority(key)
@@ -39,7 +39,8 @@ package enum HostKeyRule: Sendable, Equatable, CustomStringConvertible {
     }
   }
 
-  /// The bytes of a key begin with the name of its type (RFC 4253, 6.6).
+  /// Returns the public key in `words`, whose bytes must begin with the name of its type (RFC 4253,
+  /// 6.6).
   private static func key(in words: ArraySlice<String>) -> String? {
     guard let type = words.first, type != "ssh-dss", let base64 = words.dropFirst().first,
       let bytes = Data(base64Encoded: base64), type.utf8.count < 64

@@ -82,7 +82,7 @@ package struct IPAddress: Sendable, Hashable, TextCodable, LosslessStringConvert
     family == .ipv4 ? low >> 24 == 127 : (high, low) == (0, 1)
   }
 
-  /// Whether it is valid on one link only: 169.254.0.0/16 or fe80::/10.
+  /// Whether the address is link-local: 169.254.0.0/16 or fe80::/10.
   package var isLinkLocal: Bool {
     family == .ipv4 ? low >> 16 == 169 << 8 | 254 : high >> 54 == 0xFE80 >> 6
   }
@@ -91,7 +91,7 @@ package struct IPAddress: Sendable, Hashable, TextCodable, LosslessStringConvert
     family == .ipv4 ? dottedDecimal : IPv6Text.text(of: groups)
   }
 
-  /// The text in a URL and in front of a port: IPv6 addresses stand in brackets.
+  /// The text in a URL and in front of a port: IPv6 addresses are in brackets.
   package var host: String { family == .ipv4 ? dottedDecimal : "[\(description)]" }
 
   private var dottedDecimal: String {
@@ -133,10 +133,10 @@ extension IPAddress: Comparable {
 }
 
 extension IPAddress {
-  /// The address so many places further on.
+  /// Returns the address `offset` addresses after this one.
   package func advanced(by offset: UInt64) -> Self { adding(high: 0, low: offset) }
 
-  /// Adds a number of 128 bits; what goes past the last address is lost.
+  /// Adds a 128-bit number and discards any overflow.
   func adding(high more: UInt64, low offset: UInt64) -> Self {
     let (sum, carries) = low.addingReportingOverflow(offset)
     guard family == .ipv6 else { return Self(raw: UInt32(truncatingIfNeeded: sum)) }

@@ -2,8 +2,8 @@
 
 /// The text form of IPv6 addresses: RFC 4291, 2.2, and RFC 5952 for writing.
 enum IPv6Text {
-  /// Returns the eight groups; nil if the text is no address, has a zone, or is an IPv4 address in
-  /// disguise (`::ffff:192.0.2.1`), which programs read differently.
+  /// Returns the eight groups; nil if the text is not an address, has a zone, or is IPv4-mapped
+  /// (`::ffff:192.0.2.1`), which tools interpret inconsistently.
   static func groups(in text: String) -> [UInt16]? {
     guard text.utf8.count <= 45, !text.hasPrefix(":") || text.hasPrefix("::"),
       !text.hasSuffix(":") || text.hasSuffix("::")

@@ -49,7 +49,7 @@ package struct KubernetesVersion: Sendable, Hashable, Comparable, TextCodable,
     self.init(parts[0], parts[1], parts[2])
   }
 
-  /// Parses what a program reports, such as `v1.33.5-eks-1a2b3c` or `v1.30.4-rc.1`.
+  /// Parses the version that a binary reports, such as `v1.33.5-eks-1a2b3c` or `v1.30.4-rc.1`.
   package static func reported(_ text: String) -> Self? {
     Self(String(text.prefix { $0 != "-" && $0 != "+" }))
   }

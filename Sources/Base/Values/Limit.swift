@@ -40,7 +40,7 @@ package enum Limit: CaseIterable, Sendable {
     }
   }
 
-  /// What it applies to.
+  /// The input that the limit applies to.
   package var subject: String { row.subject }
 
   /// The largest number that is allowed; sizes are in bytes.

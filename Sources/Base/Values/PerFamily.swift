@@ -23,7 +23,7 @@ package struct PerFamily<Value: LosslessStringConvertible & Hashable & Sendable>
   /// The value of the first family, and that of the second if there is one.
   package var all: [Value] { [first] + (second.map { [$0] } ?? []) }
 
-  /// Each value by itself.
+  /// One single-stack value for each family.
   package var parts: [Self] { all.map { Self($0) } }
 
   package func map<Other>(_ transform: (Value) -> Other) -> PerFamily<Other> {

@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What the user can do about a failure: a sentence, and the actions that it names.
+/// The suggested fix for a failure: a sentence, and the actions that it names.
 ///
 ///     Remedy("run \(.resetHost(name)), then `kubewright up`")
 ///
-/// Each action renders its own words. So what people read and what programs follow cannot differ.
+/// Each action renders its own text, so the message and the machine-readable actions always agree.
 package struct Remedy: Sendable, Equatable, ExpressibleByStringInterpolation {
   package enum Action: Sendable, Equatable {
     case runAgain
     case resetHost(String)
     /// Restore with the data of the member on this host.
     case restoreFrom(String)
-    /// Restore from another host than the one that was named.
+    /// Restore from a different host than the one that the user named.
     case nameSurvivor
     case restoreBackup
     case repeatRestore
     case giveEtcdRole([String])
     case keepControlPlaneRole([String])
     case restoreFormerRoles
-    /// Put the hosts with etcd's data back into the spec; these are known to be among them.
+    /// Add the hosts that hold etcd's data back to the spec; the list names the known ones.
     case returnHosts([String])
     case setRelease(Minor)
     /// Replace the certificate authority with this name.
@@ -44,7 +44,7 @@ package struct Remedy: Sendable, Equatable, ExpressibleByStringInterpolation {
   }
 
   package private(set) var text = ""
-  /// In the order of the sentence.
+  /// The actions, in the order in which the sentence names them.
   package private(set) var actions: [Action] = []
 
   package init(stringLiteral text: String) {

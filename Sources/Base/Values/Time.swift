@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A clock that only goes forward.
+/// A monotonic clock.
 package protocol TimeSource: Sendable {
   /// The time since some fixed moment.
   var now: Duration { get }

@@ -25,7 +25,7 @@ package enum UserText {
     _ = transcode(units.makeIterator(), from: UTF16.self, to: UTF8.self, stoppingOnError: false) {
       text.append($0)
     }
-    // Half a character at the end is damage, like any other invalid sequence.
+    // Half a character at the end is corruption, like any other invalid sequence.
     if !bytes.count.isMultiple(of: 2) { text += "\u{FFFD}".utf8 }
     return text
   }

@@ -13,14 +13,14 @@ struct JSONStream {
   private var copy: EditedCopy
   private var index = 0
 
-  /// Returns nil if the text is no JSON array, and does not look like JSON objects.
+  /// Returns nil if the text is not a JSON array, and does not look like JSON objects.
   static func yaml(_ text: UnsafeBufferPointer<UInt8>) -> [UInt8]? {
     guard let base = text.baseAddress else { return nil }
     var stream = Self(text: base, count: text.count, copy: EditedCopy(of: text))
     if text.first(where: { $0 > 0x20 }) == UInt8(ascii: "[") {
       guard JSONValue.parse(Array(text)) != nil else { return nil }
       var owesLine: Bool = false
-      // At this depth, no brace ends the rewriting.
+      // Start at depth 1, so that no closing brace ends the rewriting.
       _ = stream.object(depth: 1, owesLine: &owesLine)
       return stream.copy.finished()
     }
@@ -33,7 +33,7 @@ struct JSONStream {
     while index < count {
       switch text[index] {
       case 0x0A, 0x0D: lineStart = true
-      // Blanks before `---` would make it text.
+      // Whitespace before `---` would turn the separator into a string.
       case 0x09, 0x20: copy.replace(index..<index + 1, with: "")
       case UInt8(ascii: "{"):
         if objects > 0 { copy.replace(index..<index, with: lineStart ? "--- " : "\n--- ") }

@@ -54,7 +54,8 @@ package enum PlainScalar {
     return isNegative ? -Int128(value) : Int128(value)
   }
 
-  /// The only letter is an exponent's: `1e3` is a number, `1Gi` and `inf` are not.
+  /// Parses a float, whose only letter can be an exponent: `1e3` is a number, `1Gi` and `inf` are
+  /// not.
   private static func fraction(_ text: String) -> Double? {
     guard text.utf8.allSatisfy({ $0.isDigit || ".eE+-".utf8.contains($0) }),
       let value = Double(text), value.isFinite

@@ -4,7 +4,7 @@ import Values
 
 /// Characters that get into a file by pasting from a web page, or by another encoding.
 enum StrayCharacter {
-  /// Returns the fault for a character that looks like a space or like nothing; nil for others.
+  /// Returns the error for a character that is invisible or looks like a space; nil for others.
   static func invisible(_ character: Unicode.Scalar, at position: SourcePosition) -> YAMLFault? {
     let advice: String
     switch character.value {

@@ -5,23 +5,23 @@ import Values
 
 /// Checks a text against the limits, without keeping any of its values.
 struct YAMLBudget {
-  /// How much a part holds, with all that its aliases repeat.
+  /// The size of a node with its aliases expanded.
   private struct Size {
     var values = 0
     var bytes = 0
     var levels = 0
   }
 
-  /// A list or mapping whose end has not come yet.
+  /// A list or mapping that is still being parsed.
   private struct Open {
     let anchor: String?
     /// `total` at its start.
     let before: Size
-    /// The most levels that one of its members has.
+    /// The deepest nesting among its members.
     var levels = 0
   }
 
-  /// The numbers of the limits, which are too slow to look up for each value.
+  /// The cached limits, because looking them up for each value is too slow.
   private let most = (
     levels: Limit.nesting.most, anchors: Limit.anchors.most,
     values: Limit.aliasedValues.most, bytes: Limit.aliasedBytes.most

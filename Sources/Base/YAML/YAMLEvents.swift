@@ -6,7 +6,7 @@ import Values
 /// The events that libyaml finds in a text, one after the other.
 ///
 /// libyaml comes with the package Yams. Yams itself needs all of Foundation, which is a fifth of a
-/// static program.
+/// static binary.
 final class YAMLEvents {
   enum Event {
     case streamStart
@@ -22,7 +22,7 @@ final class YAMLEvents {
   }
 
   private let text: YAMLText
-  /// How many bytes of the text the parser has got.
+  /// How many bytes of the text the parser has consumed.
   private var offset = 0
   private let parser: UnsafeMutablePointer<yaml_parser_t>
 
@@ -114,7 +114,7 @@ final class YAMLEvents {
     text.map { String(cString: $0) }
   }
 
-  /// What stopped the parser.
+  /// The error that stopped the parser.
   private var fault: YAMLFault {
     let failed = parser.pointee
     guard let problem = failed.problem.map({ String(cString: $0) }) else {

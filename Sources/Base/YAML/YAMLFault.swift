@@ -12,7 +12,7 @@ package struct YAMLFault: Error {
     diagnostic = Diagnostic(.error, at: position, message)
   }
 
-  /// What the parser was reading when it met a problem.
+  /// The construct that the parser was reading when it failed.
   struct Context {
     /// `while parsing a flow sequence`.
     let text: String
@@ -29,14 +29,14 @@ package struct YAMLFault: Error {
     self.init(at: position, message + " (docs/limits.md)")
   }
 
-  /// Turns a problem of the parser into a message that helps to mend the file.
+  /// Turns a parser error into a message that helps the user fix the file.
   init(_ problem: String, at position: SourcePosition, in text: YAMLText, context: Context?) {
     // libyaml looks ahead, and can meet its own limit first.
     if problem.hasPrefix("Maximum nesting level") {
       self.init(exceeding: .nesting, at: position)
       return
     }
-    // The parser notices a false space on its line, or on the next.
+    // The parser reports a space lookalike either on its own line or on the next.
     for number in max(1, position.line - 1)...position.line {
       let start = SourcePosition(file: position.file, line: number, column: 1)
       let code = text.line(number).prefix { !"#'\"\r".unicodeScalars.contains($0) }

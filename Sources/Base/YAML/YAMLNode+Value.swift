@@ -9,7 +9,7 @@ import Foundation
 #endif
 
 extension YAMLNode {
-  /// What this node means to kubectl and the programs of Kubernetes; members keep their order.
+  /// The node's value as kubectl and Kubernetes components read it; members keep their order.
   package var value: JSONValue {
     switch content {
     case .scalar(let scalar): scalar.value
@@ -48,7 +48,7 @@ extension YAMLScalar {
 }
 
 extension YAMLNode: Mergeable {
-  /// A key is the same wherever it stands.
+  /// A mapping key whose equality ignores its position.
   package struct Key: Hashable {
     let name: String
     let position: SourcePosition

@@ -14,10 +14,10 @@ package struct YAMLNode: Sendable {
 
   package let position: SourcePosition
   package var content: Content
-  /// Whether a sequence or a mapping is written in brackets.
+  /// Whether a sequence or a mapping is written in flow style.
   package var isFlow = false
 
-  /// `position` is for parts that were read.
+  /// Creates a node; `position` matters only for nodes that were parsed from a file.
   package init(
     position: SourcePosition = SourcePosition(file: "", line: 1, column: 1),
     content: Content
@@ -26,7 +26,7 @@ package struct YAMLNode: Sendable {
     self.content = content
   }
 
-  /// A text, with quotes if other programs would take it for something else.
+  /// Returns a string node, quoted if other parsers would read it as another type.
   package static func text(_ text: String) -> Self {
     let isSafe = PlainScalar.value(text) == .string(text) && text != "<<"
     return Self(content: .scalar(YAMLScalar(text, isSafe ? .plain : .doubleQuoted)))
@@ -108,7 +108,7 @@ package struct YAMLEntry: Sendable {
     self.value = value
   }
 
-  /// An entry that was not read.
+  /// Creates an entry without a source position.
   package init(_ key: String, _ value: YAMLNode) {
     self.init(key: key, keyPosition: value.position, value: value)
   }
@@ -145,7 +145,7 @@ package struct YAMLScalar: Sendable {
     self.tag = tag
   }
 
-  /// Whether it has neither quotes nor a tag, so that YAML derives the type from the text.
+  /// Whether the scalar has neither quotes nor a tag, so that YAML derives the type from the text.
   package var isPlain: Bool { style == .plain && tag == nil }
 
   /// Whether its tag says that it is text.

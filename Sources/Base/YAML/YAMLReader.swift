@@ -20,7 +20,7 @@ package struct YAMLReader: ~Copyable {
   private let rules: Rules
   private var anchors: [String: YAMLNode] = [:]
 
-  /// Messages call the text `file`.
+  /// Creates a reader; `file` names the text in error messages.
   ///
   /// A key that is given twice is an error, unless the caller looks for that itself.
   package init(_ text: String, file: String, keepsDuplicates: Bool = false) throws(YAMLFault) {
@@ -42,7 +42,7 @@ package struct YAMLReader: ~Copyable {
   }
 
   /// Returns the only document of a text that is not empty; nil if it has none.
-  /// - Throws: `YAMLFault`, also for characters that got into the text by accident.
+  /// - Throws: `YAMLFault`, also for characters that were pasted into the text by accident.
   package static func document(
     _ text: String,
     file: String,

@@ -27,7 +27,8 @@ struct YAMLText {
 
   /// Returns the text without the byte order marks of joined files, and finds a line with `%TAG`.
   ///
-  /// Like kubectl, it takes `---#` for a separator, and ends the last line, which matters after `|`.
+  /// Like kubectl, it treats `---#` as a separator, and ends the last line, which matters after
+  /// `|`.
   private static func cleaned(
     _ text: UnsafeBufferPointer<UInt8>,
     directive: inout Int?
@@ -84,7 +85,8 @@ struct YAMLText {
     return Array(String(decoding: line, as: UTF8.self).unicodeScalars)
   }
 
-  /// Returns the first line that `isWanted`, which gets its number and the next line's offset.
+  /// Returns the first line for which `isWanted` is true, given the line's number and the next
+  /// line's offset.
   private func lineStart(_ isWanted: (Int, Int) -> Bool) -> (line: Int, offset: Int) {
     bytes.withUnsafeBytes { text in
       var (line, start) = (1, 0)

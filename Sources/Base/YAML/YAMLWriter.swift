@@ -68,7 +68,7 @@ package enum YAMLWriter {
       }
     let text = Array(scalar.text.utf8)
     let tag = scalar.tag.map { Array($0.utf8) + [0] }
-    // Without a tag, both ways of writing tell the type.
+    // Without a tag, the type is implicit in both plain and quoted style.
     let isImplicit: Int32 = tag == nil ? 1 : 0
     return emit(&emitter) {
       yaml_scalar_event_initialize(

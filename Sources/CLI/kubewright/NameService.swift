@@ -6,10 +6,11 @@ import CNameService
 
 /// How names of hosts and users are found.
 enum NameService {
-  /// In a static program leaves out the services that the host's nsswitch.conf names besides files and DNS.
+  /// Restricts name resolution in a static binary to files and DNS, regardless of the host's
+  /// nsswitch.conf.
   ///
-  /// Those are libraries of the host's own glibc, which another glibc cannot load without breaking.
-  /// Must be called before anything else runs.
+  /// Other NSS services are libraries of the host's own glibc, which another glibc cannot load
+  /// without breaking. Must be called before anything else runs.
   static func beIndependent() {
     #if os(Linux)
     // Only a dynamic linker has a base address.

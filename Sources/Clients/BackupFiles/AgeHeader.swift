@@ -18,18 +18,18 @@ import Foundation
 ///     --- MAC
 struct AgeHeader {
   private static let version = "age-encryption.org/v1"
-  /// In bytes.
+  /// The maximum header size in bytes.
   static let largest = 1024
   /// The binary logarithm of scrypt's cost: 128 MiB of memory, and less than a second.
   static let workFactor = 17
-  /// A file must not keep this machine busy for minutes.
+  /// The highest accepted work factor, so that a file cannot keep this machine busy for minutes.
   private static let mostWork = 20
 
   private let salt: Data
   private let work: Int
   private let wrapped: Data
   private let mac: Data
-  /// What the MAC covers.
+  /// The part of the header that the MAC covers.
   private let covered: String
   let text: String
 

@@ -34,8 +34,8 @@ package struct EncryptedFile: Sendable {
     var header: String
     var bytes: [UInt8]
 
-    /// Tests take less `work`, the binary logarithm of scrypt's cost: without optimization, the usual
-    /// value takes seconds.
+    /// Creates a key; tests pass a lower `work`, the binary logarithm of scrypt's cost: without
+    /// optimization, the usual value takes seconds.
     package init(passphrase: Sensitive, work: Int? = nil) throws {
       let key = SymmetricKey(size: .bits128)
       let header = try AgeHeader.text(
@@ -62,7 +62,7 @@ package struct EncryptedFile: Sendable {
     try write(source, key: Key(passphrase: passphrase))
   }
 
-  /// Writes the file `source` here for those who know the passphrase of `key`.
+  /// Encrypts the file `source` to this path, so that the passphrase of `key` decrypts it.
   /// - Throws: `Failure` (`state`) if a file cannot be read or written.
   package func write(_ source: String, key: Key) throws {
     let (header, fileKey) = (key.header, SymmetricKey(data: key.bytes))
@@ -125,9 +125,11 @@ package struct EncryptedFile: Sendable {
     }
   }
 
-  /// Returns the passphrase, and what previous releases read from files with a byte order mark.
+  /// Returns the passphrase, and the variants that previous releases read from files with a byte
+  /// order mark.
   ///
-  /// They took every file for UTF-8, so the mark and the encoding became part of the passphrase.
+  /// Those releases read every file as UTF-8, so the mark and the encoding became part of the
+  /// passphrase.
   private static func forms(of passphrase: Sensitive) -> [Sensitive] {
     let text = "\u{FEFF}" + passphrase.revealText()
     let littleEndian = text.utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }
@@ -140,7 +142,7 @@ package struct EncryptedFile: Sendable {
       }
   }
 
-  /// Passes the rest of `input` through `change`, in chunks that know their position.
+  /// Passes the rest of `input` through `change`, in chunks whose nonces encode their position.
   private static func transform(
     _ input: FileDescriptor,
     _ output: FileDescriptor,

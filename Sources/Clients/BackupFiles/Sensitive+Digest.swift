@@ -14,7 +14,7 @@ extension Sensitive {
   /// The work factor of `slowDigest`, which only the simulation lowers.
   @TaskLocal package static var digestWork: Int = AgeHeader.workFactor
 
-  /// Returns a digest that tells nothing to those who lack `key`.
+  /// Returns a keyed digest, which reveals nothing without `key`.
   package func digest(key: Sensitive, salt: String) -> Values.Digest {
     let key = SymmetricKey(data: key.reveal())
     return Values.Digest(
@@ -22,7 +22,7 @@ extension Sensitive {
     )
   }
 
-  /// Returns a digest for which each guess costs as much as one of a backup's passphrase.
+  /// Returns a digest that is as expensive to brute-force as a backup's passphrase.
   package func slowDigest(salt: String) throws -> Values.Digest {
     try AgeHeader.wrappingKey(self, Data(salt.utf8), Self.digestWork)
       .withUnsafeBytes { Values.Digest(of: $0) }

@@ -15,11 +15,11 @@ package struct Chart: Sendable {
   /// Changes with the chart and with its values, but not with their comments or layout.
   let digest: Digest
   let engine: Engine
-  /// nil unless it belongs to a preset.
+  /// The preset's upgrade checks; nil unless the chart belongs to a preset.
   var succession: PresetSuccession?
   /// The values that were encrypted.
   var decrypted: [Sensitive] = []
-  /// All values, with placeholders for those.
+  /// All values, with placeholders for the encrypted values.
   var placeholders: JSONValue = [:]
 
   /// Returns the text of each template by its path in the chart.
@@ -31,7 +31,7 @@ package struct Chart: Sendable {
     case function(Template)
   }
 
-  /// Returns the charts of the spec, after it has fetched Helm and those that are not cached.
+  /// Returns the charts of the spec, after fetching Helm and any uncached charts.
   /// - Throws: `Failures` (`invalidInput`) for files of the user, `Failure` (`artifact`) for
   ///   downloads.
   package static func load(
@@ -66,7 +66,8 @@ package struct Chart: Sendable {
       let decrypted = own.flatMap(\.decrypted)
       var digest = Digest(of: try ChartDirectory.digest(of: path).hex.utf8 + values.recordedForm)
       if !decrypted.isEmpty {
-        // The cluster stores it outside of Secrets. A key would rerun hooks at each rotation.
+        // Use a slow digest, because the cluster stores it outside Secrets. A keyed digest would
+        // rerun hooks at each key rotation.
         digest = try Sensitive(digest.hex).slowDigest(salt: "\(cluster.name)/\(spec.release)")
       }
       var chart = Chart(spec: spec, path: path, values: values, digest: digest, engine: .helm(helm))
@@ -78,7 +79,7 @@ package struct Chart: Sendable {
     return charts
   }
 
-  /// Checks the charts that are paths, and returns the values of each file, or empty ones.
+  /// Checks the local charts, and returns the values of each file, or empty ones.
   /// - Throws: `Failures` (`invalidInput`) with every mistake.
   @discardableResult
   package static func readFiles(of cluster: ClusterSpec) throws -> [JSONValue] {
@@ -117,7 +118,7 @@ package struct Chart: Sendable {
 }
 
 extension Chart {
-  /// The same chart for a run that does not apply it, so that any version may be running.
+  /// This chart for a run that does not apply it, so that any version may be running.
   package var unapplied: Chart {
     var chart = self
     chart.succession = nil
@@ -153,7 +154,7 @@ extension Chart {
 }
 
 extension ChartSpec {
-  /// What to fetch; nil for a chart that is a path.
+  /// The archive to fetch; nil for a chart that is a path.
   package var archive: ChartArchive? {
     guard let repository, let version else { return nil }
     return ChartArchive(repository: repository, name: chart, version: version, digest: digest)

@@ -21,7 +21,7 @@ package struct ChartLogin: Sendable {
     password = try UserText.password(UserText.utf8(file.bytes), path: login.passwordFile)
   }
 
-  /// Returns the environment in which Helm keeps its logins in `folder`, and nowhere else.
+  /// Returns the environment in which Helm keeps its credentials in `folder`, and nowhere else.
   static func environment(in folder: PrivateDirectory) throws -> [String: String?] {
     // Without any entry in this file, Helm would put the password into the user's keychain.
     let registries: String = "\(folder.path)/registries.json"

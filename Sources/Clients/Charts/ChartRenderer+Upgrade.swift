@@ -8,8 +8,9 @@ package import Values
 extension ChartRenderer {
   /// Renders each chart for the releases of an upgrade; the last of `route` is that of the spec.
   ///
-  /// Helm assumes another release only without a cluster, and some templates fail without one. So a
-  /// failure counts only if the chart does not fail in the same way for the `running` release.
+  /// Helm can assume a different Kubernetes version only without a cluster, and some templates fail
+  /// without one. So a failure counts only if the chart does not fail in the same way for the
+  /// `running` release.
   /// - Throws: `Failures` (`preflight`) with each chart that rejects a release.
   package func checkUpgrade(from running: KubernetesVersion, through route: [KubernetesVersion])
     async throws
@@ -48,7 +49,7 @@ extension ChartRenderer {
 }
 
 extension Chart {
-  /// Renders an installation, because upgrades often insist on a password from `lookup`.
+  /// Renders an installation, because upgrades often require a password from `lookup`.
   func trial(for release: KubernetesVersion, _ apiVersions: [String]) async throws
     -> Result<[String: String], Failure>
   {

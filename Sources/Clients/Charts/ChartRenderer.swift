@@ -30,7 +30,7 @@ package struct ChartRenderer: Sendable {
       do {
         releases.append(try await release(of: chart, after: earlier, api, asksCluster: true))
       } catch let failure as Failure where failure.kind == .invalidInput {
-        // A chart may insist on a release or on kinds that this run has yet to bring.
+        // A chart may require a Kubernetes version or CRDs that this run has not installed yet.
         guard let api, try await lags(api, behind: earlier) else { throw failure }
         releases.append(try await release(of: chart, after: earlier, api, asksCluster: false))
       }
@@ -129,7 +129,8 @@ package struct ChartRenderer: Sendable {
 
   /// Marks the objects that differ from a rendering without the decrypted values.
   ///
-  /// That rendering does not see the cluster, which has the secrets. If it fails, all is hidden.
+  /// That rendering does not see the cluster, which has the secrets. If it fails, all values are
+  /// hidden.
   private func markDecrypted(
     _ pairs: inout [GeneratedValues.Versions],
     of chart: Chart,

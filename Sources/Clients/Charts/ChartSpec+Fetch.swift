@@ -6,9 +6,9 @@ import Spec
 import Values
 
 extension ChartSpec {
-  /// Returns the chart's path, and its entry with the version that is there.
+  /// Returns the chart's path, and its entry with the version that was found.
   ///
-  /// If a preset's default cannot be pulled, a previous one in a bundle or in the cache serves.
+  /// If a preset's default cannot be pulled, a previous default from a bundle or the cache is used.
   func fetched(
     for cluster: ClusterSpec,
     artifacts: ArtifactStore,

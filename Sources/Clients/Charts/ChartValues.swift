@@ -72,7 +72,7 @@ struct ChartValues: Sendable {
     return values
   }
 
-  /// Keeps null, with which values remove a default of the chart.
+  /// Merges values and keeps null, which removes a chart default.
   static func merged(_ base: JSONValue, _ other: JSONValue) -> JSONValue {
     guard case .object = base, case .object = other else { return other }
     return .object(base.object.merging(other.object, uniquingKeysWith: merged))

@@ -6,15 +6,15 @@ import Releases
 import Spec
 import Values
 
-/// Decides whether a chart's custom resource definition may replace that of the cluster.
+/// Decides whether a chart's custom resource definition may replace the cluster's version.
 ///
 /// The API server drops a field from all objects as soon as their schema loses it.
 struct DefinitionUpdate: Sendable {
   enum Verdict: Sendable, Equatable {
     case apply
-    /// The cluster's is newer, for this reason.
+    /// Keep the cluster's CRD, which is newer for the given reason.
     case keep(String)
-    /// Each has fields that the other lacks, and no version tells which is newer.
+    /// Each CRD has fields that the other lacks, and no version tells which is newer.
     case undecided(String)
   }
 
@@ -22,9 +22,9 @@ struct DefinitionUpdate: Sendable {
   let wanted: APIObject
   let live: JSONValue?
 
-  /// The version of the chart that has applied a definition.
+  /// The annotation with the version of the chart that applied a CRD.
   private static let versionKey = "kubewright/chart-version"
-  /// The versions of definitions that several charts ship.
+  /// The keys that hold the versions of CRDs that several charts ship.
   private static let sharedKeys = [
     "gateway.networking.k8s.io/bundle-version", "operator.prometheus.io/version",
   ]
@@ -57,7 +57,7 @@ struct DefinitionUpdate: Sendable {
     live: KubernetesVersion, wanted: KubernetesVersion
   )? {
     var places = Self.sharedKeys.map { ("annotations", $0) }
-    // A chart's own numbers say nothing about a schema that somebody else has written.
+    // A chart's version says nothing about a schema that something else installed.
     if APIObject(live, reason: "").release == chart.release,
       FieldOwners(of: live)["spec"]["versions"].managers.contains(ApplySet.manager)
     {
@@ -72,7 +72,8 @@ struct DefinitionUpdate: Sendable {
     return nil
   }
 
-  /// Gateway API's standard channel lacks fields of this one, even in a later version.
+  /// Whether the CRD is from Gateway API's experimental channel, whose fields even a later standard
+  /// version may lack.
   private static func isExperimental(_ definition: JSONValue) -> Bool {
     let channel = definition["metadata"]?["annotations"]?["gateway.networking.k8s.io/channel"]
     return channel?.string == "experimental"

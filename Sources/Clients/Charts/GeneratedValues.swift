@@ -11,7 +11,7 @@ import Foundation
 
 /// Keeps the passwords, keys and certificates that a chart generates anew at each rendering.
 ///
-/// A value is generated if two renderings differ in it. It then keeps what the cluster has.
+/// A value is generated if two renderings differ in it. The cluster's existing value is then kept.
 struct GeneratedValues {
   /// An object in both renderings, and in the cluster.
   struct Versions: Sendable {
@@ -29,13 +29,13 @@ struct GeneratedValues {
 
   /// The value that takes the place of each text of the first rendering.
   private var kept: [String: String] = [:]
-  /// The texts that cannot be made of shorter ones, each also in base64.
+  /// The generated strings that are not composed of shorter ones, each also in base64.
   private var sources: [(first: String, second: String, kept: String)] = []
 
   /// Returns the objects of the first rendering with the generated values of the cluster.
   ///
   /// With `restartsPods`, annotations of pod templates get new values. They are checksums of other
-  /// objects, which may also have changed in what is not generated.
+  /// objects, whose non-generated parts may also have changed.
   static func keep(in objects: [Versions], restartsPods: Bool) -> [APIObject] {
     var texts: [Text] = []
     for object in objects {
@@ -72,7 +72,7 @@ struct GeneratedValues {
       first.replace(source.first, with: source.kept)
       second.replace(source.second, with: source.kept)
     }
-    // If known values explain the whole difference, the text around them follows the chart.
+    // If known values explain the whole difference, the text around them comes from the chart.
     guard first != second else {
       kept[text.first] = first
       return
@@ -126,7 +126,8 @@ struct GeneratedValues {
 }
 
 extension GeneratedValues.Versions {
-  /// Tells for which chart and values the pods of a workload have got new checksums.
+  /// The annotation that records the chart and values for which a workload's pods got new
+  /// checksums.
   private static let restartKey = "kubewright/release-checksum"
 
   /// Whether an interrupted run has restarted its pods for this release already.
@@ -155,7 +156,8 @@ extension GeneratedValues.Versions {
 }
 
 extension JSONValue {
-  /// Returns the item of this list that stands for `other`: by name, by flag, or else by position.
+  /// Returns the item of this list that corresponds to `other`: by name, by flag, or else by
+  /// position.
   fileprivate func item(like other: JSONValue, at index: Int) -> JSONValue? {
     if let name = other["name"] { return array.first { $0["name"] == name } }
     if let flag = other.string?.prefixMatch(of: /-[\w.-]+=/)?.output {

@@ -13,11 +13,11 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Runs the program `helm`, only to fetch and to render: it never changes a cluster.
+/// Runs the `helm` binary, only to fetch and to render: it never changes a cluster.
 struct Helm: Sendable {
   let path: String
 
-  /// What templates can find out about the cluster.
+  /// The cluster information that is available to templates.
   enum Target: Sendable {
     /// Everything that the kubeconfig allows, also with `lookup`.
     case cluster(kubeconfig: Sensitive)
@@ -25,8 +25,8 @@ struct Helm: Sendable {
     case assumed(KubernetesVersion, apiVersions: [String])
   }
 
-  /// Puts the archive of a chart into `folder`, with the proxies of the user's own Helm, and
-  /// without `login` also with its logins.
+  /// Downloads a chart's archive into `folder` with the user's Helm proxy settings and, if `login`
+  /// is nil, the user's Helm credentials.
   /// - Throws: `Failure` (`artifact`).
   func pull(_ archive: ChartArchive, as login: ChartLogin?, into folder: String) async throws {
     let repository = archive.repository
@@ -73,7 +73,7 @@ struct Helm: Sendable {
     let folder = try PrivateDirectory()
     defer { withExtendedLifetime(folder) {} }
     let output = "\(folder.path)/output"
-    // With --output-dir, Helm does not insist on the kinds that the chart has yet to define.
+    // With --output-dir, Helm does not require the kinds that the chart has yet to define.
     var words = [
       path, "template", chart.spec.name, chart.path, "--namespace", chart.spec.namespace,
       "--values", "-", "--include-crds", "--skip-tests", "--output-dir", output,
@@ -105,7 +105,8 @@ struct Helm: Sendable {
     return texts
   }
 
-  /// Returns Helm's message if it is the same without decrypted values, and else only its places.
+  /// Returns Helm's message if it is the same without decrypted values, and otherwise only the
+  /// source positions in it.
   private func publicPart(
     of reason: String,
     _ chart: Chart,

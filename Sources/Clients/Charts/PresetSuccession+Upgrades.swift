@@ -5,9 +5,9 @@ import Manifests
 import Releases
 import Values
 
-/// What a preset's release needs when its version changes.
+/// Handles version changes of a preset's release.
 extension PresetSuccession {
-  /// The annotation of the workload that has the minor which was installed first.
+  /// The workload annotation that records the minor version that was installed first.
   private static let firstMinorKey: String = "kubewright/first-minor"
 
   /// Returns the values that keep the defaults of the first minor, unless `own` has that key.
@@ -20,7 +20,8 @@ extension PresetSuccession {
     return .object([key: .string(first.description)])
   }
 
-  /// Returns the workload with the minor of `compatibility`, once its own version differs.
+  /// Returns the workload annotated with the minor in `compatibility`, once the workload's version
+  /// differs.
   func noting(_ compatibility: JSONValue, in object: APIObject) -> APIObject {
     guard isWorkload(object), let first = compatibility.entries.first?.value.string,
       first != Self.minor(of: object.content)?.description

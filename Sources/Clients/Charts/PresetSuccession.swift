@@ -7,7 +7,7 @@ import Releases
 import Spec
 import Values
 
-/// Checks that a preset's release can follow what the cluster runs.
+/// Checks that a preset's release can replace the version that the cluster runs.
 ///
 /// Its version changes with Kubewright and with Kubernetes, without an edit of the user. The live
 /// workload shows which version runs, no matter who installed it.
@@ -16,7 +16,7 @@ struct PresetSuccession: Sendable {
   let release: Preset.Release
   /// Whether the spec names the version, so that a downgrade is intended.
   private let isChosen: Bool
-  /// The other pod networks, if it is one.
+  /// The other pod networks, if this preset is a pod network.
   private let rivals: [Preset]
 
   /// Returns the object at a path of the API.
@@ -86,7 +86,8 @@ struct PresetSuccession: Sendable {
     return []
   }
 
-  /// Calico takes addresses from anywhere in its pools, not from the nodes' subnets.
+  /// Rejects conflicting IP pools, because Calico allocates from anywhere in its pools, not from
+  /// the nodes' subnets.
   private static func refuseOtherPools(among rendered: [APIObject], _ get: Reader) async throws {
     func pools(_ installation: JSONValue?) -> [JSONValue] {
       installation?["spec"]?["calicoNetwork"]?["ipPools"]?.array ?? []
@@ -108,7 +109,7 @@ struct PresetSuccession: Sendable {
     }
   }
 
-  /// Refuses to install the software beside itself under another name or in another namespace.
+  /// Refuses to install a second copy of the software under another name or in another namespace.
   private func refuseTwin(
     _ label: (key: String, value: String),
     among others: [APIObject],

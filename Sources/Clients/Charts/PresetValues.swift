@@ -11,7 +11,7 @@ struct PresetValues: Sendable {
   private(set) var values: JSONValue = [:]
   private(set) var objects: [APIObject] = []
 
-  /// The clusters for which a document of the catalog counts.
+  /// The condition under which a catalog document applies to a cluster.
   enum Condition: String {
     case always
     case ipv4
@@ -37,7 +37,7 @@ struct PresetValues: Sendable {
     }
   }
 
-  /// Has nothing for a chart that belongs to none of the cluster's presets.
+  /// Creates empty values for a chart that belongs to none of the cluster's presets.
   init(ofChart name: String, in cluster: ClusterSpec) throws {
     guard let preset = cluster.preset(ofChart: name) else { return }
     let variables = ChartValues(of: cluster)

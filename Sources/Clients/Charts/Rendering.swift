@@ -6,7 +6,7 @@ import Values
 
 /// Reads what Helm has rendered.
 enum Rendering {
-  /// Returns each object of two renderings, whose texts have the paths in the chart as keys.
+  /// Returns the objects of two renderings, each of which maps paths in the chart to rendered text.
   /// - Throws: `Failures` (`invalidInput`) for invalid objects, and for those without a fixed name.
   static func objects(
     _ first: [String: String],

@@ -32,7 +32,7 @@ struct ValuesFile: Sendable {
       return .array(items.indices.map { replacing(items[$0], stored: stored?[$0]) })
     case .string(let text) where !text.isEmpty:
       decrypted.append(Sensitive(text))
-      // It is valid as a name and as base64, and long enough for most keys.
+      // This placeholder is valid as a name and as base64, and long enough for most keys.
       return "encryptedvalueencryptedvalue0000"
     case .number, .largeInteger:
       decrypted.append(Sensitive(value.encoded))

@@ -11,7 +11,7 @@ extension ApplyResult.Rejection {
 
   /// The mistakes that server-side apply reports with HTTP 500 and without a reason.
   ///
-  /// It reports a lost etcd in the same way, so only the message tells them apart.
+  /// It reports a lost etcd connection in the same way, so only the message tells them apart.
   private static let schemaErrors = [
     "failed to create typed patch object", "unable to convert unstructured object",
   ]
@@ -44,13 +44,13 @@ extension ApplyResult.Rejection {
     )
   }
 
-  /// Returns a line from its path on: `.data.key: expected string`.
+  /// Returns the part of a line that starts at the field path: `.data.key: expected string`.
   private static func fromPath(_ line: Substring) -> Substring? {
     if line.first == "." { return line }
     return line.firstRange(of: ": .").map { line[line.index(before: $0.upperBound)...] }
   }
 
-  /// Removes what the server quotes of the object: it may be secret, and hides the reason.
+  /// Removes the object values that the server quotes, which may be secret and obscure the reason.
   private static func withoutValues(_ line: Substring) -> String {
     var text = String(line)
     for quote in [", error found in #", ", got &"] {

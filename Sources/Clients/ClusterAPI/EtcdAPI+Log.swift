@@ -11,7 +11,7 @@ import Foundation
 /// The log of a member.
 ///
 /// After every 10,000 entries, etcd 3.6 saves a checkpoint, which it calls a Raft snapshot. At its
-/// next start, it reads only the entries after that. No request asks for one.
+/// next start, it reads only the entries after that. No API request can trigger a checkpoint.
 /// Source: DefaultSnapshotCount and shouldSnapshotToDisk in etcdserver/server.go of etcd v3.6.14.
 extension EtcdAPI {
   /// Whether the member has saved a checkpoint since it started; nil if it does not say.
@@ -25,7 +25,7 @@ extension EtcdAPI {
   /// Appends `count` entries to the log of all members, which change neither data nor revision.
   package func padLog(by count: Int) async throws {
     let absent = JSONValue.string(Data("/kubewright/nothing".utf8).base64EncodedString())
-    // As many as the client opens connections.
+    // One writer for each connection that the client opens.
     let writers = 8
     try await withThrowingTaskGroup(of: Void.self) { group in
       for writer in 0..<writers {

@@ -17,7 +17,7 @@ extension EtcdAPI {
     /// Empty until the member has started for the first time.
     package var name: String
     package var peerURLs: [String]
-    /// Whether it is a learner, which receives all entries but cannot vote.
+    /// Whether the member is a learner, which receives all entries but cannot vote.
     package var isLearner: Bool
 
     package init(id: String, name: String, peerURLs: [String], isLearner: Bool = false) {
@@ -70,7 +70,7 @@ extension EtcdAPI {
     try await change("cluster/member/add", body)
   }
 
-  /// Tells all members that one listens at `peerURL` now.
+  /// Tells all members that the member `id` listens at `peerURL` now.
   package func update(_ id: String, peerURL: String) async throws {
     try await change(
       "cluster/member/update",

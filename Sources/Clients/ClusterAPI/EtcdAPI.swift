@@ -35,7 +35,7 @@ package struct EtcdAPI: Sendable {
   /// The state of a member whose database has reached its size limit.
   package static let outOfSpace = "out of space (alarm NOSPACE)"
 
-  /// What a member says of itself.
+  /// The status that a member reports.
   package struct Status: Sendable {
     /// The ID of the member.
     package var member: String
@@ -48,7 +48,8 @@ package struct EtcdAPI: Sendable {
     package var isLeader: Bool
     /// Whether etcd accepts no writes, because the database of a member has reached its size limit.
     package var isFull: Bool
-    /// The IDs that the alarms CORRUPT name, which may be those of previous members, or 0 for none.
+    /// The member IDs in CORRUPT alarms; an ID may belong to a removed member, or be 0 for no
+    /// member.
     package var suspects: [String]
 
     /// Whether etcd accepts no writes, because it has found that its members' data differs.
@@ -93,7 +94,7 @@ package struct EtcdAPI: Sendable {
   /// Source: the answers of etcd 3.2.21 and 3.3.10 with a full database.
   private static let alarmsInStatus = Minor(3, 4)
 
-  /// Returns the alarms as the status of later releases writes them; none if quorum is lost.
+  /// Returns the alarms in the status format of later etcd releases; none if quorum is lost.
   private func listAlarms() async throws -> [String] {
     let answer = try? await call("maintenance/alarm", [:], deadline: .seconds(2))
     try Task.checkCancellation()
@@ -102,7 +103,7 @@ package struct EtcdAPI: Sendable {
     }
   }
 
-  /// Ends all alarms CORRUPT; etcd keeps them even after their members have left.
+  /// Disarms all CORRUPT alarms; etcd keeps them even after their members have left.
   package func disarmCorruption() async throws {
     for id in try await status().suspects {
       _ = try await call(

@@ -10,25 +10,24 @@ extension KubernetesAPI {
     try await skim("/api/v1/pods?fieldSelector=spec.nodeName%3D\(node)") { NodePod($0) }
   }
 
-  /// Asks a pod to leave; returns why it may not leave now, for example because of its disruption
-  /// budget.
+  /// Evicts a pod, or returns why the eviction is denied for now, such as a disruption budget.
   ///
   /// A dry run changes nothing.
   /// - Throws: `Failure` if the server cannot be reached, or does not let the user evict pods.
   package func evict(_ pod: NodePod, isDryRun: Bool = false) async throws -> String? {
     let path = "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)/eviction"
-    // Without a version, the server takes the one that it has.
+    // Without an API version, the server uses the version that it supports.
     var eviction: [String: JSONValue] = [
       "metadata": ["name": .string(pod.name), "namespace": .string(pod.namespace)]
     ]
     if isDryRun { eviction["deleteOptions"] = ["dryRun": ["All"]] }
-    // Here 429 is an answer, so the request is not repeated.
+    // Here 429 means that the eviction is denied, so do not retry.
     let reply = try await client.send("POST", path, body: JSONValue.object(eviction).encoded)
     guard !reply.succeeded, reply.status != 404 else { return nil }
     let answer = JSONValue.parse(reply.body)
     let message = answer?["message"]?.string ?? "HTTP \(reply.status)"
     // A budget refuses with 429, two budgets with 500, and a namespace that is being deleted or a
-    // webhook with 403. So does a missing permission, which does not pass.
+    // webhook with 403. So does a missing permission, which is not transient.
     guard reply.status != 401, !message.contains("cannot create resource") else {
       throw refused("POST", path, reply)
     }
@@ -37,7 +36,8 @@ extension KubernetesAPI {
     return TerminalText.escape(answer?["details"]?["causes"]?[0]?["message"]?.string ?? message)
   }
 
-  /// Deletes a pod without waiting for its kubelet; a successor with the same name stays.
+  /// Deletes a pod without waiting for its kubelet; a replacement pod with the same name is not
+  /// affected.
   package func deleteAtOnce(_ pod: NodePod) async throws {
     let path: String = "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)"
     let options: JSONValue = ["gracePeriodSeconds": 0, "preconditions": ["uid": .string(pod.uid)]]
@@ -58,7 +58,7 @@ extension KubernetesAPI {
     return (status?["volumesInUse"]?.array ?? []).compactMap(\.string)
   }
 
-  /// Cordons a node, unless somebody has done so.
+  /// Cordons a node, unless it is already cordoned.
   package func cordon(_ node: NodeStatus) async throws {
     guard node.isSchedulable else { return }
     _ = try await mark(

@@ -3,12 +3,12 @@
 package import Values
 
 extension KubernetesAPI {
-  /// The number of objects in one answer.
+  /// The number of objects in one page of a list.
   ///
   /// A node with many images takes more than 20 KB.
   private static let pageSize = 250
 
-  /// How often a list starts again because its continuation expired.
+  /// How often a list starts again because its continue token expired.
   private static let restartLimit = 5
 
   /// Returns all objects of the collection at `path`, which may have a query; none if it does not

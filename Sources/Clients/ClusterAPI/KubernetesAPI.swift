@@ -7,16 +7,16 @@ package import Values
 package struct KubernetesAPI: Sendable {
   package let client: SecureClient
 
-  /// How many small requests may be on their way, so that a slow link leaves no gaps.
+  /// The maximum number of small requests in flight, enough to keep a slow link busy.
   package static let requestLimit = 64
 
   /// How often to repeat a request that a ready server does not answer.
   @TaskLocal private static var repeats: Int = 0
 
-  /// Runs `body`, whose requests outlast the recovery of an API server from an outage of etcd.
+  /// Runs `body`, and retries its requests while an API server recovers from an etcd outage.
   ///
-  /// The server has one connection to etcd for each kind, and one for `/readyz`. Each returns after
-  /// its own gRPC backoff, of up to 144 s, and requests for that kind hang until then.
+  /// The server has one connection to etcd for each kind, and one for `/readyz`. Each reconnects
+  /// after its own gRPC backoff, of up to 144 s, and requests for that kind hang until then.
   package static func outlastingRecovery(_ body: () async throws -> Void) async throws {
     try await $repeats.withValue(10) { try await body() }
   }
@@ -52,10 +52,10 @@ package struct KubernetesAPI: Sendable {
     return value
   }
 
-  /// Repeats `request` for some seconds while the API server has lost its member of etcd and
-  /// connects to another one.
+  /// Repeats `request` for some seconds while the API server has lost its etcd member and
+  /// reconnects to another.
   ///
-  /// The server may have done what it reports as failed, so doing it twice must do no harm.
+  /// A request that is reported as failed may have succeeded, so it must be idempotent.
   func settled(
     _ request: () async throws -> SecureClient.Reply
   ) async throws -> SecureClient.Reply {
@@ -102,7 +102,7 @@ package struct KubernetesAPI: Sendable {
     try await write("PUT", path, object, contentType: "application/json")
   }
 
-  /// Deletes the object at `path` with what belongs to it, if it exists.
+  /// Deletes the object at `path` with its dependents, if it exists.
   package func delete(_ path: String) async throws {
     // Otherwise the pods of a Job stay.
     let reply = try await send("DELETE", "\(path)?propagationPolicy=Background")
@@ -152,8 +152,8 @@ package struct KubernetesAPI: Sendable {
 
   /// Sends a request, and repeats it up to ten times while the server answers 429.
   ///
-  /// The server has then done nothing. It is busy, or fills the cache of a kind, as at the first
-  /// request for a custom resource.
+  /// After a 429, the server has made no change. It is busy, or fills the cache of a kind, as at
+  /// the first request for a custom resource.
   func send(
     _ method: String,
     _ path: String,
@@ -201,7 +201,7 @@ package struct NodeStatus: Sendable, Equatable, Codable {
   package var kernel: String
   /// With two IP families, a pair: `10.244.0.0/24,fd00:10:244::/64`.
   package var podCIDR: String?
-  /// With two IP families, a pair.
+  /// The node's internal IP; a pair with dual stack.
   package var internalIP: String?
   /// Whether new pods may run there.
   package var isSchedulable: Bool
@@ -212,7 +212,7 @@ package struct NodeStatus: Sendable, Equatable, Codable {
   /// How many pods its kubelet accepts.
   package var maxPods: Int?
 
-  /// Whether it stays cordoned after a run.
+  /// Whether the node stays cordoned after a run.
   package var isCordonedByOthers: Bool { !isSchedulable && !isDrained }
 
   /// Whether only its pod network is missing.
@@ -239,7 +239,7 @@ package struct NodeStatus: Sendable, Equatable, Codable {
     taints = Set(
       (node["spec"]?["taints"]?.array ?? []).compactMap { taint in
         let (key, effect) = (taint["key"]?.string ?? "", taint["effect"]?.string ?? "")
-        // Kubernetes itself sets these while a node does not work.
+        // Kubernetes itself sets these taints while a node is unhealthy.
         guard effect != "PreferNoSchedule", !key.hasPrefix("node.kubernetes.io/") else {
           return nil
         }
@@ -254,7 +254,7 @@ package struct NodeStatus: Sendable, Equatable, Codable {
 }
 
 extension UInt8 {
-  /// Whether a node's name may contain it.
+  /// Whether a node's name may contain this byte.
   fileprivate var isNameByte: Bool {
     (97...122).contains(self) || (48...57).contains(self) || self == 45 || self == 46
   }

@@ -2,7 +2,7 @@
 
 package import Values
 
-/// A pod, as far as it matters when its node is drained, or its kubelet restarts.
+/// The fields of a pod that matter when its node is drained or its kubelet restarts.
 package struct NodePod: Sendable, Equatable {
   /// The object that replaces a pod.
   package struct Controller: Sendable, Equatable {
@@ -11,33 +11,33 @@ package struct NodePod: Sendable, Equatable {
   }
 
   package let name: String
-  /// Tells it from a later pod with the same name.
+  /// Distinguishes the pod from a later pod with the same name.
   package let uid: String
   package let namespace: String
   package let node: String
-  /// Whether it has finished, and only its record is left.
+  /// Whether the pod has finished, and only its API object remains.
   package let isFinished: Bool
-  /// Whether its kubelet runs it from a file.
+  /// Whether the pod is a static pod.
   package let isStatic: Bool
-  /// Whether it belongs to its node: a static pod, or one of a DaemonSet.
+  /// Whether the pod is tied to its node: a static pod or a DaemonSet pod.
   package let isBound: Bool
   package let controller: Controller?
   /// The UID of its controller; nil for a pod that belongs to its node, or runs to completion.
   package let replicaOf: String?
   /// `NAMESPACE/NAME` of its Deployment, or else of its controller.
   package let workload: String
-  /// Whether it is about to end.
+  /// Whether the pod is terminating.
   package let isLeaving: Bool
-  /// Whether it is about to end, and none of its containers runs any more.
+  /// Whether the pod is terminating, and none of its containers runs any more.
   ///
-  /// Kubelets of 1.20 keep its record up to a minute longer, until they clean up its sandbox. Source:
-  /// kubernetes/kubernetes issue 97288.
+  /// Kubelets of 1.20 keep its record up to a minute longer, until they clean up its sandbox.
+  /// Source: kubernetes/kubernetes issue 97288.
   package let hasEnded: Bool
-  /// How long its containers may take to end.
+  /// The termination grace period.
   package let gracePeriod: Duration
-  /// Whether services send requests to it.
+  /// Whether the pod is Ready, so that Services send it traffic.
   package let isReady: Bool
-  /// When that last changed: `2026-01-31T12:00:00Z`.
+  /// When readiness last changed: `2026-01-31T12:00:00Z`.
   package let readinessChanged: String?
   /// Whether a container has a readiness probe.
   package let isProbed: Bool
@@ -49,7 +49,8 @@ package struct NodePod: Sendable, Equatable {
   package let isRunning: Bool
   /// `2026-01-31T12:00:00Z`.
   package let created: String
-  /// When its containers will have run clearly longer than before their last crashes; nil without any.
+  /// The time at which the containers count as stable, having run clearly longer than before their
+  /// last crashes; nil without crashes.
   private let proven: Timestamp?
   /// Whether a container has the token of a service account.
   package let mountsToken: Bool
@@ -57,33 +58,34 @@ package struct NodePod: Sendable, Equatable {
   package let claims: [String]
   /// Whether its `nodeSelector` names one host.
   package let selectsHost: Bool
-  /// Whether it loses data with its node.
+  /// Whether the pod has data that is local to its node.
   package let hasLocalData: Bool
   /// The requested CPUs, and memory in bytes.
   package let requests: NodeResources
 
   package var hasController: Bool { controller != nil }
 
-  /// Whether it is ready, and not just between two crashes.
+  /// Whether the pod is ready, and not just between two crashes.
   package func works(at now: Timestamp) -> Bool {
     isReady && !isLeaving && proven ?? now <= now
   }
 
-  /// Whether no other node can take it, if only its node serves the claims `bound`.
+  /// Whether the pod can run only on its current node, given the node-local claims `bound`.
   package func needsNode(_ bound: Set<String>) -> Bool {
     selectsHost || claims.contains(where: bound.contains)
   }
 
   /// Whether a drain evicts it.
   package var moves: Bool { !isFinished && !isBound && hasController }
-  /// Whether it has a probe, and has been ready all the time since it was `former`.
+  /// Whether the pod has a readiness probe, and has stayed ready since the observation `former`.
   package func awaitsProbe(since former: NodePod) -> Bool {
     isProbed && isReady && readinessChanged == former.readinessChanged
   }
   /// `default/web-1`.
   package var title: String { TerminalText.escape("\(namespace)/\(name)") }
 
-  /// Returns the `workload` of the controller `owner`; `metadata` is its own, or that of its pod.
+  /// Returns the `workload` of the controller `owner`; `metadata` belongs to the controller or its
+  /// pod.
   package static func workload(of owner: String, _ metadata: JSONValue?) -> String {
     let namespace: String = metadata?["namespace"]?.string ?? ""
     let hash: String = "-" + (metadata?["labels"]?["pod-template-hash"]?.string ?? "")
@@ -142,9 +144,10 @@ package struct NodePod: Sendable, Equatable {
       .reduce(NodeResources()) { $0 + NodeResources($1["resources"]?["requests"]) }
   }
 
-  /// A kubelet forgets crashes after ten minutes.
+  /// Returns when a container that has crashed counts as stable; the kubelet resets its back-off
+  /// after ten minutes.
   ///
-  /// One or two longer runs may have ended with their node.
+  /// One or two longer runs do not count as crashes, because the node may have gone down.
   private static func proof(of container: JSONValue) -> Timestamp? {
     func time(_ value: JSONValue?) -> Timestamp? { value?.string.flatMap(Timestamp.init(rfc3339:)) }
     let last: JSONValue? = container["lastState"]?["terminated"]

@@ -2,7 +2,7 @@
 
 import Values
 
-/// Follows some nodes: it lists all nodes once, and then gets only their changes.
+/// Watches a set of nodes: it lists all nodes once, and then gets only their changes.
 ///
 /// Source: kubernetes.io, "Kubernetes API Concepts", efficient detection of changes.
 package struct NodeWatch: Sendable {

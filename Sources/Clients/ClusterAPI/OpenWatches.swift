@@ -26,9 +26,10 @@ package struct OpenWatches: Sendable, Equatable {
         guard let last = words.last, let count = Int(last), (0..<1_000_000).contains(count) else {
           return nil
         }
-        // A gauge keeps its line after the last watch.
+        // A gauge's series remains after the last watch closes.
         guard count > 0 else { continue }
-        // An API server watches one of the two itself, and an upgrade can change which.
+        // An API server watches either Endpoints or EndpointSlices itself, and an upgrade can
+        // change which.
         counts[resource == "endpointslices" ? "endpoints" : resource, default: 0] += count
         hasWatches = true
       }

@@ -9,13 +9,13 @@ package struct PodProblem: Sendable, Equatable {
     case image(String)
     /// A container is in a crash loop.
     case crash(container: String)
-    /// It needs something that is missing: a Secret, a ConfigMap, a command.
+    /// The pod needs something that is missing: a Secret, a ConfigMap, a command.
     case configuration
     /// Its node has not started a container yet.
     case creating
-    /// It fits on no node.
+    /// The pod fits on no node.
     case unschedulable
-    /// It runs, and its readiness probe fails.
+    /// The pod runs, and its readiness probe fails.
     case unready(container: String)
   }
 
@@ -45,8 +45,8 @@ package struct PodProblem: Sendable, Equatable {
         message = PullError(message).reason
       case "CrashLoopBackOff":
         let end = container["lastState"]?["terminated"]
-        // The runtime has not seen it end: its host has restarted. containerd says Unknown, and
-        // CRI-O -1.
+        // The runtime has not seen the container exit, so the host has restarted. containerd says
+        // Unknown, and CRI-O -1.
         guard end?["reason"]?.string != "Unknown", end?["exitCode"]?.integer != -1 else {
           kind = .creating
           message = "its node has restarted and starts it again"
@@ -85,19 +85,21 @@ package struct PodProblem: Sendable, Equatable {
     message = "its readiness probe fails"
   }
 
-  /// CRI-O passes on the line ends of its runtime.
+  /// Returns the message as one line, because CRI-O passes on its runtime's line breaks.
   private static func line(_ message: String) -> String {
     TerminalText.escape(message.split(whereSeparator: \.isNewline).joined(separator: " "))
   }
 
-  /// What a kubelet says while it has no connection to the API, or its container runtime is slow.
+  /// Transient errors that a kubelet reports while it has no connection to the API, or its
+  /// container runtime is slow.
   ///
-  /// It tries again by itself. Source: kubelet_pods.go, secret_manager.go and remote_runtime.go.
+  /// The kubelet retries automatically. Source: kubelet_pods.go, secret_manager.go and
+  /// remote_runtime.go.
   private static let passing = [
     "have not yet been read", "timed out waiting", "deadline exceeded", "is reserved for",
   ]
 
-  /// Whether waiting does not help: a node may come back, but a wrong image name stays wrong.
+  /// Whether the problem is permanent: a node may come back, but a wrong image name stays wrong.
   package var isLasting: Bool {
     switch kind {
     case .image, .crash: true

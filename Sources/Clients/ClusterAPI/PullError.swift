@@ -2,7 +2,7 @@
 
 import Values
 
-/// Why a runtime could not pull an image, without the prefixes that each program adds.
+/// Why a runtime could not pull an image, without the prefixes that each component adds.
 struct PullError: Sendable, Equatable {
   /// `dial tcp 192.0.2.1:443: connect: connection refused`.
   let reason: String

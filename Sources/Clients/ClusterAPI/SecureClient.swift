@@ -62,7 +62,7 @@ package struct SecureClient: Sendable {
   private let token: Sensitive?
   /// `https://10.0.0.1:6443`, without a slash at the end.
   package let base: String
-  /// Gives another program the same access; nil in simulations.
+  /// A kubeconfig that gives another tool the same access; nil in simulations.
   package let kubeconfig: Sensitive?
 
   /// - Parameters:
@@ -102,7 +102,7 @@ package struct SecureClient: Sendable {
     configuration.connectionPool.retryConnectionEstablishment = false
     // A connection to a host that has lost its power would only time out, so none is kept for long.
     configuration.connectionPool.idleTimeout = .seconds(3)
-    // Callers limit their requests. One that waited for a connection here could time out.
+    // Callers limit their requests. A request that waited for a connection here could time out.
     configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = 1024
     // On macOS, the default group has another TLS library, which takes no client certificates.
     channel = .https(
@@ -122,7 +122,7 @@ package struct SecureClient: Sendable {
     self.base = base
   }
 
-  /// Closes the connections; an open client crashes when it is released, so callers use `with`.
+  /// Closes the connections; an open client crashes when it is deallocated, so callers use `with`.
   func close() async {
     guard case .https(let client) = channel else { return }
     do { try await client.shutdown() } catch { return }

@@ -102,10 +102,10 @@ package struct Workload: Sendable, Equatable {
   /// Whether its controller has yet to create pods; older controllers write no status while they fail.
   package var lacksPods: Bool { created < wanted || kind == .daemonSet && !isObserved }
 
-  /// Whether it has a ready pod, and lacks only those that need one of the broken `nodes`.
+  /// Whether the workload has a ready pod, and lacks only pods that need one of the broken `nodes`.
   ///
-  /// Those pods are on such a node, or must not share one of the others. Each `cordoned` node
-  /// excuses one of the latter too.
+  /// Such a pod is either on a broken node, or anti-affinity keeps it off the other nodes. Each
+  /// `cordoned` node also allows one missing pod of the second kind.
   package func isComplete(
     _ pods: [JSONValue],
     without nodes: Set<String>,

@@ -32,7 +32,8 @@ package enum ServedCertificate {
     configuration.certificateVerification = .noHostnameVerification
     // Trust nobody: the default would read this machine's CA certificates, which may be missing.
     configuration.trustRoots = .certificates([])
-    // Servers with several names choose their certificate by this field, which allows no address.
+    // Servers with several names choose their certificate by SNI, which does not allow IP
+    // addresses.
     let isName = (try? SocketAddress(ipAddress: host, port: port)) == nil
     do {
       let context = try NIOSSLContext(configuration: configuration)

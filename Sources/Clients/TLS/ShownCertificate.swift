@@ -42,7 +42,7 @@ package struct ShownCertificate: Sendable, Equatable, CustomStringConvertible {
 
   /// Reads the certificate of the server at `host`; returns nil if that fails.
   package static func of(host: String, port: Int) async -> Self? {
-    // It only adds details to another failure.
+    // Ignore errors: the certificate only adds details to another failure.
     (try? await ServedCertificate.read(host: host, port: port)).flatMap { Self($0) }
   }
 

@@ -5,9 +5,9 @@ package import Values
 
 /// Why a server's certificate was rejected.
 package enum TrustError: Sendable, Equatable {
-  /// It is not signed by a trusted CA, or not valid now.
+  /// The certificate is not signed by a trusted CA, or not valid now.
   case unsigned
-  /// It is for other names.
+  /// The certificate does not match the host name.
   case otherName
   /// The trusted CA certificates cannot be read.
   case unreadableAuthorities

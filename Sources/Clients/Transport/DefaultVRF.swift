@@ -5,10 +5,10 @@
 /// A VRF of EOS is a network namespace with the name `ns-NAME`. The services run in the namespaces
 /// of process 1. Source: aristanetworks/goarista, netns/address.go.
 enum DefaultVRF {
-  /// The words before a command that runs in the namespaces of the services.
+  /// The command prefix that enters the namespaces of the services.
   static let entry: String = "nsenter -t 1 -m -n"
 
-  /// A shell condition: the host is a switch with VRFs, and has the program of `entry`.
+  /// A shell condition: the host is a switch with VRFs, and has the binary of `entry`.
   static let isReachable: String =
     "[ -e /etc/Eos-release ] && ls -d /var/run/netns/ns-* >/dev/null 2>&1 "
     + "&& command -v nsenter >/dev/null"

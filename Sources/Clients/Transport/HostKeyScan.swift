@@ -10,7 +10,7 @@ struct HostKeyScan: Sendable {
   let directory: PrivateDirectory
   let host: String
 
-  /// A fingerprint can be that of any of the host's keys.
+  /// The host key algorithms to try, because a fingerprint may belong to any of the host's keys.
   private static let algorithms: [String] = [
     "ssh-ed25519", "ecdsa-sha2-nistp256,ecdsa-sha2-nistp384,ecdsa-sha2-nistp521",
     "rsa-sha2-512,rsa-sha2-256,ssh-rsa",

@@ -9,7 +9,7 @@ package import Values
 /// the agent.
 package struct IdentityFile: Sendable {
   private let path: String
-  /// What is wrong with the file, as far as it shows without ssh.
+  /// The problem with the file, if it can be detected without ssh.
   package private(set) var fault: Failure?
 
   /// Reads the file.
@@ -66,7 +66,7 @@ package struct IdentityFile: Sendable {
     }
     if isShared { return ("other users have access to it", "run: chmod 600 \(file)") }
     guard text.contains("-----END ") else { return ("its end is missing", Self.copyAgain) }
-    // The older formats are read by OpenSSL, which forgives more.
+    // The older formats are read by OpenSSL, which is more lenient.
     let (first, last) = ("-----BEGIN OPENSSH PRIVATE KEY-----", "-----END OPENSSH PRIVATE KEY-----")
     guard text.contains(first) else { return nil }
     if bytes.starts(with: [0xEF, 0xBB, 0xBF]) {

@@ -13,7 +13,7 @@ actor JumpHosts {
   private var opening: [String: Int] = [:]
   private var waiting: [String: [CheckedContinuation<Void, Never>]] = [:]
 
-  /// Runs `open` when it is its turn; at once if `jump` is nil.
+  /// Runs `open` when a slot is free; at once if `jump` is nil.
   /// - Throws: the errors of `open`; `CancellationError`.
   nonisolated func open<Result: Sendable>(
     through jump: String?,
@@ -37,7 +37,7 @@ actor JumpHosts {
       opening[jump, default: 0] += 1
       return
     }
-    // `leave` hands its place over, so the number stays the same.
+    // `leave` hands its slot to this waiter, so the count stays the same.
     await withCheckedContinuation { waiting[jump, default: []].append($0) }
   }
 

@@ -38,7 +38,8 @@ struct SSHLimits: Sendable {
     leastSilence = minimumTimeout.limit(.seconds(30))
   }
 
-  /// For TCP and key exchange, in seconds; it stays short, because every dead host costs it.
+  /// The timeout for TCP and key exchange in seconds; it is short, because every unreachable host
+  /// takes this long.
   var connect: Int64 { login.components.seconds / 6 }
 
   /// How many keep-alive messages may go unanswered.

@@ -74,7 +74,7 @@ enum SSHClient {
 }
 
 extension Failure {
-  /// Explains why a program on this machine did not start.
+  /// Explains why a command on this machine did not start.
   static func cannotStart(_ program: String, _ error: SubprocessError, host: String) -> Failure {
     guard error.code == .executableNotFound else {
       return Failure(

@@ -26,7 +26,8 @@ actor SSHConnection {
   /// Finds the connection to a switch's default VRF; its value is nil on other hosts.
   private var inner: Task<SSHConnection?, any Error>?
 
-  /// The rule with the key itself; it outlasts the connection, so a key is trusted only once.
+  /// The rule that contains the host key; it outlives the connection, so trust on first use happens
+  /// only once.
   private var pin: Task<HostKeyRule?, any Error>?
   private let onFirstUse: @Sendable (String) async -> Void
 
@@ -109,7 +110,8 @@ actor SSHConnection {
         task.cancel()
       }
     } catch {
-      // A new host that answers later in the run would get a trust that no plan has shown.
+      // Keep a failed first-use scan: a new host that answers later in the run would be trusted
+      // without appearing in a plan.
       if pin == task, rule != .firstUse || error is CancellationError { pin = nil }
       throw error
     }
@@ -217,7 +219,7 @@ actor SSHConnection {
   /// Returns the connection whose sshd reaches `address` as the host's services do.
   func reaching(_ address: String) async throws -> SSHConnection {
     let arguments = try await connected().arguments
-    // The login has arrived at that address, so this sshd is in the right namespace.
+    // SSH connected to that address, so this sshd is in the right namespace.
     guard address != destination.address else { return self }
     let hostKey: String? = try await pinned()?.description
     let task: Task<SSHConnection?, any Error> =
@@ -249,7 +251,7 @@ actor SSHConnection {
     let target = Self.target(address, port)
     if let local = forwards[target] { return local }
     var message = ""
-    // Another program can take the free port before ssh does.
+    // Another process can take the free port before ssh does.
     for _ in 0..<5 {
       let local = try LoopbackPort.free(host: host)
       let answer = try await SSHClient.ask(
@@ -257,7 +259,7 @@ actor SSHConnection {
         host: host
       )
       if answer.status?.isSuccess == true {
-        // Callers that have asked at the same time share connections only if they get one port.
+        // Concurrent callers share connections only if they get the same port.
         if let first = forwards[target] { return first }
         forwards[target] = local
         return local

@@ -2,9 +2,9 @@
 
 import Values
 
-/// Explains failures on the way to a host, to which the host's own keys in the spec do not apply.
+/// Explains failures at jump hosts, to which the host's own spec keys do not apply.
 extension SSHDiagnosis {
-  /// nil without a jump host, and if the host itself has rejected the login.
+  /// The jump host's failure; nil without a jump host, or if the host itself rejected the login.
   ///
   /// The ssh configuration can name jump hosts too, so the log tells whether there are any.
   var jumpFailure: Failure? {

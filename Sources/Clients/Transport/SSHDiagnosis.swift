@@ -25,7 +25,7 @@ package struct SSHDiagnosis: Sendable {
     }
   }
 
-  /// The beginnings of lines that say nothing about a failure.
+  /// The prefixes of lines that say nothing about a failure.
   private static let chatter = [
     "debug", "OpenSSH_", "Authenticated to", "Transferred:", "Bytes per second:",
   ]
@@ -81,7 +81,7 @@ package struct SSHDiagnosis: Sendable {
 
   /// The jump host whose key ssh rejected, as known_hosts names it; nil for the host's own key.
   ///
-  /// If ssh ends on the way to the jump host, another ssh waits in vain for the host behind it.
+  /// If the ssh for the jump host fails, the ssh for the target host never gets a response.
   private var jumpHost: String? {
     guard let end = lines.lastIndex(where: { $0.contains("Host key verification failed") }),
       lines[end...].contains(where: { $0.contains("_exchange_identification: ") })
@@ -181,7 +181,7 @@ package struct SSHDiagnosis: Sendable {
     + "and StrictHostKeyChecking in ssh_config has no effect; or: "
 
   private var loginFailure: Failure? {
-    // A host that does not answer has another problem first.
+    // For an unreachable host, report the connection problem first.
     if says("Permission denied ("),
       let line = lines.first(where: { $0.contains("Identity file ") && $0.contains(" not acc") })
     {
@@ -217,7 +217,7 @@ package struct SSHDiagnosis: Sendable {
     )
   }
 
-  /// The offered keys, and ssh's messages about others.
+  /// The offered keys, and ssh's messages about other keys.
   var tried: String {
     var text: [String] = []
     let offered = details("Offering public key: ")

@@ -93,7 +93,7 @@ struct OutputText: Sendable {
   }
 }
 
-/// The last 256 KiB of standard error, without the lines that are for us.
+/// The last 256 KiB of standard error, without the session's control lines.
 struct ErrorText: Sendable {
   private static let limit = 256 << 10
   /// Only this much is searched for sudo's prompts, which come first.

@@ -2,13 +2,14 @@
 
 import Synchronization
 
-/// Lets a session wait for others on its connection, because hardened hosts allow only one or two.
+/// Lets a session wait for other sessions on its connection, because hardened hosts allow only one
+/// or two.
 final class SessionQueue: Sendable {
   private let running = Atomic(0)
 
   /// How often to try while no other session runs.
   ///
-  /// One that was cancelled ends within a second.
+  /// A session that was cancelled ends within a second.
   private static let attempts = 15
 
   /// Repeats `session` while the host refuses it, for at most `limit`.
@@ -34,7 +35,7 @@ final class SessionQueue: Sendable {
 }
 
 extension SessionOutcome {
-  /// Whether sshd had no room for the session, so that nothing ran.
+  /// Whether sshd had no free slot for the session, so that nothing ran.
   ///
   /// ssh has no exit code for that.
   var isSessionRefused: Bool {

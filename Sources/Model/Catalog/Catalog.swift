@@ -21,7 +21,7 @@ package struct Catalog: Sendable {
 
   /// The minors that Kubewright installs: also those of the next two years.
   ///
-  /// Hosts get what the newest known minor needs, if the programs accept it.
+  /// Hosts get the configuration of the newest known minor, if the binaries accept it.
   package var installable: ClosedRange<Minor> {
     supported.lowerBound...Minor(1, newest.minor.minor + 6)
   }
@@ -80,7 +80,7 @@ package struct Catalog: Sendable {
 
   /// Returns the value that earlier versions of Kubewright used at `minor`; nil if it is the same.
   ///
-  /// Caches, mirrors and bundles without internet access may have nothing else.
+  /// Caches, mirrors and bundles without internet access may have only that version.
   package func former(_ key: FactKey, at minor: Minor) -> String? {
     formerValues(key, at: minor).first
   }
@@ -139,7 +139,7 @@ package enum ServerProgram: String, Sendable, CaseIterable, Codable {
 package enum ConfigKind: String, Sendable, CaseIterable {
   case kubelet = "KubeletConfiguration"
   case kubeProxy = "KubeProxyConfiguration"
-  /// Its version v1, which Kubernetes has from 1.25 on.
+  /// The scheduler's configuration in version v1, which Kubernetes has from 1.25 on.
   case scheduler = "KubeSchedulerConfiguration"
   /// CRI-O silently ignores unknown keys, so a key of another version has no effect.
   ///

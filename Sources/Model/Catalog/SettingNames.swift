@@ -2,26 +2,27 @@
 
 package import Values
 
-/// The flags, fields or feature gates that a program accepts, in all supported minors.
+/// The flags, fields or feature gates that a component accepts, in all supported minors.
 package enum SettingNames: Sendable, Hashable {
   case flags(ServerProgram)
-  /// They go by etcd's own minor, at its last patch release.
+  /// etcd's flags by etcd minor version, as of its last patch release.
   case etcdFlags
-  /// A dot separates levels.
+  /// Configuration fields, with dots between levels.
   case fields(ConfigKind)
-  /// All programs of Kubernetes have the same.
+  /// Feature gates, which all Kubernetes components share.
   case featureGates
 
   /// Why a minor does not have a name.
   package enum Absence: Sendable, Equatable {
-    /// This minor is the first without it.
+    /// This minor is the first without the setting.
     case removed(in: Minor)
     case added(in: Minor)
-    /// No minor of the catalog has it.
+    /// No minor of the catalog has the setting.
     case unknown(nearest: String?)
   }
 
-  /// Returns nil if `minor` has the name, or without a minor, if any has it.
+  /// Returns why `minor` lacks the setting; nil if it has the setting or, without a minor, if any
+  /// minor has it.
   package func absence(of name: String, at minor: Minor?) -> Absence? {
     guard let record = table.records[name] else {
       let names = minor.map(table.names(at:)) ?? Set(table.records.keys)
@@ -40,7 +41,7 @@ package enum SettingNames: Sendable, Hashable {
     switch self {
     case .flags, .fields: Catalog.standard.supported.contains(minor)
     case .etcdFlags: (Minor(3, 2)...Minor(3, 7)).contains(minor)
-    // Those of 1.37 are from its command reference, which omits stable and deprecated gates.
+    // The gates of 1.37 are from its command reference, which omits stable and deprecated gates.
     case .featureGates: (Minor(1, 20)...Minor(1, 36)).contains(minor)
     }
   }
@@ -48,7 +49,7 @@ package enum SettingNames: Sendable, Hashable {
   /// Returns the names that `minor` has.
   package func all(at minor: Minor) -> Set<String> { table.names(at: minor) }
 
-  /// Whether the field has fields of its own, and not a value or keys that users choose.
+  /// Whether the field has fields of its own, rather than a scalar or user-defined keys.
   package func isStructure(_ field: String) -> Bool {
     table.records.keys.contains { $0.hasPrefix("\(field).") }
   }
@@ -71,7 +72,7 @@ package enum SettingNames: Sendable, Hashable {
 }
 
 extension Catalog {
-  /// Returns the only value that programs of `minor` accept for a feature gate; nil if both work.
+  /// Returns the only value that components of `minor` accept for a feature gate; nil if both work.
   package func lockedValue(ofGate gate: String, at minor: Minor) -> Bool? {
     [true, false].first { SpanTable.lockedFeatureGates.has("\(gate)=\($0)", at: minor) }
   }

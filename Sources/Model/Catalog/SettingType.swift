@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What a program parses a flag or a field as.
+/// The type as which a component parses a flag or a field.
 package enum SettingType: String, Sendable {
   case boolean
   case int32
@@ -9,7 +9,7 @@ package enum SettingType: String, Sendable {
   case uint64
   case number
   case duration
-  /// Text with a quantity of Kubernetes, for which a bare number is usual.
+  /// A Kubernetes quantity string, usually a bare number.
   case quantity
   /// Text with a quantity of bytes.
   case size
@@ -41,7 +41,7 @@ extension SettingNames {
   }
 }
 
-/// The types of settings, below the name of their program or file and its source.
+/// The types of settings, below the name of their component or file and its source.
 ///
 ///     KubeletConfiguration # config/v1beta1/types.go
 ///       systemReserved mapping

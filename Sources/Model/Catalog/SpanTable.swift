@@ -4,16 +4,16 @@ package import Values
 
 /// When a flag, field or feature was added, deprecated and removed.
 package struct FlagRecord: Sendable, Equatable {
-  /// The first minor that has it; nil: it is older than the catalog.
+  /// The first minor that has the setting; nil if it predates the catalog.
   package let first: Minor?
-  /// The last minor that has it; nil: the newest still does.
+  /// The last minor that has the setting; nil if the newest minor still has it.
   package let last: Minor?
-  /// The minor that deprecated it, if known.
+  /// The minor that deprecated the setting, if known.
   package let deprecated: Minor?
   /// The source of this information.
   package let source: String
 
-  /// Whether `minor` has it.
+  /// Whether `minor` has the setting.
   package func spans(_ minor: Minor) -> Bool {
     if let first, minor < first { return false }
     if let last, minor > last { return false }
@@ -29,9 +29,9 @@ package struct FlagRecord: Sendable, Equatable {
 /// minor of the catalog; `!` and the minor that deprecated it; `#` and its source. A line that
 /// begins with `#` has the source of the lines below it that name none.
 ///
-/// For a new minor: run each program with `--help` (the test against real programs shows the
-/// differences both ways), add a line for each flag that is new, and close the ranges of those
-/// that are gone.
+/// For a new minor: run each binary with `--help` (the test against real binaries shows the
+/// differences both ways), add a line for each flag that is new, and close the ranges of those that
+/// are gone.
 struct SpanTable: Sendable {
   static let apiServer = Self(PackageResources.kube_apiserver_txt)
   static let controllerManager = Self(PackageResources.kube_controller_manager_txt)
@@ -44,7 +44,7 @@ struct SpanTable: Sendable {
   /// `GATE=VALUE`, for the minors that accept no other value.
   static let lockedFeatureGates = Self(PackageResources.locked_feature_gates_txt)
 
-  /// Fields of configuration files; a dot goes into a struct.
+  /// Fields of configuration files; dots separate nested fields.
   static let kubeletFields = Self(PackageResources.KubeletConfiguration_txt)
   static let proxyFields = Self(PackageResources.KubeProxyConfiguration_txt)
   static let schedulerFields = Self(PackageResources.KubeSchedulerConfiguration_txt)
@@ -88,7 +88,7 @@ struct SpanTable: Sendable {
     Set(records.lazy.filter { $0.value.spans(minor) }.map(\.key))
   }
 
-  // It parses bytes, which is faster than strings, because commands wait for it when they start.
+  // Parse bytes, which is faster than strings, because parsing delays the start of commands.
   private typealias Bytes = ArraySlice<UInt8>
 
   private static func parse(_ line: Bytes, source: String) -> (String, FlagRecord)? {

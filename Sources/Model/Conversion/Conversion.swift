@@ -7,7 +7,7 @@ import YAML
 
 /// The spec for the cluster that the files of another installer describe.
 package struct Conversion: Sendable {
-  /// What the user chooses instead of the file.
+  /// The user's choices, which override the input file.
   package struct Choices: Sendable {
     package var name: String?
     package var release: KubernetesVersion?
@@ -15,7 +15,7 @@ package struct Conversion: Sendable {
     package var logins: [SSHSpec] = []
     /// The first file's directory with a final slash; empty if the spec is beside the file.
     package var folder = ""
-    /// nil: the keys and paths decide between k3s and RKE2.
+    /// The installer; if nil, k3s or RKE2 is detected from the keys and paths.
     package var tool: RancherTool?
     /// Returns the path of an SSH key as the spec should have it.
     package var keyFile: @Sendable (String) -> String = { $0 }
@@ -23,17 +23,17 @@ package struct Conversion: Sendable {
     package init() {}
   }
 
-  /// The content of cluster.yaml; it has errors if the file lacks what a spec needs.
+  /// The content of cluster.yaml; it has errors if the file lacks required settings.
   package let text: String
   /// The texts of the new files that the spec names, by name.
   package let files: [String: String]
-  /// The names of those that may hold secrets.
+  /// The names of the files that may hold secrets.
   package let privateFiles: [String]
   /// The SSH keys that the spec names.
   package let keyFiles: [String]
-  /// What is not carried over and what the user must do, in the order of the file.
+  /// Notes on omitted settings and required user actions, in file order.
   package let notes: [Diagnostic]
-  /// The notes for a terminal: losses first, and one note for all that is routine.
+  /// The notes for a terminal: omitted settings first, and all routine notes combined into one.
   package let summary: [Diagnostic]
 
   package init(_ text: String, file: String, choices: Choices = Choices()) throws {
@@ -90,7 +90,7 @@ package struct Conversion: Sendable {
       Task.isCancelled ? [] : SpecReader.allErrors(in: SpecText.text(name: cluster, spec: spec))
     }
     var spec: JSONValue = draft.spec(root: root, check: check)
-    // Only the flags that the spec has kept need their files.
+    // Only flags that were converted into the spec need their files.
     if !draft.namedHostFiles.isEmpty {
       for file in draft.namedHostFiles { file.add(to: &draft) }
       spec = draft.spec(root: root, check: check)
@@ -136,7 +136,7 @@ package struct Conversion: Sendable {
     )
   }
 
-  /// Sets the release of `v1.31.2+k0s.0` or `stable-1.31`, or else the usual one.
+  /// Sets the release of `v1.31.2+k0s.0` or `stable-1.31`, or else the default release.
   private static func setRelease(
     _ source: Source?,
     chosen: KubernetesVersion?,

@@ -4,9 +4,9 @@ import Spec
 import Values
 import YAML
 
-/// A spec in the making, which knows where each value comes from.
+/// A spec under construction that tracks the source of each value.
 struct Draft {
-  /// What becomes of a value that the spec's rules refuse.
+  /// How to handle a value that fails spec validation.
   enum Refused {
     case leftOut
     /// Dropping it would change the cluster, so the user must correct it.
@@ -28,20 +28,23 @@ struct Draft {
   static let oneValue = "the spec has one value for all nodes"
   static let mirrorAdvice = "name mirrors in spec.registries and spec.artifacts.sources"
 
-  /// In the order of the spec; the assignments of one slot give one path the same value.
+  /// The assignments in spec order; all assignments in one slot set the same path to the same
+  /// value.
   private var slots: [[Assignment]] = []
   private var slotsOfPaths: [SpecPath: [Int]] = [:]
-  /// Tools use the methods of the draft instead.
+  /// Tracks which input settings are handled; converters use the draft's methods instead of this
+  /// property.
   var ledger = SourceSettings()
   /// The texts of new private files beside the spec, by name.
   private(set) var files: [String: String] = [:]
-  /// The names of those among them that have nothing of the user's, and so are not private.
+  /// The names of the `files` that contain no user data, and so are not private.
   var publicFiles: Set<String> = []
   var namedHostFiles: [NamedHostFile] = []
 
   // MARK: Carried over
 
-  /// Sets the value at `path`, which begins below `spec`; `sources` are the leaves that decide it.
+  /// Sets the value at `path`, which begins below `spec`; `sources` are the input values that it
+  /// derives from.
   ///
   /// It replaces an earlier value, whose sources get a warning if the two differ.
   mutating func set(
@@ -63,12 +66,12 @@ struct Draft {
     set(path, value, from: [source], refused)
   }
 
-  /// Sets a text as it is written, if there is one.
+  /// Copies a string verbatim, if it is present.
   mutating func copy(_ source: Source?, to path: SpecPath, _ refused: Refused = .leftOut) {
     if let text = source?.text { set(path, .string(text), from: source, refused) }
   }
 
-  /// Sets a duration of Go, such as `8760h0m0s`, as a number of units of `unit` seconds.
+  /// Sets a Go duration, such as `8760h0m0s`, as a number of units of `unit` seconds.
   mutating func set(_ path: SpecPath, duration source: Source?, unit: Int) {
     leaveOut(source, "spec.\(path) needs a whole number")
     guard let match = source?.text?.wholeMatch(of: /(?:(\d{1,9})h)?(?:(\d{1,9})m)?(?:(\d{1,9})s)?/)
@@ -80,7 +83,7 @@ struct Draft {
     if seconds % unit == 0 { set(path, .integer(seconds / unit), from: source) }
   }
 
-  /// Returns a number or a Boolean without quotes, if it reads the same then.
+  /// Returns a number or a Boolean without quotes, if that does not change its text.
   static func scalar(_ text: String) -> JSONValue {
     if let number = Int32(text), "\(number)" == text { return .integer(Int(number)) }
     return Bool(text).map(JSONValue.bool) ?? .string(text)
@@ -106,7 +109,8 @@ struct Draft {
     add(path, value, from: [source], refused)
   }
 
-  /// Adds a private file beside the spec, and returns its name for `set`; `name` is a wish.
+  /// Adds a private file beside the spec, and returns its name for `set`; the result may differ
+  /// from `name`.
   mutating func file(_ name: String, _ text: String) -> JSONValue {
     let safe = name.split(separator: ".").map { Conversion.label(String($0)) }.joined(
       separator: "."
@@ -123,7 +127,7 @@ struct Draft {
 
   func has(_ path: SpecPath) -> Bool { value(at: path) != nil }
 
-  /// Returns what was last set at, or added to, exactly this path.
+  /// Returns the value that was last set at, or added to, exactly this path.
   func value(at path: SpecPath) -> JSONValue? {
     slotsOfPaths[path]?.last.flatMap { slots[$0].last?.value }
   }
@@ -160,7 +164,7 @@ struct Draft {
     slotsOfPaths[new.path] = own.filter { !slots[$0].isEmpty }
   }
 
-  /// Takes values out again, and warns of their sources.
+  /// Removes the matching values, and warns about their sources.
   mutating func withdraw(_ why: String, where isWrong: (SpecPath, JSONValue) -> Bool) {
     var wrong: Set<Int> = []
     for (index, old) in slots.joined().enumerated() where isWrong(old.path, old.value) {
@@ -170,7 +174,7 @@ struct Draft {
     remove(wrong)
   }
 
-  /// Removes the assignments with these numbers, which count through all slots.
+  /// Removes the assignments with these indexes, counted across all slots.
   private mutating func remove(_ numbers: Set<Int>) {
     guard !numbers.isEmpty else { return }
     var number: Int = -1
@@ -190,7 +194,7 @@ struct Draft {
 
   // MARK: Equal to our behaviour
 
-  /// Settles a value if it is one with which the tool does what Kubewright does anyway.
+  /// Marks a value as handled if it matches Kubewright's own behavior.
   @discardableResult
   mutating func same(_ source: Source?, as ours: JSONValue...) -> Bool {
     guard let source else { return false }
@@ -209,14 +213,16 @@ struct Draft {
     }
   }
 
-  /// Settles the empty texts, lists and mappings in `source`, where the tool takes them as not set.
+  /// Marks the empty strings, lists and mappings in `source` as handled, for tools that treat them
+  /// as unset.
   mutating func emptyIsUnset(in source: Source?) {
     for leaf in source?.leaves ?? [] { same(leaf, as: "", [], [:]) }
   }
 
   // MARK: Named in a warning
 
-  /// Says why the leaves of `source` that get no other fate, before or after, are not carried over.
+  /// Records why the leaf values of `source` are omitted, unless an earlier or later call handles
+  /// them.
   mutating func leaveOut(_ source: Source?, _ why: String) {
     if let source { ledger.explain(source, why) }
   }
@@ -228,17 +234,19 @@ struct Draft {
     for key in keys { leaveOut(source?[key], Self.ownWay) }
   }
 
-  /// Warns in any case; this settles a leaf, but nothing inside a list or a mapping.
+  /// Warns unconditionally, and marks a leaf value as handled, but not the contents of a list or
+  /// mapping.
   mutating func warn(_ source: Source?, _ message: String) {
     if let source { ledger.note(source, message, .warning) }
   }
 
-  /// Tells what the user should know; this settles nothing.
+  /// Adds an informational note without marking any value as handled.
   mutating func remark(_ source: Source?, _ message: String) {
     if let source { ledger.note(source, message, .note) }
   }
 
-  /// Like `remark`, for what holds for most files of a tool: the terminal shows only `topic`.
+  /// Like `remark`, for a note that applies to most files of a tool: the terminal shows only
+  /// `topic`.
   mutating func remark(_ source: Source?, routine topic: String, _ message: String) {
     remark(source, message)
     ledger.topics[message] = topic
@@ -246,7 +254,7 @@ struct Draft {
 
   // MARK: The spec
 
-  /// Returns the keys below `spec`, without the values that the spec's rules refuse.
+  /// Returns the keys below `spec`, without the values that fail validation.
   ///
   /// `check` returns the errors of such keys. `root` gets the warnings for a tool's own defaults.
   mutating func spec(root: Source, check: (JSONValue) -> [Diagnostic]) -> JSONValue {

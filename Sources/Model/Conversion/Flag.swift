@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A flag of a program, wherever an installer keeps it.
+/// A flag of a component, wherever an installer keeps it.
 struct Flag {
-  /// Without dashes.
+  /// The flag's name, without dashes.
   let name: String
   let value: String
-  /// A leaf that stands for this flag alone.
+  /// The input leaf that represents only this flag.
   let source: Source
 
   /// The parts of a value with commas.

@@ -3,9 +3,9 @@
 import Spec
 import Values
 
-/// A file on the old hosts that a flag names; the program does not start without it.
+/// A file on the old hosts that a flag names; the component does not start without it.
 struct NamedHostFile {
-  /// The keys of the program: `controlPlane.apiServer`, or the kubelet of a host or a group.
+  /// The component's spec path: `controlPlane.apiServer`, or the kubelet of a host or a group.
   let program: SpecPath
   let flag: Flag
 

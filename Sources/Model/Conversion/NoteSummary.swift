@@ -2,18 +2,18 @@
 
 import Values
 
-/// The notes of a conversion in the order of their weight, with one for all keys of one message.
+/// The notes of a conversion by importance, with keys that share a message combined into one note.
 struct NoteSummary {
-  /// What the files say and the spec lacks, then the other warnings, then the notes.
+  /// Omitted settings first, then the other warnings, then the notes.
   private let important: [Diagnostic]
-  /// What holds for most files of the tool, and needs a decision only in few clusters.
+  /// Notes that apply to most files of the tool and rarely need action.
   private let routine: [Diagnostic]
   private let topics: [String]
 
-  /// A warning lists one key for so many hosts or items, and counts the others.
+  /// The most hosts or items for which a warning lists the same key; the rest are only counted.
   private static let mostRepeats: Int = 5
 
-  /// `topics` has a few words for each routine message.
+  /// `topics` has a short label for each routine message.
   init(_ notes: [Diagnostic], topics: [String: String]) {
     func topic(_ note: Diagnostic) -> String? {
       note.message.hasSuffix(Draft.ownWay) ? "keys that only the tool needs" : topics[note.message]
@@ -40,7 +40,7 @@ struct NoteSummary {
     }
   }
 
-  /// Returns the one note for all that is routine.
+  /// Returns a single note that summarizes the routine notes.
   func overview(at position: SourcePosition) -> [Diagnostic] {
     let message: String = "the top of the spec explains: \(topics.joined(separator: "; "))"
     return topics.isEmpty ? [] : [Diagnostic(.note, at: position, message)]
@@ -71,7 +71,7 @@ struct NoteSummary {
     var kinds: [String] = []
     var groups: [String: [Diagnostic]] = [:]
     for var note in notes {
-      // Ansible's names have underscores, for which a path has brackets.
+      // Ansible's names have underscores, which key paths write in brackets.
       let dotted = note.keyPath.replacing(bracketed) { match -> String in ".\(match.1)" }
       note.keyPath = String(dotted.trimmingPrefix("."))
       let message: String =

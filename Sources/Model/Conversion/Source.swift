@@ -11,12 +11,12 @@ struct Source {
   let path: SpecPath
   let node: YAMLNode
   let position: SourcePosition
-  /// The way to a part of a text, such as a flag in a command line.
+  /// The index path to a part of a string, such as a flag in a command line.
   var part: [Int] = []
-  /// What notes call such a part; never a secret.
+  /// The name of that part in notes; never a secret.
   var partName: String?
 
-  /// Tells the values of a file apart; aliases share positions.
+  /// Identifies a value in a file; positions are not unique, because aliases share them.
   struct ID: Hashable {
     let document: Int
     let path: SpecPath
@@ -25,7 +25,7 @@ struct Source {
 
   var id: ID { ID(document: document, path: path, part: part) }
 
-  /// Whether it holds nothing but nulls, and empty texts, lists and mappings.
+  /// Whether the value holds nothing but nulls, and empty texts, lists and mappings.
   var isEmpty: Bool { leaves.allSatisfy { $0.text == nil } }
 
   var text: String? { node.isNull || node.text == "" ? nil : node.text }

@@ -4,28 +4,30 @@ import Spec
 import Values
 import YAML
 
-/// The fate of each leaf of the input: carried over, equal to our behaviour, or named in a warning.
+/// Tracks how each leaf value of the input is handled: converted, equal to Kubewright's behavior,
+/// or reported in a warning.
 ///
-/// Only leaves are settled, and those that are still open at the end get a warning. So a key that
-/// a tool does not know is never lost in silence. A null counts as a key that is not there.
+/// Only leaves are marked as handled, and any that remain at the end get a warning. An unknown key
+/// is therefore never dropped silently. A null counts as a missing key.
 struct SourceSettings {
   private var settled: Set<Source.ID> = []
   private var pieces: [Source.ID: [Source]] = [:]
   private var reasons: [Source.ID: String] = [:]
   private var said: Set<Diagnostic> = []
   private(set) var notes: [Diagnostic] = []
-  /// A few words for each routine message.
+  /// A short label for each routine message.
   var topics: [String: String] = [:]
 
   func isSettled(_ leaf: Source) -> Bool { settled.contains(leaf.id) || pieces[leaf.id] != nil }
 
-  /// A list or a mapping with content is carried only by a value that equals it.
+  /// Marks `source` as converted; a non-empty list or mapping counts only if `value` equals it.
   mutating func carry(_ source: Source, as value: JSONValue) {
     guard source.children.isEmpty || source.node.value == value else { return }
     settled.formUnion(source.leaves.map(\.id))
   }
 
-  /// Settles `source` if it equals `ours`; `"1"` equals `1`, because flags have only texts.
+  /// Marks `source` as handled if it equals `ours`; `"1"` equals `1`, because flag values are
+  /// strings.
   mutating func compare(_ source: Source, with ours: JSONValue) -> Bool {
     guard source.node.value == ours || source.node.text == (ours.string ?? ours.flow) else {
       return false
@@ -34,12 +36,12 @@ struct SourceSettings {
     return true
   }
 
-  /// From now on, `leaf` is settled only through its pieces.
+  /// Splits `leaf`, so that it counts as handled only through its pieces.
   mutating func divide(_ leaf: Source, into piece: Source) {
     pieces[leaf.id, default: []].append(piece)
   }
 
-  /// Gives the reason for the warnings about what stays open in `source`.
+  /// Records the reason for the warnings about unhandled values in `source`.
   mutating func explain(_ source: Source, _ why: String) { reasons[source.id] = why }
 
   mutating func note(
@@ -60,13 +62,13 @@ struct SourceSettings {
     if said.insert(note).inserted { notes.append(note) }
   }
 
-  /// Warns that the spec lacks what `source` says.
+  /// Warns that `source` is omitted from the spec.
   mutating func omit(_ source: Source?, _ why: String, subject: String = "") {
     guard let source else { return }
     note(source, "\(subject)is not carried over: \(why)", .warning, isOmission: true)
   }
 
-  /// Warns of the outermost values of a document in which nothing is settled.
+  /// Warns about the outermost values of a document that are entirely unhandled.
   mutating func close(_ document: Source) {
     let usual: String = "the conversion knows no key of the spec for it"
     for (source, why) in unsettled(document, usual).parts {
@@ -89,7 +91,7 @@ struct SourceSettings {
     if inner.isEmpty { return isSettled(source) ? (false, []) : (true, [(source, why)]) }
     let parts = inner.flatMap { $0.parts }
     let isWhole = inner.allSatisfy { $0.isWhole } && parts.allSatisfy { $0.why == why }
-    // A mapping with one key says less than that key.
+    // For a mapping with a single key, naming that key is more precise.
     let isExact = parts.count == 1 && !source.members.isEmpty && reasons[source.id] == nil
     return (isWhole, isWhole && !isExact && !parts.isEmpty ? [(source, why)] : parts)
   }

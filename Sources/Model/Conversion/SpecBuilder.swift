@@ -21,7 +21,7 @@ struct SpecBuilder {
       return .object(members.mapValues(\.value), order: keys)
     }
 
-    /// An empty mapping replaces nothing.
+    /// Sets the value; an empty mapping leaves the existing value unchanged.
     func set(_ value: JSONValue) {
       if value != [:] { (whole, keys, members, items) = (value, [], [:], []) }
     }
@@ -53,7 +53,7 @@ struct SpecBuilder {
   private let root = Part()
   /// The index of each item of a list, by its JSON.
   private var lists: [SpecPath: [[UInt8]: Int]] = [:]
-  /// The place of each value.
+  /// The spec path of each value.
   private var places: [SpecPath] = []
 
   var spec: JSONValue { root.value }
@@ -71,9 +71,10 @@ struct SpecBuilder {
     places.append(place)
   }
 
-  /// Returns for each key the numbers of the values that cause its error.
+  /// Returns for each key the indexes of the values that cause its error.
   ///
-  /// These are inside a refused field or add-on, or else the innermost ones that hold the key.
+  /// These are the values inside a rejected field or add-on, or else the innermost values that
+  /// contain the key.
   func causes(of keys: [String]) -> [[Int]] {
     guard !keys.isEmpty else { return [] }
     var exact: [String: [Int]] = [:]
@@ -90,7 +91,7 @@ struct SpecBuilder {
     }
   }
 
-  /// Returns a path and those that hold it, the innermost first.
+  /// Returns a path and its ancestors, innermost first.
   private static func outwards(from path: String) -> [String] {
     let marks: [UInt8] = Array(".[".utf8)
     let ends: [String.Index] = path.utf8.indices.filter { marks.contains(path.utf8[$0]) }

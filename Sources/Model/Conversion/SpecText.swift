@@ -55,14 +55,14 @@ enum SpecText {
     return (members + items, hasComment)
   }
 
-  /// Moves what all hosts have in common to `hostDefaults`.
+  /// Moves the settings that all hosts have in common to `hostDefaults`.
   static func withDefaults(_ spec: JSONValue) -> JSONValue {
     let hosts = spec["hosts"]?.array ?? []
     guard hosts.count > 1, let first = hosts.first else { return spec }
     let own: JSONValue = [
       "name": .null, "group": .null, "nodeIP": .null, "ssh": ["address": .null],
     ]
-    // A host's value wins over that of its group, and a default would not.
+    // A host's value overrides its group's value, but a default would not.
     let grouped = (spec["groups"]?.entries ?? []).flatMap { $0.value.entries }
     let movable = first.merging(own).merging(
       .object(Dictionary(grouped.map { ($0.key, JSONValue.null) }) { $1 })

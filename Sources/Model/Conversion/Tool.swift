@@ -31,7 +31,7 @@ extension Tool {
 }
 
 extension Conversion {
-  /// The first that recognizes the files converts them.
+  /// The supported installers; the first one that recognizes the files converts them.
   static var tools: [any Tool.Type] {
     [
       Kubespray.self,
@@ -59,7 +59,7 @@ package struct InputFile: Sendable {
     pathInFolder == nil || [".yaml", ".yml", ".json"].contains { path.hasSuffix($0) }
   }
 
-  /// Whether it looks like INI or TOML, so that an error of the YAML parser would mislead.
+  /// Whether the file looks like INI or TOML, so that an error of the YAML parser would mislead.
   var hasAnotherSyntax: Bool {
     ![".yaml", ".yml", ".json"].contains { path.hasSuffix($0) }
       && text.contains(/(?m)^(?:\[[\w.:"-]+\]\s*$|[\w.-]+ *=)/)

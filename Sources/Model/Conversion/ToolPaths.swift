@@ -4,7 +4,7 @@
 ///
 /// Sources: k0s, docs/storage.md and docs/runtime.md; k3s and RKE2, "Advanced Options".
 enum ToolPaths {
-  /// The first one that matches counts.
+  /// The old and new directories; the first match wins.
   private static let all: [(old: String, new: String?)] = [
     ("/var/lib/k0s/kubelet", "/var/lib/kubelet"),
     ("/var/lib/k0s/containerd", "/var/lib/containerd"),

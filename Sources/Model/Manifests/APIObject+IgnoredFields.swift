@@ -5,7 +5,7 @@ package import Values
 extension APIObject {
   /// Returns the object with the values that `live` has in its `ignoredFields`.
   ///
-  /// So they are no difference, and an update for another reason does not reset them.
+  /// These fields then cause no diff, and an unrelated update does not reset them.
   package func keepingIgnoredFields(of live: JSONValue) -> Self {
     var object: APIObject = self
     for pointer in ignoredFields {
@@ -19,7 +19,7 @@ extension APIObject {
 }
 
 extension JSONValue {
-  /// Returns this value with the part at `path` as `live` has or lacks it.
+  /// Returns this value with the part at `path` copied from `live`, or removed if `live` lacks it.
   fileprivate func taking(_ path: ArraySlice<String>, from live: JSONValue) -> JSONValue {
     guard let key = path.first else { return live }
     let rest: ArraySlice<String> = path.dropFirst()
@@ -33,7 +33,7 @@ extension JSONValue {
       return .object(members, order: order)
     case .array(var items):
       for (index, item) in items.enumerated() where key == "*" || key == String(index) {
-        // Others may have added items, so names count before positions.
+        // Other clients may have added items, so match by name before position.
         let other: JSONValue? =
           item["name"] == nil ? live[index] : live.array.first { $0["name"] == item["name"] }
         if let other { items[index] = item.taking(rest, from: other) }

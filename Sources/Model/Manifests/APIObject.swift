@@ -6,17 +6,18 @@ package import Values
 package struct APIObject: Sendable, Equatable {
   /// The whole object.
   package var content: JSONValue
-  /// Why it is there, for `plan --why`.
+  /// Why the object is needed, for `plan --why`.
   package var reason: String
   /// Its place in a manifest; nil if it does not come from a file.
   package var text: ManifestText?
-  /// The secrets that a chart has generated and that it may contain, which plans must not show.
+  /// The secrets that a chart has generated and that the object may contain, which plans must not
+  /// show.
   package var generated: [Sensitive] = []
   /// The passwords in the values of its chart, which it may contain anywhere.
   package var passwords: [Sensitive] = []
   /// The decrypted values of its chart.
   package var decrypted: [Sensitive] = []
-  /// What plans may show if it has `PublicLines.mark`.
+  /// The lines that plans may show if the object has `PublicLines.mark`.
   package var publicLines = PublicLines()
   /// JSON pointers to the fields that keep their live values.
   package var ignoredFields: [String] = []
@@ -35,7 +36,7 @@ package struct APIObject: Sendable, Equatable {
 
   package var groupKind: GroupKind { GroupKind(apiVersion: apiVersion, kind: kind) }
 
-  /// Whether a manifest or a chart has it; a chart's stored hooks have no file.
+  /// Whether the object comes from a manifest or a chart; a chart's stored hooks have no file.
   package var isFromUser: Bool { text != nil || !release.isEmpty }
 
   /// Its name in plans, which kubectl also accepts: `deployment/coredns -n kube-system`.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Sorts objects so that each is created after those that it needs.
+/// Sorts objects so that each is created after its dependencies.
 package enum ApplyOrder {
-  /// Kinds that others need, in this order; kinds not named here follow.
+  /// Kinds that other objects depend on, in this order; kinds not named here follow.
   private static let first = [
     "Namespace", "CustomResourceDefinition", "PriorityClass", "PodSecurityPolicy", "RuntimeClass",
     "ResourceQuota", "LimitRange", "NetworkPolicy", "ServiceAccount", "Secret", "ConfigMap",

@@ -36,7 +36,7 @@ package enum ApplyResult: Sendable, Equatable {
     package var isForbidden: Bool { status == 403 }
     /// Whether validation rejects the value of a field.
     package var isInvalid: Bool { status == 422 && field != nil }
-    /// Whether another Service may have the node port or the address.
+    /// Whether another Service may already use the node port or the address.
     package var isTaken: Bool {
       isInvalid
         && (field?.hasSuffix(".nodePort") == true || field?.hasPrefix("spec.clusterIP") == true)

@@ -82,7 +82,7 @@ extension APIObject {
 }
 
 extension GroupKind {
-  /// Whether deleting an object of this kind also deletes what others put into it.
+  /// Whether deleting an object of this kind also deletes data that other clients stored in it.
   package var holdsOthersData: Bool {
     [
       "Namespace", "CustomResourceDefinition.apiextensions.k8s.io", "PersistentVolume",

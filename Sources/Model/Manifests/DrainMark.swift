@@ -2,7 +2,7 @@
 
 package import Values
 
-/// The annotation of nodes that Kubewright closed for new pods.
+/// The annotation of nodes that Kubewright cordoned.
 package enum DrainMark {
   package static let key = "kubewright/drained"
 

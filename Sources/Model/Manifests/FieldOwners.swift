@@ -24,7 +24,8 @@ package struct FieldOwners: Sendable {
 
   /// The other managers that have written more than metadata, a status, a scale or a restart.
   ///
-  /// Operators fill in fields of what they serve, so they count only as writers of data.
+  /// Operators fill in fields of the objects that they manage, so they count only if they write
+  /// data.
   package var coauthors: [String] {
     let usual: JSONValue = [
       "f:metadata": .null, "f:status": .null,
@@ -68,12 +69,12 @@ package struct FieldOwners: Sendable {
     }
   }
 
-  /// Whether `live` differs from `applied` only by what operators have written.
+  /// Whether `live` differs from `applied` only in fields that operators wrote.
   package func operatorsExplain(_ live: JSONValue, insteadOf applied: JSONValue) -> Bool {
     if live == applied { return true }
     guard managers.contains(where: Self.isOperator) else { return false }
     if entries.allSatisfy({ Self.isOperator($0.manager) && $0.fields.object.isEmpty }) {
-      // An atomic list belongs to its last writer, also if a person has edited it before.
+      // An atomic list belongs to its last writer, even if a user edited it before.
       return applied.array.isEmpty && applied.object.isEmpty || live.satisfies(applied)
     }
     switch (live, applied) {
@@ -107,9 +108,10 @@ package struct FieldOwners: Sendable {
     return owners
   }
 
-  /// Decides by the name, because the API records nothing else.
+  /// Whether a field manager is an operator, judged by its name because the API records nothing
+  /// else.
   ///
-  /// Unknown programs count as people, and so do controllers that apply what people have written.
+  /// Unknown managers count as users, and so do controllers that apply user-written manifests.
   private static func isOperator(_ manager: String) -> Bool {
     let words = Set(manager.lowercased().split { !$0.isLetter }.map { String($0) })
     return !words.isDisjoint(with: ["operator", "controller", "manager", "cainjector"])

@@ -12,18 +12,19 @@ extension APIObject {
   ]
   private static let releaseKeys = ["meta.helm.sh/release-namespace", "meta.helm.sh/release-name"]
 
-  /// The events for which Helm creates it; empty for an object that is not a hook.
+  /// The events for which Helm creates the object; empty for an object that is not a hook.
   package var hookEvents: Set<String> { Set(words(of: "helm.sh/hook")) }
 
-  /// Whether Helm creates it only for other events, such as deleting, rolling back or testing.
+  /// Whether Helm creates the object only for other events, such as deleting, rolling back or
+  /// testing.
   package var isUnusedHook: Bool {
     !hookEvents.isEmpty && hookEvents.isDisjoint(with: Self.installEvents)
   }
 
-  /// Whether it stays in the cluster when its chart no longer has it.
+  /// Whether the object stays in the cluster when its chart no longer has it.
   package var isKept: Bool { words(of: "helm.sh/resource-policy") == ["keep"] }
 
-  /// Whether it is a hook that is deleted when all hooks of its event have succeeded.
+  /// Whether the object is a hook that is deleted when all hooks of its event have succeeded.
   package var isTemporaryHook: Bool {
     !hookEvents.isEmpty && words(of: "helm.sh/hook-delete-policy").contains("hook-succeeded")
       && !groupKind.holdsOthersData
@@ -34,10 +35,10 @@ extension APIObject {
 
   package var isSecret: Bool { groupKind == GroupKind("Secret") }
 
-  /// The release that it belongs to, `NAMESPACE/NAME`; empty if there is none.
+  /// The release that the object belongs to, `NAMESPACE/NAME`; empty if there is none.
   package var release: String { Self.releaseKeys.flatMap(words).joined(separator: "/") }
 
-  /// Returns it with the annotations by which Helm knows the objects of a release.
+  /// Returns the object with Helm's release ownership annotations.
   package func owned(by release: String, in namespace: String) -> Self {
     annotated(Dictionary(uniqueKeysWithValues: zip(Self.releaseKeys, [namespace, release])))
   }

@@ -5,10 +5,10 @@ package import Values
 /// The content with which each Job of the manifests has been started.
 ///
 /// Kubernetes deletes finished Jobs that have `ttlSecondsAfterFinished`, so the Job itself cannot
-/// tell. The record is in the data of the ApplySet's ConfigMap, where all operators find it:
-/// `job.NAMESPACE.NAME` is the digest of the Job's `spec`.
+/// record that it ran. The record is in the data of the ApplySet's ConfigMap, where all operators
+/// find it: `job.NAMESPACE.NAME` is the digest of the Job's `spec`.
 package struct JobRuns: Sendable {
-  /// What the record says about a Job.
+  /// The recorded state of a Job.
   package enum State: Sendable {
     case unrecorded
     case sameContent
@@ -35,7 +35,8 @@ package struct JobRuns: Sendable {
     key(of: object).map { ["data": .object([$0: digest(of: object)])] }
   }
 
-  /// Returns the recorded Jobs that are not among `wanted`, each with the patch that forgets it.
+  /// Returns the recorded Jobs that are not among `wanted`, each with the patch that removes its
+  /// record.
   package func stale(besides wanted: [APIObject]) -> [(title: String, patch: JSONValue)] {
     Set(digests.keys).subtracting(wanted.compactMap(Self.key)).sorted().compactMap { key in
       // Names may have dots, and namespaces may not.

@@ -34,8 +34,8 @@ package enum LastApplied {
 
   /// Returns the merge patch from `present` to `object`.
   ///
-  /// It removes fields that were applied before and are no longer in `object`. What others have set in
-  /// items of lists stays, such as the port that the API server chose for a service.
+  /// It removes fields that were applied before and are no longer in `object`. It keeps fields that
+  /// other clients set in list items, such as the port that the API server chose for a service.
   package static func patch(_ object: JSONValue, onto present: JSONValue) -> JSONValue {
     let text = present["metadata"]?["annotations"]?[annotation]?.string ?? ""
     let last = JSONValue.parse(Array(text.utf8)) ?? .null
@@ -43,7 +43,8 @@ package enum LastApplied {
     return removals(from: last, to: object).merged(with: complete)
   }
 
-  /// Adds to the items of lists what others have set there, because a merge patch replaces whole lists.
+  /// Adds the fields that other clients set to list items, because a merge patch replaces whole
+  /// lists.
   private static func complete(
     _ new: JSONValue,
     last: JSONValue?,
@@ -69,7 +70,8 @@ package enum LastApplied {
     )
   }
 
-  /// Whether two items of a list describe the same thing: by name, or a service's port without one.
+  /// Whether two items of a list describe the same thing: by name, or by port for an unnamed
+  /// Service port.
   private static func isSame(_ one: JSONValue, _ other: JSONValue) -> Bool {
     if let name = one["name"]?.string { return name == other["name"]?.string }
     guard let port = one["port"], other["name"] == nil else { return false }

@@ -5,7 +5,7 @@ import YAML
 
 /// Reads manifests: YAML or JSON text with any number of Kubernetes objects.
 package enum ManifestReader {
-  /// Reading stops after this many errors: such a file has something else than manifests.
+  /// Reading stops after this many errors: such a file does not contain manifests.
   private static let mostFaults = 100
 
   /// Returns the objects of a text and its errors, whose positions name `file`.
@@ -39,7 +39,8 @@ package enum ManifestReader {
     return (objects, faults)
   }
 
-  /// Returns the first document of a YAML text, such as a configuration file; nil if it is none.
+  /// Returns the first document of a YAML text, such as a configuration file; nil if the text is
+  /// not YAML.
   package static func document(_ text: String) -> JSONValue? {
     do throws(YAMLFault) {
       var reader = try YAMLReader(manifest: text, file: "")
@@ -74,7 +75,7 @@ package enum ManifestReader {
     }
   }
 
-  /// Templates often leave `namespace:` without a value.
+  /// Removes an empty `namespace:`, which templates often produce.
   private static func withoutEmptyNamespace(_ item: JSONValue) -> JSONValue {
     let namespace = item["metadata"]?["namespace"]
     guard namespace == .null || namespace == "" else { return item }
@@ -116,7 +117,8 @@ package enum ManifestReader {
     return faults
   }
 
-  /// Flux has objects of the same kind, in another group.
+  /// Whether the object is a kustomize Kustomization; Flux has a kind of the same name in another
+  /// group.
   private static func isKustomization(_ item: JSONValue, file: String) -> Bool {
     if let version = item["apiVersion"]?.string {
       return version.hasPrefix("kustomize.config.k8s.io/")

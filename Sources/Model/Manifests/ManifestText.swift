@@ -43,7 +43,7 @@ private struct Lines: Sendable, Equatable {
 
   /// Follows a path such as `spec.containers[0].image` as far as it exists.
   ///
-  /// Keys can contain dots, so the part that leaves the least of the path wins.
+  /// Keys can contain dots, so the longest match wins.
   func find(_ path: Substring) -> (line: Int, left: Int) {
     var best = (line: line, left: path.utf8.count)
     let path = path.hasPrefix(".") ? path.dropFirst() : path

@@ -14,7 +14,7 @@ struct ObjectMask {
 
   private let object: APIObject
   private let redactor: Redactor
-  /// nil unless a version may have decrypted values.
+  /// The lines that plans may show; nil unless either version may contain decrypted values.
   private let publicLines: PublicLines?
 
   private static let secretFields = ["data", "stringData"]
@@ -31,7 +31,7 @@ struct ObjectMask {
 
   func apply(to pair: Pair) -> Pair { mask(pair, wanted: object.content, at: []) }
 
-  /// API servers quote the values that they reject.
+  /// Redacts secrets in an error message, because API servers quote the values that they reject.
   func redacting(message: String) -> String {
     let fields = object.kind == "Secret" ? Self.secretFields.compactMap { object.content[$0] } : []
     let texts = fields.flatMap(\.scalars)
@@ -41,7 +41,8 @@ struct ObjectMask {
     return Redactor(own + object.secrets).redact(shown)
   }
 
-  /// Removes what a search would miss: short values, and previous ones, also in a diff that follows.
+  /// Removes the values that a search for known secrets would miss: short and previous values,
+  /// including those in a trailing diff.
   private static func withoutValues(_ message: String) -> String {
     let line = String(message.prefix { !$0.isNewline })
     let unquoted = line.replacing(/(field |webhook |PodSecurity )?"(?:[^"\\]|\\.)*"/) {
@@ -70,7 +71,7 @@ struct ObjectMask {
     var (old, new) = (pair.old?.object ?? [:], pair.new?.object ?? [:])
     let whole = pair.new ?? pair.old ?? .null
     for key in Set(old.keys).union(new.keys) {
-      // Others may have put anything into the fields that the spec leaves alone.
+      // Other clients may have put anything into the fields that the spec leaves alone.
       let isForeign = wanted?[key] == nil && old[key] == new[key] && key != "name"
       let masked: Pair =
         isForeign
@@ -82,7 +83,7 @@ struct ObjectMask {
     return (pair.old.map { _ in .object(old) }, pair.new.map { _ in .object(new) })
   }
 
-  /// Compares each item with an equal one, with that of its name, or else with one that is left.
+  /// Pairs each item with an equal item, an item of the same name, or else an unmatched item.
   private func items(_ pair: Pair, _ wanted: JSONValue?, _ path: [String]) -> Pair {
     let (before, after, own) = (pair.old?.array ?? [], pair.new?.array ?? [], wanted?.array ?? [])
     func place(_ index: Int, in list: [JSONValue]) -> [String] {
@@ -145,7 +146,7 @@ struct ObjectMask {
     if isChanged, let shown = new, old == shown, shown.contains(Redactor.mark) {
       new = shown.replacing(Redactor.mark, with: "[redacted, changed]")
     } else if isChanged, new?.contains(Redactor.mark) == true || isTemplatedText(at: path) {
-      // The previous text may have a previous password, which nobody knows any more.
+      // The previous text may have a previous password, which is no longer known.
       let known = Set((new ?? "").split(separator: "\n") + [""])
       old = old?.split(separator: "\n", omittingEmptySubsequences: false)
         .map { known.contains($0) ? $0 : "(hidden)" }.joined(separator: "\n")
@@ -160,7 +161,7 @@ struct ObjectMask {
     !object.release.isEmpty && path.contains(where: ["data", "args", "command", "env"].contains)
   }
 
-  /// Returns the word that stands for a value of which nothing may show.
+  /// Returns the placeholder for a value that must be hidden entirely.
   private func label(of pair: Pair, _ path: [String]) -> String? {
     if object.kind == "Secret", Self.secretFields.contains(path.first ?? "") { return "secret" }
     let texts = [pair.old, pair.new].compactMap { $0?.scalarText }
@@ -207,7 +208,8 @@ extension JSONValue {
 }
 
 extension String {
-  /// `existingSecret` is the name of an object, and `enable-auth` is a switch.
+  /// Whether the value is a password; `existingSecret` only names an object, and `enable-auth` is a
+  /// Boolean.
   fileprivate func isPassword(named name: String) -> Bool {
     Redactor.namesSecret(name) && !name.hasPrefix("existing") && !hasPrefix("--")
       && !["", "true", "false"].contains(self)

@@ -41,7 +41,8 @@ package enum ObjectText {
     return .object(members)
   }
 
-  /// Replaces each of `secrets` in all texts; a short one only where it is the whole text.
+  /// Replaces each of `secrets` in all texts; a short secret is replaced only where it is the whole
+  /// string.
   package static func hiding(_ secrets: [Sensitive], in value: JSONValue) -> JSONValue {
     guard !secrets.isEmpty else { return value }
     switch value {

@@ -2,9 +2,9 @@
 
 import Values
 
-/// What Kubernetes deletes together with an object.
+/// The dependents that Kubernetes deletes together with an object.
 extension APIObject {
-  /// Its owners, with only their kinds and names, and with its own namespace.
+  /// The object's owners, with only their kinds and names, in the object's namespace.
   ///
   /// The API server does not validate these names, so those that are unsafe in a path are left out.
   package var owners: [APIObject] {
@@ -38,7 +38,7 @@ extension APIObject {
       && content["spec"]?["persistentVolumeClaimRetentionPolicy"]?[event]?.string == "Delete"
   }
 
-  /// The numbers of its pods, up to the most pods that a cluster supports.
+  /// The StatefulSet's pod ordinals, up to the most pods that a cluster supports.
   private var ordinals: Range<Int> {
     let start = Int(Int32(clamping: content["spec"]?["ordinals"]?["start"]?.integer ?? 0))
     let count = content["spec"]?["replicas"]?.integer ?? 1

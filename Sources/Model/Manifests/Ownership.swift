@@ -20,8 +20,8 @@ package enum Ownership: String, Sendable {
 
   /// Whether Kubewright has applied a live object.
   ///
-  /// People copy objects with their labels, and a controller copies those of services to endpoints.
-  /// A restart of pods makes Kubewright a manager of other objects too, but not of this label.
+  /// Users copy objects with their labels, and a controller copies Service labels to Endpoints. A
+  /// restart of pods makes Kubewright a manager of other objects too, but not of this label.
   package static func isApplied(_ live: JSONValue) -> Bool {
     let owners: FieldOwners = FieldOwners(of: live)
     // API servers before 1.18 do not say who has written a field.
@@ -31,7 +31,7 @@ package enum Ownership: String, Sendable {
 }
 
 extension APIObject {
-  /// Whether it has the label of the ApplySet.
+  /// Whether the object has the label of the ApplySet.
   package var isMember: Bool { content["metadata"]?["labels"]?[ApplySet.memberLabel] != nil }
 
   /// Returns the content with the record of its ownership; `present` is the live object.
@@ -48,7 +48,8 @@ extension APIObject {
     return ownership.map { annotated([Ownership.annotation: $0.rawValue]).content } ?? content
   }
 
-  /// What only one object can have at a time, so that a successor cannot start beside it.
+  /// Returns the resources that only one object can hold at a time, which keep a replacement from
+  /// starting alongside it.
   ///
   /// `shared` has the claims that pods on several nodes can mount.
   package func exclusiveResources(sharing shared: Set<String>) -> Set<String> {

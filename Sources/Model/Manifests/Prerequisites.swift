@@ -2,9 +2,9 @@
 
 import Values
 
-/// The objects of a run that change what the API server accepts of later ones.
+/// The objects of a run that affect whether the API server accepts later objects.
 ///
-/// A dry run sees the cluster without them, so its refusal may not last.
+/// A dry run sees the cluster without these objects, so a rejection may be temporary.
 package struct Prerequisites: Sendable {
   /// The kinds that admission plugins read before they forbid an object.
   private static let readByAdmission: Set<String> = [
@@ -29,8 +29,9 @@ package struct Prerequisites: Sendable {
     admitting = changing.filter { Self.readByAdmission.contains($0.kind) }
   }
 
-  /// Whether the API server may accept `object` once they are applied: its kind gets another
-  /// schema, or admission forbids it now, as it does a pod whose service account is new.
+  /// Whether the API server may accept `object` once the prerequisites are applied: either its
+  /// kind's schema changes, or admission currently forbids it, like a pod with a new service
+  /// account.
   package func mayAccept(_ object: APIObject, isForbidden: Bool) -> Bool {
     if redefined.contains(object.groupKind) { return true }
     let namespace = object.namespace ?? "default"

@@ -2,21 +2,21 @@
 
 package import Values
 
-/// The lines that the fields of objects have without any decrypted value.
+/// The lines of object fields that do not depend on any decrypted value.
 ///
-/// A template can turn a secret into any text, and nobody knows a previous secret any more. So a plan
+/// A template can turn a secret into any text, and previous secrets are no longer known. So a plan
 /// does not search for decrypted values: it shows only these lines.
 package struct PublicLines: Sendable, Equatable {
   private struct Line: Sendable, Hashable {
     let path: [String]
     let text: Substring
 
-    /// A flag in `path` is the argument before the value, and no field.
+    /// A flag in `path` is the argument before the value, not a field.
     init(_ text: Substring, at path: [String]) {
       (self.text, self.path) = (text, path.filter { !$0.hasPrefix("--") })
     }
 
-    /// Whether it identifies the object, or Kubewright has added it.
+    /// Whether the line identifies the object, or Kubewright has added it.
     var isAlwaysShown: Bool {
       let own = ["kubewright/", "meta.helm.sh/", "app.kubernetes.io/managed-by"]
       let names = [["apiVersion"], ["kind"], ["metadata", "name"], ["metadata", "namespace"]]
@@ -27,7 +27,8 @@ package struct PublicLines: Sendable, Equatable {
     }
   }
 
-  /// The annotation of an object with other lines, which tells later plans to hide previous values.
+  /// The annotation of an object with non-public lines, which tells later plans to hide previous
+  /// values.
   private static let annotation = "kubewright/decrypted"
 
   private let lines: Set<Line>
@@ -71,7 +72,7 @@ package struct PublicLines: Sendable, Equatable {
 }
 
 extension APIObject {
-  /// All that a message or a log about it must not show.
+  /// The secrets that messages and logs about the object must not show.
   package var secrets: [Sensitive] {
     let derived = PublicLines.isMarked(content) ? publicLines.others(in: content) : []
     return [passwords, generated, decrypted, derived].flatMap(\.self)

@@ -130,7 +130,7 @@ extension AuthorityName {
 }
 
 extension Certificate {
-  /// The identifier that the CA's leaves must repeat (RFC 5280 4.2.1.1).
+  /// The identifier that the CA's leaf certificates must refer to (RFC 5280 4.2.1.1).
   fileprivate var keyIdentifier: ArraySlice<UInt8> {
     get throws {
       try extensions.subjectKeyIdentifier?.keyIdentifier

@@ -94,8 +94,8 @@ extension PKIRun {
     return authority
   }
 
-  /// `isPresent` tells whether the cluster uses it already.
-  /// - Throws: `Failure` (`state`) if it cannot be a CA, has another key, or has expired.
+  /// Validates a CA; `isPresent` is true if the cluster already uses it.
+  /// - Throws: `Failure` (`state`) if it cannot be a CA, does not match its key, or has expired.
   func check(_ authority: Authority, path: String?, isPresent: Bool = false) throws {
     let path = path ?? files.absolute(PKIPath.certificate(authority.name))
     let certificate = authority.certificate.certificate

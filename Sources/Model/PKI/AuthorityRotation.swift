@@ -11,9 +11,10 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// How far the replacement of a CA has come.
+/// The phase of a CA rotation.
 ///
-/// In between, everything trusts both CAs, so that certificates can change one after the other.
+/// During a rotation, all components trust both CAs, so that certificates can change one after the
+/// other.
 package enum RotationPhase: Sendable, Equatable {
   case none
   /// A new CA is trusted, and the old one signs.
@@ -33,12 +34,12 @@ extension PKIPath {
     "authorities/\(name.rawValue).old.\(type)"
   }
 
-  /// The digest of the cluster's first CA, by which hosts know whom they belong to.
+  /// The digest of the cluster's first CA, which identifies the cluster that owns a host.
   static let identity = "authorities/identity"
 }
 
 extension PKIReading {
-  /// Certificates that are trusted beside the one that signs; not those that have expired.
+  /// Returns the unexpired CA certificates that are trusted in addition to the signing CA.
   func otherAuthorities(at now: Date) throws -> [AuthorityName: [String]] {
     var others: [AuthorityName: [String]] = [:]
     for name in AuthorityName.allCases {
@@ -60,9 +61,9 @@ extension PKIReading {
   }
 }
 
-/// The steps of a replacement; each is safe to repeat.
+/// The steps of a CA rotation; each is idempotent.
 extension PKIStore {
-  /// The digest by which hosts know whose cluster they belong to; nil without a CA.
+  /// Returns the digest that identifies the cluster to its hosts; nil without a CA.
   package func owner() throws -> Digest? {
     let reading = PKIReading(files: files)
     if let identity = try reading.identity() { return identity }
@@ -83,7 +84,7 @@ extension PKIStore {
     }
   }
 
-  /// Makes a new CA that is trusted beside the present one, or takes the user's.
+  /// Creates a new CA, or uses the user's next CA, and trusts it alongside the current CA.
   /// - Throws: `Failure` (`invalidInput`) if the CA is the user's own, and there is no next one.
   package func trustNew(_ name: AuthorityName, in cluster: ClusterSpec) throws {
     let reading = PKIReading(files: files)
@@ -101,7 +102,7 @@ extension PKIStore {
     let certificate: ParsedCertificate
     if let next = try nextOfUser(name, in: cluster, after: present) {
       certificate = next
-      // One that an interrupted replacement left behind belongs to another CA.
+      // A key left by an interrupted rotation belongs to another CA.
       try files.remove([PKIPath.next(name, "key")])
     } else if try reading.key(PKIPath.key(name)) != nil {
       let key = try SigningKey.generate(cluster.pki.algorithm)
@@ -121,7 +122,7 @@ extension PKIStore {
           + "such as ca.next.crt and ca.next.key beside ca.crt"
       )
     }
-    // The certificate comes last: without it, nothing has begun.
+    // Write the certificate last, because it marks the start of the rotation.
     try files.commit(new + [.open(PKIPath.next(name, "crt"), certificate.pem)])
   }
 
@@ -146,7 +147,7 @@ extension PKIStore {
   ///
   /// `draft` then makes new keys for all its leaves.
   package func signWithNew(_ name: AuthorityName) throws {
-    // The user's own keys are not here.
+    // The keys of user-provided CAs are not in the state directory.
     let hasKey = try files.read(PKIPath.key(name)) != nil
     let getsKey = try files.read(PKIPath.next(name, "key")) != nil
     func copy(_ path: String, _ mode: FileMode, from source: String) throws -> NewFile {
@@ -167,7 +168,7 @@ extension PKIStore {
     try files.remove([PKIPath.next(name, "crt"), PKIPath.next(name, "key")])
   }
 
-  /// Ends the trust in the old CA, and deletes its key.
+  /// Stops trusting the old CA, and deletes its key.
   package func distrustOld(_ name: AuthorityName) throws {
     if let old = try PKIReading(files: files).certificate(PKIPath.old(name, "crt")) {
       try files.commit([.open(PKIPath.retired(name, Digest(of: old.pem)), old.pem)])

@@ -4,8 +4,8 @@ package import Spec
 import Values
 import X509
 
-/// Signs certificates with the cluster's CA that the state directory does not keep: those of people,
-/// and those that clients request through the API.
+/// Uses the cluster's CA to sign certificates that are not stored in the state directory: user
+/// certificates, and certificates requested through the API.
 package struct ClusterSigner: Sendable {
   private let authority: Authority
   private let settings: PKISpec
@@ -26,7 +26,7 @@ package struct ClusterSigner: Sendable {
     self.issuance = issuance
   }
 
-  /// Returns a new key with a client certificate, which ends with the CA at the latest.
+  /// Returns a new key with a client certificate, which expires with the CA at the latest.
   package func credential(of user: LeafSubject, hours: Int) throws -> Credential {
     let key = try SigningKey.generate(settings.algorithm)
     let usages = try LeafRequest.extensions(for: key.publicKey, usages: [.client], names: [])

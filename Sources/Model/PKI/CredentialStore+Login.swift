@@ -9,10 +9,10 @@ import Foundation
 #endif
 
 extension CredentialStore {
-  /// Reads the keys and certificates, with a new one for the administrator if that is due.
+  /// Reads the keys and certificates, and renews the administrator's certificate if it is due.
   ///
-  /// The hosts' certificates may outlive the administrator's by years. No host has to learn the new
-  /// one, so it is not written. If the CA cannot sign, the stored one stays.
+  /// The hosts' certificates may outlive the administrator's by years. No host needs the new
+  /// certificate, so it is not saved. If the CA cannot sign, the stored certificate is used.
   package func loadForLogin(cluster: ClusterSpec) async throws -> PKIOutcome {
     var stored: PKIOutcome = try await load(cluster: cluster)
     if let admin = await renewedAdmin(of: stored.bundle, in: cluster) {

@@ -8,49 +8,50 @@ package protocol CredentialStore: Sendable {
   /// Creates missing keys and certificates, and renews those that expire soon, without writing them.
   func draft(cluster: ClusterSpec) async throws -> PKIOutcome
 
-  /// Writes what `draft` created.
+  /// Writes the files that `draft` created.
   func save(_ outcome: PKIOutcome) throws
 
   /// Reads the keys and certificates that `cluster` needs.
   func load(cluster: ClusterSpec) async throws -> PKIOutcome
 
-  /// The digest by which hosts know whose cluster they belong to; nil without a CA.
+  /// Returns the digest that identifies the cluster to its hosts; nil without a CA.
   func owner() throws -> Digest?
 
-  // How a CA is replaced. Each step is safe to repeat.
+  // CA rotation. Each step is idempotent.
 
   func rotation(of name: AuthorityName) throws -> RotationPhase
   func trustNew(_ name: AuthorityName, in cluster: ClusterSpec) throws
   func signWithNew(_ name: AuthorityName) throws
   func distrustOld(_ name: AuthorityName) throws
-  /// The CAs that have expired, or with `isReplaced` those that expired before a new one took over.
+  /// The CAs that have expired, or with `isReplaced` those that expired before they were replaced.
   func expiredAuthorities(isReplaced: Bool) throws -> [AuthorityName]
 
-  // How CAs are replaced whose keys are lost.
+  // Replacement of CAs whose keys are lost.
 
   /// Whether a CA's certificate from a host has expired; `draft` then leaves it out.
   func hasExpired(authority: String) -> Bool
-  /// Stores what the hosts had. `draft` then makes new CAs, which are trusted beside the lost ones.
+  /// Stores the credentials recovered from the hosts. `draft` then makes new CAs, which are trusted
+  /// beside the lost ones.
   func takeOver(_ found: SurvivingKeys) throws
   /// Makes all hosts use certificates of the new CAs.
   func removeBorrowedLeaves() throws
   func distrustLostAuthorities() throws
 
-  // How the key that encrypts secrets is replaced.
+  // Rotation of the key that encrypts Secrets.
 
   func encryptionKeyRotation() throws -> RotationPhase
   func addEncryptionKey() throws
   func useNewEncryptionKey() throws
   func removeOldEncryptionKeys() throws
 
-  // How the key that signs the tokens of service accounts is replaced.
+  // Rotation of the service account signing key.
 
   func tokenKeyRotation() throws -> RotationPhase
   func addTokenKey(in cluster: ClusterSpec) throws
   func signWithNewTokenKey() throws
   func removeOldTokenKey() throws
 
-  // What a restore needs; `folder` has its unpacked backup.
+  // Support for restores; `folder` contains the unpacked backup.
 
   /// Returns nil if the backup is from another cluster.
   func heldKeys(withBackup folder: String?) throws -> HeldKeys?

@@ -11,28 +11,29 @@ import Foundation
 #endif
 
 extension PKIPath {
-  /// A key that API servers read, and do not write with yet.
+  /// A key that API servers use to decrypt, but not yet to encrypt.
   static func newEncryptionKey(_ number: Int) -> String { "\(encryption)/key\(number).new" }
   static func encryptionKey(_ number: Int) -> String { "\(encryption)/key\(number).key" }
-  /// Exists while secrets change to the newest key.
+  /// A marker file that exists while Secrets are re-encrypted with the newest key.
   static let changesSecrets = "\(encryption)/rotating"
 }
 
-/// The steps in which API servers get another key for secrets; each is safe to repeat.
+/// The steps that rotate the encryption key for Secrets; each is idempotent.
 ///
 /// Source: kubernetes.io, "Encrypting Confidential Data at Rest", rotating a decryption key.
 extension PKIStore {
-  /// How far a replacement has come: servers read with a new key, then they write with it.
+  /// Returns the rotation's phase: API servers first decrypt with a new key, then also encrypt with
+  /// it.
   ///
-  /// Old keys alone tell nothing, because a restore brings some back.
+  /// Old keys alone do not indicate a rotation, because a restore brings some back.
   package func encryptionKeyRotation() throws -> RotationPhase {
     if try !files.numbers(with: ".new").isEmpty { return .trusted }
     return access(files.absolute(PKIPath.changesSecrets), F_OK) == 0 ? .signing : .none
   }
 
-  /// Makes a key that servers only read with.
+  /// Creates a key that API servers use only to decrypt.
   ///
-  /// Its name is unique, because a directory from an old backup counts the same numbers again.
+  /// Its name is unique, because a directory from an old backup reuses the same numbers.
   package func addEncryptionKey() throws {
     let number = try (files.numbers(with: ".key") + files.numbers(with: ".new")).max() ?? 0
     let name: String = "key\(number + 1)-\(String(UInt32.random(in: 1 << 28 ... .max), radix: 16))"
@@ -40,7 +41,7 @@ extension PKIStore {
     try files.commit([.secret(PKIPath.newEncryptionKey(number + 1), text)])
   }
 
-  /// Makes the new key the one that servers write with.
+  /// Makes API servers encrypt with the new key.
   package func useNewEncryptionKey() throws {
     for number in try files.numbers(with: ".new") {
       guard let bytes = try files.read(PKIPath.newEncryptionKey(number)) else { continue }
@@ -52,7 +53,7 @@ extension PKIStore {
     }
   }
 
-  /// Takes all keys but the newest from the API servers, and keeps them for restores.
+  /// Removes all keys but the newest from the API servers, and keeps them for restores.
   package func removeOldEncryptionKeys() throws {
     for number in try files.numbers(with: ".key").sorted().dropLast() {
       guard let bytes = try files.read(PKIPath.encryptionKey(number)) else { continue }
@@ -67,7 +68,7 @@ extension EncryptionKey {
   /// The files of keys that another cluster's API servers use, whose names are part of each stored
   /// secret.
   ///
-  /// The highest number has the first key. No later key gets the name of one of them.
+  /// The first key gets the highest number. Later keys never reuse one of these names.
   static func files(of keys: [EncryptionKey]) -> [NewFile] {
     let named = keys.compactMap { $0.name.hasPrefix("key") ? Int($0.name.dropFirst(3)) : nil }
     let first = min(max(0, named.max() ?? 0), 1 << 20)
@@ -88,7 +89,7 @@ extension EncryptionKey {
 }
 
 extension PKIFiles {
-  /// The numbers of the encryption keys whose files end so.
+  /// The numbers of the encryption keys whose files end in `suffix`.
   func numbers(with suffix: String) throws -> [Int] {
     try names(in: PKIPath.encryption).compactMap { name in
       guard name.hasPrefix("key"), name.hasSuffix(suffix) else { return nil }

@@ -37,7 +37,7 @@ package struct Issuance: Sendable {
     return bytes
   }
 
-  /// Seconds by which certificates are valid earlier, because the hosts' clocks differ.
+  /// Seconds by which certificates are backdated, because the hosts' clocks differ.
   static let backdating: TimeInterval = 300
   /// The latest time that a certificate can contain (RFC 5280 4.1.2.5).
   static let endOfTime = Date(timeIntervalSince1970: 253_402_300_799)

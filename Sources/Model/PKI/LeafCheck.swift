@@ -58,7 +58,7 @@ enum LeafCheck {
     return faults
   }
 
-  /// Whether a certificate has this lifetime, or as much of it as its CA allows.
+  /// Whether a certificate has this lifetime, or the longest lifetime that its CA allows.
   private static func lasts(_ facts: CertificateFacts, _ minutes: Int, under authority: Authority)
     -> Bool
   {
@@ -68,7 +68,8 @@ enum LeafCheck {
     return abs(facts.notAfter.timeIntervalSince(end)) <= Issuance.backdating + 1
   }
 
-  /// Returns when a third of the lifetime is left, so that a few runs of `up` a year are enough.
+  /// Returns the renewal time, when a third of the lifetime is left, so that a few runs of `up` a
+  /// year are enough.
   static func renewal(of facts: CertificateFacts) -> Date {
     facts.notAfter - facts.notAfter.timeIntervalSince(facts.notBefore) / 3
   }

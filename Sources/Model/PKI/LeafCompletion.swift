@@ -19,7 +19,7 @@ private struct PendingLeaf: Sendable {
   let key: SigningKey?
   /// Why the present certificate is not valid; empty if there is none.
   let faults: [String]
-  /// Until the present certificate expires.
+  /// The days until the current certificate expires.
   var daysLeft = 0
   var hasExpired = false
 }
@@ -33,13 +33,13 @@ private struct KeyedLeaf: Sendable {
 }
 
 private enum LeafState: Sendable {
-  /// `renewal` is there if an external CA has to renew it soon.
+  /// A valid certificate; `renewal` is set if an external CA must renew it soon.
   case valid(Credential, renewal: PendingLeaf?)
   case pending(PendingLeaf)
 }
 
 extension PKIRun {
-  /// Returns all leaves, and issues those that are missing or not valid.
+  /// Returns all leaf certificates, and issues those that are missing or not valid.
   mutating func completeLeaves(
     _ authorities: [AuthorityName: Authority]
   ) async throws -> [LeafName: Credential] {
@@ -126,7 +126,7 @@ extension PKIRun {
         if request.keepsNames, authority.key != nil, !Set(request.names).isSubset(of: former) {
           request.names += former.filter { !request.names.contains($0) }
         }
-        // Anyone who copied the previous CA's key may have this one too.
+        // Anyone who copied the previous CA's key may have this key too.
         needsKey =
           authority.key != nil && present.certificate.publicKey == key.publicKey
           && !present.isSigned(by: authority.certificate.certificate)
@@ -175,7 +175,7 @@ extension PKIRun {
     return signed.map { Credential(certificate: $0.1.pem, key: $0.0.key.pem) }
   }
 
-  /// Makes signing requests, unless the one in the directory already asks for the same.
+  /// Creates signing requests, unless the directory already has an equivalent request.
   private mutating func request(_ leaves: [KeyedLeaf]) async throws -> [Credential] {
     let files = files
     let requests = try await leaves.concurrentMap { leaf -> NewFile? in

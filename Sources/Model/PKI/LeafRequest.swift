@@ -9,7 +9,7 @@ package struct LeafRequest: Sendable, Equatable {
   /// Subject alternative names without duplicates, in order; empty for a pure client.
   package var names: [SubjectName]
   package var usages: Set<LeafUsage>
-  /// Whether a certificate with new names keeps the previous ones too, until it is renewed.
+  /// Whether a certificate with new names keeps the previous names too, until it is renewed.
   ///
   /// Workers use the previous endpoint until `up` has changed them, after the API servers.
   package var keepsNames: Bool

@@ -11,9 +11,9 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// What the hosts still have of a cluster whose state directory is lost.
+/// The credentials that remain on the hosts after a cluster's state directory is lost.
 package struct SurvivingKeys: Sendable {
-  /// The digest by which hosts know whose cluster they belong to.
+  /// The digest that identifies the cluster to its hosts.
   package let owner: Digest
   /// The certificates that control planes trust, each in PEM.
   package let authorities: [AuthorityName: [String]]
@@ -21,7 +21,7 @@ package struct SurvivingKeys: Sendable {
   /// The public keys that all control planes accept; a rotation has more than one.
   package let acceptedTokenKeys: [String]
   package let encryptionKeys: [EncryptionKey]
-  /// Those that must stay in use until everything trusts the new CAs; nothing has checked them.
+  /// The unverified leaf certificates that must stay in use until all components trust the new CAs.
   package let leaves: [LeafName: Credential]
 
   package init(
@@ -39,7 +39,7 @@ package struct SurvivingKeys: Sendable {
 }
 
 extension PKIPath {
-  /// How the names of CAs begin that are still trusted, and whose keys are lost.
+  /// Returns the file name prefix of CAs that are still trusted but whose keys are lost.
   fileprivate static func lostPrefix(_ name: AuthorityName) -> String { "\(name.rawValue).lost-" }
 
   fileprivate static func lost(_ name: AuthorityName, _ certificate: Digest) -> String {
@@ -54,7 +54,7 @@ extension PKIPath {
 }
 
 extension PKIReading {
-  /// Returns the paths of the lost CAs, except one that the user still has.
+  /// Returns the paths of the lost CAs, except any CA that the user still has.
   func lostAuthorities(_ name: AuthorityName) throws -> [String] {
     let present: String? = try certificate(PKIPath.certificate(name)).map {
       PKIPath.lost(name, Digest(of: $0.pem))
@@ -68,7 +68,7 @@ extension PKIReading {
       .map { "authorities/\($0)" }
   }
 
-  /// Returns the certificates of lost CAs that hosts can go on using.
+  /// Returns the certificates of lost CAs that hosts can continue to use.
   func borrowedLeaves(of cluster: ClusterSpec, at now: Date) throws -> [LeafName: Credential] {
     var signers: [AuthorityName: [Certificate]] = [:]
     for name in AuthorityName.allCases {
@@ -98,11 +98,11 @@ extension PKIBundle {
       || servers.contains { borrowedLeaves.contains(.apiServer(host: $0)) }
   }
 
-  /// Lets hosts keep `borrowed` in place of the certificates of the new CAs.
+  /// Lets hosts keep the `borrowed` certificates instead of the certificates of the new CAs.
   package mutating func borrow(_ borrowed: [LeafName: Credential]) {
     leaves.merge(borrowed) { $1 }
     borrowedLeaves = Set(borrowed.keys)
-    // Members accept the operator's own certificate only after their restart.
+    // etcd members accept the operator's own certificate only after their restart.
     for case (.apiServerEtcdClient, let credential) in borrowed.sorted(by: {
       $0.key.description < $1.key.description
     }) {

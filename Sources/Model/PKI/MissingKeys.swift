@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What each error about missing keys advises.
+/// The remedy shared by all errors about missing keys.
 package enum MissingKeys {
   package static let remedy: String = """
     if the cluster is made already, use the spec beside its .kubewright directory

@@ -11,7 +11,8 @@ package enum PEMText {
       .map { String($0) + end }
   }
 
-  /// Returns the text without what editors and pasting add: blanks, empty lines, other line ends.
+  /// Returns the text without editing and pasting artifacts: whitespace, empty lines, other line
+  /// endings.
   static func cleaned(_ bytes: [UInt8]) -> String {
     let lines = UserText.string(bytes).replacing("\u{FEFF}", with: "").split(
       whereSeparator: \.isNewline

@@ -80,9 +80,9 @@ package struct PKIBundle: Sendable, Equatable {
   package var otherAuthorities: [AuthorityName: [String]]
   /// The leaves that had expired before this run renewed them.
   package var expiredLeaves: Set<LeafName> = []
-  /// The leaves that are still those of a lost CA.
+  /// The leaf certificates that are still signed by a lost CA.
   package internal(set) var borrowedLeaves: Set<LeafName> = []
-  /// The digest of the cluster's first CA; nil if that is the present one.
+  /// The digest of the cluster's first CA; nil if that is the current CA.
   private let identity: Digest?
 
   /// Without arguments it is empty, as for workers of Amazon EKS, which keeps the keys.
@@ -126,10 +126,10 @@ package struct PKIBundle: Sendable, Equatable {
     return (credential.certificate, key)
   }
 
-  /// The public keys whose tokens are valid; that of the key that signs comes first.
+  /// The public keys that verify service account tokens, the signing key's first.
   package var tokenKeys: [String] { [serviceAccountPublicKey] + otherTokenKeys }
 
-  /// The digest by which hosts know whose cluster they belong to; it outlives the CA.
+  /// The digest that identifies the cluster to its hosts; it survives CA rotations.
   package var owner: Digest { identity ?? Digest(of: authority(.cluster)) }
 }
 

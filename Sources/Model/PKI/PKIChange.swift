@@ -8,11 +8,11 @@ package struct PKIOutcome: Sendable, Equatable {
   package var bundle: PKIBundle
   /// Empty when everything was there already.
   package var changes: [PKIChange]
-  /// What will end the cluster's life if nobody acts.
+  /// Warnings about problems that will break the cluster unless the operator acts.
   package var warnings: [String] = []
-  /// What `PKIStore.save` writes, in this order.
+  /// The files that `PKIStore.save` writes, in this order.
   var newFiles: [NewFile] = []
-  /// Certificates that somebody else has to sign before the cluster can be made.
+  /// The error for certificates that an external CA must sign before the cluster can be created.
   var unsigned: Failure?
 
   package init(bundle: PKIBundle, changes: [PKIChange]) {
@@ -24,7 +24,7 @@ package struct PKIOutcome: Sendable, Equatable {
 /// A change that `PKIStore` makes in the state directory; its description is a line of the plan.
 package enum PKIChange: Sendable, Equatable, CustomStringConvertible {
   case newAuthority(AuthorityName, KeyAlgorithm)
-  /// The key comes from an interrupted run.
+  /// A CA certificate was created for a key left by an interrupted run.
   case certifiedAuthority(AuthorityName)
   /// The user's CA, from this file.
   case adoptedAuthority(AuthorityName, path: String)

@@ -47,7 +47,7 @@ package enum PKIProfile {
     return leaves
   }
 
-  /// Returns the lifetime of a new leaf; the administrator's is the only one that people get.
+  /// Returns the lifetime of a new leaf; only the administrator's certificate is given to users.
   static func minutes(of leaf: LeafName, _ settings: PKISpec) -> Int {
     let hours: Int = (leaf == .admin ? nil : settings.hostHours) ?? settings.leafHours
     return settings.leafMinutes ?? hours * 60
@@ -63,8 +63,9 @@ package enum PKIProfile {
 
   /// The server certificate is also a client's, because etcd's gateway uses it to call its server.
   ///
-  /// Members of a cluster that `kubewright adopt` took over compare the address of a new peer with its
-  /// certificate. On switches, it is none of `nodeIP`, but one that the previous certificate had too.
+  /// Members of a cluster that `kubewright adopt` took over compare the address of a new peer with
+  /// its certificate. On switches, that address is not a `nodeIP`, but an address that the previous
+  /// certificate had too.
   private static func etcd(_ host: HostSpec, _ cluster: ClusterSpec) -> [LeafRequest] {
     let names: [SubjectName] = [
       .dns(host.name), .dns("localhost"), .address(host.nodeIP), .address(loopback),
@@ -81,7 +82,7 @@ package enum PKIProfile {
       )
     }
     var server = request(.etcdServer(host: host.name), shared)
-    // When all other members leave, their API servers still reach this one by the shared name.
+    // When all other members leave, their API servers still reach this member by the shared name.
     server.keepsNames = true
     return [server, request(.etcdPeer(host: host.name), others)]
   }
@@ -93,7 +94,8 @@ package enum PKIProfile {
         .dns("kubernetes"), .dns("kubernetes.default"), .dns("kubernetes.default.svc"),
         .dns("kubernetes.default.svc.\(cluster.network.dnsDomain)"), .dns(host.name),
         .dns("localhost"), .address(host.nodeIP), .address(cluster.network.apiServiceAddress),
-        // Clients on the host, and the operator's through a port forward, connect to it.
+        // Clients on the host, and the operator through a port forward, connect to the loopback
+        // address.
         .address(loopback),
       ] + host.nodeIPs.all.dropFirst().map(SubjectName.address)
       + (shared.compactMap(\.self) + cluster.controlPlane.extraSANs).map(SubjectName.init)

@@ -69,7 +69,7 @@ struct PKIReading: Sendable {
 
   /// The keys of the secrets encryption configuration, the newest first: `key2`, `key1`.
   ///
-  /// Those of a cluster that was taken over have names of their own, before a colon.
+  /// The keys of an adopted cluster have names of their own, before a colon.
   ///
   /// A key that not all servers know yet comes last, because they write with the first.
   func encryptionKeys() throws -> [EncryptionKey] {

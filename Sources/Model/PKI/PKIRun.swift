@@ -17,7 +17,7 @@ struct PKIRun {
   let files: PKIFiles
   let issuance: Issuance
   var changes: [PKIChange] = []
-  /// Keys stand before their certificates.
+  /// The files to write, each key before its certificate.
   var newFiles: [NewFile] = []
   var unsigned: Failure?
   var warnings: [String] = []
@@ -66,7 +66,7 @@ struct PKIRun {
     return outcome
   }
 
-  /// Names each CA that expires soon, because nothing replaces it by itself.
+  /// Names each CA that expires soon, because CAs are not rotated automatically.
   private func warnings(about authorities: [AuthorityName: Authority]) -> [String] {
     AuthorityName.allCases.compactMap { name in
       guard let end = authorities[name]?.certificate.certificate.notValidAfter else { return nil }
@@ -86,10 +86,10 @@ struct PKIRun {
     return key
   }
 
-  /// Creates the first key, and keeps all others for secrets that use them.
+  /// Creates the first encryption key, and keeps existing keys for the Secrets that use them.
   ///
-  /// A cluster without encryption gets one too. If the spec chooses a cipher later, all API servers
-  /// can read what the first of them encrypts.
+  /// A cluster without encryption also gets a key. If the spec enables a cipher later, all API
+  /// servers can decrypt data from the first server that encrypts.
   private mutating func completeEncryptionKeys() throws -> [EncryptionKey] {
     let present = try reading.encryptionKeys()
     guard present.isEmpty else { return present }

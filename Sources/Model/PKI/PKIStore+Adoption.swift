@@ -4,8 +4,8 @@ package import Values
 import X509
 
 extension PKIStore {
-  /// Takes over the CAs of a cluster that somebody else made, the key of its service accounts, and
-  /// those that encrypt its secrets.
+  /// Imports the CAs, the service account key and the encryption keys of a cluster that another
+  /// installer created.
   ///
   /// It can be repeated after an interruption.
   /// - Throws: `Failure` (`state`) if a file is damaged, a key belongs to another certificate, or

@@ -23,15 +23,15 @@ package struct PKIStore: Sendable {
   /// Creates missing keys and certificates, and reissues those that expire soon or no longer match.
   ///
   /// Nothing is written: a plan shows what `save` writes later. Existing keys stay, except those of
-  /// leaves that a previous CA signed. The spec's algorithm applies only to new keys, and its lifetime
-  /// of CAs to new ones. Certificates that an external CA has to sign are placeholders.
+  /// leaves that a previous CA signed. The spec's algorithm applies only to new keys, and its CA
+  /// lifetime only to new CAs. Certificates that an external CA has to sign are placeholders.
   /// - Throws: `Failure` (`state`) if a file is damaged or a CA is not valid.
   package func draft(cluster: ClusterSpec) async throws -> PKIOutcome {
     var run = PKIRun(cluster: cluster, files: files, issuance: issuance)
     return try await run.complete()
   }
 
-  /// Writes what `draft` created.
+  /// Writes the files that `draft` created.
   /// - Throws: `Failure` (`state`) if a file cannot be written, or if an external CA has to sign
   ///   certificates, whose requests are then in the directory.
   package func save(_ outcome: PKIOutcome) throws {
@@ -52,7 +52,7 @@ package struct PKIStore: Sendable {
     try files.remove(paths)
   }
 
-  /// Creates what is missing and writes it.
+  /// Creates and writes missing keys and certificates.
   /// - Throws: as `draft` and `save`.
   package func ensure(cluster: ClusterSpec) async throws -> PKIOutcome {
     let outcome = try await draft(cluster: cluster)

@@ -2,11 +2,11 @@
 
 package import Values
 
-/// What a state directory has to recognize and to read etcd's data of any age.
+/// The keys and CAs with which a state directory can recognize and decrypt etcd data of any age.
 package struct HeldKeys: Sendable, Equatable {
-  /// The names of the keys of Secrets that API servers have.
+  /// The names of the encryption keys that API servers currently have.
   package var active: Set<String>
-  /// The names of those that a rotation has retired, or that only the backup has.
+  /// The names of the keys that a rotation has retired, or that only the backup has.
   package var retired: Set<String>
   /// The digests of the certificates of present and previous CAs.
   package var authorities: Set<Digest>
@@ -25,7 +25,7 @@ extension PKIPath {
   }
 }
 
-/// Rotations keep what older snapshots need.
+/// Keeps the retired keys and CAs that older snapshots need.
 extension PKIStore {
   private struct StoredKey {
     let number: Int
@@ -38,7 +38,7 @@ extension PKIStore {
     let reading = PKIReading(files: files)
     let active: [EncryptionKey] = try reading.encryptionKeys()
     let others: [EncryptionKey] = try (storedKeys() + (backup?.storedKeys() ?? [])).map(\.key)
-    // Earlier programs used a name for the second time after a restore from an old backup.
+    // Earlier versions of Kubewright reused a name after a restore from an old backup.
     let ambiguous: [String] = others.filter { key in
       (active + others).contains { $0.name == key.name && $0 != key }
     }.map(\.name)
@@ -59,14 +59,14 @@ extension PKIStore {
       let retired: StoredKey? = own.first { $0.key.name == name }
       guard let key = try (retired ?? backup?.storedKeys().first { $0.key.name == name })?.key
       else { continue }
-      // Servers write with the highest number.
+      // API servers encrypt with the highest-numbered key.
       let number: Int = retired?.number ?? (own.map(\.number).min() ?? 2) - 1
       let text = Sensitive("\(name):\(key.secret.revealText())\n")
       try files.commit([.secret(PKIPath.encryptionKey(number), text)])
     }
   }
 
-  /// The keys that API servers have ever written with.
+  /// The keys that API servers have ever encrypted with.
   private func storedKeys() throws -> [StoredKey] {
     let paths: [(Int, String)] =
       try files.numbers(with: ".key").map { ($0, PKIPath.encryptionKey($0)) }

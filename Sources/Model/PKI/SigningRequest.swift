@@ -35,7 +35,7 @@ package struct SigningRequest: Sendable {
     package let reason: String
   }
 
-  /// The parts of a valid request that its certificate gets; nothing else is copied.
+  /// The parts of a valid request that go into its certificate; nothing else is copied.
   package struct Content: Sendable {
     package let subject: LeafSubject
     /// Seconds; nil for as long as the signer allows.
@@ -96,7 +96,8 @@ package struct SigningRequest: Sendable {
     }
     let users = values(.RDNAttributeType.commonName)
     let groups = values(.RDNAttributeType.organizationName)
-    // Programs differ in which of several they use, so the approver may have seen another one.
+    // Tools disagree on which of several common names to use, so the approver may have seen a
+    // different name.
     guard users.count == 1, let user = users.first else {
       throw Fault(reason: "its subject has \(users.count) common names instead of one")
     }

@@ -12,14 +12,14 @@ import Foundation
 extension PKIPath {
   /// The key that will sign tokens next.
   static let nextServiceAccountKey = "service-account.next.key"
-  /// The key that signed tokens before, which are still valid.
+  /// The previous signing key, whose tokens are still valid.
   static let oldServiceAccountKey = "service-account.old.key"
   /// The other public keys that servers accepted when the state directory was lost.
   static let lostServiceAccountKeys: String = "service-account.lost.pub"
 }
 
 extension PKIReading {
-  /// The public keys of tokens that are valid beside those of the present key.
+  /// Returns the public keys that verify tokens in addition to the current key.
   func otherTokenKeys() throws -> [String] {
     let lost: [UInt8]? = try files.read(PKIPath.lostServiceAccountKeys)
     return try [PKIPath.nextServiceAccountKey, PKIPath.oldServiceAccountKey].compactMap {
@@ -28,9 +28,10 @@ extension PKIReading {
   }
 }
 
-/// The steps in which the tokens of service accounts get another key; each is safe to repeat.
+/// The steps that rotate the service account signing key; each is idempotent.
 extension PKIStore {
-  /// How far a replacement has come: servers accept tokens of a new key, then it signs all tokens.
+  /// Returns the rotation's phase: API servers first accept tokens of a new key, then sign all
+  /// tokens with it.
   package func tokenKeyRotation() throws -> RotationPhase {
     if try files.read(PKIPath.nextServiceAccountKey) != nil { return .trusted }
     return try files.read(PKIPath.oldServiceAccountKey) == nil ? .none : .signing
@@ -62,7 +63,7 @@ extension PKIStore {
     try files.remove([PKIPath.nextServiceAccountKey])
   }
 
-  /// Ends the validity of the old key's tokens.
+  /// Invalidates the old key's tokens.
   package func removeOldTokenKey() throws {
     try files.remove([PKIPath.lostServiceAccountKeys, PKIPath.oldServiceAccountKey])
   }

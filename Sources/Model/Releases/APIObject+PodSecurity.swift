@@ -21,14 +21,15 @@ extension APIObject {
 
   /// Returns a namespace or a workload with the `podSecurity` of the charts in that namespace.
   ///
-  /// The level that allows most counts, so that the pods of all these charts can start.
+  /// The most permissive level applies, so that the pods of all these charts can start.
   func withPodSecurity(of charts: [ChartSpec]) -> Self {
     let place: String? = isNamespace ? name : namespace
     let levels = charts.filter { $0.namespace == place }.compactMap(\.podSecurity)
     let order: [PodSecurity] = [.privileged, .baseline, .restricted]
     guard let level = order.first(where: { levels.contains($0) })?.rawValue else { return self }
     if isNamespace {
-      // Without `warn`, the API server warns by the cluster's level of pods that it admits.
+      // Without `warn`, the API server would warn about admitted pods based on the cluster-wide
+      // level.
       return labelled("pod-security.kubernetes.io/enforce", level)
         .labelled("pod-security.kubernetes.io/warn", level)
     }

@@ -16,14 +16,15 @@ package struct ChartOrder: Sendable {
   package private(set) var last: [APIObject] = []
 
   /// `others` has the objects of add-ons and manifests.
-  /// - Throws: `Failures` (`invalidInput`) if a chart has an object that something else has too.
+  /// - Throws: `Failures` (`invalidInput`) if a chart has an object that another chart, add-on or
+  ///   manifest also defines.
   package init(_ releases: [Release], beside others: [APIObject]) throws {
     guard !releases.isEmpty else {
       first = ApplyOrder.sorted(others)
       return
     }
     var owners = Dictionary(others.map { ($0.identity, $0) }) { first, _ in first }
-    /// Returns the earlier object of the same identity, if there is one.
+    /// Registers an object, and returns the earlier object of the same identity, if there is one.
     func claim(_ object: APIObject) -> APIObject? {
       if let earlier = owners[object.identity] { return earlier }
       owners[object.identity] = object
@@ -31,7 +32,7 @@ package struct ChartOrder: Sendable {
     }
     var faults: [Failure] = []
     for var release in releases {
-      // Charts often ship the same definitions, and Helm also takes the first.
+      // Charts often ship the same CRDs, and Helm also takes the first.
       release.definitions.removeAll { claim($0) != nil }
       for object in release.objects {
         guard let earlier = claim(object) else { continue }

@@ -34,8 +34,8 @@ package struct ChartRecord: Sendable {
 
   /// Returns nil for a release that has never been completed.
   ///
-  /// A completed installation stays one until the next change, because templates can tell the two
-  /// operations apart.
+  /// A completed installation still counts as an installation until the next change, because
+  /// templates can tell the two operations apart.
   package func state(of chart: ChartSpec, digest: Digest) -> Release.State? {
     guard let entry = entries[Self.key(of: chart)]?.string else { return nil }
     guard successor(of: chart) == nil else { return .due(.upgrade) }
@@ -43,7 +43,8 @@ package struct ChartRecord: Sendable {
     return completed.map { .completed($0) } ?? .due(.upgrade)
   }
 
-  /// Returns the merge patch that keeps a release due; an installation is due without a record.
+  /// Returns the merge patch that marks a release as pending; an installation is pending if it has
+  /// no record.
   package static func patch(beginning release: Release) -> JSONValue? {
     guard release.state.operation == .upgrade else { return nil }
     return ["data": .object([key(of: release.spec): unfinished])]
@@ -74,7 +75,8 @@ package struct ChartRecord: Sendable {
 
   /// Returns the merge patch that precedes delete hooks, in case the entry returns to the spec.
   ///
-  /// That is an upgrade while the release has its objects, and an installation afterwards.
+  /// Adding the entry back counts as an upgrade while the release still has its objects, and as an
+  /// installation afterwards.
   package func patch(removing chart: ChartSpec, at event: DeleteHooks.Event) -> JSONValue {
     let key = Self.key(of: chart)
     let entry: JSONValue = event == .before && entries[key] != nil ? Self.unfinished : .null

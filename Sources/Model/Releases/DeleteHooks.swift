@@ -10,7 +10,8 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The delete hooks of a release, which the cluster stores for the time when its entry is gone.
+/// The delete hooks of a release, which the cluster stores for use after the release is removed
+/// from the spec.
 ///
 /// They may hold passwords, and they are applied with the admin's rights. So they are in a Secret
 /// in `kube-system`, where the users of the chart's namespace can neither read nor change them.
@@ -19,7 +20,7 @@ import Foundation
 /// * `pre-delete`, `post-delete`: the hooks; the key is removed when they have succeeded.
 /// * `objects`: the identities of the release's objects.
 /// * `passwords`, `generated`: the texts that plans and errors must hide.
-/// * `run`: a random text, so that no removal continues the hooks of one that was given up.
+/// * `run`: a random ID, so that a removal never resumes the hooks of an abandoned one.
 package struct DeleteHooks: Sendable {
   package enum Event: String, Sendable, CaseIterable {
     case before = "pre-delete"
@@ -31,7 +32,7 @@ package struct DeleteHooks: Sendable {
 
   /// The hooks that have yet to succeed, in their order.
   package private(set) var due: [Event: [Hook]] = [:]
-  /// The identities of the release's objects, with its definitions, which hooks often delete.
+  /// The identities of the release's objects, with its CRDs, which hooks often delete.
   package let objects: Set<String>
 
   /// - Throws: `Failure` (`state`) if the Secret is damaged.
@@ -58,8 +59,8 @@ package struct DeleteHooks: Sendable {
       let hooks = try list(event.rawValue).map { content -> APIObject in
         var hook = APIObject(content, reason: "The spec no longer has the chart \(chart.name).")
         (hook.passwords, hook.generated) = (passwords, generated)
-        // No release is left that a hook could stay with. A volume may need the key of an
-        // installation, though.
+        // Hooks should not outlive the release, but a volume may still need a key from the
+        // installation.
         let mayStay = hook.isKept || hook.isSecret && !hook.isUnusedHook
         return mayStay ? hook : hook.annotated(["helm.sh/hook-delete-policy": "hook-succeeded"])
       }

@@ -4,7 +4,7 @@ package import Manifests
 package import Spec
 package import Values
 
-/// How objects pass to other tools, and what shows that one has taken them.
+/// Hands objects over to other tools, and detects that a tool has taken them over.
 extension ChartSpec.Manager {
   package var title: String {
     switch self {
@@ -15,7 +15,7 @@ extension ChartSpec.Manager {
     }
   }
 
-  /// The name under which the API server records the fields that it applies.
+  /// The name under which the API server records the fields that the tool applies.
   fileprivate var fieldManager: String {
     switch self {
     case .kubewright: ApplySet.manager

@@ -11,7 +11,7 @@ package struct Hook: Sendable {
   /// `pre-install`.
   package let event: String
 
-  /// Tells for which event, chart and values a hook was created.
+  /// The annotation that records the event, chart and values for which a hook was created.
   private static let runKey = "kubewright/hook-run"
 
   /// Returns the hooks for `event` among `objects`, by weight and then by name.
@@ -25,10 +25,11 @@ package struct Hook: Sendable {
       .map { Hook(object: $0.element.annotated([runKey: "\(event) \(digest)"]), event: event) }
   }
 
-  /// Whether it runs until it succeeds or fails; other hooks only have to exist.
+  /// Whether the hook runs until it succeeds or fails; other hooks only have to exist.
   package var runs: Bool { ["Job.batch", "Pod"].contains(object.groupKind.description) }
 
-  /// The object to create: Kubernetes must not delete a Job before its result is known.
+  /// The object to create, without its TTL: Kubernetes must not delete a Job before its result is
+  /// known.
   package var withoutLifetime: APIObject {
     guard lifetime != nil else { return object }
     var held: APIObject = object
@@ -36,7 +37,7 @@ package struct Hook: Sendable {
     return held
   }
 
-  /// The merge patch that adds what `withoutLifetime` lacks; nil if it lacks nothing.
+  /// The merge patch that restores the TTL that `withoutLifetime` removed; nil if there is none.
   package var lifetime: JSONValue? {
     guard runs, let seconds = object.content["spec"]?["ttlSecondsAfterFinished"] else { return nil }
     return ["spec": ["ttlSecondsAfterFinished": seconds]]

@@ -25,7 +25,7 @@ package struct KindDefinition: Sendable {
   }
 }
 
-/// Tells which kinds have namespaces, where no API server can.
+/// Guesses which kinds are namespaced when no API server is available.
 ///
 /// A wrong guess only shows in plans: the API server ignores a namespace that a kind cannot have.
 package struct Scopes: Sendable {

@@ -7,7 +7,7 @@ package import Values
 package struct PresetAgent: Sendable {
   let namespace: String
   let name: String
-  /// nil if the chart does not tell it.
+  /// The agent's version; nil if the chart does not specify it.
   let version: KubernetesVersion?
 
   package init(namespace: String, name: String, version: KubernetesVersion?) {
@@ -16,7 +16,7 @@ package struct PresetAgent: Sendable {
 
   package var path: String { "/apis/apps/v1/namespaces/\(namespace)/daemonsets/\(name)" }
 
-  /// Only its kind and its name.
+  /// A reference to the DaemonSet, with only its kind and name.
   package var object: APIObject {
     let metadata: JSONValue = ["name": .string(name), "namespace": .string(namespace)]
     return APIObject(

@@ -26,10 +26,10 @@ package struct Release: Sendable {
   package let spec: ChartSpec
   package let state: State
   let digest: Digest
-  /// Whether its templates have not seen the cluster, so that it must not be applied.
+  /// Whether the chart was rendered without access to the cluster, and so must not be applied.
   package var isForecast = false
   package var warnings: [String] = []
-  /// Whether it is the pod network of a preset.
+  /// Whether the release is the pod network of a preset.
   package var isPodNetwork: Bool = false
   /// The workload that its operator updates after this release; nil if no run waits for one.
   package var agent: PresetAgent?
@@ -63,7 +63,7 @@ package struct Release: Sendable {
     deleteHooks = rendered.filter { !$0.hookEvents.isDisjoint(with: deletion) }.map {
       $0.owned(by: spec.name, in: spec.namespace)
     }
-    // Helm 2 had a hook for definitions, which some charts still use.
+    // Helm 2 had a hook for CRDs, which some charts still use.
     let ordinary = all.filter { $0.hookEvents.isSubset(of: ["crd-install"]) }
     let hooks = all.filter { !$0.hookEvents.isSubset(of: ["crd-install"]) }
     self.hooks = hooks
@@ -84,14 +84,14 @@ package struct Release: Sendable {
 
   /// The objects that must run before its hooks and the next chart; the others follow at the end.
   ///
-  /// Of a pod network, these are the pods on the host's network. The others may need a later chart,
-  /// such as the cloud controller that removes the taint of new nodes.
+  /// For a pod network, these are the pods on the host's network. The others may need a later
+  /// chart, such as the cloud controller that removes the taint of new nodes.
   package var awaitedFirst: [APIObject] {
     guard isPodNetwork else { return objects }
     return objects.filter { $0.content["spec"]?["template"]?["spec"]?["hostNetwork"] == true }
   }
 
-  /// Everything that it creates at some time.
+  /// All objects that the release ever creates.
   package var everything: [APIObject] {
     [namespaces, definitions, objects, hooks, deleteHooks.filter(\.isUnusedHook)].flatMap(\.self)
   }
@@ -112,6 +112,6 @@ extension APIObject {
 
   var isNamespace: Bool { groupKind == GroupKind("Namespace") }
 
-  /// Whether it comes from `templates/` of a chart, and not from `crds/`.
+  /// Whether the object comes from `templates/` of a chart, and not from `crds/`.
   fileprivate var isFromTemplate: Bool { text?.file.contains("/templates/") != false }
 }

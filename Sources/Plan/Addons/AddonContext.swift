@@ -8,13 +8,13 @@ import Values
 package struct AddonContext: Sendable {
   package var cluster: ClusterSpec
   package var pki: PKIBundle
-  /// Whether each node has a name server for names outside the cluster, as far as that is known.
+  /// Whether each node has a name server for names outside the cluster, if known.
   package var hasNameServer: [String: Bool]
   /// Nodes that lose their files at every boot.
   package var nodesWithoutDisk: Set<String>
   /// An image with busybox that every node has or can pull.
   package var shellImage: String
-  /// Workers that are no nodes yet, and that this run leaves out.
+  /// Workers that are not nodes yet and that this run skips.
   package var absent: Set<String>
 
   package init(

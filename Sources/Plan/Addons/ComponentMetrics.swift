@@ -11,7 +11,7 @@ import Values
 ///
 /// Source: prometheus-community/helm-charts, templates/exporters of kube-prometheus-stack 88.5.3.
 enum ComponentMetrics {
-  /// The API server accepts no more in one EndpointSlice.
+  /// The maximum number of endpoints that the API server accepts in one EndpointSlice.
   private static let sliceSize = 1000
 
   static func objects(_ cluster: ClusterSpec) -> [APIObject] {
@@ -55,7 +55,7 @@ enum ComponentMetrics {
       "Endpoints",
       name: name,
       ["subsets": [["addresses": list, "ports": ports]]],
-      // Kubernetes would copy them into slices, but only the first thousand.
+      // Kubernetes would copy the addresses into EndpointSlices, but only the first thousand.
       labels: ["endpointslice.kubernetes.io/skip-mirror": "true"],
       reason: "The hosts that run \(job)."
     )

@@ -10,7 +10,7 @@ enum CoreDNS {
     let eligible: [String] = cluster.workers(tolerating: Taint.controlPlaneKeys).map(\.name)
     let present: [String] = eligible.filter { !context.absent.contains($0) }
     let lacking: Set<String> = Set(eligible.filter { context.hasNameServer[$0] == false })
-    // All of DNS must not depend on a minority of the nodes.
+    // Cluster DNS must not depend on a minority of the nodes.
     let resolves: Bool = present.count { context.hasNameServer[$0] == true } >= lacking.count
     let corefile: String = Corefile.text(cluster, hasNameServers: resolves)
     // If CoreDNS forwards to resolv.conf, it does not start on a node without a name server.

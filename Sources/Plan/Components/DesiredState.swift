@@ -8,8 +8,8 @@ import Values
 package enum DesiredState {
   /// The components in the order in which a host gets them.
   ///
-  /// The kubelet starts before what its first pods can wait for. Up to 1.23 it first looks for
-  /// Docker, which takes 5 s on hosts without it.
+  /// The kubelet starts before the components that its first pods can wait for. Up to 1.23 it first
+  /// looks for Docker, which takes 5 s on hosts without it.
   static let components: [any Component.Type] = [
     HTTPProxy.self, SystemPreparation.self, DataMounts.self, TimeService.self, Etcd.self,
     EtcdSnapshots.self,
@@ -72,7 +72,7 @@ package enum DesiredState {
     if let kept = KeptPackages(packages) {
       wanted.append(StagedResource(.prepare, .keptPackages(kept)))
     }
-    // `up` applies them stage by stage, and `reset` removes them in reverse.
+    // `up` applies the resources stage by stage, and `reset` removes them in reverse.
     let ordered = Stage.allCases.flatMap { stage in wanted.filter { $0.stage == stage } }
     return context.isEOS ? FlashPlacement(context).place(ordered) : ordered
   }

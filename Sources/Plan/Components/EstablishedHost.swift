@@ -4,16 +4,16 @@ package import Resources
 package import Spec
 import Values
 
-/// What the pods and the data of a running host depend on, so that the spec cannot change it.
+/// The settings that the spec cannot change because a running host's pods and data depend on them.
 package struct EstablishedHost: Sendable, Equatable {
-  /// The runtime of the host's pods; nil if it is no node yet.
+  /// The runtime of the host's pods; nil if the host is not a node yet.
   package var engine: RuntimeEngine?
   package var podNetwork = CNIType.none
   /// nil if flannel's settings were not read.
   package var backend: FlannelBackend?
   /// The domain in which pods look for services; nil if the kubelet's configuration was not read.
   package var domain: String?
-  /// The directory of etcd's data; nil if the host is no member.
+  /// The directory of etcd's data; nil if the host is not a member.
   package var etcdFolder: String?
   /// The name of its node; nil if the kubelet's unit was not read.
   package var nodeName: String?
@@ -22,13 +22,13 @@ package struct EstablishedHost: Sendable, Equatable {
   /// CRI-O's storage driver; nil if its configuration was not read.
   package var storageDriver: String?
 
-  /// Prints the releases of a host's programs, and its addresses for services.
+  /// Prints the releases of a host's binaries, and its addresses for services.
   package static let installationScript = Shell.library(PackageResources.installation_sh) + "\n"
 
-  /// Reads it from the resources of a host, and from what was observed there.
+  /// Reads the settings from a host's resources and their observed state.
   ///
-  /// `observed` is nil for what a host should have. Otherwise its kubelet must have run, because an
-  /// interrupted run lists everything before it begins.
+  /// `observed` is nil for the desired state. Otherwise the host's kubelet must have run, because
+  /// an interrupted run lists everything before it begins.
   package init(_ resources: [ResourceID], observed: [ResourceID: Observation]? = nil) {
     let ids = Set(resources)
     func has(_ unit: String) -> Bool { ids.contains(ResourceID(kind: Unit.kind, name: unit)) }

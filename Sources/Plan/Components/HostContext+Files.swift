@@ -7,14 +7,14 @@ import Resources
 import Spec
 import Values
 
-/// The files with which a program identifies itself.
+/// The files with which a component authenticates.
 struct Credentials: Sendable {
-  /// Those that it reads when it starts.
+  /// The files that the component reads at startup.
   var read: [Resource] = []
-  /// Those that it reads again by itself.
+  /// The files that the component reloads automatically.
   var followed: [Resource] = []
 
-  /// All of them, certificates before the kubeconfig that names them.
+  /// All files, with certificates before the kubeconfig that refers to them.
   var files: [Resource] { followed + read }
 
   /// Returns a unit that depends on nothing else.
@@ -121,8 +121,8 @@ extension HostContext {
     )
   }
 
-  /// Returns credentials of which the program rereads the certificate and its key, if its release
-  /// can.
+  /// Returns credentials whose certificate and key the component reloads, if its release supports
+  /// that.
   func credentials(
     _ certificate: [Resource],
     of leaves: [LeafName],
@@ -135,7 +135,7 @@ extension HostContext {
     return follows ? Credentials(followed: certificate) : Credentials(read: certificate)
   }
 
-  /// Returns a kubeconfig (0600) and the files that it names, if the program rereads them.
+  /// Returns a kubeconfig (0600) and the files that it names, if the component rereads them.
   ///
   /// Kubeconfigs of December 2026 and before contain the certificate. They stay until it is
   /// renewed.

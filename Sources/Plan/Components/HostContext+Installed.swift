@@ -5,11 +5,11 @@ package import Resources
 import Values
 
 extension HostContext {
-  /// Lets the host's own files stand in for the optional ones that no source has now.
+  /// Falls back to the host's installed files for optional artifacts that no source has now.
   ///
   /// Components then render the same resources as with a working source, so a failed download
-  /// removes nothing. The user's image archives are a part of the spec: they stay only if a directory
-  /// that may have them cannot be read.
+  /// removes nothing. The user's image archives are a part of the spec: they stay only if a
+  /// directory that may have them cannot be read.
   package mutating func keep(_ manifest: [ManifestEntry], hasUnreadFolder: Bool) {
     installed = Set(manifest.map(\.id.atUsualPath))
     for tool in EtcdSnapshots.tools(of: cluster) { keep(tool, in: Layout.binaries) }

@@ -13,7 +13,7 @@ package struct HostContext: Sendable {
   /// Which resources are rendered.
   package enum Scope: Sendable {
     case everything
-    /// Those of `Component.renewable`, which need only the spec, the facts and the keys.
+    /// The resources of `Component.renewable`, which need only the spec, the facts and the keys.
     case credentials
     /// The CAs and certificates of etcd and the API server, for the same reason.
     case servers
@@ -92,7 +92,7 @@ package struct HostContext: Sendable {
 
   package var minor: Minor { cluster.kubernetes.version.minor }
 
-  /// The context with the networks and the address of each IP family by themselves.
+  /// One context for each IP family, with only that family's networks and address.
   var byFamily: [Self] {
     // The instances of an EKS cluster with IPv6 have IPv4 addresses too.
     if eks?.isIPv6 == true {
@@ -118,7 +118,7 @@ package struct BinaryFile: Sendable, Equatable, Codable {
   /// The URL from which hosts can download it.
   package var url: String?
   package var member: ArchiveMember?
-  /// The images in it, if it is an image archive of the user.
+  /// The images in the file, if it is a user's image archive.
   package var images: [ImageReference]
   /// Whether the archive is an OCI image layout, not the format of `docker save`.
   package var isOCILayout: Bool
@@ -128,7 +128,7 @@ package struct BinaryFile: Sendable, Equatable, Codable {
   package var isBuiltIn = false
   /// The release that the file itself names.
   package var release: KubernetesVersion?
-  /// What the file needs from hosts, if it is dynamically linked.
+  /// The file's requirements on hosts, if it is dynamically linked.
   package var linkage: Linkage?
 
   package init(

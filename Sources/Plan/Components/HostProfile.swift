@@ -16,8 +16,8 @@ extension HostSpec {
     (facts.map(profile(by:)) ?? profile) == .eos
   }
 
-  /// Returns the programs that a host must already have if Kubewright installs no packages, each
-  /// with its reason.
+  /// Returns the tools that a host must already have if Kubewright installs no packages, each with
+  /// its reason.
   package func requiredPrograms(
     in cluster: ClusterSpec,
     on facts: HostFacts

@@ -3,10 +3,10 @@
 package import Catalog
 import Resources
 
-/// How a host starts one of Kubernetes' server programs.
+/// How a host starts one of Kubernetes' server components.
 package struct ServerCommand: Sendable, Equatable {
   package var program: ServerProgram
-  /// The program's file on this machine.
+  /// The path of the binary on this machine.
   package var file: String
   package var arguments: [String]
   /// The content of the configuration file of the kubelet or of kube-proxy.
@@ -24,7 +24,7 @@ package struct ServerCommand: Sendable, Equatable {
     self.configuration = configuration
   }
 
-  /// The server programs of a host with these resources.
+  /// The server commands of a host with these resources.
   package static func all(in resources: [StagedResource]) -> [Self] {
     var texts: [String: String] = [:]
     var files: [String: String] = [:]

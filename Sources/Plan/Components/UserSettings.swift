@@ -4,9 +4,10 @@ import Catalog
 import Spec
 import Values
 
-/// The flags and fields that the spec gives the programs of one host, and the keys that set them.
+/// The flags and fields that the spec gives the components of one host, and the keys that set them.
 ///
-/// They win over Kubewright's own. Those that must not only repeat its values, and are left out.
+/// They override Kubewright's values. Settings that must not be overridden can only repeat
+/// Kubewright's values, and are omitted.
 struct UserSettings {
   private let context: HostContext
 
@@ -21,7 +22,7 @@ struct UserSettings {
   func flags(of program: ServerProgram) -> FlagValues {
     let gates = DualStack.gates(context).merging(cluster.kubernetes.featureGates) { $1 }
     var flags = written(for: program.rawValue)?.flags ?? [:]
-    // The others have them in their configuration files.
+    // The kubelet and kube-proxy read feature gates from their configuration files.
     if !cluster.kubernetes.featureGates.isEmpty, ![.kubelet, .proxy].contains(program) {
       flags["feature-gates"] = [gates.map { "\($0)=\($1)" }.sorted().joined(separator: ",")]
     }
@@ -33,7 +34,8 @@ struct UserSettings {
     return flags
   }
 
-  /// etcd takes several values as one with commas, and of a repeated flag only the last.
+  /// etcd expects multiple values as a comma-separated list, and uses only the last of a repeated
+  /// flag.
   var etcdFlags: FlagValues {
     unowned(cluster.etcd.flags, .etcdFlags).mapValues { [$0.joined(separator: ",")] }
   }
@@ -60,9 +62,9 @@ struct UserSettings {
     return flag == "feature-gates" ? Self.gatesKey : "spec.kubernetes.cloudProvider"
   }
 
-  /// The same for a field, with the names of all its levels.
+  /// Returns the spec key that sets a field, given the names of all its levels.
   func key(ofField levels: [String], of kind: ConfigKind) -> String? {
-    // A list is one value, with all that is in it.
+    // A list counts as one value, including all its items.
     var (value, keys) = (patch(for: kind), [String]())
     for level in levels {
       guard case .object = value else { break }
@@ -84,7 +86,7 @@ struct UserSettings {
     flags.filter { !own.owns($0.key, among: names) }
   }
 
-  /// A mapping that has only fields of Kubewright goes with them.
+  /// A mapping that contains only fields owned by Kubewright is dropped with those fields.
   private func unowned(_ fields: JSONValue, _ kind: ConfigKind, in outer: String = "") -> JSONValue
   {
     .ordered(

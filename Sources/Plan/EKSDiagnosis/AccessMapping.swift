@@ -4,7 +4,7 @@ package import Values
 
 /// The instructions that give an IAM identity access to an EKS cluster, ready to copy.
 package struct AccessMapping: Sendable, Equatable {
-  /// What the identity is for.
+  /// The purpose of the identity.
   package enum Part: Sendable {
     case node
     /// A machine outside AWS.

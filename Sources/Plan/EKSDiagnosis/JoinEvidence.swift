@@ -123,7 +123,7 @@ package struct JoinEvidence: Sendable, Equatable {
 
   package init() {}
 
-  /// The user name in the API's refusals.
+  /// The user name in the API's access errors.
   package var user: String? {
     for answer in [whoami, node] {
       guard let message = answer?.message, message.contains("forbidden"),

@@ -59,7 +59,8 @@ package struct JoinProbe: Sendable, Equatable {
   /// The maximum duration of the script: the sum of its time limits.
   package static let longest = Duration.seconds(150)
 
-  /// An API path that does not exist; the API's refusal has the user's name, in all versions.
+  /// An API path that does not exist; the API's access error contains the user's name, in all
+  /// versions.
   static let nowhere = "/kubewright-join"
 
   /// The endpoint's host without port and brackets.

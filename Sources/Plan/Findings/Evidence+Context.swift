@@ -2,7 +2,7 @@
 
 import Spec
 
-/// Adds to the findings of all rules what has changed beside them, and remedies that end somewhere.
+/// Adds recent changes and last-resort remedies to the findings of all rules.
 extension Evidence {
   /// The hosts whose changes may explain what is broken.
   package var suspects: [String] {

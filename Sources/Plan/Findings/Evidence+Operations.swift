@@ -2,7 +2,8 @@
 
 import Values
 
-/// Puts operations before the faults, and hides the faults that are only their unfinished work.
+/// Lists unfinished operations before the faults, and hides faults that are only their pending
+/// work.
 extension Evidence {
   static let runningRule: String = "operation-running"
 

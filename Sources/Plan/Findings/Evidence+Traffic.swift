@@ -3,7 +3,7 @@
 import Spec
 package import Values
 
-/// Looks for the filter or the route behind the findings that lost packets would explain.
+/// Looks for the firewall rule or route behind findings that packet loss would explain.
 extension Evidence {
   private static let trafficRules: Set<String> = [
     NodeCutOff.name, KubeletUnreachable.name, TrafficFails.name, RouteDiverted.name,
@@ -26,7 +26,7 @@ extension Evidence {
     return Array((servers.map(\.name) + failed + hosts.map(\.name)).distinct.prefix(12))
   }
 
-  /// The addresses for which the hosts' kernels are asked which route they choose.
+  /// The addresses for which each host looks up the kernel's route.
   package var trafficAddresses: [IPAddress] {
     let names: [String] = suspects
     let ends: [HostEvidence] = hosts.filter { names.contains($0.name) }
@@ -37,7 +37,7 @@ extension Evidence {
     return Array(all.distinct.prefix(48))
   }
 
-  /// Puts what blocks traffic on any host before the first finding that it may explain.
+  /// Inserts the traffic blocks of all hosts before the first finding that they may explain.
   func addingBlocks(to findings: [Finding]) -> [Finding] {
     guard let index = findings.firstIndex(where: mayBeBlocked) else { return findings }
     let subnets: [CIDR] = hosts.flatMap { $0.node?.subnets ?? [] }

@@ -17,22 +17,22 @@ package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible 
   package let host: String?
   package let what: String
   package internal(set) var evidence: [String]
-  /// The safest comes first.
+  /// The remedies, safest first.
   package internal(set) var remedies: [String]
 
-  /// It is hidden if an earlier finding has broken this part.
+  /// The affected part; the finding is hidden if an earlier finding reports this part as broken.
   let subject: Part
-  /// So it is if one has broken this other part.
+  /// Another part that hides this finding if an earlier finding reports it as broken.
   var cause: Part?
-  /// The parts that it explains besides its subject and what depends on that.
+  /// The parts that the finding explains besides its subject and the subject's dependents.
   var explains: [Part] = []
   /// The unit on its host whose log is evidence.
   package internal(set) var log: String?
-  /// The one of its remedies that is nothing but another `up`.
+  /// The remedy that consists only of running `up` again.
   let repair: String?
-  /// What must be true for some of its remedies to help, by their texts.
+  /// The preconditions of some remedies, keyed by remedy text.
   let premises: [String: Premise]
-  /// Whether it hides its consequences although it is advice.
+  /// Whether the finding hides its consequences although it is only advice.
   var isPassing: Bool = false
 
   private enum CodingKeys: CodingKey { case rule, severity, host, what, evidence, remedies }
@@ -58,13 +58,14 @@ package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible 
     (self.log, self.explains) = (log, explains)
   }
 
-  /// A finding in the words of an error.
+  /// Creates a finding from an error's text.
   init(_ failure: Failure, about subject: Part, _ severity: Severity = .broken) {
     let why = failure.why.map { [$0] } ?? []
     self.init(severity, subject, failure.what, evidence: why, remedies: [failure.remedy])
   }
 
-  /// Programs put the subject first and the cause last, so both ends stay.
+  /// Keeps both ends of a long line, because error messages put the subject first and the cause
+  /// last.
   static func line(_ text: some StringProtocol) -> String {
     TerminalText.escape(text.count <= 320 ? "\(text)" : "\(text.prefix(120))…\(text.suffix(199))")
   }
@@ -88,9 +89,9 @@ extension [Finding] {
   /// Each finding after an empty line.
   package var text: String { map { "\n\($0)\n" }.joined() }
 
-  /// Returns those that explain a failed run, without evidence that its `error` has already.
+  /// Returns the findings that explain a failed run, without evidence that its `error` has already.
   ///
-  /// A run that stops halfway leaves things undone, which are no cause. Advice counts only if
+  /// A run that stops halfway leaves unfinished work, which is not a cause. Advice counts only if
   /// nothing is broken.
   package func explaining(_ error: String) -> Self {
     let undone = [ServiceMissing.name, AddonMissing.name, StateMissing.name, HostDrift.name]

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A broken finding about a host, as the gate between hosts compares it.
+/// A finding that a host is broken, in the form that the health check between hosts compares.
 package struct HostFault: Sendable, Equatable {
   package let rule: String
   package let what: String
   /// The part that is broken, by a name that the state directory keeps.
   package let part: String
-  /// That part, and all that may fail because of it.
+  /// The broken part, and all parts that may fail because of it.
   package let parts: [String]
-  /// Whether the part only starts: it does not work yet, but nothing shows that it is broken.
+  /// Whether the part is still starting: it does not work yet, but nothing shows that it is broken.
   package var isPassing: Bool = false
 
   package init(rule: String, what: String, part: String, parts: [String]) {
@@ -32,7 +32,7 @@ extension Evidence {
         found[host, default: []].append(own)
       }
     }
-    // Without the API, nobody knows how a node is.
+    // Without the API, the node's state is unknown.
     for host in hosts where host.sample != nil && api.value == nil && host.runs("kubelet") != nil {
       let what: String = "the API does not tell how its node is"
       found[host.name, default: []].append(
@@ -48,7 +48,7 @@ extension Evidence {
     while let part = open.popLast() {
       if all.insert(part).inserted { open += part.dependents(in: cluster) }
     }
-    // A node that is not Ready does not tell its pressures.
+    // A node that is not Ready does not report its pressure conditions.
     if all.contains(.node(host)) {
       all.formUnion(NodePressure.remedies.keys.map { Part.pressure(host, condition: $0) })
     }

@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// An error of a program that `up` cannot mend, with what does.
+/// A component error that `up` cannot fix, with its remedy.
 ///
-/// The programs have no codes for these. The text adds a remedy, and decides nothing else.
+/// The components have no codes for these errors. Matching the text only adds a remedy.
 struct KnownError {
   /// The unit that logs it; nil for any evidence.
   var unit: String?
   let texts: [String]
   let remedy: String
 
-  /// What bbolt, the database of etcd and containerd, says about a damaged file.
+  /// The messages for a damaged file from bbolt, the database of etcd and containerd.
   static let ofDatabase = [
     "freepages: failed", "invalid database", "invalid freelist", "invalid page type",
     "checksum error", "file size too small", "Page expected to be", "(in go.etcd.io/bbolt.",
     "(in go.etcd.io/bbolt/",
   ]
 
-  /// What containerd says if the files of layers that it has recorded are gone.
+  /// containerd's messages when the files of recorded layers are missing.
   static let ofImageStore: [String] = [
     "failed to stat parent", "failed to get reader from content store",
     "overlayfs/snapshots/",

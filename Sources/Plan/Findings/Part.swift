@@ -4,7 +4,7 @@ import Spec
 
 /// A part of a cluster that can break; the texts are the names of hosts, unless they have a label.
 enum Part: Sendable, Hashable {
-  /// What this machine needs to talk to the cluster.
+  /// The credentials that this machine needs to access the cluster.
   case keys
   case host(String)
   /// A setting or a resource of a host, on which no other part depends as a rule.
@@ -14,7 +14,7 @@ enum Part: Sendable, Hashable {
   /// Whether every member answers: an API server may be connected to any of them.
   case members
   case api
-  /// The way from a kubelet to the API.
+  /// The network path from a kubelet to the API.
   case link(String)
   case node(String)
   case pressure(String, condition: String)

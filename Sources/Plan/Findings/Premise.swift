@@ -2,18 +2,18 @@
 
 import Values
 
-/// What must be true for a remedy to help.
+/// A precondition for a remedy to help.
 enum Premise: Sendable {
   /// The plan of `up` changes the broken part.
   case upRepairs
-  /// The same for work that a failed `up` may not have reached.
+  /// Like `upRepairs`, for work that a failed `up` may not have reached.
   case upInstalls
   case kubeletPortIsClosed
   case machineIsDown
   case machineRuns
 }
 
-/// What the plan of `up` would change.
+/// The changes that `up` would make.
 package struct PlannedChanges: Sendable {
   let hosts: Set<String>
   /// The hosts that the plan leaves out.

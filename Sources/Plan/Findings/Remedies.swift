@@ -31,10 +31,10 @@ enum Remedies {
     "find the cause with `kubewright logs \(host) \(unit.replacing(".service", with: ""))`"
   }
 
-  /// Returns the ways to get etcd back without a quorum; that with the newest data comes first.
+  /// Returns the ways to recover etcd without quorum, starting with the newest data.
   static func restore(_ evidence: Evidence) -> [String?] {
     let members = evidence.hosts(with: .etcd)
-    // A member that starts without a quorum does not answer, and has its data all the same.
+    // A member that starts without a quorum does not answer, but still has its data.
     let intact = members.filter {
       $0.sample?.hasEtcdData == true && $0.strayData == nil
         && !EtcdDamaged.isDamaged($0, in: evidence)
@@ -47,7 +47,7 @@ enum Remedies {
     var snapshots: [String: HostSnapshot] = [:]
     for host in members {
       guard var snapshot = host.sample?.snapshot else { continue }
-      // The timer also saves a member without a leader, whose data gets no newer.
+      // The timer also snapshots a member without a leader, whose data no longer advances.
       snapshot.ageSeconds = max(snapshot.ageSeconds, host.sample?.etcdAge ?? 0)
       snapshots[host.name] = snapshot
     }

@@ -2,7 +2,7 @@
 
 /// Finds one kind of fault in the evidence.
 protocol Rule {
-  /// Programs rely on it: it is in JSON and in metrics.
+  /// The rule's name, which must stay stable because it appears in JSON and metrics.
   static var name: String { get }
   static func findings(in evidence: Evidence) -> [Finding]
 }
@@ -46,13 +46,13 @@ extension Evidence {
     ]
   }
 
-  /// This machine's clock, what is broken, and then the advice.
+  /// The findings in order: this machine's clock, broken parts, then advice.
   var faults: [Finding] {
     guard let (clock, rest) = ClockWrong.ofOperator(in: self) else { return completing(causes) }
     return [clock] + rest.completing(rest.causes)
   }
 
-  /// What is broken and then the advice, without the consequences of earlier findings.
+  /// The findings about broken parts, then advice, without the consequences of earlier findings.
   private var causes: [Finding] {
     var (shown, broken) = ([Finding](), Set<Part>())
     func mark(_ part: Part) {

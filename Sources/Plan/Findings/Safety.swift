@@ -3,7 +3,7 @@
 import Facts
 import Spec
 
-/// What would be left of a cluster after the loss of its hosts, or of the operator's machine.
+/// Describes what would survive the loss of a cluster's hosts or of the operator's machine.
 ///
 /// It is advice, and never a finding.
 package struct Safety: Sendable, Equatable {
@@ -24,7 +24,7 @@ package struct Safety: Sendable, Equatable {
     }
   }
 
-  /// Where the present keys are, as far as the state directory knows.
+  /// Where the current credentials are, as far as the state directory knows.
   package enum Keys: String, Sendable {
     case notHere = "not-here"
     case onlyHere = "only-here"
@@ -34,16 +34,16 @@ package struct Safety: Sendable, Equatable {
 
   package let snapshot: Moment
   package let offHosts: Moment
-  /// Whether the newest copy off the hosts has the keys; nil if none is known.
+  /// Whether the newest copy off the hosts has the credentials; nil if none is known.
   package let copyHasKeys: Bool?
-  /// Other machines and earlier programs leave no record here, so this is never `never`.
+  /// Other machines and earlier Kubewright versions leave no record here, so this is never `never`.
   package let backup: Moment
   package let keys: Keys
   private let hasCopyCommand: Bool
   private let folder: String
   private let now: Int64
 
-  /// `folder` is the state directory, which has told `backupTime` and `keys`.
+  /// `folder` is the state directory, the source of `backupTime` and `keys`.
   package init(
     _ hosts: [HostEvidence],
     hasCopyCommand: Bool,
@@ -64,7 +64,7 @@ package struct Safety: Sendable, Equatable {
       }
     }
     let absent: Moment = members.contains { $0.sample == nil } ? .unknown : .never
-    // The scripts of earlier versions leave no mark when they copy.
+    // The scripts of earlier versions leave no marker when they copy.
     let mayBeOld: Bool = members.contains {
       $0.sample?.snapshot != nil && $0.sample?.lastCopy == nil
     }

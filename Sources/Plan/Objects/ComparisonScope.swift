@@ -6,30 +6,30 @@ package import Releases
 import Spec
 package import Values
 
-/// What one comparison covers, and so what must be read for it.
+/// The objects that one comparison covers, which determine what must be read.
 package struct ComparisonScope: Sendable {
-  /// What happens to objects that an earlier run applied, and that the spec no longer has.
+  /// How to handle objects that an earlier run applied, and that the spec no longer has.
   package enum Pruning: Sendable {
-    /// Nobody keeps a list of them.
+    /// The objects are not tracked.
     case none
-    /// They stay, and a later run finds them.
+    /// The objects stay, and a later run finds them.
     case later
-    /// They are removed, except for these, and for those that `charts` still need.
+    /// The objects are removed, except for the listed objects and any that `charts` still need.
     case now(except: [APIObject], charts: [Release] = [])
   }
 
   var wanted: [Stage: [APIObject]]
   /// The identities to compare; nil for all.
   var only: Set<String>?
-  /// These neither change nor go.
+  /// The objects that are neither changed nor removed.
   var held: Set<String> = []
-  /// In these, operators keep their fields.
+  /// The objects in which operators keep their fields.
   var settled: Set<String> = []
   var hooks: [APIObject] = []
   package let pruning: Pruning
   var handedOver: [ChartSpec] = []
   let method: ApplyMethod
-  /// That of the spec: an older API server may not know all fields yet.
+  /// The spec's minor; an older API server may not know all fields yet.
   package var minor: Minor?
   var runs = JobRuns(parent: nil)
   /// The kinds that may have objects to remove.
@@ -48,7 +48,7 @@ package struct ComparisonScope: Sendable {
 
   package var apiVersions: Set<String> { Set(all.filter(isCompared).map(\.apiVersion)) }
 
-  /// Adds the ApplySet's ConfigMap, and what the live one records.
+  /// Adds the ApplySet's ConfigMap and the records in the live ConfigMap.
   package func withParent(_ present: JSONValue?) -> Self {
     var scope: Self = self
     scope.wanted[.objects, default: []].insert(

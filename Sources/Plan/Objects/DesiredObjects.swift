@@ -22,7 +22,7 @@ package struct DesiredObjects: Sendable {
   package var minor: Minor?
   /// Whether our own kube-proxies replace those of kubeadm.
   package var replacesProxy = false
-  /// Whether only releases that change lose objects; no later run would find those.
+  /// Whether only changing releases are pruned; no later run would find their obsolete objects.
   var keepsOthers = false
   package var sharedKeys = SharedKeys()
   /// The only CAs that extension API servers may trust; nil if others may stay.
@@ -118,7 +118,7 @@ package struct DesiredObjects: Sendable {
     return lines
   }
 
-  /// Adds what goes when a hook replaces its previous run.
+  /// Adds the data that is lost when a hook replaces its previous run.
   package func addingHookLosses(to lines: [ObjectChange], from data: StoredData) throws(StoredData
     .Question) -> [ObjectChange]
   {

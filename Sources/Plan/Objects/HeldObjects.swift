@@ -42,7 +42,7 @@ package struct HeldObjects: Sendable {
     )
   }
 
-  /// Returns the titles of what it has added, the charts first.
+  /// Returns the titles of the newly held charts and objects, charts first.
   private mutating func hold(in order: ChartOrder, where isHeld: (APIObject) -> Bool) -> [String] {
     var objects: [APIObject] = order.objects.filter(isHeld)
     var charts: [String] = []

@@ -92,7 +92,7 @@ extension ObjectChange {
     return change
   }
 
-  /// Stands for the changes of a chart or a Job that only the next plan can know.
+  /// A placeholder for the changes of a chart or a Job that only the next plan can know.
   static func unknown(_ name: String) -> Self {
     var change = ObjectChange(
       action: .update,
@@ -122,7 +122,7 @@ extension ObjectChange {
     return change
   }
 
-  /// Whether it runs, replaces and destroys no more than the plan has shown.
+  /// Whether the change runs, replaces and destroys no more than the plan has shown.
   /// - Throws: `Failure` (`step`) if it does, and the plan had seen the cluster.
   package func isCovered(by shown: ObjectChange?, isBlind: Bool) throws -> Bool {
     guard let shown else { return false }

@@ -40,9 +40,9 @@ package struct ObjectComparison: Sendable {
   private var sharedClaims: Set<String> = []
   package private(set) var warnings: [String] = []
   package private(set) var chartRemoval = ChartRemoval()
-  /// The objects that the API server does not take, with the reason.
+  /// The objects that the API server rejects, with the reason.
   private(set) var rejected: [(object: APIObject, stage: Stage, failure: Failure)] = []
-  /// The pending objects that it rejects until their predecessors are deleted.
+  /// The pending objects that the API server rejects until their predecessors are deleted.
   private(set) var needingRoom: [(object: APIObject, failure: Failure)] = []
   /// Whether all faults are kinds that the cluster does not have yet.
   package private(set) var lacksKinds = true
@@ -67,7 +67,7 @@ package struct ObjectComparison: Sendable {
     }
   }
 
-  /// `outcomes` has one for each of the scope's objects.
+  /// `outcomes` has one entry for each of the scope's objects.
   ///
   /// `tooNew` has those of `schemaErrors` that an API server older than the spec has rejected.
   package init(
@@ -142,7 +142,7 @@ package struct ObjectComparison: Sendable {
     }
   }
 
-  /// Adds the changes, and the refusals whose cause this run does not remove first.
+  /// Adds the changes, and the rejections whose cause this run does not remove first.
   private mutating func add(
     _ outcomes: [ObjectDryRun.Outcome],
     in stages: [Stage],

@@ -6,12 +6,12 @@ import Planner
 import Resources
 package import Values
 
-/// Which dry runs one object needs, and what their results say about applying it.
+/// Chooses the dry runs for one object and interprets their results.
 package struct ObjectDryRun: Sendable {
   package enum Outcome: Sendable {
     case unchanged
     case pending(ObjectComparison.Pending)
-    /// The API server rejects it now. `pending` applies if the run removes the cause first.
+    /// The API server rejects the object now. `pending` applies if the run removes the cause first.
     case refused(ApplyResult.Rejection, Failure, pending: ObjectComparison.Pending)
     /// The cluster does not have its kind.
     case unknownKind(APIObject)
@@ -25,7 +25,7 @@ package struct ObjectDryRun: Sendable {
   }
 
   var object: APIObject
-  /// The object without the ignored fields of the live one, whose values no plan may show.
+  /// The object without the ignored fields of the live object, whose values no plan may show.
   var rendered: APIObject?
   let resource: APIResources.Entry
   /// nil if the API server has no dry runs.
@@ -37,7 +37,8 @@ package struct ObjectDryRun: Sendable {
   /// The live object.
   var present: JSONValue?
 
-  /// It exists in every cluster, and has no quotas or policies unless somebody adds them.
+  /// A namespace that exists in every cluster and has no quotas or policies unless somebody adds
+  /// them.
   private static let spareNamespace = "kube-public"
 
   package var path: String { resource.path(name: object.name, namespace: object.namespace) }
@@ -62,7 +63,7 @@ package struct ObjectDryRun: Sendable {
     return Request(object: object, path: path, present: present, method: method)
   }
 
-  /// Returns the dry run of a creation, if that tells more about a refusal of `request`.
+  /// Returns a dry-run creation, if that would reveal more about why `request` was rejected.
   package func creation(after result: ApplyResult?) -> Request? {
     guard case .refused(let refusal)? = result else { return nil }
     // The API server validates nothing in a namespace that this run has yet to create.
@@ -70,7 +71,7 @@ package struct ObjectDryRun: Sendable {
     return refusal.isInvalid && present != nil ? creation(in: object.namespace) : nil
   }
 
-  /// Judges the results of `request` and `creation`; each is nil without that dry run.
+  /// Evaluates the results of `request` and `creation`; each is nil without that dry run.
   package func outcome(_ result: ApplyResult?, creation: ApplyResult?) -> Outcome {
     guard let result else { return hasRun ? .unchanged : untried() }
     var other: ApplyResult.Rejection?
@@ -82,7 +83,7 @@ package struct ObjectDryRun: Sendable {
       return refused(other)
     case .refused(let refusal) where refusal.mayPass || refusal.isUntriable:
       return untried()
-    // Admission also judges objects that do not change.
+    // Admission also checks objects that do not change.
     case .refused where isUnchanged: return untried()
     case .refused(let refusal) where refusal.isInvalid && present != nil:
       return refusedUpdate(refusal, creation: other)
@@ -145,7 +146,7 @@ package struct ObjectDryRun: Sendable {
     return refused(refusal, remedy: remedy(changing: refusal.field ?? ""))
   }
 
-  /// Names the way that keeps the data first.
+  /// Returns the remedy, starting with the option that keeps the data.
   private func remedy(changing field: String) -> String {
     if field.hasPrefix("status.storedVersions") {
       let versions: [JSONValue] = object.content["spec"]?["versions"]?.array ?? []

@@ -14,10 +14,10 @@ package import Values
 
 /// Derives the desired objects and nodes from the spec, the hosts, and a few answers of the API.
 package struct SpecObjects: Sendable {
-  /// What the API has said.
+  /// The values read from the API.
   ///
-  /// `networks` has those of the default ServiceCIDR, if it was read. `minor` is nil if the API has
-  /// that of the spec.
+  /// `networks` has the networks of the default ServiceCIDR, if it was read. `minor` is nil if the
+  /// API runs the spec's minor.
   package typealias Live = (
     hasForeignDNS: Bool, nodesWithRights: [String], networks: [CIDR]?, minor: Minor?
   )
@@ -59,7 +59,7 @@ package struct SpecObjects: Sendable {
     let kubelet = ResourceID(kind: Unit.kind, name: "kubelet.service")
     retiring = hosts.filter { $0.changes.contains { $0.id == kubelet && $0.action == .remove } }
       .map(\.host)
-    // A host that is left out still needs kubeadm's. On EKS, kube-proxy belongs to AWS.
+    // A skipped host still needs kubeadm's kube-proxy. On EKS, kube-proxy belongs to AWS.
     hasOwnProxies =
       cluster.manages(.addons) && skipped.isEmpty && cluster.network.proxyMode != .none
       && facts.values.contains { $0.paths.contains(where: Probe.kubeadmFiles.contains) }
@@ -95,8 +95,8 @@ package struct SpecObjects: Sendable {
   package func desired(_ releases: [Release], beside manifests: [APIObject]?, _ live: Live) throws
     -> DesiredObjects
   {
-    // Our own DNS stays beside another: somebody may have made its service again, without our
-    // label.
+    // Kubewright's DNS is kept even if another DNS is detected: its service may have been recreated
+    // without our label.
     let others =
       live.hasForeignDNS ? try wanted(manifests, hasForeignDNS: false).values.flatMap(\.self) : []
     let wanted = try wanted(

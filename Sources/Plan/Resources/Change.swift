@@ -36,9 +36,9 @@ package struct Change: Sendable, Equatable, Encodable {
   package var reason: String
   /// The state with which a service would not start after this change.
   package var staleState: StaleState?
-  /// Statements that come before the change, and can run twice.
+  /// Idempotent statements that run before the change.
   package var preparation: String = ""
-  /// Whether a kubelet gets a limit of pods with which it may reject those that it has.
+  /// Whether a kubelet gets a pod limit that may make it reject its current pods.
   package var changesPodLimit: Bool = false
   /// Whether the service starts after the run has discarded the state of its node.
   package var isRebuild: Bool = false

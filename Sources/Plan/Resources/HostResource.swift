@@ -24,9 +24,10 @@ package protocol HostResource: Sendable {
   ///
   /// If they fail, they print a message on standard error and `return 1`.
   func converge(_ change: Change, in context: ApplyContext) -> String
-  /// What `reset` needs to know besides the id, as `key=value` without secrets.
+  /// The fields that `reset` needs besides the id, as `key=value` without secrets.
   var manifestFields: [String] { get }
-  /// What the host records before Kubewright first changes it, so that `reset` can restore it.
+  /// The state that the host records before Kubewright first changes the resource, so that `reset`
+  /// can restore it.
   var prior: PriorState { get }
   /// Returns shell statements that undo `converge`; they succeed if nothing is left to remove.
   static func removal(of entry: ManifestEntry) -> String
@@ -62,7 +63,7 @@ package enum PriorState: Sendable, Equatable {
   case mask(String)
 }
 
-/// What `HostResource.change` may use besides the observation.
+/// The inputs of `HostResource.change` besides the observation.
 package struct PlanContext: Sendable {
   /// The earlier resources that this plan changes.
   var changed: Set<ResourceID>
@@ -72,7 +73,7 @@ package struct PlanContext: Sendable {
   var entry: ManifestEntry?
 }
 
-/// What `HostResource.converge` may use besides the change.
+/// The inputs of `HostResource.converge` besides the change.
 package struct ApplyContext: Sendable {
   /// All packages that the script installs, by batch.
   var packages: [String: [String]]

@@ -17,9 +17,9 @@ package struct Manifest: Sendable, Equatable {
   /// Returns the first line: the format, its version and the name of the cluster.
   package static func header(cluster: String) -> String { "\(format) \(Token.encode(cluster))" }
 
-  /// Every program refuses hosts whose manifest has another number.
+  /// Every Kubewright version refuses hosts whose manifest has another number.
   ///
-  /// A higher one keeps older programs away from hosts with files or settings that they must not
+  /// A higher number keeps older versions away from hosts with files or settings that they must not
   /// remove. A new kind of resource does that without it.
   private static let format = "kubewright-manifest 1"
 

@@ -8,7 +8,7 @@ package enum EngineEvent: Sendable {
   /// A phase without changes: `connect and probe`, `observe`, …
   case phase(String)
   case hostDone(phase: String, host: String)
-  /// A plan that runs without a question, and that the user has not seen yet.
+  /// A plan that runs without a confirmation prompt, and that the user has not seen yet.
   case follows(ClusterPlan)
   /// `steps` is how many `stepDone` follow on hosts.
   case stageBegan(Stage, hosts: [String], steps: Int)
@@ -17,11 +17,11 @@ package enum EngineEvent: Sendable {
   case removalBegan(steps: Int)
   case transferring(TransferProgress)
   case uploadDone(host: String, name: String)
-  /// What a host does until its next `stepDone` or `stepFailed`: `installing iptables (apt)`.
+  /// A host's activity until its next `stepDone` or `stepFailed`: `installing iptables (apt)`.
   case stepBegan(host: String, activity: String)
   case stepDone(host: String, step: String)
   case stepFailed(host: String, step: String, message: String)
-  /// A gate waits until `what` is true; `detail` says why it is not yet.
+  /// A health check waits until `what` is true; `detail` says why it is not yet.
   case waiting(what: String, detail: String)
   case gatePassed(String)
   case note(String)

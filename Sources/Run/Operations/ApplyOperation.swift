@@ -21,16 +21,17 @@ package struct ApplyOperation: Sendable {
     case applied(ClusterPlan, checks: [Check], LeftOut)
   }
 
-  /// What the plans of a run pass on to the next one.
+  /// The state that each plan of a run passes to the next plan.
   private struct RunProgress {
     var earlier: [ClusterPlan] = []
     /// The previous addresses of the hosts that have moved.
     var moved: [String: IPAddress] = [:]
     var failedWorkers: [String: Failure] = [:]
-    /// Why the run goes on without manifests and charts.
+    /// Why the run continues without manifests and charts.
     var failedApplications: [Failure] = []
     var readyPods: Replicas?
-    /// Only the first plan gets these; the state directory lists the rebuilds that it leaves over.
+    /// The workers that the first plan rebuilds; the state directory lists the rebuilds that it
+    /// leaves over.
     var rebuilds: [String] = []
   }
 
@@ -63,7 +64,7 @@ package struct ApplyOperation: Sendable {
     }
   }
 
-  /// Observes, decides and acts, and then does what the plan says follows it.
+  /// Observes, plans and applies, and then runs the follow-up that the plan names.
   private func run(_ previous: RunProgress) async throws -> Outcome {
     var progress: RunProgress = previous
     let earlier: [ClusterPlan] = progress.earlier
@@ -161,7 +162,7 @@ package struct ApplyOperation: Sendable {
   /// A rotation makes one comparison after all its phases, and a restore after its last plan.
   private var compares: Bool { scope == .everything && intent != .startRestored }
 
-  /// Returns how the run goes on without the applications or the workers that have failed.
+  /// Returns how the run continues without the applications or the workers that have failed.
   /// - Throws: `error` if it cannot.
   private func progress(
     after error: any Error,
@@ -199,7 +200,8 @@ package struct ApplyOperation: Sendable {
     return progress
   }
 
-  /// A renewal applies no edit of the spec, so it answers only for the pods that it has found ready.
+  /// A renewal applies no edit of the spec, so it is responsible only for the pods that it has
+  /// found ready.
   private func leftovers(
     _ comparison: FinalComparison,
     _ observedState: ObservedState,

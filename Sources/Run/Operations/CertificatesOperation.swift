@@ -22,7 +22,8 @@ package struct CertificateStatus: Codable, Sendable {
   package var daysLeft: Int
   /// The number of days after which `up` renews it, less than zero if that is overdue; nil for CAs.
   package var daysToRenewal: Int?
-  /// Whether commands use a new one in its place, so that only earlier kubeconfigs depend on it.
+  /// Whether commands use a new certificate in its place, so that only earlier kubeconfigs depend
+  /// on it.
   package var isSuperseded: Bool = false
 
   private enum CodingKeys: String, CodingKey {
@@ -37,7 +38,7 @@ package struct CertificateStatus: Codable, Sendable {
     return Int((seconds / 86_400).rounded(.up))
   }
 
-  /// Whether `up` renews it next time, or a CA should be replaced.
+  /// Whether `up` renews the certificate next time, or a CA should be replaced.
   package var isDue: Bool {
     daysToRenewal.map { $0 <= 0 } ?? (daysLeft < AuthorityName.leastDays)
   }
@@ -50,7 +51,7 @@ package struct CertificateStatus: Codable, Sendable {
 }
 
 extension [CertificateStatus] {
-  /// Returns those that are due; `renewal` is the remedy for all but the CAs.
+  /// Returns the certificates that are due; `renewal` is the remedy for all but the CAs.
   func expiries(renewal: String) -> [Expiry] {
     let due = filter(\.isDue).sorted { $0.daysLeft < $1.daysLeft }
     var groups: [([CertificateStatus], String)] =
@@ -80,7 +81,7 @@ extension [CertificateStatus] {
   }
 }
 
-/// Lists the certificates in the state directory, and renews them before it is time.
+/// Lists the certificates in the state directory, and renews them early.
 package struct CertificatesOperation: Sendable {
   private let session: ClusterSession
 

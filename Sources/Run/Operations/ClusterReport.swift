@@ -5,7 +5,7 @@ package import Verify
 
 /// The state of a cluster at one time, for `kubewright report`.
 package struct ClusterReport: Sendable {
-  /// Hosts that do the same, and what they connect to.
+  /// Hosts with the same function, and their connection to the next group.
   package struct Group: Sendable {
     package var title: String
     /// Names of hosts, or of what Kubewright does not manage.
@@ -29,9 +29,9 @@ package struct ClusterReport: Sendable {
     package var hosts: [String] = []
     /// The number of changes on hosts.
     package var changes = 0
-    /// The units that it has started, restarted, reloaded or removed.
+    /// The units that the command has started, restarted, reloaded or removed.
     package var units: Set<String> = []
-    /// The API objects that it has changed.
+    /// The API objects that the command has changed.
     package var objects: [String] = []
     package var removedHosts: [String] = []
     /// The releases before and after an upgrade.
@@ -56,7 +56,7 @@ package struct ClusterReport: Sendable {
   package var releaseNotes: [String] = []
   package var findings: [Finding] = []
 
-  /// What somebody should look at.
+  /// The problems that need attention.
   package var problems: [String] {
     findings.map(\.title)
       + (difference == nil ? [] : ["The cluster differs from its spec."])

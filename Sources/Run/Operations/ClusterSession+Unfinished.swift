@@ -8,7 +8,7 @@ import Planner
 import Spec
 import Values
 
-/// Reads which operations have not come to their end, and whether one is running.
+/// Reads which operations have not finished, and whether one is running.
 extension ClusterSession {
   func unfinishedOperations() throws -> [UnfinishedOperation] {
     let record: StateRecord = try state.read()
@@ -22,7 +22,7 @@ extension ClusterSession {
         }
       found.append(.restore(command: restore.source.command, progress))
     } else if record.etcd.phase == .restoring {
-      // Earlier programs did not record the source.
+      // Earlier Kubewright versions did not record the source.
       found.append(.restore(command: "kubewright restore SAME-ARGUMENTS", .stopped))
     }
     if record.recovery != nil {
@@ -53,7 +53,7 @@ extension ClusterSession {
     return found + [.reboot(command: reboot.request.command, pending: pending, booting: booting)]
   }
 
-  /// Returns what earlier runs have left over, and what is still so; nothing if the API does not tell.
+  /// Returns the leftovers of earlier runs that still exist; none if the API does not answer.
   func leftovers(withHosts: Bool) async -> [Failure] {
     guard (try? state.read())?.hasLeftovers == true,
       let clients = try? await stateReader.recordedControlPlane().clients

@@ -100,7 +100,7 @@ package struct ClusterSession: Sendable {
     }
   }
 
-  /// Returns a session whose runs go on although these workloads or findings get worse.
+  /// Returns a session whose runs continue even if these workloads or findings regress.
   package func tolerating(_ names: [String]) -> Self {
     var session: Self = self
     session.stateReader.tolerated = Set(names)

@@ -14,8 +14,8 @@ package struct HostStatus: Encodable, Sendable {
   package var roles: [String]
   /// The state of each unit (`active`, `failed`, …); empty if the host does not answer.
   ///
-  /// Of an etcd that is full, nearly full, or of another cluster, it says so. The service that makes
-  /// snapshots of etcd is listed only if it failed.
+  /// etcd's state also shows if it is full, nearly full, or in another cluster. The service that
+  /// makes snapshots of etcd is listed only if it failed.
   package var units: [String: String]
   package var node: NodeStatus?
   /// Why the host does not answer.
@@ -26,12 +26,13 @@ package struct HostStatus: Encodable, Sendable {
   /// When its newest snapshot of etcd was made, in seconds since 1970; 0 if it has none, and nil
   /// if the host keeps no snapshots.
   package var snapshotTime: Int64?
-  /// Its own, and those of the cluster as a whole.
+  /// The findings of the host and of the cluster as a whole.
   package var findings: [Finding] = []
-  /// That of the cluster, and so the same for all hosts; nil on EKS, and without a cluster.
+  /// The cluster's backup status, which is the same for all hosts; nil on EKS, and without a
+  /// cluster.
   package var safety: Safety?
 
-  /// What `status` could not check in the cluster, and so the same for all hosts.
+  /// The cluster checks that `status` could not run, which are the same for all hosts.
   package var unchecked: [String]?
 
   /// Says that the host needs a reboot, and why.
@@ -44,7 +45,7 @@ package struct HostStatus: Encodable, Sendable {
   /// Whether any service of Kubernetes or etcd runs; a container runtime may serve others.
   package var runsKubernetes: Bool { HostService.all().contains { units[$0.unit] == "active" } }
 
-  /// What does not work there; nil if everything does.
+  /// The host's problem; nil if everything works.
   package var problem: String? {
     if let fault { return fault }
     if let own = findings.first(where: { $0.host == name && $0.severity == .broken }) {

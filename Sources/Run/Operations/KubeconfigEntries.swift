@@ -81,7 +81,7 @@ struct KubeconfigEntries {
     cluster["extensions"]?.items.first { $0["name"]?.text == mark }?["extension"]?["state"]?.text
   }
 
-  /// There are two while a CA is being replaced.
+  /// Returns the cluster's CAs; there are two while a CA is being replaced.
   private static func authorities(of cluster: YAMLNode) -> Set<Substring> {
     let data = Data(base64Encoded: cluster["certificate-authority-data"]?.text ?? "") ?? Data()
     let text = String(decoding: data, as: UTF8.self).filter { !$0.isWhitespace }

@@ -93,7 +93,7 @@ package struct KubeconfigFile: Sendable {
     return KubeconfigEntries.marked(cluster, state: state)
   }
 
-  /// The path without symbolic links, so that a link stays one; unchanged if it does not exist.
+  /// The path without symbolic links, so that a link stays a link; unchanged if it does not exist.
   private static func resolved(_ path: String) -> String {
     let target = realpath(path, nil)
     defer { free(target) }

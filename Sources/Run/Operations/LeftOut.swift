@@ -5,18 +5,19 @@ import Planner
 import Spec
 package import Values
 
-/// What does not match the spec after a run: it has left it out, or found it so at its end.
+/// The parts that do not match the spec after a run, because the run skipped them or found them
+/// different at its end.
 package struct LeftOut: Sendable {
-  /// The failure of each.
+  /// The failure of each skipped part.
   package let reasons: [String]
   /// The hosts that have no node.
   let absent: [String]
-  /// Those that stay as they were.
+  /// The hosts that stay unchanged.
   let unchanged: [String]
   /// The failures of the hosts, by name.
   var failures: [String: Failure] = [:]
   var hasObjects = false
-  /// What the final comparison has found.
+  /// The differences that the final comparison found.
   package var leftovers: [Failure] = []
   /// Whether one of the hosts answers, so that a diagnosis can say more.
   package var hasFailedHosts = false

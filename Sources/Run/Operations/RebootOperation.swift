@@ -24,7 +24,7 @@ package struct RebootOperation: Sendable {
       let found = try await RebootObserver(session.stateReader, request).observe(timeout: timeout)
       let plan = try Planner.plan(request, found.observedState)
       guard try await agrees(plan) else { return LeftOut(leftovers: []) }
-      // The command of `upgrade.between` needs it, and shared state has none.
+      // The command of `upgrade.between` needs a kubeconfig, and shared state has none.
       if session.cluster.manages(.keys), plan.steps.contains(where: { !$0.hosts.isEmpty }) {
         let kubeconfig = try await session.stateReader.recordedControlPlane().kubeconfig()
         try session.state.write(kubeconfig.reveal(), to: "admin.conf")

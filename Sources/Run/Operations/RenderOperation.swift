@@ -108,7 +108,7 @@ package struct RenderOperation: Sendable {
     try write(bytes, to: "hosts/\(host)/\(name)", mode: mode)
   }
 
-  /// The same for a path below the output directory.
+  /// Writes a file at a path below the output directory.
   package func write(_ bytes: [UInt8], to name: String, mode: FileMode) throws -> String {
     let path = "\(folder)/\(name)"
     let parent = String(path[..<(path.lastIndex(of: "/") ?? path.endIndex)])

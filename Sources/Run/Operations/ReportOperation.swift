@@ -67,7 +67,7 @@ package struct ReportOperation: Sendable {
     ]
   }
 
-  /// What `up` would change, or why it refuses; nil if nothing.
+  /// Returns the changes that `up` would make, or why it refuses; nil if there are none.
   private func difference() async throws -> String? {
     do {
       let plan = try await session.stateReader.plan()

@@ -9,7 +9,8 @@ package import Spec
 import Transport
 package import Values
 
-/// What is wrong with the files that a spec names, as far as it shows without hosts and downloads.
+/// The problems with the files that a spec names, as far as they can be found without hosts or
+/// downloads.
 package struct SpecFiles: Sendable {
   package private(set) var faults: [Failure] = []
   package private(set) var warnings: [String] = []
@@ -61,7 +62,7 @@ package struct SpecFiles: Sendable {
       if named.contains(where: { $0.path == cluster.audit.policyFile }) {
         warnings += try files.checkAuditPolicy(of: cluster)
       }
-      // It is no error, because some proxies take a token as the user's name.
+      // This is not an error, because some proxies take a token as the user's name.
       if let path = cluster.network.httpProxy?.login?.passwordFile,
         named.contains(where: { $0.path == path }),
         UserText.string(try files.bytes(of: path)).allSatisfy(\.isNewline)

@@ -115,7 +115,7 @@ package struct StatusOperation: Sendable {
     return ReleaseStatus(version, newestPatch: newest)
   }
 
-  /// To a directory from before a rotation or a recovery, all servers look broken.
+  /// With a state directory from before a rotation or a recovery, all servers look broken.
   private func outdatedKeys(_ hosts: [HostEvidence]) async throws -> Failure? {
     guard session.state.hasAuthorities,
       let keys = try? await session.stateReader.store.load(cluster: session.cluster).bundle

@@ -18,10 +18,10 @@ package struct UserDataOperation: Sendable {
 
   /// Returns the user data of each host of the spec, without contacting the hosts.
   ///
-  /// `program` is the URL from which instances fetch Kubewright, or its path in their image; nil if a
-  /// mirror of the spec has it. `facts` are used if the state directory has none of a host.
+  /// `program` is the URL from which instances fetch Kubewright, or its path in their image; nil if
+  /// a mirror of the spec has it. `facts` are used if the state directory has none of a host.
   ///
-  /// - Throws: `Failure` if instances would have no place to fetch it from, if the static program is
+  /// - Throws: `Failure` if instances would have no place to fetch it from, if the static binary is
   ///   missing here, or if their kubelets would be newer than the cluster.
   package func run(
     _ program: String?,

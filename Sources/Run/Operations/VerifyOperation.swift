@@ -21,7 +21,7 @@ package struct VerifyOperation: Sendable {
     self.timeout = timeout ?? session.minimumTimeout.limit(Verifier.defaultTimeout)
   }
 
-  /// Compares the running programs and the files of all hosts with the CIS benchmark.
+  /// Compares the running components and the files of all hosts with the CIS benchmark.
   package func cisChecks() async throws -> [CISCheck] {
     await session.events(.phase("read the settings of the hosts"))
     return try await CISCheck.all(of: session.cluster, session.fleet)
@@ -87,7 +87,7 @@ package struct VerifyOperation: Sendable {
   private func record(_ checks: [Check], hosts: [String: String], skipped: Set<String>) {
     let failed: [Check] = checks.filter { !$0.passed }
     guard !failed.isEmpty else {
-      // Checks without a host prove nothing about it.
+      // Checks that skipped a host prove nothing about that host.
       guard session.state.failedChecks?.host.map(skipped.contains) != true else { return }
       return session.state.record(failedChecks: nil)
     }

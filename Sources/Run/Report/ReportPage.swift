@@ -62,7 +62,7 @@ package struct ReportPage {
     return ["<section>", "<h2>Backups</h2>", "<p>\(prose(safety.text))</p>", "</section>"]
   }
 
-  // MARK: What talks to what
+  // MARK: Connections
 
   private var map: [String] {
     let broken = Set(report.hosts.filter { $0.problem != nil }.map(\.name))

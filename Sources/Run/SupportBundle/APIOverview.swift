@@ -2,7 +2,8 @@
 
 import Values
 
-/// What a support bundle keeps of API objects: their state, and never their spec or annotations.
+/// The parts of API objects that a support bundle keeps: their state, and never their spec or
+/// annotations.
 enum APIOverview: String, CaseIterable {
   case nodes
   case pods = "kube-system-pods"

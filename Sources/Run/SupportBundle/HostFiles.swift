@@ -4,7 +4,7 @@ import Values
 
 /// The script that reads logs and the state of a host, and the files in its output.
 struct HostFiles: Sendable {
-  /// It is random, so that no line of a log can begin a file.
+  /// The boundary is random, so that no line of a log can begin a file.
   private let boundary = "kubewright-file-\(UInt64.random(in: .min ... .max))"
   private let units: [String]
   private let range: LogRange

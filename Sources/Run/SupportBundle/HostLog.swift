@@ -16,7 +16,7 @@ package struct HostLog: Sendable {
   /// The exit code of logs.sh for a unit that has neither a file nor a log.
   private static let unknownUnit: Int32 = 64
 
-  /// `name` is a unit, or the program of one of the cluster's services.
+  /// `name` is a unit, or the binary name of one of the cluster's services.
   /// - Throws: `Failure` (`invalidInput`) if the spec has no such host.
   package init(of name: String, on host: String, _ session: ClusterSession) throws {
     try session.requireHosts([host])

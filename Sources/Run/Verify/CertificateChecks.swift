@@ -15,7 +15,7 @@ import Foundation
 struct CertificateChecks: Sendable {
   let cluster: ClusterSpec
   let clients: ClusterClients
-  /// What the state directory holds.
+  /// The credentials in the state directory.
   let pki: PKIBundle
   let retries: RetryWindow
 

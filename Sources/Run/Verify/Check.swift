@@ -32,7 +32,7 @@ package struct Check: Sendable, Equatable, Codable {
 
   /// Returns a message of a pod or a kubelet as one line of a readable length.
   ///
-  /// It keeps both ends, because programs put the subject first and the cause last.
+  /// It keeps both ends, because error messages put the subject first and the cause last.
   static func brief(_ message: some StringProtocol) -> String {
     let line = String(message).split(whereSeparator: \.isWhitespace).joined(separator: " ")
     return TerminalText.escape(line.count <= 240 ? line : "\(line.prefix(80))…\(line.suffix(159))")

@@ -25,7 +25,7 @@ struct IngressCheck: Sendable {
 
   private var server: ExposedServer { ExposedServer(pods: pods, name: "routed") }
 
-  /// No name server knows it (RFC 6761), and no other route has it.
+  /// A host name that no name server resolves (RFC 6761) and no other route uses.
   private var hostName: String { "\(pods.namespace).invalid" }
 
   func run() async throws -> Check {

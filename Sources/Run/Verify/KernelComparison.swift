@@ -9,7 +9,7 @@ struct Kernel: Equatable {
   /// The random ID that it got when it started; nil if unknown.
   var bootID: String?
 
-  /// Prints both in a pod; old releases of gVisor have no boot ID.
+  /// Prints the release and the boot ID in a pod; old releases of gVisor have no boot ID.
   static let script =
     "echo kernel: $(/bin/busybox uname -r) "
     + "$(/bin/busybox cat /proc/sys/kernel/random/boot_id 2>/dev/null)"

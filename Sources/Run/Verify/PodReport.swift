@@ -34,7 +34,7 @@ struct PodReport {
     /// The node at the other end.
     var node: String? { if case .pod(let node) = self { node } else { nil } }
 
-    /// Whether it is asked for each IP family.
+    /// Whether the test runs for each IP family.
     var isOfFamily: Bool {
       switch self {
       case .pod, .service: true
@@ -70,7 +70,7 @@ struct PodReport {
     var text: String { Check.brief(words.joined(separator: " ")) }
   }
 
-  /// What lines begin with: nothing for the first IP family, and a word for the second.
+  /// The line prefixes: nothing for the first IP family, and a word for the second.
   static let marks = ["", "second "]
 
   private var lines: [[String]]
@@ -145,7 +145,7 @@ struct PodReport {
           bad: "no answer (firewalls between workers must allow \(tunnel.joined(separator: ", ")))"
         )
       case .pod(let node): check("pod", "\(source) to pod on \(node)")
-      // `SourceAddressCheck` judges these together.
+      // `SourceAddressCheck` evaluates these results together.
       case .source, .addresses: nil
       case .service:
         check("service", "ClusterIP from \(source)", good: "answered by \(answer?.text ?? "")")

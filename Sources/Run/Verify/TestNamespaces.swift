@@ -9,7 +9,7 @@ struct TestNamespaces {
 
   private static let collection = "/api/v1/namespaces"
 
-  /// Deletes this one, and those that killed runs have left over an hour ago.
+  /// Deletes this run's namespace, and namespaces that killed runs have left over an hour ago.
   func remove(_ own: String) async throws {
     try await api.delete("\(Self.collection)/\(own)")
     let limit = Timestamp.now().advanced(bySeconds: -3600).description
@@ -36,7 +36,7 @@ struct TestNamespaces {
       && UInt32(name.trimmingPrefix(TestPods.namespacePrefix), radix: 16) != nil
   }
 
-  /// Ends a namespace that is empty; returns false if it is not yet.
+  /// Finalizes an empty namespace; returns false if it is not yet.
   ///
   /// Kubernetes would wait for the API that is down, in which no test has created anything.
   private func release(_ path: String) async throws -> Bool {

@@ -11,7 +11,7 @@ struct TestPod {
   var candidates: [String] = []
   var script: String
   var isHostNetwork = false
-  /// Whether it runs until it is deleted, instead of once.
+  /// Whether the pod runs until it is deleted, instead of once.
   var isServer = false
   var annotations: [String: String] = [:]
   var runtimeClass: String?

@@ -6,8 +6,8 @@ import Values
 
 /// The NetworkPolicy that admits the traffic of test pods in a cluster that denies by default.
 ///
-/// Cilium and Calico have such policies for all namespaces. The checks go on if the API server
-/// refuses this one, because most clusters do not need it.
+/// Cilium and Calico have such policies for all namespaces. The checks continue if the API server
+/// rejects this policy, because most clusters do not need it.
 struct TestTraffic {
   let pods: TestPods
 

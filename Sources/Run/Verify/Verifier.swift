@@ -17,10 +17,10 @@ package struct Verifier: Sendable {
   private let probe: Probing
   private let loadedImages: LoadedImages
 
-  /// Returns the present facts of those of the named nodes whose hosts answer.
+  /// Returns the present facts of the named nodes whose hosts answer.
   package typealias Probing = @Sendable ([String]) async throws -> [String: HostFacts]
 
-  /// Returns the images with busybox on those of the named nodes whose hosts answer.
+  /// Returns the images with busybox on the named nodes whose hosts answer.
   package typealias LoadedImages = @Sendable ([String]) async throws -> [String: Set<String>]
 
   /// The default time for a cluster that has just started to become ready.
@@ -71,7 +71,7 @@ package struct Verifier: Sendable {
     return try await checks + certificates + workloads
   }
 
-  /// None for a cluster of Amazon EKS, which keeps its keys.
+  /// Checks the certificates; none on Amazon EKS, which manages its own credentials.
   private func certificates(_ retries: RetryWindow) async throws -> [Check] {
     guard let pki = clients.pki else { return [] }
     return try await CertificateChecks(

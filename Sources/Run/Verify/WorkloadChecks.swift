@@ -31,7 +31,7 @@ struct WorkloadChecks: Sendable {
 
   /// The nodes whose pods a pod on the worker with this index tries to reach.
   ///
-  /// In a large cluster, each node tries ten, itself included, and as many try it.
+  /// In a large cluster, each node tries ten, itself included, and ten nodes try it.
   func peers(of index: Int) -> [HostSpec] {
     let most = 10
     guard workers.count > most else { return workers }
@@ -152,7 +152,8 @@ struct WorkloadChecks: Sendable {
   private func startServers(
     _ problems: inout [String: any Error]
   ) async throws -> [String: PerFamily<String>] {
-    // The servers try etcd, so that the wait for its silence overlaps with the start of the clients.
+    // The servers try etcd, so that the wait for the connection timeout overlaps with the start of
+    // the clients.
     var isolation = ClientScript()
     isolation.dial(guarded, after: cluster.network.apiServiceAddress, port: 443)
     let tests: String = guarded.isEmpty ? "" : "(\n\(isolation.text)) &\n"

@@ -64,7 +64,7 @@ private struct JSONReader {
     return true
   }
 
-  /// `step` is the index of the next key in `unwanted`, or nil beside that path.
+  /// `step` is the index of the next key in `unwanted`, or nil outside that path.
   private mutating func value(depth: Int, step: Int?) -> JSONValue? {
     guard depth <= Self.deepest else { return nil }
     skipSpace()
@@ -212,7 +212,7 @@ private struct JSONReader {
     return nil
   }
 
-  /// Reads what follows a backslash.
+  /// Reads the escape sequence after a backslash.
   private mutating func escape() -> Unicode.Scalar? {
     let kind = next
     position += 1

@@ -9,11 +9,12 @@ package enum JSONValue: Sendable {
   case null
   case bool(Bool)
   case number(Double)
-  /// A whole number that no `Double` holds; `integer(_:)` chooses the case.
+  /// An integer that a `Double` cannot represent exactly; `integer(_:)` chooses the case.
   case largeInteger(Int)
   case string(String)
   case array([JSONValue])
-  /// Files have the keys of `order` first, and then the others, sorted. Equality ignores the order.
+  /// An object that is written with the keys in `order` first, then the other keys sorted. Equality
+  /// ignores the order.
   case object([String: JSONValue], order: [String] = [])
 
   /// An object that keeps the order of its members; of two equal keys, the later value counts.

@@ -3,8 +3,8 @@
 extension JSONValue {
   /// This value as JSON in one line.
   ///
-  /// The keys are sorted, so equal values have equal texts. No slash is escaped, because API servers
-  /// read applied objects as YAML, which does not know that.
+  /// The keys are sorted, so equal values have equal texts. No slash is escaped, because API
+  /// servers read applied objects as YAML, which does not support that escape.
   package var encoded: [UInt8] {
     var writer = JSONWriter(layout: .canonical)
     writer.write(self, depth: 0)
@@ -28,7 +28,7 @@ extension JSONValue {
     return String(decoding: writer.text, as: UTF8.self) + "\n"
   }
 
-  /// The text of anything that has no parts, which YAML reads as the same value.
+  /// The JSON text of a scalar, which YAML reads as the same value.
   package var scalarText: String { String(decoding: encoded, as: UTF8.self) }
 }
 
@@ -80,7 +80,7 @@ private struct JSONWriter {
     text += repeatElement(UInt8(ascii: " "), count: 2 * depth)
   }
 
-  /// JSON has neither infinity nor NaN, and `parse` returns none.
+  /// Formats a finite number; JSON has no infinity or NaN, and `parse` never returns them.
   private static func digits(of value: Double) -> String {
     if let integer = Int(exactly: value) { return "\(integer)" }
     return value.isFinite ? "\(value)" : "null"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A document that another one can be laid over.
+/// A document that supports merge patches.
 package protocol Mergeable {
   associatedtype Key: Hashable
 

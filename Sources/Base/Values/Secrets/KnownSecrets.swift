@@ -18,7 +18,7 @@ struct KnownSecrets: Sendable {
   init(_ secrets: [Sensitive]) {
     for secret in Set(secrets) {
       let bytes = secret.reveal()
-      // Runs of spaces in a secret file are no secret.
+      // Runs of spaces in a secret file are not secret.
       let lines = bytes.split { $0 == 0x0A || $0 == 0x0D }.map { Array($0.drop { $0 <= 0x20 }) }
       for line in lines where lines.count == 1 || line.count >= 8 {
         for form in Set([line, Self.quoted(line), Self.percentEncoded(line)]) { add(form) }
@@ -51,12 +51,12 @@ struct KnownSecrets: Sendable {
     return found
   }
 
-  /// As in a string of JSON or Go.
+  /// Escapes the bytes as in a JSON or Go string.
   private static func quoted(_ bytes: [UInt8]) -> [UInt8] {
     bytes.flatMap { $0 == 0x22 || $0 == 0x5C ? [0x5C, $0] : [$0] }
   }
 
-  /// As in a URL.
+  /// Percent-encodes the bytes as in a URL.
   private static func percentEncoded(_ bytes: [UInt8]) -> [UInt8] {
     bytes.flatMap { byte in
       byte.isLetterOrDigit || "-._~".utf8.contains(byte)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Removes secrets from text: those that it is given, and what looks like one.
+/// Redacts known secrets from text, and anything that looks like a secret.
 package struct Redactor: Sendable {
   package static let mark = "[redacted]"
 

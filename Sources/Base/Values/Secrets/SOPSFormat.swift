@@ -2,7 +2,7 @@
 
 /// The format of a file that SOPS has encrypted, as `sops --input-type` names it.
 ///
-/// SOPS goes by a file's extension, but people save its output under any name.
+/// SOPS relies on a file's extension, but people save its output under any name.
 package enum SOPSFormat: String, Sendable, CaseIterable {
   case yaml
   case json
@@ -28,11 +28,12 @@ package enum SOPSFormat: String, Sendable, CaseIterable {
     ]
     guard let found = starts.first(where: { start in lines.contains { $0.hasPrefix(start.0) } })
     else { return nil }
-    // As YAML, JSON with a comma too many would open, and a password would become `data: …`.
+    // Parsed as YAML, JSON with an extra comma would decrypt, and a password would become
+    // `data: …`.
     self = found.0 == "{" && text.contains("\"sops\":") ? .json : found.1
   }
 
-  /// Returns the number of the first line with an encrypted value that nobody can decrypt.
+  /// Returns the number of the first line with an encrypted value that cannot be decrypted.
   ///
   /// A text may contain a whole encrypted file, as a ConfigMap does for its pods.
   package static func strayLine(in text: String) -> Int? {

@@ -4,9 +4,9 @@
 struct SecretShapes {
   private let text: [UInt8]
 
-  /// The ends of names whose values are always secret, in lower case.
+  /// The suffixes of names whose values are always secret, in lower case.
   private static let passwordNames = bytes("password passwd passphrase activation-code")
-  /// Those that also occur in sentences: `cannot get token: connection refused`.
+  /// Suffixes of secret names that also occur in sentences: `cannot get token: connection refused`.
   private static let tokenNames = bytes(
     "token secret authorization auth credential credentials signature key-data access_key "
       + "access-key accesskey secret_key secret-key secretkey api_key api-key apikey"
@@ -15,7 +15,7 @@ struct SecretShapes {
     passwordNames + tokenNames + bytes("_pass _pwd private_key privatekey licensekey license_key")
   /// The schemes of HTTP's header Authorization.
   private static let schemes = bytes("bearer basic")
-  /// The beginnings of JSON in base64 (JSON web tokens), of EKS tokens, and of age's keys.
+  /// The prefixes of JSON in base64 (JSON web tokens), of EKS tokens, and of age's keys.
   private static let prefixes = bytes("eyJ k8s-aws-v1. AGE-SECRET-KEY-")
 
   private static func bytes(_ words: String) -> [[UInt8]] {
@@ -30,7 +30,7 @@ struct SecretShapes {
     while start < text.count {
       let end = shapes.skip(from: start, while: isWordByte)
       guard end > start else {
-        // The letter of an escape such as \n is no part of the next word.
+        // The letter of an escape such as \n is not part of the next word.
         let isEscape = text[start] == 0x5C && "nrt\\".utf8.contains(shapes[start + 1])
         start += isEscape ? 2 : 1
         continue
@@ -45,7 +45,7 @@ struct SecretShapes {
     return found
   }
 
-  /// Whether a line of a configuration file has a login or a token.
+  /// Whether a line of a configuration file has a password or a token.
   ///
   /// Random text alone does not count, because certificates and public keys consist of it.
   static func hasCredential(_ line: [UInt8]) -> Bool {
@@ -65,7 +65,7 @@ struct SecretShapes {
     }
   }
 
-  /// A path, a variable, a switch or a sentence is no credential.
+  /// Whether the value is a credential rather than a path, a variable, a Boolean or a sentence.
   private func isCredential(from index: Int) -> Bool {
     var start: Int = skip(from: index) { $0 == 0x20 }
     let quote: UInt8? = self[start] == 0x22 || self[start] == 0x27 ? self[start] : nil
@@ -78,7 +78,7 @@ struct SecretShapes {
     return value[0] != 0x2F && !isVariable && !isSentence && !Self.ordinaryValues.contains(value)
   }
 
-  /// Switches, and what nsswitch.conf has after `passwd:`.
+  /// Boolean words, and the values of `passwd:` in nsswitch.conf.
   private static let ordinaryValues: [[UInt8]] = bytes(
     "true false none null required enabled files compat systemd ldap"
   )
@@ -120,7 +120,8 @@ struct SecretShapes {
       return [word]
     }
     guard word.count >= 32 else { return [] }
-    // Random bytes in base64. Digests have one case, and names and paths few capitals.
+    // Random bytes in base64. Digests use a single letter case, and names and paths have few
+    // capitals.
     return parts.filter { part in
       part.count >= 32 && part.count(where: \.isUppercaseLetter) * 6 >= part.count
         && part.count(where: \.isLowercaseLetter) * 6 >= part.count

@@ -20,7 +20,8 @@ package struct Sensitive: Sendable, Hashable, CustomStringConvertible, CustomDeb
   /// Returns the secret as text, for text formats such as PEM and YAML.
   package func revealText() -> String { String(decoding: bytes, as: UTF8.self) }
 
-  /// The same for all secrets, because a digest would let somebody guess a password.
+  /// A placeholder that is the same for all secrets, because a digest would let somebody guess a
+  /// password.
   package var description: String { "<secret>" }
   package var debugDescription: String { description }
   package var customMirror: Mirror { Mirror(self, children: []) }

@@ -56,7 +56,7 @@ struct BackupCommand: ConsoleCommand {
 
   private var isFolder: Bool { output.flatMap { PathKind(at: $0) } == .folder }
 
-  /// Returns the backups of a cluster beyond the `newest` and those that stay with it.
+  /// Returns the backups of a cluster that exceed the retention count, never `newest`.
   ///
   /// Only files with the names that this command gives them count.
   static func surplus(among files: [String], of cluster: String, newest: String, keep: Int)

@@ -46,7 +46,8 @@ struct ExecCommand: ConsoleCommand {
   @Option(name: .shortAndLong, help: "Print text or json.")
   var output: OutputFormat = .text
 
-  /// The parser allows only one list of arguments, and does not tell where `--` was.
+  /// The arguments after `--`; the parser allows only one argument list, and does not report where
+  /// `--` was.
   private var command: [String] { Array(CommandLine.arguments.drop { $0 != "--" }.dropFirst()) }
   private var names: [String] { words.dropLast(command.count) }
 

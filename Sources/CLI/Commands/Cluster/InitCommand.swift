@@ -133,7 +133,7 @@ struct InitCommand: ConsoleCommand {
     return version
   }
 
-  /// Returns the user's release, or else the newest patch of the proven one.
+  /// Returns the user's release, or else the newest patch of the conformance-tested release.
   private func newestVersion(_ console: Console) async throws -> KubernetesVersion {
     let known: KubernetesVersion = try version()
     guard release == nil else { return known }

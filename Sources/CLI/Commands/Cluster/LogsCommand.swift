@@ -45,7 +45,7 @@ struct LogsCommand: ConsoleCommand {
         }
       }
     } catch is CancellationError where follow {
-      // Ctrl-C is the usual end, and no run is left to continue.
+      // Ctrl-C is the normal way to stop following logs, and there is no run to resume.
       throw ExitCode(130)
     }
   }

@@ -60,7 +60,7 @@ struct MaintainCommand: ConsoleCommand {
         if await loop.hasErrors { throw ExitCode(1) }
         return
       } catch {
-        // Without a passphrase, only a person can bring the state.
+        // Without a passphrase, only an operator can provide the state.
         guard !once, !Task.isCancelled, secret != nil || served != nil else { throw error }
         await console.log("error: \(error)")
         try await Task.sleep(for: .seconds(10))

@@ -103,7 +103,7 @@ struct PlanCommand: AsyncParsableCommand {
         }
         plan.warnings += pool.lines + pool.notes.map(\.text)
       }
-      // A plan with changes may be what resolves the leftovers.
+      // A plan with changes may itself resolve the leftovers.
       let meetsDamage =
         plan.meetsDamage || detailedExitcode && plan.isEmpty && !plan.leftovers.isEmpty
       if !host.isEmpty { plan = plan.part(of: host) }

@@ -147,7 +147,8 @@ struct RestoreCommand: ConsoleCommand {
     }
   }
 
-  /// With `secret`, it shares the state again, so that the copies of new hosts have the keys too.
+  /// Restores the cluster and, with `secret`, shares the state again, so that the copies on new
+  /// hosts include the credentials.
   private func restore(
     _ input: RestoreInput,
     in folder: String? = nil,

@@ -47,7 +47,7 @@ struct SupportBundleCommand: ConsoleCommand {
         try await write(session, console)
       }
     } catch is Failure where !hasSession {
-      // If EKS cannot tell the release, only the plan is missing.
+      // If EKS cannot report the release, only the plan is missing.
       try await arguments.spec.session(console, needsRelease: false, addresses: .available) {
         try await write($0, console)
       }

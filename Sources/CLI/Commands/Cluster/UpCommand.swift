@@ -49,14 +49,14 @@ struct UpCommand: ConsoleCommand {
   func run(_ console: Console) async throws {
     let saved = try planFile.map { (file: $0, plan: try SavedPlan(file: $0)) }
     try await arguments.spec.session(console, showsWarnings: true, isUp: true) { session in
-      // A saved plan admits no machine, and an edit of the spec must reach the cluster first.
+      // A saved plan admits no new machines to open groups, and spec edits must be applied first.
       let pool: PoolOperation = arguments.spec.pool(session, console)
       var early: Result<Void, Incomplete>?
       if saved == nil, pool.isReady {
         do { early = .success(try await changeMembers(pool, console)) } catch let error
           where error is Failure || error is Failures
         {
-          // The plan that follows may be the repair.
+          // The plan that follows may fix this error.
           await console.say("warning: open groups must wait until the plan is applied: \(error)")
         } catch let error as Incomplete { early = .failure(error) }
       }

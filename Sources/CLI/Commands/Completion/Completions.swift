@@ -40,7 +40,7 @@ enum Completions {
     -> CompletionKind
   {
     .custom { (words: [String], index: Int, _: String) -> [String] in
-      // The parser's own prefix is that of the last word, even if the cursor is in another one.
+      // The parser's prefix comes from the last word, even if the cursor is in an earlier word.
       names(TypedLine(words, at: index), words.indices.contains(index) ? words[index] : "")
     }
   }

@@ -34,7 +34,7 @@ struct TypedLine {
     file ?? values.first { $0.hasSuffix(".yaml") || $0.hasSuffix(".yml") } ?? "cluster.yaml"
   }
 
-  /// Shells pass words as they were typed, with quotes and tildes.
+  /// Expands quotes and tildes, because shells pass words as they were typed.
   private static func expanded(_ word: String) -> String {
     if let quote = word.first, quote == "'" || quote == "\"" { return word.filter { $0 != quote } }
     let bare: String = word.replacing("\\ ", with: " ")

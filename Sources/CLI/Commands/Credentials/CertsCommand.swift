@@ -43,7 +43,7 @@ private struct CertsListCommand: ConsoleCommand {
 }
 
 extension CertificateStatus {
-  /// When `up` renews it, for the table.
+  /// When `up` renews the certificate, for the table.
   fileprivate var renewal: String {
     daysToRenewal.map { $0 > 0 ? "\($0) days" : "next up" } ?? "-"
   }

@@ -16,7 +16,8 @@ struct RotationOptions: ParsableArguments {
 
   @OptionGroup var tolerated: TolerateOption
 
-  /// Shows the plan, asks, and runs it; `success` gets the number of secrets that a new key encrypts.
+  /// Shows the plan, asks for confirmation, and runs the rotation; `success` gets the number of
+  /// secrets that a new key encrypts.
   /// - Throws: `Declined`, and the errors of `up`.
   func run(
     _ rotation: Rotation,

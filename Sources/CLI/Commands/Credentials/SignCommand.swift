@@ -43,7 +43,7 @@ extension SigningOperation.Proposal {
       ("requested by", requester), ("signer", signer), ("subject", subject),
       ("names", names.joined(separator: ", ")), ("valid for", time),
     ]
-    // Whoever made the request must not add lines.
+    // Escape the name, so that the requester cannot inject output lines.
     return TerminalText.escape(name) + "\n"
       + table(rows.filter { !$0.1.isEmpty }.map { ["  " + $0.0, TerminalText.escape($0.1)] })
   }

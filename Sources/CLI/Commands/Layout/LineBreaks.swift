@@ -4,16 +4,17 @@
 ///
 /// Text for an unknown width (`columns` is nil) stays as it is.
 enum LineBreaks {
-  /// The programs that remedies name without backticks.
+  /// The commands that remedies name without backticks.
   private static let programs: Set<String> = [
     "kubewright", "kubectl", "journalctl", "systemctl", "ssh-keygen", "ssh-keyscan", "aws", "sudo",
     "chmod",
   ]
 
-  /// Breaks a message, except for the commands and files in it, which users copy.
+  /// Wraps a message, except for the commands and files in it, which users copy.
   ///
-  /// Those are indented by four, below a remedy or below an indented line that ends with a colon.
-  /// The reasons right below an error or a finding have the same indent, and do break.
+  /// Commands and files are indented by four, below a remedy or below an indented line that ends
+  /// with a colon. The reasons right below an error or a finding have the same indent, and are
+  /// wrapped.
   static func message(_ text: String, columns: Int?) -> String {
     var isReason: Bool = false
     return lines(of: text).map { (line: String) -> String in
@@ -75,7 +76,8 @@ enum LineBreaks {
 
   static func indent(of line: String) -> Int { line.prefix { $0 == " " }.count }
 
-  /// Joins a command in parentheses, or one that ends the line: half of it could do something else.
+  /// Joins a command in parentheses, or one that ends the line: a partly copied command could do
+  /// something else.
   private static func joiningCommands(_ words: [String]) -> [String] {
     var parts: [String] = []
     var rest: ArraySlice<String> = words[...]

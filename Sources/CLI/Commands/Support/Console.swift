@@ -21,10 +21,10 @@ actor Console {
   /// Why a result could not be written.
   private var outputError: (any Error)?
   private var lastLogged = ContinuousClock.now
-  /// What runs now, for a log file; the next permanent line ends it.
+  /// The current activity, for a log file; the next permanent line ends it.
   private var activity: String?
 
-  /// If a log file gets no new line for longer, the run seems to hang.
+  /// The longest gap between log lines; a longer gap makes the run appear to hang.
   private static let longestSilence = Duration.seconds(30)
 
   init() {
@@ -46,7 +46,8 @@ actor Console {
     redraw()
   }
 
-  /// Notes what runs now, for `breakSilence`; on a terminal, it replaces an outdated status line.
+  /// Records the current activity for `breakSilence`; on a terminal, it replaces an outdated status
+  /// line.
   ///
   /// It begins no status line, because ssh may ask a question while it connects.
   func continues(_ text: String) {
@@ -94,7 +95,7 @@ actor Console {
     write(text.hasSuffix("\n") ? text : text + "\n", to: STDERR_FILENO)
   }
 
-  /// Writes a result to standard output; `replacing`: in place of what a terminal shows.
+  /// Writes a result to standard output; `replacing`: in place of the terminal's content.
   func out(_ text: String, replacing: Bool = false, isGood: Bool? = nil) {
     endStatus()
     activity = nil
@@ -200,7 +201,7 @@ actor Console {
     isatty(descriptor) == 1 && PlanColors.areWanted(ProcessInfo.processInfo.environment)
   }
 
-  /// Everything that is shown passes here, also what hosts and APIs have said.
+  /// Writes text; all output passes through here, including untrusted text from hosts and APIs.
   private func write(_ text: String, to descriptor: Int32, isGood: Bool? = nil) {
     if let isGood, hasColors(descriptor) {
       return control(PlanColors.paint(text, isGood: isGood), descriptor)

@@ -5,19 +5,20 @@ import Findings
 import Operations
 import Values
 
-/// Checks have failed; the user has seen that.
+/// The error for failed checks that have already been reported to the user.
 struct ChecksFailed: Error, CustomStringConvertible {
-  /// What was shown.
+  /// The message that was shown.
   let description: String
 }
 
-/// A run has taken all its steps, but has left something out or over; the user has seen that.
+/// The error for a run that finished all its steps but skipped work or left something behind, as
+/// already reported to the user.
 struct Incomplete: Error, CustomStringConvertible {
   static let usual: String = "has completed its steps"
 
-  /// What the last line says of the run.
+  /// The run's outcome for the last line of output.
   var achieved: String = Self.usual
-  /// What was shown.
+  /// The message that was shown.
   var description: String = ""
   var needsDiagnosis: Bool = false
 }
@@ -53,7 +54,7 @@ struct Diagnosed: Error {
 }
 
 extension ClusterSession {
-  /// Runs `body`, and adds the findings to an error that a sick cluster may have caused.
+  /// Runs `body`, and adds the findings to an error that an unhealthy cluster may have caused.
   func diagnosing<Result: Sendable>(
     isUp: Bool = false,
     _ body: (ClusterSession) async throws -> Result

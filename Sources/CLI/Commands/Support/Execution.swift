@@ -10,7 +10,7 @@ protocol ConsoleCommand: AsyncParsableCommand, Sendable {
   /// The name of a command that changes a cluster: its last line says whether it succeeded.
   static var runName: String? { get }
   var dryRun: Bool { get }
-  /// A flag of this run with which a repeat would begin anew, and not continue.
+  /// A flag of this run that would make a rerun start over instead of resuming.
   var restartFlag: String? { get }
 
   func run(_ console: Console) async throws

@@ -4,21 +4,22 @@ import Dispatch
 import Platform
 import Synchronization
 
-/// Handles Ctrl-C: the first one cancels the work, and the second one ends the program.
+/// Handles Ctrl-C: the first one cancels the work, and the second one ends the process.
 ///
-/// SIGTERM and SIGHUP cancel the work too, and end the program if the work does not stop in time.
+/// SIGTERM and SIGHUP cancel the work too, and end the process if the work does not stop in time.
 final class Interrupts: Sendable {
   private let first = Mutex<ContinuousClock.Instant?>(nil)
-  /// It has a thread of its own, which runs even if the work occupies all others.
+  /// A queue with its own thread, which runs even if the work occupies all other threads.
   private let queue = DispatchQueue(label: "interrupts")
   private let lastWords: String
 
   private init(lastWords: String) { self.lastWords = lastWords }
 
-  /// `timeout` and sudo may deliver one signal twice.
+  /// The window for ignoring a repeated signal, because `timeout` and sudo may deliver one signal
+  /// twice.
   private static let echo = Duration.milliseconds(100)
 
-  /// Waits for `work`, and cancels it if the user or the system interrupts the program.
+  /// Waits for `work`, and cancels it if the user or the system interrupts the process.
   static func value<Result>(of work: Task<Result, any Error>, lastWords: String) async throws
     -> Result
   {

@@ -4,10 +4,10 @@
 struct Meter: Sendable {
   var done: Int
   var total: Int
-  /// How long it has taken; nil if its parts take different times, so that nobody can say how long the
-  /// rest takes.
+  /// The elapsed time; nil if the parts vary in duration, so that the remaining time cannot be
+  /// estimated.
   var elapsed: Duration?
-  /// What it counts, if a share would mislead: `steps`.
+  /// The unit to count in, if a percentage would mislead: `steps`.
   var unit: String?
 
   private var share: Double { total > 0 ? min(1, Double(done) / Double(total)) : 0 }
@@ -16,7 +16,7 @@ struct Meter: Sendable {
   var text: String {
     if let unit { return "\(done) of \(total) \(unit) done" }
     let percent = "\(Int(share * 100)) %"
-    // The first moments tell too little, and verifying and unpacking follow the last bytes.
+    // Early estimates are unreliable, and verification and unpacking follow the last bytes.
     guard let elapsed, elapsed >= .seconds(2), share >= 0.02, share < 0.95 else { return percent }
     let left = elapsed * ((1 - share) / share)
     return "\(percent), \(left.components.seconds + 1) s left"

@@ -28,7 +28,7 @@ struct PassphraseOptions: ParsableArguments {
     guard passphrase.revealText().count >= Self.shortest else {
       throw Failure(.invalidInput, "the passphrase has fewer than \(Self.shortest) characters")
     }
-    // Nobody could type it later.
+    // A passphrase with a NUL byte could not be typed later.
     guard !passphrase.reveal().contains(0) else {
       throw Failure(.invalidInput, "the passphrase has a NUL character", remedy: UserText.nulAdvice)
     }
@@ -38,7 +38,7 @@ struct PassphraseOptions: ParsableArguments {
     return passphrase
   }
 
-  /// Returns the passphrase of something that exists.
+  /// Returns the passphrase of an existing backup or shared state.
   func existing() throws -> Sensitive { try read("passphrase: ") }
 
   private func read(_ prompt: String) throws -> Sensitive {

@@ -2,7 +2,7 @@
 
 import Values
 
-/// Terraform's colors for a plan: green for what comes, red for what goes, yellow for the rest.
+/// Terraform's colors for a plan: green for additions, red for removals, yellow for the rest.
 enum PlanColors {
   /// The codes of ECMA-48, by sign.
   private static let codes: [Character: Int] = [
@@ -28,7 +28,7 @@ enum PlanColors {
         guard let code = text.first.flatMap({ codes[$0] }) else { return line }
         return switch indent.count {
         case 2, 4: indent + styled(text.prefix(1), code) + text.dropFirst()
-        // A line of a diff; those that stay have one more space.
+        // A line of a diff; unchanged lines have one more space.
         case 8: indent + styled(text, code)
         default: line
         }

@@ -77,7 +77,7 @@ actor Progress {
       await console.status(wait.status(what, reason: detail, at: .now))
     case .gatePassed(let name):
       let steps = done.values.reduce(0, +)
-      // The next gate may have no steps of its own.
+      // The next health check may have no steps of its own.
       done = [:]
       wait = Wait()
       await console.log("  \(name): healthy" + (steps > 0 ? ", \(counted(steps, "step"))" : ""))

@@ -15,7 +15,8 @@ extension SavedPlan {
     var format: Int
   }
 
-  /// - Throws: `Failure` (`invalidInput`) if the file has no plan of a format that this program knows.
+  /// - Throws: `Failure` (`invalidInput`) if the file has no plan of a format that this version
+  ///   supports.
   init(file: String) throws {
     let remedy = "write one with `kubewright plan --save FILE`"
     let data = Data(try UserFile.text(file, limit: .manifest, what: "plan", remedy: remedy).utf8)

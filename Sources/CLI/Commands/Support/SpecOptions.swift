@@ -104,10 +104,10 @@ struct SpecOptions: ParsableArguments {
 
   /// Reads the spec, and runs `body` with its cluster.
   ///
-  /// `needsRelease`: whether to choose a Kubernetes release if the spec names none. `showsWarnings`:
-  /// whether to print warnings about the spec. `diagnoses`: whether errors end with the findings.
-  /// `onlyReads`: whether the spec that was applied last will do if the hosts cannot be decrypted.
-  /// `isUp`: whether the findings after an error must not advise `up`.
+  /// `needsRelease`: whether to choose a Kubernetes release if the spec names none.
+  /// `showsWarnings`: whether to print warnings about the spec. `diagnoses`: whether errors end
+  /// with the findings. `onlyReads`: whether the spec that was applied last is used if the hosts
+  /// cannot be decrypted. `isUp`: whether the findings after an error must not advise `up`.
   func session<Result: Sendable>(
     _ console: Console,
     needsRelease: Bool = true,
@@ -134,7 +134,7 @@ struct SpecOptions: ParsableArguments {
     }
   }
 
-  /// Runs `body` with the spec that the user last agreed to apply, without its manifests and charts.
+  /// Runs `body` with the spec that the user last confirmed, without its manifests and charts.
   ///
   /// A service that `isUnattended` prefers the files in the shared state to those beside the spec.
   func agreedSession<Result: Sendable>(
@@ -263,7 +263,7 @@ func cacheFolder() -> String {
   return (environment["HOME"] ?? "/root") + "/.cache/kubewright"
 }
 
-/// The path of the running program; nil on macOS, whose programs hosts cannot run.
+/// The path of the running binary; nil on macOS, whose binaries hosts cannot run.
 private func ownProgram() -> String? {
   try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
 }

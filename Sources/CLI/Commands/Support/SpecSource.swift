@@ -116,7 +116,8 @@ struct SpecSource {
     return try StateDirectory(besideSpec: path, cluster: pending.partial.name).read().agreedSpec
   }
 
-  /// Returns the name in the spec; if an edit has made the spec invalid, the name of its state.
+  /// Returns the name in the spec; if an edit has made the spec invalid, the name in the state
+  /// directory.
   func clusterName(_ console: Console) async throws -> String {
     let text: String = try text()
     let result: SpecResult = parse(text)

@@ -8,10 +8,10 @@ struct StepProgress: Sendable {
   /// Zero if the number is not known.
   private let total: Int
   private var done = 0
-  /// What each host does at the moment.
+  /// The current activity of each host.
   private var running: [String: String] = [:]
 
-  /// As many different activities fit into a line.
+  /// The most distinct activities that fit on one line.
   private static let mostActivities = 3
 
   init(total: Int = 0) {

@@ -6,8 +6,8 @@ import Values
 
 /// Asks for sudo passwords, only if a host needs one.
 ///
-/// The question says which hosts may get the answer: all hosts of the spec, so that nobody types the
-/// same password for each. Any other host has a question of its own.
+/// The prompt says which hosts may receive the password: all hosts of the spec, so that the user
+/// types it only once. Any other host gets a separate prompt.
 actor SudoPasswords {
   private let hosts: [String]
   private let question: @Sendable (String) throws -> Sensitive?

@@ -6,7 +6,7 @@ import Values
 
 /// Standard output and standard error.
 enum Terminal {
-  /// Writes all of `text`, also if another program has made the descriptor non-blocking.
+  /// Writes all of `text`, also if another process has made the descriptor non-blocking.
   /// - Throws: `Errno`.
   static func write(_ text: String, to descriptor: Int32) throws {
     var rest = Array(text.utf8)[...]
@@ -35,7 +35,7 @@ enum Terminal {
   }
 }
 
-/// The last line of a terminal, which shows what runs.
+/// The last line of a terminal, which shows the current activity.
 ///
 /// It must not wrap: only one line can be erased.
 struct StatusLine {

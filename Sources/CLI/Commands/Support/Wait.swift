@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What a run waits for.
+/// The status display for a condition that a run waits for.
 ///
 /// Services answer with errors while they start, so the reason appears only when a wait gets long.
 struct Wait {

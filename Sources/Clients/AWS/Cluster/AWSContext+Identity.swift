@@ -30,7 +30,7 @@ extension AWSContext {
       return error
     }
     var error = error
-    // The original error matters more than one of STS.
+    // The original error matters more than an STS error.
     error.caller = try? await caller()
     return error
   }

@@ -144,7 +144,7 @@ package struct AWSContext: Sendable {
     throw Failure(.preflight, "the AWS region is not set", remedy: "set AWS_REGION=REGION")
   }
 
-  /// Returns the details of this instance, or nil if this machine is not one.
+  /// Returns the details of this instance, or nil if this machine is not an EC2 instance.
   /// - Throws: `Failure` if instance metadata refuses the request.
   package func instance() async throws -> InstanceFacts? {
     if metadata.disabled != nil { return nil }

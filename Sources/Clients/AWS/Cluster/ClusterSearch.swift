@@ -57,7 +57,8 @@ struct ClusterSearch {
 
   /// Returns this instance.
   ///
-  /// Returns nil if this machine is not one, or if its metadata is unavailable and not needed.
+  /// Returns nil if this machine is not an EC2 instance, or if its metadata is unavailable and not
+  /// needed.
   private mutating func instance() async throws -> InstanceFacts? {
     do {
       return try await context.instance()

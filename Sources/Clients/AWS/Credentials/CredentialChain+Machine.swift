@@ -116,7 +116,7 @@ extension CredentialChain {
     } catch let failure as Failure where failure.kind == .unreachable {
       return .absent(failure.why ?? failure.what)
     } catch let failure as Failure where failure.kind == .preflight {
-      // Another place may have credentials. If none has, the error lists all reasons.
+      // Another source may have credentials. If none has, the error lists all reasons.
       return .absent(failure.description.split(whereSeparator: \.isNewline).joined(separator: ";"))
     }
   }

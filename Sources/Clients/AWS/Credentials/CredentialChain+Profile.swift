@@ -11,7 +11,8 @@ extension CredentialChain {
   func credentials(ofProfile name: String, through: [String] = []) async throws -> Credentials? {
     let keys = configuration.profiles[name] ?? [:]
     let origin = "the profile \(name)"
-    // The keys of a source take precedence over its role, so a profile can be its own source.
+    // The access keys of a source profile take precedence over its role, so a profile can be its
+    // own source.
     if let arn = keys["role_arn"], keys["web_identity_token_file"] == nil,
       through.isEmpty || !Self.hasKeys(keys)
     {

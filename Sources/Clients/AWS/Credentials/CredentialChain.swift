@@ -12,15 +12,15 @@ package struct CredentialChain: Sendable {
   /// The region of the STS that assumes roles.
   let region: @Sendable () async throws -> Region
 
-  /// The result of one place.
+  /// The result of one credential source.
   enum Outcome: Sendable {
     case found(Credentials)
-    /// No credentials, with the reason. A place with wrong settings throws instead.
+    /// No credentials, with the reason. A source with wrong settings throws instead.
     case absent(String)
   }
 
   /// Returns the first credentials that the chain finds.
-  /// - Throws: `Failure` (`preflight`) that lists all places; `Failure` for a place with wrong
+  /// - Throws: `Failure` (`preflight`) that lists all sources; `Failure` for a source with wrong
   ///   settings.
   package func credentials() async throws -> Credentials {
     try configuration.requireProfile()
@@ -105,7 +105,8 @@ package struct CredentialChain: Sendable {
     return try unexpired(try Self.decode(bytes, origin: origin, tokenKey: "SessionToken"))
   }
 
-  /// A cluster would reject a token from expired credentials without a reason.
+  /// Rejects expired credentials, because a cluster would reject their token without giving a
+  /// reason.
   private func unexpired(_ credentials: Credentials) throws -> Credentials {
     guard let end = credentials.expiration, end <= system.timing.now() else {
       return credentials

@@ -20,7 +20,8 @@ package actor CredentialProvider {
   private var held: Credentials?
   private var fetching: Task<Credentials, any Error>?
 
-  /// In seconds before the expiration; AWS offers the next credentials earlier than that.
+  /// How many seconds before expiration to refresh; AWS offers the next credentials earlier than
+  /// that.
   private static let margin: Int64 = 300
 
   package init(timing: Timing, fetch: @escaping @Sendable () async throws -> Credentials) {

@@ -11,7 +11,8 @@ import Foundation
 
 /// Runs a `credential_process`, or the AWS CLI.
 enum ProcessOutput {
-  /// Counts the credential processes above this program, which may call it again through kubectl.
+  /// Counts the credential processes among this process's ancestors, which may call Kubewright
+  /// again through kubectl.
   private static let depthVariable = "KUBEWRIGHT_CREDENTIAL_DEPTH"
   private static let deepest = 3
   /// Enough for a person to sign in or to enter a code.

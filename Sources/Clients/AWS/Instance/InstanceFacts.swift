@@ -21,7 +21,7 @@ package struct InstanceFacts: Sendable, Equatable {
   package var mac: String?
   /// The IPv4 networks of the VPC of the first interface.
   package var vpcNetworks: [CIDR]
-  /// Whether the metadata shows tags; it never shows that of a cluster, whose key has slashes.
+  /// Whether the metadata shows tags; it never shows the cluster tag, whose key has slashes.
   package var showsTags: Bool
 
   /// The external cloud provider's ID of the node, such as aws:///us-west-2a/i-0abc.

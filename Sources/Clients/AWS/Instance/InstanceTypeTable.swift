@@ -102,15 +102,15 @@ package struct InstanceTypeTable: Sendable, Equatable {
 }
 
 extension InstanceTypeTable {
-  /// The table in this program, which `scripts/instance-types` writes.
+  /// The table in this binary, which `scripts/instance-types` writes.
   static let embeddedText = String(decoding: PackageResources.instance_types_txt, as: UTF8.self)
 
-  /// The source and date of the table in this program, from its first line.
+  /// The source and date of the table in this binary, from its first line.
   package static let provenance = String(
     embeddedText.prefix { !$0.isNewline }.dropFirst("# Source: ".count)
   )
 
-  /// The table in this program.
+  /// The table in this binary.
   /// - Throws: never, because a test parses the text.
   package static var embedded: Self {
     get throws { try Self(parsing: embeddedText, file: "the embedded table") }

@@ -41,8 +41,8 @@ package struct ProxySettings: Sendable, Equatable {
     return proxy
   }
 
-  /// Loopback and link-local addresses, such as instance metadata, would lead to the proxy's own
-  /// machine.
+  /// Whether the host is a loopback or link-local address, such as instance metadata, which through
+  /// a proxy would reach the proxy's own machine.
   private static func isOfThisMachine(_ host: String) -> Bool {
     if ["localhost", "[::1]", "[fd00:ec2::254]", "[fd00:ec2::23]"].contains(host) { return true }
     guard let address = IPAddress(host) else { return false }

@@ -59,7 +59,8 @@ package struct ServiceError: Error, Sendable, Equatable, CustomStringConvertible
   /// Whether another attempt may help.
   package var isRetryable: Bool { reason == .throttled || reason == .serverFault }
 
-  /// In seconds; AWS refuses signatures that are more than five minutes off.
+  /// The tolerated clock skew in seconds; AWS refuses signatures that are more than five minutes
+  /// off.
   private static let tolerance: Int64 = 240
 
   private static let clockCodes: Set<String> = [

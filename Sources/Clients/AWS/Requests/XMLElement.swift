@@ -34,7 +34,7 @@ struct XMLElement: Sendable, Equatable {
   func number(_ name: String) -> Int? { self[name].flatMap { Int($0.text) } }
 
   /// Reads a response.
-  /// - Throws: `Failure` (`step`) if it is not XML, or if it has what AWS never sends.
+  /// - Throws: `Failure` (`step`) if it is not XML, or if it has constructs that AWS never sends.
   init(reading bytes: [UInt8]) throws {
     var reader = XMLReader(bytes: bytes)
     self = try reader.document()
@@ -179,7 +179,7 @@ private struct XMLReader {
     return true
   }
 
-  /// Returns what is before `end`, and skips both.
+  /// Returns the text before `end`, and skips both.
   private mutating func upTo(_ end: String) throws -> String {
     let start = position
     while position < bytes.count {

@@ -28,7 +28,7 @@ package struct EC2: Sendable {
   /// - Throws: `ServiceError`, `Failure`.
   package func instances(_ ids: [String]) async throws -> [Instance] {
     var found: [Instance] = []
-    // A filter takes 200 values. Unlike a list of IDs, it may have unknown ones.
+    // A filter takes 200 values. Unlike a list of IDs, a filter may contain unknown IDs.
     for chunk in ids.chunks(of: 200) {
       let values = chunk.enumerated().map {
         HTTPRequest.Field("Filter.1.Value.\($0.offset + 1)", $0.element)
@@ -38,7 +38,7 @@ package struct EC2: Sendable {
     return found
   }
 
-  /// Returns the same, but waits up to a minute until EC2 has a name for each of `awaited`.
+  /// Returns the instances, but waits up to a minute until EC2 has a name for each of `awaited`.
   ///
   /// Shortly after its launch, an instance may be unknown or have an empty name.
   /// - Throws: `ServiceError`, `Failure`.

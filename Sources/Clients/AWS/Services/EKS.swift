@@ -71,7 +71,7 @@ package struct EKS: Sendable {
   }
 }
 
-/// The authority of a cluster, as EKS and people write it.
+/// A cluster's CA certificate, in the formats that EKS and users provide.
 package enum CertificateAuthority {
   /// PEM, whether it was given as PEM or as PEM in base64.
   /// - Throws: `Failure` (`invalidInput`) for anything else.

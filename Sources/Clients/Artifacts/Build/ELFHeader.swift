@@ -8,7 +8,7 @@ package import Values
 /// Source: elf(5), `e_ident`, `e_machine` and `p_type`.
 struct ELFHeader: Sendable, Equatable {
   let architecture: Architecture
-  /// Whether it names no dynamic linker, and so needs no shared libraries.
+  /// Whether the binary names no dynamic linker, and so needs no shared libraries.
   ///
   /// Also false if the program headers are beyond the bytes that were read.
   let isStatic: Bool

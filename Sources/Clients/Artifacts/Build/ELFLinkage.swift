@@ -35,7 +35,7 @@ extension ELFHeader {
   fileprivate var wordSize: Int { architecture == .amd64 || architecture == .arm64 ? 8 : 4 }
 }
 
-/// Reads parts of a little-endian ELF file; bytes beyond the end of the file count as 0.
+/// Reads parts of a little-endian ELF file; bytes beyond the end of the file read as 0.
 private struct Reader {
   let file: FileDescriptor
 

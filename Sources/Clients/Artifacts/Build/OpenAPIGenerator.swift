@@ -72,7 +72,7 @@ struct OpenAPIGenerator: Sendable {
     for name in LocalFile.names(in: "\(tree.folder)/\(folder)") {
       let path = "\(tree.folder)/\(folder)/\(name)"
       if FileStatus(of: path) == nil {
-        // It is a directory. Links are skipped, because they lead back into the tree.
+        // The entry is a directory. Links are skipped, because they lead back into the tree.
         if !LocalFile.isLink(path) { collect("\(folder)/\(name)", into: &packages) }
       } else if name.hasSuffix(".go"), !name.hasSuffix("_test.go"), !packages.contains(folder),
         let bytes = try? LocalFile.read(path), bytes.contains(Self.tag)

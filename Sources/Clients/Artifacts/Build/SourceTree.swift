@@ -55,9 +55,9 @@ struct SourceTree: Sendable {
 
   /// Whether a complete kubelet needs a C compiler.
   ///
-  /// In older trees, cAdvisor leaves out containers without C, and its library for graphics
-  /// processors is written in C.
-  /// Source: vendor/github.com/google/cadvisor and mindprince/gonvml of 1.15 and 1.20.
+  /// In older trees, cAdvisor omits container support if it is built without C, and its GPU library
+  /// is written in C. Source: vendor/github.com/google/cadvisor and mindprince/gonvml of 1.15 and
+  /// 1.20.
   var kubeletNeedsC: Bool {
     let vendor = "\(folder)/vendor/github.com"
     let handler =

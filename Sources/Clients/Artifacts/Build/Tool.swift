@@ -49,7 +49,8 @@ struct Prerequisite: Sendable, Equatable {
     package: "debian-archive-keyring"
   )
 
-  /// Returns what static C code for `architecture` needs; nil if this machine cannot build it.
+  /// Returns the prerequisites for building static C code for `architecture`; nil if this machine
+  /// cannot build it.
   static func compiler(for architecture: Architecture) -> [Self]? {
     let gcc = Self(path: "gcc", package: "gcc")
     return switch architecture {

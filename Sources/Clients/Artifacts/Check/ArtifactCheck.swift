@@ -59,7 +59,7 @@ package struct ArtifactCheck: Sendable {
 
   /// Checks the binaries of `request`, and the image archives that one of `sources` has.
   ///
-  /// The cache counts only for what was built.
+  /// The cache counts as a source only for locally built files.
   package func files(
     _ request: ArtifactRequest,
     sources: [ArtifactSource]
@@ -207,11 +207,11 @@ package struct ArtifactCheck: Sendable {
   }
 }
 
-/// The sites that cannot be reached, so that each costs one timeout and not one for each file.
+/// The unreachable sites, so that each site times out once rather than once per file.
 private actor Outages {
   private var outcomes: [Substring: Download.Outcome] = [:]
 
-  /// Returns the finding of `request`, or one for its outcome if it has none.
+  /// Returns the finding of `request`, or a finding derived from its outcome.
   nonisolated func ask(
     _ url: String,
     _ request: () async throws -> (Download.Outcome, SourceAnswer?)

@@ -6,17 +6,17 @@ package import Values
 package struct Availability: Sendable, Equatable, Encodable {
   package enum State: String, Sendable, Encodable {
     case found
-    /// It exists, but its digest is not the one in the catalog.
+    /// The artifact exists, but its digest is not the one in the catalog.
     case differs
-    /// The source says that it does not exist, or that nothing verifies it.
+    /// The source reports that the artifact does not exist, or has no checksum for it.
     case missing
-    /// The source could not be asked.
+    /// The source could not be queried.
     case unknown
   }
 
   /// The binaries in a file, or the name of an image.
   package var name: String
-  /// nil if it is the same for all architectures.
+  /// nil if the artifact is the same for all architectures.
   package var architecture: Architecture?
   package var state: State
   /// The URL, path or registry that was asked.
@@ -60,9 +60,9 @@ struct SourceAnswer: Sendable, Equatable {
 
   var exists: Bool { state == .found || state == .differs }
 
-  /// Returns the answer that counts among those of sources that are tried in order.
+  /// Returns the deciding answer among the answers of sources that are tried in order.
   ///
-  /// Something is missing only if every source says so.
+  /// An artifact is missing only if every source says so.
   static func decisive(_ findings: [Self]) -> Self? {
     findings.first(where: \.exists) ?? findings.first { $0.state == .unknown } ?? findings.first
   }

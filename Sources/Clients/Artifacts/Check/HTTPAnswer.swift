@@ -2,7 +2,7 @@
 
 import Values
 
-/// The last answer in the output of `curl --include`, after those of proxies and redirects.
+/// The last response in the output of `curl --include`, after those of proxies and redirects.
 struct HTTPAnswer: Sendable {
   /// By lower-case name.
   private(set) var headers: [String: String] = [:]
@@ -22,7 +22,7 @@ struct HTTPAnswer: Sendable {
   }
 }
 
-/// The login that a registry demands in its header WWW-Authenticate.
+/// The authentication that a registry requests in its WWW-Authenticate header.
 enum Challenge: Sendable, Equatable {
   case basic
   /// A token, which this URL gives.

@@ -45,7 +45,7 @@ package struct RegistryEndpoint: Sendable, Equatable {
 ///
 /// Source: the OCI distribution specification, and distribution's "Token Authentication".
 struct Registry: Sendable {
-  /// What a registry says about an image.
+  /// An image's metadata from a registry.
   struct Image: Sendable, Equatable {
     var digest: Digest
     /// The architectures that it has for Linux, named as in Go.
@@ -126,7 +126,7 @@ struct Registry: Sendable {
     var (outcome, transfer) = try await download.answer(url, headers: [Self.accept])
     if let denial = transfer, denial.status == 401,
       let challenge = Challenge(HTTPAnswer(denial.output).headers["www-authenticate"] ?? ""),
-      // A registry that another one redirects to does not get the login.
+      // Do not send the credentials to a registry that is the target of a redirect.
       let authorization = try await authorization(
         challenge,
         isOwn: denial.url.urlHost == url.urlHost
@@ -141,7 +141,7 @@ struct Registry: Sendable {
     return HTTPAnswer(transfer.output).body
   }
 
-  /// Returns the header that answers `challenge`; nil if that needs a login and there is none.
+  /// Returns the header that answers `challenge`; nil if that needs credentials and there are none.
   private func authorization(_ challenge: Challenge, isOwn: Bool) async throws -> String? {
     let login = (isOwn ? endpoint.login : nil).map {
       "Authorization: Basic " + Data($0.utf8).base64EncodedString()

@@ -14,7 +14,7 @@ package enum ReleaseList: Sendable, Equatable {
   /// The newest patches of this release's minor, and of the next one.
   case kubernetes(KubernetesVersion)
   case gitHub(project: String, prefix: String)
-  /// The tags beside this image.
+  /// The tags in this image's repository.
   case image(String)
 }
 
@@ -25,7 +25,7 @@ private struct GitReference: Decodable {
 extension ArtifactStore {
   /// Returns the names of the releases in `list`; nil if it does not answer in time.
   ///
-  /// A cluster that is fed by a mirror or a bundle must not reach for the internet.
+  /// A cluster that uses a mirror or a bundle must not cause internet requests.
   package func announced(in list: ReleaseList, sources: [ArtifactSource], within limit: Duration)
     async -> [String]?
   {

@@ -5,7 +5,8 @@ package import Values
 
 /// An image of CoreDNS for lab hosts, which reach no registry.
 ///
-/// It has the image's name of every minor, so that clusters are installed in the usual way.
+/// It is tagged with the CoreDNS image name of every minor, so that clusters are installed in the
+/// usual way.
 package struct CoreDNSImage: Sendable {
   /// conda-forge has this release too, and it works with every minor: it watches Endpoints or either
   /// version of EndpointSlices.
@@ -31,9 +32,9 @@ package struct CoreDNSImage: Sendable {
     Catalog.standard.minors.map { Catalog.standard.fact(.coreDNSImage, at: $0) }
   ).sorted()
 
-  /// The architecture of the program, and its user as in CoreDNS's Dockerfile.
+  /// The architecture of the binary, and its user as in CoreDNS's Dockerfile.
   ///
-  /// No program is published for 32-bit x86, but such lab hosts have a 64-bit kernel. They are
+  /// No binary is published for 32-bit x86, but such lab hosts have a 64-bit kernel. They are
   /// switches with old minors, whose images of CoreDNS run as root.
   fileprivate var process: (architecture: Architecture, user: String?) {
     architecture == .x86 ? (.amd64, nil) : (architecture, "65532:65532")
@@ -61,8 +62,8 @@ package struct CoreDNSImage: Sendable {
 }
 
 extension ArtifactStore {
-  /// Writes the archive, with the published program or else with conda-forge's.
-  /// - Returns: why neither can be had; nil if the archive is written.
+  /// Writes the archive, with the published binary or else with conda-forge's.
+  /// - Returns: why neither is available; nil if the archive is written.
   /// - Throws: `Failure(.artifact)` if the download does not match its digest.
   package func make(_ image: CoreDNSImage, progress: @escaping ArtifactEventSink) async throws
     -> String?

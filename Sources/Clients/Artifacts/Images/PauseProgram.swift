@@ -2,8 +2,8 @@
 
 import Values
 
-/// A pause program that needs neither a compiler nor a download, for hosts that may reach no
-/// public registry.
+/// A pause binary that needs neither a compiler nor a download, for hosts that may reach no public
+/// registry.
 ///
 /// It ignores SIGCHLD, so that the kernel reaps its children. Then it blocks SIGINT and SIGTERM,
 /// waits for one of them, and exits with 0.
@@ -88,7 +88,7 @@ enum PauseProgram {
 }
 
 extension ArtifactStore {
-  /// Writes the archive of a pause image with Kubewright's own program to the cache; returns nil if
+  /// Writes the archive of a pause image with Kubewright's own binary to the cache; returns nil if
   /// there is none for the architecture.
   /// - Throws: `Failure(.state)` if it cannot write the file.
   package func builtInPauseImage(for request: ArtifactRequest) throws -> StoredArtifact? {

@@ -12,11 +12,11 @@ import Foundation
 
 /// An archive of images in one of the user's directories.
 package struct SuppliedImage: Sendable, Equatable, Codable {
-  /// Absolute.
+  /// The archive's absolute path.
   package var path: String
   /// The names of the images in it, sorted.
   package var references: [ImageReference]
-  /// Whether it is only an OCI image layout, which Docker Engine does not load.
+  /// Whether the archive is only an OCI image layout, which Docker Engine does not load.
   package var isOCILayout: Bool
   package var digest: Digest
   /// In bytes.
@@ -24,7 +24,7 @@ package struct SuppliedImage: Sendable, Equatable, Codable {
 }
 
 extension ArtifactSource {
-  /// The directory of this source whose files are not known; nil if there is none.
+  /// The first directory of this source that cannot be read; nil if there is none.
   ///
   /// An empty source counts, because its disk may not be mounted.
   package var unreadFolder: String? {

@@ -16,7 +16,7 @@ enum Tar {
     var path: String
     var mode: Int
     var content: Content
-    /// Whether a program has the file capability CAP_NET_BIND_SERVICE.
+    /// Whether a binary has the file capability CAP_NET_BIND_SERVICE.
     var bindsLowPorts = false
   }
 

@@ -70,7 +70,7 @@ struct TarReader {
     }
   }
 
-  /// GNU tar has another magic, and uses the place of the prefix for times.
+  /// Returns an entry's name; GNU tar has a different magic, and stores times in the prefix field.
   private static func name(in header: [UInt8]) -> String {
     let prefix = text(header[257..<263]) == "ustar" ? text(header[345..<500]) : ""
     return (prefix.isEmpty ? "" : prefix + "/") + text(header[0..<100])

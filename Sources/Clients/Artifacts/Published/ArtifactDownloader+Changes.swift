@@ -34,7 +34,7 @@ extension ArtifactDownloader {
       else { continue }
       switch try await download.expectation(of: release) {
       case .published(let published):
-        // Only binaries that are cached as they came have other checksums than SHA-256.
+        // Only binaries that are cached unchanged have checksums other than SHA-256.
         let own =
           published.algorithm == .sha256
           ? Checksum(fetched)

@@ -3,11 +3,12 @@
 import Values
 
 extension ArtifactDownloader {
-  /// What a site says about a file.
+  /// A download site's metadata for a file.
   struct Offer: Sendable {
     let release: DownloadSite.Release
     let expectation: Download.Expectation
-    /// nil if this machine needs the file itself, or if the site does not say.
+    /// The file's size; nil if this machine must download the file itself, or if the site does not
+    /// report it.
     let size: Int?
   }
 
@@ -39,7 +40,8 @@ extension ArtifactDownloader {
     return try await download.size(of: release.url)
   }
 
-  /// Returns what hosts need to download the binaries; nothing if this machine must fetch them.
+  /// Returns the details that hosts need to download the binaries; nothing if this machine must
+  /// fetch them.
   func remoteFiles(of offer: Offer, _ request: ArtifactRequest) -> [RemoteFile] {
     guard let size = offer.size, let digest = offer.expectation.sha256 else { return [] }
     let release = offer.release

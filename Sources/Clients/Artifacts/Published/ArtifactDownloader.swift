@@ -46,12 +46,12 @@ struct ArtifactDownloader: Sendable {
         result.merge(part)
       }
     }
-    // The order of the answers is a matter of chance.
+    // Responses arrive in any order.
     result.reasons.sort()
     if !result.stored.isEmpty {
       await progress(.finished(stage: stage, seconds: (clock.now - start) / .seconds(1)))
     }
-    // Other sites may lack a part of a release only.
+    // Other sites may lack only part of a release.
     let kubelet = site.kubeletURL(of: request.version, architecture: request.architecture)
     if source == .published, !unreachable.contains(kubelet.urlHost),
       names.contains(where: { $0.family == .kubernetes && result.stored[$0] == nil }),

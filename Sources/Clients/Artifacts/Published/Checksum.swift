@@ -66,7 +66,8 @@ struct Checksum: Sendable, Equatable, CustomStringConvertible {
     return hash.finalize().withUnsafeBytes { Hex.encode($0) }
   }
 
-  /// Reads a published checksum: a bare digest, or the line of `sha256sum` or its kin for `file`.
+  /// Reads a published checksum: a bare digest, or the line of `sha256sum` or a similar tool for
+  /// `file`.
   init?(_ algorithm: Algorithm, published text: String, file: some StringProtocol) {
     let lines = text.split(whereSeparator: \.isNewline).map {
       $0.split(whereSeparator: \.isWhitespace)
@@ -87,11 +88,11 @@ struct Checksum: Sendable, Equatable, CustomStringConvertible {
 extension Download {
   /// The checksum of a release, or why there is none.
   enum Expectation: Sendable, Equatable {
-    /// The site serves it.
+    /// The site serves the checksum.
     case published(Checksum)
-    /// The spec or the catalog has it.
+    /// The spec or the catalog pins the checksum.
     case pinned(Checksum)
-    /// `absent` if neither has one.
+    /// No checksum is available; the outcome is `absent` if neither the site nor a pin has one.
     case none(Outcome)
 
     var sha256: Values.Digest? {
@@ -103,7 +104,7 @@ extension Download {
   }
 
   /// Returns the checksum that verifies `release`: its pin, or else the site's.
-  /// - Throws: `Failure(.artifact)` if the site announces another file than the pinned one.
+  /// - Throws: `Failure(.artifact)` if the site announces a file that differs from the pin.
   func requirement(of release: DownloadSite.Release) async throws -> Expectation {
     let found: Expectation = try await expectation(of: release)
     guard let pin = release.pin, case .published = found else { return found }
@@ -115,7 +116,7 @@ extension Download {
 
   /// Returns the site's checksum of `release`, or else its pin.
   ///
-  /// A checksum gives way to the next only if the site says that it does not exist.
+  /// Falls back to the next checksum only if the site reports that the previous one does not exist.
   func expectation(of release: DownloadSite.Release) async throws -> Expectation {
     let file = release.url.split(separator: "/").last ?? ""
     for (algorithm, url) in release.checksums {

@@ -185,7 +185,8 @@ struct DebianArchive: Sendable {
     // The security archive has another label.
     let uri = lines.first { $0.count == 3 && $0[0] == "Debian" && $0[1] == "Debian" }?[2]
     if let uri { return String(uri) }
-    // Ubuntu's apt knows no mirror of Debian. The lab's hosts then come from debootstrap's too.
+    // Ubuntu's apt has no Debian mirror. Use debootstrap's, from which the lab's hosts are built
+    // too.
     let script = (try? LocalFile.read("/usr/sbin/debootstrap")) ?? []
     guard let uri = Self.mirror(inDebootstrap: String(decoding: script, as: UTF8.self)) else {
       throw Failure(
@@ -198,7 +199,7 @@ struct DebianArchive: Sendable {
     return uri
   }
 
-  /// Returns the default mirror in the text of the program debootstrap.
+  /// Returns the default mirror in the debootstrap script.
   static func mirror(inDebootstrap script: String) -> String? {
     let start = "DEF_MIRROR=\""
     return script.split(separator: "\n").first { $0.hasPrefix(start) }

@@ -10,7 +10,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Fetches files over HTTPS with curl, and tries again after failures that may pass.
+/// Fetches files over HTTPS with curl, and retries after transient failures.
 struct Download: Sendable {
   /// The result of a download.
   enum Outcome: Sendable, Equatable {
@@ -152,7 +152,7 @@ struct Download: Sendable {
     }
     var attempt = 1
     while true {
-      // The time to connect includes DNS and TLS, so a slow network gets more of it.
+      // The time to connect includes DNS and TLS, so a slow network gets a longer timeout.
       let words = common + ["--connect-timeout", attempt == 1 ? "5" : "15"] + options()
       let result = try await LocalCommand(words, environment: variables).outcome(input: input)
       let transfer = Transfer(

@@ -65,7 +65,8 @@ struct DownloadSite: Sendable {
     let version = request.version(of: name)
     let project: String = name.software?.project ?? ""
 
-    /// `list` is a file of checksums in the same directory; without one, the file has its own.
+    /// `list` is a file of checksums in the same directory; without one, the file has its own
+    /// checksum file.
     func file(
       _ site: String,
       _ folder: String,
@@ -108,7 +109,7 @@ struct DownloadSite: Sendable {
         member: "./\(name.rawValue)"
       )
     case .containerd:
-      // The other archive needs glibc 2.35, which RHEL 9 lacks.
+      // The dynamically linked archive needs glibc 2.35, which RHEL 9 lacks.
       let archive = "containerd-static-\(version.dropFirst())-linux-\(architecture).tar.gz"
       let member = "bin/\(name.rawValue)"
       return asset(archive, list: "\(archive).sha256sum", member: member)

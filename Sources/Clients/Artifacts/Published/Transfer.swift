@@ -15,7 +15,7 @@ struct Transfer: Sendable {
   /// The URL after all redirects.
   let url: String
   let output: String
-  /// curl's own words, which are only shown.
+  /// curl's error output, for display only.
   private let errors: String
 
   init(exitCode: Int32, output: String, errors: String) {
@@ -50,7 +50,7 @@ struct Transfer: Sendable {
   /// Whether the server cannot continue a partial file.
   var refusesResuming: Bool { exitCode == 33 || exitCode == 36 || status == 416 }
 
-  /// How many attempts are worthwhile in all, if they end like this one.
+  /// The total number of attempts to make for this kind of failure.
   var attempts: Int {
     let answer = proxyStatus >= 300 ? proxyStatus : status
     if answer >= 400 { return answer == 408 || answer == 429 || answer >= 500 ? .max : 1 }

@@ -143,7 +143,7 @@ extension ArtifactCache {
 extension ArtifactCache.Record {
   /// A binary that names no release is trusted to be the requested one.
   ///
-  /// Any etcd will do: the members may always have run it, which only a plan can tell.
+  /// Any etcd version is accepted: the members may already run it, which only a plan can determine.
   fileprivate func otherRelease(than request: ArtifactRequest) -> KubernetesVersion? {
     releases?.contains(request.version) == true ? nil : releases?.last
   }

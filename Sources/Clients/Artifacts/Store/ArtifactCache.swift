@@ -22,9 +22,11 @@ struct ArtifactCache: Sendable {
   struct Record: Codable {
     var artifact: StoredArtifact
     var status: FileStatus
-    /// The releases that the user's binary of Kubernetes names; nil if nobody has looked.
+    /// The releases that the user's binary of Kubernetes names; nil if the binary has not been
+    /// scanned.
     var releases: [KubernetesVersion]?
-    /// The same for etcd; earlier builds share the cache, and skip a file with other `releases`.
+    /// The releases that the user's etcd binary names; separate because earlier builds share the
+    /// cache, and skip a file with other `releases`.
     var etcdReleases: [KubernetesVersion]?
   }
 

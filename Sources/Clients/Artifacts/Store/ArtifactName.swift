@@ -17,8 +17,8 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   package static let proxy = Self("kube-proxy")
   package static let kubectl = Self("kubectl")
   package static let kubeadm = Self("kubeadm")
-  /// All of Kubernetes' servers and kubectl in one binary; the name that it is called by selects
-  /// one.
+  /// All of Kubernetes' servers and kubectl in one binary; the invocation name selects the
+  /// component.
   package static let hyperkube = Self("hyperkube")
   package static let etcd = Self("etcd")
   package static let etcdctl = Self("etcdctl")
@@ -61,16 +61,18 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
     .loopback, .portmap, .pause, .busybox,
   ]
 
-  /// Whether it is an archive, not a binary.
+  /// Whether the artifact is an archive, not a binary.
   var isArchive: Bool { [.image, .kata, .gvisor].contains(family) }
 
-  /// Whether it must be linked statically, because hosts do not have its libraries.
+  /// Whether the binary must be linked statically, because hosts do not have its libraries.
   var mustBeStatic: Bool { self == .kubewright }
 
-  /// Whether clusters work without it: nodes pull images, and etcd is not saved or restored.
+  /// Whether clusters work without the artifact: nodes pull images, and etcd is not saved or
+  /// restored.
   var isOptional: Bool { family == .image || self == .etcdctl || self == .etcdutl }
 
-  /// Whether a file in a directory of the user wins over a download, wherever the directory stands.
+  /// Whether a file in a user's directory takes precedence over a download, regardless of the order
+  /// of sources.
   var prefersFolders: Bool {
     [.flannel, .flannelPlugin, .kubeRouter, .crictl, .kata, .gvisor, .containerd, .runc].contains(
       family
@@ -101,7 +103,7 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
     case supplied
   }
 
-  /// nil for images, and for what only the user can supply.
+  /// The upstream project; nil for images and for artifacts that only the user can supply.
   var software: Software? { Software(ofFile: rawValue) }
 
   var family: Family {

@@ -23,7 +23,7 @@ extension ArtifactRequest {
     }
   }
 
-  /// Returns a note for each release that the spec names, but that no download has brought.
+  /// Returns a note for each release that the spec names, but that did not come from a download.
   func unprovenReleases(in stored: [ArtifactName: StoredArtifact]) -> [String] {
     let local: [StoredArtifact] = needed.compactMap { stored[$0] }.filter { $0.url == nil }
     return software.compactMap { software -> String? in

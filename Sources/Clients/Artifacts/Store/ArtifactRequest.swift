@@ -20,13 +20,14 @@ package struct ArtifactRequest: Sendable, Equatable {
   package var needed: [ArtifactName]
   package var needs = Need.files
   package var pins = Pins()
-  /// The software that may have a previous default, if no source has the present one.
+  /// The software that may fall back to a previous default version if no source has the current
+  /// default.
   private var defaulted: Set<Software> = []
 
-  /// What this machine needs of the binaries.
+  /// Whether this machine needs the binaries themselves or only their digests.
   package enum Need: Sendable {
     case files
-    /// Hosts download them, or the archives that have them.
+    /// Only digests: hosts download the binaries or their archives themselves.
     case digests
   }
 
@@ -76,7 +77,7 @@ package struct ArtifactRequest: Sendable, Equatable {
     if etcd != nil { defaulted.remove(.etcd) }
   }
 
-  /// The projects that its programs come from.
+  /// The projects that its binaries come from.
   package var software: [Software] {
     Software.allCases.filter { software in needed.contains { $0.software == software } }
   }
@@ -142,7 +143,7 @@ package struct StoredArtifact: Sendable, Equatable, Codable {
   package var digest: Digest
   /// In bytes.
   package var size: Int
-  /// Absolute.
+  /// The file's absolute path.
   ///
   /// After a request for digests, the file may need `fetchRemote`.
   package var path: String
@@ -160,6 +161,6 @@ package struct StoredArtifact: Sendable, Equatable, Codable {
     url?.split(separator: "#", maxSplits: 1).dropFirst().first.map { String($0) }
   }
 
-  /// Whether `digest` is still that of the archive, and `size` a share of the archive's.
+  /// Whether `digest` is still the archive's digest, and `size` a share of the archive's size.
   package var isInArchive: Bool { member != nil && digest == published }
 }

@@ -62,7 +62,8 @@ package enum ArtifactSource: Sendable, Equatable {
 extension [ArtifactSource] {
   /// Whether these are the sources of a spec that names none.
   ///
-  /// There, `build` only stands in for a release of Kubernetes that cannot be downloaded.
+  /// With these sources, `build` is only a fallback for a Kubernetes release that cannot be
+  /// downloaded.
   var areDefault: Bool { self == [.published, .build] }
 }
 

@@ -14,9 +14,9 @@ import Foundation
 /// It has the binaries as `RELEASE/ARCH/NAME`, image archives as `RELEASE/ARCH/images/NAME`, charts and
 /// Helm, and a list with their digests.
 struct Bundle: Sendable {
-  /// Absolute.
+  /// The bundle's absolute path.
   let path: String
-  /// The digest that the spec expects; the list inside only shows damage.
+  /// The digest that the spec expects; the list inside only detects corruption.
   private let digest: Digest?
 
   /// `path` may end with `@sha256:HEX`.
@@ -51,8 +51,8 @@ struct Bundle: Sendable {
     try LocalFile.settle("\(path).part", at: path)
   }
 
-  /// Unpacks it below `cache`, unless that has been done, and returns the directory.
-  /// - Throws: `Failure(.artifact)` if it is no bundle, or a file in it is damaged.
+  /// Unpacks the bundle below `cache`, unless that has been done, and returns the directory.
+  /// - Throws: `Failure(.artifact)` if it is not a bundle, or a file in it is damaged.
   func unpacked(in cache: String) async throws -> String {
     guard let status = FileStatus(of: path) else {
       throw Failure(.artifact, "cannot read the bundle \(path)", remedy: "correct its path")
@@ -81,7 +81,7 @@ struct Bundle: Sendable {
       )
     } catch let failure as Failure {
       try LocalFile.remove(place)
-      // A full disk fails too.
+      // Unpacking also fails on a full disk, so check whether the archive is at fault.
       do { _ = try TarReader.read([], of: path, limit: 0) } catch is TarReader.Fault {
         throw Failure(
           .artifact,

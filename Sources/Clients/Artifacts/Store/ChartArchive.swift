@@ -29,7 +29,7 @@ extension ArtifactStore {
   /// Returns the path of a chart's archive: in a bundle, in the cache, or after `pull` has put it
   /// into the empty directory that it gets.
   ///
-  /// Without a digest in the spec, a download must have the `known` one.
+  /// Without a digest in the spec, a download must have the `known` digest.
   /// - Throws: `Failure(.artifact)` if the archive has another digest, and the errors of `pull`.
   package func chart(
     _ archive: ChartArchive,

@@ -2,10 +2,10 @@
 
 import Values
 
-/// Reads the release of etcd's programs without running them: they may be for another system.
+/// Reads the release of etcd's binaries without running them: they may be for another system.
 ///
-/// It is in a variable of Go: the address and the length of a text, in a writable segment.
-/// Source: version/version.go of etcd; elf(5).
+/// The release is in a Go string variable: an address and a length, in a writable segment. Source:
+/// version/version.go of etcd; elf(5).
 struct EtcdRelease {
   private struct Segment {
     let content: ArraySlice<UInt8>
@@ -39,7 +39,7 @@ struct EtcdRelease {
     return found.sorted()
   }
 
-  /// Those of the type PT_LOAD, which are in the order of their addresses.
+  /// The PT_LOAD segments, which are sorted by address.
   private var segments: [Segment] {
     let table: Int = min(number(at: 24 + word, size: word), bytes.count)
     let size: Int = number(at: 30 + 3 * word, size: 2)

@@ -42,7 +42,8 @@ package enum HelmProgram {
     "v" + pins.version(of: .helm, at: Catalog.standard.newest.minor)
   }
 
-  /// Returns its path in a directory source or a bundle, which is also that in Helm's own archive.
+  /// Returns Helm's path in a directory source or a bundle, which matches its path in Helm's own
+  /// archive.
   package static func member(for machine: OperatorMachine) -> String { "\(machine)/helm" }
 }
 

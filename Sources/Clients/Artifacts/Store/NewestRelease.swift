@@ -41,8 +41,9 @@ extension ArtifactStore {
 
   /// Returns the newest patch release at the site that `version` comes from, if it answers in time.
   ///
-  /// That is the first of `sources` that has delivered its kubelet, or else the first one. No other
-  /// is asked: a cluster that is fed by a mirror or a bundle must not reach for the internet.
+  /// The site is the first of `sources` that provided the kubelet, or else the first source. No
+  /// other site is queried: a cluster that uses a mirror or a bundle must not cause internet
+  /// requests.
   package func announcedPatch(
     after version: KubernetesVersion,
     sources: [ArtifactSource],
@@ -86,7 +87,7 @@ extension ArtifactStore {
         case .done: return candidate
         case .absent: reasons.append("\(source.label) has no \(candidate)")
         case .unreachable(let why), .broken(let why):
-          // An older candidate would be the wrong answer if the site has this one.
+          // Do not fall back to an older candidate, because the site may have this one.
           reasons.append("cannot ask \(url.urlHost) for \(candidate): \(why)")
           break search
         }

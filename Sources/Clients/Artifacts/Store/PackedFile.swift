@@ -10,7 +10,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// A binary in pieces, so that an upload that is cut loses little.
+/// A binary split into pieces, so that an interrupted upload loses little progress.
 package struct PackedFile: Sendable, Equatable {
   package struct Piece: Sendable, Equatable {
     package var path: String
@@ -31,7 +31,7 @@ extension ArtifactStore {
 
   /// Returns the pieces of the file at `path`, which are cached for some days.
   ///
-  /// An archive that is compressed already is only cut.
+  /// An archive that is compressed already is only split.
   package func packed(_ path: String, digest: Values.Digest, compressing: Bool) async throws
     -> PackedFile
   {
@@ -52,7 +52,7 @@ extension ArtifactStore {
     return PackedFile(pieces: pieces, isCompressed: isCompressed)
   }
 
-  /// Removes the pieces of a file, for example because they did not give that file.
+  /// Removes the pieces of a file, for example because they did not reassemble into that file.
   package func discard(_ packed: PackedFile) {
     guard let first = packed.pieces.first else { return }
     try? LocalFile.remove(first.path.parentFolder)
@@ -63,8 +63,8 @@ extension ArtifactStore {
     let work = "\(folder).\(UUID().uuidString)"
     try LocalFile.makeFolder(work)
     defer { try? LocalFile.remove(work) }
-    // The fastest level keeps up with a line of some 100 Mbit/s, and its files are an eighth larger.
-    // A pipe hides gzip's exit code, so a file reports its failure.
+    // The fastest level keeps up with a link of about 100 Mbit/s, and its files are an eighth
+    // larger. A pipe hides gzip's exit code, so a file reports its failure.
     let gzip = #"{ gzip -1 -n -c <"$0" || : >failed; }"#
     let split = "split -b \(PackedFile.pieceSize) -a 4"
     _ = try await Tool.output(

@@ -12,8 +12,8 @@ import Foundation
 ///
 /// That is enough for hosts that download it. The digest is as binding as a cached file.
 ///
-/// The note on a member of an archive has the archive's digest. It is `NAME.member`, because earlier
-/// versions of Kubewright would take that digest for the binary's.
+/// The record of a member of an archive has the archive's digest. It is `NAME.member`, because
+/// earlier versions of Kubewright would take that digest for the binary's.
 struct RemoteFile: Sendable {
   var artifact: StoredArtifact
 
@@ -22,7 +22,7 @@ struct RemoteFile: Sendable {
   /// The URL of the binary, or of its archive.
   var url: String { String((artifact.url ?? "").prefix { $0 != "#" }) }
 
-  /// This file, and the others that its download brings.
+  /// This file and the other files from the same download.
   var withSiblings: [RemoteFile] {
     guard artifact.member != nil else { return [self] }
     let folder = artifact.path.parentFolder
@@ -33,7 +33,7 @@ struct RemoteFile: Sendable {
 
   init(_ artifact: StoredArtifact) { self.artifact = artifact }
 
-  /// Reads the note on the file that would be cached at `path`; nil if there is none.
+  /// Reads the record of the file that would be cached at `path`; nil if there is none.
   init?(at path: String) {
     guard
       let bytes = (try? LocalFile.read(path + ".remote"))
@@ -66,7 +66,7 @@ struct RemoteFile: Sendable {
 }
 
 extension ArtifactStore {
-  /// Downloads those of the files at `paths` of which the cache has only the digest.
+  /// Downloads the files at `paths` for which the cache has only the digest.
   /// - Throws: `Failure(.artifact)` if one cannot be fetched, or has another digest.
   package func fetchRemote(_ paths: [String], progress: @escaping ArtifactEventSink) async throws {
     func remote() -> [RemoteFile] {

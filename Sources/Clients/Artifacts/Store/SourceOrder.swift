@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Decides what the sources already provide, so that no site is asked and nothing is built.
+/// Determines which artifacts are already available, to avoid network requests and builds.
 ///
-/// A file that is in use stays so: otherwise an outage of a mirror would swap the hosts' binaries,
-/// and each run without a network would wait for the sites.
+/// A file that is in use remains selected: otherwise an outage of a mirror would swap the hosts'
+/// binaries, and each run without a network would wait for the sites.
 struct SourceOrder: Sendable {
   let sources: [ArtifactSource]
   let cache: ArtifactCache
 
-  /// Returns the artifacts that are settled, each from the first source that has it.
+  /// Returns the artifacts that need no further lookup, each from the first source that has it.
   ///
-  /// A new file in a directory is not settled until the sites and builds before it have been asked.
+  /// A new file in a directory counts only after the sites and builds that precede it have been
+  /// tried.
   func settled(_ request: ArtifactRequest) -> [ArtifactName: StoredArtifact] {
     var found: [ArtifactName: StoredArtifact] = [:]
     for name in request.needed {
@@ -24,7 +25,7 @@ struct SourceOrder: Sendable {
     return found
   }
 
-  /// Returns a note for each directory whose binaries are passed over, because of their release.
+  /// Returns a note for each directory whose binaries are skipped because of their release.
   func notes(on stored: [ArtifactName: StoredArtifact], _ request: ArtifactRequest) -> [String] {
     sources.indices.compactMap { index in
       let later = Set(sources[index...].dropFirst().map(\.label))

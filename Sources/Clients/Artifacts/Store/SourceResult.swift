@@ -61,7 +61,7 @@ struct SourceResult: Sendable {
     )
   }
 
-  /// Returns what a cluster loses by the optional artifacts that are missing.
+  /// Returns notes on the features that a cluster lacks because optional artifacts are missing.
   func notes(_ request: ArtifactRequest) -> [String] {
     let missing = request.needed.filter { stored[$0] == nil }
     let images = missing.filter { $0.family == .image }.map(\.rawValue)

@@ -5,9 +5,9 @@ import Values
 
 /// Reads the release of a Kubernetes binary without running it: it may be for another system.
 ///
-/// The build passes the release to Go's linker, which stores it as a text between null bytes. Texts
-/// of the source code have no such bytes around them.
-/// Source: `kube::version::ldflags` in hack/lib/version.sh; the binaries of 1.17 to 1.34.
+/// The build passes the release to Go's linker, which stores it as a text between null bytes.
+/// String literals have no such bytes around them. Source: `kube::version::ldflags` in
+/// hack/lib/version.sh; the binaries of 1.17 to 1.34.
 enum StampedRelease {
   private static let start = Array("\0v1.".utf8)
   /// Far above `v1.33.5-eks-113cf36` and the versions of `git describe`.
@@ -28,7 +28,7 @@ enum StampedRelease {
     return found.sorted()
   }
 
-  /// Binaries have 100 MB, which is too much for a loop in a debug build.
+  /// Finds a byte; a plain loop over a 100 MB binary is too slow in a debug build.
   private static func index(of byte: UInt8, in bytes: [UInt8], from offset: Int) -> Int? {
     bytes.withUnsafeBytes { buffer in
       guard let base = buffer.baseAddress, offset < buffer.count,

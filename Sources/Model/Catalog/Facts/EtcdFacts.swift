@@ -10,10 +10,10 @@ extension Catalog {
       ? version >= KubernetesVersion(3, 3, 7) : SpanTable.etcd.has(flag, at: version.minor)
   }
 
-  /// Returns the environment variable with which members do not compare the address of a peer with its
+  /// Returns the environment variable that stops members from checking a peer's address against its
   /// certificate.
   ///
-  /// A release that does not know it ignores it, unlike a flag. Source: CHANGELOG-3.2.md to
+  /// etcd ignores unknown variables, but rejects unknown flags. Source: CHANGELOG-3.2.md to
   /// CHANGELOG-3.6.md of etcd, and upgrade_3_7.md.
   package func etcdPeerAddressSetting(at version: KubernetesVersion) -> String {
     let name = "PEER_SKIP_CLIENT_SAN_VERIFICATION"

@@ -10,7 +10,7 @@ package enum FactKey: String, Sendable, CaseIterable {
   case etcdMinimum
   /// The CNI plugins that the minor is tested with: `0.8.7`.
   case cniPluginsVersion
-  /// The image that holds a pod's namespaces: `k8s.gcr.io/pause:3.2`.
+  /// The pause image, which holds a pod's namespaces: `k8s.gcr.io/pause:3.2`.
   case pauseImage
   /// The cluster's DNS: `registry.k8s.io/coredns:1.7.0`.
   case coreDNSImage
@@ -30,9 +30,9 @@ package enum FactKey: String, Sendable, CaseIterable {
   case crictlVersion
   /// The oldest containerd that serves the CRI that the kubelet needs: `1.6.0`.
   case containerdMinimum
-  /// The containerd that Kubewright installs from its project.
+  /// The containerd that Kubewright installs from upstream releases.
   case containerdVersion
-  /// The runc for it.
+  /// The runc version for that containerd.
   case runcVersion
   /// The oldest kernel that Kubernetes is tested with: `4.19.0`.
   case kernelMinimum
@@ -48,10 +48,10 @@ package enum FactKey: String, Sendable, CaseIterable {
   case podSecurityAPIVersion
   /// The API version of the audit policy file.
   case auditPolicyAPIVersion
-  /// The API versions of the programs' configuration files.
+  /// The API versions of the components' configuration files.
   case kubeletConfigAPIVersion
   case kubeProxyConfigAPIVersion
-  /// Empty before the stable one.
+  /// The API version of the scheduler's configuration; empty before it became stable.
   case schedulerConfigAPIVersion
   /// The API version of the file of image credential providers; empty before there was one.
   case credentialProviderConfigAPIVersion
@@ -63,7 +63,7 @@ package enum FactKey: String, Sendable, CaseIterable {
   case runtimeClassAPIVersion
   /// The API version for credential plugins in kubeconfig files.
   case execCredentialAPIVersion
-  /// The API server's gauge of open watches; empty where its counts prove nothing.
+  /// The API server's gauge of open watches; empty where its counts are unreliable.
   case watchGauge
   /// The label of control-plane nodes.
   case controlPlaneLabel
@@ -94,7 +94,7 @@ package enum FactKey: String, Sendable, CaseIterable {
   case metalLBChart
   case traefikChart
   case gatewayAPIChart
-  /// The chart that `init --from` writes where `calicoChart` is empty; empty if none is known.
+  /// The chart that `init --from` writes if `calicoChart` is empty; empty if none is known.
   case formerCalicoChart
 }
 

@@ -18,7 +18,7 @@ package enum Feature: String, Sendable, CaseIterable {
   case podSecurityPolicy
   /// RuntimeClass objects are served without a CRD.
   case runtimeClass
-  /// The API server accepts requests that change nothing (dryRun); 1.11 would carry them out.
+  /// The API server accepts dry-run requests (dryRun); 1.11 would apply them.
   case trialRequests
   /// Server-side apply works reliably.
   case serverSideApply
@@ -28,23 +28,23 @@ package enum Feature: String, Sendable, CaseIterable {
   case seccompDefault
   /// Nodes, pods and services can have IPv4 and IPv6 addresses.
   case dualStack
-  /// They can without the feature gate IPv6DualStack.
+  /// Dual stack works without the feature gate IPv6DualStack.
   case dualStackDefault
   /// The CIS benchmark asks for the admission plugin DenyServiceExternalIPs, and no longer fails
   /// because of it.
   case externalIPsDenied
   /// EndpointSlices in `discovery.k8s.io/v1`.
   case endpointSlices
-  /// Clients of the API take renewed certificates from the files that their kubeconfig names, at
+  /// Clients of the API reload renewed certificates from the files that their kubeconfig names, at
   /// the latest after five minutes.
   case clientsRereadCertificates
-  /// The API server takes renewed certificates without a restart, at the latest after a minute.
+  /// The API server reloads renewed certificates without a restart, at the latest after a minute.
   ///
-  /// In 1.25 and before, its open connections to kubelets keep the previous one until kubelets
-  /// restart.
+  /// In 1.25 and before, its open connections to kubelets keep the previous certificate until
+  /// kubelets restart.
   case apiServerRereadsCertificates
-  /// Pods get tokens that expire, instead of one in a secret, which is valid as long as the secret
-  /// has it.
+  /// Pods get expiring bound tokens instead of legacy tokens, which stay valid as long as their
+  /// Secret holds them.
   case boundTokens
   /// The kubelet speaks CRI v1, the only version that containerd 2 has.
   case criV1
@@ -52,7 +52,7 @@ package enum Feature: String, Sendable, CaseIterable {
   case cgroupV2
   /// A kubelet that starts checks itself every 100 ms until its node is Ready, for two minutes.
   case fastReadiness
-  /// CRI-O reads files in /etc/crio/crio.conf.d; CRI-O's features go by its own minor.
+  /// CRI-O reads files in /etc/crio/crio.conf.d; CRI-O's features depend on its own minor version.
   case crioDropIns
   /// CRI-O searches PATH for a runtime without a path.
   case crioRuntimeFromPath
@@ -64,7 +64,7 @@ package enum Feature: String, Sendable, CaseIterable {
   case crioSearchRegistries
   /// CRI-O reads files in /etc/containers/registries.conf.d.
   case crioRegistriesDropIns
-  /// CRI-O keeps its images when it gets another minor.
+  /// CRI-O keeps its images when its minor version changes.
   case crioKeepsImages
   /// A reload is enough for CRI-O to pin other images.
   case crioRereadsPins
@@ -87,7 +87,7 @@ package enum Feature: String, Sendable, CaseIterable {
   case auditAnyGroup
   /// An audit policy can have the versions v1alpha1 and v1beta1.
   case auditBetaVersions
-  /// kube-proxy needs the conntrack program.
+  /// kube-proxy needs the conntrack binary.
   case conntrackProgram
   /// kube-proxy's nftables mode works without a feature gate.
   case nftablesProxy

@@ -2,15 +2,15 @@
 
 package import Values
 
-/// What the software on nodes accepts.
+/// The versions and settings that node software supports.
 extension Catalog {
   /// The first containerd that supports mirrors with a path in hosts.toml.
   ///
   /// Source: containerd remotes/docker/config/hosts.go of 1.5.18 and 1.6.0.
   package static let firstContainerdWithHosts = Minor(1, 6)
 
-  /// Returns the version of the CNI specification for our configuration, by the release of the
-  /// plugins.
+  /// Returns the version of the CNI specification for our configuration, based on the version of
+  /// the CNI plugins.
   ///
   /// It is not the newest that the plugins support: containerd 1.4 and 1.5 (libcni 0.8) read
   /// results only up to 0.4.0, and every later runtime reads that too. Source:
@@ -41,7 +41,8 @@ extension Catalog {
     return Self.kubeletLabels.contains(label)
   }
 
-  /// Whether the label is for users: one that a kubelet may set, a role, or one that restricts nodes.
+  /// Whether users may set the label: a label that a kubelet may set, a role label, or a node
+  /// restriction label.
   package func usersMaySet(label: String) -> Bool {
     kubeletMaySet(label: label) || label.hasPrefix("node-role.kubernetes.io/")
       || label == "kubernetes.io/role"
@@ -72,7 +73,7 @@ package enum EKSRegistry {
 
   /// Opt-in regions and other partitions have their own accounts.
   ///
-  /// Same source; of the isolated partitions aws/eks-hybrid, internal/aws/ecr.
+  /// Same source; for the isolated partitions, aws/eks-hybrid, internal/aws/ecr.
   private static let accounts = [
     "af-south-1": "877085696533", "ap-east-1": "800184023465",
     "ap-east-2": "533267051163", "ap-south-2": "900889452093",

@@ -6,7 +6,7 @@ package import Values
 package struct Publication: Sendable, Equatable {
   /// The SHA-256 digest of the file, or of the image's index; nil if no source has it.
   package let digest: Digest?
-  /// The publisher's list, or a project that pins it.
+  /// The publisher's list, or a project that pins the file or image.
   package let evidence: String
 }
 

@@ -5,7 +5,7 @@ package import Values
 /// Whether a release of Kubernetes still gets fixes, and which patch release is newer.
 package struct ReleaseStatus: Sendable, Equatable {
   package let version: KubernetesVersion
-  /// nil if there is none, or if no source has said so.
+  /// The newer patch release; nil if none is known.
   package let newerPatch: KubernetesVersion?
 
   /// For how many days before the end of life `notes` announces it.
@@ -16,14 +16,14 @@ package struct ReleaseStatus: Sendable, Equatable {
     newerPatch = newestPatch.flatMap { $0 > version ? $0 : nil }
   }
 
-  /// The start of that day in UTC; nil for a minor that is newer than the catalog.
+  /// The start of the end-of-life day in UTC; nil for a minor that is newer than the catalog.
   package var endOfLife: Timestamp? {
     let lines = String(decoding: PackageResources.end_of_life_txt, as: UTF8.self)
     return lines.split(separator: "\n").first { $0.hasPrefix("\(version.minor) ") }
       .flatMap { Timestamp(rfc3339: "\($0.suffix(10))T00:00:00Z") }
   }
 
-  /// Returns what an operator should know, with what to do about it.
+  /// Returns notices for the operator, each with a recommended action.
   package func notes(at now: Timestamp) -> [String] {
     var notes: [String] = []
     if let end = endOfLife, end <= now.advanced(bySeconds: Self.noticeDays * 86_400) {

@@ -2,7 +2,7 @@
 
 package import Values
 
-/// What container runtimes and kubelets need from their host.
+/// The host requirements of container runtimes and kubelets.
 extension Catalog {
   /// The first minor whose kubelet delays a shutdown without a feature gate.
   ///
@@ -14,7 +14,7 @@ extension Catalog {
   /// Source: containerd runtime/v2/manager.go of 1.5.18 and 1.6.0.
   package static let firstContainerdWithShimPaths = Minor(1, 6)
 
-  /// The oldest containerd that understands how the shim of current gVisor tells its address.
+  /// The oldest containerd that understands how the shim of current gVisor reports its address.
   ///
   /// Source: gvisor pkg/shim/v1/manager.go since May 2026; containerd runtime/v2/shim.go of 1.7.0.
   package static let oldestContainerdForGVisor = Minor(1, 7)
@@ -46,7 +46,7 @@ extension Catalog {
       .last { $0.since <= minor }?.oldest
   }
 
-  /// On an older Linux, containerd 2 rejects its own defaults.
+  /// The oldest kernel on which containerd 2 accepts its own defaults.
   ///
   /// Source: containerd internal/cri/config/config_kernel_linux.go of 2.3.4.
   package static let firstKernelWithUnprivilegedPorts = Minor(4, 11)
@@ -67,8 +67,8 @@ extension Catalog {
 
   /// The build service extends its keys before they expire, which keeps their fingerprints.
   ///
-  /// Source: the CRI-O project publishes none. Several unrelated public repositories read this one
-  /// from Release.key between July and October 2026, and agree.
+  /// Source: the CRI-O project publishes no fingerprint. Several unrelated public repositories read
+  /// this one from Release.key between July and October 2026, and agree.
   private static let fingerprints = [
     "isv:cri-o@build.opensuse.org": "85B67D5C50100B1AC8CEFE49CBA9C85640A2B579"
   ]

@@ -2,7 +2,7 @@
 
 package import Values
 
-/// A project whose programs Kubewright downloads, by its name in the spec.
+/// A project whose binaries Kubewright downloads, by its name in the spec.
 package enum Software: String, Sendable, CaseIterable {
   case kubernetes
   case etcd
@@ -20,7 +20,7 @@ package enum Software: String, Sendable, CaseIterable {
   case gvisor
   case helm
 
-  /// Returns the project that publishes a program or an archive for hosts.
+  /// Returns the project that publishes a binary or an archive for hosts.
   package init?(ofFile name: String) {
     guard let found = Self.allCases.first(where: { $0.files.contains(name) }) else { return nil }
     self = found
@@ -67,7 +67,7 @@ package enum Software: String, Sendable, CaseIterable {
     }
   }
 
-  /// Its repository at GitHub; nil if the tags there do not tell what can be downloaded.
+  /// Its repository at GitHub; nil if the tags there do not match the downloadable releases.
   package var project: String? {
     switch self {
     case .kubernetes, .ecrCredentialProvider, .gvisor: nil
@@ -92,14 +92,14 @@ package enum Software: String, Sendable, CaseIterable {
   package var key: String { hasOwnKey ? "\(rawValue).version" : "artifacts.versions.\(rawValue)" }
 }
 
-/// The releases and digests that a spec puts in the place of the catalog's.
+/// The versions and digests with which a spec overrides the catalog.
 package struct Pins: Sendable, Equatable {
-  /// By the name of the software, without a leading v.
+  /// The versions by software name, without a leading v.
   package var versions: [String: String]
   /// `sha256:HEX` or `source`, by `NAME` or `NAME/PLATFORM`.
   package var digests: [String: String]
 
-  /// The word that leaves the digest to the source's checksum file.
+  /// The keyword that selects the digest from the source's checksum file.
   package static let trustsSource: String = "source"
 
   package init(versions: [String: String] = [:], digests: [String: String] = [:]) {
@@ -113,7 +113,8 @@ package struct Pins: Sendable, Equatable {
     return software.fact.map { Catalog.standard.fact($0, at: minor) } ?? ""
   }
 
-  /// Returns the digest that the file at the publisher's `url` must have; nil if its source decides.
+  /// Returns the digest that the file at the publisher's `url` must have; nil if the source's
+  /// checksum applies.
   package func pin(of software: Software, on platform: String, url: String) -> Pin? {
     let exact: String = "\(software.rawValue)/\(platform)"
     for key in [exact, software.rawValue] {
@@ -130,9 +131,9 @@ package struct Pins: Sendable, Equatable {
 /// The digest that a download must have, whatever its source says.
 package struct Pin: Sendable, Equatable {
   package let digest: Digest
-  /// The key in `artifacts.digests` that has set it, or would override it.
+  /// The key in `artifacts.digests` that sets or would override the digest.
   let key: String
-  /// Whether it is the spec's, and not the catalog's.
+  /// Whether the digest comes from the spec rather than the catalog.
   package let isChosen: Bool
 
   /// Returns the error for a `file` with the digest `found`.

@@ -34,7 +34,8 @@ extension Preset {
     remains: Remains(
       interfaces: ["cilium_*", "lxc_health"],
       chainPrefixes: ["CILIUM_", "OLD_CILIUM_"],
-      // Its BPF maps stay: without them, the programs on the host's interfaces drop packets.
+      // Keep Cilium's BPF maps: without them, the BPF programs on the host's interfaces drop
+      // packets.
       paths: [
         "/etc/cni/net.d/05-cilium.conflist", "/opt/cni/bin/cilium-cni", "/run/cilium",
         "/sys/fs/bpf/cilium/socketlb", "/etc/sysctl.d/99-zzz-override_cilium.conf",
@@ -132,7 +133,7 @@ extension Preset {
     ]
   )
 
-  /// Its own chart lacks the definitions of the Gateway API.
+  /// The Traefik preset; Traefik's own chart lacks the Gateway API CRDs.
   package static let traefik = Preset(
     title: "Traefik",
     repository: "https://traefik.github.io/charts",
@@ -158,7 +159,7 @@ extension Preset {
     ]
   )
 
-  /// The level `baseline` of Pod Security forbids host ports.
+  /// The Traefik preset on host ports, which the Pod Security level `baseline` forbids.
   package static let traefikOnHostPorts: Preset = {
     var preset: Preset = traefik
     preset.isPrivileged = true

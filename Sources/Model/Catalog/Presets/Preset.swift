@@ -2,51 +2,52 @@
 
 package import Values
 
-/// Software that one key of the spec installs from its maker's charts.
+/// Software that one key of the spec installs from its upstream charts.
 ///
 /// `Tables/facts.txt` has the versions, and `Tables/preset-values.yaml` the values.
 package struct Preset: Sendable {
   package let title: String
   package let repository: String
-  /// The repository at GitHub whose tags are the versions of its last release's chart.
+  /// The GitHub repository whose tags give the chart versions of the last entry in `releases`.
   package let project: String
   package let namespace: String
   /// Whether its namespace must admit privileged pods.
   package var isPrivileged = false
-  /// In the order of their installation.
+  /// The Helm releases, in installation order.
   package var releases: [Release]
   /// The ports of workers that hosts and pods connect to.
   package var ports: [Port] = []
-  /// Whether it can take the place of kube-proxy.
+  /// Whether the preset can replace kube-proxy.
   package var replacesProxy = false
-  /// What kube-proxy's configuration needs, by its mode.
+  /// The required kube-proxy configuration, by proxy mode.
   package var proxyConfig: [String: JSONValue] = [:]
   package var oldestKernel: Minor?
   /// Whether its BPF programs need the kernel's type information.
   package var needsBTF = false
-  /// nil: no limit is known.
+  /// The supported architectures; nil if no restriction is known.
   package var architectures: [Architecture]?
   /// The interfaces that NetworkManager must leave alone, as patterns.
   package var unmanagedInterfaces: [String] = []
   package var remains = Remains()
   package var outages: [Outage] = []
 
-  /// The path below `namespaces` of the workload that shows its version, if no chart brings that.
+  /// The API path, below `namespaces`, of the workload that shows the running version, if no chart
+  /// creates that workload.
   package var agent: String?
-  /// The path of the value with which users choose another version of `agent` than the chart's.
+  /// The path of the chart value that overrides the version of `agent`.
   package var agentVersionValue: [String] = []
   /// Whether the host's firewall sees the packets that it redirects to its proxies.
   package var redirectsToProxies: Bool = false
 
   package var signer: Signer?
 
-  /// A CronJob that renews certificates with a CA, and never the CA.
+  /// A CronJob that renews certificates with a CA, but never renews the CA itself.
   package struct Signer: Sendable {
     package let job: String
     package let secret: String
-    /// How long its certificates last; it refuses a CA that ends earlier.
+    /// The lifetime of the certificates; the job rejects a CA that expires sooner.
     package let leafDays: Int
-    /// The days between its runs, so that the last certificates may end this long before the CA.
+    /// The days between runs; the last certificates may expire this long before the CA.
     package let renewalDays: Int
   }
 
@@ -55,7 +56,7 @@ package struct Preset: Sendable {
     Catalog.standard.publication(of: "\(repository)/\(chart)-\(version).tgz")
   }
 
-  /// What stops working when one of its workloads is deleted.
+  /// The impact of deleting one of the preset's workloads.
   package struct Outage: Sendable {
     package let kind: String
     package let name: String
@@ -67,19 +68,21 @@ package struct Preset: Sendable {
     package let name: String
     package let chart: String
     package let version: FactKey
-    /// Whether it precedes all other charts, which need its network or its kinds.
+    /// Whether the release is installed before all other charts, which need its network or its
+    /// CRDs.
     package var comesFirst = false
-    /// The object that tells which version runs.
+    /// The object that shows which version runs.
     package var workload: (kind: String, name: String)?
     /// Whether an upgrade must not skip a minor.
     package var needsEveryMinor = false
-    /// The value that keeps the defaults of the minor that was installed first.
+    /// The chart value that keeps the defaults of the minor that was installed first.
     package var compatibilityValue: String?
-    /// What its makers ask for before another minor.
+    /// The upstream project's advice for a minor version upgrade.
     package var minorAdvice: String?
-    /// The labels of `workload` in any other installation, if a cluster cannot have two of them.
+    /// The labels of `workload` in any other installation, if a cluster cannot have two
+    /// installations.
     package var uniqueLabels: [(key: String, value: String)] = []
-    /// The first version of the chart, if the project has older ones without it.
+    /// The first version of the chart, if the project has older releases without a chart.
     package var existsSince: Minor?
 
     /// The oldest minor of Kubernetes for which the catalog has a version.
@@ -97,7 +100,7 @@ package struct Preset: Sendable {
     case exposed(Int, String)
   }
 
-  /// What its pods leave on a node, for `reset` to remove.
+  /// The leftovers of the preset's pods on a node, which `reset` removes.
   package struct Remains: Sendable {
     package var interfaces: [String] = []
     package var chainPrefixes: [String] = []

@@ -6,15 +6,16 @@ import YAML
 
 /// Converts the configuration files of the kubelet, kube-proxy and the scheduler.
 enum FieldConverter {
-  /// Go prints empty values for fields that are not set; only these fields take them as "off".
+  /// Go prints empty values for fields that are not set; only these fields treat an empty value as
+  /// "off".
   private static let offIfEmpty: Set = [
     "resolvConf", "enforceNodeAllocatable", "shutdownGracePeriod",
     "shutdownGracePeriodCriticalPods", "tcpEstablishedTimeout", "tcpCloseWaitTimeout",
   ]
 
-  /// Sets each innermost field on its own, so that a refused one takes no other.
+  /// Sets each leaf field separately, so that rejecting one field does not drop the others.
   ///
-  /// `usual` has values with which the tool does what Kubewright does without them.
+  /// `usual` has the values that match Kubewright's default behavior.
   static func set(
     fields source: Source?,
     at path: SpecPath,

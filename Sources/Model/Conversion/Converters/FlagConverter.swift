@@ -5,7 +5,7 @@ import Values
 
 /// Converts the flags of Kubernetes components and etcd, which all installers pass on unchanged.
 enum FlagConverter {
-  /// Sets flags; those that have a key of the spec become that key.
+  /// Sets flags, using the dedicated spec key where a flag has one.
   ///
   /// `host` is the host, group or defaults for a kubelet.
   static func set(flags: [Flag], of program: SpecPath, host: SpecPath? = nil, in draft: inout Draft)
@@ -104,7 +104,8 @@ enum FlagConverter {
     )
   }
 
-  /// The flags have other defaults than the spec, and people must keep their names in RBAC.
+  /// Converts the OIDC flags, whose defaults differ from the spec's, so that user names in RBAC
+  /// stay the same.
   ///
   /// Source: the help of kube-apiserver for --oidc-username-prefix.
   private static func setOIDC(_ flags: [Flag], in draft: inout Draft) {

@@ -52,7 +52,8 @@ enum FlagReader {
     return flags
   }
 
-  /// Returns the names in a list or between commas; warnings quote them, so they are no secrets.
+  /// Returns the names in a list or between commas; warnings quote them, so they must not be
+  /// secrets.
   static func names(in source: Source?, _ draft: inout Draft) -> [Source] {
     var names: [Source] = []
     for item in source?.items ?? [] {

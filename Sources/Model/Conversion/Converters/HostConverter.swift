@@ -67,7 +67,8 @@ enum HostConverter {
     for case (let key, let value?) in keys { draft.set(host["ssh"][key], value, .kept) }
   }
 
-  /// Reaches a host without a login at its `nodeIP`, or else leaves an error for the user.
+  /// Uses `nodeIP` as the SSH address of a host that has none, or else leaves an error for the
+  /// user.
   ///
   /// A host without `ssh` would be the operator's own machine.
   static func requireSSH(of host: SpecPath, in draft: inout Draft) {
@@ -76,12 +77,12 @@ enum HostConverter {
     draft.set(host["ssh"]["address"], .string(String(address)), .kept)
   }
 
-  /// For tools whose kubelets run with `failSwapOn: false`.
+  /// Keeps swap enabled, for tools whose kubelets run with `failSwapOn: false`.
   static func keepSwap(in draft: inout Draft) {
     draft.set(SpecPath("hostDefaults", "system", "swap"), "keep")
   }
 
-  /// For tools that name a node after its host, unless the files have a name.
+  /// Adds a note on node names, for tools that default to the host name.
   static func remarkOnNames(at root: Source?, in draft: inout Draft) {
     var index = 0
     while draft.hasSource(Draft.hosts[index]["name"]) { index += 1 }
@@ -100,7 +101,8 @@ enum HostConverter {
     return .string(jump)
   }
 
-  /// Returns for each host the login with one of its addresses, or else the next free one.
+  /// Returns for each host the SSH target that matches one of its addresses, or else the next
+  /// unused target.
   static func pair(_ logins: [SSHSpec], with addresses: [[String]]) -> [SSHSpec?] {
     let numbers: [String: [Int]] = Dictionary(grouping: logins.indices) {
       logins[$0].address.lowercased()

@@ -5,7 +5,7 @@ import Values
 
 /// Converts address ranges, port ranges and the API server's extra names.
 enum NetworkConverter {
-  /// Sets a network, or a pair.
+  /// Sets a CIDR, or a dual-stack pair of CIDRs.
   static func set(
     network key: String,
     _ sources: Source?...,
@@ -19,7 +19,7 @@ enum NetworkConverter {
     draft.set(Draft.network[key], .string(value), from: sources, .kept)
   }
 
-  /// Returns a network without the bits of a host, which the installers ignore.
+  /// Returns a network without host bits, which the installers ignore.
   static func masked(_ text: String) -> String {
     let parts = text.split(separator: "/")
     guard parts.count == 2, let base = IPAddress(String(parts[0])), let prefix = Int(parts[1]),
@@ -28,7 +28,7 @@ enum NetworkConverter {
     return CIDR(base: base, prefix: prefix).description
   }
 
-  /// Sets the range of NodePort services; port 0, which API servers accept, is never given out.
+  /// Sets the range of NodePort services; port 0, which API servers accept, is never allocated.
   static func set(nodePorts text: String, from source: Source?, in draft: inout Draft) {
     let range: String = text.hasPrefix("0-") ? "1" + text.dropFirst() : text
     draft.set(Draft.network["nodePorts"], .string(range), from: source)
@@ -73,7 +73,7 @@ enum NetworkConverter {
     )
   }
 
-  /// Kubelets must not send pods to the address that the previous tool gave its DNS service.
+  /// Drops the previous tool's DNS service address, which kubelets must not give to pods.
   static func withdrawFormerDNS(in draft: inout Draft) {
     guard draft.value(at: SpecPath("addons", "dns", "type"))?.string != "none",
       let services = networks("serviceCIDR", usual: "10.96.0.0/16", in: draft).first,

@@ -13,7 +13,8 @@ enum PodNetworkConverter {
 
   private static let calicoValues: String = "calico-values.yaml"
 
-  /// Sets the pod network's preset; for an older release, a chart that fits, or else none.
+  /// Sets the pod network's preset; an older Kubernetes release gets a compatible chart, or no pod
+  /// network.
   ///
   /// A running cluster can go from `none` to a preset, but not back to an older release.
   static func set(
@@ -49,7 +50,8 @@ enum PodNetworkConverter {
     draft.warn(place, message)
   }
 
-  /// The values that `set(podNetwork:)` writes need a kube-proxy with iptables or IPVS.
+  /// Warns about Calico's data plane: the values that `set(podNetwork:)` writes need kube-proxy
+  /// with iptables or IPVS.
   static func warnOfCalicosDataPlane(at root: Source, in draft: inout Draft) {
     guard draft.publicFiles.contains(where: { $0.hasSuffix(calicoValues) }),
       let mode = draft.value(at: Draft.network["proxy"]["mode"])?.string,

@@ -5,7 +5,7 @@ import Values
 
 /// Converts HTTP proxy variables to `network.httpProxy`.
 enum ProxyConverter {
-  /// Sets the HTTP proxy from a URL, which may hold a login.
+  /// Sets the HTTP proxy from a URL, which may hold credentials.
   static func set(proxy source: Source?, in draft: inout Draft) {
     guard let url = source?.text else { return }
     let path = Draft.network["httpProxy"]
@@ -14,7 +14,7 @@ enum ProxyConverter {
     let at = url[start...].lastIndex(of: "@")
     let host = url[(at.map { url.index(after: $0) } ?? start)...]
     let address = JSONValue.string("\(scheme)\(host)")
-    // The login of one proxy must not go to another.
+    // The credentials of one proxy must not go to another.
     if let first = draft.value(at: path["url"]), first != address {
       return draft.leaveOut(source, "the cluster has one proxy, for HTTP and HTTPS")
     }
@@ -32,7 +32,7 @@ enum ProxyConverter {
     )
   }
 
-  /// Adds what hosts reach without the proxy, if one is set.
+  /// Adds the destinations that bypass the proxy, if one is set.
   static func add(noProxy source: Source?, in draft: inout Draft) {
     let path = Draft.network["httpProxy"]
     guard draft.has(path["url"]) else { return draft.leaveOut(source, "there is no proxy") }

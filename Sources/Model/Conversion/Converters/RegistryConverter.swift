@@ -5,7 +5,7 @@ import Values
 
 /// Adds image registries to a draft.
 enum RegistryConverter {
-  /// containerd also knows Docker Hub by the names of its servers.
+  /// Returns a registry's canonical name; containerd also accepts Docker Hub's server names.
   static func registryName(_ host: String) -> String {
     ["registry-1.docker.io", "index.docker.io"].contains(host) ? RegistrySpec.dockerHub : host
   }

@@ -104,7 +104,8 @@ struct K0sctl: Tool {
     draft.leaveOut(config?["images"], Draft.mirrorAdvice)
   }
 
-  /// These may be public or outdated addresses, so they do not become a `nodeIP`.
+  /// Converts the configured addresses, which may be public or outdated, so they do not become a
+  /// `nodeIP`.
   private func addresses(_ draft: inout Draft) {
     let known = (root["spec"]?["hosts"]?.items ?? []).compactMap { host -> String? in
       host["privateAddress"]?.text ?? (host["ssh"] ?? host["openSSH"])?["address"]?.text

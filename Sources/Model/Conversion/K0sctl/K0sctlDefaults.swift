@@ -2,7 +2,7 @@
 
 import Values
 
-/// Values of k0sctl and k0s that ask for nothing that Kubewright's cluster lacks.
+/// Values of k0sctl and k0s that a Kubewright cluster already satisfies.
 enum K0sctlDefaults {
   static let cluster: JSONValue = [
     "apiVersion": "k0sctl.k0sproject.io/v1beta1", "kind": "Cluster", "metadata": ["user": "admin"],

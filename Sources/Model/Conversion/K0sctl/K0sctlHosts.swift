@@ -11,7 +11,7 @@ struct K0sctlHosts {
   private let folder: String
   private var names: Set<String> = []
   private var count: Int = 0
-  /// How many names begin with `worker-`, or with `controller-`.
+  /// How many host names begin with `worker-`, or with `controller-`.
   private var countsOfKinds: [Substring: Int] = [:]
 
   init(profiles: [Source], folder: String) {
@@ -77,7 +77,7 @@ struct K0sctlHosts {
 
   private func connect(_ login: Source, isOpenSSH: Bool, _ path: SpecPath, _ draft: inout Draft) {
     draft.copy(login["address"], to: path["address"], .kept)
-    // k0sctl's own client logs in as root, and OpenSSH asks ssh_config.
+    // k0sctl's own client logs in as root, and OpenSSH reads the user from ssh_config.
     if !isOpenSSH { draft.set(path["user"], "root", .kept) }
     draft.copy(login["user"], to: path["user"], .kept)
     if let port = login["port"]?.text, !draft.same(login["port"], as: 22) {
@@ -194,7 +194,7 @@ struct K0sctlHosts {
     if let source {
       entries.append(("from", local(source)))
     } else if let data = file["data"]?.text {
-      // It may hold a password.
+      // The file may hold a password.
       entries.append(("from", draft.file(target, data)))
       if file["perm"]?.text?.hasSuffix("0") == true { entries.append(("secret", true)) }
       sources.append(file["data"])

@@ -13,7 +13,8 @@ struct Kubeadm: Tool {
 
   static func recognizes(_ files: [InputFile]) -> Bool { files.contains { $0.has(group: group) } }
 
-  /// Without its main document, the spec would be valid, but for another cluster.
+  /// Returns a file's documents, and rejects outdated kinds: without them, the spec would be valid
+  /// but describe a different cluster.
   static func documents(of file: InputFile) throws -> [YAMLNode]? {
     guard file.mayBeYAML else { return nil }
     let nodes: [YAMLNode] = try file.yaml()

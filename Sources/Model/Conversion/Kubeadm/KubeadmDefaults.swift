@@ -2,9 +2,9 @@
 
 import Values
 
-/// Values of `kubeadm config print` that ask for nothing that Kubewright's cluster lacks.
+/// Values of `kubeadm config print` that a Kubewright cluster already satisfies.
 ///
-/// They are our own values, placeholders, and the zeros that Go prints for what is not set.
+/// They are our own values, placeholders, and the zeros that Go prints for unset fields.
 enum KubeadmDefaults {
   static func compare(_ document: Source?, with values: JSONValue, _ draft: inout Draft) {
     for number in 1...4 {

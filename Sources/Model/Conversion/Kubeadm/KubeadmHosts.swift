@@ -8,7 +8,7 @@ import YAML
 struct KubeadmHosts {
   private struct Host {
     let isServer: Bool
-    /// Its place in `nodes`.
+    /// The host's index in `nodes`.
     let node: Int?
   }
 
@@ -35,7 +35,7 @@ struct KubeadmHosts {
 
   var bindPorts: [Source] { nodes.compactMap { Self.server($0)?["localAPIEndpoint"]?["bindPort"] } }
 
-  /// Returns one host for each document if the numbers fit; otherwise hosts share documents.
+  /// Returns one host for each document if the counts match; otherwise hosts share documents.
   private func hosts(count: Int) -> [Host] {
     var own = nodes.indices.map { Host(isServer: Self.server(nodes[$0]) != nil, node: $0) }
     if own.first?.isServer != true { own.insert(Host(isServer: true, node: nil), at: 0) }

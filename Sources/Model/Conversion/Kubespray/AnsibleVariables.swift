@@ -23,7 +23,7 @@ struct AnsibleVariables {
 
   struct Variable {
     let name: String
-    /// Null if nothing is left of it.
+    /// The variable's value; null if none of it is resolved.
     let source: Source
     /// The places of the parts that only a playbook can resolve.
     let unresolved: [Source]
@@ -31,7 +31,7 @@ struct AnsibleVariables {
 
   private typealias Place = (owner: Owner, position: SourcePosition)
 
-  /// A value that is only `{{ NAME }}` is followed for these variables, which are no secrets.
+  /// A value that is only `{{ NAME }}` is followed for these variables, which are not secrets.
   private static let followed: Set<String> = [
     "ansible_host", "ip", "cluster_name", "kube_vip_address", "kube_apiserver_port",
     "metallb_enabled",
@@ -39,7 +39,7 @@ struct AnsibleVariables {
 
   /// Each variable once, however many hosts inherit it.
   private(set) var all: [Variable] = []
-  /// By the names of the host and the variable.
+  /// The values by host name and variable name.
   private(set) var ofHosts: [String: [String: Source]] = [:]
 
   /// `start` is the position of the variables that none of `files` has.
@@ -63,7 +63,7 @@ struct AnsibleVariables {
       }
     }
     var isShared: [String: [String: Bool]] = [:]
-    // `groups` are those of the host that have other members too, the widest first.
+    // `groups` are the host's groups that also have other members, largest first.
     func locate(_ key: String, _ host: AnsibleInventory.Host, _ groups: [String]) -> Place {
       if let places = written[key] {
         let own = Self.owners(of: host).compactMap { owner in places[owner].map { (owner, $0) } }
@@ -101,14 +101,14 @@ struct AnsibleVariables {
     }
   }
 
-  /// Returns all whose variables a host gets.
+  /// Returns the host's groups and the host itself, whose variables all apply to the host.
   static func owners(of host: AnsibleInventory.Host) -> [Owner] {
     host.groups.map(Owner.group) + [.host(host.name)]
   }
 
   static let null = YAMLNode(content: .scalar(YAMLScalar("null", .plain)))
 
-  /// Returns a place for a note, without a value.
+  /// Returns a source position for a note, without a value.
   static func place(_ path: SpecPath, at position: SourcePosition) -> Source {
     Source(document: 0, path: path, node: null, position: position)
   }

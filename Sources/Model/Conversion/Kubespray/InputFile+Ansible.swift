@@ -8,7 +8,7 @@ import YAML
 extension InputFile {
   package static let variableFolders = ["group_vars", "host_vars"]
 
-  /// Whether it is an inventory with kubespray's groups, which Ansible must read first.
+  /// Whether the file is an inventory with kubespray's groups, which Ansible must read first.
   package var isKubesprayInventory: Bool {
     let name = pathInFolder ?? ""
     let group =
@@ -17,12 +17,13 @@ extension InputFile {
       && text.contains(group.wordBoundaryKind(.simple)) && listing == nil && !has(group: "")
   }
 
-  /// Whether it is the output of `ansible-inventory --list`, with hosts in kubespray's groups.
+  /// Whether the file is the output of `ansible-inventory --list`, with hosts in kubespray's
+  /// groups.
   package var listsKubesprayHosts: Bool {
     listing?.hosts.contains { !KubesprayCluster.roles(of: $0).isEmpty } == true
   }
 
-  /// Whether it has variables of a group or a host, and is not encrypted.
+  /// Whether the file has variables of a group or a host, and is not encrypted.
   package var hasPlainVariables: Bool { owner != nil && !text.hasPrefix("$ANSIBLE_VAULT") }
 
   /// The limit of docs/limits.md that its YAML or JSON exceeds.
@@ -40,19 +41,20 @@ extension InputFile {
     return AnsibleInventory(root)
   }
 
-  /// Whether the user has named it beside an inventory, as for `ansible-playbook -e @FILE`.
+  /// Whether the user passed the file in addition to an inventory, as for
+  /// `ansible-playbook -e @FILE`.
   var hasExtraVariables: Bool {
     pathInFolder == nil && listing == nil && !isKubesprayInventory && !variables.isEmpty
       && !has(group: "")
   }
 
-  /// Whether Ansible skips it, because a directory of variables has the same name.
+  /// Whether Ansible skips the file, because a directory of variables has the same name.
   func isHidden(among files: [InputFile]) -> Bool {
     func depth(_ file: InputFile) -> Int { (file.pathInFolder ?? "").split(separator: "/").count }
     return depth(self) == 2 && files.contains { depth($0) > 2 && $0.owner == owner }
   }
 
-  /// The group or host whose variables it has.
+  /// The group or host whose variables the file has.
   var owner: AnsibleVariables.Owner? {
     if hasExtraVariables { return .group("all") }
     let parts = (pathInFolder ?? "").split(separator: "/").map { String($0) }

@@ -59,7 +59,7 @@ struct Kubespray: Tool {
     KubesprayUnusedVariables(cluster: cluster).report(&draft)
   }
 
-  /// Warns of the variables that `convert` takes for the cluster, although some nodes lack them.
+  /// Warns about the variables that `convert` applies cluster-wide although some nodes lack them.
   private func forAllNodes(_ draft: inout Draft, _ convert: (inout Draft) -> Void) {
     let before = draft.ledger
     convert(&draft)

@@ -26,7 +26,8 @@ struct KubesprayAddons {
     if cluster.isOn("metallb_enabled", &draft) { setLoadBalancer(&draft) }
   }
 
-  /// The add-on has one pool, which it announces on layer 2 and assigns to any service.
+  /// Converts the load balancer settings; the add-on has one address pool, which it announces on
+  /// layer 2 for any Service.
   private func setLoadBalancer(_ draft: inout Draft) {
     let config = cluster["metallb_config"]
     var ranges: [Source] = []

@@ -12,7 +12,7 @@ struct KubesprayCluster {
   let variables: AnsibleVariables
   /// The place for notes about defaults.
   let root: Source
-  /// Each variable of the first host that has it.
+  /// Each variable's value, from the first host that defines it.
   private var shared: [String: Source] = [:]
 
   init(_ inventory: AnsibleInventory, root: Source, files: [InputFile]) {
@@ -32,7 +32,7 @@ struct KubesprayCluster {
   /// Returns a variable of the whole cluster, from the first host that has it.
   subscript(_ name: String) -> Source? { shared[name] }
 
-  /// Returns a switch that the caller carries over in both of its states.
+  /// Returns a Boolean variable that the caller converts whether it is true or false.
   func isOn(_ name: String, _ draft: inout Draft, usually usual: Bool = false) -> Bool {
     guard let source = self[name], let value = source.ansibleBool else { return usual }
     draft.same(source, as: source.node.value)
@@ -44,7 +44,7 @@ struct KubesprayCluster {
   static let clusterGroups: [String] = ["k8s_cluster", "k8s-cluster"]
   static let nodeGroups: [String] = ["kube_node", "kube-node"]
 
-  /// Returns the roles of a host's groups, which have had two names.
+  /// Returns the roles of a host's groups, under both their old and new names.
   ///
   /// kubespray joins every host of `k8s_cluster`.
   static func roles(of host: AnsibleInventory.Host) -> [Role] {

@@ -54,7 +54,8 @@ struct KubesprayHosts {
     host.variable(forSSH: key).flatMap { cluster.variables.ofHosts[host.name]?[$0.name] }
   }
 
-  /// An unresolved address stays empty, because the host's name may lead to another machine.
+  /// Returns a host's address, or an empty one if it is unresolved, because the host's name may
+  /// point to another machine.
   private func address(_ host: AnsibleInventory.Host) -> String {
     guard let source = ssh("address", host) else { return host.name }
     return source.text ?? ""

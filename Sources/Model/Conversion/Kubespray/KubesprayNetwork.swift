@@ -17,7 +17,8 @@ struct KubesprayNetwork {
     ]
     for (key, name, usual) in networks {
       let sources: [Source?] = used.map { cluster[name + $0.suffix] }
-      // These cannot be changed later, so an unresolved one is an error, and not the default.
+      // The networks cannot be changed later, so an unresolved value is an error instead of the
+      // default.
       let texts = zip(sources, used).map { source, family -> String in
         source == nil ? family[keyPath: usual] : source?.text ?? ""
       }

@@ -8,7 +8,7 @@ import YAML
 struct KubesprayUnusedVariables {
   let cluster: KubesprayCluster
 
-  /// The values with which kubespray does what Kubewright does.
+  /// The kubespray values that match Kubewright's behavior.
   private static let ours: JSONValue = [
     "ansible_connection": "ssh", "ansible_become": true, "ansible_become_user": "root",
     "ansible_become_method": "sudo", "bin_dir": "/usr/local/bin", "etcd_data_dir": "/var/lib/etcd",
@@ -31,7 +31,7 @@ struct KubesprayUnusedVariables {
     "kubelet_protect_kernel_defaults": true, "kubelet_make_iptables_util_chains": true,
   ]
 
-  /// Switches that work although the feature with whose name they begin is off.
+  /// Boolean variables that take effect even if the feature that their prefix names is off.
   private static let independent = ["kubernetes_audit_webhook", "cilium_deploy_additionally"]
 
   /// Features that are off without `NAME_enabled`, and whose variables begin with `NAME_`.
@@ -42,7 +42,8 @@ struct KubesprayUnusedVariables {
     "node_feature_discovery", "ntp", "persistent_volumes", "podsecuritypolicy", "rbd_provisioner",
   ]
 
-  /// Other switches that are off by default, with the beginnings of their variables.
+  /// Other Boolean variables that are off by default, with the prefixes of their dependent
+  /// variables.
   private static let switches: [String: [String]] = [
     "kube_oidc_auth": ["kube_oidc_"], "kubernetes_audit": ["audit_log_", "audit_policy_"],
     "kube_webhook_token_auth": [], "dynamic_kubelet_configuration": [],
@@ -57,7 +58,7 @@ struct KubesprayUnusedVariables {
     "macvlan": ["macvlan_", "enable_nat_default_gateway"],
   ]
 
-  /// How kubespray does its work; one warning names them all.
+  /// Variables that only control how kubespray itself runs; one warning lists them all.
   private static let mechanics: Set<String> = [
     "allow_unsupported_distribution_setup", "ansible_python_interpreter", "credentials_dir",
     "default_kubelet_config_dir", "etcd_deployment_type", "etcd_member_name",
@@ -71,7 +72,7 @@ struct KubesprayUnusedVariables {
     "unsafe_show_logs", "kubelet_rotate_certificates", "kubelet_rotate_server_certificates",
   ]
 
-  /// By the beginnings of the variables.
+  /// Advice by variable prefix.
   private static let advice: KeyValuePairs<[String], String> = [
     ["etcd_access_", "etcd_events_"]: KubesprayHosts.separateEtcd,
     ["kube_api_anonymous_auth"]: "anonymous clients can at most read the API's health",
@@ -138,13 +139,13 @@ struct KubesprayUnusedVariables {
     draft.ledger.close(source)
   }
 
-  /// Returns the beginnings of the variables whose feature is off on every host.
+  /// Returns the prefixes of the variables whose feature is off on every host.
   private func idlePrefixes(_ draft: inout Draft) -> [String] {
     func sources(_ name: String) -> [Source] {
       cluster.variables.all.filter { $0.name == name }.map(\.source)
     }
     func isOff(_ name: String) -> Bool { sources(name).allSatisfy { $0.ansibleBool == false } }
-    // The cache has a warning of its own.
+    // The node-local DNS cache gets a separate warning.
     var idle = ["ip", "health_", "second", "bind_"].map { "nodelocaldns_\($0)" }
     for name in Self.features where isOff("\(name)_enabled") { idle.append("\(name)_") }
     for (name, prefixes) in Self.switches where isOff(name) { idle += [name] + prefixes }

@@ -31,7 +31,8 @@ struct Rancher: Tool {
     files.contains { $0.mayBeYAML && ((try? $0.yaml()) ?? []).contains(where: isOwn) }
   }
 
-  /// The tools' directory also holds a kubeconfig, and often policies and manifests.
+  /// Returns a configuration file's documents; the same directory also holds a kubeconfig, and
+  /// often policies and manifests.
   static func documents(of file: InputFile) throws -> [YAMLNode]? {
     guard file.mayBeYAML else { return nil }
     let nodes = try file.yaml()

@@ -71,7 +71,8 @@ struct RancherAddons {
     }
   }
 
-  /// Returns the first name in a key that is `known` and not disabled, and the values that say so.
+  /// Returns the first of a key's values that is `known` and not disabled, with the source values
+  /// behind that choice.
   private func choice(_ key: String, known: [String], usual: [String], _ draft: inout Draft)
     -> (name: String, sources: [Source?])
   {

@@ -3,11 +3,11 @@
 import Spec
 import Values
 
-/// What the files of k3s or RKE2 say about the whole cluster, on top of the tool's defaults.
+/// The cluster-wide settings in the files of k3s or RKE2, on top of the tool's defaults.
 struct RancherCluster {
   let tool: RancherTool
   let nodes: [RancherNode]
-  /// The place for notes about defaults.
+  /// The source position for notes about defaults.
   let root: Source
   let servers: [RancherNode]
   /// For a key, a flag and its value: the index of the first node without them, if that is not 0.
@@ -18,7 +18,8 @@ struct RancherCluster {
     self.nodes = nodes
     self.root = root
     servers = nodes.filter(\.isServer)
-    // Reading a flag enters it in the ledger, which is the task of the code that converts it.
+    // Use a scratch draft: reading a flag registers it for tracking, which only its converter
+    // should do.
     var scratch = Draft()
     for (index, node) in nodes.enumerated() {
       for key in ["kubelet-arg", "kube-proxy-arg"] {
@@ -35,7 +36,7 @@ struct RancherCluster {
 
   func on(_ key: String) -> [Source] { servers.compactMap { $0.on(key) } }
 
-  /// Whether it is k3s with its default database, which allows only one server.
+  /// Whether the cluster is k3s with its default database, which allows only one server.
   var hasSQLite: Bool {
     tool == .k3s && on("cluster-init").isEmpty && self["server"].isEmpty
       && self["datastore-endpoint"].isEmpty
@@ -160,7 +161,7 @@ struct RancherCluster {
     }
   }
 
-  /// Returns the hours between two runs; nil if they are not that regular.
+  /// Returns the hours between two runs; nil if the schedule has no fixed hourly interval.
   private static func hours(ofCron text: String) -> Int? {
     let fields = text.split(separator: " ").map { String($0) }
     guard fields.count == 5, Int(fields[0]) != nil, fields[2...].allSatisfy({ $0 == "*" }) else {

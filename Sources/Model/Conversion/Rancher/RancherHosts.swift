@@ -3,7 +3,8 @@
 import Spec
 import Values
 
-/// Pairs the files of k3s or RKE2 with the hosts that the user names: one file is one host's.
+/// Pairs the files of k3s or RKE2 with the hosts that the user names: each file belongs to one
+/// host.
 struct RancherHosts {
   private struct Host {
     let node: RancherNode?
@@ -19,7 +20,8 @@ struct RancherHosts {
   private let cluster: RancherCluster
   private let hosts: [Host]
 
-  /// A file gets the login that it names; the other logins go to servers first, in their order.
+  /// Assigns each file the SSH target that it names; the other targets go to servers first, in
+  /// order.
   init(cluster: RancherCluster, logins: [SSHSpec]) {
     let agents = cluster.nodes.filter { !$0.isServer }
     let servers = cluster.hasSQLite || logins.count - agents.count < 3 ? 1 : 3
@@ -100,7 +102,8 @@ struct RancherHosts {
     }
   }
 
-  /// Returns a group for a node's settings if there are hosts without a file, which may want them.
+  /// Returns a group for a node's settings if there are hosts without a file, which may need the
+  /// same settings.
   private func group(_ name: String, of node: RancherNode, _ host: SpecPath, _ draft: inout Draft)
     -> SpecPath?
   {

@@ -2,9 +2,9 @@
 
 import Values
 
-/// The keys of k3s and RKE2: who has them, and why some are not carried over.
+/// The keys of k3s and RKE2: which tool has them, and why some are not carried over.
 ///
-/// Lists are names with spaces between them; `*` stands for any beginning or any rest.
+/// Lists are space-separated names; `*` matches any prefix or suffix.
 enum RancherKeys {
   private static let ofServers = """
     cluster-* service-* tls-san* disable disable-agent disable-apiserver disable-etcd \
@@ -19,7 +19,7 @@ enum RancherKeys {
     protect-kernel-defaults nonroot-devices
     """
 
-  /// The values with which the tools do what Kubewright does.
+  /// The k3s and RKE2 values that match Kubewright's behavior.
   private static let ours: KeyValuePairs<String, JSONValue> = [
     "cluster-init secrets-encryption protect-kernel-defaults tls-san-security": true,
     "disable-cloud-controller disable-helm-controller": true,
@@ -94,7 +94,7 @@ enum RancherKeys {
     return has(rke2, key) ? .rke2 : has(k3s, key) ? .k3s : nil
   }
 
-  /// Settles the values that equal ours, and gives the reasons for those that stay open.
+  /// Marks the values that match Kubewright's as handled, and records why the others are omitted.
   static func explain(_ node: RancherNode, _ draft: inout Draft) {
     let isAgent = !node.isServer
     for key in node.keys {

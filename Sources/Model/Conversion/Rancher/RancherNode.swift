@@ -54,10 +54,10 @@ struct RancherNode {
   /// The single values of a key that are not empty.
   subscript(_ key: String) -> [Source] { wholes(key).flatMap(\.items).filter { $0.text != nil } }
 
-  /// Returns a switch if it is on; the tools also take `"true"` in quotes.
+  /// Returns a Boolean key if it is true; the tools also accept `"true"` in quotes.
   func on(_ key: String) -> Source? { self[key].last { $0.isTrue || $0.text == "true" } }
 
-  /// The command line decides the role, so the file only suggests it.
+  /// Whether the file suggests a server; the actual role is set on the command line.
   private var looksLikeServer: Bool {
     let joins = !self["server"].isEmpty
     let hasServerKeys = keys.contains(where: RancherKeys.isOfServers)
@@ -71,7 +71,7 @@ struct RancherNode {
     return hasServerKeys || !joins
   }
 
-  /// The names and addresses by which a host argument can mean this node.
+  /// The names and addresses by which a host argument can refer to this node.
   var addresses: [String] {
     let sources = ["node-name", "node-ip", "node-external-ip"].flatMap { self[$0] }
     return sources.compactMap(\.text).flatMap { $0.split(separator: ",") }.map { $0.lowercased() }
@@ -81,7 +81,7 @@ struct RancherNode {
     self[key].flatMap { FlagReader.flags(in: $0, &draft) }
   }
 
-  /// Returns the values of a key that stands for a flag of a program.
+  /// Returns the values of a key that stands for a flag of a component.
   func flags(_ key: String, as name: String) -> [Flag] {
     self[key].map { Flag(name: name, value: $0.text ?? "", source: $0) }
   }

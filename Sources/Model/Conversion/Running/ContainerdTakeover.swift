@@ -15,7 +15,7 @@ struct ContainerdTakeover {
   fileprivate static let images: String = "io.containerd.cri.v1.images"
   private static let cri: String = "io.containerd.grpc.v1.cri"
 
-  /// The last keys of what Kubewright takes from the host itself, or sets for all hosts.
+  /// The leaf keys of the settings that Kubewright derives from the host or sets for all hosts.
   private static let ownKeys: String = """
     version root state imports restrict_oom_score_adj cni.bin_dir* cni.conf_dir \
     runc.options.SystemdCgroup io.containerd.internal.v1.opt.path
@@ -42,13 +42,13 @@ struct ContainerdTakeover {
     if let source = root["config"] { walk(source, []) }
     account.draft.same(root["config"], as: [:])
     let registry: Source? = root["config"]?["plugins"]?[Self.cri]?["registry"]
-    // The spec has registries for all hosts, so no single host may bring one.
+    // Registries in the spec apply to all hosts, so a single host must not add one.
     let tables: [String: JSONValue] = (registry?.node.value.object ?? [:]).filter {
       $0.key != "config_path"
     }
     account.share(tables.merging(authorities) { $1 }, of: program.name, on: host.name)
     if let registry, RancherRegistries.recognizes(registry.node) {
-      // k3s has taken the form of its file from these tables.
+      // k3s's registry file has the same format as these tables.
       RancherRegistries.convert(registry, into: &account.draft)
       account.secrets.formUnion(account.draft.files.keys.filter { $0.hasSuffix(".password") })
     }
@@ -156,7 +156,7 @@ extension RunningProgram {
     for (keys, value) in Self.settings(in: dump) {
       let isZero: Bool =
         value == "" || value == [] || usual[keys] == nil && (value == 0 || value == false)
-      // Its default changes with containerd, and Kubewright sets its own.
+      // The default sandbox image depends on the containerd version, and Kubewright sets its own.
       let isAlwaysSet: Bool = keys.last == "sandbox_image"
       guard !isZero, value != usual[keys] || isAlwaysSet else { continue }
       settings = settings.merging(keys.reversed().reduce(value) { .object([$1: $0]) })
@@ -183,7 +183,8 @@ extension RunningProgram {
     }
   }
 
-  /// A setting of images that containerd would not migrate back keeps its name.
+  /// Returns a setting's keys in configuration version 2; an image setting that containerd would
+  /// not migrate back keeps its name.
   ///
   /// Source: containerd, `migrateConfig` in plugins/cri/images and plugins/cri/runtime.
   private static func ofVersion2(_ keys: [String]) -> [String] {

@@ -5,13 +5,14 @@ import Spec
 import Values
 import YAML
 
-/// The files that a program reads, of which the spec gets copies, so that new hosts have them too.
+/// The files that a component reads, of which the spec gets copies, so that new hosts have them
+/// too.
 struct FileTakeover {
   let program: RunningProgram
   let host: HostSpec
   let hostPath: SpecPath
 
-  /// Kubewright renews these in their place.
+  /// The certificate files that Kubewright renews in place.
   private static let renewed: String =
     "/etc/kubernetes/pki/ca.crt /etc/kubernetes/pki/apiserver* /etc/kubernetes/pki/front-proxy-c*"
 
@@ -40,9 +41,10 @@ struct FileTakeover {
     }
   }
 
-  /// Returns the new path of a file, in which the paths of further files are new too.
+  /// Returns the new path of a file, and also relocates the files that it refers to.
   ///
-  /// The previous program still reads its own files, which may lie among the cluster's keys.
+  /// The previous process still reads the original files, which may be among the cluster's
+  /// credentials.
   private func relocate(_ path: String, depth: Int, _ account: inout TakeoverDraft) -> String {
     let parent: Substring = path[...(path.lastIndex(of: "/") ?? path.startIndex)]
     let text: String = (program.files[path] ?? "").replacing(/(?m)^([^#\n]*: *["']?)([\w.\/-]+)/) {
@@ -60,12 +62,12 @@ struct FileTakeover {
     return place
   }
 
-  /// Gives the host a file that lies beside the spec.
+  /// Adds a file next to the spec that is installed on the host.
   func add(_ name: String, _ text: String, as path: String, _ account: inout TakeoverDraft) {
     let signs: [String] = [
       "private key", "key-data", "token", "password", "authorization", "header",
     ]
-    // A token, or a list of them, has no structure.
+    // A file with a token or a list of tokens has no recognizable structure.
     let isSecret: Bool =
       signs.contains { text.lowercased().contains($0) }
       || ![": ", " = ", "[host", "\":", "BEGIN CERTIFICATE"].contains { text.contains($0) }
@@ -78,7 +80,8 @@ struct FileTakeover {
     )
   }
 
-  /// Takes the providers of an AuthenticationConfiguration; who loses a rule or a name cannot log in.
+  /// Converts the providers of an AuthenticationConfiguration; losing a rule or a name would lock
+  /// users out.
   private func convertAuthentication(_ text: String, _ account: inout TakeoverDraft) {
     let value: JSONValue = (try? YAMLReader.document(text, file: ""))?.value ?? .null
     let root: Source = account.document(program.name, ["authentication": value], on: host.name)

@@ -41,7 +41,8 @@ extension ProgramTakeover {
     "imagefs.available": "5%",
   ]
 
-  /// What the program runs with; a kubelet's has each field that Kubewright would set.
+  /// The component's effective configuration; a kubelet's includes each field that Kubewright would
+  /// set.
   var configuration: JSONValue? {
     guard kind == .kubelet else { return kind == nil ? nil : program.config }
     var fields: [String: JSONValue] = (program.effective ?? program.config ?? [:]).object
@@ -79,7 +80,7 @@ extension ProgramTakeover {
       case .kubeProxy: KubeadmDefaults.proxy
       default: Self.idleSchedulerFields
       }
-    /// Returns the parts that need nothing more.
+    /// Returns the parts that need no further handling.
     func walk(_ source: Source, _ levels: [String]) -> JSONValue {
       .ordered(
         source.members.compactMap { key, field -> JSONValue.Entry? in
@@ -162,11 +163,13 @@ extension ProgramTakeover {
     -> Bool
   {
     guard let ours = Self.value(in: ownKubeletFields, at: levels) else {
-      // A default may have changed with the release, so what the file or a flag says stays.
+      // A default may differ between releases, so keep values that the file or a flag sets
+      // explicitly.
       let isWritten: Bool =
         Self.value(in: program.config, at: levels) == value
         || program.flags.keys.contains { Self.field($0) == levels[0].lowercased() }
-        // In a file, the frequency of updates becomes the default for that of reports.
+        // In a file, the status update frequency becomes the default for the status report
+        // frequency.
         || levels == ["nodeStatusReportFrequency"] && program["node-status-update-frequency"] != nil
       let isUsual: Bool = Self.value(in: Catalog.standard.kubeletDefaults, at: levels) == value
       return isUsual && !isWritten && levels[0] != "evictionHard"
@@ -177,7 +180,7 @@ extension ProgramTakeover {
       account.offers[(["config"] + levels).joined(separator: ".")] = offer
       return false
     }
-    // Kubewright sets the flag, which would win.
+    // Kubewright sets the flag, which would override the field.
     account.draft.set(hostPath["kubelet"]["flags"]["volume-plugin-dir"], value)
     account.offers["flags.volume-plugin-dir"] = offer
     account.keep("--volume-plugin-dir", of: program.name)
@@ -211,7 +214,8 @@ extension ProgramTakeover {
     )
   }
 
-  /// Turns a flag into its field, and returns what the spec gets; other hosts may have a file.
+  /// Converts a flag to its field and returns the settings for the spec, because other hosts may
+  /// use a configuration file.
   func convertProxy(_ flag: Flag, _ account: inout TakeoverDraft) -> [String: JSONValue] {
     account.settle(flag.source)
     guard let row = names.setting(flag.name), row.adoption == .convert, let field = row.field else {
@@ -226,7 +230,7 @@ extension ProgramTakeover {
     return [field: value]
   }
 
-  /// Whether kube-proxy does not resize the table of connections, as with Kubewright's default.
+  /// Whether kube-proxy does not resize the conntrack table, as with Kubewright's default.
   private var leavesTableAlone: Bool {
     program.config?["conntrack"]?["maxPerCore"] == 0 || program["conntrack-max-per-core"] == "0"
   }
@@ -236,7 +240,7 @@ extension ProgramTakeover {
       && (levels.last == "min" || value == 0 || value == "0s")
   }
 
-  /// A cloud's load balancer asks the health port of kube-proxy.
+  /// A cloud's load balancer probes the health port of kube-proxy.
   func completeProxy(_ account: inout TakeoverDraft) {
     if !account.draft.has(configPath["healthzBindAddress"]) {
       account.draft.set(configPath["healthzBindAddress"], "0.0.0.0:10256")

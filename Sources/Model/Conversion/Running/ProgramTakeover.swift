@@ -5,12 +5,12 @@ import Spec
 import Values
 import YAML
 
-/// Gives each flag, field and variable of one running program its fate.
+/// Decides how to convert each flag, field and environment variable of one running component.
 struct ProgramTakeover {
   let program: RunningProgram
   let running: RunningHost
   let cluster: ClusterSpec
-  /// With the swap that its kubelet allows.
+  /// The host's spec, including the swap setting that its kubelet allows.
   let host: HostSpec
   let hostPath: SpecPath
 
@@ -29,7 +29,7 @@ struct ProgramTakeover {
   var server: ServerProgram? { ServerProgram(rawValue: program.name) }
   var names: SettingNames { server.map(SettingNames.flags) ?? .etcdFlags }
 
-  /// The key of the program in the spec.
+  /// The key of the component in the spec.
   private var path: SpecPath {
     switch server {
     case .apiServer: Draft.controlPlane["apiServer"]
@@ -41,7 +41,8 @@ struct ProgramTakeover {
     }
   }
 
-  /// Those of systemd, of images, and of the units of kubeadm and kubespray, which only hold flags.
+  /// Environment variables to ignore: those from systemd and images, and those that only hold flags
+  /// in the units of kubeadm and kubespray.
   private static let idleVariables: String = """
     PATH HOME HOSTNAME LANG* LC_* USER LOGNAME SHELL TERM INVOCATION_ID JOURNAL_STREAM \
     NOTIFY_SOCKET SYSTEMD_* MEMORY_PRESSURE_* LISTEN_* SSL_CERT_FILE NODE_NAME KUBE* ETCDCTL_*
@@ -112,13 +113,13 @@ struct ProgramTakeover {
     if server != .kubelet { account.share(carried, of: program.name, on: host.name) }
   }
 
-  /// Returns whether the spec needs nothing of a flag, or cannot have it.
+  /// Returns whether a flag is unnecessary in the spec, or cannot be expressed there.
   private func settles(_ flag: Flag, _ account: inout TakeoverDraft) -> Bool {
     let (name, value): (String, String) = (flag.name, flag.value)
     let isRepeated: Bool = program.flags[name]?.count ?? 0 > 1
     let adoption: ComponentSetting.Adoption? =
       switch (server, name) {
-      // It ignores its flags beside a file.
+      // kube-proxy ignores its flags if it has a configuration file.
       case (.proxy, _) where program["config"] != nil && name != "v": .replace
       case (.kubelet, _) where isField(name): .replace
       case (.kubelet, "pod-infra-container-image") where host.runtime.engine != .docker: .replace
@@ -206,7 +207,8 @@ struct ProgramTakeover {
       account.change("\(program.name) serves its metrics only on 127.0.0.1 (--\(name))")
     case _ where NamePatterns.matches(name, Self.keyed) && !value.hasPrefix("/"): return false
     default:
-      // A pod has its files at other paths than its host, and a new control plane has none of them.
+      // A pod's file paths differ from its host's, and a new control plane host has none of these
+      // files.
       let namesFile: Bool = server != .kubelet && value.hasPrefix("/") && !name.hasSuffix("-dir")
       guard
         namesFile || names.setting(name)?.advice != nil

@@ -3,7 +3,7 @@
 import Spec
 package import Values
 
-/// A program of a cluster that somebody else has made, as it runs on one host.
+/// A component running on one host of a cluster that another installer created.
 package struct RunningProgram: Sendable {
   package let name: String
   /// The values by name, also from the variables of etcd; a flag without a value is `true`.
@@ -14,9 +14,9 @@ package struct RunningProgram: Sendable {
   package var config: JSONValue?
   /// The configuration that a kubelet reports, with its defaults, drop-ins and flags.
   package var effective: JSONValue?
-  /// The texts of the files that its settings name, by the paths that it sees.
+  /// The contents of the files that the settings name, by the path that the component sees.
   package var files: [String: String] = [:]
-  /// The host's paths by those in its pod.
+  /// Maps paths in the component's pod to paths on the host.
   package var mounts: [String: String] = [:]
 
   /// `environment` has entries such as `NAME=VALUE`.
@@ -45,13 +45,14 @@ package struct RunningProgram: Sendable {
     (flags[flag] ?? []).flatMap { $0.split(separator: ",") }.map(String.init)
   }
 
-  /// Whether it may be one of the variables by which a kubelet tells a pod of each service.
+  /// Whether the variable may be one of the Service environment variables that the kubelet injects
+  /// into pods.
   static func isOfService(_ variable: String) -> Bool {
     variable.contains("_SERVICE_HOST") || variable.contains("_SERVICE_PORT")
       || variable.hasSuffix("_PORT") || variable.contains("_PORT_")
   }
 
-  /// Returns the host's path for one in the program's pod; nil if the pod does not mount it.
+  /// Returns the host's path for a path in the component's pod; nil if the pod does not mount it.
   func onHost(_ path: String) -> String? {
     guard !mounts.isEmpty else { return path }
     let mount = mounts.filter { (path + "/").hasPrefix($0.key + "/") || $0.key == path }
@@ -60,13 +61,13 @@ package struct RunningProgram: Sendable {
   }
 }
 
-/// What runs on a host of such a cluster, and what the API says of its node.
+/// The components that run on a host of a cluster to adopt, and the host's Node data from the API.
 package struct RunningHost: Sendable {
   package var programs: [RunningProgram] = []
   package var labels: [String: String] = [:]
-  /// As `key=value:Effect`.
+  /// The node's taints, as `key=value:Effect`.
   package var taints: [String] = []
-  /// The file of name servers that Kubewright would give its kubelet.
+  /// The resolv.conf that Kubewright would give its kubelet.
   package var resolvers: String = "/etc/resolv.conf"
 
   package init() {}

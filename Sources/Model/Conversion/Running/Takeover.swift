@@ -4,7 +4,7 @@ package import Spec
 package import Values
 import YAML
 
-/// The spec with which a running cluster keeps its behaviour, and all that changes nevertheless.
+/// The spec that preserves a running cluster's behavior, and the changes that remain.
 package struct Takeover: Sendable {
   /// The directory beside the spec for copies of the hosts' files, whose names the hosts choose.
   package static let folder: String = "adopted"
@@ -13,13 +13,13 @@ package struct Takeover: Sendable {
   package let text: String
   /// The texts of the files that the spec names, by their paths beside it.
   package let files: [String: String]
-  /// Those of them that do not belong into git.
+  /// The `files` that must not be committed to git.
   package let secrets: [String]
-  /// What the cluster loses.
+  /// Warnings about behavior that the cluster loses.
   package let warnings: [String]
-  /// The settings that change without another effect.
+  /// The settings that change without affecting behavior.
   package let notes: [String]
-  /// What the cluster needs, and no spec can have.
+  /// Errors for settings that the cluster needs but a spec cannot express.
   package let faults: [Failure]
 
   /// `outline` has the hosts, in the order of `hosts`, and their networks.
@@ -63,7 +63,8 @@ package struct Takeover: Sendable {
       )
   }
 
-  /// Gives a new host the files of its role: a worker those of all hosts, and never a server's.
+  /// Shares files by role for new hosts: a worker gets the files common to all workers, never
+  /// control plane files.
   private static func sharingFiles(_ spec: JSONValue, ofServers paths: Set<String>) -> JSONValue {
     func files(_ host: JSONValue) -> [JSONValue] { host["system"]?["files"]?.array ?? [] }
     func isOfServer(_ file: JSONValue) -> Bool { paths.contains(file["path"]?.string ?? "") }

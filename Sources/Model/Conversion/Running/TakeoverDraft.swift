@@ -4,28 +4,29 @@ import Spec
 import Values
 import YAML
 
-/// The draft of a takeover, and what only a running cluster adds to its ledger.
+/// The draft spec for adopting a running cluster, with the extra state that adoption tracks.
 struct TakeoverDraft {
   var draft: Draft = Draft()
-  /// The comments in the spec, by the last keys of their paths.
+  /// The comments in the spec, by key path suffix.
   var offers: [String: String] = [:]
   var secrets: Set<String> = []
   /// The hosts' files that only control planes may get.
   var serverFiles: Set<String> = []
-  /// The names among the draft's files that are copies of the hosts' own.
+  /// The names among the draft's files that are copies of files on the hosts.
   private var copies: Set<String> = []
-  /// The settings that the spec has, so that a program's default stays.
+  /// The settings added to the spec to preserve a component's default.
   private var kept: [String: Set<String>] = [:]
 
   private let outline: ClusterSpec
   private var documents: [Source] = []
   private var changes: [String] = []
-  /// The settings that Kubewright has in its own way, by program.
+  /// The settings that Kubewright replaces with its own equivalents, by component.
   private var replaced: [String: Set<String>] = [:]
   private var refused: [(host: String, program: String, setting: String)] = []
-  /// The values of each feature gate, and the programs that have it.
+  /// The values of each feature gate, and the components that have it.
   private var gates: [String: (values: Set<Bool>, programs: Set<String>)] = [:]
-  /// What the first host of each program has carried over, which the spec has once for all.
+  /// The settings converted from the first host of each component, which the spec applies to all
+  /// hosts.
   private var shared: [String: (host: String, settings: [String: JSONValue])] = [:]
   private var differences: [Failure] = []
 
@@ -37,7 +38,7 @@ struct TakeoverDraft {
     }
   }
 
-  /// Returns settings as a document, whose leaves each need a fate.
+  /// Returns settings as a document in which each leaf value must be handled.
   mutating func document(_ program: String, _ value: JSONValue, on host: String) -> Source {
     let node: YAMLNode = (try? YAMLReader.document(value.json, file: host)) ?? YAMLNode(value)
     let source: Source = Source(
@@ -50,7 +51,7 @@ struct TakeoverDraft {
     return source
   }
 
-  /// Settles a value that the caller has accounted for.
+  /// Marks a value as handled by the caller.
   mutating func settle(_ source: Source?) { draft.same(source, as: source?.node.value ?? .null) }
 
   mutating func replace(_ setting: String, of program: String) {
@@ -61,7 +62,8 @@ struct TakeoverDraft {
     kept[program, default: []].insert(setting)
   }
 
-  /// Returns the path beside the spec for a file of a host, whose name is only a wish.
+  /// Returns the path next to the spec for a copy of a host's file; its name may differ from
+  /// `name`.
   mutating func copy(_ name: String, _ text: String) -> String {
     let free: String = draft.file(name, text).string ?? ""
     copies.insert(free)
@@ -82,7 +84,7 @@ struct TakeoverDraft {
   }
 
   mutating func add(gate: String, _ value: Bool, of program: String) {
-    // Kubewright sets it too, if a cluster with IPv4 and IPv6 needs it.
+    // Kubewright sets this gate itself if a dual-stack cluster needs it.
     guard gate != "IPv6DualStack" || !value || !outline.network.isDualStack else { return }
     gates[gate, default: ([], [])].values.insert(value)
     gates[gate]?.programs.insert(program)
@@ -108,7 +110,7 @@ struct TakeoverDraft {
     )
   }
 
-  /// Returns the keys below `spec`, and warns of all that has no fate yet.
+  /// Returns the keys below `spec`, and warns about all unhandled settings.
   mutating func close() -> JSONValue {
     let root: Source = document("cluster", .null, on: "")
     for (name, gate) in gates.sorted(by: { $0.key < $1.key }) where gate.values.count == 1 {
@@ -139,7 +141,7 @@ struct TakeoverDraft {
     return (lines(.note) + own).map { TerminalText.escape($0) }
   }
 
-  /// Returns each note of the ledger once, with all of its hosts.
+  /// Returns each conversion note once, with all of its hosts.
   private func lines(_ severity: Diagnostic.Severity) -> [String] {
     var hosts: [[String]: [String]] = [:]
     var order: [[String]] = []

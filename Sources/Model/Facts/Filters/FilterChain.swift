@@ -59,8 +59,8 @@ package struct FilterChain: Sendable, Hashable, Codable {
 
   // MARK: Traffic that may pass
 
-  /// Returns whether a rule may accept these ports: one that names them, names no ports, or jumps
-  /// to another chain.
+  /// Returns whether a rule may accept these ports: a rule that names them, names no ports, or
+  /// jumps to another chain.
   package func mayAccept(
     ports: ClosedRange<Int>,
     isUDP: Bool,

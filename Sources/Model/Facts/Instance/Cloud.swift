@@ -19,7 +19,8 @@ package enum Cloud: String, Sendable, Codable, CaseIterable {
     self = cloud
   }
 
-  /// Source: tools/ds-identify of cloud-init 22.4, which has all but the vendor of EC2.
+  /// Source: tools/ds-identify of cloud-init 22.4, which has all these markers except the vendor of
+  /// EC2.
   private static let signs: [String: Cloud] = [
     "product_name Alibaba Cloud ECS": .alibaba,
     "sys_vendor Amazon EC2": .aws,

@@ -19,11 +19,11 @@ package struct InstanceIdentity: Sendable, Equatable, Codable {
   package var hostname: String
   /// The IPv4 networks of the VPC that the first interface is in.
   package var vpcNetworks: [CIDR]
-  /// nil if EC2 did not provide them.
+  /// The instance's tags; nil if EC2 did not provide them.
   package var tags: [String: String]?
   /// True if its metadata shows tags: EC2 then accepts no key with a slash, such as the cluster's.
   package var showsTags: Bool?
-  /// nil if it was not requested.
+  /// The IAM instance profile; nil if it was not requested.
   package var profile: InstanceProfile?
 
   package init(

@@ -15,6 +15,6 @@ package enum InterfaceManager: String, Sendable, CaseIterable {
   /// SUSE's cloud-netconfig.
   case cloudNetconfig = "cloud-netconfig.service"
 
-  /// The unit file that shows that it is installed.
+  /// The unit file that shows that the software is installed.
   package var path: String { "/usr/lib/systemd/system/\(rawValue)" }
 }

@@ -2,8 +2,7 @@
 
 package import Values
 
-/// The files of a host that belongs to a cluster of somebody else, and the answers of the API
-/// there.
+/// The files and API responses collected on a host of a cluster that another installer created.
 package struct ClusterFiles: Sendable, Equatable {
   /// The contents by name: `pod:etcd`, `service:etcd`, `kubelet`, `ca.key`, `nodes`.
   private var contents: [String: Sensitive] = [:]
@@ -49,7 +48,7 @@ package struct ClusterFiles: Sendable, Equatable {
   /// The names of the static pods, sorted.
   package var pods: [String] { names(after: "pod:") }
 
-  /// Returns the rests of the names that begin with `prefix`, sorted.
+  /// Returns the names that begin with `prefix`, without the prefix, sorted.
   package func names(after prefix: String) -> [String] {
     contents.keys.filter { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count)) }
       .sorted()

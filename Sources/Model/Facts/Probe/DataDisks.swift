@@ -19,11 +19,11 @@ package struct DataDisks: Sendable, Equatable, Codable {
   package var mounts: [Mount] = []
   /// The mount points in /etc/fstab and in mount units.
   package var listed: [String] = []
-  /// The points of `listed` that the host mounts when it boots.
+  /// The mount points of `listed` that the host mounts when it boots.
   package var expected: [String] = []
   /// The real path of each data directory that is behind a link.
   package var links: [String: String] = [:]
-  /// The points that were mounted after a running service had started, by the service's unit.
+  /// The mount points that were mounted after a running service had started, by the service's unit.
   package var lateMounts: [String: [String]] = [:]
   /// The `data-root` in Docker's configuration.
   package var dockerRoot: String?

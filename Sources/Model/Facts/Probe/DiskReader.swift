@@ -20,10 +20,10 @@ struct DiskReader {
   private var starts: [String: Int] = [:]
   private var mountTimes: [String: Int] = [:]
 
-  /// systemd may notice a mount that it has not made itself a second later.
+  /// systemd may take a second to notice a mount that it did not create.
   private static let tolerance = 2_000_000
 
-  /// Ignores other lines.
+  /// Reads a line of disks.sh, and ignores other lines.
   mutating func read(_ key: String, _ words: [String]) {
     switch (key, words.count) {
     case ("data-link", 2) where found.links.count < 64: found.links[words[0]] = words[1]
@@ -32,7 +32,7 @@ struct DiskReader {
     case ("listed-mount", 2):
       ProbeReader.append(words[0], to: &found.listed)
       if words[1] == "boot" { ProbeReader.append(words[0], to: &found.expected) }
-    // A long root pushes the source out of the line.
+    // With a long root path, the line is truncated before the mount source.
     case ("data-mount", 5...6):
       let entry = Entry(
         id: words[0],

@@ -2,7 +2,7 @@
 
 /// The state of /mnt/flash.
 package struct FlashFacts: Sendable, Hashable, Codable {
-  /// What is at /mnt/flash/kubernetes, unless it is an ordinary directory.
+  /// The kind of storage at /mnt/flash/kubernetes, unless it is an ordinary directory.
   package enum Home: String, Sendable, Codable {
     /// Kubewright's image is mounted there.
     case image
@@ -16,7 +16,7 @@ package struct FlashFacts: Sendable, Hashable, Codable {
   package var fileSystem: String
   /// The free space for /mnt/flash/kubernetes, including that of cached binaries.
   package var freeMiB: Int
-  /// The ID of the group that may enter, if other users may not.
+  /// The ID of the group that may access the directory, if other users may not.
   package var group: Int?
   package var home: Home?
   /// Whether rc.eos exits before the lines at its end; nil if it does not.

@@ -3,8 +3,8 @@
 extension HostFacts {
   /// Whether Kubewright mounts a directory of its own at /usr/local, because /usr is read-only.
   ///
-  /// Once it is mounted, /usr/local is writable. If only /usr/local is read-only, it belongs to the
-  /// site.
+  /// Once it is mounted, /usr/local is writable. If only /usr/local is read-only, the host's
+  /// administrator manages it.
   package var mountsPrograms: Bool {
     let readOnly = Set(readOnlyFolders ?? [])
     return paths.contains(Probe.mountedPrograms)

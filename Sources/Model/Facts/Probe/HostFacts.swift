@@ -24,16 +24,16 @@ package struct HostFacts: Sendable, Equatable, Codable {
   /// Whether a process may lower its oom_score_adj; if not, containers need
   /// `restrict_oom_score_adj`.
   package var mayLowerOOMScore: Bool
-  /// The absolute paths of the programs in `Probe.tools` that are in PATH.
+  /// The absolute paths of the binaries in `Probe.tools` that are in PATH.
   package var tools: [String: String]
   /// The paths in `Probe.paths` that exist.
   package var paths: [String]
-  /// Addresses of the host's interfaces, without those of one link or of the loopback interface.
+  /// Addresses of the host's interfaces, without link-local and loopback addresses.
   package var addresses: [IPAddress]
   /// The MTU of the interface with an address, by address, if it is less than Ethernet's 1500
   /// bytes; nil if there is no such interface.
   package var smallMTUs: [String: Int]?
-  /// Addresses that the host's own connections do not come from, such as those of a switch's loopback
+  /// Addresses that the host does not use as source addresses, such as those of a switch's loopback
   /// interface; nil if there are none.
   package var hiddenAddresses: [IPAddress]?
   package var hasDefaultRoute: Bool
@@ -47,7 +47,7 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var freeMiB: Int
   /// Active swap devices and files.
   package var swaps: [String]
-  /// TCP ports in use, with the program's name if it is known.
+  /// TCP ports in use, with the process name if it is known.
   package var listening: [ListeningPort]
   /// The host's clock minus the operator's, in seconds.
   package var clockSkewSeconds: Int
@@ -58,7 +58,7 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var idleTimeService: String?
   /// Whether a firewall drops incoming packets, by the policy or a rule of INPUT.
   package var filtersInput: Bool
-  /// Whether it drops incoming IPv6 packets in the same way; nil if it does not.
+  /// Whether a firewall drops incoming IPv6 packets in the same way; nil if it does not.
   package var filtersIPv6Input: Bool?
   /// containerd's version, if it is installed.
   package var containerdVersion: String?
@@ -70,13 +70,13 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var clusterCA: Digest?
   /// The digest of the first CA of the cluster that has claimed the host; nil if none has.
   package var owner: Digest?
-  /// nil until `up` has run for the machine, and in recorded facts.
+  /// The machine's identity; nil until `up` has run for the machine, and in recorded facts.
   package var identity: MachineIdentity?
   /// The digest of the key with which the host's API server encrypts secrets.
   package var secretsKey: Digest?
   /// Whether the host's API server has a configuration for encryption without any key; nil if not.
   package var lacksSecretsKey: Bool?
-  /// The digest of the public key of the host's API server for the tokens that it signs.
+  /// The digest of the service account public key of the host's API server.
   package var tokenKey: Digest?
   /// The version of the operators' shared state that the host has; nil if it has none.
   package var sharedState: Int?
@@ -97,7 +97,7 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var lacksForProxy: [String]
   /// The cgroup driver of a Docker whose configuration file is not Kubewright's.
   package var foreignDockerDriver: String?
-  /// Which EC2 instance the host is; nil where it is none, or was not asked.
+  /// The host's EC2 identity; nil if the host is not an instance or was not queried.
   package var instance: InstanceIdentity?
   /// The host's registration in AWS Systems Manager; nil if its cluster does not use it.
   package var managedInstance: ManagedInstance?
@@ -108,9 +108,11 @@ package struct HostFacts: Sendable, Equatable, Codable {
   /// Image directories on file systems without file types in directories (XFS with ftype=0), which
   /// overlays need; nil if there are none.
   package var withoutFileTypes: [String]?
-  /// The programs of a control plane that kubeadm runs here as static pods; nil if there are none.
+  /// The components of a control plane that kubeadm runs here as static pods; nil if there are
+  /// none.
   package var staticPods: [String]?
-  /// The directory of an etcd service with data that somebody else set up; nil if there is none.
+  /// The directory of an etcd service with data that another installer set up; nil if there is
+  /// none.
   package var etcdData: String?
   /// The cgroup driver of an installed kubelet.
   package var kubeletDriver: String?
@@ -124,16 +126,17 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var subnets: [CIDR]?
   /// The cloud that the firmware names; nil if there is none, or if the host is a container.
   package var cloud: Cloud?
-  /// Whether programs can ask logind over D-Bus to delay a shutdown; nil if not.
+  /// Whether processes can ask logind over D-Bus to delay a shutdown; nil if not.
   package var delaysShutdown: Bool?
   /// The units of etcd and the API server in the host's manifest; nil if it has neither.
   package var serverUnits: [String]?
-  /// The ports that Kubewright's rules close to strangers, and at which a program listens for
-  /// other machines; nil if there are none.
+  /// The ports that Kubewright's firewall rules close to outside clients, and on which a process
+  /// accepts remote connections; nil if there are none.
   package var guardedPorts: [Int]?
-  /// What others have set up on the host; nil in facts that an earlier version recorded.
+  /// The host's configuration by its owner and other software; nil in facts that an earlier version
+  /// recorded.
   package var setup: HostSetup?
-  /// Settings for all programs of the host; nil in facts that an earlier version recorded.
+  /// System-wide settings; nil in facts that an earlier version recorded.
   package var system: SystemSettings?
   /// The kernel's random ID of this boot; nil if it is not known.
   package var bootID: String?
@@ -143,7 +146,8 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var keepalived: KeepalivedFacts?
   /// nil if the host has no snapshot of etcd.
   package var newestSnapshot: HostSnapshot?
-  /// The releases for which it keeps the snapshot from before the upgrade; nil if there are none.
+  /// The releases for which the host keeps the snapshot from before the upgrade; nil if there are
+  /// none.
   package var upgradeSnapshots: [KubernetesVersion]?
   /// The mounts and links of the data directories; nil if there are none, or in earlier records.
   package var disks: DataDisks?

@@ -13,7 +13,7 @@ package struct HostNetworks: Sendable, Equatable {
     package var hasDefaultRoute = false
   }
 
-  /// The lasting addresses with global scope, in the kernel's order.
+  /// The stable addresses with global scope, in the kernel's order.
   package private(set) var addresses: [Address] = []
   /// The subnets of all addresses, the targets of all routes, the gateways and the name servers.
   package private(set) var used: Set<CIDR> = []

@@ -2,12 +2,12 @@
 
 package import Values
 
-/// What a host's owner and other software have set up, as far as it can conflict with a cluster.
+/// Configuration by the host's owner and other software that can conflict with a cluster.
 package struct HostSetup: Sendable, Equatable, Codable {
   /// A setting in a file that Kubewright does not write.
   package struct Setting: Sendable, Equatable, Codable {
     package var key: String
-    /// Without blanks and quotes.
+    /// The value without whitespace and quotes.
     package var value: String
     package var file: String
 
@@ -18,7 +18,7 @@ package struct HostSetup: Sendable, Equatable, Codable {
     }
   }
 
-  /// Its addresses, and its routes until Kubewright has changed the host.
+  /// The host's addresses, and its routes until Kubewright has changed the host.
   package var networks: [NetworkUse] = []
   /// The name servers in /etc/resolv.conf.
   package var hostResolvers: [IPAddress] = []
@@ -40,19 +40,19 @@ package struct HostSetup: Sendable, Equatable, Codable {
   package var dropsForwarded = false
   /// The UUID in the machine's firmware; nil in a container.
   package var productUUID: String?
-  /// The files of yum that name the mirrors of CentOS, which ended in July 2024.
+  /// The yum repository files that use the CentOS mirrors, which shut down in July 2024.
   package var deadRepositories: [String]?
   /// The policies in the state of the kubelet, such as `cpu=static` and `memory=None`.
   package var managerPolicies: [String]?
 
   package init() {}
 
-  /// Whether the host asks a name server; systemd-resolved counts only if it knows one.
+  /// Whether the host uses a name server; systemd-resolved counts only if it knows one.
   package var resolvesNames: Bool {
     (hostResolvers + podResolvers).contains { $0 != Self.resolvedStub }
   }
 
-  /// A name server that the DNS pods would get, and that is the pod itself to them.
+  /// A name server for the DNS pods whose local address would point to the pod itself.
   package var localResolver: IPAddress? { podResolvers.first(where: Self.isLocal) }
 
   static func isLocal(_ server: IPAddress) -> Bool { server.isLoopback || server == .unspecified }

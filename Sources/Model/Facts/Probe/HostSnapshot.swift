@@ -8,7 +8,7 @@ package struct HostSnapshot: Sendable, Equatable, Codable {
   package static let folder = "/var/lib/etcd-snapshots"
 
   package var path: String
-  /// At the time of the probe, by the host's own clock.
+  /// The snapshot's age at the time of the probe, by the host's clock.
   package var ageSeconds: Int
 
   package init(path: String, ageSeconds: Int) {
@@ -46,7 +46,7 @@ package struct HostSnapshot: Sendable, Equatable, Codable {
   /// Returns the command that restores the data from before the first upgrade beyond `minor`.
   package static func wayBack(to minor: Minor, _ facts: [String: HostFacts]) -> String? {
     let all: [(release: KubernetesVersion, host: String)] = facts.flatMap { host, found in
-      // Those of another major have preceded an upgrade of etcd alone.
+      // Snapshots with another major version come from etcd-only upgrades.
       (found.upgradeSnapshots ?? []).filter { $0.minor > minor && $0.minor.major == minor.major }
         .map { ($0, host) }
     }
@@ -55,7 +55,7 @@ package struct HostSnapshot: Sendable, Equatable, Codable {
     }
   }
 
-  /// Returns an age for people: `3 hours`.
+  /// Returns a human-readable age: `3 hours`.
   package static func age(_ ageSeconds: Int) -> String {
     switch ageSeconds {
     case ..<120: "\(ageSeconds) s"

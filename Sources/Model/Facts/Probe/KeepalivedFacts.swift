@@ -28,7 +28,7 @@ package struct KeepalivedFacts: Sendable, Equatable, Codable {
   }
 }
 
-/// Asks a host which machine on its link has an address.
+/// Asks a host which neighbor on its link owns an address.
 package enum Neighbour {
   package static func script(for address: IPAddress, on interface: String) -> String {
     Shell.library(PackageResources.neighbour_sh)

@@ -4,8 +4,8 @@ import Values
 
 /// The ID and the host name that a machine gets when it joins a cluster.
 ///
-/// It stays through reboots and new addresses, and goes with a reset or a new disk. A copy of the
-/// disk has it too.
+/// The identity survives reboots and address changes, but not a reset or a new disk. A cloned disk
+/// has the same identity.
 package struct MachineIdentity: Sendable, Equatable, Codable {
   /// Hexadecimal digits.
   package let id: String

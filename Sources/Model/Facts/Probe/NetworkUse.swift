@@ -21,7 +21,7 @@ package struct NetworkUse: Sendable, Equatable, Codable {
     self.interface = interface
   }
 
-  /// Types of routes that lead to no machine, from ip-route(8).
+  /// Types of routes that have no next hop, from ip-route(8).
   static let withoutTarget: Set<String> = [
     "unreachable", "prohibit", "throw", "broadcast", "multicast", "anycast",
   ]

@@ -20,7 +20,7 @@ package enum Probe {
   /// Release files of Arista EOS.
   static let releaseFiles = ["/etc/Eos-release", "/etc/arista-release"]
 
-  /// The programs to look for; they decide how Kubewright prepares the host.
+  /// The binaries to look for; they decide how Kubewright prepares the host.
   static let tools = [
     "apt-get", "dnf", "yum", "zypper", "iptables", "ip6tables", "iptables-save", "nft", "conntrack",
     "ipset", "ipvsadm", "ip", "ss", "socat", "ethtool", "modprobe", "mount", "runc", "crun",
@@ -45,10 +45,10 @@ package enum Probe {
       crioRuntime, projectContainerd, fapolicyd,
     ] + kubeadmFiles + InterfaceManager.allCases.map(\.path)
 
-  /// The project's containerd leaves this file when it has started.
+  /// The marker file that the upstream containerd build leaves once it has started.
   package static let projectContainerd = "/var/lib/kubewright/stamps/project-containerd"
 
-  /// Exists while fapolicyd decides which programs may run.
+  /// Exists while fapolicyd decides which binaries may run.
   package static let fapolicyd: String = "/run/fapolicyd/fapolicyd.fifo"
 
   /// The file that makes runc the default runtime of CRI-O.
@@ -65,7 +65,7 @@ package enum Probe {
     "/usr/lib/systemd/system/kubelet.service.d/10-kubeadm.conf",
   ]
 
-  /// The signs of a node of kubeadm, which kubespray runs without its packages.
+  /// The files that identify a kubeadm node; kubespray runs kubeadm without its packages.
   ///
   /// Source: KubeletEnvFileName in cmd/kubeadm/app/constants of Kubernetes.
   package static let kubeadmFiles = kubeadmSettings + ["/var/lib/kubelet/kubeadm-flags.env"]
@@ -73,7 +73,7 @@ package enum Probe {
   /// The static pods through which kubespray's workers reach the API servers.
   package static let localProxies: [String] = ["nginx-proxy", "haproxy"]
 
-  /// Those, and the programs of a control plane that kubeadm runs as static pods.
+  /// The local proxies, and the control plane components that kubeadm runs as static pods.
   static let staticPods: [String] =
     ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"] + localProxies
 
@@ -85,7 +85,7 @@ package enum Probe {
     "/var/lib/rancher/rke2", "/var/snap/microk8s", "/var/lib/etcd/member",
   ]
 
-  /// The directories of our programs, and that of packages.
+  /// The directories for Kubewright's binaries and for packaged binaries.
   package static let programFolders = ["/usr/local/bin", "/opt", "/usr"]
 
   /// systemd units of time services.

@@ -57,7 +57,7 @@ struct ProbeReader {
     )
   }
 
-  /// Returns what `sha256sum` printed; nil if it read nothing.
+  /// Returns the digest that `sha256sum` printed; nil if it read nothing.
   private static func digest(_ text: String) -> Digest? {
     let digest = Digest(hex: String(text.prefix(64)))
     return digest == Digest(of: "") ? nil : digest
@@ -129,7 +129,7 @@ struct ProbeReader {
     case "flash-free-kib": flash.freeMiB = (Int(value) ?? 0) / 1024
     default:
       let words = value.split(separator: " ")
-      // The last digit has the rights of other users; 1 is the right to enter.
+      // The last digit has the permissions of other users; 1 is the execute bit.
       guard words.count == 2, let mode = Int(words[0], radix: 8), let group = Int(words[1]) else {
         return
       }
@@ -294,7 +294,7 @@ struct ProbeReader {
     facts.rebootReasons = reboot.reasons(running: facts.kernel)
     facts.hasNameServer = !setup.podResolvers.allSatisfy(HostSetup.isLocal)
     if runsSystemd { facts.initSystem = "systemd" }
-    // openSUSE may have dnf as well, but its repositories are zypper's.
+    // openSUSE may have dnf as well, but its repositories are configured for zypper.
     let managers: [(program: String, PackageManager)] = [
       ("apt-get", .apt), ("zypper", .zypper), ("dnf", .dnf), ("yum", .yum),
     ]

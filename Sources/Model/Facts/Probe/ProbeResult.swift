@@ -7,7 +7,7 @@ package struct ProbeResult: Sendable, Equatable {
   package var facts: HostFacts
   /// The list of everything that Kubewright installed on the host; empty if there is none.
   package var manifest: String
-  /// Why the host cannot say which instance it is, where it was asked.
+  /// Why the query for the host's instance identity failed, if it did.
   package var instanceProblem: String?
 
   package init(facts: HostFacts, manifest: String, instanceProblem: String? = nil) {

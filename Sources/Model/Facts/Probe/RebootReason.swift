@@ -24,7 +24,7 @@ package enum RebootReason: Sendable, Hashable, Codable, CustomStringConvertible 
 }
 
 extension RebootReason {
-  /// The part of the probe that finds the reasons, for those who need no other facts.
+  /// The part of the probe that finds the reasons, for callers that need no other facts.
   package static let script = """
     \(Shell.library(PackageResources.reboot_sh))
     printf 'kernel %s\\n' "$(uname -r)"

@@ -2,28 +2,29 @@
 
 package import Values
 
-/// Settings of a host that apply to all programs, and so to those of a cluster too.
+/// System-wide settings of a host, which also affect the cluster's components.
 package struct SystemSettings: Sendable, Equatable, Codable {
   /// The entries of NO_PROXY if systemd gives all services a proxy for HTTPS; nil if it does not.
   package var proxyExceptions: [String]?
-  /// The mount points of the directories for programs that are mounted with noexec, by directory.
+  /// The mount points of the directories for binaries that are mounted with noexec, by directory.
   package var noexecMounts: [String: String] = [:]
   /// The chains that drop by default in the iptables backend that the command `iptables` does not
-  /// use, by the program for that backend.
+  /// use, keyed by the binary for that backend.
   package var droppingChains: [String: [String]] = [:]
   /// The sources that rules of that backend accept.
   package var acceptedSources: [CIDR] = []
-  /// Whether the kernel runs without the cgroup controller for memory; nil if it has it.
+  /// Whether the kernel runs without the cgroup controller for memory; nil if the controller is
+  /// present.
   package var lacksMemoryCgroup: Bool?
-  /// Whether the kernel has no type information for BPF programs; nil if it has it.
+  /// Whether the kernel lacks BPF type information (BTF); nil if BTF is present.
   package var lacksBTF: Bool?
-  /// The release of the containerd that Kubewright has installed; nil if that does not run.
+  /// The release of the containerd that Kubewright has installed; nil if it is not running.
   package var projectContainerd: KubernetesVersion?
   /// The size of the kernel's memory pages; nil if it is not known.
   package var pageKiB: Int?
   /// The release from which dnf takes packages; nil if that is the installed one.
   package var dnfRelease: String?
-  /// Whether locksmithd reboots it after updates, regardless of other hosts; nil if not.
+  /// Whether locksmithd reboots the host after updates, regardless of other hosts; nil if not.
   package var rebootsItself: Bool?
 
   package init() {}

@@ -7,7 +7,7 @@ extension AnsibleInventory {
   package static let exportAdvice: String =
     "with Ansible, write a shorter listing with `ansible-inventory --list --export`"
 
-  /// Reads a file that may be a listing, and adds the way round the limit of its size.
+  /// Reads a file that may be a listing, and adds the workaround to errors about the size limit.
   package static func advisingExport<Content>(_ read: () throws -> Content) throws -> Content {
     do {
       return try read()
@@ -19,6 +19,6 @@ extension AnsibleInventory {
 }
 
 extension Diagnostic {
-  /// Whether it says that a file exceeds a `Limit`.
+  /// Whether the diagnostic says that a file exceeds a `Limit`.
   package var isAboutALimit: Bool { message.hasSuffix("(docs/limits.md)") }
 }

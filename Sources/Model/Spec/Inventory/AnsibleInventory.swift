@@ -3,17 +3,17 @@
 import Values
 package import YAML
 
-/// What `ansible-inventory --list` prints, also with `--export`.
+/// The output of `ansible-inventory --list`, with or without `--export`.
 ///
 /// Variables can hold passwords. A caller copies only those that it knows, and quotes no others.
 package struct AnsibleInventory: Sendable {
   package struct Host: Sendable {
     package let name: String
-    /// The name, where a group first lists it.
+    /// The host's name, at the position where a group first lists it.
     package let node: YAMLNode
     /// Its groups with their ancestors, and `all`.
     package fileprivate(set) var groups: Set<String> = []
-    /// Its own variables over those of its groups, with templates as they are written.
+    /// The host's variables merged over its groups' variables, with templates as they are written.
     package fileprivate(set) var variables: [String: YAMLNode] = [:]
 
     /// Whether kubespray reaches the other hosts through it.
@@ -98,14 +98,14 @@ package struct AnsibleInventory: Sendable {
     (list?.items ?? []).map(unwrapped).compactMap { node in node.text.map { ($0, node) } }
   }
 
-  /// Returns a group with its ancestors, and the length of its longest way up.
+  /// Returns a group with its ancestors, and the length of its longest chain of ancestors.
   private static func lineage(of group: String, _ parents: [String: [String]])
     -> (Set<String>, Int)
   {
     var all: Set<String> = ["all"]
     var level: Set<String> = [group]
     var depth = 0
-    // Only a cycle makes a way longer than the number of its groups.
+    // Only a cycle makes a chain longer than the number of its groups.
     while !level.isEmpty, depth <= all.count {
       all.formUnion(level)
       level = Set(level.flatMap { parents[$0] ?? [] })

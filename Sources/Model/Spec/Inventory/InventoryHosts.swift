@@ -58,7 +58,8 @@ struct InventoryHosts {
     return hosts
   }
 
-  /// Whether kubespray's variables give a host without `nodeIP` another address than that of SSH.
+  /// Whether kubespray's variables give a host without `nodeIP` an address other than its SSH
+  /// address.
   private static func hasOtherAddress(_ host: Host, _ entry: YAMLNode) -> Bool {
     let same: [String?] = [nil, entry["ssh"]?["address"]?.text, "{{ansible_host}}"]
     return entry["nodeIP"] == nil
@@ -92,7 +93,8 @@ struct InventoryHosts {
     return entry
   }
 
-  /// Without its jump host, a private address can lead to another machine.
+  /// Warns about a host's SSH proxy: without its jump host, a private address can point to another
+  /// machine.
   private func warnOfProxy(
     _ host: Host,
     _ entry: YAMLNode,

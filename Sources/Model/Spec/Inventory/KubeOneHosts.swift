@@ -10,7 +10,7 @@ struct KubeOneHosts {
 
   static let outputs: [String] = ["kubeone_hosts", "kubeone_static_workers"]
 
-  /// Keys with an effect on a node or a login, which have no place in a host.
+  /// Keys that affect a node or SSH access, but have no equivalent in a host's spec.
   private static let lost: [String] = ["kubelet", "taints", "annotations", "bastion_host_key"]
 
   /// Warns of the workers that KubeOne's machine-controller would create.
@@ -33,7 +33,7 @@ struct KubeOneHosts {
     for pool in output.value.entries {
       let path = SpecPath(output.key, pool.key)
       let isServer: Bool = output.key == "kubeone_hosts"
-      // Other pools of kubeone_hosts, such as a gateway, are no nodes.
+      // Other pools of kubeone_hosts, such as a gateway, are not nodes.
       guard !isServer || pool.key == "control_plane" else {
         context.warning(HostsFrom.path, "\(path) is not used: only control_plane has nodes")
         continue
@@ -76,7 +76,7 @@ struct KubeOneHosts {
     return counts.subtracting([0]).count > 1 ? nil : counts.max()
   }
 
-  /// The examples have empty texts and nulls for what is not set.
+  /// Returns nil for an unset value, which the examples write as an empty string or null.
   private static func given(_ node: YAMLNode?) -> YAMLNode? {
     guard let node, !node.isNull, node.text != "" else { return nil }
     return node.text == nil && node.items.isEmpty && node.entries.isEmpty ? nil : node

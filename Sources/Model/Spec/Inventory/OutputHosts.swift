@@ -43,7 +43,7 @@ struct OutputHosts {
       KubeOneHosts.warnOfMachines(in: outputs, &context)
     } else if Self.looksLikeHosts(root) || !root.entries.contains(where: { Self.isWord($0.value) })
     {
-      // The condition keeps out the answer of a failed request: {"error": "unauthorized"}.
+      // The condition excludes the response to a failed request: {"error": "unauthorized"}.
       found = hosts(in: root, group: nil, &context)
     }
     if found.isEmpty, !mayBeEmpty, !context.hasErrors {
@@ -79,7 +79,7 @@ struct OutputHosts {
       let chosen: [YAMLEntry] = all.filter { wanted.contains($0.key) }
       if !chosen.isEmpty || !named.isEmpty { return chosen }
     }
-    // A group's output counts even if it is damaged, or its hosts would leave the cluster.
+    // A group's output counts even if it is malformed; otherwise its hosts would leave the cluster.
     var fitting: [YAMLEntry] = all.filter { isGroup($0.key) || Self.looksLikeHosts($0.value) }
     if !fitting.isEmpty {
       // In a map without Terraform's `value`, an address beside a list can be a host too.
@@ -98,7 +98,8 @@ struct OutputHosts {
     return []
   }
 
-  /// Reports a choice that a missing output may have caused, because its hosts would leave.
+  /// Reports a choice of outputs that may be due to a missing output, whose hosts would be removed
+  /// from the cluster.
   private func checkChoice(
     of chosen: [YAMLEntry],
     with found: [YAMLNode],
@@ -132,7 +133,8 @@ struct OutputHosts {
     return (names.prefix(20).map(Excerpt.quoted) + rest).joined(separator: ", ")
   }
 
-  /// Only IP addresses count, because any word could be a host's name.
+  /// Whether the value looks like hosts; only IP addresses count, because any word could be a host
+  /// name.
   private static func looksLikeHosts(_ value: YAMLNode) -> Bool {
     let members: [YAMLNode] = value.items + value.entries.map(\.value)
     return members.contains { member -> Bool in
@@ -146,7 +148,7 @@ struct OutputHosts {
     IPAddress(SSHSpec(argument: login)?.address ?? "") != nil
   }
 
-  /// Whether it is a single value with no sign of an address.
+  /// Whether the node is a scalar that does not look like an address.
   private static func isWord(_ node: YAMLNode) -> Bool {
     node.text?.contains(where: { ".:@".contains($0) }) == false
   }
@@ -165,13 +167,13 @@ struct OutputHosts {
   private func hosts(in value: YAMLNode, group: String?, _ context: inout DecodingContext)
     -> [YAMLNode]
   {
-    // Such as a count, or a bucket's name in an output that has the name of a group.
+    // A plain word, such as a count or a bucket name, in an output that is named like a group.
     if Self.isWord(value) {
       let message: String = "is a single value, and no list or map of hosts: \(Self.example)"
       context.error(group.map { SpecPath($0) } ?? SpecPath(), at: value.position, message)
       return []
     }
-    // The keys of one host are not the names of several.
+    // Do not mistake the keys of a single host for host names.
     if value.text != nil || ["name", "ssh", "address"].contains(where: { value[$0]?.text != nil }) {
       return host(value, name: nil, group: group, &context)
     }
@@ -227,7 +229,8 @@ struct OutputHosts {
     return [host]
   }
 
-  /// A name by the place in the list would pass to another machine when one leaves.
+  /// Derives a name from the address, because an index-based name would move to another machine
+  /// when a host is removed.
   static func name(of login: SSHSpec) -> String {
     var name: String = login.address.lowercased()
     if let address = IPAddress(name) {
@@ -238,7 +241,8 @@ struct OutputHosts {
     return "\(name)-\(port)"
   }
 
-  /// In a map of Terraform, all values become texts if one is.
+  /// Converts the port to a number: Terraform turns all values of a map into strings if one is a
+  /// string.
   private static func withNumericPort(_ host: YAMLNode) -> YAMLNode {
     guard let port = host["ssh"]?["port"], let number = Ports.number(port.text ?? "") else {
       return host

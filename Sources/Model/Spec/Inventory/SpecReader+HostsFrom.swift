@@ -3,11 +3,11 @@
 import Values
 import YAML
 
-/// A spec that waits for its file of hosts.
+/// A spec whose hosts file has not been read yet.
 package struct PendingSpec: Sendable, Equatable {
   /// `hostsFrom.file` as it is written.
   package let hostsFile: String
-  /// The other keys, without any host and without the checks between keys: never apply it.
+  /// The rest of the spec, without hosts and without cross-key validation; never apply it.
   package let partial: ClusterSpec
 }
 
@@ -31,7 +31,7 @@ extension SpecReader {
     }
     var root = root
     let added = list.items
-    // Anything but a list stays, and the decoder reports it.
+    // Leave a value that is not a list unchanged, so that the decoder reports it.
     if case .sequence(let own) = spec["hosts"]?.content ?? .sequence([]) {
       list.content = .sequence(own + added)
       root["spec"]?["hosts"] = list
@@ -46,7 +46,8 @@ extension SpecReader {
     guard let written = checked.spec else {
       return SpecResult(unchecked: checked.unchecked, diagnostics: diagnostics)
     }
-    // A tool may leave out or null what it does not know, so this may not be anyone's decision.
+    // A generator may omit or null a value that it does not know, so a missing `ssh` may be
+    // unintended.
     for host in written.hosts.dropFirst(first) where host.ssh == nil {
       let message: String =
         "\(host.name) has no ssh in \(file.file), so it is the computer that runs kubewright: give "
@@ -57,7 +58,7 @@ extension SpecReader {
     }
 
     root["spec"]?["hostsFrom"] = nil
-    // The spec comes from the text that is stored, so a timer or a restore gets exactly the same.
+    // Decode the text that will be stored, so that a timer or a restore gets exactly the same spec.
     let text = storedText(of: root)
     let stored = read(text: text, file: "\(root.position.file) with \(file.file)")
     guard var whole = stored.spec else { return stored }
@@ -87,7 +88,7 @@ extension SpecReader {
     )
   }
 
-  /// Calls the file's hosts by name, because their numbers in the sorted list are in no file.
+  /// Refers to the file's hosts by name in diagnostics, because their sorted indexes match no file.
   static func naming(_ names: [String?], from first: Int, in found: [Diagnostic])
     -> [Diagnostic]
   {

@@ -8,7 +8,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The keys for the access of people and of monitoring.
+/// The spec keys for user access and monitoring access.
 enum AccessModel {
   static let virtualIP: Field<ClusterSpec> = .optional(
     "virtualIP",

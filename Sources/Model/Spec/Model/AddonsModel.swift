@@ -133,7 +133,7 @@ extension Codec where Value == DNSServer {
 }
 
 extension Codec where Value == String {
-  /// Text of a Corefile, whose braces match: it cannot end the block that it is put into.
+  /// A Corefile fragment with balanced braces, so that it cannot close the enclosing block.
   fileprivate static func corefile(example: String) -> Self {
     text("text of a Corefile", example: example, pattern: "\\S", maximumLength: 65536) {
       (text) throws(ParseError) in

@@ -184,7 +184,7 @@ enum ChartModel {
 }
 
 extension Codec where Value == String {
-  /// Helm allows 53 characters, which leaves room for the suffixes of charts.
+  /// A release name; Helm allows 53 characters, which leaves room for the suffixes of charts.
   fileprivate static var releaseName: Self {
     word(
       "a name of lower-case letters, digits and dashes",

@@ -2,7 +2,7 @@
 
 import Catalog
 
-/// The words that keys with a choice accept, and what each means.
+/// The allowed values of enumerated keys, with their descriptions.
 enum Choices {
   static let cni = Codec.choice(of: "a kind of pod network") { (type: CNIType) in
     NetworkSpec(cni: type).podNetwork?.summary

@@ -9,7 +9,7 @@ enum ClusterModel {
   static let apiVersion = "kubewright/v1alpha1"
   static let kind = "Cluster"
 
-  /// What a file is read over: the defaults, and nothing where a file must say it.
+  /// The initial value for decoding: the defaults, with empty values for required keys.
   static let start = ClusterSpec(
     name: "",
     kubernetes: KubernetesSpec(version: .unspecified),
@@ -225,7 +225,7 @@ enum ClusterModel {
     Codec<ArtifactsSpec.Source>.artifactSource.write(source).flow
   }
 
-  /// Where a key belongs that stands elsewhere, if it has one home only.
+  /// Returns the correct location of a misplaced key, if there is only one.
   static func home(of key: String) -> String? {
     var homes: [String] = []
     func search(_ fields: [FieldShape], in path: String) {

@@ -62,7 +62,7 @@ extension Codec {
     )
   }
 
-  /// One value, or two with a comma between them for two IP families.
+  /// One value, or two comma-separated values for dual stack.
   static func perFamily<Item>(_ item: Codec<Item>) -> Self where Value == PerFamily<Item> {
     Self(
       shape: .perFamily(item.shape),
@@ -76,7 +76,7 @@ extension Codec {
           omittingEmptySubsequences: false
         )
         .compactMap { part in
-          // Quotes belong to the pair, so a part may be a number.
+          // Quotes apply to the whole pair, so each part may be a number.
           let scalar = YAMLScalar(String(part.drop { $0 == " " }), .plain)
           return item.read(
             YAMLNode(position: node.position, content: .scalar(scalar)),
@@ -98,7 +98,7 @@ extension Codec {
     list(of: item, minimum: minimum, identity: \.description)
   }
 
-  /// A mapping with keys of the user's own.
+  /// A mapping with user-defined keys.
   static func map(
     keys: Codec<String>,
     values: Codec<String>
@@ -132,9 +132,9 @@ extension Codec {
     )
   }
 
-  /// A mapping with the given keys, read over `start`, which holds the defaults.
+  /// A mapping with the given keys, decoded on top of `start`, which holds the defaults.
   ///
-  /// Its read never returns nil, so that the items of a list keep their places.
+  /// Decoding never returns nil, so that list items keep their indexes.
   static func record(start: Value, _ fields: [Field<Value>]) -> Self {
     Self(
       shape: .record(fields.map { $0.shape(start) }),
@@ -147,7 +147,7 @@ extension Codec {
     )
   }
 
-  /// One of some words, or a mapping with just one of some keys.
+  /// One of a set of keywords, or a mapping with exactly one of a set of keys.
   static func wordOrPair(
     _ noun: String,
     words: [(word: String, value: Value, doc: String)],

@@ -6,18 +6,18 @@ import YAML
 /// Reads and writes values of one type, and describes what the file may contain for them.
 struct Codec<Value: Sendable>: Sendable {
   let shape: Shape
-  /// Reads a node; nil after a fault was noted.
+  /// Reads a node; nil after recording an error.
   let read: @Sendable (YAMLNode, SpecPath, inout DecodingContext) -> Value?
   let write: @Sendable (Value) -> JSONValue
 
-  /// The same for a text that can be a path on the operator's machine.
+  /// This codec, for a string that can be a path on the operator's machine.
   var asLocalPath: Self {
     guard case .text(var format) = shape else { return self }
     format.isLocalPath = true
     return Self(shape: .text(format), read: read, write: write)
   }
 
-  /// The same text for another type.
+  /// Returns a codec with the same syntax for another type.
   func converted<Other: Sendable>(
     to: @escaping @Sendable (Value) -> Other,
     from: @escaping @Sendable (Other) -> Value
@@ -44,9 +44,9 @@ struct ParseError: Error {
 }
 
 extension Codec where Value: CustomStringConvertible {
-  /// A text that `parse` understands; nil from it means just that the text is not of the format.
+  /// A string that `parse` accepts; a nil result only means that the string has the wrong format.
   ///
-  /// `pattern` is for editors: the decoder judges more than an expression can.
+  /// `pattern` is for editors: the decoder checks more than a regular expression can.
   static func text(
     _ noun: String,
     example: String,
@@ -177,7 +177,8 @@ extension Codec where Value == Bool {
 }
 
 extension DecodingContext {
-  /// The single value of a node; nil, and a fault, for anything else or nothing.
+  /// Returns a node's scalar value; records an error and returns nil if the node is empty or not a
+  /// scalar.
   mutating func scalar(
     _ node: YAMLNode,
     _ path: SpecPath,
@@ -196,7 +197,7 @@ extension DecodingContext {
     return scalar
   }
 
-  /// A word is none of those that may be chosen.
+  /// Reports a value that is not one of the allowed choices.
   mutating func reject(
     _ path: SpecPath,
     at position: SourcePosition,

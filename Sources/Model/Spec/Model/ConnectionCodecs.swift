@@ -10,7 +10,7 @@ import Foundation
 #endif
 
 extension Codec where Value == String {
-  /// What ssh may be told to connect to: an address, a name, or an alias of ssh_config.
+  /// An SSH destination: an address, a name, or an alias of ssh_config.
   static var sshAddress: Self {
     text(
       "an address, a host name, or a name of ssh_config",
@@ -87,7 +87,7 @@ extension Codec where Value == String {
     }
   }
 
-  /// A path on the operator's side: absolute, of the home directory, or beside the spec.
+  /// A path on the operator's machine: absolute, or relative to the home directory or the spec.
   static func path(_ noun: String, example: String) -> Self {
     text(noun, example: example, pattern: "^[^-].*$", maximumLength: 4096) { text in
       !text.isEmpty && !text.hasPrefix("-") && text.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F })
@@ -114,7 +114,7 @@ extension Codec where Value == String {
     }
   }
 
-  /// API servers take any name for an issuer, but only a URL with a colon.
+  /// A token issuer: API servers accept any name, but a name with a colon must be a URL.
   static var issuer: Self {
     text(
       "a URL, or a name without a colon",
@@ -131,7 +131,7 @@ extension Codec where Value == String {
 
 /// The parts of an ssh destination; none may begin with a dash, which ssh would take for an option.
 enum SSHSyntax {
-  /// The first test key of RFC 8032, section 7.1: of the right form, and nobody's.
+  /// The first test key of RFC 8032, section 7.1: well-formed, but not a real host's key.
   static let exampleKey =
     "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAINdamAGCsQq31Uv+08lkBzoO4XLz2qYjJa8CGmj3B1Ea"
 

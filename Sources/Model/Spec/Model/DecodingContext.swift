@@ -2,14 +2,14 @@
 
 import Values
 
-/// What one pass over a file has found so far.
+/// The state and diagnostics of one decoding pass over a file.
 struct DecodingContext {
   private(set) var diagnostics: [Diagnostic] = []
   private(set) var places: [SpecPath: SourcePosition]
   private var broken: Set<SpecPath> = []
-  /// Values that rules cannot judge until the hosts' addresses are known.
+  /// Values that rules cannot validate until the hosts' addresses are known.
   var postponed: Set<SpecPath> = []
-  /// Where the values of hosts that inherit are written.
+  /// The keys that define the values that hosts inherit.
   private(set) var origins: [SpecPath: Origin] = [:]
   var hasBases: Bool = false
   /// The group of each host that has one, by the index of the host.
@@ -25,7 +25,7 @@ struct DecodingContext {
 
   var hasErrors: Bool { diagnostics.contains { $0.severity == .error } }
 
-  /// Notes where the value of `path` stands.
+  /// Records the position of the value at `path`.
   mutating func note(_ path: SpecPath, at position: SourcePosition) {
     places[path] = position
   }
@@ -70,12 +70,13 @@ struct DecodingContext {
     return true
   }
 
-  /// The value at `path` is not to be judged further, for a reason that was given elsewhere.
+  /// Excludes the value at `path` from further validation, because its error was reported
+  /// elsewhere.
   mutating func markBroken(_ path: SpecPath) {
     broken.insert(path)
   }
 
-  /// The value at `path` is wrong, and is not to be judged further.
+  /// Reports the value at `path` as invalid, and excludes it from further validation.
   mutating func reject(
     _ path: SpecPath,
     at position: SourcePosition? = nil,
@@ -90,12 +91,12 @@ struct DecodingContext {
   /// Adds a diagnostic of another pass over the same file.
   mutating func add(_ diagnostic: Diagnostic) { diagnostics.append(diagnostic) }
 
-  /// The value at `path` works, but hardly as was meant.
+  /// Warns that the value at `path` is valid but probably unintended.
   mutating func warning(_ path: SpecPath, _ message: String) {
     error(path, message, severity: .warning)
   }
 
-  /// The value at `path` is right by itself, but not with others.
+  /// Reports that the value at `path` is valid on its own but conflicts with other values.
   mutating func error(
     _ path: SpecPath,
     at position: SourcePosition? = nil,

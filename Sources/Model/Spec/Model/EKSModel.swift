@@ -154,7 +154,7 @@ extension Codec where Value == String {
     )
   }
 
-  /// An API server's URL: tokens go there, so it must be encrypted.
+  /// An API server's URL: it receives tokens, so it must use HTTPS.
   static var apiURL: Self {
     text(
       "the https URL of an API server",

@@ -12,7 +12,7 @@ struct Field<Root: Sendable>: Sendable {
   let isRequired: Bool
   let shape: @Sendable (_ start: Root) -> FieldShape
   let read: @Sendable (YAMLNode, SpecPath, inout Root, inout DecodingContext) -> Void
-  /// nil where the value is absent.
+  /// Encodes the key's value; returns nil if the value is absent.
   let write: @Sendable (Root) -> JSONValue?
 
   /// A key that every file needs.
@@ -26,7 +26,7 @@ struct Field<Root: Sendable>: Sendable {
     value(key, target, codec, isRequired: true, change, doc()) { _ in .required }
   }
 
-  /// A key whose value is that of the start while it is left out.
+  /// A key that keeps its default value if it is omitted.
   static func defaulted<Value: Sendable>(
     _ key: String,
     _ target: any WritableKeyPath<Root, Value> & Sendable,
@@ -39,7 +39,7 @@ struct Field<Root: Sendable>: Sendable {
     }
   }
 
-  /// A key that may be left out, with what holds then.
+  /// An optional key, with a description of the behavior if it is omitted.
   static func optional<Value: Sendable>(
     _ key: String,
     _ target: any WritableKeyPath<Root, Value?> & Sendable,
@@ -68,7 +68,7 @@ struct Field<Root: Sendable>: Sendable {
     )
   }
 
-  /// A key that a file needs in some cases only; which, a rule says.
+  /// A key that is required only in some cases, which a rule checks.
   ///
   /// `none` is the value that stands for its absence.
   static func conditional<Value: Sendable & Equatable>(
@@ -110,7 +110,7 @@ struct Field<Root: Sendable>: Sendable {
     )
   }
 
-  /// The same key, which the example of its mapping shows although it is not required.
+  /// This key, shown in the example for its mapping although it is not required.
   var shownInExamples: Self {
     Self(
       key: key,
@@ -125,7 +125,7 @@ struct Field<Root: Sendable>: Sendable {
     )
   }
 
-  /// A key that says the same in every file.
+  /// A key that has the same value in every file.
   static func constant(_ key: String, _ word: String, _ doc: String) -> Self {
     let shape = FieldShape(
       key: key,
@@ -182,7 +182,7 @@ struct Field<Root: Sendable>: Sendable {
 }
 
 extension DecodingContext {
-  /// Reads the keys of a mapping into `root`; faults of one key do not hide those of another.
+  /// Reads the keys of a mapping into `root`; errors in one key do not hide errors in another.
   mutating func read<Root>(
     _ node: YAMLNode,
     _ path: SpecPath,
@@ -202,7 +202,7 @@ extension DecodingContext {
     var missing = Set(fields.filter(\.isRequired).map(\.key))
     for entry in entries {
       guard let field = fields.first(where: { $0.key == entry.key }) else {
-        // A misspelt key is not missed as well.
+        // Do not also report a misspelled key as missing.
         if let meant = unknown(entry, path, among: fields.map(\.key)),
           missing.remove(meant) != nil || !isWritten(path[meant])
         {
@@ -224,7 +224,8 @@ extension DecodingContext {
     }
   }
 
-  /// The entries of a mapping, each key once; nil, and a fault, for anything else.
+  /// Returns the entries of a mapping, each key once; records an error and returns nil for any
+  /// other node.
   mutating func entries(of node: YAMLNode, _ path: SpecPath) -> [YAMLEntry]? {
     guard case .mapping(let entries) = node.content else {
       reject(
@@ -247,14 +248,14 @@ extension DecodingContext {
     }
   }
 
-  /// Names a key that has no meaning where it stands.
+  /// Reports a key that is unknown at its location.
   /// - Returns: the key that was probably meant.
   @discardableResult
   mutating func unknown(_ entry: YAMLEntry, _ path: SpecPath, among keys: [String]) -> String? {
     func report(_ message: String, suggestion: String? = nil) {
       error(path[entry.key], at: entry.keyPosition, message, allowed: keys, suggestion: suggestion)
     }
-    // Hints take time, and nobody sees those of a file with countless errors.
+    // Hints are slow to compute, and are not shown beyond the error limit.
     guard diagnostics.count <= SpecReader.maximumDiagnostics else {
       report("is unknown")
       return nil
@@ -280,10 +281,10 @@ extension Shape {
     if case .record = self { true } else { false }
   }
 
-  /// What is said of a key that had to be there.
+  /// The error message for a missing required key.
   var missing: String { "is missing" + wanted }
 
-  /// What is said of a key that had to have a value.
+  /// The error message for a key without a value.
   var empty: String { "is empty" + (isRecord ? ": give its keys below it, indented" : wanted) }
 
   private var wanted: String {

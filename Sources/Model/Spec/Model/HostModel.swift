@@ -168,7 +168,7 @@ enum HostModel {
 }
 
 extension Field {
-  /// A key that is resolved before decoding: the spec's types have only complete hosts.
+  /// A key that is resolved before decoding: the spec's types hold only fully merged hosts.
   static func layer(
     _ key: String,
     _ shape: Shape,

@@ -1,30 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What happens to a running cluster if a key is set, changed or removed.
+/// The effect on a running cluster of setting, changing or removing a key.
 ///
 /// Texts are sentences for the reference and for plans.
 indirect enum KeyChange: Sendable, Equatable {
   /// The edits that are deferred.
   enum Scope: Sendable, Equatable {
     case every
-    /// The key, or an item of its list, is taken out.
+    /// The key, or an item of its list, is removed.
     case removal
     /// These settings in the key's mapping change.
     case settings([String])
   }
 
-  /// It is in effect when `up` ends.
+  /// The change is in effect when `up` finishes.
   case applied
-  /// It only tells commands how to work, and the cluster does not have it.
+  /// The key only controls how commands run, and is not part of the cluster's state.
   case nextRun
-  /// `up` applies it, but something keeps the previous value. The plan warns with this text, which
-  /// says how to finish the change.
+  /// `up` applies the change, but something keeps the previous value. The plan warns with this
+  /// text, which says how to finish the change.
   case deferred(String, Scope = .every)
-  /// `plan` refuses it. The text is the way out.
+  /// `plan` rejects the change. The text is the workaround.
   case refused(String)
   /// `plan` refuses the edits that the text names.
   case limited(String, otherwise: Self = .applied)
-  /// A mapping whose keys have the answers, or a constant.
+  /// A mapping whose keys each define their own effect, or a constant.
   case ofKeys
 
   static let needsNewCluster: Self = .refused("Make a new cluster.")

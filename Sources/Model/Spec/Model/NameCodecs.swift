@@ -31,7 +31,7 @@ extension Codec where Value == String {
     }
   }
 
-  /// What a certificate may name: an address or a DNS name, its first label perhaps `*`.
+  /// A subject alternative name: an address, or a DNS name whose first label may be `*`.
   static var subjectAlternativeName: Self {
     name(
       "an IP address or a DNS name",
@@ -71,7 +71,7 @@ extension Codec where Value == String {
     ) { NameSyntax.isLabelValue($0) ? $0 : nil }
   }
 
-  /// A text that is its own value; upper case where only lower case is right is put right as a suggestion.
+  /// A name that is used as written; if only its case is wrong, the error suggests lower case.
   private static func name(
     _ noun: String,
     example: String,

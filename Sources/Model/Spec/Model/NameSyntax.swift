@@ -2,7 +2,7 @@
 
 import Values
 
-/// How names are spelt: DNS (RFC 1123) and Kubernetes (apimachinery/pkg/util/validation).
+/// The syntax of names: DNS (RFC 1123) and Kubernetes (apimachinery/pkg/util/validation).
 enum NameSyntax {
   /// `[a-z0-9]` with dashes inside, at most 63.
   static func isLabel(_ text: some StringProtocol) -> Bool {

@@ -131,7 +131,7 @@ extension Codec where Value == ClosedRange<IPAddress> {
 enum Ports {
   static let all = 1...65535
 
-  /// The port that decimal digits without leading zeros name.
+  /// Parses a decimal port number without leading zeros.
   static func number(_ text: some StringProtocol) -> Int? {
     guard (1...5).contains(text.utf8.count), text.utf8.allSatisfy(\.isDigit),
       !text.hasPrefix("0"), let port = Int(text), all.contains(port)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What people write who know other installers, for hints in errors.
+/// The names that other installers use for keys and values, for hints in errors.
 enum OtherNames {
   /// The spec's keys below `spec` with their other names, in lower case and without `_` and `-`.
   private static let keys: KeyValuePairs<String, [String]> = [
@@ -54,14 +54,14 @@ enum OtherNames {
     return keys.filter { $0.value.contains(name) }.map(\.key)
   }
 
-  /// Returns the one of `known` that means the same as `key`.
+  /// Returns the key in `known` that means the same as `key`.
   static func key(_ key: String, among known: [String]) -> String? {
     if setsFlags(key), known.contains("flags") { return "flags" }
     return paths(for: key).compactMap { $0.split(separator: ".").last.map(String.init) }
       .first(where: known.contains)
   }
 
-  /// Returns where the spec has what `key` means.
+  /// Returns the spec path that corresponds to `key`.
   static func place(of key: String) -> String? {
     if let path = paths(for: key).first { return "spec.\(path)" }
     if ["extends", "include", "includes", "import", "base", "bases"].contains(key) {
@@ -72,7 +72,7 @@ enum OtherNames {
       + "spec.etcd, or of a host's kubelet"
   }
 
-  /// Returns what to write for a word that is none of `known`.
+  /// Returns the suggested value for a word that is not in `known`.
   static func value(_ word: String, among known: [String]) -> String? {
     guard known.contains(Role.controlPlane.rawValue) else { return nil }
     return switch word.lowercased() {
@@ -82,12 +82,12 @@ enum OtherNames {
     }
   }
 
-  /// Whether the key passes flags to a program: `extraArgs`, `kubelet-arg`.
+  /// Whether the key passes flags to a component: `extraArgs`, `kubelet-arg`.
   private static func setsFlags(_ key: String) -> Bool {
     ["arg", "args", "flags"].contains(where: key.lowercased().hasSuffix)
   }
 
-  /// Returns the key in `name:shop`, which YAML takes for one word.
+  /// Returns the key in `name:shop`, which YAML parses as a single string.
   static func gluedKey(_ text: String, among known: [String]) -> String? {
     known.first { text.hasPrefix("\($0):") && !text.hasPrefix("\($0): ") }
   }

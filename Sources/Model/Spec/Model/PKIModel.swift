@@ -35,7 +35,8 @@ enum PKIModel {
     ) {
       SpecExample.hostHoursNote
     },
-    // Clients of Kubernetes read a new certificate within five minutes, which must fit into a third.
+    // Clients of Kubernetes read a new certificate within five minutes, which must fit into a third
+    // of the lifetime.
     .optional(
       "leafMinutes",
       \.pki.leafMinutes,

@@ -77,7 +77,7 @@ enum PinModel {
     }
   }
 
-  /// YAML takes a release of gVisor, which is a date and a number, for a number.
+  /// A release version; YAML parses gVisor's `DATE.N` versions as numbers.
   private static var release: Codec<String> {
     Codec<String>.text(
       "a release",

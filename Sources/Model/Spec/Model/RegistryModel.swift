@@ -58,7 +58,7 @@ enum RegistryModel {
 }
 
 extension Codec where Value == String {
-  /// A registry as the names of its images begin.
+  /// A registry name, as it appears at the start of image names.
   static var registryName: Self {
     text(
       "a registry's host, perhaps with a port",
@@ -105,16 +105,16 @@ extension Codec where Value == RegistryMirror {
   }
 }
 
-/// How registries and the places in them are spelt (distribution/reference).
+/// The syntax of registry names and repository paths (distribution/reference).
 private enum RegistrySyntax {
   /// Names of Docker Hub that no image's name begins with.
   private static let hubs: Set = [
     "hub.docker.com", "index.docker.io", "registry-1.docker.io", "registry.hub.docker.com",
   ]
 
-  /// The host with its port, and what follows the first slash.
+  /// The host with its port, and the path after the first slash.
   static func parts(of text: String) throws(ParseError) -> (host: String, path: String) {
-    // Other errors quote the text.
+    // Check for credentials first, because other errors quote the text.
     if text.contains("@") {
       throw ParseError("has a login or a digest: give only the host, and set `login` in its entry")
     }
@@ -136,7 +136,7 @@ private enum RegistrySyntax {
 
   /// A host name or IPv4 address, with a port or without.
   ///
-  /// What has neither dot nor port is taken for a directory of Docker Hub in an image's name.
+  /// In an image name, a first part without a dot or a port is read as a Docker Hub namespace.
   static func isRegistry(_ text: String) -> Bool {
     let parts = text.split(separator: ":", omittingEmptySubsequences: false)
     guard parts.count <= 2, parts.count == 1 || Ports.number(parts[1]) != nil else { return false }

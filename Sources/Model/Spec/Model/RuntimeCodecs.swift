@@ -3,9 +3,10 @@
 import Values
 
 extension Codec where Value == Minor {
-  /// A minor of a program.
+  /// A component's minor version.
   ///
-  /// Without quotes YAML takes it for a number; as its text is what counts, it may be one.
+  /// YAML parses an unquoted version as a number. That is accepted, because the decoder uses the
+  /// original text.
   static var minorVersion: Self {
     text(
       "a minor version",
@@ -22,7 +23,7 @@ extension Codec where Value == Minor {
 }
 
 extension Codec where Value == String {
-  /// Where packages lie: a URL without credentials, in which yum may fill in its variables.
+  /// A package repository URL without credentials, which may contain yum variables.
   static var repositoryURL: Self {
     text(
       "an http, https or file URL",
@@ -95,7 +96,7 @@ extension Codec where Value == String {
     }
   }
 
-  /// An absolute path on the host; it stands in configuration files and command lines.
+  /// An absolute path on the host; it appears in configuration files and command lines.
   static func hostPath(example: String) -> Self {
     text("an absolute path", example: example, pattern: "^/[A-Za-z0-9._/+-]+$", maximumLength: 1024)
     {

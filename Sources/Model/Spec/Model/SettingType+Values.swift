@@ -4,18 +4,19 @@ import Catalog
 import Values
 import YAML
 
-/// Fits values to their types.
+/// Coerces values to their types.
 ///
-/// A value that the program accepts never changes, because a changed file restarts its service.
+/// A value that the component accepts never changes, because a changed file restarts its service.
 extension SettingType {
-  /// Returns the text for a flag; nil if the program refuses it, and it has no single meaning.
+  /// Returns the value for a flag; nil if the component would reject it and its meaning is
+  /// ambiguous.
   func flag(_ text: String) -> String? {
     if parses(text) { return text }
     let meant = PlainScalar.value(text)
     return holds(meant) ? meant.scalarText : nil
   }
 
-  /// The same for a field, without a look into lists and mappings.
+  /// Like `flag`, for a field; does not descend into lists and mappings.
   func field(_ node: YAMLNode) -> JSONValue? {
     let value = node.value
     if value == .null || holds(value) { return value }
@@ -26,7 +27,7 @@ extension SettingType {
     return [JSONValue.string(text), PlainScalar.value(text)].first(where: holds)
   }
 
-  /// What to write instead of a value that does not fit.
+  /// The advice for a value of the wrong type.
   var advice: String {
     switch self {
     case .boolean: "must be true or false"
@@ -45,7 +46,7 @@ extension SettingType {
     }
   }
 
-  /// Whether the program accepts the value in a configuration file.
+  /// Whether the component accepts the value in a configuration file.
   private func holds(_ value: JSONValue) -> Bool {
     switch (self, value) {
     case (.boolean, .bool), (.number, .number), (.list, .array), (.mapping, .object): true

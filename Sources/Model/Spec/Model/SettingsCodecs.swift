@@ -5,7 +5,7 @@ import Values
 import YAML
 
 extension Codec where Value == FlagValues {
-  /// Flags by name; a value that the program accepts stays as written, also `0755` and `1.10`.
+  /// Flags by name; a value that the component accepts stays as written, also `0755` and `1.10`.
   static func flags(of names: SettingNames, example: JSONValue) -> Self {
     let scalars: [JSONValue] = ["string", "number", "boolean"]
     let values: JSONValue = [
@@ -25,7 +25,7 @@ extension Codec where Value == FlagValues {
             return context.flagValue(entry.value, path, type).map { [$0] }
           }
           if items.isEmpty { context.reject(path, "is empty: give a value, or remove the key") }
-          // etcd would get them as one value with commas.
+          // etcd would get the items as one value with commas.
           if names == .etcdFlags, type != nil, items.count > 1 {
             context.reject(path, "must be one value, not a list")
           }
@@ -62,7 +62,7 @@ extension Codec where Value == [String: Bool] {
 }
 
 extension Codec where Value == JSONValue {
-  /// A part of a program's configuration file.
+  /// A part of a component's configuration file.
   static func configuration(_ noun: String, of kind: ConfigKind? = nil, example: JSONValue) -> Self
   {
     Self(
@@ -74,7 +74,7 @@ extension Codec where Value == JSONValue {
 }
 
 extension DecodingContext {
-  /// Reads a mapping with keys of the user's own, and leaves out those that `value` rejects.
+  /// Reads a mapping with user-defined keys, and leaves out those that `value` rejects.
   fileprivate mutating func members<Value>(
     of node: YAMLNode,
     _ path: SpecPath,
@@ -112,7 +112,7 @@ extension DecodingContext {
     .map { .ordered($0.map { (key: $0.0, value: $0.1) }) }
   }
 
-  /// A rejected value stays, so that no rule reports it as missing.
+  /// Decodes a setting; a rejected value is kept, so that no rule reports it as missing.
   private mutating func setting(
     _ node: YAMLNode,
     _ path: SpecPath,

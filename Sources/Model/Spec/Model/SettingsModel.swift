@@ -3,7 +3,7 @@
 import Catalog
 import Values
 
-/// The keys with settings of programs, in the names of those programs.
+/// The keys that pass settings to components, under the components' own setting names.
 enum SettingsModel {
   static let featureGates: Field<ClusterSpec> = .defaulted(
     "featureGates",

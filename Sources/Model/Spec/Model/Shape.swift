@@ -3,8 +3,8 @@
 import Values
 import YAML
 
-/// What may stand in a place of the file, without the types it is read to: what the schema, the
-/// reference and the examples are made from.
+/// The allowed structure of a value, independent of its Swift type, from which the schema, the
+/// reference and the examples are generated.
 indirect enum Shape: Sendable {
   case text(TextFormat)
   case integer(ClosedRange<Int>, example: Int)
@@ -16,52 +16,52 @@ indirect enum Shape: Sendable {
   case either(Self, Self)
   /// One value, or two with a comma between them.
   case perFamily(Self)
-  /// Keys of the user's own.
+  /// A mapping with user-defined keys.
   case map(keys: Self, values: Self)
   case record([FieldShape])
   /// The keys that hosts inherit.
   case hostKeys([FieldShape])
-  /// Settings of another program, in its own names; `values` is the JSON Schema of each.
+  /// A component's settings, under their native names; `values` is the JSON Schema of each.
   case settings(_ noun: String, values: JSONValue, example: JSONValue)
-  /// One of some words, or a mapping with one of some keys.
+  /// One of a set of keywords, or a mapping with one of a set of keys.
   case wordOrPair([Choice], [FieldShape])
 }
 
-/// How a kind of text is written.
+/// The format of a string value.
 struct TextFormat: Sendable {
-  /// For a sentence, with its article: `an IPv4 network`.
+  /// The format's name in messages, with its article: `an IPv4 network`.
   let noun: String
   let example: String
-  /// A regular expression of JSON Schema's dialect that every right text matches.
+  /// A regular expression of JSON Schema's dialect that every valid string matches.
   ///
-  /// A text that matches may still be wrong: the decoder judges more than an expression can.
+  /// A matching string may still be invalid: the decoder checks more than a regular expression can.
   let pattern: String
   let maximumLength: Int
   var mayBeNumber = false
-  /// Whether it can be a path on the operator's machine, relative to the file that has it.
+  /// Whether the string can be a path on the operator's machine, relative to the file that has it.
   var isLocalPath: Bool = false
 }
 
-/// A word that may be chosen.
+/// An allowed value of an enumerated key.
 struct Choice: Sendable {
   let word: String
-  /// A sentence.
+  /// The description, as one sentence.
   let doc: String
 }
 
-/// A key as readers of the file see it.
+/// The user-facing description of a key.
 struct FieldShape: Sendable {
   enum Presence: Sendable {
     case required
     case defaulted(JSONValue)
-    /// What holds while the key is absent, as a clause.
+    /// An optional key, with a clause that describes the behavior if it is absent.
     case optional(String)
     /// A mapping that may be left out, because all its keys may.
     case group
   }
 
   let key: String
-  /// Sentences.
+  /// The description, in full sentences.
   let doc: String
   let presence: Presence
   let shape: Shape
@@ -79,7 +79,7 @@ struct FieldShape: Sendable {
 }
 
 extension Shape {
-  /// A right value to show where none is set.
+  /// A valid example value, shown where none is set.
   var example: JSONValue {
     switch self {
     case .text(let format): .string(format.example)

@@ -2,7 +2,7 @@
 
 import Values
 
-/// The way to a key of the file: `spec.hosts[2].ssh.port`.
+/// The path to a key of the file: `spec.hosts[2].ssh.port`.
 package struct SpecPath: Sendable, Hashable, CustomStringConvertible {
   package enum Step: Sendable, Hashable {
     case key(String)
@@ -19,7 +19,7 @@ package struct SpecPath: Sendable, Hashable, CustomStringConvertible {
     self.steps = steps
   }
 
-  /// A host by its place in the file, counted from 0.
+  /// A host by its index in the file, counted from 0.
   static func host(_ index: Int) -> Self {
     Self("spec", "hosts")[index]
   }

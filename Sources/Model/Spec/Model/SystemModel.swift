@@ -92,7 +92,7 @@ enum SystemModel {
     },
   ]
 
-  /// apt removes a package whose name ends with a dash.
+  /// A package name; apt removes a package whose name ends with a dash.
   private static let package = Codec<String>.word(
     "a package's name without a version",
     example: "nfs-common",

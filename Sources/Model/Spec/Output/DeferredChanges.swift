@@ -2,7 +2,7 @@
 
 import Values
 
-/// Finds the edits of a spec that `up` alone does not bring into effect everywhere.
+/// Finds the edits of a spec that `up` alone does not apply everywhere.
 package enum DeferredChanges {
   /// Returns a warning for each such key, which says how to finish its change.
   package static func warnings(from former: ClusterSpec, to wanted: ClusterSpec) -> [String] {
@@ -27,7 +27,7 @@ package enum DeferredChanges {
       switch field.shape {
       case .record(let inner): found += warnings(inner, at: "\(key).", old, new)
       case .list(.record(let inner), _):
-        // An item that is new or gone has nothing that could keep a previous value.
+        // Added and removed items have no previous value to keep.
         let former = Dictionary(grouping: old?.array ?? []) { $0["name"]?.string }
         for item in new?.array ?? [] {
           guard let name = item["name"]?.string, let twin = former[name]?.first else { continue }

@@ -8,7 +8,7 @@ import YAML
 struct ExampleWriter {
   /// Keys that are written even with their default value, because users should check them.
   private static let shown: Set<String> = ["extraSANs", "podCIDR", "serviceCIDR"]
-  /// Keys that have their comment in a short file too, because their value has a price.
+  /// Keys that have their comment in a short file too, because their value involves a trade-off.
   private static let alwaysExplained: Set<String> = ["hostHours"]
   private static let width = 96
 
@@ -39,7 +39,7 @@ struct ExampleWriter {
   }
 
   private static func withoutEffect(on spec: ClusterSpec) -> [SpecPath] {
-    // The two exclude each other.
+    // The endpoint and the virtual IP are mutually exclusive.
     let other = spec.controlPlane.endpoint == nil ? NetworkRules.endpoint : AccessRules.virtualIP
     guard spec.isEKS else { return [ControlPlaneRules.eks, other] }
     return [NetworkRules.endpoint, SpecPath.host(0)["nodeInterface"], MaintenanceRules.maintenance]
@@ -167,7 +167,8 @@ extension ClusterSpec {
   /// The shortest cluster.yaml for this spec.
   package var text: String { ExampleWriter.plainText(of: ClusterModel.codec.write(self)) }
 
-  /// The same with the key and the jump host of all hosts in `hostDefaults`, where new hosts get them.
+  /// Like `text`, with the SSH key and jump host that all hosts share in `hostDefaults`, so that
+  /// new hosts inherit them.
   package var textWithCommonLogin: String {
     let keys: [(String, WritableKeyPath<SSHSpec, String?>)] = [
       ("identityFile", \.identityFile), ("jump", \.jump),

@@ -7,7 +7,7 @@ package enum SpecExample {
   /// The names of the examples; the first is the default.
   package static let names = all.map(\.name)
 
-  /// Five years: a cluster that nobody looks after keeps running.
+  /// Five years: an unattended cluster keeps running.
   package static let hostHours: Int = 43_800
   package static let hostHoursNote: String =
     "How long the hosts' certificates are valid, in hours; 43800 are five years. A stolen one "

@@ -5,7 +5,7 @@ package struct SpecKey: Sendable {
   package var name: String = ""
   package var path: String = ""
   package var type: String = ""
-  /// nil if the key is required.
+  /// The behavior if the key is omitted; nil if the key is required.
   package var ifLeftOut: String?
   package var meaning: String = ""
   package var change: String = ""

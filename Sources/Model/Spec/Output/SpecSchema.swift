@@ -26,7 +26,8 @@ package enum SpecSchema {
     return field.isRemovable ? allowingNull(schema) : schema
   }
 
-  /// Lists are inherited whole, so their items stay as they are.
+  /// Returns a schema that also allows null, except in list items, because lists are inherited
+  /// whole.
   private static func allowingNull(_ schema: JSONValue) -> JSONValue {
     guard case .object = schema else { return schema }
     return .ordered(

@@ -75,7 +75,7 @@ enum AddonRules {
     else { return }
     let remedy = "add a worker without taints"
     for (path, preset) in spec.chosenPresets where path != .cniType {
-      // Values may have tolerations, also those that another tool has.
+      // Chart values may add tolerations, including values that another tool manages.
       let entries = preset.releases.compactMap { spec.entry(of: $0) }
       guard entries.allSatisfy({ $0.values.isEmpty && !$0.isHandedOver }) else { continue }
       context.error(

@@ -40,7 +40,8 @@ enum AdmissionRules {
     }
   }
 
-  /// A plugin of another minor may stay in the list while the cluster is upgraded.
+  /// Checks the disabled admission plugins; a plugin of another minor may stay in the list while
+  /// the cluster is upgraded.
   private static let disabled = SpecRule("Some minor has each disabled admission plugin.") {
     spec,
     context in

@@ -4,7 +4,8 @@ import Catalog
 package import Values
 import YAML
 
-/// Checks an audit policy: errors for what the API server refuses, warnings for what it ignores.
+/// Checks an audit policy: errors for settings that the API server rejects, warnings for settings
+/// that it ignores.
 ///
 /// Source: pkg/audit/policy/reader.go and pkg/apis/audit/validation of kubernetes/apiserver.
 package struct AuditPolicyCheck {
@@ -56,7 +57,7 @@ package struct AuditPolicyCheck {
     )
   }
 
-  /// The API server does not look at the rest, not even at its syntax.
+  /// Returns the first document; the API server does not even parse the others.
   private static func firstDocument(of text: String, file: String) throws(YAMLFault) -> YAMLNode? {
     let lines = text.split(whereSeparator: \.isNewline).drop { line in
       "#%".contains(line.first(where: { !$0.isWhitespace }) ?? Character("#"))

@@ -26,7 +26,7 @@ enum ChartRules {
           "must be a name or a path: put the URL up to the chart's name into `repository`"
         )
       } else if !chart.isPath {
-        // A digest fits only one version, and that of a preset changes.
+        // A digest fits only one version, and a preset's version changes.
         check(chart, needsVersion: !isPreset || chart.digest != nil, path, &context)
       } else {
         for key in ["version", "digest"] where context.isWritten(path[key]) {

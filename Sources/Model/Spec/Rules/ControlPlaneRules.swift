@@ -40,7 +40,7 @@ enum ControlPlaneRules {
     var spec = spec
     let isEKS = spec.controlPlane.eks != nil
     if isEKS {
-      // EKS has its own, so those of the spec have no effect.
+      // EKS has its own endpoint and networks, so these keys have no effect.
       for path in [NetworkRules.endpoint, NetworkRules.podCIDR, NetworkRules.serviceCIDR] {
         context.markBroken(path)
       }

@@ -39,7 +39,7 @@ package struct OwnValues {
     }
   }
 
-  /// Whether a setting of Kubewright has this value; that of a flag may be text.
+  /// Whether Kubewright gives a setting this value; a flag's value may be a string.
   package func has(_ value: JSONValue, for name: String, among names: SettingNames) -> Bool {
     guard let own = all(among: names)[name] else { return false }
     // The rules run again when the host has its address.

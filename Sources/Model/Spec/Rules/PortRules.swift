@@ -52,7 +52,7 @@ enum PortRules {
     }
   }
 
-  /// With firewalld, a port among them is closed to everybody else.
+  /// With firewalld, a port in `clusterPorts` is closed to all other clients.
   private static let clusterPorts = SpecRule(
     "`clusterPorts` contain no port of SSH or etcd. Node ports among them cause a warning."
   ) { spec, context in

@@ -2,13 +2,13 @@
 
 package import Values
 
-/// What the rules need to continue once the hosts' addresses are known.
+/// The state needed to resume validation once the hosts' addresses are known.
 struct PostponedChecks: Sendable, Equatable {
   var context: DecodingContext?
   /// The index of the first host of `hostsFrom`.
   var firstFromFile: Int?
 
-  /// Positions in a file make no difference between two specs.
+  /// Always true: source positions do not affect the equality of specs.
   static func == (_: Self, _: Self) -> Bool { true }
 }
 
@@ -28,7 +28,7 @@ extension ClusterSpec {
     )
   }
 
-  /// The cluster's IP families; nil if they depend on addresses that it lacks.
+  /// The cluster's IP families; nil if they depend on addresses that are not known yet.
   package var ipFamilies: [IPAddress.Family]? {
     if postponed.context?.isSound(NetworkRules.podCIDR) == false { return nil }
     return network.podCIDRs.all.map(\.family)
@@ -42,7 +42,7 @@ extension ClusterSpec {
     guard var context = postponed.context else {
       throw Failure(.internalError, "only a spec from a file can get its addresses later")
     }
-    // The caller may have changed the spec. Only what the addresses cause counts.
+    // The caller may have changed the spec. Report only the diagnostics that the addresses cause.
     for rule in SpecRule.all { rule.check(self, &context) }
     let earlier = context.diagnostics.count
     var spec = self

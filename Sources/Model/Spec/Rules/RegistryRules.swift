@@ -30,7 +30,8 @@ enum RegistryRules {
     }
   }
 
-  /// The kubelet passes a login without its server, and no setting of containerd limits it to one.
+  /// The kubelet passes credentials without their server, and no containerd setting limits them to
+  /// one server.
   private static let sharedLogin = SpecRule(
     "With containerd, a mirror without a login causes a warning if its registry has one."
   ) { spec, context in

@@ -2,7 +2,7 @@
 
 import Values
 
-/// Warnings about settings that void a promise of docs/security.md.
+/// Warnings about settings that break a guarantee in docs/security.md.
 enum SecurityRules {
   static let all: [SpecRule] = [plugins, tokens, readOnlyPort, sources]
 

@@ -55,7 +55,7 @@ enum SettingNameRules {
     }
   }
 
-  /// API servers refuse the authentication file without them.
+  /// The feature gates without which API servers reject the authentication file.
   private static let neededGates = [
     "AnonymousAuthConfigurableEndpoints", "StructuredAuthenticationConfiguration", "AllBeta",
   ]
@@ -82,11 +82,11 @@ enum SettingNameRules {
     }
   }
 
-  /// A key of the spec that holds settings of one program.
+  /// A key of the spec that holds settings of one component.
   private struct Place {
     let path: SpecPath
     let program: String
-    /// The program's minor; nil if it is not known yet.
+    /// The component's minor; nil if it is not known yet.
     let minor: Minor?
     let names: SettingNames
     let own: OwnValues
@@ -114,7 +114,8 @@ enum SettingNameRules {
       }
     }
 
-    /// Returns whether the program has the setting and the spec may set it, and reports it if not.
+    /// Returns whether the component has the setting and the spec may set it, and reports it if
+    /// not.
     func accepts(
       _ name: String,
       _ value: JSONValue,

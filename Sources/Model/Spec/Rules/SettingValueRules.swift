@@ -70,7 +70,8 @@ enum SettingValueRules {
     }
   }
 
-  /// Where the API server's unit cannot write; its output is a socket, which cannot be opened.
+  /// Paths that the API server's unit cannot write to; its standard output is a socket, which
+  /// cannot be opened.
   private static let unwritable = [
     "/etc", "/usr", "/boot", "/home", "/root", "/run/user", "/proc", "/sys", "/dev/stdout",
     "/dev/stderr", "/dev/fd",
@@ -92,7 +93,7 @@ enum SettingValueRules {
     if file.hasSuffix("/") || usual.hasPrefix(place) {
       context.error(path, "is a directory: \(remedy)")
     } else if let closed = unwritable.first(where: { place.hasPrefix("\($0)/") }) {
-      // It may have ReadWritePaths.
+      // A drop-in may set ReadWritePaths.
       let hasDropIn = spec.hosts.flatMap(\.system.files).contains {
         $0.path.contains("/kube-apiserver.service.d/")
       }
@@ -183,7 +184,8 @@ enum SettingValueRules {
     value == .null || (value.array + value.object.values).contains(where: hasNull)
   }
 
-  /// Version 1 has short names, and version 3 has split the CRI plugin into io.containerd.cri.v1.*.
+  /// Whether a plugin name belongs to configuration version 2; version 1 has short names, and
+  /// version 3 splits the CRI plugin into io.containerd.cri.v1.*.
   private static func isPluginOfVersion2(_ name: String) -> Bool {
     name.split(separator: ".").count >= 4 && !name.hasPrefix("io.containerd.cri.v1.")
   }

@@ -13,7 +13,7 @@ struct SpecRule: Sendable {
     self.check = check
   }
 
-  /// In the order of the reference.
+  /// All rules, in the order of the reference.
   static let all: [Self] =
     ControlPlaneRules.all + VersionRules.all + NetworkRules.all + PortRules.all + EndpointRules.all
     + HostRules.all + SystemRules.all + RoleRules.all + CRIORules.all + HandlerRules.all
@@ -33,7 +33,7 @@ extension ClusterSpec {
 
   /// The flags, fields and gates that the release lacks, one sentence each.
   ///
-  /// For a release that the file does not name.
+  /// This applies to a release that the file does not name.
   package var unknownSettings: [String] { broken(SettingNameRules.all) }
 
   private func broken(_ rules: [SpecRule]) -> [String] {

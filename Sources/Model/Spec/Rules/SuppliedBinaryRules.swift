@@ -12,7 +12,7 @@ enum SuppliedBinaryRules {
     + "{folder: PATH} to spec.artifacts.sources"
 
   private static func hasFolder(_ spec: ClusterSpec, _ context: DecodingContext) -> Bool {
-    // An invalid entry may be meant as the directory.
+    // An invalid source may have been meant as the directory of binaries.
     guard context.isSound(SpecPath("spec", "artifacts", "sources")) else { return true }
     return spec.artifacts.sources.contains { source in
       switch source {

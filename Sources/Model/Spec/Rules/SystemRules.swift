@@ -31,7 +31,7 @@ enum SystemRules {
     }
   }
 
-  /// Paths that are not for files of the user, with all that is below them.
+  /// Paths that user files must not use, including everything below them.
   private static let reserved: [(paths: [String], why: String)] = [
     (["/proc/sys"], "is a kernel setting: use system.sysctls"),
     (["/proc", "/sys", "/dev"], "belongs to the kernel"),
@@ -61,7 +61,7 @@ enum SystemRules {
     }
   }
 
-  /// What kube-proxy sets each time that it starts (pkg/proxy/conntrack).
+  /// The sysctls that kube-proxy sets each time that it starts (pkg/proxy/conntrack).
   private static let ofProxy = [
     "max", "tcp_timeout_established", "tcp_timeout_close_wait",
   ].map { "net.netfilter.nf_conntrack_\($0)" }

@@ -8,10 +8,10 @@ package struct OIDCSpec: Sendable, Equatable {
   package var issuerURL: String
   /// The audience of the tokens.
   package var clientID: String
-  /// The CAs of the issuer's certificate; nil: those that the hosts trust.
+  /// The CAs of the issuer's certificate; nil: the CAs that the hosts trust.
   package var caFile: String?
   package var usernameClaim = "sub"
-  /// Keeps the provider from naming a user of Kubernetes itself; empty: none.
+  /// The prefix that keeps the provider from impersonating Kubernetes' own users; empty for none.
   package var usernamePrefix = "oidc:"
   package var groupsClaim = "groups"
   /// Keeps the provider from naming a group such as `system:masters`; empty: none.
@@ -42,7 +42,7 @@ package struct ComponentMetricsSpec: Sendable, Equatable {
 }
 
 extension ClusterSpec {
-  /// The address of the API in the kubeconfigs of people.
+  /// The address of the API in user kubeconfigs.
   ///
   /// Nodes do not use the virtual IP, so they do not depend on keepalived.
   package var clientAddress: Endpoint {
@@ -56,7 +56,7 @@ extension ClusterSpec {
       || controlPlane.oidc.count > 1
   }
 
-  /// Whether the services on hosts show their metrics to the cluster.
+  /// Whether the services on hosts expose their metrics to the cluster.
   package var showsMetrics: Bool { addons.componentMetrics != nil && controlPlane.eks == nil }
 }
 

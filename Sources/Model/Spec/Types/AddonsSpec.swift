@@ -6,7 +6,7 @@ package struct AddonsSpec: Sendable, Equatable {
   package var dns: DNSSpec
   package var metrics: MetricsType
   package var storage: StorageType
-  /// nil: the services on hosts show their metrics to nobody else.
+  /// If nil, the services on hosts do not expose their metrics.
   package var componentMetrics: ComponentMetricsSpec?
   /// nil: Kubewright gives LoadBalancer services no address.
   package var loadBalancer: LoadBalancerSpec?
@@ -64,7 +64,7 @@ package enum StorageType: String, Sendable, CaseIterable, Codable {
 }
 
 package struct DNSSpec: Sendable, Equatable {
-  /// How long CoreDNS keeps an answer, also the answer that a name does not exist.
+  /// How long CoreDNS caches responses, including negative ones.
   package static let cacheSeconds: Int = 30
 
   /// nil: CoreDNS, unless the cluster already has another DNS.

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What must hold before the next host is disrupted.
+/// The checks that must pass before the next host is disrupted.
 package struct BetweenSpec: Sendable, Equatable {
   package var workloads: [WorkloadName] = []
   /// A shell command for the operator's machine.
   package var command: String?
-  /// In seconds, for each of the two.
+  /// The timeout in seconds, for the workloads and for the command separately.
   package var timeout = 1800
 
   package init() {}

@@ -32,7 +32,7 @@ package enum CRIOSource: String, Sendable, CaseIterable, Codable {
 }
 
 package struct RepositorySpec: Sendable, Equatable {
-  /// nil: the project's.
+  /// The repository URL; nil for the CRI-O project's repository.
   package var url: String?
   /// The ASCII-armoured public key that signs the packages; nil: the key that the project publishes
   /// beside them.

@@ -16,12 +16,12 @@ package struct ChartSpec: Sendable, Equatable {
   package var version: String?
   /// The digest of the archive in the repository.
   package var digest: Digest?
-  /// Later ones override earlier ones.
+  /// The sources of values; later sources override earlier ones.
   package var values: [ValuesSource]
   /// The path of a local chart as the spec has it, once `chart` is absolute.
   private var written: WrittenPath = WrittenPath()
 
-  /// The spelling of a path makes no difference between two specs.
+  /// A path as written, which does not affect the equality of specs.
   private struct WrittenPath: Equatable {
     var text: String?
 
@@ -35,9 +35,10 @@ package struct ChartSpec: Sendable, Equatable {
   package var manager = Manager.kubewright
   /// How Helm logs in to the repository.
   package var login: RegistryLogin?
-  /// Whether it precedes even the presets' pod network.
+  /// Whether the chart precedes even the presets' pod network.
   package var precedesPresets: Bool = false
-  /// nil: the names of field managers decide which fields belong to operators.
+  /// The fields that keep their live values; if nil, field manager names decide which fields belong
+  /// to operators.
   package var ignoredFields: [IgnoredFields]?
 
   package enum ValuesSource: Sendable, Equatable {
@@ -85,7 +86,7 @@ package struct ChartSpec: Sendable, Equatable {
     case argoCD = "argo-cd"
   }
 
-  /// What happens to the chart's custom resource definitions.
+  /// The policy for the chart's custom resource definitions.
   package enum Definitions: String, Sendable, CaseIterable {
     case upgrade
     case force
@@ -118,7 +119,7 @@ package struct ChartSpec: Sendable, Equatable {
   /// The namespace and the release name, which no two charts share: `kube-system/cilium`.
   package var release: String { "\(namespace)/\(name)" }
 
-  /// Whether another tool applies it, so that Kubewright neither reads nor renders it.
+  /// Whether another tool applies the chart, so that Kubewright neither reads nor renders it.
   package var isHandedOver: Bool { manager != .kubewright }
 
   /// Whether `chart` is a directory or an archive; an entry for a preset may leave it empty.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A part of a cluster that Kubewright may leave to others.
+/// A part of a cluster that Kubewright may leave to EKS or the user.
 package enum ClusterPart: Sendable {
   /// Certificate authorities, and the keys of tokens and secrets.
   case keys

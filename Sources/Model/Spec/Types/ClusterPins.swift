@@ -6,7 +6,7 @@ package import Values
 extension ClusterSpec {
   package var pins: Pins { Pins(versions: artifacts.versions, digests: artifacts.digests) }
 
-  /// The containerd of hosts that get it from its project.
+  /// The containerd version for hosts that install it from upstream releases.
   package var containerdRelease: KubernetesVersion {
     KubernetesVersion.reported(version(of: .containerd)) ?? .unspecified
   }

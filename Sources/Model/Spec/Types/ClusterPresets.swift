@@ -48,8 +48,9 @@ extension ClusterSpec {
 
   /// The charts to install, in this order, with those of the presets.
   ///
-  /// A release that does not come first takes the place of its entry. Without one it comes last,
-  /// because its pods may need the user's pod network or cloud controller.
+  /// A preset's release that does not come first is installed at the position of its entry in
+  /// `charts`. Without an entry it comes last, because its pods may need the user's pod network or
+  /// cloud controller.
   package var allCharts: [ChartSpec] {
     guard usesCharts else { return [] }
     var first: [ChartSpec] = charts.filter(\.precedesPresets)
@@ -70,14 +71,15 @@ extension ClusterSpec {
     return first + others
   }
 
-  /// The logins of the charts that Kubewright fetches.
+  /// The credentials for the charts that Kubewright fetches.
   package var chartLogins: [RegistryLogin] {
     charts.filter { !$0.isHandedOver }.compactMap(\.login)
   }
 
   func entry(of release: Preset.Release) -> ChartSpec? { charts.first { $0.name == release.name } }
 
-  /// Releases that share their version in the catalog also share one of the file.
+  /// Returns the version that the spec sets; releases that share a version in the catalog also
+  /// share it in the spec.
   private func writtenVersion(of release: Preset.Release, in preset: Preset) -> String? {
     let related = preset.releases.filter { $0.version == release.version }
     return ([release] + related).compactMap { entry(of: $0)?.version }.first

@@ -20,11 +20,11 @@ package struct ClusterSpec: Sendable, Equatable {
   package var addons: AddonsSpec
   /// Objects to apply, in this order.
   package var manifests: [ManifestSource]
-  /// The entries of the file; `allCharts` has what is installed.
+  /// The chart entries as written; `allCharts` has the charts to install.
   package var charts: [ChartSpec] = []
-  /// False for an operation that must work without any chart, also those of presets.
+  /// False for an operation that must work without any chart, including preset charts.
   package var usesCharts = true
-  /// In the order of the file; a session adds the members of open groups.
+  /// The hosts, in file order; a session adds the members of open groups.
   package var hosts: [HostSpec]
   package var openGroups: [OpenGroup] = []
   package var maintenance: MaintenanceSpec = MaintenanceSpec()
@@ -70,13 +70,13 @@ package struct ClusterSpec: Sendable, Equatable {
     controlPlane.tokenIssuer ?? "https://kubernetes.default.svc.\(network.dnsDomain)"
   }
 
-  /// The issuers whose tokens are valid; the first one is that of new tokens.
+  /// The issuers whose tokens are valid; new tokens use the first.
   package var tokenIssuers: [String] { ([tokenIssuer] + controlPlane.formerTokenIssuers).distinct }
 
   /// Whether the hosts are machines outside AWS that join an EKS cluster.
   package var isHybrid: Bool { controlPlane.eks?.hybrid != nil }
 
-  /// Whether the pod network runs in pods: those of a preset, or the user's own.
+  /// Whether the pod network runs in pods: a preset's pods, or the user's own.
   package var needsPodNetwork: Bool { (!isEKS || isHybrid) && network.podNetwork == nil }
 
   /// The address of the API for clients outside the cluster: the endpoint, or else the first
@@ -89,14 +89,14 @@ package struct ClusterSpec: Sendable, Equatable {
 
   /// Whether nodes without an API server run a local load balancer in front of the API servers.
   package var balancesLocally: Bool {
-    // Every host asks, so the search ends with the second one.
+    // This runs for every host, so stop the search at the second match.
     !isEKS && controlPlane.endpoint == nil
       && hosts.lazy.filter { $0.roles.contains(.controlPlane) }.dropFirst().first != nil
   }
 
   /// The DNS name that all members of etcd share; nil with one member, or with CAs of the user.
   ///
-  /// Those may forbid the name, or need a person to sign each certificate again.
+  /// The user's CAs may forbid the name, or need a person to sign each certificate again.
   package var etcdName: String? {
     pki.userAuthorities == nil && hosts(with: .etcd).count > 1 ? "etcd.kubewright.internal" : nil
   }
@@ -131,7 +131,7 @@ package struct ControlPlaneSpec: Sendable, Equatable {
   package var admissionPlugins: [String]
   /// Admission plugins that stay off, even if they are on by default.
   package var disabledAdmissionPlugins: [String]
-  /// What pods outside of kube-system may do; nil: what the release allows by default.
+  /// The Pod Security level outside kube-system; nil for the release's default.
   package var podSecurity: PodSecurity?
   /// The directory of static pods on control-plane hosts; nil: none.
   package var staticPodPath: String?
@@ -144,7 +144,7 @@ package struct ControlPlaneSpec: Sendable, Equatable {
   package var scheduler = ProgramSettings()
   /// The address that keepalived keeps on a host with a ready API server; nil: none.
   package var virtualIP: IPAddress?
-  /// The providers with which people and programs log in.
+  /// The providers with which users and automation log in.
   package var oidc: [OIDCSpec] = []
 
   package init(
@@ -167,7 +167,7 @@ package struct ControlPlaneSpec: Sendable, Equatable {
     self.tokenIssuer = tokenIssuer
   }
 
-  /// Both, as the file has them.
+  /// The current and previous token issuers, as the file lists them.
   var tokenIssuers: [String] {
     get { (tokenIssuer.map { [$0] } ?? []) + formerTokenIssuers }
     set { (tokenIssuer, formerTokenIssuers) = (newValue.first, Array(newValue.dropFirst())) }
@@ -205,9 +205,9 @@ package struct PKISpec: Sendable, Equatable {
   package var authorityHours: Int
   /// The validity of all other certificates in hours.
   package var leafHours: Int
-  /// The validity of the hosts' certificates, if it differs from that of people's.
+  /// The validity of the hosts' certificates, if it differs from that of user certificates.
   package var hostHours: Int?
-  /// A shorter lifetime, to try renewals.
+  /// A shorter lifetime, to test renewals.
   package var leafMinutes: Int?
   /// A directory with the user's own CAs (ca.crt, ca.key, …), absolute or relative to the spec.
   package var userAuthorities: String?
@@ -251,11 +251,11 @@ package enum EncryptionProvider: String, Sendable, CaseIterable, Codable {
 
 /// Limits of the API server's audit log.
 package struct AuditSpec: Sendable, Equatable {
-  /// Days.
+  /// The number of days to keep log files.
   package var maxAge: Int
-  /// Files.
+  /// The number of log files to keep.
   package var maxBackup: Int
-  /// MiB a file.
+  /// The maximum size of a log file in MiB.
   package var maxSize: Int
   /// The user's policy, absolute or relative to the spec; nil: Kubewright's.
   package var policyFile: String?
@@ -281,9 +281,9 @@ package struct EtcdSpec: Sendable, Equatable {
 
 /// The snapshots that each member of etcd makes by itself.
 package struct SnapshotSpec: Sendable, Equatable {
-  /// Hours from one to the next.
+  /// The interval between snapshots, in hours.
   package var hours: Int
-  /// How many stay; 0: only upgrades make one.
+  /// The number of snapshots to keep; with 0, only upgrades take a snapshot.
   package var keep: Int
   /// A shell command that copies the snapshot `$1`.
   package var copy: String?
@@ -313,14 +313,14 @@ package struct ArtifactsSpec: Sendable, Equatable {
     case build
   }
   package var sources: [Source]
-  /// The first way that is tried to bring binaries to hosts; the later ones follow.
+  /// The preferred method of delivering binaries to hosts; later cases are its fallbacks.
   package enum Delivery: String, Sendable, CaseIterable, Codable {
     case download
     case copy
     case upload
   }
   package var delivery = Delivery.download
-  /// The port at which hosts copy binaries from each other; nil for the first free one of some.
+  /// The port at which hosts copy binaries from each other; nil for the first free default port.
   package var relayPort: Int?
   /// See `Pins`.
   package var versions: [String: String]

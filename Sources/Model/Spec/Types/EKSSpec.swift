@@ -18,7 +18,7 @@ package struct EKSSpec: Sendable, Equatable {
   package var serviceCIDR: CIDR?
   /// The credential plugin of the kubelet.
   package var authenticator: Authenticator
-  /// nil: what EKS's own nodes of that minor use.
+  /// The cloud provider; nil for the one that EKS's own nodes of that minor use.
   package var cloudProvider: CloudProvider?
   /// The maximum number of pods on a node; nil: the number of pod addresses of the instance type.
   package var maxPods: Int?
@@ -66,11 +66,11 @@ package struct EKSSpec: Sendable, Equatable {
     case kubewright
     /// `aws eks get-token` of the host's AWS CLI.
     case awsCLI
-    /// A program on the host that takes the cluster's name as its last argument.
+    /// An executable on the host that takes the cluster's name as its last argument.
     case program(String)
   }
 
-  /// What sets the addresses and zones of nodes.
+  /// The component that sets the addresses and zones of nodes.
   package enum CloudProvider: String, Sendable, CaseIterable, Codable {
     /// The cloud controller manager that EKS runs.
     case external
@@ -92,7 +92,7 @@ package struct EKSSpec: Sendable, Equatable {
     case v2
   }
 
-  /// Nil: the region's own.
+  /// Custom AWS service endpoints; nil selects the region's default.
   package struct ServiceEndpoints: Sendable, Equatable {
     package var eks: String?
     package var ec2: String?

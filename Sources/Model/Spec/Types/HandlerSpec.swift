@@ -6,12 +6,13 @@ package struct HandlerSpec: Sendable, Equatable {
   /// The name that pods use in `runtimeClassName`.
   package var name: String
   package var type: HandlerType
-  /// The path of the runtime binary; nil: that of the packages, or the one that Kubewright installs.
+  /// The path of the runtime binary; nil: the packaged binary, or the binary that Kubewright
+  /// installs.
   package var runtime: String?
   /// The configuration file of that binary; nil: its default.
   package var configuration: String?
   package var packages: [String]
-  /// The resources that a pod uses in addition to its containers; nil: the usual ones of the type.
+  /// The resources that a pod uses in addition to its containers; nil: the type's defaults.
   package var overhead: OverheadSpec?
   package var kernel: HandlerKernel
 

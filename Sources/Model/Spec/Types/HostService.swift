@@ -7,7 +7,7 @@ import Values
 ///
 /// Preflight, firewall rules, `status`, the checks of certificates and the planner read this table.
 package struct HostService: Sendable {
-  /// The hosts with this role run it.
+  /// The role of the hosts that run the service.
   package let role: Role
   package let program: String
   /// The ports that other hosts, pods and clients connect to.
@@ -20,7 +20,7 @@ package struct HostService: Sendable {
   package var unit: String {
     switch program {
     case "cri-dockerd": "cri-docker.service"
-    // Something else on the host may use the package's own unit.
+    // Other software on the host may use the package's own unit.
     case "haproxy", "keepalived": "kubewright-\(program).service"
     default: "\(program).service"
     }
@@ -29,7 +29,7 @@ package struct HostService: Sendable {
   /// All TCP ports that it listens on.
   package var ports: [Int] { open.filter { !$0.isUDP }.flatMap(\.ports) + local }
 
-  /// The same service with its metrics at the node's address.
+  /// This service with its metrics exposed on the node's address.
   fileprivate var showingMetrics: Self {
     guard let metrics else { return self }
     var service = self
@@ -59,7 +59,7 @@ package struct HostService: Sendable {
   }
 }
 
-/// Ports of a host that others connect to.
+/// Ports of a host that other machines connect to.
 package struct OpenPort: Sendable, Hashable {
   /// The sources for which a firewall opens a port.
   package enum Clients: Sendable {
@@ -70,11 +70,11 @@ package struct OpenPort: Sendable, Hashable {
     case cluster
     /// All hosts and `podCIDR`, also if the user's pod network may have other addresses.
     ///
-    /// Others never connect, except with EKS, whose nodes Kubewright does not know.
+    /// Other clients never connect, except with EKS, whose nodes Kubewright does not know.
     case members
-    /// All hosts and pods, and never anybody else, also on hosts without a firewall.
+    /// Only hosts and pods, enforced even on hosts without a firewall.
     case clusterAlone
-    /// All hosts, and never anybody else, because clients do not authenticate.
+    /// Only hosts, because clients do not authenticate.
     case tunnelEnds
   }
 
@@ -152,7 +152,7 @@ extension ClusterSpec {
     return services.filter { host.roles.contains($0.role) }
   }
 
-  /// Returns the ports of `host` that others connect to.
+  /// Returns the ports of `host` that other machines connect to.
   ///
   /// Firewall rules have the same order. A different order would change the hosts of running
   /// clusters.

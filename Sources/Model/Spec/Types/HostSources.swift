@@ -8,13 +8,13 @@ struct KeyPlaces: Sendable, Equatable {
 
   init(_ context: DecodingContext? = nil) { positions = context?.places ?? [:] }
 
-  /// Positions make no difference between two specs.
+  /// Always true: source positions do not affect the equality of specs.
   static func == (_: Self, _: Self) -> Bool { true }
 }
 
 /// Where the values of a host are written: in `hostDefaults`, in its group, or in the host.
 package struct HostSources: Sendable, Equatable {
-  /// What holds the value of a key and those inside it, by the keys that lead to it.
+  /// The spec section that defines each key and its children, by key path.
   var holders: [[String]: String] = [:]
 
   package internal(set) var group: String?
@@ -58,7 +58,8 @@ extension HostSpec {
     return "\(holder.first ?? HostSources.own).\(keys.reduce(SpecPath()) { $0[$1] })"
   }
 
-  /// Returns the key of the file for one like `spec.hosts[].runtime.engine`; others stay.
+  /// Returns the file's actual key for a pattern like `spec.hosts[].runtime.engine`; other keys are
+  /// returned unchanged.
   package func source(ofKey key: String) -> String {
     let start = HostSources.own + "."
     guard key.hasPrefix(start), !key.contains(" ") else { return key }

@@ -5,7 +5,7 @@ package import Values
 package struct HostSpec: Sendable, Equatable {
   /// The node's name.
   package var name: String
-  /// nil: the machine that runs Kubewright.
+  /// The SSH settings; nil for the machine that runs Kubewright.
   package var ssh: SSHSpec?
   /// `.unspecified` if instance metadata provides it, or until a session has looked it up.
   package var nodeIPs: PerFamily<IPAddress>
@@ -20,7 +20,7 @@ package struct HostSpec: Sendable, Equatable {
   package var sources = HostSources()
   package var annotations: [String: String] = [:]
   package var kubelet = ProgramSettings()
-  /// nil for a host of the file.
+  /// The host's membership in an open group; nil for a host that the spec lists.
   package var membership: Membership?
 
   package init(

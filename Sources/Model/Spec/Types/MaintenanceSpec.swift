@@ -12,14 +12,15 @@ package struct MaintenanceSpec: Sendable, Equatable {
 
 package struct PatchSpec: Sendable, Equatable {
   package var window: WeeklyWindow = WeeklyWindow()
-  /// The days for which the service must have known a release.
+  /// The number of days for which the maintenance service must have known a release before
+  /// installing it.
   package var minimumAge: Int = 7
   package var reboots: Bool = true
 
   package init() {}
 }
 
-/// The service on a control plane.
+/// The maintenance service on a control plane host.
 package struct MaintenanceServiceSpec: Sendable, Equatable {
   package var host: String = ""
   package var identityFile: String = ""
@@ -52,7 +53,7 @@ package struct WeeklyWindow: Sendable, Equatable, CustomStringConvertible {
     else { return nil }
     start = first
     end = last
-    // The service looks every 15 minutes.
+    // The service checks every 15 minutes.
     guard length >= 30 else { return nil }
   }
 

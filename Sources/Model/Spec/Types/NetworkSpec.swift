@@ -22,7 +22,7 @@ package struct NetworkSpec: Sendable, Equatable {
   package var trustedSources: [CIDR] = []
   /// Further ports that firewalls open for hosts and pods.
   package var clusterPorts: [ClusterPort] = []
-  /// The MTU of pods; nil for what fits each node's interface.
+  /// The MTU of pods; nil to derive it from each node's interface.
   package var mtu: Int?
   /// A patch for kube-proxy's configuration.
   package var proxyConfig: JSONValue = [:]
@@ -80,7 +80,7 @@ package struct NetworkSpec: Sendable, Equatable {
   /// Whether nodes, pods and services have IPv4 and IPv6 addresses.
   package var isDualStack: Bool { podCIDRs.second != nil }
 
-  /// The networks of each IP family by themselves.
+  /// One single-stack spec for each IP family.
   package var byFamily: [Self] {
     guard let pods = podCIDRs.second, let services = serviceCIDRs.second,
       let prefix = nodePrefixes.second
@@ -111,18 +111,18 @@ package enum FlannelBackend: String, Sendable, CaseIterable, Codable {
   }
 }
 
-/// What enforces NetworkPolicy beside a pod network that does not.
+/// The component that enforces NetworkPolicy if the pod network does not.
 package enum PolicyEngine: String, Sendable, CaseIterable, Codable {
   case none
   case kubeRouter = "kube-router"
 
-  /// Its service, which authenticates to the API with a certificate in the name of its program.
+  /// Its service, which authenticates to the API with a certificate named after its binary.
   package var daemon: HostService? {
     self == .none ? nil : HostService(role: .worker, program: rawValue)
   }
 }
 
-/// What sets the size of the kernel's connection tracking table.
+/// The component that sets the size of the kernel's connection tracking table.
 package enum ConntrackOwner: String, Sendable, CaseIterable, Codable {
   case kernel
   case proxy

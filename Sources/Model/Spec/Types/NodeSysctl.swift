@@ -10,7 +10,7 @@ package struct NodeSysctl: Sendable {
   package let isOptional: Bool
   package let reason: String
 
-  /// Whether another value breaks the node; other limits for watches break nothing.
+  /// Whether another value breaks the node; different inotify limits do not.
   package var isNeeded: Bool { !key.hasPrefix("fs.") }
 
   package static func all(for network: NetworkSpec) -> [Self] {
@@ -29,7 +29,8 @@ package struct NodeSysctl: Sendable {
     }
     let settings =
       ofFamilies + [
-        // What a kubelet with protectKernelDefaults demands (pkg/kubelet/cm and pkg/util/sysctl).
+        // The values that a kubelet with protectKernelDefaults requires (pkg/kubelet/cm and
+        // pkg/util/sysctl).
         ("vm.overcommit_memory", "1", false, "The kubelet demands it: memory is never refused."),
         ("vm.panic_on_oom", "0", false, "The kubelet demands it: a full node kills a process."),
         ("kernel.panic", "10", false, "The kubelet demands it: reboot 10 s after a panic."),

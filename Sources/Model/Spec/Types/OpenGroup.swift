@@ -7,9 +7,9 @@ package struct OpenGroup: Sendable, Equatable {
   package var name: String = ""
   package var networks: [CIDR] = []
   package var maximum: Int = 1
-  /// The minutes of silence after which a member is removed.
+  /// The minutes after which an unresponsive member is removed.
   package var removeAfter: Int = 30
-  /// Empty for the public key of the group's `ssh.identityFile`.
+  /// The authorized SSH keys; if empty, the public key of the group's `ssh.identityFile`.
   package var authorizedKeys: [String] = []
   /// A shell command that prints the provider ID of a machine.
   package var providerID: String?
@@ -49,7 +49,7 @@ package struct OpenGroup: Sendable, Equatable {
 package struct Membership: Sendable, Equatable, Codable {
   package enum Phase: String, Sendable, Codable {
     case joining
-    /// It joins, and has the state of an earlier node.
+    /// The host is joining, and still has the state of an earlier node.
     case returning
     case joined
   }

@@ -40,7 +40,7 @@ package struct PodNetwork: Sendable {
 }
 
 extension NetworkSpec {
-  /// The pod network that Kubewright puts on the hosts; nil: a preset or the user brings one.
+  /// The pod network that Kubewright puts on the hosts; nil: a preset or the user provides one.
   package var podNetwork: PodNetwork? {
     switch cni {
     case .none, .cilium, .calico: nil
@@ -80,7 +80,7 @@ extension NetworkSpec {
     case .hostGateway: return []
     case .vxlan: return [Self.vxlanPort]
     case .wireguard:
-      // It answers only peers with a known key, so any source may send.
+      // WireGuard answers only peers with a known key, so any source may send.
       return podCIDRs.all.map { network in
         let port = FlannelBackend.wireGuardPort(for: network.family)
         return OpenPort(ports: port...port, isUDP: true, use: "WireGuard, from other workers")
@@ -94,7 +94,7 @@ extension NetworkSpec {
     return hasIPv6 ? [ipv4, ipv6] : [ipv4]
   }
 
-  /// Whether Kubewright sets the routes between the hosts and the pods of others.
+  /// Whether Kubewright sets the routes between the hosts and the pods of other hosts.
   package var routesPods: Bool { cni == .bridge }
 
   /// Whether Kubewright's pod network leaves out the hosts that are not workers.

@@ -9,7 +9,7 @@ package struct RegistrySpec: Sendable, Equatable {
   /// A file with the CA of its certificate, absolute or relative to the spec; nil: the host already
   /// trusts the CA.
   package var caFile: String?
-  /// nil: no login.
+  /// The registry credentials; nil for anonymous access.
   package var login: RegistryLogin?
   package var `protocol`: RegistryProtocol
 
@@ -37,7 +37,7 @@ package struct RegistryMirror: Sendable, Hashable, CustomStringConvertible {
   ///
   /// Its own entry in the spec has the settings to connect and log in.
   package var registry: String
-  /// The prefix of the other registry's paths; may be empty.
+  /// The path prefix for the mirrored registry's images; may be empty.
   package var path: String
 
   package init(registry: String, path: String = "") {

@@ -8,7 +8,7 @@ extension Taint {
 }
 
 extension ClusterSpec {
-  /// Returns the workers that take a pod which tolerates the taints with these keys.
+  /// Returns the workers that can run a pod which tolerates the taints with these keys.
   package func workers(tolerating keys: [String]) -> [HostSpec] {
     hosts(with: .worker).filter { host in
       host.taints.allSatisfy { $0.effect == .preferNoSchedule || keys.contains($0.key) }

@@ -2,10 +2,10 @@
 
 package import Values
 
-/// Flags of a program by name, without dashes, each with one value or several.
+/// Flags of a component by name, without dashes, each with one value or several.
 package typealias FlagValues = [String: [String]]
 
-/// The settings of a program that has flags and a configuration file.
+/// The settings of a component that has flags and a configuration file.
 package struct ProgramSettings: Sendable, Equatable {
   package var flags: FlagValues
   /// A patch for the file that Kubewright writes: maps merge, lists replace, null removes.
@@ -24,7 +24,7 @@ package struct ContainerdSpec: Sendable, Equatable {
   }
 
   package var source = Source.distribution
-  /// The directory of images and containers; nil: it stays where it is.
+  /// The directory of images and containers; nil: keep the current directory.
   package var root: String?
   /// Settings for version 2 of containerd's file.
   package var config: JSONValue = [:]
@@ -43,7 +43,7 @@ package struct ContainerdSpec: Sendable, Equatable {
   }
 }
 
-/// What gives nodes their cloud's addresses and labels.
+/// The component that gives nodes their cloud's addresses and labels.
 package enum CloudProvider: String, Sendable, CaseIterable {
   case none
   case external
@@ -65,7 +65,8 @@ package struct HTTPProxySpec: Sendable, Equatable {
 extension ClusterSpec {
   /// The ports of the hosts' own services that lie among the node ports, ascending.
   ///
-  /// No service may get one of them, because kube-proxy would send it their traffic.
+  /// No Service may use these ports, because kube-proxy would redirect the host services' traffic
+  /// to it.
   package var reservedNodePorts: [Int] {
     let own =
       HostService.all(apiPort: controlPlane.port) + [network.podNetwork?.daemon].compactMap(\.self)

@@ -8,7 +8,8 @@ package struct ShutdownPeriods: Sendable {
   package static let criticalField = "shutdownGracePeriodCriticalPods"
 
   package let total: Double
-  /// The last part of the total, for critical pods; the kubelet refuses a longer one.
+  /// The final part of the total period, for critical pods; the kubelet rejects a value above the
+  /// total.
   package let critical: Double
 
   package init(of kubelet: ProgramSettings) {

@@ -2,7 +2,7 @@
 
 package import Values
 
-/// What the user wants on a host besides Kubernetes.
+/// The user's configuration of a host, apart from Kubernetes.
 package struct SystemSpec: Sendable, Equatable {
   package var packages: [String] = []
   package var kernelModules: [String] = []
@@ -14,7 +14,7 @@ package struct SystemSpec: Sendable, Equatable {
   package init() {}
 }
 
-/// What happens to the swap of a node.
+/// How to handle swap on a node.
 package enum SwapPolicy: String, Sendable, CaseIterable {
   case disable
   case keep
@@ -68,7 +68,7 @@ package struct NamedFile: Sendable, Hashable {
   package enum Use: Sendable {
     case read
     case copied
-    /// Hosts get it without decryption.
+    /// Hosts get the file without decryption.
     case copiedAsItIs
   }
 }

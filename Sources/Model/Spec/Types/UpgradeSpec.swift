@@ -3,7 +3,7 @@
 /// How running hosts are upgraded, restarted and rebooted.
 package struct UpgradeSpec: Sendable, Equatable {
   package var pods: PodsDuringUpgrade
-  /// The number of seconds in which the pods of a node must leave it.
+  /// The timeout for draining a node, in seconds.
   package var drainTimeout: Int
   /// How many workers may restart at once; nil: a tenth of them, and at least one.
   package var maxUnavailable: Int?
@@ -20,7 +20,7 @@ package struct UpgradeSpec: Sendable, Equatable {
   }
 }
 
-/// Where pods are while the kubelet of their node gets another minor.
+/// Whether pods stay on a node while its kubelet is upgraded to another minor.
 package enum PodsDuringUpgrade: String, Sendable, CaseIterable, Codable {
   case move
   case stay

@@ -8,7 +8,7 @@ package struct BaseFile: Sendable {
   /// Reads a path that is written like the other paths of the extending spec.
   package typealias Reader = @Sendable (_ path: String) throws -> BaseFile
 
-  /// The same for all paths that lead to this file.
+  /// An ID that is the same for all paths that lead to this file.
   let identity: String
   let text: String
 
@@ -104,7 +104,8 @@ struct BaseSpecs {
     file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
   }
 
-  /// `..` stays, because a directory before it may be a symbolic link.
+  /// Joins a path to `directory` and keeps `..`, because a directory before it may be a symbolic
+  /// link.
   private static func path(_ written: String, in directory: String) -> String {
     guard !written.hasPrefix("/"), !written.hasPrefix("~/") else { return written }
     let joined: String = directory + written.trimmingPrefix("./")

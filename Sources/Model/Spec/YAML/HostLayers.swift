@@ -3,7 +3,7 @@
 import Values
 import YAML
 
-/// Gives each host what it inherits: `hostDefaults`, then its group, then its own keys.
+/// Merges each host's settings: `hostDefaults`, then its group, then its own keys.
 ///
 /// It merges the nodes of the file before they are decoded, so every key of a host is inherited,
 /// and every value keeps its position.
@@ -34,7 +34,7 @@ struct HostLayers {
       hosts.enumerated().map { index, node in
         let (host, group) = layers.host(Layer(path: .host(index), node: node), &context)
         context.groups[index] = group
-        // An unknown name may be meant for any group.
+        // An unknown name may be a misspelling of any group.
         if let group, unused.remove(group) == nil, layers.groups[group] == nil { unused = [] }
         return host
       }
@@ -72,7 +72,7 @@ struct HostLayers {
     }
   }
 
-  /// Reports the errors of a layer, also if no host uses the values; returns what hosts can use.
+  /// Reports the errors of a layer, also if no host uses the values; returns the usable layers.
   private func checked(_ layer: Layer, _ context: inout DecodingContext) -> [Layer] {
     guard case .mapping = layer.node.content else {
       _ = context.entries(of: layer.node, layer.path)
@@ -95,7 +95,7 @@ struct HostLayers {
     return [usable]
   }
 
-  /// Returns a host with all that it inherits, and the name of its group.
+  /// Returns a host with its inherited settings, and the name of its group.
   private func host(_ own: Layer, _ context: inout DecodingContext) -> (YAMLNode, group: String?) {
     let own = Layer(path: own.path, node: ShortLogin.expanded(in: own.node))
     guard case .mapping = own.node.content else { return (own.node, nil) }
@@ -104,7 +104,7 @@ struct HostLayers {
     if let group {
       if groups[group] == nil { refuse(group, of: own, &context) }
       inherited += groups[group] ?? []
-      // What the group would have given is not missed as well.
+      // Do not also report the keys that the group would have provided as missing.
       if groups[group]?.isEmpty != false { context.markBroken(own.path) }
     }
     guard !inherited.isEmpty else { return (own.node, group) }
@@ -134,7 +134,7 @@ struct HostLayers {
     )
   }
 
-  /// Returns the value at `path`, of which later layers win; nil if the last one removes it.
+  /// Returns the merged value at `path`, where later layers win; nil if the last layer removes it.
   ///
   /// A null that removes nothing stays: it is an error, or it has a meaning for its key. So does an
   /// empty value, which is more often a wrong indentation. `merging` would drop both.

@@ -3,7 +3,7 @@
 import Values
 import YAML
 
-/// `ssh: USER@ADDRESS:PORT`, the short form of a host's login.
+/// `ssh: USER@ADDRESS:PORT`, the short form of a host's SSH settings.
 enum ShortLogin {
   /// Returns a host with the mapping that its text stands for, which merges like any other.
   static func expanded(in host: YAMLNode) -> YAMLNode {
@@ -21,7 +21,8 @@ enum ShortLogin {
     return host
   }
 
-  /// Returns the key `ssh` with a schema that allows text, and an error for text that is no login.
+  /// Returns the key `ssh` with a schema that allows text, and an error for text that is not an SSH
+  /// destination.
   static func allowed(in field: Field<HostSpec>) -> Field<HostSpec> {
     Field<HostSpec>(
       key: field.key,
@@ -33,7 +34,7 @@ enum ShortLogin {
       },
       read: { node, path, host, context in
         guard Self.text(of: node) != nil else { return field.read(node, path, &host, &context) }
-        // The text is not quoted, because people write `user:password@host`.
+        // The error omits the text, because users may write `user:password@host`.
         context.reject(path, "is not [USER@]ADDRESS[:PORT], such as ubuntu@192.0.2.11")
       },
       write: field.write

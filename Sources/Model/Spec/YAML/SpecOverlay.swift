@@ -19,7 +19,7 @@ enum SpecOverlay {
     case (.sequence(let old), .sequence(let new)) where namedLists.contains(path) && !new.isEmpty:
       result.content = .sequence(merged(items: new, into: old, at: path))
     case (.mapping, _), (_, .mapping):
-      // Inline values and files of values add to each other.
+      // Inline values and files of values are combined.
       guard path == charts["values"], !base.isNull, !overlay.isList || !overlay.items.isEmpty else {
         break
       }
@@ -29,8 +29,8 @@ enum SpecOverlay {
     return result
   }
 
-  /// A null that removes nothing stays, and so do an empty value and a duplicate key: the decoder
-  /// gives each a meaning or an error.
+  /// Merges entries, and keeps nulls that remove nothing, empty values and duplicate keys for the
+  /// decoder to interpret or reject.
   private static func merged(entries: [YAMLEntry], into base: [YAMLEntry], at path: SpecPath)
     -> [YAMLEntry]
   {

@@ -7,18 +7,19 @@ import YAML
 package struct SpecResult: Sendable, Equatable {
   /// nil if there are errors, or if it is `pending`.
   package var spec: ClusterSpec?
-  /// What could be read in spite of errors: a stored spec may break a rule that is newer.
+  /// The spec as decoded despite errors, because a stored spec may break a newer rule.
   package var unchecked: ClusterSpec?
   /// All errors and warnings, in the order of the file.
   package var diagnostics: [Diagnostic]
   /// Set if the spec has `hostsFrom` and no errors so far: read it again with that file.
   package var pending: PendingSpec?
-  /// The spec with the content of `extends` and `hostsFrom` in their places; nil without these keys.
+  /// The spec with the content of `extends` and `hostsFrom` in their places; nil without these
+  /// keys.
   ///
-  /// Whatever stores or compares a spec uses this text.
+  /// All code that stores or compares a spec uses this text.
   package var resolvedText: String?
 
-  /// The spec if it has errors only in programs' settings, which a renewal does not write.
+  /// The spec if it has errors only in components' settings, which a renewal does not write.
   ///
   /// Another error, such as a key of a newer Kubewright, could change certificates or kubeconfigs.
   package var forRenewal: ClusterSpec? {
@@ -80,7 +81,7 @@ package enum SpecReader {
   }
 
   static func storedText(of root: YAMLNode) -> String {
-    // In brackets, libyaml would write an empty value as `''`, which is not null.
+    // In flow style, libyaml would write an empty value as `''`, which is not null.
     func inBlocks(_ node: YAMLNode) -> YAMLNode {
       var node: YAMLNode = node.mapChildren(inBlocks)
       node.isFlow = false

@@ -52,7 +52,10 @@ package enum APIServer: Component {
       + CertificateFiles.apiServer(context).renewable(for: name, in: .controlPlane)
   }
 
-  /// A unit that lists all members stays during an outage, when the cluster may need this server.
+  /// Returns the unit file.
+  ///
+  /// A unit that lists all etcd members is kept during an outage, when the cluster may need this
+  /// API server.
   private static func unitFile(_ context: HostContext) throws -> File {
     func render(_ urls: [String]) throws -> File {
       try unit(context, etcd: urls).serverFile(
@@ -82,7 +85,8 @@ package enum APIServer: Component {
       service: [("Type", "notify")] + UnitFile.alwaysRestarted
         + [
           ("LimitNOFILE", "65536"), ("TimeoutStartSec", "120"),
-          // It stops listening at once, but then waits a minute for watches, which never end.
+          // The API server stops listening at once, but then waits a minute for watches, which
+          // never end.
           ("TimeoutStopSec", "5"),
         ] + UnitFile.confined
         + [("CapabilityBoundingSet", "CAP_NET_BIND_SERVICE")]
@@ -162,7 +166,8 @@ package enum APIServer: Component {
       .set("service-account-key-file", tokenKeysPath),
       .set("service-account-lookup", "true"),
     ]
-    // In 1.11 the first two need an alpha gate, and in 1.12 audiences do not default to the issuer.
+    // In 1.11 the first two flags need an alpha feature gate, and in 1.12 audiences do not default
+    // to the issuer.
     let hasAudiences = Catalog.standard.has(
       flag: "api-audiences",
       of: .apiServer,

@@ -50,7 +50,7 @@ package enum Admission {
     switch podSecurity {
     case .baseline, .restricted: Catalog.standard.fact(.podSecurityAPIVersion, at: minor).isEmpty
     case .privileged: false
-    // Clusters of 1.22 have run without them, and their pods must not be refused.
+    // Clusters of 1.22 have run without these policies, and their pods must not be refused.
     case nil: !Catalog.standard.defaultAdmissionPlugins(at: minor).contains("PodSecurity")
     }
   }

@@ -9,9 +9,9 @@ package import Values
 package struct ClusterObject: Sendable, Equatable {
   /// `clusterrolebinding/kubewright:kube-apiserver-to-kubelet`, `node/worker-1`.
   package var name: String
-  /// Where it is read and replaced: `/api/v1/nodes/worker-1`.
+  /// The path at which the object is read and replaced: `/api/v1/nodes/worker-1`.
   package var path: String
-  /// Where it is created: the path without its name.
+  /// The path at which the object is created: `path` without the name.
   package var collection: String
   package var content: JSONValue
   /// A summary for the plan: `pod subnet 10.16.0.0/24, 2 labels`.
@@ -23,7 +23,7 @@ package struct ClusterObject: Sendable, Equatable {
 package enum ClusterObjects {
   /// Returns the objects of the stage `objects`, in the order to create them.
   ///
-  /// The nodes `keeping` their rights are no workers of the spec any more.
+  /// `keeping` names nodes that are no longer workers in the spec but keep their permissions.
   package static func all(_ cluster: ClusterSpec, keeping: [String] = []) -> [ClusterObject] {
     let minor = cluster.kubernetes.version.minor
     // EKS has its own RBAC rules and policies.

@@ -51,9 +51,9 @@ package enum ControllerManager: Component {
 
   private static let waiting = Shell.library(PackageResources.await_permissions_sh)
 
-  /// What restarts the controllers when their own tokens become invalid.
+  /// Returns the resources that restart the controllers when their tokens become invalid.
   ///
-  /// They ask for new ones only when those expire.
+  /// The controllers request new tokens only when the current tokens expire.
   private static func ownTokens(_ context: HostContext) -> [Resource] {
     context.pki.otherTokenKeys.isEmpty ? [] : [CertificateFiles.tokenKeys(context)]
   }

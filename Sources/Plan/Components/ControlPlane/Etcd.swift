@@ -31,7 +31,7 @@ package enum Etcd: Component {
       ),
     ]
     // All members get new certificates before the first of them restarts: after the old ones have
-    // expired, members find each other only with new ones.
+    // expired, members find each other only with new certificates.
     return (base + [authority] + keys + EtcdGuard.resources(context)).staged(.prepare)
       + (AdoptedRemains.etcdData(context) + [
         program, .file(unit),
@@ -40,7 +40,7 @@ package enum Etcd: Component {
           Unit(
             name: "etcd.service",
             dependsOn: [authority, program, .file(unit)].dependencies,
-            // It reads them at each handshake. Source: TLSInfo.baseConfig of etcd's
+            // etcd rereads the certificates at each handshake. Source: TLSInfo.baseConfig of etcd's
             // package transport.
             follows: keys.dependencies,
             startTimeout: 120,
@@ -58,15 +58,15 @@ package enum Etcd: Component {
       + [StagedResource(.etcd, .unit(credentials.unit("etcd.service")))]
   }
 
-  /// Whether the host has the file that shows the member's data.
+  /// Whether the host has the marker file that records that the member has data.
   ///
-  /// A founder that joins again keeps it: the file would go in an earlier stage than the unit that
-  /// needs it, and the host may boot in between.
+  /// An initial member that rejoins keeps the file. Otherwise the file would be removed in an
+  /// earlier stage than the unit that needs it, and the host may reboot in between.
   private static func hasFounded(_ context: HostContext) -> Bool {
     isGuarded(context) || context.facts.paths.contains(founded.path)
   }
 
-  /// Returns the stage that shows the member its data.
+  /// Returns the stage that writes the marker file for the member's data.
   ///
   /// Adopted and restored members have data from the beginning. If an interrupted run had left them
   /// without the file, the next one would restart them without the check.
@@ -77,10 +77,10 @@ package enum Etcd: Component {
 
   /// Whether the member refuses to start if its data is gone.
   ///
-  /// Founders start a new etcd cluster if they find no data. After a boot without the disk of
-  /// /var/lib/etcd, they would replace everything in the API by nothing. Members that joined later
-  /// ask the others. Founders from before this check stay as they are, because it would restart
-  /// them.
+  /// Initial members start a new etcd cluster if they find no data. After a boot without the disk
+  /// of /var/lib/etcd, they would start empty and lose all API objects. Members that joined later
+  /// ask the others. Initial members that predate this check are unchanged, because adding it would
+  /// restart them.
   private static func isGuarded(_ context: HostContext) -> Bool {
     let (paths, initial) = (context.facts.paths, context.etcdInitialCluster)
     guard (initial?.state ?? .new) == .new else { return false }
@@ -88,7 +88,7 @@ package enum Etcd: Component {
       || !paths.contains("\(Layout.etcdData)/member")
   }
 
-  /// Shows that the member has data, once the cluster runs.
+  /// The marker file that records that the member has data, written once the cluster runs.
   private static let founded = File(
     path: "/etc/etcd/founded",
     text: "etcd has data on this host. Without the data it does not start.\n",
@@ -174,7 +174,7 @@ package enum Etcd: Component {
     )
   }
 
-  /// Whether the member has to accept others from addresses that are not in their certificates.
+  /// Whether the member has to accept peers from addresses that are not in their certificates.
   ///
   /// A cluster that always had one member needs no restart for it.
   private static func hasHiddenPeers(_ context: HostContext) -> Bool {
@@ -226,7 +226,7 @@ package enum Etcd: Component {
     guard let own = cluster.etcd.flags["quota-backend-bytes"]?.last.flatMap({ Int($0) }) else {
       return sizeLimit(on: architecture)
     }
-    // etcd takes 0 for its default, and a negative number for no limit.
+    // etcd treats 0 as its default and a negative number as no limit.
     return own > 0 ? own : own == 0 ? 2 << 30 : .max
   }
 

@@ -8,7 +8,7 @@ import Values
 ///
 /// The unit does not depend on these files, so a running member gets them without a restart.
 package enum EtcdGuard {
-  /// Names the host's cluster, those that it has replaced, and the other members.
+  /// The file that names the host's etcd cluster, the clusters it replaced, and the other members.
   package static let settings = "/etc/etcd/cluster"
   package static let dropIn = "\(UnitFile.directory)/etcd.service.d/80-kubewright.conf"
   private static let script = "/etc/etcd/check-cluster"

@@ -3,9 +3,10 @@
 import Crypto
 import Values
 
-/// Which etcd cluster is meant, and which ones it has replaced.
+/// Identifies the current etcd cluster and the clusters that it replaced.
 ///
-/// The state directory and each member's host have a copy. IDs are hexadecimal, as etcdctl prints them.
+/// The state directory and each member's host have a copy. IDs are hexadecimal, as etcdctl prints
+/// them.
 package struct EtcdIdentity: Sendable, Hashable, Codable {
   /// etcd's cluster ID; nil until a run has read it from the data.
   package var id: String?
@@ -17,10 +18,10 @@ package struct EtcdIdentity: Sendable, Hashable, Codable {
     self.replaced = Set(replaced).sorted()
   }
 
-  /// Returns the ID that etcd gives a cluster whose founders have these peer URLs.
+  /// Returns the ID that etcd gives a cluster whose initial members have these peer URLs.
   ///
-  /// Each founder computes it by itself, so no release of etcd can change how.
-  /// Source: computeMemberId and genID in etcd's package membership.
+  /// Each initial member computes the ID independently, so no release of etcd can change the
+  /// algorithm. Source: computeMemberId and genID in etcd's package membership.
   package static func id(of peerURLs: [String], token: String) -> String {
     func hash(_ bytes: [UInt8]) -> [UInt8] { Array(Insecure.SHA1.hash(data: bytes).prefix(8)) }
     let members = peerURLs.map { hash(Array(($0 + token).utf8)) }
@@ -29,13 +30,13 @@ package struct EtcdIdentity: Sendable, Hashable, Codable {
   }
 }
 
-/// What a host says of etcd's identity.
+/// The etcd identity that a host reports.
 package struct EtcdDisk: Sendable, Equatable {
   /// The cluster whose data the host has; nil without data, or if its log cannot be read.
   package var cluster: String?
-  /// The member whose data it is.
+  /// The ID of the member that the data belongs to.
   package var member: UInt64?
-  /// The cluster that the host belongs to; empty if no run has told it.
+  /// The cluster that the host belongs to; empty if no run has recorded it on the host.
   package var expected: EtcdIdentity
 
   package init(cluster: String? = nil, member: UInt64? = nil, expected: EtcdIdentity = .init()) {
@@ -44,7 +45,7 @@ package struct EtcdDisk: Sendable, Equatable {
     self.expected = expected
   }
 
-  /// Returns the script that reads it; `folder` is nil for the usual one.
+  /// Returns the script that reads the identity; a nil `folder` means the default directory.
   package static func script(folder: String? = nil) -> String {
     """
     \(EtcdGuard.reading)

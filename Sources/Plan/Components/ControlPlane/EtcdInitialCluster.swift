@@ -17,11 +17,12 @@ package struct EtcdInitialCluster: Sendable, Equatable, Codable {
   /// `NAME=PEER_URL` of all members at that time, including this one.
   package var members: [String]
   package var state: State
-  /// What makes the IDs differ from those of a previous cluster; nil for the cluster's name.
+  /// The cluster token, which makes the IDs differ from a previous cluster's; nil to use the
+  /// cluster's name.
   package private(set) var token: String?
   /// Whether a restore has made the data of the first member, before etcd started there.
   package private(set) var isRestored: Bool?
-  /// Whether the founder has refused to start without its data ever since it was set up.
+  /// Whether this initial member has been configured from the start not to run without its data.
   package var isGuarded: Bool?
 
   package init(members: [String], state: State, token: String? = nil) {

@@ -9,12 +9,12 @@ package import Values
 ///
 /// They run under a host's guard, which sets `$state`.
 package struct EtcdRestore: Sendable, Equatable {
-  /// What a script does; the shell function `restore_NAME` explains each.
+  /// The task of a script; the shell function `restore_NAME` explains each.
   package enum Work: String, Sendable {
     case report, begin, prove, room, discard, keep, stop, close, refresh, `switch`, undo, resume
   }
 
-  /// It names the directory with the previous data, until the restore has ended.
+  /// The file that names the directory with the previous data until the restore ends.
   package static let aside: String = "\(Layout.etcdData)/aside"
 
   /// The directory in which a member's host makes the new data.
@@ -28,7 +28,7 @@ package struct EtcdRestore: Sendable, Equatable {
   /// The exit code of `prove` if the data is not there: EX_NOINPUT in sysexits(3).
   package static let missingExitCode: Int32 = 66
 
-  /// A script for each host after a restore: the next one begins anew.
+  /// A script that cleans up each host after a restore, so that the next restore starts afresh.
   package static let end: String =
     "rm -rf \(Shell.command([aside] + workFolders)) \(HostScript.stateFolder)/tmp/undo-*\n"
 
@@ -44,7 +44,7 @@ package struct EtcdRestore: Sendable, Equatable {
     settings = ["stamp": stamp, "id": id, "balancer": balancer]
   }
 
-  /// Returns the scripts for the first member, whose cache has the programs `cached`, by name.
+  /// Returns the scripts for the first member, whose cache has the binaries `cached`, by name.
   package func seeding(
     _ host: HostSpec,
     of cluster: ClusterSpec,

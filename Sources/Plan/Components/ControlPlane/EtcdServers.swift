@@ -14,7 +14,7 @@ import Values
 package enum EtcdServers {
   /// Returns the URLs of `--etcd-servers`.
   ///
-  /// The own member's address keeps the API server working if another tool rewrites /etc/hosts.
+  /// The local member's address keeps the API server working if another tool rewrites /etc/hosts.
   static func urls(_ context: HostContext) -> [String] {
     guard let name = usedName(on: context.host, in: context.cluster) else { return all(context) }
     return [url(context.host.nodeIP.host), url(name)]
@@ -22,7 +22,8 @@ package enum EtcdServers {
 
   /// Returns the name by which the host's API server reaches etcd; nil if it uses none.
   ///
-  /// The only API server lists all members, because no other one takes over if its own hangs.
+  /// A single API server lists all members, because no other API server takes over if its local
+  /// member hangs.
   package static func usedName(on host: HostSpec, in cluster: ClusterSpec) -> String? {
     guard host.roles.contains(.controlPlane), host.roles.contains(.etcd),
       cluster.hosts(with: .controlPlane).count > 1

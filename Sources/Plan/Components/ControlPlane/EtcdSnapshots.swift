@@ -6,7 +6,7 @@ import Resources
 package import Spec
 import Values
 
-/// The snapshots that each member of etcd makes by itself, and the programs that restore them.
+/// The automatic snapshots of each etcd member, and the tools that restore them.
 package enum EtcdSnapshots: Component {
   package static let folder = HostSnapshot.folder
   /// Makes a snapshot.
@@ -17,7 +17,8 @@ package enum EtcdSnapshots: Component {
   package static let copyScript = "/etc/etcd/copy-snapshot"
 
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
-    // Snapshots begin when a source has etcdctl, and only the loss of the role ends them.
+    // Snapshots start once a source provides etcdctl, and stop only when the host loses the etcd
+    // role.
     let hasBegun: Bool = context.installed.contains(ProtectedData.snapshots.resource.id)
     guard context.isEtcd, hasBegun || context.binaries["etcdctl"] != nil else { return [] }
     let programs = try tools(of: context.cluster).filter { context.binaries[$0] != nil }.map {
@@ -47,13 +48,13 @@ package enum EtcdSnapshots: Component {
       + "\nsave_adopted \(Shell.quote(host.nodeIP.host)) \(isResumed ? "resumed" : "new") </dev/null\n"
   }
 
-  /// The programs for snapshots that come with the cluster's etcd.
+  /// The tools for snapshots that come with the cluster's etcd.
   package static func tools(of cluster: ClusterSpec) -> [String] {
     let restores = restoringTool(of: cluster)
     return restores == "etcdctl" ? [restores] : ["etcdctl", restores]
   }
 
-  /// The program that makes a data directory from a snapshot.
+  /// The tool that makes a data directory from a snapshot.
   package static func restoringTool(of cluster: ClusterSpec) -> String {
     Catalog.standard.etcdctlRestores(at: Etcd.version(for: cluster)) ? "etcdctl" : "etcdutl"
   }

@@ -2,15 +2,15 @@
 
 import Values
 
-/// What frees space in etcd's database.
+/// An operation that frees space in etcd's database.
 ///
 /// It runs on a member's host, because it can take longer than a request may.
 package enum EtcdSpace: String, Sendable, Encodable {
   /// Drops the history, which leaves free pages in the file.
   case compact
-  /// Writes the file again without them; meanwhile the member does not answer.
+  /// Rewrites the file without the free pages; the member does not respond meanwhile.
   case defragment
-  /// Ends the alarm NOSPACE, and checks that a write fits.
+  /// Clears the alarm NOSPACE, and checks that a write fits.
   case disarm
 
   package var script: String {

@@ -11,7 +11,7 @@ import Values
 /// Each uses the API server on its own host, and is active on only one host at a time.
 struct LeaderElected: Sendable {
   let program: ServerProgram
-  /// Its name in texts: `controller manager`.
+  /// The component's name in messages: `controller manager`.
   let noun: String
   let purpose: String
   let kubeconfig: String
@@ -100,9 +100,9 @@ struct LeaderElected: Sendable {
     )
   }
 
-  /// Makes the start fail if the program rejects a setting, so that `up` stops at the first host.
+  /// Makes the start fail if the component rejects a setting, so that `up` stops at the first host.
   ///
-  /// The program does not tell systemd when it is ready, and the API works without it.
+  /// The component does not tell systemd when it is ready, and the API works without it.
   private static let trial = (key: "ExecStartPost", value: "/bin/sleep 5")
 
   /// Whether the port authenticates clients; otherwise it is disabled.

@@ -59,7 +59,8 @@ package enum MaintenanceService: Component {
     return ([.directory(home)] + files + [.unit(running)]).staged(.prepare)
   }
 
-  /// It has no patch release, so that the service does not restart itself during an upgrade.
+  /// The initial spec has no patch release, so that the service does not restart itself during an
+  /// upgrade.
   private static func firstSpec(_ context: HostContext) -> String {
     """
     apiVersion: kubewright/v1alpha1

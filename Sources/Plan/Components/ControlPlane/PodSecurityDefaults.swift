@@ -29,7 +29,8 @@ enum PodSecurityDefaults {
           "name": "PodSecurity",
           "configuration": [
             "apiVersion": .string(version(context.cluster)), "kind": "PodSecurityConfiguration",
-            // The warnings are for those who create Deployments, which are not refused.
+            // The warnings reach users who create Deployments, because Deployments are not
+            // rejected.
             "defaults": ["enforce": .string(level), "warn": .string(level)],
             "exemptions": ["namespaces": ["kube-system"]],
           ],

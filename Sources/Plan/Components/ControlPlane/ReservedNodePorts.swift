@@ -5,8 +5,8 @@ import Values
 
 /// Keeps services from getting the ports of etcd, the API or the kubelet as node ports.
 ///
-/// The API server picks node ports at random, and gives each to one service only. So a service holds
-/// them that kube-proxy ignores.
+/// The API server picks node ports at random, and gives each to one service only. A service that
+/// kube-proxy ignores therefore reserves these ports.
 package enum ReservedNodePorts {
   package static let name: String = "kubewright-reserved-ports"
 

@@ -36,7 +36,7 @@ package enum Scheduler: Component {
   private static func configuration(_ context: HostContext) -> [Resource] {
     let patch = UserSettings(context).patch(for: .scheduler)
     guard !patch.entries.isEmpty else { return [] }
-    // With a file, it ignores the flags for these fields.
+    // With a configuration file, the scheduler ignores the flags for these fields.
     let own: JSONValue = [
       "apiVersion": .string(Catalog.standard.fact(.schedulerConfigAPIVersion, at: context.minor)),
       "kind": "KubeSchedulerConfiguration",

@@ -3,7 +3,7 @@
 package import PKI
 package import Resources
 
-/// The least that etcd and the API server need to accept certificates of new CAs.
+/// The minimal resources that etcd and the API server need to accept certificates of new CAs.
 package enum ServerTrust {
   package static let authorityFiles: [AuthorityName: String] = [
     .cluster: "\(Layout.pki)/ca.crt", .etcd: "\(Layout.pki)/etcd/ca.crt",

@@ -21,7 +21,7 @@ package enum ServiceNetwork {
     guard !first.isEmpty, first != wanted, first.allSatisfy(cluster.network.hasServices) else {
       return []
     }
-    // The networks of an object cannot change, so other ones get another name.
+    // A ServiceCIDR's networks are immutable, so different networks need a different name.
     let text: String = cluster.network.serviceCIDRs.description
     let name: String = "kubewright-" + String(text.map { $0.isHexDigit ? $0 : "-" })
     return [

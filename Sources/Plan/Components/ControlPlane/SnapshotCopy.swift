@@ -6,7 +6,7 @@ import Values
 
 /// The files with which a member's host sends its snapshots, and the shared state, elsewhere.
 package enum SnapshotCopy {
-  /// What has left a host.
+  /// The data that was copied off a host.
   package enum Content: String, Sendable {
     case nothing
     case data

@@ -11,9 +11,9 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The files of a host from which a lost state directory is made again.
+/// The files on a host from which a lost state directory is rebuilt.
 ///
-/// Of a worker, it has only the kubelet's own certificate, whatever else the host sends.
+/// From a worker, only the kubelet's certificate is accepted, whatever else the host sends.
 package struct SurvivingFiles: Sendable {
   package let host: HostSpec
   private var files: [String: Sensitive] = [:]
@@ -52,7 +52,7 @@ package struct SurvivingFiles: Sendable {
     return paths.sorted()
   }
 
-  /// Its output has keys, so no error may quote it.
+  /// Returns the script that reads the files; its output contains keys, so no error may quote it.
   package static func script(for host: HostSpec) -> String {
     let call: String = Shell.command(["print_files"] + paths(of: host))
     return "\(Shell.library(PackageResources.print_files_sh))\n\(call)\n"
@@ -95,7 +95,7 @@ package struct SurvivingFiles: Sendable {
     }
   }
 
-  /// The address that its servers have told the others; nil without a server.
+  /// The address that the host's servers advertise; nil if the host runs no server.
   package var address: IPAddress? {
     let peer: String? = flag("initial-advertise-peer-urls", in: Self.memberUnit).map {
       String($0.dropFirst("https://".count).dropLast(":2380".count)).filter { !"[]".contains($0) }
@@ -103,7 +103,7 @@ package struct SurvivingFiles: Sendable {
     return (peer ?? flag("advertise-address", in: Self.serverUnit)).flatMap { IPAddress($0) }
   }
 
-  /// The flags with which its member has begun; nil without a member.
+  /// The flags with which the host's etcd member first started; nil if the host has no member.
   package var initialCluster: EtcdInitialCluster? {
     guard let members = flag("initial-cluster", in: Self.memberUnit),
       let state = flag("initial-cluster-state", in: Self.memberUnit)

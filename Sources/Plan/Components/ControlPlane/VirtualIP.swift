@@ -13,7 +13,7 @@ package enum VirtualIP: Component {
   private static let unit = "kubewright-keepalived.service"
   private static let check = "\(Layout.kubernetes)/keepalived-check"
 
-  /// Returns the number that tells this address from others in its subnet: its last byte.
+  /// Returns the number that distinguishes this address from others in its subnet: its last byte.
   package static func routerID(of address: IPAddress) -> Int {
     address.octets.last.flatMap { $0 == 0 ? nil : Int($0) } ?? 255
   }
@@ -116,8 +116,8 @@ package enum VirtualIP: Component {
       rereads: [configuration],
       reason: "The virtual IP works as long as one API server is ready."
     )
-    // All hosts know a new peer before its API server is ready. Otherwise it would hear nobody, and
-    // take the address too.
+    // All hosts know a new peer before its API server is ready. Otherwise the peer would receive no
+    // VRRP advertisements and claim the address too.
     return
       (CertificateFiles.directories(context)
       + [package, .package(curl), .file(script), .file(configuration), file, .unit(unit)])
@@ -154,7 +154,8 @@ package enum VirtualIP: Component {
     _ address: IPAddress,
     _ interface: String
   ) -> String {
-    // Without any peer, keepalived would use multicast, and meet the routers of others.
+    // Without any peer, keepalived would use multicast, and could conflict with unrelated VRRP
+    // routers.
     let peers = peers(context).isEmpty ? [address] : peers(context)
     let limit = address.family == .ipv4 ? " min_ttl 255" : ""
     return """
@@ -191,7 +192,7 @@ package enum VirtualIP: Component {
       """
   }
 
-  /// The command does not need sh, but another text would restart keepalived on all hosts.
+  /// The command does not need sh, but changing its text would restart keepalived on all hosts.
   private static func unitFile(_ address: IPAddress, _ interface: String) -> UnitFile {
     let folder = "kubewright-keepalived"
     return UnitFile(

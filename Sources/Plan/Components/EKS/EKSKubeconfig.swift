@@ -12,7 +12,7 @@ import Foundation
 
 /// Kubeconfigs for an EKS cluster.
 ///
-/// They contain no key, but name a program that gets tokens.
+/// They contain no key, but name a credential plugin that gets tokens.
 package enum EKSKubeconfig {
   /// Returns a kubeconfig for a person, which gets tokens with their AWS credentials.
   package static func text(_ eks: EKSMembership) -> String {
@@ -31,15 +31,16 @@ package enum EKSKubeconfig {
   /// The path of the cluster's CA in the kubelet's kubeconfig.
   package static let authorityPath = "\(Layout.pki)/ca.crt"
 
-  /// Returns the environment of the program that gets a kubelet's tokens.
+  /// Returns the environment of the credential plugin that gets a kubelet's tokens.
   package static func environment(of eks: EKSMembership) -> [String: String] {
     var eks = eks
-    // Programs sign tokens for this host name without a request, and EKS rejects a VPC endpoint's.
+    // Credential plugins sign tokens for this host name without a request, and EKS rejects a VPC
+    // endpoint's.
     if eks.stsEndpoint?.contains(".vpce.") == true { eks.stsEndpoint = nil }
     return settings(of: eks).merging(eks.hybrid?.environment ?? [:]) { $1 }
   }
 
-  /// Returns the settings with which everybody gets tokens for the cluster.
+  /// Returns the settings that all clients use to get tokens for the cluster.
   private static func settings(of eks: EKSMembership) -> [String: String] {
     // The region's own STS is closer than the global one, which some partitions lack.
     var environment = ["AWS_REGION": eks.region, "AWS_STS_REGIONAL_ENDPOINTS": "regional"]

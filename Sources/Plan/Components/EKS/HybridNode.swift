@@ -30,7 +30,7 @@ package enum HybridNode {
   /// Returns the host's certificate and key, and the AWS configuration that uses them; none for a
   /// host that is registered in AWS Systems Manager.
   ///
-  /// Programs read them each time that they need credentials, so no unit restarts for them.
+  /// AWS clients read the files whenever they need credentials, so no unit restarts for them.
   /// - Throws: `Failure` (`state`) if the host has no certificate.
   static func files(_ context: HostContext) throws -> [Resource] {
     guard let eks = context.eks, let hybrid = eks.hybrid,
@@ -81,7 +81,7 @@ extension HybridSpec {
     ]
   }
 
-  /// The environment in which programs on the hosts find the AWS credentials.
+  /// The environment in which AWS clients on the hosts find the AWS credentials.
   var environment: [String: String] {
     usesSystemsManager
       ? ["AWS_SHARED_CREDENTIALS_FILE": "/root/.aws/credentials"]

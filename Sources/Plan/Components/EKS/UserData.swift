@@ -10,7 +10,7 @@ package import Values
 package struct UserData: Sendable {
   /// How an instance gets Kubewright.
   package enum Program: Sendable, Equatable {
-    /// The image has it at this path.
+    /// The image has the binary at this path.
     case image(path: String)
     case download(url: String, digest: Digest)
   }
@@ -75,7 +75,7 @@ package struct UserData: Sendable {
       )
     }
     var network = cluster.network
-    // With EKS it follows from the control plane.
+    // On EKS, the pod network is derived from the control plane setting.
     network.cni = NetworkSpec().cni
     let spec = ClusterSpec(
       name: cluster.name,
@@ -106,7 +106,7 @@ package struct UserData: Sendable {
 
   private static let folder = HostScript.bootFolder
 
-  /// The program that cloud-init runs at every boot.
+  /// The script that cloud-init runs at every boot.
   static let bootScript = String(decoding: PackageResources.boot_sh, as: UTF8.self)
 
   /// A cloud-config that writes all files before cloud-init runs the scripts for every boot.

@@ -20,7 +20,7 @@ struct FlashPlacement {
   static let hook = "/mnt/flash/rc.eos"
   static let unit = "kubewright-restore.service"
 
-  /// Directories that are links as a whole.
+  /// Directories that are symlinked as a whole.
   private static let linkedFolders = [
     Layout.kubernetes, "/etc/etcd", Layout.etcdData, Layout.auditLogs, Layout.proxy,
     EtcdSnapshots.folder,
@@ -76,7 +76,7 @@ struct FlashPlacement {
     ].staged(.prepare)
   }
 
-  // MARK: What moves
+  // MARK: Moving to flash
 
   private static func isInLinkedFolder(_ path: String) -> Bool {
     (linkedFolders + [records]).contains { path.hasPrefix($0 + "/") }
@@ -140,7 +140,7 @@ struct FlashPlacement {
   /// It is etcd's port, which most systems assign neither to services nor to people.
   private static let etcdNumber = 2379
 
-  // MARK: What brings it back
+  // MARK: Restoring at boot
 
   /// The lines of rc.eos that mount the image; its file system grows if the user has enlarged it.
   private static let mounting: [String] = [

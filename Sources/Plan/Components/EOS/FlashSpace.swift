@@ -10,11 +10,11 @@ package struct FlashSpace: Sendable {
   /// The data and logs that the services will write, in MiB.
   private let dataMiB: Int
 
-  /// What an image's journal and tables take.
+  /// The space used by an image's journal and tables.
   package static let imageOverheadMiB: Int = 64
-  /// What stays free beside an image, for the switch's configuration and its logs.
+  /// The flash space left free outside the image, for the switch's configuration and logs.
   package static let spareMiB: Int = 128
-  /// FAT32 has no files of 4 GiB.
+  /// The maximum image size, because FAT32 files must be smaller than 4 GiB.
   private static let largestImageMiB: Int = 4032
 
   /// The growth of data directories.

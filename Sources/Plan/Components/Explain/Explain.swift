@@ -9,8 +9,8 @@ import Values
 /// spec that sets it.
 package enum Explain {
   /// Returns lines about a path, a resource as `plan` shows it (`sysctl:vm.overcommit_memory`,
-  /// `kubelet.service`), a flag (`--audit-log-maxage`, optionally after its program), or a field of
-  /// a configuration file (`conntrack.maxPerCore`).
+  /// `kubelet.service`), a flag (`--audit-log-maxage`, optionally after its component), or a field
+  /// of a configuration file (`conntrack.maxPerCore`).
   /// - Throws: `Failure` (`invalidInput`) if the host has nothing of that name, and the errors of
   ///   `DesiredState`.
   package static func answer(for subject: String, context: HostContext) throws -> [String] {

@@ -32,7 +32,7 @@ struct ExplainedHost {
     return found.isEmpty ? nil : found.flatMap { describe($0.resource, stage: $0.stage) }
   }
 
-  /// Returns lines about the nearest of our directories around the path.
+  /// Returns lines about the closest managed directory that contains the path.
   private func folder(of path: String) -> [String] {
     let folders = resources.filter { item in
       guard case .directory(let directory) = item.resource else { return false }

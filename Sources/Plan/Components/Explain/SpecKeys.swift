@@ -4,7 +4,7 @@ import Facts
 import Resources
 import Spec
 
-/// Finds the key of the spec that sets what is at a path.
+/// Finds the spec key that controls the resource at a path.
 enum SpecKeys {
   static func key(of resource: Resource, on host: HostSpec) -> String? {
     UserPreparation.keys(of: resource, on: host).map(host.source(of:))

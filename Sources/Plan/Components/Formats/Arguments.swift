@@ -7,15 +7,15 @@ import Values
 /// A flag that a component may not have in every version.
 struct Flag: Sendable {
   enum Need: Sendable {
-    /// The cluster needs it, so a missing flag is an internal error.
+    /// The cluster needs the flag, so a missing flag is an internal error.
     case required
-    /// Only some versions have it, and the others work without.
+    /// Only some versions have the flag, and the others work without.
     case ifKnown
   }
   let name: String
   let value: String
   let need: Need
-  /// Whether it may be given several times.
+  /// Whether the flag may be given several times.
   var isRepeated = false
 
   static func set(_ name: String, _ value: String) -> Self {
@@ -44,7 +44,7 @@ struct Arguments: Sendable {
     }
   }
 
-  /// The same for etcd, whose flags depend on its own version.
+  /// Creates the command line of etcd, whose flags depend on its own version.
   init(etcd version: KubernetesVersion, _ flags: [Flag], user: FlagValues = [:]) throws {
     try self.init(program: "etcd", version: version.description, flags, user) {
       Catalog.standard.etcdHas(flag: $0, at: version)

@@ -17,7 +17,7 @@ struct TOMLText {
   struct Entry {
     let key: String
     let value: Value
-    /// A sentence.
+    /// The reason for the key, as a sentence.
     let reason: String
   }
 

@@ -42,7 +42,7 @@ struct UnitFile: Sendable {
 
   /// Returns the file of a control plane's server.
   ///
-  /// When memory runs out, the kernel ends pods first, as it does with kubeadm, but on a switch it
+  /// When memory runs out, the kernel kills pods first, as it does with kubeadm, but on a switch it
   /// spares routing. Units of December 2026 and before stay until something else in them changes.
   ///
   /// Source: kubernetes, pkg/kubelet/qos/policy.go, guaranteedOOMScoreAdj.
@@ -59,12 +59,12 @@ struct UnitFile: Sendable {
     return result
   }
 
-  /// Returns the file for a program of the distribution, whose own SELinux domain may not use the
+  /// Returns the file for a binary from the distribution, whose own SELinux domain may not use the
   /// port of the API server.
   ///
   /// systemd starts `env` as unconfined_service_t, from which no program changes its domain. The
-  /// policy of CentOS 7 may keep a service with NoNewPrivileges in init_t instead. On later systems,
-  /// a unit without `env` works too, with a denial in the audit log, and so may stay.
+  /// policy of CentOS 7 may keep a service with NoNewPrivileges in init_t instead. On later
+  /// systems, a unit without `env` works too, with a denial in the audit log, and so may stay.
   ///
   /// Source: fedora-selinux/selinux-policy, unconfined.te; systemd issue 3845.
   func unconfinedFile(on facts: HostFacts, reason: String) -> File {

@@ -7,8 +7,9 @@ package import Spec
 package enum CNIDirectory {
   /// Returns the paths of the files that a runtime would prefer to the cluster's own.
   ///
-  /// It takes the first in the order of names. Kubewright removes the examples of CRI-O itself.
-  /// On a member, Multus passes each pod on to the cluster's network; on a new host, it is a leftover.
+  /// A runtime uses the first file in name order. Kubewright removes the examples of CRI-O itself.
+  /// On a member, Multus passes each pod on to the cluster's network; on a new host, it is a
+  /// leftover.
   package static func rivals(
     among names: [String],
     on host: HostSpec,

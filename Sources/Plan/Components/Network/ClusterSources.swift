@@ -9,14 +9,14 @@ import Values
 /// The routes of a host choose the source of its packets, so all of its addresses count. With IPv6
 /// their /64 networks count, because hosts take temporary addresses there.
 struct ClusterSources: Sendable {
-  /// Those of etcd's members and of API servers.
+  /// The source addresses of etcd members and API servers.
   let servers: [CIDR]
-  /// Those of all hosts and other nodes.
+  /// The source addresses of all hosts and other nodes.
   let nodes: [CIDR]
   /// The hosts that run an API server, or will.
   let apiServers: [HostSpec]
 
-  /// `hosts` include those that have left the spec, which work until they are removed.
+  /// `hosts` includes hosts that have left the spec, because they run until they are removed.
   init(hosts: [HostSpec], facts: [String: HostFacts], others: [OtherNode], network: NetworkSpec) {
     let inner = network.podCIDRs.all + network.serviceCIDRs.all
     func addresses(_ host: HostSpec) -> [IPAddress] {
@@ -43,7 +43,7 @@ struct ClusterSources: Sendable {
 }
 
 extension HostSpec {
-  /// Returns the host's roles, and those of a server that it still runs.
+  /// Returns the host's roles, and the roles of any server that it still runs.
   ///
   /// Firewalls change in the first stage, long before another host has taken over.
   package func servedRoles(by facts: HostFacts?) -> Set<Role> {

@@ -21,7 +21,7 @@ enum DualStack {
     needsGate(context) ? [.set("feature-gates", "\(gate)=true")] : []
   }
 
-  /// The same for programs with a configuration file.
+  /// Returns the feature gate for components with a configuration file.
   static func fields(_ context: HostContext) -> [JSONValue.Entry] {
     needsGate(context) ? [("featureGates", .ordered([(gate, .bool(true))]))] : []
   }

@@ -22,19 +22,19 @@ struct FilterRule {
   }
 
   var source: CIDR?
-  /// The interface at which packets arrive; no rule of firewalld has one.
+  /// The interface at which packets arrive; never set in firewalld rules.
   var interface: String?
-  /// The interface at which packets leave; likewise.
+  /// The outgoing interface; never set in firewalld rules.
   var exit: String?
   var destination: CIDR?
-  /// The destinations that the rule is not for; no rule of firewalld has them.
+  /// The destinations that the rule excludes; never set in firewalld rules.
   var spared: CIDR?
   var port: OpenPort?
-  /// Whether it is for the packets of keepalived, which have no port.
+  /// Whether the rule matches the packets of keepalived, which have no port.
   var isVRRP = false
-  /// Whether it is for replies to the host's own connections; no rule of firewalld is.
+  /// Whether the rule matches replies to the host's own connections; never set in firewalld rules.
   var isReply: Bool = false
-  /// No rule of firewalld has one.
+  /// The original destination to match; never set in firewalld rules.
   var redirection: Redirection?
   var verdict: Verdict
 
@@ -44,7 +44,7 @@ struct FilterRule {
   /// The rule for iptables, without the name of the chain.
   var iptables: String { (matches + ["-j \(verdict.rawValue)"]).joined(separator: " ") }
 
-  /// The same with a comment that identifies our rules.
+  /// The iptables rule with a comment that marks it as Kubewright's.
   var marked: String {
     (matches + ["-m comment --comment \(NetworkScript.mark)", "-j \(verdict.rawValue)"])
       .joined(separator: " ")

@@ -37,7 +37,8 @@ enum Flannel: PodNetworkFiles {
       backend += [
         ("ListenPort", .integer(FlannelBackend.wireGuardPort(for: .ipv4))),
         ("ListenPortV6", .integer(FlannelBackend.wireGuardPort(for: .ipv6))),
-        // A node then greets its peers when it starts, and firewalls between sites keep the flow.
+        // A node then contacts its peers when it starts, and firewalls between sites keep the flow
+        // open.
         ("PersistentKeepaliveInterval", 25),
       ]
     }
@@ -64,28 +65,29 @@ enum Flannel: PodNetworkFiles {
   static func service(_ context: HostContext) -> [(key: String, value: String)] {
     guard context.cluster.network.flannelBackend == .wireguard else { return [] }
     return [
-      // It creates its key in /run/flannel, and restricts the file only afterwards.
+      // flanneld creates its key in /run/flannel, and restricts the file only afterwards.
       ("UMask", "0077"),
-      // At SIGTERM it deletes the tunnel, and pods no longer reach other nodes.
+      // At SIGTERM flanneld deletes the tunnel, and pods no longer reach other nodes.
       ("KillSignal", "SIGKILL"), ("SuccessExitStatus", "SIGKILL"),
     ]
   }
 
   static func arguments(_ context: HostContext, kubeconfig: String) -> [String] {
-    // With both families, it finds the interface by the IPv4 address.
+    // With both families, flanneld finds the interface by the IPv4 address.
     let addresses = context.host.nodeIPs.all.sorted { $0.family == .ipv4 && $1.family == .ipv6 }
     return [
       "--kube-subnet-mgr", "--kubeconfig-file=\(kubeconfig)", "--net-config-path=\(settings)",
       "--iface=\(addresses[0])",
     ] + addresses.map { "--public-ip\($0.family == .ipv6 ? "v6" : "")=\($0)" }
-      // Its rules would let pods reach etcd, before `NetworkScript` forbids that and allows the
-      // rest. Source: main.go of flannel 0.11, the first with this flag.
+      // flanneld's rules would let pods reach etcd, before `NetworkScript` forbids that and allows
+      // the rest. Source: main.go of flannel 0.11, the first with this flag.
       + ["--iptables-forward-rules=false"]
   }
 
   static let rules: [JSONValue] = [
     ["apiGroups": [""], "resources": ["nodes"], "verbs": ["get", "list", "watch"]],
-    // It records in its own node how others reach it. NodeRestriction forbids other nodes.
+    // flanneld records in its Node object how other nodes reach it. NodeRestriction forbids other
+    // nodes.
     ["apiGroups": [""], "resources": ["nodes/status"], "verbs": ["patch"]],
   ]
 }

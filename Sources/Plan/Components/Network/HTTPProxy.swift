@@ -7,8 +7,8 @@ import Values
 
 /// The proxy for packages and images: one file of variables, which sh and systemd both read.
 ///
-/// Only the package manager, while Kubewright runs it, and the container runtime get them. The
-/// programs of Kubernetes and the pods do not.
+/// Only the package manager, while Kubewright runs it, and the container runtime get them.
+/// Kubernetes components and the pods do not.
 enum HTTPProxy: Component {
   static func resources(_ context: HostContext) throws -> [StagedResource] {
     try variables(context).staged(.prepare)
@@ -17,7 +17,8 @@ enum HTTPProxy: Component {
   /// Returns the files that make the host's runtime use the proxy; none without one.
   static func runtimeFiles(_ context: HostContext) throws -> [Resource] {
     guard context.cluster.network.httpProxy != nil else { return [] }
-    // Every user may read what `Environment` sets. The file goes before this one does.
+    // Any user can read values set with `Environment`. The variables file is removed before this
+    // drop-in.
     let dropIn = File(
       path: "\(UnitFile.directory)/\(context.host.runtime.engine.unit).d/82-kubewright-proxy.conf",
       text: "# Written by kubewright.\n[Service]\nEnvironmentFile=-\(Package.proxySettings)\n",
@@ -51,7 +52,7 @@ enum HTTPProxy: Component {
     ]
   }
 
-  /// What the runtime and the CNI plugins that it starts reach directly.
+  /// Returns the destinations that the runtime and its CNI plugins reach without the proxy.
   ///
   /// It names the host's subnet and not each host, so that a new worker restarts no runtime.
   private static func exceptions(_ context: HostContext) -> [String] {
@@ -59,7 +60,7 @@ enum HTTPProxy: Component {
     let subnets = context.host.nodeIPs.all.map { address in
       context.facts.subnets?.first { $0.contains(address) } ?? CIDR(only: address)
     }
-    // EKS has its own, and the networks of the spec have no effect.
+    // EKS has its own networks, and the networks of the spec have no effect.
     let inside = context.eks == nil ? network.podCIDRs.all + network.serviceCIDRs.all : []
     let servers = cluster.hosts(with: .controlPlane).map(\.nodeIP)
       .filter { address in !subnets.contains { $0.contains(address) } }
@@ -68,7 +69,7 @@ enum HTTPProxy: Component {
       + [cluster.controlPlane.endpoint?.host].compactMap(\.self)
   }
 
-  /// What the API server reaches directly too, if a drop-in of the user gives it the variables.
+  /// Returns the API server's proxy exceptions, in case a user's drop-in sets the proxy variables.
   private static func serverExceptions(_ context: HostContext) -> [String] {
     let dropIns = "\(UnitFile.directory)/\(APIServer.name).service.d/"
     guard context.host.system.files.contains(where: { $0.path.hasPrefix(dropIns) }),

@@ -26,11 +26,11 @@ package enum KubeRouter: Component {
       name: unit,
       dependsOn: ([program, file] + credentials.read).dependencies,
       follows: credentials.followed.dependencies,
-      // It fails until the node has registered.
+      // kube-router fails until the node has registered.
       waitsByRestarting: true,
       reason: "kube-router runs, now and after a reboot."
     )
-    // Removals go backwards, so its rules go after it has stopped.
+    // Resources are removed in reverse order, so the rules are removed after kube-router stops.
     let own: [Resource] = [.footprint(footprint), program] + credentials.files
     return CertificateFiles.directories(context).staged(.prepare)
       + (own + [file, Resource.unit(service)]).staged(.workers)
@@ -54,7 +54,7 @@ package enum KubeRouter: Component {
     )
   }
 
-  /// Its own `--cleanup-config` would also delete the IPVS services of kube-proxy.
+  /// kube-router's `--cleanup-config` would also delete the IPVS services of kube-proxy.
   private static var footprint: Footprint {
     var result = Footprint(
       name: name,
@@ -74,7 +74,7 @@ package enum KubeRouter: Component {
       "--hostname-override=\(context.host.name)",
       "--enable-ipv4=\(!network.isIPv6 || network.isDualStack)", "--enable-ipv6=\(network.hasIPv6)",
       "--service-cluster-ip-range=\(network.serviceCIDRs.description)",
-      // It rejects a range of one port.
+      // kube-router rejects a range of one port.
       "--service-node-port-range=\(min(ports.lowerBound, ports.upperBound - 1))-\(ports.upperBound)",
       // Each sync moves its chains ahead of those that other programs have inserted since.
       "--iptables-sync-period=1m",
@@ -123,7 +123,8 @@ package enum KubeRouter: Component {
   static func objects(_ cluster: ClusterSpec) -> [ClusterObject] {
     guard cluster.network.policy == .kubeRouter else { return [] }
     let verbs: JSONValue = ["list", "watch"]
-    // It starts only when it has listed all of these, although the firewall needs no services.
+    // kube-router starts only when it has listed all of these, although the firewall needs no
+    // services.
     let rules: [JSONValue] = [
       ["apiGroups": [""], "resources": ["namespaces", "pods", "services"], "verbs": verbs],
       ["apiGroups": [""], "resources": ["nodes"], "verbs": ["get", "list", "watch"]],

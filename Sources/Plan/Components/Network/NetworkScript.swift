@@ -7,18 +7,17 @@ import Values
 
 /// The POSIX sh script of `PodRoutes`.
 ///
-/// Starting twice is starting once: rules change in one transaction, routes that are no longer
-/// wanted go.
+/// The script is idempotent: it changes rules in one transaction and removes obsolete routes.
 struct NetworkScript {
   let text: String
 
   static let filterChains = ["KUBEWRIGHT-FORWARD", "KUBEWRIGHT-INPUT"]
   static let masqueradeChain = "KUBEWRIGHT-MASQ"
 
-  /// Marks our rules among others' in configuration that is not ours alone.
+  /// Marks Kubewright's rules in configuration that is shared with other tools.
   static let mark = "kubewright"
 
-  /// Whether it can say what of it is in force: rules and routes that somebody else may take away.
+  /// Whether the script can check for rules and routes that other tools may have removed.
   static func checks(_ context: HostContext) -> Bool {
     checksRoutes(context) || !filters(context).isEmpty || TunnelOnly.applies(context)
   }
@@ -30,7 +29,7 @@ struct NetworkScript {
   init(_ context: HostContext) throws {
     let families = context.byFamily
     let filters = Self.filters(families[0])
-    // In the order of starting.
+    // In start order.
     var filtering = (context.needsNodeList ? ["nodes"] : []) + (filters.isEmpty ? [] : ["filters"])
     if TunnelOnly.applies(context) { filtering.insert("fallback", at: 0) }
     if families.count == 1, context.needsNodeList { filtering.append("other_family") }
@@ -153,7 +152,7 @@ struct NetworkScript {
     """
   }
 
-  /// The programs for the addresses of the cluster's family.
+  /// Returns the commands for the cluster's IP family.
   private static func programs(_ context: HostContext) -> String {
     context.cluster.network.isIPv6
       ? "ip='ip -6' iptables=ip6tables" : "ip='ip -4' iptables=iptables"
@@ -166,7 +165,7 @@ struct NetworkScript {
 
   // MARK: Routes
 
-  /// Only who sets routes from its address needs it.
+  /// Waits for the host's address, which only hosts that set routes from that address need.
   private static func awaiting(_ context: HostContext) -> String {
     guard context.cluster.network.routesPods else { return "await_address() { :; }\n" }
     return """
@@ -185,7 +184,7 @@ struct NetworkScript {
 
   private static func routes(_ context: HostContext, isOnly: Bool) -> String {
     let list = Layout.podRoutes
-    // Its own subnet is on its bridge, and old kernels would replace that route.
+    // The host's own subnet is on its bridge, and old kernels would replace that route.
     let own = "grep -v ' \(context.host.nodeIP)$'"
     // With two families, the list has the subnets of both.
     let ofFamily = "grep -\(context.cluster.network.isIPv6 ? "" : "v")F : \(list)"
@@ -213,7 +212,7 @@ struct NetworkScript {
 
   // MARK: Filters
 
-  /// What each of our chains says.
+  /// Returns the rules of each Kubewright chain.
   static func filters(_ context: HostContext) -> [FilterTable] {
     let pods = context.cluster.network.podCIDR
     var filters: [FilterTable] = []

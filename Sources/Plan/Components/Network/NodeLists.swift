@@ -14,7 +14,7 @@ package enum NodeLists {
     paths.contains { id.name.hasSuffix($0) }
   }
 
-  /// Whether a change is one that every host has when another joins or leaves.
+  /// Whether every host gets this change when another host joins or leaves.
   package static func isUpdated(by change: Change) -> Bool {
     switch change.action {
     case .update:
@@ -24,7 +24,7 @@ package enum NodeLists {
     }
   }
 
-  /// Returns those of a host's resources that depend on the set of nodes.
+  /// Returns the host's resources that depend on the set of nodes.
   package static func resources(among desired: [StagedResource]) -> Set<ResourceID> {
     var found: Set<ResourceID> = [ResourceID(kind: ManagedBlock.kind, name: "/etc/hosts")]
     for case .unit(let unit) in desired.map(\.resource) where unit.name == PodRoutes.unit {

@@ -129,7 +129,7 @@ enum InstalledPodNetwork: Component {
           Unit(
             name: daemon.unit,
             dependsOn: ([program, kubeconfig] + read.map(\.resource) + [unit]).dependencies,
-            // It fails until the node has its subnet.
+            // The daemon fails until the node has its subnet.
             waitsByRestarting: true,
             reason: "\(daemon.program) runs, now and after a reboot."
           )

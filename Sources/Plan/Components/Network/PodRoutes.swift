@@ -8,7 +8,7 @@ import Values
 /// Routes to the pods of other nodes, and firewall rules: they allow the traffic of pods, protect
 /// etcd from pods, close ports without authentication, and open the cluster's ports in a firewall.
 ///
-/// A unit adds them at each boot. The script removes only its own.
+/// A unit adds them at each boot. The script removes only its own routes and rules.
 package enum PodRoutes: Component {
   package static let unit = "kubewright-routes.service"
   package static let scriptPath: String = Layout.networkScript
@@ -45,10 +45,10 @@ package enum PodRoutes: Component {
       ] + watch(context) + Firewalld.follower(context)).staged(stage(context))
   }
 
-  /// Puts routes and rules back that somebody takes away.
+  /// Returns the resources that restore routes and rules after something else removes them.
   ///
-  /// The kernel forgets the routes of an interface that loses its address for a moment, and firewalls
-  /// delete all rules when they load theirs again.
+  /// The kernel forgets the routes of an interface that loses its address for a moment, and
+  /// firewalls delete all rules when they load theirs again.
   private static func watch(_ context: HostContext) -> [Resource] {
     guard NetworkScript.checks(context) else { return [] }
     guard !context.isEOS else { return SwitchFilter.watcher }

@@ -35,14 +35,16 @@ enum PortLimits {
       return accepting([pods] + trusted) + [nodes, replies, drop]
     case .clusterAlone: return accepting([pods] + trusted) + [nodes, drop]
     case .tunnelEnds:
-      // Users name sources to get them through a firewall to etcd, which must not open the tunnel.
+      // Users list sources to let them through a firewall to etcd; that must not open the tunnel
+      // port.
       return (context.facts.filtersInput ? [] : accepting(trusted)) + [nodes, drop]
     }
   }
 
   /// Returns the rules that keep this node's pods from the tunnel ports of other nodes.
   ///
-  /// Those cannot do it themselves: masquerading gives the packets this node's address.
+  /// The other nodes cannot filter this traffic themselves: masquerading gives the packets this
+  /// node's address.
   static func forwardingRules(_ context: HostContext) -> [FilterRule] {
     let pods: CIDR = context.cluster.network.podCIDR
     return context.portsToOpen.filter { $0.clients == .tunnelEnds }
@@ -81,7 +83,7 @@ enum PortLimits {
 }
 
 extension ClusterSpec {
-  /// Whether some host has rules against strangers even without a firewall.
+  /// Whether some host blocks traffic from outside the cluster even without a firewall.
   package var closesPorts: Bool {
     hosts.contains { openPorts(of: $0).contains(where: closes) }
   }
@@ -95,7 +97,8 @@ extension ClusterSpec {
     }
   }
 
-  /// Returns the ports that strangers no longer reach when `host` gets new rules.
+  /// Returns the ports that clients outside the cluster can no longer reach when `host` gets new
+  /// rules.
   ///
   /// `script` is its present network script. Metrics do not listen before they have their rules.
   package func newlyClosedPorts(of host: HostSpec, after script: String) -> [OpenPort] {
@@ -121,7 +124,8 @@ extension ClusterSpec {
 extension HostContext {
   /// The ports for which Kubewright has rules on this host.
   ///
-  /// If it does not filter incoming traffic, they are only those that others must not reach.
+  /// If the host does not filter incoming traffic, these are only the ports that must be closed to
+  /// outside clients.
   var portsToOpen: [OpenPort] {
     var serving = host
     serving.roles = host.servedRoles(by: facts)

@@ -10,7 +10,7 @@ package import Resources
 package enum PreviousLeases {
   private static let folder: String = "/var/lib/cni/networks"
 
-  /// Returns the change with the copy before it, if it brings the pod network.
+  /// Returns the change with a prior step that copies the leases, if it installs the pod network.
   package static func keeping(in change: Change) -> Change {
     guard change.action == .create, change.id.kind == File.kind,
       change.id.name.hasSuffix(InstalledPodNetwork.configuration)

@@ -5,9 +5,9 @@ import Resources
 package import Spec
 package import Values
 
-/// What all hosts are told of each other.
+/// The files that give every host the addresses of the other hosts.
 ///
-/// It is equal on all of them and made once, because the work grows with their number.
+/// They are identical on all hosts and rendered once, because the work grows with the host count.
 package struct SharedFiles: Sendable {
   /// The names of all hosts in /etc/hosts.
   let names: ManagedBlock
@@ -54,7 +54,7 @@ package struct SharedFiles: Sendable {
       podRoutes = nil
       return
     }
-    // Also of hosts that are no workers: one that loses the role has pods until they have moved.
+    // Includes hosts that are not workers: a host that loses the role runs pods until they move.
     let nodes: [(PerFamily<CIDR>, PerFamily<IPAddress>)] =
       cluster.hosts.compactMap { host in podSubnets[host.name].map { ($0, host.nodeIPs) } }
       + otherNodes.compactMap { node in node.podSubnet.map { ($0, node.address) } }

@@ -25,7 +25,7 @@ enum UnmanagedInterfaces: Component {
       name: "kubewright-unmanaged.service",
       description: "Settings of NetworkManager for the pod network",
       after: [manager.rawValue],
-      // It may be installed and masked.
+      // NetworkManager may be installed and masked.
       command: [
         "/bin/sh", "-c",
         "! systemctl -q is-active \(manager.rawValue) || systemctl reload \(manager.rawValue)",

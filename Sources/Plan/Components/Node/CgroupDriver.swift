@@ -10,9 +10,9 @@ package enum CgroupDriver: String {
   case systemd
   case cgroupfs
 
-  /// Returns the driver of a kubelet that somebody else set up, or else the usual one.
+  /// Returns the driver of a kubelet that another tool set up, or else the default driver.
   ///
-  /// With another one, it would end all its pods and start them again.
+  /// With a different driver, the kubelet would restart all its pods.
   init(_ facts: HostFacts) {
     self = facts.kubeletDriver.flatMap(Self.init(rawValue:)) ?? Self.usual(facts)
   }

@@ -2,11 +2,11 @@
 
 package import Resources
 
-/// What a change of a node does to its pods.
+/// The effect of a node change on the node's pods.
 ///
 /// A plan drains the node, or warns.
 package enum Disruption: Sendable {
-  /// The kubelet gets another release. Another minor needs a drain, and a patch does not.
+  /// The kubelet gets a new release. A new minor needs a drain, and a patch does not.
   ///
   /// Source: kubernetes.io, version skew policy.
   case kubeletRelease
@@ -18,11 +18,11 @@ package enum Disruption: Sendable {
   case staticPods
   /// The container runtime restarts all containers.
   case runtimeMinor
-  /// The project's containerd takes the place of the host's.
+  /// Upstream containerd replaces the host's containerd.
   case runtimeSource
   /// The kubelet assigns CPUs, memory or cgroups to pods in another way.
   case resourceManagers
-  /// The programs of a sandbox are replaced or removed.
+  /// The binaries of a sandbox are replaced or removed.
   case sandbox
   /// The host stops being a node.
   case lostRole

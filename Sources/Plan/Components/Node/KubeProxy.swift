@@ -10,13 +10,13 @@ import Values
 package enum KubeProxy: Component {
   package static let name = "kube-proxy"
 
-  /// Whether Kubewright runs it on the host; EKS runs it as a DaemonSet.
+  /// Whether Kubewright runs kube-proxy on the host; EKS runs it as a DaemonSet.
   static func runs(_ context: HostContext) -> Bool {
     context.isWorker && context.eks == nil && context.cluster.network.proxyMode != .none
   }
 
-  /// Returns those of a node's `removals` that must wait until a pod network has replaced
-  /// kube-proxy: its own resources, and the packages and modules that it may use.
+  /// Returns the node's `removals` that must wait until a pod network has replaced kube-proxy: its
+  /// own resources, and the packages and modules that it may use.
   package static func leaving(among removals: [ResourceID]) -> Set<ResourceID> {
     guard removals.contains(ResourceID(kind: Unit.kind, name: "\(name).service")) else { return [] }
     let credentials = [
@@ -108,7 +108,7 @@ package enum KubeProxy: Component {
       ("bindAddress", .string(context.host.nodeIP.description)),
       ("mode", .string(network.proxyMode.rawValue)),
       ("clusterCIDR", .string(network.podCIDRs.description)),
-      // These ports have no authentication, so only this host can connect, or the cluster.
+      // These ports have no authentication, so only this host or the cluster may connect.
       ("healthzBindAddress", "127.0.0.1:10256"),
       ("metricsBindAddress", "\(context.metricsAddress.host):10249"),
     ]
@@ -121,7 +121,7 @@ package enum KubeProxy: Component {
     let own = JSONValue.ordered(members + DualStack.fields(context))
     let whole = needs.reduce(own) { $0.merging($1) }
       .merging(UserSettings(context).patch(for: .kubeProxy))
-    // One spec is for all hosts, and the kernels of some panic at another size.
+    // One spec covers all hosts, and some kernels panic when the conntrack table is resized.
     return Conntrack.isLeftAlone(context)
       ? whole.merging(["conntrack": ["maxPerCore": 0, "min": 0]]) : whole
   }

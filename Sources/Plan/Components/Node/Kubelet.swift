@@ -44,7 +44,7 @@ package enum Kubelet: Component {
         Directory(path: $0, mode: 0o700, reason: "Static pods of this host.")
       )
     }
-    // The pod network of EKS uses some of them, and does not install all.
+    // The pod network of EKS uses some of the CNI plugins but does not install them all.
     let plugins = context.eks == nil ? [] : try CNIPlugins.resources(context)
     let content: [Resource] = delivered + (try HybridNode.files(context)) + files
     return (directories + [manifests].compactMap(\.self)).staged(.prepare) + plugins
@@ -53,9 +53,10 @@ package enum Kubelet: Component {
         .unit(
           Unit(
             name: "\(name).service",
-            // It restarts for its certificates. Up to 1.30 it reads the one for servers only then. Up
-            // to 1.34 at least, it shows a new one only to clients that ask for its name, and API
-            // servers ask for its address (measured with 1.31.4 and 1.34.3).
+            // The kubelet restarts when its certificates change. Up to 1.30 it reads its serving
+            // certificate only at startup. Up to at least 1.34 it presents a new certificate only
+            // to clients that connect by name, and API servers connect by address (measured with
+            // 1.31.4 and 1.34.3).
             dependsOn: read.dependencies,
             reason: "The kubelet runs, now and after a reboot."
           )

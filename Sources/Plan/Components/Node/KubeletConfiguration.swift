@@ -81,7 +81,7 @@ enum KubeletConfiguration {
   ) -> [JSONValue.Entry] {
     let network = context.cluster.network
     let resolved = "/run/systemd/resolve/resolv.conf"
-    // By default it listens on IPv4 addresses only.
+    // By default the kubelet listens on IPv4 addresses only.
     let listens: [JSONValue.Entry] = network.hasIPv6 ? [("address", "::")] : []
     return listens + [
       (
@@ -139,7 +139,7 @@ enum KubeletConfiguration {
     ]
   }
 
-  /// Lets pods end in order when the host shuts down, while the network still works.
+  /// Lets pods terminate gracefully when the host shuts down, while the network still works.
   ///
   /// With unattended-upgrades, logind allows no more than 30 s (kubernetes/kubernetes#102818). A
   /// reload of a switch must not wait.
@@ -153,7 +153,8 @@ enum KubeletConfiguration {
       config[ShutdownPeriods.totalField] == nil && config[ShutdownPeriods.criticalField] != nil
       && periods.critical > 0
     let hasGate = context.cluster.kubernetes.featureGates["GracefulNodeShutdown"] != false
-    // The kubelet refuses periods above 0 without the gate, and beside periods by priority.
+    // The kubelet rejects periods above 0 without the feature gate, or combined with per-priority
+    // periods.
     guard isUsual || lacksTotal, hasGate || periods.total == 0,
       config["shutdownGracePeriodByPodPriority"] == nil
     else { return [] }

@@ -17,7 +17,7 @@ package enum LocalLoadBalancer: Component {
   /// Not the package's own unit, which something else on the host may use.
   package static let unit = "kubewright-haproxy.service"
 
-  /// Whether the host reaches the API through it.
+  /// Whether the host reaches the API through the local load balancer.
   private static func isNeeded(on host: HostSpec, in cluster: ClusterSpec) -> Bool {
     cluster.services(on: host).contains { $0.program == name }
   }
@@ -75,11 +75,11 @@ package enum LocalLoadBalancer: Component {
           )
         )
       ])
-      // It runs before the stage `workers`, in which kubelets begin to use it.
+      // The load balancer starts before the stage `workers`, in which kubelets begin to use it.
       .staged(.controlPlane)
   }
 
-  /// It has no certificate, but kubeconfigs name it.
+  /// The load balancer has no certificate, but kubeconfigs point to it.
   package static func renewable(_ context: HostContext) throws -> [StagedResource] {
     guard isNeeded(on: context.host, in: context.cluster) else { return [] }
     return [StagedResource(.controlPlane, .unit(Credentials().unit(unit)))]
@@ -155,8 +155,8 @@ package enum LocalLoadBalancer: Component {
 
   // MARK: Unit
 
-  /// From 1.8 on, haproxy with -W stays, and starts a new process for a new configuration, while
-  /// the old one finishes its connections.
+  /// From 1.8 on, haproxy with -W keeps its master process and starts a new process for a new
+  /// configuration, while the old one finishes its connections.
   ///
   /// Up to 1.7, a separate wrapper does that.
   private static let unitFile: UnitFile = {

@@ -4,10 +4,11 @@ import Catalog
 import Resources
 import Spec
 
-/// What pods leave behind on a node, for `reset` to remove.
+/// The state that pods leave behind on a node, for `reset` to remove.
 ///
-/// It comes first in the stage `workers`, and `reset` goes backwards. So `reset` removes it after
-/// the kubelet, kube-proxy and the runtime have stopped, and before it removes their directories.
+/// It comes first in the stage `workers`, and `reset` works in reverse order. So `reset` removes it
+/// after the kubelet, kube-proxy and the runtime have stopped, and before it removes their
+/// directories.
 package enum PodFootprint: Component {
   package static let name = "pods"
 
@@ -34,7 +35,7 @@ package enum PodFootprint: Component {
       vpcCNI: context.eks != nil && context.eks?.hybrid == nil,
       reason: "`reset` removes what pods leave behind."
     )
-    // A footprint of their own would be removed when the user takes over a preset's chart.
+    // A separate footprint for presets would be removed when the user takes over a preset's chart.
     for remains in context.cluster.presets.map(\.remains) {
       footprint.interfaces += remains.interfaces
       footprint.chainPrefixes += remains.chainPrefixes

@@ -70,7 +70,7 @@ package struct Rebuild: Sendable {
       case .image: remains[resource.id] = nil
       case .unit(let unit) where units.contains(unit.name):
         remains[unit.id]?.attributes["active"] = "inactive"
-      // A plan does not compare the contents of these two, so they may be damaged.
+      // A plan does not compare the contents of these two kinds, so they may be damaged.
       case .binary: remains[resource.id]?.attributes["replaced"] = nil
       case .unpacked: remains[resource.id]?.attributes["value"] = "incomplete"
       default: continue
@@ -140,7 +140,7 @@ package struct Rebuild: Sendable {
     return Shell.command(["repair_packages", manager] + names)
   }
 
-  /// What `reset` removes, without the parts that other containers share with pods.
+  /// The state that `reset` removes, without the parts that other containers share with pods.
   private var footprints: [Footprint] {
     desired.compactMap { resource -> Footprint? in
       guard case .footprint(var footprint) = resource else { return nil }
@@ -149,7 +149,8 @@ package struct Rebuild: Sendable {
       )
       footprint.chainPrefixes.removeAll { $0 == "CNI-" }
       footprint.dockerContainers = false
-      // Its removal takes managed files too, and its agent repairs its own state when it starts.
+      // Removing the VPC CNI's state would also delete managed files, and its agent repairs that
+      // state at startup.
       footprint.vpcCNI = false
       return footprint
     }

@@ -16,8 +16,8 @@ package struct ReservedResources: Sendable, Equatable {
     memoryMiB = 255 + 11 * maxPods
   }
 
-  /// The same CPU, and of the memory 25 % of the first 4 GiB, 20 % of the next 4, 10 % of the next 8,
-  /// 6 % of the next 112 and 2 % of the rest, but at least 255 MiB.
+  /// Reserves the same CPU as on EC2, and this share of memory: 25 % of the first 4 GiB, 20 % of
+  /// the next 4, 10 % of the next 8, 6 % of the next 112 and 2 % of the rest, but at least 255 MiB.
   ///
   /// Hybrid nodes reserve it. Source: aws/eks-hybrid, internal/kubelet/config.go.
   package init(cpus: Int, memoryGiB: Int) {

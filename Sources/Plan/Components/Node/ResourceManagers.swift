@@ -4,9 +4,9 @@ package import Resources
 
 /// The settings by which a kubelet assigns CPUs, memory and cgroups to its pods.
 ///
-/// With other ones, it does not start with its previous state, or rejects or restarts running pods.
-/// Source: kubernetes.io, "Control CPU Management Policies on the Node"; validateState of the static
-/// policies in pkg/kubelet/cm.
+/// If they change, the kubelet does not start with its previous state, or rejects or restarts
+/// running pods. Source: kubernetes.io, "Control CPU Management Policies on the Node";
+/// validateState of the static policies in pkg/kubelet/cm.
 package struct ResourceManagers: Sendable, Equatable {
   package static let configuration: String = Layout.kubeletConfig
 

@@ -3,12 +3,13 @@
 package import Spec
 import Values
 
-/// The rights of kube-proxy and of the pod network's daemons, which authenticate as their node.
+/// The permissions of kube-proxy and of the pod network's daemons, which authenticate as their
+/// node.
 ///
-/// So NodeRestriction limits their writes to that node. Bindings name each node instead of the group
-/// `system:nodes`, because a certificate stays valid when its host leaves.
+/// So NodeRestriction limits their writes to that node. Bindings name each node instead of the
+/// group `system:nodes`, because a certificate stays valid when its host leaves.
 package enum WorkerRights {
-  /// The bindings that a cluster can have; each has the first.
+  /// The bindings that a cluster can have; every cluster has the first.
   package static let bindingNames: [String] = ([KubeProxy.name] + daemons).map(bindingName)
 
   /// The daemons that have a role of Kubewright.
@@ -18,7 +19,8 @@ package enum WorkerRights {
 
   private static func bindingName(_ service: String) -> String { "kubewright:workers:\(service)" }
 
-  /// Returns the bindings for the workers of the spec, and for the nodes `keeping` their rights.
+  /// Returns the bindings for the workers of the spec, and for the nodes `keeping` their
+  /// permissions.
   package static func bindings(_ cluster: ClusterSpec, keeping: [String] = []) -> [ClusterObject] {
     let nodes: [String] = Set(cluster.hosts(with: .worker).map(\.name) + keeping).sorted()
     let subjects: [JSONValue] = nodes.map { RBACObject.subject("User", user(of: $0)) }

@@ -38,14 +38,14 @@ package enum CRIO: Component {
     )
     return (directories + CRIOPackages.selinuxPolicy(context) + skopeo + delivered.archives)
       .staged(.prepare)
-      // Another minor may come no earlier than that of the kubelet, also by an update that somebody
-      // else starts.
+      // CRI-O must not move to another minor before the kubelet does, even in an update started
+      // outside Kubewright.
       + (repository + packages + CRIOFiles.absences + files + registries.resources
       + pins.map(Resource.file) + delivered.images + [service]).staged(.workers)
   }
 
   /// Created before the packages, which would create them too: `reset` keeps directories that
-  /// existed before us.
+  /// existed before Kubewright ran.
   private static let directories: [Resource] = [
     .directory(
       Directory(path: store, ownsContents: true, reason: "Images and containers' layers.")

@@ -152,7 +152,7 @@ struct CRIOKeys {
   }
 
   /// Sets the key if the minor has it.
-  /// - Returns: whether it has.
+  /// - Returns: whether the minor has the key.
   @discardableResult
   mutating func setIfKnown(
     _ key: String,

@@ -44,8 +44,7 @@ struct CRIOHandlers {
 
   // MARK: The default runtime
 
-  /// Packages of minors with drop-ins configure the runtime that they install, so their choice
-  /// stays.
+  /// Packages of CRI-O minors with drop-ins configure their own default runtime, which is kept.
   private func usualRuntime(_ keys: inout CRIOKeys) throws {
     let isHosts = context.crio.source == .host
     if Catalog.standard.has(.crioDropIns, at: minor), !isHosts { return }

@@ -160,9 +160,9 @@ package enum CRIOPackages {
     }
   }
 
-  /// Returns the project's repository, and who signs it.
+  /// Returns the CRI-O project's repository and its signer.
   ///
-  /// Hosts keep its previous repository as long as the spec has the key of that.
+  /// Hosts keep the project's previous repository as long as the spec has that repository's key.
   private static func projectRepository(
     for keys: String?,
     at minor: Minor
@@ -206,8 +206,8 @@ package enum CRIOPackages {
     ]
   }
 
-  /// Returns when the key expires with which apt checks the repository of a host that should have
-  /// `desired`; nil: never.
+  /// Returns the expiry of the key that apt uses to verify the repository in `desired`; nil if it
+  /// never expires.
   package static func aptKeyExpiry(in desired: [StagedResource]) -> Timestamp? {
     for item in desired {
       if case .file(let file) = item.resource, file.path == debKey {
@@ -245,8 +245,8 @@ package enum CRIOPackages {
     return [.file(File(path: path, text: key, reason: "The key that signs CRI-O's packages."))]
   }
 
-  /// What the others do without being told: look for new packages, and check each package's
-  /// signature but not that of the list.
+  /// Makes zypper behave like the other package managers: refresh automatically, and verify the
+  /// signatures of packages but not of the index.
   private static let zypperSettings = "autorefresh=1\nrepo_gpgcheck=0\npkg_gpgcheck=1\n"
 
   /// Returns the repository file, in which yum replaces `$basearch`.

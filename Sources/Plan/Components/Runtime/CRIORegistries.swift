@@ -19,7 +19,7 @@ struct CRIORegistries {
     hasDropIn = Catalog.standard.has(.crioRegistriesDropIns, at: context.crioMinor)
   }
 
-  /// Whether CRI-O needs logins that the kubelet does not pass to it.
+  /// Whether CRI-O needs credentials that the kubelet does not pass to it.
   var hasMirrorLogins: Bool {
     context.cluster.registries.contains { registry in
       registry.mirrors.contains { context.login(to: $0.registry) != nil }

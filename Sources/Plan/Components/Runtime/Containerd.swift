@@ -91,7 +91,7 @@ package enum Containerd: Component {
   }
 
   /// Created before the package, which would create them too: `reset` keeps directories that
-  /// existed before us.
+  /// existed before Kubewright ran.
   private static let directories: [Resource] = [
     .directory(
       Directory(

@@ -18,7 +18,7 @@ enum ContainerdHandlers {
   private static func table(_ program: HandlerProgram, _ context: HostContext) -> String {
     let handler = program.handler
     let name = "[plugins.\"io.containerd.grpc.v1.cri\".containerd.runtimes.\(handler.name)"
-    // Kata's program is a shim under any name.
+    // Kata's binary is a shim under any name.
     let isShim = program.shim != nil || handler.type == .kata
     let type = isShim ? shimType(program, context) : "io.containerd.runc.v2"
     var lines = ["", "      \(name)]"]

@@ -76,7 +76,7 @@ enum ContainerdRegistries {
     }
     setAuthority(of: mirror.registry, in: table, &text, context)
     guard let login else { return }
-    // The kubelet passes the login of the registry, not that of the mirror.
+    // The kubelet passes the registry's credentials, not the mirror's.
     text.set(
       "Authorization",
       in: "\(table).header",

@@ -30,9 +30,9 @@ package enum HandlerArchive: String, Sendable, CaseIterable {
     return allCases.filter(used.contains)
   }
 
-  /// Returns nil if the handler's program comes from elsewhere.
+  /// Returns nil if the handler's binary comes from elsewhere.
   init?(_ handler: HandlerSpec, on host: HostSpec, in cluster: ClusterSpec, facts: HostFacts?) {
-    // The packages of one handler serve all of its type.
+    // The packages of one handler serve all handlers of the same type.
     guard handler.runtime == nil,
       host.runtime.handlers.allSatisfy({ $0.type != handler.type || $0.packages.isEmpty })
     else { return nil }
@@ -64,7 +64,7 @@ package enum HandlerArchive: String, Sendable, CaseIterable {
   /// The path of its shim on hosts.
   var shim: String { "\(layout.folder)/\(layout.programs[0])" }
 
-  /// The first program is the shim; the configuration files of Kata expect its directory.
+  /// The first binary is the shim; the configuration files of Kata expect its directory.
   private var layout: (folder: String, top: String, programs: [String]) {
     switch self {
     case .kata: ("/opt/kata", "opt/kata", ["runtime-rs/bin/containerd-shim-kata-v2"])
@@ -76,7 +76,7 @@ package enum HandlerArchive: String, Sendable, CaseIterable {
   /// The archive stays there, so that `up` can repair the directory.
   private static let store = "/var/lib/kubewright/archives"
 
-  /// Returns the archive, its directory, and what its programs need.
+  /// Returns the archive, its directory, and the dependencies of its binaries.
   /// - Throws: `Failure` (`artifact`) if the store does not have it.
   func resources(_ context: HostContext) throws -> [Resource] {
     let file = try context.binary(

@@ -4,10 +4,10 @@ import Catalog
 import Facts
 import Spec
 
-/// The program that a host's runtime calls for a handler.
+/// The binary that a host's runtime calls for a handler.
 struct HandlerProgram {
   let handler: HandlerSpec
-  /// The archive that has it; nil if the user provides it.
+  /// The archive that contains the binary; nil if the user provides the binary.
   let archive: HandlerArchive?
   /// An absolute path, or a name that containerd finds in PATH.
   let path: String
@@ -18,7 +18,7 @@ struct HandlerProgram {
     path = handler.runtime ?? archive?.shim ?? Self.packaged(handler, context)
   }
 
-  /// Returns the program of the type's packages.
+  /// Returns the binary that the packages of the handler's type install.
   ///
   /// Source: kata-containers docs/how-to/how-to-use-k8s-with-crio-and-kata.md; the how-to of Kata
   /// 1; gvisor debian/BUILD.
@@ -36,7 +36,7 @@ struct HandlerProgram {
       case .kata: hasShims ? "containerd-shim-kata-v2" : "kata-runtime"
       case .gvisor: "containerd-shim-runsc-v1"
       case .clearContainers: "cc-runtime"
-      // The rules of the spec require its path.
+      // Spec validation requires a path for a custom handler.
       case .custom: handler.name
       }
     return isCRIO ? "/usr/bin/\(name)" : name
@@ -45,7 +45,7 @@ struct HandlerProgram {
   /// nil for an OCI runtime.
   var shim: ShimName? { ShimName(path: path) }
 
-  /// Whether services find it by its name.
+  /// Whether services find the binary by its name.
   var isInPATH: Bool {
     guard let slash = path.lastIndex(of: "/") else { return true }
     return ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin"].contains(path[..<slash])

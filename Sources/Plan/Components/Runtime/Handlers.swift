@@ -5,7 +5,7 @@ import Resources
 import Spec
 import Values
 
-/// The programs and configuration files of handlers.
+/// The binaries and configuration files of handlers.
 package enum Handlers: Component {
   /// Returns the label of hosts with a handler, which its RuntimeClass selects.
   static func label(_ name: String) -> String { "handler.kubewright.io/\(name)" }
@@ -18,7 +18,7 @@ package enum Handlers: Component {
     let hasKata = context.handlerPrograms.contains {
       $0.handler.type == .kata || $0.shim?.name == "kata"
     }
-    // Its shim uses containerd's directory with any runtime.
+    // gVisor's shim uses containerd's directory with any runtime.
     let hasGVisor =
       context.host.runtime.engine == .crio && context.handlerPrograms.contains(where: \.isGVisor)
     return (hasKata ? ["/run/kata-containers"] : []) + (hasGVisor ? ["/run/containerd/runsc"] : [])
@@ -54,7 +54,7 @@ package enum Handlers: Component {
     }
   }
 
-  /// Returns the programs that the user provides, each once.
+  /// Returns the binaries that the user provides, each once.
   private static func required(_ context: HostContext) -> [Resource] {
     let runtime = context.host.runtime
     var seen: Set<String> = []

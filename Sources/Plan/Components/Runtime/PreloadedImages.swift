@@ -11,7 +11,7 @@ struct PreloadedImages: Component {
   /// Empty if there are no archives.
   let archives: [Resource]
   let images: [Resource]
-  /// Those that come before the kubelet, whose first pods may need them.
+  /// The images that are loaded before the kubelet starts, because its first pods may need them.
   let first: [Resource]
 
   static func resources(_ context: HostContext) throws -> [StagedResource] {
@@ -22,7 +22,7 @@ struct PreloadedImages: Component {
 
   private struct Archive {
     var file: String
-    /// At least one.
+    /// The image references; there is at least one.
     var references: [String]
     var isOCILayout: Bool? = false
     var reason: String
@@ -119,7 +119,7 @@ extension HostContext {
 
   /// The minor's pause image, unless the sources have only that of another minor.
   ///
-  /// They all do the same, and a node that cannot pull its pause image starts no pod.
+  /// All pause images are equivalent, and a node that cannot pull its pause image starts no pod.
   var pauseImage: String {
     let usual: String = Catalog.standard.fact(.pauseImage, at: minor)
     let supplied: Set<String> = Set(binaries.values.flatMap(\.images).map(\.description))
@@ -135,7 +135,8 @@ package enum ShellImage {
   package static let delivered = "kubewright.local/busybox:1"
   /// The image that nodes pull otherwise.
   package static let published = Catalog.standard.fact(.testImage, at: minor)
-  /// The image that earlier versions of Kubewright named, which old bundles and directories have.
+  /// The image that earlier versions of Kubewright named, which old bundles and directories still
+  /// contain.
   package static let former = Catalog.standard.former(.testImage, at: minor)
 
   private static let minor = Catalog.standard.newest.minor

@@ -11,7 +11,7 @@ package import Spec
 package enum ProjectContainerd {
   package static let programs = ["containerd", "containerd-shim-runc-v2", "runc", "ctr"]
 
-  /// SELinux lets systemd start programs in directories with the name `bin`.
+  /// SELinux lets systemd start binaries in directories with the name `bin`.
   static let folder = "/usr/local/kubewright/bin"
 
   package static let daemon = ResourceID(kind: Binary.kind, name: "\(folder)/containerd")
@@ -21,7 +21,7 @@ package enum ProjectContainerd {
       && host.runtime.containerd.source == .project
   }
 
-  /// Returns the programs, and a unit that takes the place of the package's.
+  /// Returns the binaries, and a unit that replaces the packaged unit.
   static func resources(_ context: HostContext) throws -> [Resource] {
     guard isUsed(on: context.host) else { return [] }
     let oomScore: Int? =

@@ -54,7 +54,7 @@ extension HostContext {
     "\(folder)/\(registry)/ca.crt"
   }
 
-  /// Returns `USER:PASSWORD` in base64; nil if the registry has no login.
+  /// Returns `USER:PASSWORD` in base64; nil if the registry has no credentials.
   func login(to registry: String) -> String? {
     guard let login = cluster.registry(named: registry)?.login,
       let password = registryFiles.passwords[registry]
@@ -62,7 +62,7 @@ extension HostContext {
     return Data("\(login.username):".utf8 + password.reveal()).base64EncodedString()
   }
 
-  /// The logins of all registries; empty if there are none.
+  /// The credentials of all registries; empty if there are none.
   ///
   /// The kubelet passes them to every runtime with each pull.
   ///

@@ -12,7 +12,7 @@ import Foundation
 struct RepositoryKey: Sendable, Equatable {
   /// In ASCII armour, as in the spec.
   var text: String
-  /// Who signs with it, such as `isv:cri-o OBS Project <isv:cri-o@build.opensuse.org>`.
+  /// The key's owners, such as `isv:cri-o OBS Project <isv:cri-o@build.opensuse.org>`.
   private(set) var owners: [String] = []
   /// nil: never, or unknown.
   private(set) var expires: Timestamp?

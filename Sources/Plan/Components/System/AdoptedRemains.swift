@@ -4,10 +4,10 @@ import Facts
 import Resources
 import Values
 
-/// What is left on a host that `kubewright adopt` took over.
+/// The leftovers on a host that `kubewright adopt` took over.
 enum AdoptedRemains {
-  /// Returns the static pod that ends before the service of its program starts; none on other
-  /// hosts.
+  /// Returns the static pod that must stop before the component's service starts; none on hosts
+  /// that were not adopted.
   static func pod(of program: String, _ context: HostContext) -> [Resource] {
     guard context.facts.staticPods?.contains(program) == true else { return [] }
     return [

@@ -3,7 +3,8 @@
 package import Spec
 
 extension ClusterSpec {
-  /// Returns what a remedy must add if it offers to reset `host`; empty if others have etcd's data.
+  /// Returns the warning for a remedy that suggests resetting `host`; empty if other hosts have
+  /// etcd's data.
   package func caution(beforeResetOf host: String) -> String {
     guard hosts(with: .etcd).map(\.name) == [host] else { return "" }
     return "; a reset deletes the cluster's only data and its snapshots, so give another host the "

@@ -9,7 +9,7 @@ package struct FileReaders {
   /// The paths in each file, by the file's usual path.
   private var named: [String: Set<String>] = [:]
 
-  /// `former` has what the files held before this run, which then counts too.
+  /// `former` has the contents of the files before this run, which are searched too.
   package init(_ resources: [Resource], former: [ResourceID: Observation] = [:]) {
     for case .file(let file) in resources where !file.isCredential {
       named[Self.usualPath(of: file.id)] =
@@ -17,7 +17,7 @@ package struct FileReaders {
     }
   }
 
-  /// Returns those of `files` that the unit reads, also because one of them names another.
+  /// Returns the `files` that the unit reads, including files that one of them refers to.
   package func files(among files: [ResourceID], readBy unit: Unit) -> [ResourceID] {
     let own = unit.name.hasSuffix(".service") ? unit.restartsFor.map(Self.usualPath) : []
     var paths = Set(own.flatMap { named[$0] ?? [] } + own.map(Self.folder))
@@ -32,7 +32,7 @@ package struct FileReaders {
     return found
   }
 
-  /// A directory stands for its files only if it is one of drop-ins, such as `conf.d`.
+  /// A directory path covers its files only if it is a drop-in directory, such as `conf.d`.
   private static func has(_ paths: Set<String>, _ file: ResourceID) -> Bool {
     let path = usualPath(of: file)
     let folder = folder(of: path)
@@ -52,7 +52,7 @@ package struct FileReaders {
 
   /// Returns the absolute paths outside of comments.
   ///
-  /// Scripts name many that they do not read.
+  /// Scripts name many paths that they do not read.
   private static func paths(in text: [UInt8]) -> Set<String> {
     guard !text.starts(with: "#!".utf8) else { return [] }
     let separators = Set(" \t\r=,\"'[]{}".utf8)

@@ -6,12 +6,12 @@ import Resources
 import Spec
 import Values
 
-/// Packages with the programs that Kubernetes, the container runtime or our own scripts call on a
+/// Packages with the commands that Kubernetes, the container runtime or our own scripts call on a
 /// host.
 ///
 /// Not included are util-linux and kmod, which every host has; ebtables and tc, which only kubenet
 /// calls; ethtool, which no kubelet calls (pkg/kubelet/dockershim/network of 1.11 and 1.23); and
-/// mount.nfs and similar programs, which only pods with such volumes need.
+/// mount.nfs and similar helpers, which only pods with such volumes need.
 enum HostPackages {
   private struct Program {
     var name: String
@@ -58,7 +58,8 @@ enum HostPackages {
     if Catalog.standard.has(.conntrackProgram, at: context.minor) {
       add("conntrack", "kube-proxy calls `conntrack`.")
     }
-    // Debian's installer leaves it out of small systems; other distributions always have it.
+    // Debian's installer leaves this package out of small systems; other distributions always have
+    // it.
     if context.packageManager == .apt {
       add("ca-certificates", "The container runtime checks registries with its CAs.")
     }
@@ -88,7 +89,7 @@ enum HostPackages {
 }
 
 extension PackageManager {
-  /// Returns the package that contains a program, by its name in the manager's distributions.
+  /// Returns the package that contains a command, by its name in the manager's distributions.
   ///
   /// If there is no package `iptables`, iptables-nft provides the name (Fedora 34, RHEL 9, Amazon
   /// Linux 2023).

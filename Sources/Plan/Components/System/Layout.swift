@@ -25,7 +25,7 @@ enum Layout {
   static let proxyKubeconfig = "/etc/kubernetes/proxy.conf"
   static let kubelet = "/var/lib/kubelet"
   static let kubeletConfig = "/var/lib/kubelet/config.yaml"
-  /// The probe reads it.
+  /// The file that records the cgroup driver for the probe.
   static let cgroupDriver = "/etc/kubernetes/cgroup-driver"
   static let kubeletPKI = "/var/lib/kubelet/pki"
   static let proxy = "/var/lib/kube-proxy"
@@ -42,7 +42,7 @@ enum Layout {
   static let crioAuthorities = "/etc/containers/certs.d"
   static let crioRegistries = "/etc/containers/registries.conf.d/60-kubewright-registries.conf"
   static let dockerAuthorities = "/etc/docker/certs.d"
-  /// Registry logins in Docker's format, where every kubelet looks for them.
+  /// Registry credentials in Docker's format, where every kubelet looks for them.
   static let registryLogins = "/var/lib/kubelet/config.json"
   static let dockershim = "/var/lib/dockershim"
   static let criDockerSocket = "unix:///run/cri-dockerd.sock"

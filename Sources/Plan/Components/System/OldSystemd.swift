@@ -17,7 +17,7 @@ enum OldSystemd {
 
   /// Makes timers count from the end of a run instead of its start.
   ///
-  /// The old systemd ends a timer for good if one run takes longer than the interval.
+  /// The old systemd stops a timer permanently if one run takes longer than the interval.
   ///
   /// Source: systemd v197 and v201, timer_enter_waiting in src/core/timer.c.
   static func adaptingTimers(in wanted: [StagedResource], _ context: HostContext)

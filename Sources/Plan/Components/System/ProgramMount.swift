@@ -5,10 +5,10 @@ import Resources
 
 /// A writable /usr/local on hosts whose /usr is read-only, such as those with Flatcar.
 ///
-/// Programs have the same paths there as on all other hosts, and updates of the system leave them
+/// Binaries have the same paths there as on all other hosts, and updates of the system leave them
 /// alone.
 enum ProgramMount {
-  /// What the host sees at /usr/local.
+  /// The directory that is mounted at /usr/local.
   private static let folder = Probe.mountedPrograms
   private static let unit = "usr-local.mount"
 

@@ -3,7 +3,7 @@
 package import Resources
 import Values
 
-/// A directory whose contents no run can make again, so that its removal is a loss.
+/// A directory whose contents no run can recreate, so removing it loses data.
 ///
 /// Its path identifies it, because that is all that the manifests of every version have.
 package enum ProtectedData: Sendable, CaseIterable {
@@ -12,7 +12,7 @@ package enum ProtectedData: Sendable, CaseIterable {
   case auditLogs
   case pods
 
-  /// Returns the directory whose data goes with a manifest's entry; nil if no data does.
+  /// Returns the directory whose data is deleted with a manifest entry; nil if there is none.
   package init?(deletedWith entry: ManifestEntry) {
     let id: ResourceID = entry.id.atUsualPath
     guard let folder = Self.allCases.first(where: { $0.resource.id == id }),

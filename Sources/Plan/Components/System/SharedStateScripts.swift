@@ -34,16 +34,16 @@ package enum SharedStateScripts {
     library + "commit_shared \(former) \(version) \(Shell.quote(upload))\n"
   }
 
-  /// Keeps the cluster for one operator as long as the script runs.
+  /// Locks the cluster for one operator while the script runs.
   ///
-  /// It prints `held TICKET VERSION` every second, and takes over a lock that has the `former` ticket.
-  /// If another operator has the cluster, it prints that one's name and ends with
+  /// It prints `held TICKET VERSION` every second, and takes over a lock that has the `former`
+  /// ticket. If another operator holds the lock, it prints that operator's name and exits with
   /// `HostScript.busyExitCode`.
   package static func hold(for person: String, after former: String = "") -> String {
     library + HostScript.lockFunctions + "\nstop() { echo \"$1\" >&2; exit 1; }\n"
       + Shell.command(["hold_cluster", person, former]) + "\n"
   }
 
-  /// Prints the version, and in a second line the operator who has the cluster now.
+  /// Prints the version, and in a second line the operator who holds the lock.
   package static let activity: String = version + HostScript.lockFunctions + "\nlock_holder\n"
 }

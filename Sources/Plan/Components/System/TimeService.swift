@@ -15,8 +15,8 @@ package enum TimeService: Component {
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
     guard !context.isEOS, let unit = unit(context) else { return [] }
     let service = Resource.unit(Unit(name: unit, reason: reason))
-    // It is part of the desired state even if the host already has it; otherwise the next run would
-    // remove what the first one installed.
+    // The service is part of the desired state even if the host already has it; otherwise the next
+    // run would remove what the first run installed.
     return (packages(for: unit, context) + [service]).staged(.prepare)
   }
 

@@ -6,7 +6,7 @@ import Values
 /// The contents of the files that a spec names for its hosts (`ClusterSpec.namedFiles`).
 package struct UserFiles: Sendable, Equatable {
   private var contents: [String: Sensitive]
-  /// The clear text of those that are encrypted.
+  /// The clear text of the encrypted files.
   private var decrypted: [String: Sensitive]
 
   /// `contents` are by the paths in the spec.

@@ -12,7 +12,7 @@ struct UserPreparation {
   private let context: HostContext
   private var wanted: [StagedResource]
 
-  /// Drop-ins have this text, so it must not tell where in the spec a value stands.
+  /// Drop-ins have this text, so it must not depend on a value's position in the spec.
   private static let reason = "The spec asks for it."
 
   /// - Throws: `Failure` (`invalidInput`) if the spec conflicts with a component.
@@ -99,9 +99,10 @@ struct UserPreparation {
     }
   }
 
-  /// Whether the stamp covers a file: a drop-in of the unit, or the value of one of its flags.
+  /// Whether the configuration hash covers a file: a drop-in of the unit, or the value of one of
+  /// its flags.
   ///
-  /// Hosts store stamps, so another rule would restart their services.
+  /// Hosts store these hashes, so another rule would restart their services.
   private func stamps(_ unit: Unit, _ path: String) -> Bool {
     let unitFile = "\(UnitFile.directory)/\(unit.name)"
     if path.hasPrefix(unitFile + ".d/") { return true }

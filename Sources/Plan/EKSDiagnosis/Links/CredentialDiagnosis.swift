@@ -26,7 +26,7 @@ struct CredentialDiagnosis: LinkDiagnosis {
       )
     case .eks, .other: break
     }
-    // The kubelet compares it with the host's clock.
+    // The kubelet compares the token's expiry with the host's clock.
     guard let end = run.expiration, let now = evidence.clock, end.seconds <= now,
       !evidence.isAuthenticated
     else { return nil }

@@ -2,9 +2,9 @@
 
 package import Values
 
-/// What the API says about itself and the add-ons.
+/// The state of the API and the add-ons, as the API reports it.
 package struct APIEvidence: Sendable {
-  /// When the leader of each program last renewed its lease, in seconds since 1970.
+  /// When the leader of each component last renewed its lease, in seconds since 1970.
   package var leases: [String: Int] = [:]
   package var deadWebhooks: [Webhook] = []
   package var deadExtensions: [Extension] = []
@@ -38,7 +38,7 @@ package struct APIEvidence: Sendable {
     package let namespace: String
     package let service: String
     let resources: [String]
-    /// Whether it is for kinds of Kubernetes itself, and not only for one application.
+    /// Whether the webhook applies to built-in Kubernetes kinds, not only to one application.
     let blocksWorkloads: Bool
 
     package static func all(in object: JSONValue, kind: String) -> [Self] {
@@ -89,7 +89,7 @@ package struct APIEvidence: Sendable {
     let name: String
     let messages: [String]
 
-    /// Returns nil unless it has waited for finalizers for a minute.
+    /// Returns nil unless the object has waited for finalizers for a minute.
     package init?(_ object: JSONValue, at now: Timestamp) {
       let conditions = object.conditions(with: "True")
       guard
@@ -105,7 +105,7 @@ package struct APIEvidence: Sendable {
 
   package struct Addon: Sendable {
     package let name: String
-    /// Whether `up` applies it.
+    /// Whether `up` applies the add-on.
     package var isOurs: Bool = true
     /// Whether its priority class says that the cluster needs it.
     let isCritical: Bool

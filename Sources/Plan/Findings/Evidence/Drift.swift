@@ -2,7 +2,7 @@
 
 import Values
 
-/// What the first script finds changed on a host, without reading any file's contents.
+/// The changes that the first script detects on a host without reading file contents.
 struct Drift: Sendable {
   /// The installed files that no longer exist.
   private(set) var goneFiles: [String] = []
@@ -10,7 +10,7 @@ struct Drift: Sendable {
   private(set) var stoppedUnits: [String] = []
   /// The settings that were written after a service had started, by unit.
   private(set) var editedInputs: [String: [String]] = [:]
-  /// The programs that were replaced after a service had started, by unit.
+  /// The binaries that were replaced after a service had started, by unit.
   private(set) var replacedPrograms: [String: String] = [:]
   /// The name servers with which the DNS pods on the host have started.
   private(set) var dnsUpstreams: [IPAddress] = []

@@ -3,7 +3,7 @@
 package import Spec
 package import Values
 
-/// What the hosts, etcd and the API say about a cluster at one time.
+/// The state of a cluster at one time, as reported by the hosts, etcd and the API.
 package struct Evidence: Sendable {
   package let cluster: ClusterSpec
   /// In the order of the spec.
@@ -14,16 +14,16 @@ package struct Evidence: Sendable {
   package var tokenKeys: [Digest] = []
   /// Why this machine has no state directory.
   package var missingState: Failure?
-  /// Why the servers reject this machine's keys.
+  /// Why the servers reject this machine's credentials.
   package var outdatedKeys: Failure?
   /// In the order in which they should be finished.
   package var unfinished: [UnfinishedOperation] = []
-  /// What the final comparison of a run has found, and what is still so.
+  /// The problems from a run's final comparison that still exist.
   package var leftovers: [Failure] = []
   package var activity: Activity = .idle
   /// The hosts on which the last `up` has failed; nil stands for the cluster as a whole.
   package var unrepaired: Set<String?> = []
-  /// Made only if nothing else is broken.
+  /// Traffic probes, which run only if nothing else is broken.
   package var trials: [TrafficProbe] = []
   /// The checks of `verify` that failed last.
   package var failedChecks: FailedChecks?
@@ -31,7 +31,7 @@ package struct Evidence: Sendable {
   package var planned: PlannedChanges?
   /// nil if it was not read.
   package var maintenance: MaintenanceEvidence?
-  /// What `status` could not check, each with the reason.
+  /// The checks that `status` could not run, each with the reason.
   package var unchecked: [String] = []
 
   package init(_ cluster: ClusterSpec, hosts: [HostEvidence]) {
@@ -70,14 +70,14 @@ package enum Answer<Value: Sendable>: Sendable {
   }
 }
 
-/// The first to expire of some certificates that are due, and that one remedy renews.
+/// The earliest expiry in a group of certificates that are due and that one remedy renews.
 package struct Expiry: Sendable {
   let name: String
   let daysLeft: Int
   let isLate: Bool
   let others: Int
   let remedy: String
-  /// Whether one has expired that this machine needs for etcd or the API.
+  /// Whether a certificate that this machine needs for etcd or the API has expired.
   package var locksOut = false
 
   package init(name: String, daysLeft: Int, isLate: Bool, others: Int, remedy: String) {

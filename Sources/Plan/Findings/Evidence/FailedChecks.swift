@@ -7,7 +7,7 @@ package struct FailedChecks: Sendable, Equatable, Codable {
   let count: Int
   /// The host that most of the failed checks involve.
   package let host: String?
-  /// How many of them involve `host`.
+  /// How many failed checks involve `host`.
   let involving: Int
   let examples: [String]
   let time: String

@@ -3,7 +3,7 @@
 import Facts
 import Values
 
-/// What the second script finds on a host where something is broken.
+/// The results of the second script, which runs on hosts where something is broken.
 package struct HostChanges: Sendable {
   private var edited: [String] = []
   private var dropIns: [String] = []
@@ -41,7 +41,7 @@ package struct HostChanges: Sendable {
     frozen.isEmpty ? nil : "kill -CONT " + frozen.map { String($0.id) }.joined(separator: " ")
   }
 
-  /// Returns lines of evidence; `known` are the units that others name.
+  /// Returns lines of evidence; `known` are the units that are reported elsewhere.
   func lines(without known: [String]) -> [String] {
     let lists: [(title: String, items: [String])] = [
       ("changed since the last `up`", edited + sysctls), ("drop-ins of others", dropIns),

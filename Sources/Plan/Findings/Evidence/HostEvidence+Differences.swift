@@ -29,7 +29,8 @@ extension HostEvidence {
       + lines.compactMap(\.self)
   }
 
-  /// All that may explain a broken part: the drift, routine changes, and what else fails there.
+  /// Everything that may explain a broken part: drift, routine changes, and other failures on the
+  /// host.
   var differences: [String] {
     let hasBooted: Bool = change("its boot", \.bootID) != nil
     let routine: [String?] = [

@@ -4,28 +4,28 @@ package import Facts
 package import Spec
 package import Values
 
-/// What is known about one host.
+/// The evidence collected about one host.
 package struct HostEvidence: Sendable {
   package let spec: HostSpec
   package var answer = Answer<HostSample>.unasked
   package var member = Answer<MemberEvidence>.unasked
-  /// Given if its API server is ready.
+  /// Has a value if the host's API server is ready.
   package var server = Answer<Void>.unasked
   package var node: NodeEvidence?
   /// Whether its kube-proxy has written no rules since it started.
   package var lacksServiceRules = false
   /// Whether its kubelet has renewed its lease since the login failed.
   package var renewsLease: Bool = false
-  /// Says which other etcd cluster its data is from.
+  /// Describes the other etcd cluster that the host's data belongs to.
   package var strayData: String?
-  /// Why it has not joined its EKS cluster.
+  /// Why the host has not joined its EKS cluster.
   package var joinFaults: [Failure] = []
   /// The last errors of those units whose logs a finding has asked for.
   package var logs: [String: [String]] = [:]
-  /// What the probe has found now, and at the last `up`.
+  /// The host's facts now and at the last `up`.
   package var facts: HostFacts?
   package var recordedFacts: HostFacts?
-  /// What the checks before `up` say about it.
+  /// The results of the preflight checks of `up` for this host.
   package var conflicts: [HostConflict] = []
   /// Read only if something is broken there.
   package var changes: HostChanges = HostChanges()
@@ -37,7 +37,7 @@ package struct HostEvidence: Sendable {
   package var fault: Failure? { if case .failed(let failure) = answer { failure } else { nil } }
   var etcd: Part { .service(program: "etcd", name) }
 
-  /// Returns nil if the host does not answer, or should not have this program.
+  /// Returns nil if the host does not answer, or should not have this component.
   package func runs(_ program: String) -> Bool? {
     sample?.units["\(program).service"].map { $0.state == "active" && $0.reply != .silent }
   }
@@ -46,13 +46,13 @@ package struct HostEvidence: Sendable {
   package var runsKubernetes: Bool { HostService.all().contains { runs($0.program) == true } }
 }
 
-/// The result of a check that `up` makes before it changes a host.
+/// The result of a preflight check that `up` runs before it changes a host.
 package struct HostConflict: Sendable {
   package enum Kind: Sendable {
     /// The host lacks an address of its node.
     case address
     case space
-    /// The host or its pods do not work with it.
+    /// The conflict breaks the host or its pods.
     case breaking
     case doubt
   }
@@ -63,7 +63,7 @@ package struct HostConflict: Sendable {
   package init(_ kind: Kind, _ failure: Failure) { (self.kind, self.failure) = (kind, failure) }
 }
 
-/// What a member of etcd says.
+/// The status that an etcd member reports.
 package struct MemberEvidence: Sendable {
   package var hasLeader = true
   /// Whether any member has raised the alarm NOSPACE.
@@ -77,11 +77,11 @@ package struct MemberEvidence: Sendable {
   var quota: Int
   /// The peer URLs of all members.
   package var peers: [String] = []
-  /// How often it has synced its log.
+  /// How often the member has synced its log.
   var syncs = 0
   var slowSyncs = 0
 
-  /// The quota in `metrics` is in force, which that of the spec may not be yet.
+  /// Prefers the quota in `metrics`, because the spec's quota may not be in effect yet.
   package init(metrics: [UInt8], quota: Int) {
     let lines = metrics.split(separator: 0x0A)
     func value(_ name: String) -> Int? {
@@ -100,7 +100,7 @@ package struct MemberEvidence: Sendable {
   package var isCrowded: Bool { usedPercent > 75 }
 }
 
-/// What the API says about a node.
+/// The status of a node in the API.
 package struct NodeEvidence: Sendable {
   package enum Cordon: Sendable {
     case byRun

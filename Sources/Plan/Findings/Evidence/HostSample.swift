@@ -10,13 +10,13 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// What one short script reads on a host.
+/// The state that one short script reads on a host.
 package struct HostSample: Sendable {
   enum Reply: String, Sendable {
     case ok, unknown, missing, refused, silent, failing, crashing
-    /// It has begun to start a moment ago, or waits for its turn.
+    /// The unit began starting a moment ago, or its start is queued.
     case starting
-    /// Its process runs, and has not reported for long that it is ready.
+    /// The process has been running for a long time without reporting that it is ready.
     case waiting
   }
 
@@ -39,7 +39,7 @@ package struct HostSample: Sendable {
   /// The network namespace of a pod.
   package struct Sandbox: Sendable {
     package let process: Int
-    /// nil if the host does not tell.
+    /// nil if the host does not report it.
     package let namespace: String?
     package let addresses: [IPAddress]
   }
@@ -78,7 +78,7 @@ package struct HostSample: Sendable {
   private var etcdFiles: Set<String> = []
 
   var hasEtcdData: Bool { etcdFiles.contains("data") }
-  /// Only founders have a mark, but any member with a snapshot had data once.
+  /// Only initial members have a marker file, but any member with a snapshot had data once.
   var hasLostEtcdData: Bool { !hasEtcdData && (etcdFiles.contains("founded") || snapshot != nil) }
 
   /// Reads the untrusted output of the script, which ran within this time by this machine's clock.
@@ -93,7 +93,7 @@ package struct HostSample: Sendable {
   }
 
   private mutating func read(_ key: String, _ words: [String]) {
-    // No arithmetic of a rule overflows with these.
+    // Clamps the numbers so that no rule's arithmetic overflows.
     let numbers = words.compactMap { Int($0) }.map { min(max(0, $0), 1 << 48) }
     switch (key, words.count) {
     case ("unit", 3):

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What `kubewright maintain` has reported.
+/// The status that `kubewright maintain` has reported.
 package struct MaintenanceEvidence: Sendable {
   /// nil if the service has never run.
   package var silentSeconds: Int64?
@@ -10,7 +10,7 @@ package struct MaintenanceEvidence: Sendable {
   package var halt: String?
   /// A sentence for each machine that is not admitted.
   package var refusals: [String] = []
-  /// A sentence for each member that waits for a person, by name.
+  /// A sentence for each member that waits for manual action, by name.
   package var held: [String: String] = [:]
 
   package init() {}

@@ -14,7 +14,7 @@ package struct StuckPod: Sendable {
   let owner: String
   let reason: String
   let message: String
-  /// Whether it asks nothing of its sandbox that one node could give and another refuse.
+  /// Whether the pod's sandbox needs nothing that only some nodes can provide.
   let isPlain: Bool
 
   var lacksSandbox: Bool { Self.sandboxReasons.contains(reason) }
@@ -42,7 +42,7 @@ package struct StuckPod: Sendable {
       && (spec?["containers"]?.array ?? []).allSatisfy(Self.isPlain)
   }
 
-  /// A runtime needs some MiB inside the pod's limit, and `100m` is a common slip for `100Mi`.
+  /// A runtime needs some MiB inside the pod's limit, and `100m` is a common typo for `100Mi`.
   private static func isPlain(_ container: JSONValue) -> Bool {
     let limit: String = container["resources"]?["limits"]?["memory"]?.string ?? "1G"
     let digits: Substring = limit.prefix(while: \.isNumber)
@@ -56,7 +56,7 @@ package struct StuckPod: Sendable {
 /// A pod of one of the cluster's own DaemonSets that is not ready.
 package struct SystemPod: Sendable {
   package enum State: Sendable {
-    /// It crashes, or lacks its image or its settings.
+    /// The pod crashes, or lacks its image or its settings.
     case failing
     case unready
     case creating
@@ -64,7 +64,7 @@ package struct SystemPod: Sendable {
 
   /// `NAMESPACE/NAME` of its DaemonSet.
   let workload: String
-  /// Whether it uses the host's network, and so works without the pod network.
+  /// Whether the pod uses the host's network, and so works without the pod network.
   let isAgent: Bool
   /// When its readiness last changed, in seconds since 1970.
   let since: Int

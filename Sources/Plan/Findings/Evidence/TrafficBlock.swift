@@ -14,7 +14,7 @@ struct TrafficBlock: Sendable, Equatable {
 
   /// Reads the untrusted lines of the script `network_state`, split into words.
   static func all(in lines: [[String]], of cluster: ClusterSpec, subnets: [CIDR]) -> [Self] {
-    // A command for root must not have other characters.
+    // A command that root will run must contain only these characters.
     let plain: [[String]] = lines.filter { words in
       words.allSatisfy {
         $0.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) || "./:,!_-".contains($0) }
@@ -25,7 +25,7 @@ struct TrafficBlock: Sendable, Equatable {
     }
     let nodes: [CIDR] = cluster.hosts.flatMap(\.nodeIPs.all).map { CIDR(only: $0) }
     let used: [CIDR] = nodes + cluster.network.podCIDRs.all + cluster.network.serviceCIDRs.all
-    // With another pod network, its own routes and rules would look like obstacles.
+    // With another pod network, its own routes and rules would look like traffic blocks.
     let routed: [CIDR] = cluster.manages(.podNetwork) ? subnets : []
     let diverted: [IPAddress] = rows("diverted").compactMap { $0.first.flatMap(IPAddress.init) }
       .filter { address in

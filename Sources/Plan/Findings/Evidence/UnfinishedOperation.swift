@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// An operation that has begun and has not come to its end, according to the state directory.
+/// An operation that started but did not finish, according to the state directory.
 package enum UnfinishedOperation: Sendable, Equatable {
   package enum RestoreProgress: Sendable {
     /// The cluster is stopped, and only a restore may start it.
@@ -17,7 +17,7 @@ package enum UnfinishedOperation: Sendable, Equatable {
   /// `booting` are those of the `pending` hosts that were told to reboot.
   case reboot(command: String, pending: [String], booting: [String])
   case up(upgradingTo: String?)
-  /// A run has found `host` worse than before its change.
+  /// A run found a regression on `host` after changing it.
   case stop(host: String, harms: [String])
 
   package var isRestore: Bool { if case .restore = self { true } else { false } }
@@ -47,12 +47,12 @@ package enum UnfinishedOperation: Sendable, Equatable {
   }
 }
 
-/// What the locks and the shared state say about other runs.
+/// The activity of other runs, according to the locks and the shared state.
 package enum Activity: Sendable, Equatable {
   case idle
   /// `by` is nil for a run with this state directory.
   case running(by: String?)
-  /// Another operator has stored a newer record, so that this machine's says nothing.
+  /// Another operator has stored a newer record, so this machine's record is outdated.
   case outdated
 
   var isRunning: Bool { if case .running = self { true } else { false } }

@@ -6,7 +6,7 @@ import Values
 enum UnitLog {
   /// Returns the errors of the last four runs.
   ///
-  /// A program with several threads may end with another error each time.
+  /// A multithreaded service may exit with a different error each time.
   static func recentErrors(in lines: [String]) -> [String] {
     lines.split { $0.hasPrefix("(exit)") }.suffix(4).flatMap(\.self)
   }

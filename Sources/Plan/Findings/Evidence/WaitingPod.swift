@@ -26,7 +26,7 @@ package struct WaitingPod: Sendable {
     }
   }
 
-  /// Returns nil for a pod that is young, or that may wait for something of its own.
+  /// Returns nil for a pod that is new, or that may be waiting for its own dependencies.
   package init?(_ pod: JSONValue, at now: Timestamp) {
     let (metadata, spec, status): (JSONValue?, JSONValue?, JSONValue?) = (
       pod["metadata"], pod["spec"], pod["status"]
@@ -36,7 +36,7 @@ package struct WaitingPod: Sendable {
     guard metadata?["deletionTimestamp"] == nil, Self.isOld(since, at: now) else { return nil }
     name = "\(metadata?["namespace"]?.string ?? "")/\(metadata?["name"]?.string ?? "")"
     guard let node = spec?["nodeName"]?.string else {
-      // A scheduler that has tried, and a scheduling gate, leave this condition.
+      // A scheduling attempt or a scheduling gate sets this condition.
       guard scheduled == nil, spec?["schedulerName"] == "default-scheduler",
         spec?["resourceClaims"] == nil
       else { return nil }

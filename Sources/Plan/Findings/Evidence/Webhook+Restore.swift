@@ -3,7 +3,7 @@
 package import Values
 
 extension [APIEvidence.Webhook] {
-  /// What a restore and new kubelets write before any pod can start.
+  /// The resources that a restore and new kubelets write before any pod can start.
   private static let written: Set<String> = [
     "*", "nodes", "leases", "csinodes", "clusterroles", "clusterrolebindings", "roles",
     "rolebindings", "configmaps", "deployments",

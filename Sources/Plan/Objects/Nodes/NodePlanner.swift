@@ -41,7 +41,7 @@ package struct NodePlanner: Sendable {
 
   package var isEmpty: Bool { cluster.hosts.isEmpty }
 
-  /// The hosts of the spec that are no workers.
+  /// The hosts of the spec that are not workers.
   package var former: [String] {
     cluster.hosts.filter { !$0.roles.contains(.worker) }.map(\.name)
   }

@@ -7,7 +7,7 @@ import Resources
 package import Spec
 import Values
 
-/// What charts add to the removal of objects: hand-overs, delete hooks, and their records.
+/// The chart-specific parts of object removal: hand-overs, delete hooks, and their records.
 package struct ChartRemoval: Sendable {
   /// The hooks of one event of a release that has left the spec.
   package struct Hooks: Sendable {
@@ -20,7 +20,8 @@ package struct ChartRemoval: Sendable {
 
   /// The removals of objects and of stored hooks, in their order.
   private(set) var removals: [ObjectRemoval] = []
-  /// They come last, so that the next run finds a release whose removal was interrupted.
+  /// The records are removed last, so that the next run finds a release whose removal was
+  /// interrupted.
   private(set) var records: [ObjectRemoval] = []
   package private(set) var due: [Hooks] = []
   /// The lines that store the delete hooks of the spec's charts.
@@ -109,10 +110,11 @@ package struct ChartRemoval: Sendable {
       handover.namedSuccessor(of: chart.release)
       ?? APIObject(secret, reason: "").successor(helmRevisedAt: revised)
     var removal = Self.dropping(chart)
-    // The hooks would uninstall an application that goes on under another name or another tool.
+    // The hooks would uninstall an application that keeps running under another name or another
+    // tool.
     guard stored.objects.isDisjoint(with: inUse), tool == nil else {
       removal.change.note = "they do not run, because objects of the chart stay in use"
-      // After the hand-over, no later run could tell that.
+      // After the hand-over, no later run could detect that.
       return removals.insert(removal, at: 0)
     }
     let events: [DeleteHooks.Event] = deletesObjects(of: chart) ? [.before, .after] : [.after]
@@ -139,7 +141,7 @@ package struct ChartRemoval: Sendable {
       summary: "\(verb) the delete hooks of \(chart.title)",
       reason: "A chart that has left the spec cannot be rendered, so the cluster stores its hooks."
     )
-    // There is nothing to review until a plan runs them.
+    // There is nothing to review until a plan runs the hooks.
     (change.identity, change.parts) = (change.name, [])
     return change
   }

@@ -6,7 +6,8 @@ import Releases
 package import Spec
 import Values
 
-/// Finds the objects that stay although the spec no longer has them, because another tool has them.
+/// Finds the objects that stay although the spec no longer has them, because another tool manages
+/// them.
 package struct Handover: Sendable {
   /// The entries of the spec that name another tool.
   let handedOver: [ChartSpec]
@@ -26,7 +27,8 @@ package struct Handover: Sendable {
 
   /// Returns the removals with a hand-over in the place of each deletion of another tool's object.
   ///
-  /// A release passes as a whole, because tools do not write the objects that need no change.
+  /// A release is handed over as a whole, because tools do not write the objects that need no
+  /// change.
   func sparing(_ orphans: Orphans) -> [ObjectRemoval] {
     var removals = orphans.removals
     var proofs: Set<Int> = []
@@ -50,7 +52,8 @@ package struct Handover: Sendable {
         if shown == tool { proofs.insert(index) }
       }
     }
-    // The objects that show the tool go last, so that an interrupted run still finds one.
+    // The objects that identify the tool are handed over last, so that an interrupted run still
+    // finds one.
     let order = removals.indices.filter { !proofs.contains($0) } + proofs.sorted()
     return order.map { removals[$0] }
   }

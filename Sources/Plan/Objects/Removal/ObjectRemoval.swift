@@ -15,7 +15,7 @@ package struct ObjectRemoval: Sendable {
   package var patch: JSONValue?
   /// The object as the cluster has it, if it is a member of the ApplySet.
   var live: APIObject?
-  /// The tool for which the object stays.
+  /// The tool that takes over the object.
   var successor: ChartSpec.Manager?
   /// Applying it withdraws Kubewright's fields; `patch` is for an object that needs them.
   package var withdrawal: APIObject?
@@ -84,7 +84,7 @@ extension ObjectRemoval {
     }
   }
 
-  /// What its finalizers may delete with it; no plan can know more.
+  /// The data that the object's finalizers may delete; a plan cannot be more precise.
   var finalizerLosses: [Loss] {
     let names: [String] = (live?.content["metadata"]?["finalizers"]?.array ?? []).compactMap(
       \.string
@@ -98,7 +98,7 @@ extension ObjectRemoval {
   private mutating func withdraw(from live: APIObject) {
     keep()
     change.reason = "It existed before the spec named it."
-    // Nothing tells which fields of a merged object were there before.
+    // It is unknown which fields of a merged object were there before.
     guard !LastApplied.isAnnotated(in: live.content),
       !FieldOwners(of: live.content).managers.isEmpty
     else { return }

@@ -4,10 +4,10 @@ import Manifests
 package import Releases
 package import Values
 
-/// What the cluster holds of the objects and charts that have left the spec.
+/// The live remains of objects and charts that were removed from the spec.
 package struct Orphans: Sendable {
   package var removals: [ObjectRemoval] = []
-  /// These kinds may have further ones.
+  /// The unreadable kinds, which may have more orphans.
   package var unreadable: [UnreadableKind] = []
   /// When Helm last installed or upgraded each release of `removals`, or tried to.
   package var revisions: [String: String] = [:]

@@ -64,7 +64,7 @@ package enum PublishedAuthorities {
 
   /// Returns the CAs that the state directory lacks, for the fields that have some.
   private static func others(in object: JSONValue, _ pki: PKIBundle) -> [String: [String]] {
-    // API servers break the lines of a user's CA anew, and drop the text before it.
+    // API servers rewrap the lines of a user's CA, and drop the text before it.
     func bare(_ text: String) -> String {
       String(text.split(separator: "-----BEGIN").last ?? "").filter { !$0.isWhitespace }
     }

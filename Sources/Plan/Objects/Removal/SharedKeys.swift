@@ -7,20 +7,22 @@ import Resources
 import Spec
 import Values
 
-/// The keys that all workers shared until December 2026: those of kube-proxy, flannel and kube-router.
+/// The keys that all workers shared until December 2026: those of kube-proxy, flannel and
+/// kube-router.
 ///
-/// They lose their rights after the stage `workers`, in the first run that leaves nobody using them.
+/// They lose their permissions after the stage `workers`, in the first run that leaves them unused.
 package struct SharedKeys: Sendable {
-  /// Whether Kubewright has issued the one of kube-proxy, whose rights are built into Kubernetes.
+  /// Whether Kubewright has issued kube-proxy's key, whose permissions are built into Kubernetes.
   package var wereIssued: Bool = false
-  /// The nodes that may still use them after this run; nil if the API has not listed its nodes.
+  /// The nodes that may still use the shared keys after this run; nil if the API has not listed its
+  /// nodes.
   var users: [String]? = []
 
   private static let proxyBinding: String = "system:node-proxier"
   package static let proxyPath: String = WorkerRights.bindingPath(proxyBinding)
   package static let proxyUser: String = "system:kube-proxy"
 
-  /// Whether a change takes the rights from one of these keys.
+  /// Whether a change revokes the permissions of one of these keys.
   static func revokes(_ change: ObjectChange) -> Bool {
     let names: [String] = [proxyBinding] + WorkerRights.daemons.map { "kubewright:\($0)" }
     return names.contains { change.name == "clusterrolebinding/\($0)" }
@@ -61,7 +63,8 @@ package struct SharedKeys: Sendable {
 extension SharedKeys {
   package init(_ observedState: ObservedState, wereIssued: Bool) {
     let proxy = ResourceID(kind: Unit.kind, name: "\(KubeProxy.name).service")
-    // A kube-proxy that leaves gets no new key, and runs until after the removal of objects.
+    // A kube-proxy that is being removed gets no new key, and runs until after the removal of
+    // objects.
     let losesProxy: Bool = observedState.cluster.network.proxyMode == .none
     let users: [String]? = observedState.running?.nodes?.map(\.name).filter {
       (node: String) -> Bool in

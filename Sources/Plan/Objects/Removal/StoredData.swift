@@ -76,7 +76,7 @@ package struct StoredData: Sendable {
       .map { Loss(of: $0, "\(object.title) shrinks, and has whenScaled: Delete") }
   }
 
-  /// Returns what goes with the live version of a Job or a Pod.
+  /// Returns the data that is deleted with the live version of a Job or a Pod.
   func losses(replacing object: APIObject) throws(Question) -> [Loss] {
     let place: JSONValue = ["metadata": ["namespace": .string(object.namespace ?? "default")]]
     return try dependents(of: [APIObject(object.content.merging(place), reason: "")])
@@ -85,8 +85,8 @@ package struct StoredData: Sendable {
 
   /// Returns a volume that stays, and whose data may need a chart's Secret.
   ///
-  /// Controllers and users also make claims for a chart, so all in its namespace count that no
-  /// other chart has made.
+  /// Controllers and users also create claims for a chart, so every claim in its namespace counts
+  /// unless another chart created it.
   private func volume(needing secret: APIObject, except leaving: Set<String>) throws(Question)
     -> APIObject?
   {
@@ -103,7 +103,7 @@ package struct StoredData: Sendable {
 
   package struct Dependent {
     var object: APIObject
-    /// The deleted object that takes it along.
+    /// The deleted object whose deletion cascades to this object.
     let root: APIObject
     /// An owner that cannot be read, so that any deleted object may be the root.
     var unread: APIObject?
@@ -130,7 +130,8 @@ package struct StoredData: Sendable {
     return found
   }
 
-  /// Finds one of `deleted` that takes `object` along: it goes when it has no owner left.
+  /// Finds the object in `deleted` whose deletion cascades to `object`, which is deleted once it
+  /// has no owner left.
   package func trace(_ object: APIObject, to deleted: [APIObject], seen: [String] = [])
     throws(Question) -> Dependent?
   {

@@ -6,7 +6,8 @@ package import Values
 
 /// A kind of the ApplySet whose objects the API server cannot list.
 ///
-/// It stops no plan: the run may repair its conversion webhook, or that may be gone for good.
+/// This does not block a plan: the run may repair the kind's conversion webhook, or the webhook may
+/// be permanently gone.
 package struct UnreadableKind: Sendable {
   private let kind: GroupKind
   private let why: String

@@ -12,7 +12,7 @@ package struct EtcdClusters: Sendable {
   package let strays: [String: String]
   /// The hosts with data of the current cluster.
   let holders: [String]
-  /// Whether nothing tells which of two clusters is the newer one.
+  /// Whether it is unknown which of two clusters is newer.
   let isGuess: Bool
 
   package init(_ disks: [String: EtcdDisk], recorded: EtcdIdentity) {
@@ -39,7 +39,7 @@ package struct EtcdClusters: Sendable {
     Set(identity.replaced + strays.values + [identity.id].compactMap(\.self)).sorted()
   }
 
-  /// Says of each stray which cluster it is in: `in another cluster, ID, …`.
+  /// Describes the cluster of each stray host: `in another cluster, ID, …`.
   package var problems: [String: String] {
     let current = holders.isEmpty ? "" : " than \(holders.joined(separator: ", "))"
     return strays.mapValues { id in

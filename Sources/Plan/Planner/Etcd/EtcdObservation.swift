@@ -4,7 +4,7 @@ package import Components
 package import Facts
 import Spec
 
-/// What a run has read of etcd and its hosts, by host name.
+/// The observed state of etcd and its hosts, by host name.
 package struct EtcdObservation: Sendable {
   package var record = EtcdRecord()
   /// Whether each host has a member's data; hosts that do not answer are missing.
@@ -27,7 +27,7 @@ package struct EtcdObservation: Sendable {
   package var leader: String?
   /// Whether etcd accepts no writes, because its database is full.
   package var isFull = false
-  /// Whether it accepts none, because it has the alarm CORRUPT.
+  /// Whether etcd accepts no writes, because it has the alarm CORRUPT.
   package var isCorrupt: Bool = false
 
   package init() {}
@@ -56,7 +56,7 @@ package struct EtcdMember: Sendable, Equatable {
   func isOn(_ host: HostSpec) -> Bool { peerURLs.contains(Etcd.peerURL(of: host)) }
 }
 
-/// The rule by which etcd works: more than half of its voting members do.
+/// etcd's quorum rule: more than half of the voting members must be working.
 package struct Quorum: Sendable {
   private let voters: Int
 

@@ -35,14 +35,15 @@ extension EtcdPlan {
     present = hosts.map(\.name).filter { !(joining + absent).contains($0) } + retiring.map(\.name)
     unhealthy = present.filter { !found.healthy.contains($0) && !learners.contains($0) }
     if found.isCorrupt {
-      // An absent member may be the damaged one, and learners do not tell their hash.
+      // An absent member may be the damaged one, and learners do not report their hash.
       let voters: [String] = present.filter { !learners.contains($0) } + absent
       healing.insert(EtcdStep(.disarmCorruption, voters), at: 0)
     }
     try requireQuorum(found)
   }
 
-  /// Finds the members that are at no address of the spec's; returns the list that new ones meet.
+  /// Finds the members whose addresses are not in the spec, and returns the member list that new
+  /// members will see.
   private mutating func sortOut(_ holders: [HostSpec], _ found: EtcdObservation) -> [EtcdMember] {
     var members: [EtcdMember] = []
     for var member in found.members {
@@ -78,10 +79,10 @@ extension EtcdPlan {
     return members
   }
 
-  /// Whether a member leaves before others join: etcd accepts none while one does not answer, and
-  /// without learners, a new member counts for quorum before it runs.
+  /// Whether a member leaves before others join: etcd accepts no new member while a member does not
+  /// answer, and without learners, a new member counts for quorum before it runs.
   ///
-  /// A corrupt one must not give its data to a new member.
+  /// A corrupt member must not give its data to a new member.
   func leavesFirst(_ member: Removal) -> Bool {
     member.reason != .unwanted || !Etcd.hasLearners(cluster) || isCorrupt
   }
@@ -97,7 +98,7 @@ extension EtcdPlan {
       urls.append("\(host.name)=\(Etcd.peerURL(of: host))")
       record.initialClusters[host.name] = EtcdInitialCluster(members: urls, state: .existing)
     }
-    // If this run is interrupted, these may be needed for quorum.
+    // If this run is interrupted, these members may be needed for quorum.
     for member in leaving + retiring where !member.hasLostData && !joining.contains(member.name) {
       record.initialClusters[member.name] = found.record.initialClusters[member.name]
     }

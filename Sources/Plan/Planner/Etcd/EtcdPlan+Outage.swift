@@ -3,7 +3,7 @@
 import Spec
 import Values
 
-/// What etcd needs for a run that leaves out some of its members.
+/// etcd's requirements for a run that skips some of its members.
 extension EtcdPlan {
   /// Checks that the `holders` of data are a majority; the run may have to repair them first.
   func requireQuorum(among holders: [String], _ found: EtcdObservation) throws {

@@ -6,14 +6,15 @@ import Spec
 package import Values
 
 extension EtcdPlan {
-  /// Ends alarms, promotes learners and removes dead members, before any of `hosts` changes.
+  /// Clears alarms, promotes learners and removes dead members, before any of `hosts` changes.
   package func firstSteps(changing hosts: [String]) -> [EtcdStep] {
     let steps =
       promotions(learners.filter { !hosts.contains($0) }) + removals(leaving.filter(leavesFirst))
     return healing + (steps.isEmpty ? [] : moves + steps)
   }
 
-  /// Whether a batch changes before an alarm ends: it may bring a larger quota, or start a member.
+  /// Whether a batch changes before an alarm is cleared: the batch may bring a larger quota, or
+  /// start a member.
   ///
   /// Upgrades and changes of members need writes, so they follow.
   func precedesHealing(_ batch: [HostPlan]) -> Bool {
@@ -57,7 +58,8 @@ extension EtcdPlan {
       + (record.phase == .running ? [] : [EtcdStep(.record)])
   }
 
-  /// Members with new addresses cannot find each other, so each restart may bring the quorum for it.
+  /// Members with new addresses cannot find each other, so each restart may bring the quorum that
+  /// the address update needs.
   private var moves: [EtcdStep] {
     moved.sorted { $0.key < $1.key }.map { EtcdStep(.move(member: $1), [$0], asking: present) }
   }
@@ -70,12 +72,13 @@ extension EtcdPlan {
     members.map { EtcdStep(.remove(member: $0.id), [$0.name], asking: present) }
   }
 
-  /// What to do if a member does not start, because the host of another one has lost the role.
+  /// The remedy if a member does not start because another member's host has lost the role.
   package var advice: Remedy? {
     missing.isEmpty ? nil : "if these hosts had members: \(EtcdRefusal.returning(missing))"
   }
 
-  /// Checks that the plan starts etcd on every host that joins, and repairs it for those that wait.
+  /// Checks that the plan starts etcd on every host that joins, and repairs etcd for the hosts that
+  /// wait.
   /// - Throws: `Failure` (`state`).
   package func requireStart(in plan: ClusterPlan) throws {
     let repaired = plan.stages.filter { $0.stage <= .etcd }.flatMap(\.hosts).map(\.host)

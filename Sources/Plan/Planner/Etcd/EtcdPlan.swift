@@ -4,7 +4,7 @@ import Components
 package import Spec
 import Values
 
-/// How etcd gets from what a run has observed to the spec's hosts with the role etcd.
+/// The plan that takes etcd from its observed state to the spec's hosts with the role etcd.
 package struct EtcdPlan: Sendable {
   /// A member to remove.
   package struct Removal: Sendable, Equatable {
@@ -25,14 +25,14 @@ package struct EtcdPlan: Sendable {
   }
 
   let cluster: ClusterSpec
-  /// What the state directory keeps before the first change.
+  /// The record that is saved in the state directory before the first change.
   package internal(set) var record: EtcdRecord
   package internal(set) var leaving: [Removal] = []
   /// Members on hosts that lose the role, which leave after the others have joined.
   package internal(set) var retiring: [Removal] = []
   /// Hosts that join, one after the other.
   package internal(set) var joining: [String] = []
-  /// Those of `joining` that are in the member list already, but never started.
+  /// The hosts in `joining` that are in the member list already, but never started.
   var unstarted: [String] = []
   /// Hosts that have joined as learners, which do not vote yet.
   package internal(set) var learners: [String] = []
@@ -40,20 +40,21 @@ package struct EtcdPlan: Sendable {
   package internal(set) var moved: [String: String] = [:]
   /// Hosts whose members can answer requests now.
   package internal(set) var present: [String] = []
-  /// Those of `present` whose members are not healthy.
+  /// The hosts in `present` whose members are not healthy.
   package internal(set) var unhealthy: [String] = []
-  /// The steps that end etcd's alarms.
+  /// The steps that clear etcd's alarms.
   var healing: [EtcdStep] = []
   package let leader: String?
   /// How many members vote now; 0 if none answers.
   private(set) var voterCount: Int = 0
-  /// Whether no member answers, so that only a later observed state can compare them with the spec.
+  /// Whether no member answers, so that the members can be compared with the spec only later.
   package private(set) var isUnknown = false
   /// Hosts that cannot join before this run has repaired a member, because none answers.
   package private(set) var postponed: [String] = []
   /// Hosts without the role that may have members, if no member answers.
   private(set) var missing: [String] = []
-  /// Whether the run founds an empty cluster with the keys of one that was never reset.
+  /// Whether the run bootstraps an empty cluster with the credentials of a cluster that was never
+  /// reset.
   package private(set) var reusesKeys: Bool = false
 
   /// Hosts with the role that the run leaves out; their members stay as they are.
@@ -71,7 +72,7 @@ package struct EtcdPlan: Sendable {
     try requireOneCluster(found)
     let holders = cluster.hosts.filter { [all = found.holders] in all.contains($0.name) }
     try requireQuorum(among: holders.map(\.name), found)
-    // They have left the spec, or are workers that this run leaves out.
+    // These hosts have left the spec, or are workers that this run leaves out.
     let gone = record.initialClusters.keys.sorted().filter { name in
       !hosts.contains { $0.name == name } && found.hasData[name] == nil
     }
@@ -94,7 +95,7 @@ package struct EtcdPlan: Sendable {
     try requireSameMembers(found)
   }
 
-  /// The record after a run that has come to its end, without the members that have left.
+  /// The record after a run that has finished, without the members that have left.
   package func recordWhenDone(_ cluster: ClusterSpec) -> EtcdRecord {
     var done = record.after(.serve)
     done.release = cluster.kubernetes.version
@@ -104,7 +105,7 @@ package struct EtcdPlan: Sendable {
     return done
   }
 
-  /// Keeps the flags of the spec's members as they are, and `others` on record.
+  /// Keeps the flags of the spec's members unchanged, and keeps `others` in the record.
   private mutating func keepInitialClusters(of others: [String], _ found: EtcdObservation) {
     record.initialClusters = record.initialClusters.filter { others.contains($0.key) }
     for host in hosts {
@@ -139,7 +140,7 @@ package struct EtcdPlan: Sendable {
     isUnknown = true
     postponed = hosts.map(\.name).filter { !(names + absent).contains($0) }
     guard !record.isFormed else { return }
-    // An interrupted run left founders. They need each other first, and not the new hosts.
+    // An interrupted run left initial members. They need each other first, and not the new hosts.
     var needed: [String] = []
     for name in names {
       guard let initial = found.record.initialClusters[name] else { continue }

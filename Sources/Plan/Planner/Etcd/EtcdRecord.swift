@@ -4,10 +4,10 @@ package import Components
 package import Spec
 package import Values
 
-/// Where etcd is in its life.
+/// The lifecycle phase of the etcd cluster.
 package enum EtcdPhase: String, Sendable, Codable {
   case none
-  /// The founders are chosen, and have not had quorum yet.
+  /// The initial members are chosen, and have not had quorum yet.
   case founding
   /// `adopt` has found data, and no run has looked at its members yet.
   case adopted
@@ -16,7 +16,7 @@ package enum EtcdPhase: String, Sendable, Codable {
   case restoring
 }
 
-/// What the state directory keeps about etcd; only `after` changes its phase and its identity.
+/// The state directory's record of etcd; only `after` changes its phase and its identity.
 package struct EtcdRecord: Sendable, Equatable, Codable {
   package private(set) var phase: EtcdPhase
   package private(set) var identity = EtcdIdentity()
@@ -44,18 +44,18 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
   /// Whether there is data that an empty cluster must not replace.
   package var isFormed: Bool { phase != .none && phase != .founding }
 
-  /// Whether a cluster with these keys was made, and never reset.
+  /// Whether a cluster with these credentials was created and never reset.
   package var mayStillRun: Bool { isFormed || isAbandoned == true }
 
   package enum Event: Sendable {
-    /// These hosts begin an empty cluster for the Kubernetes cluster of this name.
+    /// These hosts bootstrap an empty cluster for the Kubernetes cluster of this name.
     case found([HostSpec], name: String)
     case adopt(folders: [String: String]?)
     /// A run has read which cluster the hosts have.
     case identify(EtcdIdentity)
     /// The members have had quorum.
     case serve
-    /// All data is set aside, and `seed` is to begin a new cluster with a snapshot.
+    /// All data is set aside, and `seed` will bootstrap a new cluster from a snapshot.
     case restore(seed: HostSpec, token: String, replacing: [String])
     /// These hosts have no data any more; with `all`, hosts that left the spec do not count either.
     ///

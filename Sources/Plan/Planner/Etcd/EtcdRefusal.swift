@@ -5,7 +5,7 @@ package import Values
 
 /// Why etcd cannot get from its state to the spec, and what the user can do.
 package enum EtcdRefusal {
-  /// `hasQuorum` tells whether the current cluster can go on without the `strays`.
+  /// `hasQuorum` tells whether the current cluster can continue without the `strays`.
   static func twoClusters(_ clusters: EtcdClusters, strays: [String], hasQuorum: Bool) -> Failure {
     let way: Remedy =
       switch clusters.holders.first {

@@ -2,7 +2,7 @@
 
 package import Components
 
-/// One thing that a run does to etcd; each can run twice.
+/// One idempotent operation on etcd.
 package struct EtcdStep: Sendable, Equatable, Encodable {
   package enum Action: Sendable, Equatable, Encodable {
     case add
@@ -19,16 +19,16 @@ package struct EtcdStep: Sendable, Equatable, Encodable {
     /// Prepares a member's log for the next release of etcd.
     case checkpoint
     case free(EtcdSpace)
-    /// Ends the alarm CORRUPT, or fails if the members on these hosts have different data.
+    /// Clears the alarm CORRUPT, or fails if the members on these hosts have different data.
     case disarmCorruption
     /// Records that etcd has data, which an interrupted run must not lose.
     case record
   }
 
   package var action: Action
-  /// The hosts or members that it is about.
+  /// The hosts or members that the step affects.
   package var hosts: [String]
-  /// The hosts whose members it may ask.
+  /// The hosts whose members the step may query.
   package var asking: [String]
 
   package init(_ action: Action, _ hosts: [String] = [], asking: [String] = []) {

@@ -27,7 +27,7 @@ package struct TakeoverSnapshot {
     }
   }
 
-  /// The hosts that can save it.
+  /// The hosts that can save the snapshot.
   var sources: [String] {
     former.filter { host in
       observedState.canSaveEtcd(on: host)
@@ -38,7 +38,7 @@ package struct TakeoverSnapshot {
     }
   }
 
-  /// Why the takeover would begin without it; a switch may have no `etcdctl` for one.
+  /// Why the takeover would begin without a snapshot; a switch may have no `etcdctl` to take one.
   var fault: Failure? {
     let hosts: [String] = observedState.cluster.hosts.filter { host in
       former.contains(host.name)
@@ -46,7 +46,7 @@ package struct TakeoverSnapshot {
     }.map(\.name)
     guard !hosts.isEmpty, sources.isEmpty, !isResumed else { return nil }
     let hasTool: Bool = hosts.contains(where: observedState.canSaveEtcd)
-    // An interrupted run may have ended the only member, which only this one can start.
+    // An interrupted run may have stopped the only member, which only this run can start.
     if hasTool, hosts.contains(where: wasChanged) { return nil }
     return Failure(
       .preflight,

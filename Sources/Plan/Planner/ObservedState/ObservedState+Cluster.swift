@@ -4,7 +4,7 @@ package import Components
 package import Values
 
 extension ObservedState {
-  /// What AWS, the spec or the record says about a cluster in Amazon EKS.
+  /// The details of an Amazon EKS cluster, from AWS, the spec or the record.
   package struct EKSCluster: Sendable {
     package var membership: EKSMembership
     /// Why EC2 did not describe some instances.
@@ -36,7 +36,7 @@ extension ObservedState {
     }
   }
 
-  /// Where the pods of each node are.
+  /// The pod subnets of the nodes.
   package struct Subnets: Sendable {
     package var pods: [String: PerFamily<CIDR>]
     /// The nodes that are not hosts of the spec.
@@ -50,7 +50,7 @@ extension ObservedState {
   /// How the objects in the API differ from the spec.
   package struct Comparison: Sendable {
     package var changes: [Stage: [ObjectChange]]
-    /// Why the cluster cannot take some objects now.
+    /// Why the cluster cannot accept some objects now.
     package var skipped: [Failure]
     /// Whether the spec's own objects contain the pod network.
     package var bringsNetwork: Bool
@@ -77,7 +77,7 @@ extension ObservedState {
     package var lostNodes: [String]
     /// The hosts that have left the spec, and that no step can take out of the cluster.
     package var remaining: [Failure] = []
-    /// Whether there may be more, because the API does not answer.
+    /// Whether there may be more leaving hosts or nodes, because the API does not answer.
     package var isPartial: Bool
 
     package init(departures: [Departure] = [], lostNodes: [String] = [], isPartial: Bool = false) {
@@ -85,12 +85,12 @@ extension ObservedState {
     }
   }
 
-  /// What drains would do; each list is nil if the API has not given it.
+  /// The expected effects of drains; each list is nil if the API did not return it.
   package struct Moves: Sendable {
     package var nodes: [RunningCluster.Node]?
     /// Why no node can be drained in this run.
     package var obstacle: Drain.Obstacle?
-    /// The volumes that only the nodes can serve which leave the cluster.
+    /// The volumes that only the leaving nodes can serve.
     package var strandedVolumes: [Loss]?
     /// How many pods a drain would move, by node name.
     package var pods: [String: Int]?

@@ -7,16 +7,16 @@ import Spec
 package import Values
 
 extension ObservedState {
-  /// What the probes of the hosts have found.
+  /// The results of the host probes.
   package struct Machines: Sendable {
     package var facts: [String: HostFacts]
     /// A host whose manifest was not read has no entry.
     package var manifests: [String: [ManifestEntry]]
     /// The hosts that this run leaves out, because they do not work.
     package var skipped: [String: Failure]
-    /// What earlier runs have recorded of the hosts, if this one leaves out any.
+    /// The host facts that earlier runs recorded, if this run skips any host.
     package var recordedFacts: [String: HostFacts]
-    /// The facts of hosts that a reset leaves alone, and whose names it has found on other machines.
+    /// The facts of hosts that a reset leaves alone but whose names it found on other machines.
     package var originals: [String: HostFacts]
     /// The addresses that hosts had before this run, if the spec has others.
     package var formerAddresses: [String: IPAddress]
@@ -74,7 +74,7 @@ extension ObservedState {
     return on(hosts, .identify)
   }
 
-  /// Returns what scripts expect of a host: the machine that this observed state has found.
+  /// Returns the guard with which scripts verify that a host is still the observed machine.
   package func hostGuard(for host: String) -> HostGuard {
     let departure: Departure? = departures.first { $0.host.name == host }
     let spec: HostSpec? = departure?.host ?? cluster.hosts.first { $0.name == host }
@@ -87,7 +87,7 @@ extension ObservedState {
     let isOnFlash: Bool = spec?.losesDisk(by: found) == true
     return HostGuard(
       cluster: cluster.name,
-      // A reset without the keys is for the cluster that the probe has found.
+      // A reset without credentials applies to the cluster that the probe has found.
       owner: authority ?? found?.owner,
       machine: machine,
       isOnFlash: isOnFlash,

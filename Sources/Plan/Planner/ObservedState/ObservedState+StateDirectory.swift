@@ -3,10 +3,10 @@
 package import Values
 
 extension ObservedState {
-  /// What earlier runs have recorded; the defaults are those of a new state directory.
+  /// The records of earlier runs; the defaults are those of a new state directory.
   package struct Record: Sendable {
     package var folder: String
-    /// Whether the cluster needs keys that the state directory does not have.
+    /// Whether the cluster needs credentials that the state directory does not have.
     package var lacksKeys: Bool
     /// The version of the shared state in the state directory.
     package var sharedVersion: Int
@@ -17,7 +17,7 @@ extension ObservedState {
     package var machines: [String: Set<String>]
     /// The workers that an unfinished run has changed.
     package var changedWorkers: [String]
-    /// How the hosts were that runs have changed, and have not found to be as well as before.
+    /// The health baselines of changed hosts that have not yet passed their health check.
     package var baselines: [String: Baseline]
     /// The workers whose services have not worked since kube-proxy began to leave.
     package var uncheckedServices: [String]
@@ -51,7 +51,7 @@ extension ObservedState {
   package var stateFolder: String { record.folder }
   package var lacksKeys: Bool { record.lacksKeys }
   package var sharedVersion: Int { record.sharedVersion }
-  /// As `etcd` leaves it, once that is planned.
+  /// The etcd record, as `etcd` updates it once etcd is planned.
   package var etcdRecord: EtcdRecord { etcd?.record ?? record.etcd }
   package var recordedMachines: [String: Set<String>] { record.machines }
   package var changedWorkers: [String] { record.changedWorkers }
@@ -61,7 +61,7 @@ extension ObservedState {
   package var restore: RestoreRecord? { record.restore }
   package var recovery: RecoveryPhase? { record.recovery }
 
-  /// The keys of the state directory, with those that this run has drafted.
+  /// The credentials in the state directory, including those that this run has drafted.
   package struct Keys: Sendable {
     package var authority: Digest
     package var secrets: [Digest]

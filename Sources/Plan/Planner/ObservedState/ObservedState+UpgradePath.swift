@@ -7,7 +7,8 @@ package import Spec
 package import Values
 
 extension ObservedState {
-  /// What the planner decides between two readings, because the later one depends on it.
+  /// The upgrade path, which the planner chooses between two reads because the second read depends
+  /// on it.
   package struct UpgradePath: Sendable {
     /// The spec, at the release that this plan brings.
     package var cluster: ClusterSpec
@@ -36,7 +37,7 @@ extension ObservedState {
   package var later: [LaterUpgrade] { course.later }
   package var nextBinaries: [String: [Binary]] { course.nextBinaries }
 
-  /// Returns the observed state for the next spec on the route, if there is one.
+  /// Returns the observed state for the next spec on the upgrade path, if there is one.
   package func advanced() -> Self {
     guard !route.isEmpty else { return self }
     var rest: UpgradePath = course
@@ -60,7 +61,7 @@ extension Planner {
     stops(observedState).filter { $0.begun == nil }.map(\.minor)
   }
 
-  /// Returns the observed state with the route of its upgrades; `patches` are those of `missingMinors`.
+  /// Returns the observed state with the upgrade path; `patches` are those of `missingMinors`.
   /// - Throws: `Failure` or `Failures` if a `PreflightCheck` applies.
   package static func routed(
     _ observedState: ObservedState,
@@ -77,7 +78,8 @@ extension Planner {
     return routed
   }
 
-  /// Returns the observed state with the members of etcd, and their plan for the first spec on the route.
+  /// Returns the observed state with the members of etcd, and their plan for the first spec on the
+  /// upgrade path.
   /// - Throws: `Failure` (`state`) if there is no safe way.
   package static func planningEtcd(_ observedState: ObservedState, members: EtcdObservation) throws
     -> ObservedState

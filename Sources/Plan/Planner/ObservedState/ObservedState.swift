@@ -6,17 +6,17 @@ package import Resources
 package import Spec
 package import Values
 
-/// What was read from the state directory, the hosts and the cluster.
+/// The state read from the state directory, the hosts and the cluster.
 ///
-/// Each reading gives one part, and `with` returns an observed state that has it. A part is nil if it was not
-/// read. Parts are in the order of their readings, and dictionaries are by host name.
+/// Each reading gives one part, and `with` returns an observed state that has it. A part is nil if
+/// it was not read. Parts are in the order of their readings, and dictionaries are by host name.
 ///
 /// Shorthands such as `facts` and `hosts` list what was found so far. To conclude that something
 /// does not exist, ask its part.
 package struct ObservedState: Sendable {
   package private(set) var record: Record
   package private(set) var machines: Machines?
-  /// Never read for Amazon EKS, which keeps its keys.
+  /// Never read for Amazon EKS, which manages its own credentials.
   package private(set) var keys: Keys?
   package private(set) var eksCluster: EKSCluster?
   package private(set) var servers: Servers?
@@ -111,7 +111,7 @@ extension ObservedState {
 
   package func nodeName(of host: String) -> String { facts[host]?.nodeName ?? host }
 
-  /// Returns how the hosts change when they have what they should now, and then get `desired`.
+  /// Returns the host changes from the current desired state to `desired`.
   package func upgraded(to desired: [String: [StagedResource]]) -> [HostState] {
     hosts.map { host in
       let wanted = desired[host.host] ?? []

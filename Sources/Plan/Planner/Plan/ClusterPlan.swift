@@ -9,18 +9,18 @@ package import Values
 ///
 /// Users confirm exactly the plan that is applied.
 package struct ClusterPlan: Sendable, Equatable, Encodable {
-  /// What follows a plan in the same run.
+  /// The work that follows a plan in the same run.
   package enum Next: String, Sendable, Encodable {
     case done
     /// The first of the `later` upgrades.
     case upgrade
-    /// The hosts that stay forget those that have left, or have lost a role.
+    /// The remaining hosts drop their references to hosts that have left or lost a role.
     case afterDepartures
     /// Parts of the cluster do not answer yet, and are compared with the spec afterwards.
     case afterRepair
     /// Charts and Jobs are compared with the cluster as this plan leaves it.
     case charts
-    /// The same for a cluster that the run has created, which templates could not see before.
+    /// Like `charts`, for a cluster that the run has created, which templates could not see before.
     case afterCreation
   }
 
@@ -30,7 +30,7 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
   package var former: KubernetesVersion?
   /// Whether no host belongs to the cluster yet.
   package var isFirst = false
-  /// What the plan does to the cluster, in a few lines for people.
+  /// A short, human-readable summary of the plan's effect on the cluster.
   package var meaning: [String] = []
   /// The new hosts that join a running cluster as workers.
   package var newWorkers: [String] = []
@@ -39,36 +39,36 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
   package var credentials: [String]
   /// Hosts that stay as they are because they do not work, with the reason.
   package var skipped: [String] = []
-  /// Their names.
+  /// The names of the skipped hosts.
   package var skippedHosts: [String] = []
   /// The hosts that can join etcd only after this plan has repaired it.
   package var postponedMembers: [String] = []
-  /// Objects that the cluster cannot take now, with the reason.
+  /// Objects that the cluster cannot accept now, with the reason.
   package var skippedObjects: [String] = []
-  /// What differs from the spec or is worse than before an earlier run, and what no step changes.
+  /// Differences from the spec and regressions from earlier runs that no step fixes.
   package var leftovers: [String] = []
-  /// What users should know before they agree.
+  /// The warnings that users should read before they confirm.
   package var warnings: [String] = []
-  /// The one of the warnings which says that a newer spec was applied.
+  /// The warning that says that a newer spec was applied.
   package var rollback: String?
   /// The fingerprint of each SSH host key that the run trusts first, by host name.
   package var newHostKeys: [String: String] = [:]
   /// Whether the operator's own certificate is among the credentials.
   package var renewsAdmin = false
-  /// The control planes that end, and that kubeconfigs may name.
+  /// The control planes that are removed, and that kubeconfigs may name.
   package var endingServers: [String] = []
-  /// What differs from the spec.
+  /// The differences from the spec, by stage.
   package var stages: [PlannedStage]
-  /// What the run does about it, and nothing else.
+  /// The steps that resolve the differences; the run does nothing else.
   package var steps: [Step] = []
   package var next = Next.done
   /// The upgrades that follow in the same run.
   package var later: [LaterUpgrade] = []
   /// Hosts that have left the spec, which leave the cluster when everything else works.
   package var leaving: [LeavingHost] = []
-  /// What cannot be undone, also in the later upgrades.
+  /// The irreversible losses, including those of later upgrades.
   package var losses: [Loss] = []
-  /// What the proof has found in the data, if this is the plan of a restore.
+  /// The results of validating the data, if this is a restore plan.
   package var restored: [String]?
 
   package init(
@@ -129,7 +129,7 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
 
   package var leftOut: [String] { skipped + skippedObjects }
 
-  /// Whether the plan leaves something out, or has found that nodes do not reach the API.
+  /// Whether the plan skips something, or has found that nodes do not reach the API.
   package var meetsDamage: Bool {
     !leftOut.isEmpty || steps.contains { $0.action == .wait(.endpointWorks) }
   }
@@ -140,7 +140,7 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
 /// A host that leaves the cluster.
 package struct LeavingHost: Sendable, Equatable, Encodable {
   package var host: String
-  /// What is removed, one line each.
+  /// The removals, one line each.
   package var removals: [String]
 }
 
@@ -170,7 +170,7 @@ package struct PlannedStage: Sendable, Equatable, Encodable {
 package struct LaterUpgrade: Sendable, Equatable, Encodable {
   package var kubernetes: KubernetesVersion
   package var etcd: KubernetesVersion
-  /// What is different on each host then; the exact plan follows when its turn comes.
+  /// The expected changes on each host; the exact plan is made when this upgrade begins.
   package var hosts: [HostPlan]
   /// How add-ons and manifests change, if this is the last upgrade.
   package var objects: [ObjectChange] = []

@@ -2,7 +2,7 @@
 
 import Resources
 
-/// What changes on hosts, as lines that name equal changes only once.
+/// The changes on hosts as lines of text, with identical changes listed once.
 struct HostLines {
   /// A change that one or more hosts have.
   private struct Entry {
@@ -15,7 +15,7 @@ struct HostLines {
 
   private let detail: PlanDetail
   private let reasons: Bool
-  /// By what it does to which resource, in order of appearance.
+  /// The entries, grouped by action and resource, in order of appearance.
   private var entries: [Entry] = []
   private var indices: [String: Int] = [:]
 

@@ -15,12 +15,12 @@ package struct HostPlan: Sendable, Equatable, Encodable {
     self.changes = changes
   }
 
-  /// Whether services that run now stop for a moment or for good.
+  /// Whether services that run now stop temporarily or permanently.
   package var restartsServices: Bool {
     changes.contains { $0.id.kind == Unit.kind && [.restart, .remove].contains($0.action) }
   }
 
-  /// Whether a kubelet that keeps running gets other AWS credentials.
+  /// Whether a kubelet that keeps running gets new AWS credentials.
   ///
   /// It uses them only when its present token expires, up to 15 minutes later.
   package var renewsCredentials: Bool {
@@ -28,7 +28,7 @@ package struct HostPlan: Sendable, Equatable, Encodable {
       && !changes.contains { $0.id == Planner.kubeletUnit }
   }
 
-  /// What the changes do to pods.
+  /// The effects of the changes on pods.
   package var disruptions: Set<Disruption> {
     // A new node has no previous runtime.
     Set(changes.flatMap(\.disruptions))

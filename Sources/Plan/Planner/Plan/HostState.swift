@@ -76,7 +76,7 @@ extension HostState {
 
   /// Compares what a host should have with what it has, and with what its manifest lists.
   ///
-  /// `podLimit` is the number of pods that its node accepts now, if the API has told it.
+  /// `podLimit` is the number of pods that its node accepts now, if the API has reported it.
   /// `policies` are those in the state of its kubelet. With `editsManagers`, the spec has other
   /// resource managers than `adopt` has found.
   package init(

@@ -15,9 +15,10 @@ package struct ObjectChange: Sendable, Equatable, Encodable {
   package var host: String?
   /// The host whose node this is, if the cluster answers and does not have it.
   package var unregisteredHost: String?
-  /// What a saved plan compares, if an interrupted run can leave a part of the change undone.
+  /// The parts that a saved plan compares, if an interrupted run can leave a part of the change
+  /// undone.
   package var parts: [Part]?
-  /// What the change destroys for good.
+  /// The data that the change destroys permanently.
   package var losses: [Loss] = []
   /// Whether a hook or a Job runs, or the object is deleted and created again.
   package var runsOrReplaces = false
@@ -30,7 +31,7 @@ package struct ObjectChange: Sendable, Equatable, Encodable {
   package var turn = Turn.objects
   /// Whether the run waits for the rollout of its chart.
   package var isAwaited = true
-  /// Whether it belongs to the removals at the end, whose successors must run first.
+  /// Whether the change belongs to the removals at the end, whose successors must run first.
   package var followsRollouts: Bool = false
 
   /// When a change is made; those of a chart follow the order of the cases.
@@ -41,12 +42,12 @@ package struct ObjectChange: Sendable, Equatable, Encodable {
     case hooksBefore
     /// The hooks for the chart's later removal are stored.
     case deleteHooks
-    /// An object goes right before the successor that needs its port, address or claim.
+    /// An object is deleted right before the successor that needs its port, address or claim.
     case earlyRemovals
     case objects
     case hooksAfter
     case removals
-    /// This plan only foresees the change.
+    /// This plan only predicts the change.
     case nextPlan
   }
 

@@ -8,9 +8,9 @@ import Values
 
 /// Says in a few lines what a plan does to the cluster.
 ///
-/// The lines are for people: no agreement and no loss depends on them.
+/// The lines are for people: neither confirmation nor loss detection depends on them.
 struct PlanMeaning {
-  /// What a host does, as it is said of one host and of several.
+  /// An action of a host, worded for one host and for several.
   private struct Deed: Hashable {
     let one: String
     let several: String
@@ -124,7 +124,7 @@ struct PlanMeaning {
       : [Deed("changes", "change", " without a restart")]
   }
 
-  /// What happens in the API and in the state directory, besides what comes with a new host.
+  /// Counts the changes in the API and the state directory, except those that come with a new host.
   private var counts: [String] {
     let new: Set<String> = Set(hosts.hosts(where: isNew))
     let objects: [ObjectChange] =

@@ -26,7 +26,8 @@ package enum PlanOverview {
       }
   }
 
-  /// Returns the test for the hosts whose new things are only counted; nil stands for the API.
+  /// Returns a predicate for the hosts whose new resources are only counted; nil stands for the
+  /// API.
   private static func newness(in plan: ClusterPlan) -> (String?) -> Bool {
     let workers: Set<String?> = Set(plan.newWorkers)
     return { workers.isEmpty || workers.contains($0) }
@@ -43,7 +44,7 @@ package enum PlanOverview {
     return (lines + PlanText.ending(plan)).joined(separator: "\n") + "\n"
   }
 
-  /// The section about what the hosts have already; empty if none of it changes.
+  /// The section about existing resources on the hosts; empty if none changes.
   static func existing(_ plan: ClusterPlan) -> [String] {
     let isNew = newness(in: plan)
     let touched = plan.stages.flatMap(\.hosts).map { part -> HostPlan in

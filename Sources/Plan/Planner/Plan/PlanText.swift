@@ -10,7 +10,7 @@ package enum PlanDetail: Sendable {
   case brief
   /// Also how the content of existing files and objects changes.
   case changes
-  /// Also the content of new ones, and the digests of programs.
+  /// Also the content of new files and objects, and the digests of binaries.
   case everything
 
   func shows(_ action: Change.Action) -> Bool {
@@ -88,12 +88,12 @@ package enum PlanText {
     }
   }
 
-  /// The list of what cannot be undone, which stands right above the question.
+  /// The list of irreversible changes, shown right above the confirmation prompt.
   package static func ending(_ plan: ClusterPlan) -> [String] {
     plan.losses.isEmpty ? [] : ["", Loss.heading] + plan.losses.map { "  - \($0)" }
   }
 
-  /// The title with the meaning, the hosts that are left out, and the warnings.
+  /// The title with the summary, the hosts that are left out, and the warnings.
   static func heading(_ plan: ClusterPlan) -> [String] {
     let former = plan.former.map { "\($0) -> " } ?? ""
     let title = "Plan for \(plan.cluster) (\(former)\(plan.version))"
@@ -183,7 +183,7 @@ package enum PlanText {
     }
   }
 
-  /// A line of the plan with what belongs to it.
+  /// A line of the plan with its reason and diff.
   static func lines(_ title: String, reason: String?, diff: String?) -> [String] {
     var lines = ["    " + title]
     if let reason { lines.append("        \(reason)") }

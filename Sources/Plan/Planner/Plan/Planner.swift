@@ -32,8 +32,8 @@ package enum Planner {
         changes[stage].map { (host, HostPlan(host: host.host, changes: $0)) }
       }
       if stage == .etcd {
-        // The others cannot stop before a member works that an interrupted run has stopped. Each time
-        // the leader stops, etcd accepts no writes for a moment.
+        // A member that an interrupted run stopped must work again before the other members can
+        // stop. Each time the leader stops, etcd accepts no writes for a moment.
         let broken = pending.filter { unhealthy.contains($0.0.host) }
         let healthy = pending.filter { !unhealthy.contains($0.0.host) }
         pending =
@@ -121,8 +121,8 @@ package enum Planner {
       for id in KubeProxy.leaving(among: removals) { stageOf[id] = .addons }
     }
     return Dictionary(grouping: host.changes) { change -> Stage in
-      // What others take over ends first, and the node itself when its pods can move. The services
-      // of a node use its packages and programs until they restart.
+      // Services that other hosts take over stop first, and the node stops once its pods can move.
+      // A node's services use its packages and binaries until they restart.
       let stage =
         stageOf[change.id]
         ?? (leaves && !successive.contains(change.id) || stays && used.contains(change.id.kind)
@@ -137,7 +137,7 @@ package enum Planner {
 
   private static let used = [Package.kind, Binary.kind]
 
-  /// The units that end when something else has taken over.
+  /// The units that stop once their replacement has taken over.
   private static let successive = Set(
     (guardedUnits(of: .controlPlane) + guardedUnits(of: .etcd) + [LocalLoadBalancer.unit])
       .map { ResourceID(kind: Unit.kind, name: $0) }

@@ -9,8 +9,8 @@ package import Values
 package enum PodSubnets {
   /// Returns the subnets of all hosts, by host name.
   ///
-  /// `recorded` has those that earlier runs assigned. Those of the hosts in `gone`, which are neither
-  /// hosts of the spec nor nodes, may get another host; the first ones come first.
+  /// `recorded` has the subnets that earlier runs assigned. The subnets of the hosts in `gone`,
+  /// which are neither in the spec nor nodes, may be reassigned in that order.
   ///
   /// - Throws: `Failure` (`invalidInput`) if the pod network has no free subnet, or if a recorded
   ///   subnet does not fit the spec.
@@ -48,7 +48,7 @@ package enum PodSubnets {
     )
   }
 
-  /// Does the same for one IP family.
+  /// Allocates the subnets of one IP family.
   private static func allocate(
     for cluster: ClusterSpec,
     _ network: NetworkSpec,

@@ -14,7 +14,8 @@ package struct ReportedNodes: Sendable {
   package private(set) var others: [OtherNode] = []
   package private(set) var warnings: [String] = []
 
-  /// `addresses` are the recorded ones of hosts that leave the cluster; the hosts `removed` have left.
+  /// `addresses` has the recorded addresses of leaving hosts; the hosts in `removed` have already
+  /// left.
   package init(
     _ nodes: [RunningCluster.Node],
     in cluster: ClusterSpec,

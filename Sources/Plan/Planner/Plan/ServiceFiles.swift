@@ -10,9 +10,9 @@ import Resources
 struct ServiceFiles {
   /// When a file is removed.
   enum Removal: Sendable, Equatable {
-    /// A service still looks for it, and restarts without it.
+    /// A service still looks for the file, and restarts without it.
     case withRestart(Stage)
-    /// A service may need it until it has its new settings.
+    /// A service may need the file until the service has its new settings.
     case notBefore(Stage)
 
     var stage: Stage {
@@ -35,7 +35,7 @@ struct ServiceFiles {
     stageSandboxes()
     stageChanges()
     let wanted = Set(desired.map(\.resource.id))
-    // A path that another resource takes must be free before.
+    // A path must be freed before another resource takes it.
     stageRemovals(
       manifest.map(\.id).filter { id in
         !wanted.contains(id) && !wanted.contains { ($0.name + "/").hasPrefix(id.name + "/") }
@@ -55,7 +55,7 @@ struct ServiceFiles {
     }
   }
 
-  /// Another release of a sandbox comes with a restart of the kubelet, and so one node after the other.
+  /// A new sandbox release restarts the kubelet, so it rolls out one node at a time.
   private mutating func stageSandboxes() {
     guard let kubelet = services.first(where: { $0.unit.id == Planner.kubeletUnit }) else { return }
     var unit: Unit = kubelet.unit
@@ -68,7 +68,7 @@ struct ServiceFiles {
 
   private mutating func stageChanges() {
     for file in Set(services.flatMap(\.unit.otherFiles)) {
-      // Also a service that this run adds needs the file when it starts.
+      // A service that this run adds also needs the file when it starts.
       let first = desired.first { item in
         if case .unit(let unit) = item.resource { unit.otherFiles.contains(file) } else { false }
       }
@@ -100,7 +100,7 @@ struct ServiceFiles {
       desired[index].resource = .unit(unit)
     }
     guard let last = removals.values.map(\.stage).max() else { return }
-    // Nobody has read the removed files, and they may name each other.
+    // The removed files were not read, and they may refer to each other.
     for file in files where removals[file] == nil && !Self.isForFirstStage(file.name) {
       removals[file] = .notBefore(last)
     }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Renders steps, with a line for those that follow each other on the same hosts.
+/// Renders steps, with one line for consecutive steps on the same hosts.
 package enum StepText {
   /// Returns the lines; without `isComplete` only the first ones.
   package static func lines(_ steps: [Step], isComplete: Bool = false) -> [String] {

@@ -64,10 +64,10 @@ struct WorkerBatches {
 }
 
 extension HostState {
-  /// Whether `plan` restarts services only with the files with which they have last started.
+  /// Whether `plan` restarts services only with the files that they last started with.
   func isRestored(by plan: HostPlan) -> Bool {
     let changed: Set<ResourceID> = Set(changes.map(\.id))
-    // A stamp does not cover the credentials that a renewal has replaced.
+    // A configuration hash does not cover the credentials that a renewal has replaced.
     for case .file(let file) in desired.map(\.resource)
     where file.isCredential && changed.contains(file.id) {
       return false
@@ -75,7 +75,7 @@ extension HostState {
     return keepsSettings(in: plan)
   }
 
-  /// The same, but certificates and kubeconfigs may be new or repaired.
+  /// Like `isRestored`, but allows new or repaired certificates and kubeconfigs.
   func keepsSettings(in plan: HostPlan) -> Bool {
     guard plan.disruptions.isEmpty, !plan.renewsCredentials,
       !plan.changes.contains(where: { $0.action == .remove })

@@ -3,7 +3,8 @@
 package import Spec
 package import Values
 
-/// What a machine has posted about itself; anybody who has the group's token may have written it.
+/// The data that a machine has posted about itself; anybody who has the group's token may have
+/// written it.
 package struct Announcement: Sendable, Equatable {
   package let group: String
   package let name: String

@@ -2,7 +2,7 @@
 
 package import Values
 
-/// The patch releases that the service has seen, each with the time of its first sight.
+/// The patch releases that the service has seen, each with the time it was first seen.
 ///
 /// Mirrors do not tell when a release was published, so its age counts from that time.
 package struct PatchChoice: Sendable, Equatable, Codable {

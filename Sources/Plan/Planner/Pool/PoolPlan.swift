@@ -3,7 +3,7 @@
 package import Spec
 package import Values
 
-/// What happens to the members of open groups, and to the machines that have announced themselves.
+/// The plan for the members of open groups and for the machines that have announced themselves.
 package struct PoolPlan: Sendable, Equatable {
   /// The machines to set up, including members whose join was interrupted.
   package var joining: [HostSpec] = []
@@ -27,9 +27,9 @@ package struct PoolPlan: Sendable, Equatable {
 package struct PoolNote: Sendable, Equatable, Codable {
   package enum Kind: String, Sendable, Codable {
     case refused
-    /// Its join has failed, and is not repeated for some minutes.
+    /// The machine failed to join and is not retried for some minutes.
     case failed
-    /// It is gone, and a person must remove it.
+    /// The member is gone and must be removed manually.
     case held
   }
 

@@ -5,9 +5,9 @@ package import Values
 
 /// Decides which machines join open groups, and which members leave.
 ///
-/// Callers ask only the machines by SSH that the policy names, and then get the plan.
+/// Callers contact only the machines that the policy names over SSH, and then request the plan.
 package struct PoolPolicy: Sendable {
-  /// What a login at the announced address, with the announced host key, has shown.
+  /// The result of an SSH login at the announced address with the announced host key.
   package enum Answer: Sendable, Equatable {
     case confirmed(isInstalled: Bool)
     case failed(String)
@@ -54,7 +54,8 @@ package struct PoolPolicy: Sendable {
         return "\(host.name) has the same provider ID"
       }
       guard conflicts(host, with: machine) else { continue }
-      // Another key at a member's address, or its key at another, proves that it has left that place.
+      // A different host key at a member's address, or its key at a different address, proves that
+      // the member has left that address.
       let isReplaced: Bool =
         host.membership != nil && isSilent(host)
         && (host.nodeIP == address || host.ssh?.hostKey == machine.hostKey)
@@ -63,7 +64,8 @@ package struct PoolPolicy: Sendable {
       }
     }
     let hosts: Set<String> = Set(cluster.hosts.map(\.name))
-    // A node with both is the machine's own, as after a restore without the state directory.
+    // A node that matches both is the machine's own, as after a restore without the state
+    // directory.
     let other: String? = nodes.filter {
       !hosts.contains($0.key) && ($0.key == machine.name) != ($0.value.address == address)
     }.keys.min()

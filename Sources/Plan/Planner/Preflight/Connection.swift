@@ -3,14 +3,14 @@
 /// The result of a host's attempt to open a TCP connection.
 package enum Connection: String, Sendable {
   case open
-  /// It was refused, usually because nothing listens.
+  /// The connection was refused, usually because nothing listens.
   case closed
-  /// It timed out, so something drops the packets.
+  /// The connection timed out, so something drops the packets.
   case silent
   /// A firewall or a router has answered that the target cannot be reached.
   case rejected
   /// The host, or a router, has no route to the address.
   case unrouted
-  /// The host lacks a program to try it.
+  /// The host has no tool to test the connection.
   case unknown
 }

@@ -115,7 +115,7 @@ package enum ContainerdChecks {
           remedy: "set artifacts.versions.containerd to \(own) or later"
         )
       }
-      // The user may take back a change that has failed.
+      // The user may revert a change that has failed.
       guard change.action == .remove, facts.paths.contains(Probe.projectContainerd) else {
         return nil
       }

@@ -59,7 +59,7 @@ struct DiscardedSettings {
   }
 
   private var replacedFiles: String? {
-    // To adopt a host is to replace the files of its cluster.
+    // Adopting a host is meant to replace its cluster's files.
     guard facts.manifestCluster == nil || !owned.isEmpty else { return nil }
     let paths = taken.filter { $0.id != Self.containerdFile && replaces($0) }.map(\.id.name)
     guard !paths.isEmpty else { return nil }
@@ -67,7 +67,8 @@ struct DiscardedSettings {
       + paths.joined(separator: ", ")
   }
 
-  /// A unit that last started with the wanted files shows that their difference is not the spec's.
+  /// If a unit last started with the desired files, any difference in them did not come from the
+  /// spec.
   private var editedFiles: String? {
     let resources = host.desired.map(\.resource)
     let fingerprints = HostScript.fingerprints(of: resources)
@@ -134,7 +135,7 @@ struct DiscardedSettings {
       default: continue
       }
     }
-    // Its name in storage.conf.
+    // storage.conf uses this name for the setting.
     wanted["driver"] = wanted["storage_driver"]
     return setup.settings.compactMap { setting in
       guard let value = wanted[setting.key], value != setting.value else { return nil }

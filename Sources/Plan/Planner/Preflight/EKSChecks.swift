@@ -38,7 +38,7 @@ package enum EKSChecks {
       + HybridChecks.registrationFaults(cluster: cluster, facts: facts, membership: membership)
   }
 
-  /// Returns the problems with roles, tags and releases that keep no node from joining.
+  /// Returns the problems with roles, tags and releases that do not prevent nodes from joining.
   package static func warnings(_ observedState: ObservedState) -> [Failure] {
     guard let membership = observedState.eks else { return [] }
     let (cluster, facts) = (observedState.cluster, observedState.facts)
@@ -53,7 +53,7 @@ package enum EKSChecks {
       + kernelWarnings(cluster: cluster, facts: facts)
   }
 
-  /// Returns why a worker cannot have its changes; `isNode` tells whether its kubelet has run.
+  /// Returns why a worker's changes cannot be applied; `isNode` tells whether its kubelet has run.
   static func faults(of host: HostState, in membership: EKSMembership, isNode: Bool) -> [Failure] {
     let getsKubelet = host.changes.contains {
       $0.id.kind == Binary.kind && $0.id.name.hasSuffix("/\(Kubelet.name)") && $0.action != .remove
@@ -164,8 +164,8 @@ package enum EKSChecks {
     }
   }
 
-  /// Returns a warning if the release of the workers does not go with that of the control plane, or
-  /// will not go with the next one.
+  /// Returns a warning if the workers' release is incompatible with the control plane's current or
+  /// next release.
   package static func releaseWarning(_ membership: EKSMembership) -> Failure? {
     guard let minor = membership.version?.minor, let cluster = membership.clusterMinor else {
       return nil
@@ -258,8 +258,8 @@ package enum EKSChecks {
 }
 
 extension EKSSpec {
-  /// Whether the user's own program gets the tokens, with credentials that Kubewright does not
-  /// know.
+  /// Whether the user's own credential plugin gets the tokens, with credentials that Kubewright
+  /// does not know.
   fileprivate var bringsItsOwnCredentials: Bool {
     if case .program = authenticator { true } else { false }
   }

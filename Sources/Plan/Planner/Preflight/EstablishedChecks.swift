@@ -84,7 +84,7 @@ package enum EstablishedChecks {
     )
   }
 
-  /// These are the same for all hosts.
+  /// Network errors are the same for all hosts.
   private static func networkFaults(
     of cluster: ClusterSpec,
     from former: EstablishedHost,
@@ -134,8 +134,8 @@ package enum EstablishedChecks {
     return faults
   }
 
-  /// Returns an error for each directory in the place of a link: `up` would stop there, because it never
-  /// deletes a directory of somebody else.
+  /// Returns an error for each directory in the place of a link: `up` would stop there, because it
+  /// never deletes a directory that it does not own.
   package static func folderFaults(of host: HostState) -> [Failure] {
     let removed = host.changes.filter { $0.action == .remove }.map(\.id)
     return host.desired.compactMap { item in

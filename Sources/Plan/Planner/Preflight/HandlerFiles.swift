@@ -4,7 +4,7 @@ import Components
 import Resources
 package import Values
 
-/// The programs of handlers that hosts lack, and directories that are in the way of an archive.
+/// Finds handler binaries that hosts lack, and directories that block an archive's installation.
 package struct HandlerFiles {
   package private(set) var faults: [Failure] = []
   /// Binaries that are missing on hosts whose runtime does not change, and outdated sandboxes.

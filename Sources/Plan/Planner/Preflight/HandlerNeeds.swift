@@ -6,7 +6,7 @@ import Facts
 import Spec
 import Values
 
-/// What the handlers of a worker need from its hardware, kernel and runtime.
+/// The hardware, kernel and runtime requirements of a worker's handlers.
 struct HandlerNeeds {
   private let host: HostSpec
   private let cluster: ClusterSpec

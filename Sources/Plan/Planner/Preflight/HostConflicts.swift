@@ -33,12 +33,12 @@ struct ProbedHost {
   let facts: HostFacts
 
   var setup: HostSetup { facts.setup ?? HostSetup() }
-  /// Whether it is not part of the cluster yet.
+  /// Whether the host is not part of the cluster yet.
   var isNew: Bool { facts.manifestCluster == nil }
   var isWorker: Bool { spec.roles.contains(.worker) }
 }
 
-/// Compares what hosts have already with what the cluster needs.
+/// Compares the existing setup of hosts with the cluster's requirements.
 ///
 /// Only a new host is refused. For the others, a conflict is a warning, because `up` must still
 /// renew their certificates.
@@ -91,7 +91,7 @@ struct HostConflicts {
     warnings = Self.grouped(doubts)
   }
 
-  /// Returns each text once, behind the names of its hosts.
+  /// Returns each text once, prefixed with the names of its hosts.
   static func grouped(_ texts: [(host: String, text: String)]) -> [String] {
     var hosts = Dictionary(grouping: texts, by: \.text)
     return texts.compactMap { _, text in

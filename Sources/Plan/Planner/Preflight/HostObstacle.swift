@@ -4,7 +4,7 @@ package import Facts
 package import Spec
 package import Values
 
-/// What the checks before `up` find on a host of a running cluster, for a diagnosis.
+/// A preflight check result of `up` for a host of a running cluster, used in a diagnosis.
 ///
 /// It comes from `PreflightCheck.all` and `HostConflicts`, so a new check there is a finding too.
 package struct HostObstacle: Sendable {
@@ -19,10 +19,12 @@ package struct HostObstacle: Sendable {
   package let kind: Kind
   package let failure: Failure
 
-  /// Returns the obstacles in the facts of `observedState`; the last `up` has `recorded` others.
+  /// Returns the preflight problems in the facts of `observedState`; `recorded` has the facts of
+  /// the last `up`.
   ///
-  /// That run has passed the checks. So a refusal that also holds for its facts is about an edit of
-  /// the spec, and has broken nothing. Nor has a conflict that the spec of that run, `agreed`, lacks.
+  /// That run passed the checks. A check that also fails for its facts is therefore caused by a
+  /// spec edit, and nothing is broken. The same holds for a conflict that does not occur with
+  /// `agreed`, the spec of that run.
   package static func all(
     in observedState: ObservedState,
     recorded: [String: HostFacts],
@@ -74,7 +76,7 @@ package struct HostObstacle: Sendable {
       }
   }
 
-  /// The others are about the state directory, which has findings of its own.
+  /// The other checks concern the state directory, which has findings of its own.
   private static func refusals(of observedState: ObservedState) throws -> [Failure] {
     try [PreflightCheck.Phase.answers, .hosts].flatMap {
       try PreflightCheck.failures($0, of: observedState, for: .up)

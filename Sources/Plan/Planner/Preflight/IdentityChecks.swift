@@ -12,7 +12,8 @@ package enum IdentityChecks {
     faults(observedState, allowing: { _, _, _ in false })
   }
 
-  /// The same for `up`, which renames a machine that stays at its recorded address.
+  /// Returns the identity errors for `up`, which renames a machine that stays at its recorded
+  /// address.
   ///
   /// Later checks refuse that for nodes.
   static func faultsExceptRenamed(_ observedState: ObservedState) -> [Failure] {
@@ -22,7 +23,7 @@ package enum IdentityChecks {
     }
   }
 
-  /// The same for `reset`, which wipes a clone if the original answers too.
+  /// Returns the identity errors for `reset`, which wipes a clone if the original answers too.
   static func faultsExceptClones(_ observedState: ObservedState) -> [Failure] {
     mixedOwners(observedState)
       + faults(observedState) { _, facts, _ in isClone(facts, in: observedState) }
@@ -102,7 +103,7 @@ package enum IdentityChecks {
     )
   }
 
-  /// Without the keys, nothing tells which of two clusters with one name the user means.
+  /// Without the credentials, two clusters with the same name cannot be told apart.
   private static func mixedOwners(_ observedState: ObservedState) -> [Failure] {
     let owners: [String: Digest] = members(of: observedState).compactMapValues(\.owner)
     guard observedState.authority == nil, Set(owners.values).count > 1 else { return [] }

@@ -4,7 +4,7 @@ import Components
 import Facts
 import Spec
 
-/// Finds what a worker's kernel lacks until it boots in another way, as on a Raspberry Pi.
+/// Finds kernel features that a worker lacks until its boot settings change, as on a Raspberry Pi.
 struct KernelConflicts {
   let cluster: ClusterSpec
   let host: ProbedHost
@@ -23,7 +23,7 @@ struct KernelConflicts {
     )
   }
 
-  /// The Raspberry Pi's own kernel with small pages is no remedy: it has 39-bit addresses.
+  /// The Raspberry Pi's own kernel with small pages does not help: it has 39-bit addresses.
   ///
   /// Source: google/gvisor issues 8196 and 9618.
   private var pageSize: Conflict? {

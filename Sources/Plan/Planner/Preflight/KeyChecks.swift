@@ -6,7 +6,7 @@ import PKI
 package import Spec
 package import Values
 
-/// Checks that the state directory has the keys of the cluster.
+/// Checks that the state directory has the cluster's credentials.
 package enum KeyChecks {
   /// New keys would lock out the hosts of an existing cluster.
   static func missingKeys(_ observedState: ObservedState) -> [Failure] {
@@ -42,7 +42,7 @@ package enum KeyChecks {
       + "lost, delete /var/lib/kubewright/shared/version on the control planes"
   )
 
-  /// The error for a state directory that lacks what others have shared since.
+  /// The error for a state directory that lacks changes that other operators have shared.
   package static func outdated(_ folder: String) -> Failure {
     Failure(
       .state,
@@ -153,7 +153,7 @@ package enum KeyChecks {
     }
   }
 
-  /// The facts of hosts do not tell whose key is the newer one, so the user has to.
+  /// Host facts do not show which key is newer, so the user must decide.
   private static func unlessMissed(_ remedy: String) -> Remedy {
     """
     \(remedy)
@@ -166,7 +166,8 @@ package enum KeyChecks {
 
   /// Returns the first control plane that uses a key which is not one of `keys`.
   ///
-  /// If any other uses one of them, it has returned from the past, and `up` repairs it.
+  /// If another control plane uses one of `keys`, the first host is only outdated, and `up` repairs
+  /// it.
   private static func lostKey(
     _ cluster: ClusterSpec,
     _ facts: [String: HostFacts],

@@ -14,7 +14,7 @@ struct Leftovers {
     [networkFiles, interfaces, dropIns, socket, policy].compactMap(\.self)
   }
 
-  /// The beginnings of the names that pod networks and node-local DNS give their interfaces.
+  /// The name prefixes that pod networks and node-local DNS give their interfaces.
   private static let podInterfaces = [
     "cni0", "flannel", "cilium_", "lxc_health", "cali", "vxlan.calico", "vxlan-v6.calico",
     "wireguard.cali", "weave", "kube-bridge", "kube-dummy-if", "antrea-", "ovn0", "nodelocaldns",
@@ -66,7 +66,7 @@ struct Leftovers {
   }
 
   private var dropIns: Conflict? {
-    // The host's own containerd may have any command.
+    // The host's own containerd may be started with any command line.
     let folders = cluster.services(on: host.spec)
       .filter { $0.program != Containerd.name || ProjectContainerd.isUsed(on: host.spec) }
       .map { "\($0.unit).d" }

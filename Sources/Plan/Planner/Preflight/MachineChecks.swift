@@ -7,9 +7,9 @@ import Resources
 package import Spec
 package import Values
 
-/// Checks what every host needs, whatever runs on it.
+/// Checks the requirements of every host, regardless of its roles.
 package enum MachineChecks {
-  /// Returns what users should know about their hosts before they agree to a plan.
+  /// Returns the warnings about hosts that users should read before they confirm a plan.
   static func warnings(_ observedState: ObservedState) -> [String] {
     let (cluster, facts) = (observedState.cluster, observedState.facts)
     let ofHosts: [String] =
@@ -172,6 +172,7 @@ package enum MachineChecks {
   /// MiB of disk space for binaries, images and a new etcd.
   package static let minimumFreeMiB = 1024
 
-  /// The same for a root file system in memory, if binaries and etcd's data are on flash.
+  /// The minimum free MiB of a root file system in memory, if binaries and etcd's data are on
+  /// flash.
   package static let minimumFreeInMemoryMiB = 128
 }

@@ -2,7 +2,7 @@
 
 import Values
 
-/// The entries of NO_PROXY, as programs in Go read them.
+/// The entries of NO_PROXY, as Go programs read them.
 ///
 /// An entry with a port does not count, because a cluster uses several ports of each host.
 ///

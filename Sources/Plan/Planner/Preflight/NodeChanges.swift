@@ -28,7 +28,7 @@ struct NodeChanges {
     )
   }
 
-  /// A member of etcd is refused for its data.
+  /// The error for a changed profile; an etcd member is already rejected because of its data.
   private var profile: Failure? {
     guard former.etcdFolder == nil, let old = former.kubeletConfig, let new = wanted.kubeletConfig,
       old != new

@@ -86,7 +86,7 @@ struct OutageChecks {
     return changed.first { usable == [$0.host] && $0.restartsAPIServer }
   }
 
-  /// A pause of the API does less harm than certificates that expire.
+  /// A brief API outage is better than expired certificates.
   private func onlyRenews(_ plan: HostPlan) -> Bool {
     let credentials =
       observedState.hosts.first { $0.host == plan.host }.map(Renewal.credentials) ?? []

@@ -7,7 +7,7 @@ import Resources
 package import Spec
 package import Values
 
-/// Programs and packages that a host cannot install.
+/// Finds binaries and packages that a host cannot install.
 package enum PackageChecks {
   /// Returns an error for each host that would change on a read-only file system.
   package static func readOnlyFaults(
@@ -121,7 +121,7 @@ package enum PackageChecks {
       + "operating system on \(list(hosts))"
   }
 
-  /// Returns warnings about new packages and programs that hosts may not get, or may not run.
+  /// Returns warnings about new packages and binaries that hosts may not get, or may not run.
   package static func warnings(of hosts: [HostState], facts: [String: HostFacts]) -> [String] {
     var withoutZstd: [String] = []
     var guarded: [String] = []

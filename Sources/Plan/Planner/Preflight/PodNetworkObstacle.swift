@@ -36,11 +36,11 @@ package enum PodNetworkObstacle: Sendable, Equatable {
     // announce the pod subnets as well.
     let areRouted = hosts.contains { $0.facts.hiddenAddresses?.contains($0.spec.nodeIP) == true }
     guard !areRouted else { return nil }
-    // A subnet that has the lowest and the highest address has all.
+    // A subnet that contains the lowest and highest addresses contains all of them.
     let ordered = hosts.map(\.spec).sorted { $0.nodeIP < $1.nodeIP }
     let ends = [ordered.first, ordered.last].compactMap(\.self)
     for (host, facts) in hosts {
-      // With DHCPv6, the address of a host does not tell its subnet.
+      // With DHCPv6, the address of a host does not reveal its subnet.
       guard let subnets = facts.subnets,
         host.nodeIP.family == .ipv4 || !subnets.contains(CIDR(only: host.nodeIP))
       else { continue }

@@ -13,7 +13,7 @@ package enum PolicyEnforcement: Sendable {
 
   private static let unit = ResourceID(kind: Unit.kind, name: KubeRouter.unit)
 
-  /// Returns nil if it stays as it is, also if nodes join or leave.
+  /// Returns nil if enforcement does not change, even if nodes join or leave.
   package init?(_ hosts: [HostState], engine: PolicyEngine) {
     let changes = hosts.contains { host in
       host.observed[Planner.kubeletUnit]?.exists == true
@@ -47,7 +47,7 @@ package enum PolicyEnforcement: Sendable {
       + "node that its firewall closes: forbid that with egress policies (docs/pod-networks.md)"
   }
 
-  /// Returns why a worker cannot run kube-router; nil if it can, or if the host is no worker.
+  /// Returns why a worker cannot run kube-router; nil if it can, or if the host is not a worker.
   package static func obstacle(on host: HostSpec, facts: HostFacts) -> String? {
     guard host.roles.contains(.worker) else { return nil }
     if host.profile(by: facts) == .eos { return "it is a switch, whose packet filter EOS manages" }

@@ -6,7 +6,8 @@ import Values
 
 /// A connection that the cluster will need between a new host and another one.
 ///
-/// Nothing has to listen yet: a refusal shows that packets arrive, and a timeout that they do not.
+/// Nothing has to listen yet: a refused connection shows that packets arrive, and a timeout that
+/// they do not.
 package struct PortProbe: Sendable {
   package let source: String
   package let target: String
@@ -15,7 +16,8 @@ package struct PortProbe: Sendable {
   package let address: String
   /// Whether the host cannot join without it.
   package let isRequired: Bool
-  /// Whether a program listens at that port of the target, so that a refusal is a firewall's.
+  /// Whether a process listens on the target port, so that a refused connection indicates a
+  /// firewall.
   let isServed: Bool
 
   package typealias Outcome = (trial: PortProbe, result: Connection)
@@ -24,9 +26,9 @@ package struct PortProbe: Sendable {
     result == .open || result == .closed && !isServed
   }
 
-  /// Returns the trials among the hosts that have `facts`; none without a new host.
+  /// Returns the probes among the hosts that have `facts`; none without a new host.
   ///
-  /// Each has a server at one end, so their number is linear in that of the workers.
+  /// Each has a server at one end, so their number is linear in the number of workers.
   package static func all(in cluster: ClusterSpec, facts: [String: HostFacts]) -> [Self] {
     func isNew(_ host: HostSpec) -> Bool { facts[host.name]?.manifestCluster == nil }
     let hosts: [HostSpec] = cluster.hosts.filter { facts[$0.name] != nil }
@@ -78,7 +80,7 @@ package struct PortProbe: Sendable {
     cluster.openPorts(of: host).contains { $0.clients == .members && $0.overlaps(.etcd) }
   }
 
-  /// Returns a warning for each kind of result among the trials that have not passed.
+  /// Returns a warning for each kind of result among the probes that have not passed.
   /// - Throws: `Failures` (`preflight`) if a host cannot join.
   package static func judge(_ outcomes: [Outcome], in cluster: ClusterSpec) throws -> [String] {
     let allow: String = "allow \(portList(of: cluster)) between the hosts, or correct their nodeIP"
@@ -117,7 +119,7 @@ package struct PortProbe: Sendable {
     return warnings
   }
 
-  /// Returns the ports that hosts need of each other: `2379-2380/tcp, 6443/tcp, 10250/tcp`.
+  /// Returns the ports that hosts must reach on each other: `2379-2380/tcp, 6443/tcp, 10250/tcp`.
   package static func portList(of cluster: ClusterSpec) -> String {
     let own: [OpenPort] = cluster.hosts.flatMap { cluster.services(on: $0).flatMap(\.open) }
     let ports: [OpenPort] = Set(own + cluster.presetPorts.filter { $0.clients != .anyone })

@@ -6,7 +6,7 @@ import Resources
 import Spec
 import Values
 
-/// Checks that hosts have the programs and storage that their profile needs.
+/// Checks that hosts have the tools and storage that their profile needs.
 enum ProfileChecks {
   /// Returns the errors of a host that does not meet the needs of its profile.
   static func profileFaults(
@@ -61,7 +61,7 @@ enum ProfileChecks {
     return faults
   }
 
-  /// Returns an error for each missing program that Kubewright cannot install.
+  /// Returns an error for each missing tool that Kubewright cannot install.
   private static func missing(
     of host: HostSpec,
     in cluster: ClusterSpec,

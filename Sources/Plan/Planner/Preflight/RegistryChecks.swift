@@ -6,7 +6,7 @@ import Facts
 import Spec
 import Values
 
-/// Checks that the runtimes can take the settings of registries.
+/// Checks that the runtimes support the registry settings.
 enum RegistryChecks {
   /// Returns an error if a worker's runtime does not support the settings of the spec's registries.
   static func registryFaults(
@@ -27,7 +27,7 @@ enum RegistryChecks {
     in cluster: ClusterSpec,
     facts: HostFacts
   ) -> [Failure] {
-    // The kubelet passes logins to every version of containerd.
+    // The kubelet passes registry credentials to every version of containerd.
     let needsFiles = cluster.registries.contains {
       $0.caFile != nil || !$0.mirrors.isEmpty || $0.protocol == .http
     }

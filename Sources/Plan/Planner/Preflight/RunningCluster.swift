@@ -42,7 +42,8 @@ package struct RunningCluster: Sendable, Equatable {
 
   /// The release that each API server runs, by host name; without any, that of the newest kubelet.
   package var releases: [String: KubernetesVersion]
-  /// The release of the last complete run, if no host has an API server that could tell.
+  /// The release of the last complete run, if no host has an API server that could report a
+  /// release.
   ///
   /// Another operator may have upgraded since, so it only forbids older minors.
   package var recorded: KubernetesVersion?
@@ -62,7 +63,7 @@ package struct RunningCluster: Sendable, Equatable {
   package var dnsServer: IPAddress?
   /// Whether all API servers are on hosts that lose the role.
   package var movesControlPlane = false
-  /// The Ready nodes, as an API server lists them whose host loses the role.
+  /// The Ready nodes, as listed by an API server whose host is losing the role.
   ///
   /// It is nil if such servers listen, but none lists the nodes.
   package var readyAtFormerServer: [String]? = []

@@ -49,7 +49,7 @@ package struct ServerChanges {
     [defaultNetwork ?? strayAddresses ?? fixedBitmap, strayPorts, otherIssuer].compactMap(\.self)
   }
 
-  /// Unread services are no reason to refuse, because the new range may be what repairs the API.
+  /// Unread services do not block the run, because the new range may repair the API.
   var warnings: [String] {
     guard observedState.services == nil, shrinksRanges else { return [] }
     return [
@@ -115,7 +115,7 @@ package struct ServerChanges {
     }
   }
 
-  /// Firewalls would close them.
+  /// The error for node ports outside the new range, which firewalls would close.
   private var strayPorts: Failure? {
     let lost: [ClosedRange<Int>] = lostPorts
     return stray("network.nodePorts lacks the ports of services") { service in

@@ -21,10 +21,12 @@ extension ObservedState {
       + hosts.map { HostPlan(host: $0.host, changes: $0.changes) }.hosts(where: \.removesAPIServer)
   }
 
-  /// Refuses to stop all API servers that working nodes know before these learn of the new ones.
+  /// Refuses to stop all API servers that working nodes know before the nodes learn of the new
+  /// servers.
   ///
-  /// If the previous servers do not listen, the nodes have nothing to lose, and the move is a repair.
-  /// One that listens but does not list the nodes may only be busy, so all nodes count as Ready.
+  /// If the previous servers do not listen, the nodes have nothing to lose, and the move is a
+  /// repair. One that listens but does not list the nodes may only be busy, so all nodes count as
+  /// Ready.
   var serverMoveFaults: [Failure] {
     let former: [String] = hosts.filter { $0.action(of: APIServer.name) == .remove }.map(\.host)
     guard !former.isEmpty, restore == nil, let running,

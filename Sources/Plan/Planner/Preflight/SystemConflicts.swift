@@ -6,7 +6,7 @@ import Resources
 import Spec
 import Values
 
-/// Finds settings for all programs of a host that break those of the cluster.
+/// Finds system-wide settings of a host that break the cluster's components.
 struct SystemConflicts {
   let cluster: ClusterSpec
   let host: ProbedHost

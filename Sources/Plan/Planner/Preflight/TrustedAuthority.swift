@@ -20,7 +20,7 @@ package enum TrustedAuthority {
     ServerTrust.authorityFiles.sorted { $0.value < $1.value }
   private static let separator: String = "end-of-file"
 
-  /// Returns an error if no host of the cluster trusts what this directory would give it.
+  /// Returns an error if no host of the cluster trusts the CAs in this state directory.
   ///
   /// A single host with another file is drift, which `up` repairs. So are CAs that have expired.
   static func fault(
@@ -42,7 +42,7 @@ package enum TrustedAuthority {
   ) -> String? {
     var first: String?
     for host in hosts where manifests[host.host]?.contains(where: { $0.id == file }) == true {
-      // A renewal reads it only on control planes.
+      // A renewal reads the file only on control planes.
       guard host.desired.contains(where: { $0.resource.id == file }) else { continue }
       // Contents are read only if they differ.
       guard let present = host.observed[file]?.content else { return nil }
@@ -62,7 +62,7 @@ package enum TrustedAuthority {
   package static let script: String =
     authorities.map { "head -c 65536 \($0.value) || :\necho \(separator)\n" }.joined()
 
-  /// The same for the files of the control planes, by host name.
+  /// Runs the same check on the files of the control planes, by host name.
   package static func fault(ofFiles outputs: [String: String], wanted: PKIBundle) -> Failure? {
     for (index, name) in authorities.map(\.key).enumerated() {
       let own: Set<String> = certificates(Array(wanted.authority(name).utf8))
@@ -90,9 +90,9 @@ package enum TrustedAuthority {
     )
   }
 
-  /// Whether `present` has living certificates, none of them older than `wanted`.
+  /// Whether `present` has unexpired certificates, none of them older than `wanted`.
   ///
-  /// An older one shows that the host has returned from the past, and `up` repairs it.
+  /// An older certificate shows that the host is outdated, and `up` repairs it.
   private static func isNewer(_ present: Set<String>, than wanted: Set<String>, _ now: Date) -> Bool
   {
     func facts(_ texts: Set<String>) -> [CertificateFacts] {

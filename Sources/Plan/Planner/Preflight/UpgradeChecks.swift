@@ -8,8 +8,8 @@ package import Values
 
 /// Checks each release that an upgrade passes.
 package enum UpgradeChecks {
-  /// Returns what the upgrade from `former` to the release of the spec changes for those who use the
-  /// cluster.
+  /// Returns warnings about user-visible changes in the upgrade from `former` to the spec's
+  /// release.
   package static func upgradeWarnings(_ cluster: ClusterSpec, from former: Minor) -> [String] {
     let wanted = cluster.kubernetes.version.minor
     func brings(_ feature: Feature) -> Bool {
@@ -92,7 +92,8 @@ package enum UpgradeChecks {
     ]
   }
 
-  /// A directory's etcd stands for any release, so the route does not tell what members get.
+  /// An etcd binary from a directory may be any release, so the upgrade path does not show which
+  /// release members get.
   static func etcdFaults(_ observedState: ObservedState) -> [Failure] {
     let wanted: KubernetesVersion = Etcd.version(for: observedState.cluster)
     let faults: [Failure] = observedState.newEtcd.compactMap { etcd -> Failure? in
@@ -119,9 +120,9 @@ package enum UpgradeChecks {
     return Array(faults.prefix(1))
   }
 
-  /// Returns why a release on the way would not work, before the first upgrade begins.
+  /// Returns why a release on the upgrade path would not work, before the first upgrade begins.
   static func routeFaults(_ observedState: ObservedState) throws -> [Failure] {
-    // Those that lose the role have no kubelet when the next release comes.
+    // Hosts that lose the role have no kubelet when the next release comes.
     var faults =
       observedState.running?.nodesLeftBehind(
         by: observedState.cluster.kubernetes.version.minor,

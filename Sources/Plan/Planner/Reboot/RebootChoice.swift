@@ -8,7 +8,8 @@ import Values
 
 /// Decides which hosts a `RebootRequest` is for.
 ///
-/// What a host runs counts, and not its roles in the spec, which may have been edited.
+/// The choice depends on the services that a host runs, not on its roles in the spec, which may
+/// have been edited.
 struct RebootChoice {
   let observedState: ObservedState
   let request: RebootRequest
@@ -21,7 +22,7 @@ struct RebootChoice {
     return observedState.cluster.hosts.filter { names.isEmpty || names.contains($0.name) }
   }
 
-  /// With an update, the need is known only afterwards.
+  /// The hosts to reboot; with an update, the need for a reboot is known only afterwards.
   var hosts: [String] {
     let takesAll = record != nil || !request.isIfNeeded || request.updates
     return asked.filter { obstacle(of: $0) == nil }.map(\.name)

@@ -31,7 +31,7 @@ struct RebootOrder {
       Step.Action.recordReboots(request, pending: hosts)
       if hosts.isEmpty || !hosts.allSatisfy(repairs) {
         let others = observedState.uncomparedHosts.filter { !hosts.contains($0) }
-        // Two harmed hosts must not block each other's repair.
+        // Two hosts with regressions must not block each other's repair.
         on(others.filter { !repairsHarm || !observedState.isHeld($0) }, .wait(.noWorse))
       }
       on(observedState.leftDrained.filter { !hosts.contains($0) }, .uncordon)
@@ -56,15 +56,16 @@ struct RebootOrder {
   /// The hosts at which a run has stopped without draining them.
   private var harmed: [String] { hosts.filter { observedState.isHeld($0) && !hasBegun($0) } }
 
-  /// A recorded harm may be long over, so it makes a repair only if the user names that one host.
+  /// A recorded regression may be outdated, so the reboot counts as a repair only if the user names
+  /// that one host.
   private var repairsHarm: Bool {
     request.hosts.count == 1 && hosts.contains(where: observedState.isHeld)
   }
 
-  /// What an interrupted run has begun comes first, and next the hosts that a run has harmed.
+  /// The batches in order: first the hosts of an interrupted run, then hosts with regressions.
   ///
-  /// Then a bad update hits a single worker, and the control plane last. Each time that etcd's
-  /// leader stops, writes wait for a moment. This machine ends the run.
+  /// A single worker follows, to limit the effect of a bad update, and the control plane comes
+  /// after the workers. Writes pause briefly whenever etcd's leader stops. This machine is last.
   private var batches: [[String]] {
     let single = members + servers + choice.local
     let (begun, harmed) = (hosts.filter(hasBegun), harmed)
@@ -123,7 +124,7 @@ struct RebootOrder {
     }
     let returning = batch.filter(nodes.contains)
     // Workloads may need the very node that is broken, or that an interrupted run has drained.
-    // Among several hosts, a broken one may have recovered before its turn.
+    // Among several hosts, a broken host may have recovered before its turn.
     let isRepair =
       hosts.count == 1 && hosts.allSatisfy(repairs) || repairsHarm
       || batch.contains(where: hasBegun)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What a user asks of `kubewright reboot`.
+/// The options of `kubewright reboot`.
 package struct RebootRequest: Sendable, Equatable, Codable {
   /// Sorted; empty for all hosts.
   package let hosts: [String]
@@ -17,12 +17,12 @@ package struct RebootRequest: Sendable, Equatable, Codable {
   }
 }
 
-/// How far an unfinished `kubewright reboot` has come.
+/// The progress of an unfinished `kubewright reboot`.
 package struct RebootRecord: Sendable, Equatable, Codable {
   package let request: RebootRequest
   /// The hosts that are not finished.
   package let pending: [String]
-  /// The boot ID that each of them had when it was told to reboot.
+  /// The boot ID that each pending host had when it was told to reboot.
   package var boots: [String: String]
 
   /// Returns the record that follows `former`; nil if no host is left.
@@ -32,7 +32,7 @@ package struct RebootRecord: Sendable, Equatable, Codable {
     boots = (former?.continued(by: request)?.boots ?? [:]).filter { pending.contains($0.key) }
   }
 
-  /// Returns nil for another request, which begins anew.
+  /// Returns nil for a different request, which starts from the beginning.
   package func continued(by request: RebootRequest) -> Self? {
     request == self.request ? self : nil
   }

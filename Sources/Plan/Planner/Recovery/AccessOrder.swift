@@ -7,7 +7,7 @@ import Values
 
 /// The steps after which etcd and the API accept the certificates of new CAs.
 ///
-/// They change no setting, because nobody could compare the spec with the cluster so far.
+/// The steps change no setting, because the spec could not yet be compared with the cluster.
 package struct AccessOrder {
   private let observedState: ObservedState
   private let etcd: EtcdObservation
@@ -58,7 +58,7 @@ package struct AccessOrder {
     stages.filter { $0.stage == stage }.flatMap(\.hosts)
   }
 
-  /// What works restarts one at a time.
+  /// Restarts the working servers one at a time.
   ///
   /// The next plan repairs the rest, unless no API would be left.
   @StepList package var steps: [Step] {

@@ -6,15 +6,15 @@ import Resources
 import Spec
 import Values
 
-/// How far `state recover` has come.
+/// The progress of `state recover`.
 package enum RecoveryPhase: String, Sendable, Codable {
   /// The state directory may lack keys and pod subnets, and the servers may reject the operator.
   case lockedOut
-  /// Hosts and pods learn the new CAs. All other commands work from here on.
+  /// Hosts and pods start trusting the new CAs. All other commands work from here on.
   case trusting
   /// Hosts get certificates of the new CAs.
   case signing
-  /// Hosts forget the lost CAs.
+  /// Hosts stop trusting the lost CAs.
   case distrusting
 }
 
@@ -31,7 +31,7 @@ enum Recovery {
     remedy: "run `kubewright state recover` again: it continues"
   )
 
-  /// For an `up` between two runs of a recovery.
+  /// Returns the warnings for an `up` between two runs of a recovery.
   static func warnings(_ observedState: ObservedState) -> [String] {
     guard observedState.recovery != nil else { return [] }
     let losesCopies: Bool =

@@ -8,11 +8,11 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// What etcd has found in the data of a restore.
+/// The results of validating the data of a restore with etcd.
 package struct DataReport: Sendable, Equatable {
   package private(set) var sizeKiB: Int = 0
   private(set) var objects: Int = 0
-  /// The alarms that it had; the proof has disarmed them.
+  /// The alarms in the data, which validation has disarmed.
   private(set) var alarms: Set<String> = []
   /// The names of the keys that encrypt its Secrets.
   package private(set) var keys: Set<String> = []
@@ -20,9 +20,10 @@ package struct DataReport: Sendable, Equatable {
   private(set) var names: Set<String> = []
   /// The newest heartbeat of a node or of the control plane.
   private(set) var written: Timestamp?
-  /// The newest revision of the objects that the proof reads; heartbeats raise it within seconds.
+  /// The newest revision of the objects that validation reads; heartbeats raise it within seconds.
   ///
-  /// It needs no clock, and each proof of the same data finds the same, unlike etcd's own revision.
+  /// It needs no clock, and each validation of the same data finds the same value, unlike etcd's
+  /// own revision.
   package private(set) var revision: Int?
   /// The release of the newest kubelet: etcd does not have that of the API servers.
   private(set) var release: KubernetesVersion?

@@ -7,7 +7,7 @@ import Spec
 package import Values
 
 extension Planner {
-  /// Returns the one plan that the user agrees to; it has all changes on hosts.
+  /// Returns the one plan that the user confirms; it has all changes on hosts.
   /// - Throws: `Failure` or `Failures` if the cluster would not work with the data.
   package static func plan(
     _ observedState: ObservedState,
@@ -64,7 +64,8 @@ extension ObservedState {
     manifests[host]?.contains { $0.id == HostState.apiServerUnit } == true
   }
 
-  /// Leaves out what the restored cluster can start without, and what may need another consent.
+  /// Omits changes that the restored cluster does not need to start, and changes that may need
+  /// another confirmation.
   func postponingRemovals() -> Self {
     var kept: Self = with(hosts: hosts.map { $0.losesRole ? $0.withoutRemovals : $0 })
     if var comparison {
@@ -76,7 +77,7 @@ extension ObservedState {
     return kept.with(moves)
   }
 
-  /// No node can be drained during a restore, and the pods in the data are those of the past.
+  /// No node can be drained during a restore, and the pods in the data are outdated.
   var withKubeletsStopped: Self {
     var stopped: Moves = moves ?? Moves()
     stopped.obstacle = .restore
@@ -101,7 +102,7 @@ extension ObservedState {
     return order.filter { $0.changeCount > 0 }
   }
 
-  /// Static pods would run on after the kubelet has stopped.
+  /// Static pods would keep running after the kubelet has stopped.
   var staticPodFaults: [Failure] {
     hosts.filter { $0.changes.contains { $0.id.kind == StaticPod.kind } }.map {
       Failure(
@@ -127,7 +128,8 @@ extension HostState {
     }
   }
 
-  /// Only the load balancer of a previous worker ends, because it holds the API server's port.
+  /// Only the load balancer of a previous worker is removed, because it holds the API server's
+  /// port.
   var withoutRemovals: HostState {
     let balancer = ResourceID(kind: Unit.kind, name: LocalLoadBalancer.unit)
     var state: HostState = self

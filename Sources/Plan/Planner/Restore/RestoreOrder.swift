@@ -5,7 +5,7 @@ import Resources
 import Spec
 import Values
 
-/// The steps of a restore up to a serving API, and those that lead back.
+/// The steps of a restore up to a serving API, and the steps that undo them.
 ///
 /// One member and one API server start with the new data. Plans with the intents `startRestored`
 /// and `finishRestore` do the rest.
@@ -27,7 +27,7 @@ package struct RestoreOrder {
 
   private var hosts: [String] { observedState.working.hosts.map(\.name) }
 
-  /// Also the hosts that lose the role of a server.
+  /// The server hosts, including hosts that are losing a server role.
   private var servers: [String] { hosts.filter(observedState.hasServer) }
 
   private var apiServer: [String] {
@@ -59,7 +59,7 @@ package struct RestoreOrder {
 
   /// The units that reload for such files; they wait for the plan after the switch.
   ///
-  /// Before it, they would read the previous files, and get the stamp of the new ones.
+  /// Before it, they would read the previous files, and get the configuration hash of the new ones.
   private var lateUnits: Set<ResourceID> {
     var units: Set<ResourceID> = []
     for case .unit(let unit) in observedState.hosts.flatMap(\.desired).map(\.resource)
@@ -82,11 +82,12 @@ package struct RestoreOrder {
     change(early, in: .prepare)
   }
 
-  /// From the stop to a serving API: no download, chart, manifest, question or deletion.
+  /// The steps from stopping the cluster to a serving API, with no download, chart, manifest,
+  /// prompt or deletion.
   @StepList package var switching: [Step] {
     let files: [HostPlan] = plans(.prepare, on: servers) { $0.filter(Self.needsStop) }
     let member: [HostPlan] = plans(.etcd, on: [record.seed]) { $0 }
-    // Controllers would take all nodes for lost while their kubelets are stopped.
+    // Controllers would treat all nodes as lost while their kubelets are stopped.
     let server: [HostPlan] = plans(.controlPlane, on: apiServer) { changes in
       Array(changes.reversed().drop { $0.id != HostState.apiServerUnit }.reversed())
     }
@@ -122,7 +123,7 @@ package struct RestoreOrder {
     }
   }
 
-  /// Takes back `switching`, with nothing but what the hosts have kept.
+  /// Undoes `switching`, using only the data that the hosts have kept.
   @StepList package var undoing: [Step] {
     on(hosts, .restore(.run(.undo, scripts)))
     on(hosts, .restore(.run(.resume, scripts)))

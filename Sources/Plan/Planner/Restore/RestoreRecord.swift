@@ -6,7 +6,7 @@ import Resources
 import Spec
 package import Values
 
-/// The last restore; the state directory has it from the stop of the cluster on.
+/// The record of the last restore, kept in the state directory from the moment the cluster stops.
 package struct RestoreRecord: Sendable, Equatable, Codable {
   package enum Phase: String, Sendable, Codable {
     /// No API server has served the new data, as far as a run has seen.
@@ -32,13 +32,13 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
   package let former: EtcdRecord
   /// Whether the API answered then.
   package var hadAPI: Bool
-  /// Tells a snapshot from another one at the same path; earlier programs did not record it.
+  /// Distinguishes snapshots at the same path; earlier Kubewright versions did not record it.
   package var snapshotRevision: Int?
 
   /// Begins a restore that replaces `clusters`.
   ///
-  /// If it `mayContinue` the one that has stopped the cluster, it makes the same etcd cluster, and
-  /// so keeps what that has stored.
+  /// With `mayContinue`, it resumes the restore that stopped the cluster: it creates the same etcd
+  /// cluster and so keeps that cluster's data.
   /// - Throws: the errors of `RestoreSource.seed`.
   package init(
     _ source: RestoreSource,
@@ -92,7 +92,7 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
     )
   }
 
-  /// Returns the refusal if `data` from `other` would repeat this restore by mistake.
+  /// Returns an error if `data` from `other` would repeat this restore by mistake.
   ///
   /// A member's data has all writes, so its repeat loses none.
   package func refusalToRepeat(from other: RestoreSource, with data: DataReport) -> Failure? {
@@ -107,7 +107,7 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
     )
   }
 
-  /// Says how far the restore has come, and how to go on.
+  /// Reports the restore's progress and how to continue.
   package func failure(_ kind: Failure.Kind) -> Failure {
     guard phase != .stopped else {
       return Failure(

@@ -38,7 +38,7 @@ package enum RestoreSource: Sendable, Equatable, Codable {
     return one == two
   }
 
-  /// Returns the host whose member begins the restored cluster.
+  /// Returns the host whose member bootstraps the restored cluster.
   /// - Throws: `Failure` (`invalidInput`) if it does not have the role etcd.
   package func seed(in cluster: ClusterSpec) throws -> HostSpec {
     let members: [HostSpec] = cluster.hosts(with: .etcd)

@@ -2,7 +2,7 @@
 
 package import Components
 
-/// One thing that a restore does; each can run twice.
+/// One idempotent step of a restore.
 package enum RestoreStep: Sendable, Equatable {
   case announce(String)
   /// `arguments` are by host name.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The plan of a restore: what matters most stands last, right above the question.
+/// Renders a restore plan with the most important facts last, right above the confirmation prompt.
 package enum RestoreText {
   package static func render(_ plan: ClusterPlan) -> String {
     let changes: [String] = PlanOverview.existing(plan)

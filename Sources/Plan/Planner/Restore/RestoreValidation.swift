@@ -5,7 +5,7 @@ import Resources
 import Spec
 package import Values
 
-/// Judges the data of a restore, before the user is asked.
+/// Validates the data of a restore before the user confirms.
 package struct RestoreValidation: Sendable {
   private let source: RestoreSource
   private let data: DataReport
@@ -15,8 +15,8 @@ package struct RestoreValidation: Sendable {
   private let installed: KubernetesVersion?
   private let present: Set<String>?
 
-  /// `recorded` is the release that used the data, if a record tells, and `installed` that of
-  /// the hosts' API servers.
+  /// `recorded` is the release that used the data, if recorded, and `installed` that of the hosts'
+  /// API servers.
   ///
   /// `present` has the namespaces and volumes of the running cluster; nil if it does not answer.
   package init(
@@ -44,7 +44,7 @@ package struct RestoreValidation: Sendable {
   }
 
   private func foreignData(for cluster: ClusterSpec) -> Failure? {
-    // The keys in a backup have shown whose it is.
+    // The credentials in a backup have already identified its cluster.
     if cameWithKeys { return nil }
     // A member is empty if the first `up` was interrupted.
     let isEmpty: Bool = data.objects == 0 && !source.isMember

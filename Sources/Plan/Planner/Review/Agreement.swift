@@ -2,22 +2,23 @@
 
 import Values
 
-/// What the user has agreed to.
+/// The effects that the user has confirmed.
 ///
 /// Every plan of a run is checked against it. An effect that a plan no longer has is done, for
 /// example by an interrupted run.
 package struct Agreement: Sendable, Equatable {
-  /// By the names of the effects.
+  /// The confirmed effects, by name.
   private(set) var items: [String: Effect.Item] = [:]
   /// The kinds of effect that the user has agreed to without a list.
   private(set) var blanket: Set<Effect.Kind> = []
 
-  /// The hosts that the plan of an interrupted run has left out; nil if no such run goes on.
+  /// The hosts that the plan of an interrupted run has left out; nil if no such run is being
+  /// resumed.
   var interruptedWithout: Set<String>?
 
   package static let nothing = Self()
 
-  /// The agreement to a rotation or a restore, whose plans can be made only on its way.
+  /// The agreement to a rotation or a restore, whose plans can be made only as it proceeds.
   package static let procedure = Self(blanket: [.upkeep, .cleanup, .workload])
 
   package mutating func add(_ plan: ClusterPlan) {
@@ -49,10 +50,10 @@ package struct Agreement: Sendable, Equatable {
       .compactMap { difference(of: $0, isExact: earlier.isEmpty) }.map { TerminalText.escape($0) }
   }
 
-  /// What is left of an action that was interrupted halfway.
+  /// The remaining half of each action that can be interrupted halfway.
   private static let secondHalves = ["drain": "uncordon", "run or replace": "create"]
 
-  /// Only the first plan of a run `isExact`: the others were foreseen before their starting point
+  /// Only the first plan of a run `isExact`: the others were predicted before their starting point
   /// existed.
   private func difference(of effect: Effect, isExact: Bool) -> String? {
     let (name, now) = (effect.name, effect.item)

@@ -4,14 +4,14 @@ import Components
 import Resources
 package import Values
 
-/// One thing that a plan does, as far as the user's consent depends on it.
+/// One effect of a plan that matters for the user's confirmation.
 package struct Effect: Sendable, Equatable {
   package enum Kind: Sendable {
     /// Writes or restarts something of Kubewright's own, on a host or in the API.
     case upkeep
-    /// Takes a file, a unit or a setting from a host.
+    /// Removes a file, a unit or a setting from a host.
     case cleanup
-    /// Creates or changes an object of an add-on, a manifest or a chart; or takes edits back.
+    /// Creates or changes an object of an add-on, a manifest or a chart; or reverts edits.
     case workload
     /// Deletes an object, runs a Job, resets a host, or moves or stops pods.
     case disruption
@@ -19,24 +19,24 @@ package struct Effect: Sendable, Equatable {
     case consequence
   }
 
-  /// What a saved plan keeps of an effect; it has no secrets.
+  /// The part of an effect that a saved plan stores; it has no secrets.
   package struct Item: Sendable, Equatable, Codable {
     package var action: String
-    /// nil for what each run makes anew, such as a key.
+    /// nil for content that each run regenerates, such as a key.
     package var summary: String?
     package var diff: Digest?
 
     var text: String { action + (summary.map { ": \($0)" } ?? "") }
   }
 
-  /// Begins the name of a host's removal.
+  /// The name prefix of a host removal.
   static let hostPrefix: String = "host "
 
   let kind: Kind
-  /// The same in every plan that has this effect.
+  /// The name, which is the same in every plan that has this effect.
   let name: String
   var item: Item
-  /// The host that it changes.
+  /// The host that the effect changes.
   var host: String?
 
   fileprivate init(_ kind: Kind, _ action: String, _ name: String, on host: String? = nil) {
@@ -60,7 +60,8 @@ extension ClusterPlan {
       effects += then.of(.evictsPods, on: upgrade.drained)
       effects += upgrade.staying.flatMap { then.of(.leavesPods($0.value), on: [$0.key]) }
     }
-    // It names a time, so a saved plan does not count again after a newer spec.
+    // The warning includes a time, so a saved plan is not valid again after a newer spec was
+    // applied.
     if let rollback { effects.append(Effect(.workload, "go back", rollback)) }
     effects += newHostKeys.map { Effect(.upkeep, "trust", "host key \($0.value) of \($0.key)") }
     effects += leaving.map { Effect(.disruption, "remove", Effect.hostPrefix + $0.host) }
@@ -74,7 +75,7 @@ extension ClusterPlan {
   }
 }
 
-/// Names the effects that belong to one release on the way of an upgrade.
+/// Names the effects that belong to one release on the upgrade path.
 private struct ReleaseEffects {
   let release: String
 

@@ -17,13 +17,13 @@ package struct Loss: Sendable, Hashable, Encodable {
     case strandedVolume
     case deletedVolume
     case deletedSecret
-    /// A chart uninstalls itself with a program whose deletions no plan can know.
+    /// A chart uninstalls itself with a hook whose deletions no plan can predict.
     case deleteHook
-    /// The same for the controller that an object's finalizer waits for.
+    /// A finalizer waits for a controller whose deletions no plan can predict.
     case finalizer
-    /// It is newer than the data or the keys of a restore.
+    /// The lost item is newer than the data or the credentials of a restore.
     case discarded
-    /// An empty cluster gets the keys of one that may still run.
+    /// An empty cluster gets the credentials of a cluster that may still run.
     case reusedKeys
   }
 

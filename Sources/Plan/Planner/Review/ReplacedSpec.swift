@@ -4,9 +4,9 @@ package import Values
 
 /// A spec that was applied once, and then replaced by another.
 package struct ReplacedSpec: Sendable, Equatable, Codable {
-  /// Of its text, without comments on their own lines, blank lines and line ends.
+  /// The digest of the spec's text, without comments on their own lines, blank lines and line ends.
   private let text: Digest
-  /// Of the names of its hosts.
+  /// The digest of the spec's host names.
   private let hosts: Digest
   /// When it was replaced.
   private let time: String

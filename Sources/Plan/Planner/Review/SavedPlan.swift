@@ -8,7 +8,7 @@ package import Values
 package struct SavedPlan: Sendable, Equatable, Codable {
   package static let format = 2
 
-  /// Tells whether files have the same contents as before, without giving them away.
+  /// Tells whether files have the same contents as before, without revealing the contents.
   package struct KeyedDigest: Sendable, Equatable, Codable {
     package enum Method: String, Sendable, Codable {
       /// With a key of the state directory.
@@ -38,10 +38,11 @@ package struct SavedPlan: Sendable, Equatable, Codable {
   package let rebuiltHosts: [String]?
   /// The hosts whose changes it does not show; nil if there are none.
   private let unseenHosts: [String]?
-  /// What happens to each thing, by its name.
+  /// The planned effects, by name.
   private var items: [String: Effect.Item]
 
-  /// `again` is a second plan of the same moment, which shows the contents that each run makes anew.
+  /// `again` is a second plan made at the same time, which shows the contents that each run
+  /// regenerates.
   package init(_ plan: ClusterPlan, again: ClusterPlan, spec: Digest, files: KeyedDigest? = nil) {
     var (first, second) = (Agreement.nothing, Agreement.nothing)
     first.add(plan)

@@ -37,7 +37,7 @@ extension ObservedState {
     return isRepair ? [] : cluster.upgrade.between.steps(before: hosts)
   }
 
-  /// The same before nodes that leave lose their pods, and again before they stop.
+  /// Returns the waits before leaving nodes lose their pods, and again before they stop.
   ///
   /// After a drain, storage may still rebuild its replicas from these nodes.
   func between(beforeRemovalOf hosts: [String]) -> [Step] {

@@ -28,7 +28,8 @@ extension ClusterPlan {
     return isNew ? .afterCreation : .charts
   }
 
-  /// One more look is enough, because a template with the current time differs at each.
+  /// One more rendering is enough, because a template that uses the current time differs every
+  /// time.
   private func changesWhatTemplatesSee(after earlier: [ClusterPlan]) -> Bool {
     let done = Set(earlier.flatMap(\.releases).map(\.name))
     if releases.contains(where: { $0.action == .create && !done.contains($0.name) }) { return true }

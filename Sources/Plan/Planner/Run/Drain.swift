@@ -15,7 +15,7 @@ package struct Drain: Sendable, Equatable {
     case lostRole
     case reset
 
-    /// Whether only the kubelet restarts, so that the node need not release its volumes.
+    /// Whether only the kubelet restarts, so that the node does not need to release its volumes.
     package var stays: Bool { ![.reboot, .lostRole, .reset].contains(self) }
   }
 
@@ -44,7 +44,7 @@ package struct Drain: Sendable, Equatable {
 
   /// Whether a node outside this drain works, and has no taint that `node` lacks.
   ///
-  /// A reset ends the pods in any case, so that any node will do.
+  /// A reset ends the pods in any case, so any node qualifies.
   package func hasTaker(for node: RunningCluster.Node, among all: [RunningCluster.Node]) -> Bool {
     all.contains {
       $0.isReady && $0.isSchedulable && nodes[$0.name] == nil && !leaving.contains($0.name)
@@ -69,7 +69,7 @@ extension [Step] {
 }
 
 extension [String: Drain.Obstacle] {
-  /// Returns a line for each obstacle, which says that the pods of its hosts meet this `fate`.
+  /// Returns a line for each reason not to drain, with `fate` describing what happens to the pods.
   func lines(_ fate: String) -> [String] {
     Drain.Obstacle.allCases.compactMap { obstacle in
       let hosts = filter { $0.value == obstacle }.keys.sorted()

@@ -5,8 +5,8 @@ import Spec
 
 /// Decides whether nodes are drained or keep their pods, for `up`, reboots and removals.
 ///
-/// It counts on a node only if that works now, or if an earlier step attends to it. So if a drain
-/// fails because no node can take its pods, the next plan says that they stay.
+/// It relies on a node only if the node works now, or if an earlier step attends to it. So if a
+/// drain fails because no node can take its pods, the next plan says that they stay.
 struct DrainChoice {
   /// A node whose pods a step is about to disrupt.
   struct Need {
@@ -25,11 +25,12 @@ struct DrainChoice {
     (self.observedState, self.leaving, expected) = (
       observedState, leaving, observedState.nodes ?? []
     )
-    // An API that does not answer is no reason to do without a drain.
+    // An unreachable API is not a reason to skip a drain.
     if observedState.nodes == nil { expectAsInSpec(observedState.workers) }
   }
 
-  /// Counts on those of these hosts that have a node: an earlier step repairs and uncordons them.
+  /// Assumes that the existing nodes of these hosts are available: an earlier step repairs and
+  /// uncordons them.
   mutating func expectBack(_ hosts: [String]) {
     let names = Set(hosts.map(observedState.nodeName))
     for index in expected.indices where names.contains(expected[index].name) {
@@ -46,7 +47,8 @@ struct DrainChoice {
     }
   }
 
-  /// Counts on these workers: an earlier step registers them, and gives them the spec's taints.
+  /// Assumes that these workers are available: an earlier step registers them, and gives them the
+  /// spec's taints.
   mutating func expectAsInSpec(_ hosts: [String]) {
     let hosts = Set(hosts).intersection(observedState.workers)
     let patched = Set((observedState.objects[.nodes] ?? []).compactMap(\.host))

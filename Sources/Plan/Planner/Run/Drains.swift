@@ -48,7 +48,7 @@ package struct Drains {
     var choice = choice
     let workers = stages.filter { $0.stage == .workers }.flatMap(\.hosts).map(\.host)
     choice.expectBack(Array(workers.prefix { $0 != batch.first?.host }))
-    // The run first waits for those that the last one has changed.
+    // The run first waits for the workers that the previous run changed.
     let awaited = Set(observedState.changedWorkers).subtracting(workers)
     if !batch.contains(where: \.rebuilds) {
       choice.expectBack(observedState.workers.filter(awaited.contains))
@@ -65,7 +65,7 @@ package struct Drains {
     return needs.flatMap { choice.steps(for: [$0]) }
   }
 
-  /// Returns the stages with batches that leave the pods somewhere to go.
+  /// Returns the stages with batches that leave other nodes available for the pods.
   func splitting(_ stages: [PlannedStage]) -> [PlannedStage] {
     stages.map { stage in
       var stage = stage
@@ -106,7 +106,7 @@ package struct Drains {
   /// Waits until the nodes that stay can take the pods of those that leave, which get no new ones.
   @StepList private var successors: [Step] {
     Step.Action.patchNodes
-    // Without a pod network they are not Ready yet.
+    // Without a pod network the nodes are not Ready yet.
     if !observedState.bringsNetwork { on(observedState.workers, .wait(.ready)) }
     if observedState.cluster.upgrade.pods == .move { on(leaving, .cordon) }
   }
@@ -119,7 +119,7 @@ package struct Drains {
     return workers.filter { cordoned.contains(observedState.nodeName(of: $0)) }
   }
 
-  /// What the changes of this and of later upgrades do to pods that do not move.
+  /// Returns warnings about the effects of this and later upgrades on pods that are not drained.
   func warnings(_ steps: [Step]) -> [String] {
     func hosts(_ disruption: Disruption) -> String {
       observedState.disrupted.hosts { $0.disruptions.contains(disruption) }.joined(separator: ", ")

@@ -8,7 +8,7 @@ package import Values
 extension ObservedState {
   /// Returns the failed workers that a run leaves out, so that it can still repair another host.
   ///
-  /// A host that is `touched` has got a change that goes from host to host, which must stop there.
+  /// A `touched` host has received a rolling change, so the rollout must stop there.
   package func workersToLeaveOut(after failures: [Failure], touched: Set<String>)
     -> [String: Failure]
   {
@@ -25,7 +25,7 @@ extension ObservedState {
 }
 
 extension HostState {
-  /// Whether its changes only bring back a service that it has had.
+  /// Whether the host's changes only restore a service that it had before.
   fileprivate var awaitsRepair: Bool {
     changes.contains {
       $0.id.kind == Unit.kind && [.start, .restart].contains($0.action)

@@ -6,7 +6,8 @@ import Resources
 import Spec
 import Values
 
-/// Puts the steps around batches by which the next host follows only if this one is no worse.
+/// Adds health checks around batches, so that the next host changes only if this host has no
+/// regression.
 ///
 /// A host gets its baseline before its first restart. Between two stages its services may not fit
 /// together, so a server is compared only when it has all its changes.
@@ -19,10 +20,11 @@ struct HostHealthChecks {
   private var earlier: [Turn: [Step]] = [:]
   private var notes: [Turn: [Step]] = [:]
   private var waits: [Turn: [Step]] = [:]
-  /// For the hosts that no batch has compared; charts and nodes' objects may repair them first.
+  /// The checks of the hosts that no batch has checked; charts and nodes' objects may repair them
+  /// first.
   private(set) var last: [Step] = []
 
-  /// No gates: nothing may hold up a restore, a recovery or a renewal.
+  /// Creates no health checks: nothing may hold up a restore, a recovery or a renewal.
   init() {}
 
   init(_ observedState: ObservedState, _ stages: [PlannedStage]) {
@@ -31,7 +33,7 @@ struct HostHealthChecks {
       planned.batches.filter { batch in
         switch planned.stage {
         case .prepare: batch.contains { altered.contains($0.host) }
-        // Those that heal etcd come out of turn.
+        // Batches that repair etcd run outside the normal order.
         case .etcd: observedState.etcd?.precedesHealing(batch) != true
         default: true
         }
@@ -88,7 +90,7 @@ struct HostHealthChecks {
     last = Self.compare(open, in: observedState)
   }
 
-  /// Returns the stages, with the hosts whose `system` or firewall changes in batches of their own.
+  /// Returns the stages, with separate batches for hosts whose `system` or firewall changes.
   static func rolling(_ stages: [PlannedStage], _ observedState: ObservedState) -> [PlannedStage] {
     let altered: Set<String> = observedState.alteredSystems(in: stages)
     guard let index = stages.firstIndex(where: { $0.stage == .prepare }), !altered.isEmpty else {
@@ -128,12 +130,13 @@ struct HostHealthChecks {
 }
 
 extension ObservedState {
-  /// The hosts that an earlier run has changed, and has not found to be as well as before.
+  /// The hosts that an earlier run changed and that have not passed their health check.
   var uncomparedHosts: [String] {
     cluster.hosts.map(\.name).filter { baselines[$0] != nil && skipped[$0] == nil }
   }
 
-  /// Whether nothing there can get worse; an adopted host counts as a member from the start.
+  /// Whether the host is new and so cannot regress; an adopted host counts as a member from the
+  /// start.
   package func isNew(_ host: String) -> Bool {
     facts[host].map { $0.manifestCluster == nil } == true
   }
@@ -160,7 +163,7 @@ extension ObservedState {
     }
   }
 
-  /// Returns the running hosts that get other firewall rules, or anything of `system`.
+  /// Returns the running hosts that get new firewall rules or any change to `system`.
   fileprivate func alteredSystems(in stages: [PlannedStage]) -> Set<String> {
     let specs: [String: HostSpec] = Dictionary(cluster.hosts.map { ($0.name, $0) }) { $1 }
     let plans: [HostPlan] = stages.first { $0.stage == .prepare }?.hosts ?? []

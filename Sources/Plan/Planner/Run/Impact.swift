@@ -2,19 +2,19 @@
 
 import Components
 
-/// What a step does, as far as consent and locks depend on it.
+/// The impact of a step, which determines the confirmation and locks it needs.
 package enum Impact: Sendable, Equatable {
-  /// It changes neither a host nor the API.
+  /// The step changes neither a host nor the API.
   case reads
-  /// It writes records, or makes changes that its plan lists one by one.
+  /// The step writes records, or makes changes that its plan lists one by one.
   case listed
   case evictsPods
   /// Pods stay on a node that is about to be disrupted.
   case leavesPods(Drain.Obstacle)
-  /// It runs the user's command on this machine.
+  /// The step runs the user's command on this machine.
   case runs(String)
   case rebootsHosts
-  /// It ends all pods of nodes, and deletes their containers and images.
+  /// The step stops all pods of nodes, and deletes their containers and images.
   case rebuildsNodes
   case wipesHosts
   case restartsWorkloads
@@ -23,11 +23,11 @@ package enum Impact: Sendable, Equatable {
 }
 
 extension Step.Action {
-  /// It has no default, so that every new step must say what it does.
+  /// The step's impact; the switch has no default, so every new step must declare one.
   package var impact: Impact {
     switch self {
     case .record(.unchanged), .noteHealth, .awaitWorkloads, .postpone: .reads
-    // The first may restart a server, and the second starts pods.
+    // The first wait may restart a server, and the second starts pods.
     case .wait(.newCertificate), .wait(.servicesWork): .listed
     case .wait: .reads
     case .begin, .record, .recordReboots, .noteReplicas, .noteBaseline, .identify, .sendBinaries,
@@ -48,7 +48,8 @@ extension Step.Action {
 }
 
 extension Step {
-  /// Whether it applies or awaits add-ons, manifests or charts, without which the rest can go on.
+  /// Whether the step applies or awaits add-ons, manifests or charts, without which the rest can
+  /// continue.
   package var isForApplications: Bool {
     if case .objects = action { stage == .addons } else { action == .wait(.rolledOut) }
   }

@@ -12,13 +12,13 @@ package enum Intent: Sendable, CaseIterable {
   case backUp
   case reset
   case reboot
-  /// Up to a serving API; the run asks neither etcd nor the API what they have.
+  /// Restores up to a serving API, without reading the state of etcd or the API.
   case restore
   /// The data is back, and the other services start. It needs no chart and no manifest.
   case startRestored
   /// The restored cluster runs. It keeps the objects that the spec no longer has.
   case finishRestore
-  /// New CAs replace lost ones, also without some servers, and nothing else changes.
+  /// New CAs replace lost ones, even if some servers are down, and nothing else changes.
   case recover
 
   package var followsRestore: Bool { self == .startRestored || self == .finishRestore }

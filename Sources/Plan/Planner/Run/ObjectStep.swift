@@ -5,7 +5,8 @@
 /// Releases are named `NAMESPACE/NAME`.
 package enum ObjectStep: Sendable, Equatable {
   case apply([ObjectChange])
-  /// Makes the release due until `recordRelease`, even if its previous values return to the spec.
+  /// Marks the release as pending until `recordRelease`, even if its previous values return to the
+  /// spec.
   case beginRelease(String)
   /// Runs the hooks of one event, and then deletes the temporary ones.
   case runHooks([ObjectChange])

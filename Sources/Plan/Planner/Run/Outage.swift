@@ -11,7 +11,7 @@ package struct Outage: Sendable {
 
   package init() {}
 
-  /// Takes the servers among the hosts that have `failures`.
+  /// Selects the servers among the hosts that have `failures`.
   package init(_ cluster: ClusterSpec, _ failures: [String: Failure]) {
     silent = cluster.hosts.filter { $0.roles != [.worker] }.compactMap { host in
       failures[host.name].map { (host, $0) }

@@ -6,8 +6,9 @@ import Spec
 import Values
 
 extension Planner {
-  /// Returns what a run does about an observed state, after it has applied the plans `earlier`.
-  /// - Throws: `Failure` or `Failures` if a `PreflightCheck` applies, or if an upgrade makes no progress.
+  /// Returns the plan for an observed state, after the run has applied the plans `earlier`.
+  /// - Throws: `Failure` or `Failures` if a `PreflightCheck` applies, or if an upgrade makes no
+  ///   progress.
   package static func plan(
     _ observedState: ObservedState,
     for intent: Intent,
@@ -96,11 +97,11 @@ extension Planner {
         objects: observedState.objects,
         // etcd allows one learner at a time.
         joining: (etcd?.learners ?? []) + (etcd?.joining ?? []),
-        // A member that was alone refuses them until it has restarted.
+        // A member that was alone rejects the new members until it has restarted.
         joinLast: observedState.hasHiddenMember && etcd?.present.count == 1,
         unhealthy: etcd?.unhealthy ?? [],
         leader: etcd?.leader,
-        // As long as etcd works, one host at a time does too.
+        // As long as etcd works, hosts can restart one at a time.
         restartsTogether: observedState.hasExpiredCA && etcd?.isUnknown == true,
         workersAtOnce: cluster.upgrade.maxUnavailable,
         notReady: Set((observedState.running?.nodes ?? []).filter { !$0.isReady }.map(\.name))
@@ -163,7 +164,7 @@ extension Planner {
     let leaves = !left.isSuperset(of: going)
     if leavesPortsOpen && !hasForgotten || leaves { return .afterDepartures }
     if !plan.later.isEmpty { return .upgrade }
-    // A second look is enough: the first plan repairs the cluster, or fails.
+    // A second plan is enough: the first plan repairs the cluster, or fails.
     if earlier.isEmpty, observedState.isPartial { return .afterRepair }
     return plan.nextForCharts(of: observedState, after: earlier)
   }

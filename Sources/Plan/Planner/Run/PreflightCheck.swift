@@ -6,14 +6,14 @@ import Resources
 import Spec
 import Values
 
-/// A reason to change nothing.
+/// A check that can stop a run before it changes anything.
 ///
-/// Readings refuse too, where only the other side can tell: etcd's members (`EtcdPlan`), the
-/// endpoint, the programs of an unknown release, and the API server's dry runs.
+/// Reading the state can also stop a run, for checks that need a response: etcd's members
+/// (`EtcdPlan`), the endpoint, the binaries of an unknown release, and the API server's dry runs.
 package struct PreflightCheck: Sendable {
-  /// How much must have been read.
+  /// How much state must have been read before the check runs.
   ///
-  /// The reading stops after the first phase with a refusal.
+  /// Reading stops after the first phase with a failed check.
   package enum Phase: Sendable {
     /// The facts of all hosts that answer, also of those that are left out.
     case answers
@@ -21,17 +21,18 @@ package struct PreflightCheck: Sendable {
   }
 
   private static let changing = Set(Intent.allCases).subtracting([.reset, .reboot, .backUp, .renew])
-  /// A restore brings the keys of its data; its plan lists those that the hosts lose.
+  /// A restore brings the credentials of its data; its plan lists those that the hosts lose.
   private static let unrestored = changing.subtracting([.restore, .startRestored])
 
   static let all: [Self] = [
-    // A restore is the way out if etcd has lost its quorum too.
+    // A restore must stay possible if etcd has lost its quorum too.
     Self(.answers, [.up, .renew, .reboot, .admit]) {
       list($0.recovery == .lockedOut ? Recovery.unfinished : nil)
     },
     Self(.answers, [.rotate]) { list($0.recovery == nil ? nil : Recovery.unfinished) },
     Self(.answers, changing.union([.renew]), KeyChecks.missingKeys),
-    // Without the keys, a host could not leave etcd and the API, which the others go on to use.
+    // Without the credentials, a host could not leave etcd and the API, which the other hosts keep
+    // using.
     Self(.answers, [.reset]) {
       $0.facts.count < $0.cluster.hosts.count ? KeyChecks.missingKeys($0) : []
     },
@@ -48,7 +49,8 @@ package struct PreflightCheck: Sendable {
     Self(eachHost: FilterChecks.filterFaults),
     Self(eachHost: { list(LocalLoadBalancer.fault(of: $0, in: $1, facts: $2)) }),
     Self(unrestored, eachHost: { list(MachineChecks.spaceFault(of: $0, facts: $2)) }),
-    // The proof has its own check, and takes room. Stopped services need next to none to start.
+    // Validation has its own check and uses disk space. Stopped services need almost no space to
+    // start.
     Self(
       [.restore],
       eachHost: { host, _, facts in
@@ -183,8 +185,8 @@ package struct PreflightCheck: Sendable {
 
   private static func list(_ failure: Failure?) -> [Failure] { failure.map { [$0] } ?? [] }
 
-  /// - Throws: `Failures` with all refusals of a phase, in the order of the spec's hosts. A wrong state
-  ///   directory is reported alone, as a `Failure`, because it may cause all others.
+  /// - Throws: `Failures` with all failed checks of a phase, in the order of the spec's hosts. A
+  ///   wrong state directory is reported alone, as a `Failure`, because it may cause all others.
   package static func check(
     _ phase: Phase,
     of observedState: ObservedState,

@@ -128,16 +128,17 @@ package struct Removal {
     }
   }
 
-  /// The same for hosts that have left the spec.
+  /// The removal steps for hosts that have left the spec.
   ///
-  /// Those that are gone may come back, and stay on record.
+  /// Hosts that are gone may come back, and stay on record.
   @StepList var departure: [Step] {
     on(hosts.map(\.host.name), .begin(changes: 0))
     steps(waits: true)
     on(hosts.map(\.host.name), .record(.left))
   }
 
-  /// Comes before etcd's stage: without its member, nothing else may tell that a host must be wiped.
+  /// Comes before etcd's stage: without its member, nothing else may show that a host must be
+  /// wiped.
   @StepList var mark: [Step] { on(hosts.map(\.host.name), .record(.leaving)) }
 
   /// Comes before new nodes start, because the hosts serve until the end of the run.
@@ -160,7 +161,8 @@ package struct Removal {
       }
   }
 
-  /// What goes for good with the hosts, and with the nodes of those that lose the role `worker`.
+  /// The data that is permanently lost with the hosts, and with the nodes of hosts that lose the
+  /// role `worker`.
   var losses: [Loss] {
     let former = observedState.disrupted.hosts(where: \.removesKubelet)
     return hosts.map { Loss(wiping: $0.host.name, by: $0.manifest) }
@@ -173,7 +175,8 @@ package struct Removal {
 
   /// Refuses to end the whole cluster by a reset of only some hosts.
   ///
-  /// The record cannot lift this: an outdated one takes the hosts of a restore for former ones.
+  /// The record cannot override this check: an outdated record mistakes the hosts of a restore for
+  /// previous hosts.
   var faults: [Failure] {
     let holders: [String] = hosts.filter(\.facts.holdsEtcdData).map(\.host.name)
     guard observedState.etcdRecord.isFormed, !holders.isEmpty, staying(.etcd).isEmpty,

@@ -52,7 +52,7 @@ package enum Renewal {
     return renewed
   }
 
-  /// Returns what a unit needs if these files of it change.
+  /// Returns the change that a unit needs if these files change.
   private static func change(of unit: Unit, _ found: [String: String], for files: [File]) -> Change?
   {
     let runs = found["active"] == "active"
@@ -87,7 +87,7 @@ package enum Renewal {
   /// New certificates are valid from this many seconds ago.
   private static let backdating = 300
 
-  /// Refuses to make certificates by a clock that the servers do not share.
+  /// Refuses to make certificates if this machine's clock differs from the servers' clocks.
   static func clockFaults(_ observedState: ObservedState) -> [Failure] {
     observedState.cluster.hosts.filter { $0.roles != [.worker] }.compactMap { host in
       guard let skew = observedState.facts[host.name]?.clockSkewSeconds, abs(skew) > backdating
@@ -104,7 +104,7 @@ package enum Renewal {
     }
   }
 
-  /// Refuses what only `up` can finish, and what cannot be left out of a run.
+  /// Refuses to renew if there is work that only `up` can finish, or that a run cannot skip.
   static func unfinishedRun(_ observedState: ObservedState) -> [Failure] {
     guard let why = unfinishedWork(observedState) else { return [] }
     return [
@@ -122,7 +122,7 @@ package enum Renewal {
       observedState.release.map { $0 != observedState.cluster.kubernetes.version } ?? false
     if isUpgrading || !observedState.route.isEmpty { return "an upgrade is unfinished" }
     if let etcd = observedState.etcd {
-      // The end of a run puts on record that etcd has data.
+      // The end of a run records that etcd has data.
       if etcd.record.phase != .running { return "etcd has not started since a setup or a restore" }
       if !etcd.changes.isEmpty { return "a change of etcd is due" }
     }

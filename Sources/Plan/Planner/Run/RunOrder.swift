@@ -42,7 +42,7 @@ struct RunOrder {
     if isRestored { on(observedState.workers, .wait(.ready)) }
   }
 
-  /// It comes late, because any stage may repair the endpoint.
+  /// This wait comes late, because any stage may repair the endpoint.
   @StepList var awaitEndpoint: [Step] {
     if observedState.isEndpointBroken { Step.Action.wait(.endpointWorks) }
   }
@@ -102,7 +102,7 @@ struct RunOrder {
     for stage in stages where stage.stage == .addons { steps(of: stage.objects).within(.addons) }
   }
 
-  /// Nothing tells whether an interrupted renewal has come this far, so each one does it.
+  /// Every renewal runs these steps, because nothing records whether an interrupted renewal did.
   @StepList var addonCredentials: [Step] {
     if observedState.cluster.addons.metrics != .none { Step.Action.renewSecrets }
   }
@@ -150,7 +150,7 @@ struct RunOrder {
     if stage == .controlPlane { on(parts.hosts(planned.hosts, of: stage), .wait(.newCertificate)) }
   }
 
-  /// Objects go only when their successors run.
+  /// Objects are deleted only when their successors run.
   @StepList private func steps(of objects: [ObjectChange]) -> [Step] {
     let last: [ObjectChange] = objects.filter { $0.followsRollouts && $0.turn != .nextPlan }
     for step in ObjectStep.all(for: objects.filter { !$0.followsRollouts }) {

@@ -6,7 +6,7 @@ import Resources
 import Spec
 import Values
 
-/// The hosts that the steps around the changes are for.
+/// Selects the hosts for the steps before and after the changes.
 struct RunParts {
   let observedState: ObservedState
   let stages: [PlannedStage]
@@ -76,7 +76,7 @@ struct RunParts {
         && observedState.hosts.first { $0.host == plan.host }?.isRestored(by: plan) != true
     }
     guard bringsNews else { return [] }
-    // Those that are patched may wait for their pod subnets.
+    // Patched nodes may wait for their pod subnets.
     let changed = Set(observedState.changedWorkers).subtracting(stage.hosts.map(\.host))
       .subtracting(
         patched
@@ -107,7 +107,7 @@ struct RunParts {
     let changed = stages.filter { $0.stage >= .controlPlane }.flatMap(\.hosts)
     let touched = Set(changed.map(\.host))
     let isPatched = stages.contains { $0.stage == .nodes }
-    // A new kube-proxy holds up no other host, so it may start while the run goes on.
+    // A new kube-proxy holds up no other host, so it may start while the run continues.
     return on(observedState.workers.filter { isPatched || touched.contains($0) }, .wait(.ready))
       + on(changed.hosts { [.create, .start].contains($0.proxyAction) }, .wait(.proxySynced))
   }

@@ -5,9 +5,9 @@ package import Resources
 package import Spec
 package import Values
 
-/// One thing that a run does.
+/// One step of a run.
 ///
-/// Each step can run twice, and does nothing if its work is done.
+/// Each step is idempotent: it does nothing if its work is done.
 package struct Step: Sendable, Equatable {
   package enum Action: Sendable, Equatable {
     /// Announces the stage, or else a removal, with the number of changes on hosts.
@@ -19,25 +19,26 @@ package struct Step: Sendable, Equatable {
     /// Fills the hosts' caches. A host installs a binary only together with the unit that starts
     /// it.
     case sendBinaries([String: [ResourceID]])
-    /// Lets hosts download while the run goes on. The next `sendBinaries` waits for that.
+    /// Lets hosts download while the run continues. The next `sendBinaries` waits for that.
     case download([String: [ResourceID]])
     /// Lets hosts download for the next upgrade. The plan ends when they have finished or failed.
     case downloadAhead([String: [Binary]])
-    /// Without a release, it comes before the takeover of an adopted cluster.
+    /// Saves an etcd snapshot; without a release, it precedes the takeover of an adopted cluster.
     case saveEtcd(before: KubernetesVersion?)
     case etcd(EtcdStep)
     case cordon
     /// Fails unless the pods have left.
     case drain(Drain)
-    /// Stands where a drain would, and does nothing.
+    /// A no-op in place of a drain.
     case podsStay(Drain.Obstacle)
     /// Notes which nodes and pods are ready, for the conditions `readyAgain` and `podsReady`.
     case noteHealth
     /// Counts the ready pods of the workloads on these nodes, for `podsReady` or `podsMoved`.
     ///
-    /// Unless it is a repair, it first waits for the pods that an earlier run has ended elsewhere.
+    /// Unless it is a repair, it first waits for the pods that an earlier run has stopped
+    /// elsewhere.
     case noteReplicas(isRepair: Bool)
-    /// Writes to the state directory how the hosts are, for the condition `noWorse`.
+    /// Records the hosts' health in the state directory, for the condition `noWorse`.
     case noteBaseline(Baseline.Change)
     /// Stops the services of nodes and discards their state. The next `change` starts them.
     case discardState
@@ -62,7 +63,7 @@ package struct Step: Sendable, Equatable {
     /// Gives leaving hosts the addresses and routes of all nodes.
     case shareNodes
     case reset
-    /// With `machine`, the node stays if its provider ID names another one.
+    /// With `machine`, the node stays if its provider ID names another machine.
     case deleteNode(String, machine: String?)
     /// Waits for the workloads of `upgrade.between`.
     case awaitWorkloads([WorkloadName])
@@ -75,13 +76,13 @@ package struct Step: Sendable, Equatable {
     case recordReboots(RebootRequest, pending: [String])
   }
 
-  /// What a step waits for.
+  /// The condition that a step waits for.
   ///
   /// The raw value follows "wait until".
   package enum Condition: String, Sendable {
     case etcdHealthy = "etcd is healthy"
     case apiReady = "the API server is ready"
-    /// An API server that does not read it by itself restarts.
+    /// An API server that does not reload its certificate is restarted.
     case newCertificate = "it serves its current certificate"
     case endpointWorks = "nodes reach the API at the endpoint"
     case nodesFollow = "all nodes are connected"
@@ -100,9 +101,9 @@ package struct Step: Sendable, Equatable {
   }
 
   package enum Milestone: String, Sendable {
-    /// The user has agreed, so the keys and the observed state are kept.
+    /// The user has confirmed, so the credentials and the observed state are saved.
     case agreed
-    /// The same, if everything matches the spec already.
+    /// Like `agreed`, when everything already matches the spec.
     case unchanged
     /// These workers are about to change.
     case changing
@@ -110,7 +111,7 @@ package struct Step: Sendable, Equatable {
     case rebuilt
     /// kube-proxy is about to leave these workers.
     case losingProxy
-    /// Their services need no more check.
+    /// The services on these workers need no further check.
     case servicesChecked
     case applied
     /// A restored cluster runs, and hosts still have the services of their previous roles.
@@ -131,7 +132,7 @@ package struct Step: Sendable, Equatable {
 }
 
 extension Step: Encodable {
-  /// The name in JSON, and the words for people; bookkeeping has none.
+  /// The name in JSON and the human-readable text; bookkeeping steps have no text.
   var description: (name: String, words: String?) {
     switch action {
     case .begin: ("begin", nil)

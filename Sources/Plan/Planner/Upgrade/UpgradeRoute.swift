@@ -6,15 +6,15 @@ import Resources
 package import Spec
 package import Values
 
-/// The way of a running cluster to the releases of its spec.
+/// The upgrade path of a running cluster to the releases of its spec.
 ///
 /// Kubernetes is upgraded one minor at a time, and so is etcd. Source: kubernetes.io, version skew
 /// policy.
 extension RunningCluster {
   /// Returns the minors that the cluster passes, of which the last is that of the spec.
   ///
-  /// An upgrade that was interrupted comes to its end first, and so does a move of the control
-  /// plane. `workers` are the nodes that `up` upgrades.
+  /// An upgrade that was interrupted finishes first, and so does a move of the control plane.
+  /// `workers` are the nodes that `up` upgrades.
   package func minors(to wanted: Minor, workers: Set<String>) -> [Minor] {
     guard let newest = releases.values.map(\.minor).max(), newest < wanted else { return [wanted] }
     let kubelets = (nodes ?? []).filter { workers.contains($0.name) }.compactMap(\.kubelet?.minor)
@@ -40,7 +40,7 @@ extension RunningCluster {
     }
   }
 
-  /// Returns the clusters that this one becomes, one after the other; the last is `wanted`.
+  /// Returns the spec of each upgrade step in order; the last is `wanted`.
   ///
   /// `releases` are those of the minors before the last.
   package func steps(to wanted: ClusterSpec, through releases: [KubernetesVersion]) -> [ClusterSpec]
@@ -54,7 +54,8 @@ extension RunningCluster {
       return step
     }
     steps.append(wanted)
-    // Some minors of etcd need a late release of the one before, which the step before can bring.
+    // Some etcd minors need a late patch of the previous minor, which the previous step can
+    // install.
     for index in steps.indices.dropLast().reversed() {
       let (from, to) = (Etcd.version(for: steps[index]), Etcd.version(for: steps[index + 1]))
       if let stop = Catalog.standard.etcdStop(from: from, to: to) {
@@ -76,11 +77,11 @@ extension RunningCluster {
   }
 }
 
-/// A program of etcd that a plan gives to a member of a running cluster.
+/// An etcd binary that a plan installs on a member of a running cluster.
 struct NewEtcd {
-  /// What the member runs, or else the oldest of the others.
+  /// The release that the member runs, or else the oldest release of the other members.
   let old: KubernetesVersion
-  /// A directory's program may have another release than the spec.
+  /// The new release, which may differ from the spec's if the binary comes from a directory.
   let new: KubernetesVersion
   let source: String
 }

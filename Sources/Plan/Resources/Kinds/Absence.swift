@@ -5,7 +5,7 @@ package import Values
 /// A file that must not exist, such as an example that a package installs and its service reads.
 ///
 /// `reset` restores a file that was there before Kubewright. A file that Kubewright installed
-/// itself is deleted for good.
+/// itself is deleted permanently.
 package struct Absence: Sendable, Equatable {
   package var path: String
   /// The plan's text for a file that Kubewright installed; nil if the file may be somebody else's.

@@ -18,7 +18,7 @@ package struct AptKey: Sendable, Equatable {
 }
 
 extension AptKey: HostResource {
-  /// It is a file for the manifest, so that a key of the spec can take its place.
+  /// The manifest lists the key as a file, so that a key from the spec can replace it.
   package static let kind = File.kind
   package static let functions = [
     ManagedPath.functions, Shell.library(PackageResources.apt_keys_sh),

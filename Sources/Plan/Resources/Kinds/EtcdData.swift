@@ -22,7 +22,7 @@ extension EtcdData: HostResource {
   package var id: ResourceID { ResourceID(kind: Self.kind, name: folder) }
   package var fingerprint: Digest { Digest(of: folder) }
 
-  /// The host's facts tell whether it is there.
+  /// Observes nothing, because the host's facts show whether the data exists.
   package func observe(as label: String, in script: inout ObservationScript) {}
 
   package func change(from observed: Observation, in context: PlanContext) -> Change? {

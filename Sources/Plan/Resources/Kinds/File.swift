@@ -22,11 +22,11 @@ package struct File: Sendable, Equatable {
   package var readAtStart: [UInt8]?
   /// Contents with the same effect, which a host may keep.
   ///
-  /// So a new format restarts no program of a cluster that exists.
+  /// This way, a new format restarts no service of an existing cluster.
   package var former: [Content] = []
-  /// A more open mode that a host may keep, because a program without root may read the file.
+  /// A more permissive mode that a host may keep, because a non-root process may read the file.
   package var previousMode: FileMode?
-  /// Whether it has a certificate that Kubewright renews, or the key of one.
+  /// Whether the file contains a certificate that Kubewright renews, or its key.
   package var isCredential = false
   /// The digest of the encrypted file whose clear text it has.
   package var decryptedFrom: Digest?
@@ -143,7 +143,7 @@ extension File: HostResource {
     return ContentChange(old: old, new: bytes, path: path, showsOld: showsOld)
   }
 
-  /// Programs read a certificate and its key at each handshake, so both change at the same time:
+  /// Components read a certificate and its key at each handshake, so both change at the same time:
   /// the certificate waits for the key, which comes next.
   package func converge(_ change: Change, in context: ApplyContext) -> String {
     func partner(of end: String, _ other: String) -> ManagedPath? {

@@ -84,7 +84,7 @@ extension Footprint: HostResource {
   }
 
   package func converge(_ change: Change, in context: ApplyContext) -> String {
-    // The script records it in the manifest before its first step.
+    // The script records the footprint in the manifest before its first step.
     "return 0\n"
   }
 
@@ -102,8 +102,8 @@ extension Footprint: HostResource {
     }
     calls += entry.values("namespaces").map { "remove_namespaces \(Shell.quote($0))" }
     calls += entry.values("interface").map { "remove_interfaces \(Shell.quote($0))" }
-    // Pods of the next cluster would get addresses of this subnet until flannel has written its
-    // own.
+    // Pods of the next cluster would get addresses of this subnet until flannel has written its own
+    // subnet file.
     if hasFlannel(entry) { calls.append("rm -rf /run/flannel") }
     calls += entry.values("chains").flatMap(chains).map { "remove_chains \(Shell.quote($0))" }
     calls += entry.values("ipsets").map { "remove_ipsets \(Shell.quote($0))" }
@@ -113,8 +113,8 @@ extension Footprint: HostResource {
     return calls.map { $0 + " || return 1\n" }.joined() + "return 0\n"
   }
 
-  /// The directory with the containers' configurations, which have their secrets, and the programs that
-  /// use it; by the directory of a runtime's mounts.
+  /// The directory with the containers' configurations, which contain secrets, and the processes
+  /// that use it; keyed by the runtime's mount directory.
   private static let runtimeStates = [
     "/run/containerd": ["/run/containerd", "containerd|dockerd"],
     "/run/containerd/runsc": ["/run/containerd", "containerd|dockerd"],
@@ -125,8 +125,8 @@ extension Footprint: HostResource {
     entry.values("interface").contains { $0.hasPrefix("flannel") }
   }
 
-  /// The chains for incoming packets stay: a host that only stops being a node still needs them,
-  /// and the unit that made them removes them.
+  /// The input chains are kept: a host that only stops being a node still needs them, and the unit
+  /// that made them removes them.
   private static func chains(_ prefix: String) -> [String] {
     prefix == "KUBEWRIGHT-" ? ["FORWARD", "MASQ", "TUNNEL"].map { prefix + $0 } : [prefix]
   }

@@ -4,12 +4,12 @@ package import Values
 
 /// The packages of a host that its package manager must not remove by itself.
 ///
-/// Package managers know which packages were installed for others, and remove them with those. So
-/// Kubewright marks all that the cluster needs as installed by hand, also those that were there
-/// before. `reset` leaves the marks, which change nothing else.
+/// Package managers know which packages were installed for others, and remove them together. So
+/// Kubewright marks all packages that the cluster needs as manually installed, including those that
+/// were there before. `reset` leaves the marks, which change nothing else.
 package struct KeptPackages: Sendable, Equatable {
   package var manager: String
-  /// Each is `NAME/PROGRAM`, because another package may bring the program, or `NAME/-`.
+  /// Each is `NAME/PROGRAM`, because another package may provide the command, or `NAME/-`.
   package var packages: [String]
 
   /// Returns nil if there are no packages.
@@ -36,7 +36,7 @@ extension KeptPackages: HostResource {
 
   private var isApt: Bool { manager == "apt" }
 
-  /// dnf would need half a second to tell its marks, so it only gets them, once for each list.
+  /// dnf takes half a second to report its marks, so they are only set, once for each list.
   package func observe(as label: String, in script: inout ObservationScript) {
     guard isApt else { return }
     script.add([label, list], to: "automatic_packages", definedBy: Package.observing)

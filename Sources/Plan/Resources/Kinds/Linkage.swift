@@ -2,7 +2,7 @@
 
 package import Values
 
-/// What a dynamically linked binary needs from its host.
+/// The host requirements of a dynamically linked binary.
 package struct Linkage: Sendable, Equatable, Codable {
   /// The path of the dynamic loader.
   package let loader: String

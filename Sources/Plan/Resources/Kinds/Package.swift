@@ -5,8 +5,8 @@ package import Values
 /// A package of the host's package manager.
 ///
 /// Kubewright installs it if it is missing, and removes it only if it installed it and no other
-/// package needs it. So it does with the dependencies that came with it. A package is upgraded
-/// only together with a program. An installation fails if it would remove a package of the host.
+/// package needs it. The same applies to the dependencies installed with it. A package is upgraded
+/// only together with a binary. An installation fails if it would remove a package of the host.
 package struct Package: Sendable, Equatable {
   package var name: String
   package var manager: String
@@ -15,7 +15,8 @@ package struct Package: Sendable, Equatable {
   package var program: String?
   /// Whether an earlier package may bring `program`, in which case this one may not even exist.
   package var isFallback = false
-  /// A module that this RPM brings: if the running kernel lacks it, it gets its own version.
+  /// A kernel module that this RPM provides; if the running kernel lacks it, the version for that
+  /// kernel is installed.
   package var kernelModule: String?
   /// The file of the package's repository, if an earlier step installs it.
   package var repository: String?
@@ -50,10 +51,10 @@ package struct Package: Sendable, Equatable {
   }
 }
 
-/// The minor that a package gets in the same run as a program, such as CRI-O with the kubelet.
+/// The minor that a package gets in the same run as a binary, such as CRI-O with the kubelet.
 package struct PackageUpgrade: Sendable, Equatable {
   package var minor: Minor
-  /// The path of the program, which prints its release if it is called with `--version`.
+  /// The path of the binary, which prints its release if it is called with `--version`.
   package var program: String
   package var programMinor: Minor
 
@@ -65,7 +66,7 @@ package struct PackageUpgrade: Sendable, Equatable {
 
   /// Returns the minor that the package has, if the upgrade is due.
   ///
-  /// `versions` are the package's version and the output of the program, such as
+  /// `versions` are the package's version and the output of the binary, such as
   /// `1.36.2-1.1 Kubernetes v1.36.4`.
   func former(in versions: String) -> Minor? {
     let words = versions.split(separator: " ")

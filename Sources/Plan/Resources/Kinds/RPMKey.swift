@@ -4,8 +4,8 @@ package import Values
 
 /// The signing key of a repository in rpm's key ring; a host has at most one such resource.
 ///
-/// rpm trusts each key for all repositories. So a key leaves when another one replaces it, and at
-/// `reset`, unless the host had it before.
+/// rpm trusts each key for all repositories. So a key is removed when another one replaces it, and
+/// at `reset`, unless the host had it before.
 package struct RPMKey: Sendable, Equatable {
   package var name: String
   package var url: String

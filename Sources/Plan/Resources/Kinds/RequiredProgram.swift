@@ -2,11 +2,11 @@
 
 package import Values
 
-/// A program that the user provides: Kubewright only looks whether it is there.
+/// A binary that the user provides; Kubewright only checks that it exists.
 package struct RequiredProgram: Sendable, Equatable {
   /// An absolute path, or a name in PATH.
   package var path: String
-  /// The packages that may bring it.
+  /// The packages that may provide the binary.
   package var packages: [String]
   /// The file that makes the host use it.
   package var configuration: String

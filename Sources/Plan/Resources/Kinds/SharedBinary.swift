@@ -36,7 +36,8 @@ struct SharedBinary: Sendable {
     let (place, path) = (ManagedPath(binary.path), Shell.quote(binary.path))
     let cached = HostScript.cachePath(digest)
     let fetching = Shell.command([cached, digest.hex, binary.url ?? "-", binary.path])
-    // Only these steps need the functions, so they are in them. mv rejects two links to one file.
+    // Only these steps need the functions, so the steps define them. mv rejects two links to one
+    // file.
     return """
       \(Self.functions)
       \(search) || cached \(fetching) || return 1

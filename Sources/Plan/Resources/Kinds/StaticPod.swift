@@ -2,9 +2,9 @@
 
 package import Values
 
-/// A static pod of kubeadm that ends, because a service runs its program from now on.
+/// A kubeadm static pod that is removed because a service now runs its component.
 package struct StaticPod: Sendable, Equatable {
-  /// The name of its program and of its manifest, such as `kube-apiserver`.
+  /// The name of its component and of its manifest, such as `kube-apiserver`.
   package var program: String
   package var reason: String
 
@@ -20,7 +20,7 @@ extension StaticPod: HostResource {
   package var id: ResourceID { ResourceID(kind: Self.kind, name: program) }
   package var fingerprint: Digest { Digest(of: program) }
 
-  /// The host's facts tell whether it is there.
+  /// Observes nothing, because the host's facts show whether the pod exists.
   package func observe(as label: String, in script: inout ObservationScript) {}
 
   package func change(from observed: Observation, in context: PlanContext) -> Change? {

@@ -7,19 +7,19 @@ package struct Unit: Sendable, Equatable {
   package var name: String
   /// The files and binaries that the unit reads when it starts; changes of them require a restart.
   ///
-  /// After each start, the host stores a digest of them as the unit's stamp. It shows the next run
-  /// whether an interrupted one left a restart pending.
+  /// After each start, the host stores a digest of them as the unit's configuration hash. The hash
+  /// shows the next run whether an interrupted one left a restart pending.
   package var dependsOn: [ResourceID]
-  /// The files that it reads at its start although its component does not list them: those of the
-  /// user, and those that are about to be removed.
+  /// The files that the unit reads at its start although its component does not list them: those of
+  /// the user, and those that are about to be removed.
   ///
-  /// Their changes require a restart too. The stamp leaves them out, so that finding one more
-  /// restarts nothing.
+  /// Their changes require a restart too. The configuration hash leaves them out, so that finding
+  /// one more restarts nothing.
   package var otherFiles: [ResourceID] = []
   /// The files that the unit reads again when it reloads; changes of them need no restart.
   package var rereads: [File]
-  /// The files that the program follows by itself, such as certificates that it reads at each
-  /// handshake; changes of them need nothing.
+  /// The files that the service reloads automatically, such as certificates that it reads at each
+  /// handshake; changes need no action.
   package var follows: [ResourceID]
   /// Whether changes reload the unit instead of restarting it, as for oneshot units that stay
   /// active.
@@ -35,11 +35,13 @@ package struct Unit: Sendable, Equatable {
   ///
   /// For other units, repeated failures count as a crash loop, which ends the wait early.
   package var waitsByRestarting: Bool
-  /// The mode of kube-proxy, if the unit runs it: rules of another mode end before it starts.
+  /// The mode of kube-proxy, if the unit runs it: rules of another mode are removed before it
+  /// starts.
   package var proxyMode: String?
   /// Shell statements that wait for something before a run starts the unit; not before a restart.
   package var awaiting: String?
-  /// The host's stamp with the notes of this renewal; nil in other runs, which make a new one.
+  /// The host's configuration hash with the notes of this renewal; nil in other runs, which make a
+  /// new one.
   package var renewedStamp: UnitConfigHash?
   package var reason: String
 
@@ -75,8 +77,8 @@ extension Unit: HostResource {
   package var prior: PriorState { .unit(name) }
   package var fingerprint: Digest { Digest(of: name) }
 
-  /// Returns the stamp of a successful start: a digest of the files that the unit reads only then,
-  /// and another of the files that it reads again.
+  /// Returns the configuration hash of a successful start: a digest of the files that the unit
+  /// reads only then, and another of the files that it reads again.
   ///
   /// Of a dependency that is not a resource of the host, only the name counts.
   package func stamp(_ fingerprints: [ResourceID: Digest]) -> String {
@@ -109,7 +111,7 @@ extension Unit: HostResource {
     return dependsOn.filter { !reread.contains($0) } + otherFiles.filter { !dependsOn.contains($0) }
   }
 
-  /// Returns the file with the stamp of the unit's last successful start.
+  /// Returns the file with the configuration hash of the unit's last successful start.
   static func stampFile(of name: String) -> String {
     "\(HostScript.stateFolder)/stamps/\(Token.encode(name))"
   }
@@ -132,7 +134,8 @@ extension Unit: HostResource {
     let found = UnitConfigHash(observed["stamp"])
     let stamp = found.start
     let before = found.beforeRenewals(context.fingerprints, of: dependsOn + follows)
-    // Until December 2026, stamps also covered the files that the program follows.
+    // Until December 2026, configuration hashes also covered the files that the service reloads
+    // automatically.
     let isStarted =
       hasRead(context.fingerprints, by: found)
       || !rereads.isEmpty && stamp?.hasPrefix(startStamp(of: dependsOn, before)) == true
@@ -188,7 +191,7 @@ extension Unit: HostResource {
     let words =
       [name, verb, String(startTimeout), Self.stampFile(of: name), stamp(context.fingerprints)]
       + (waitsByRestarting ? ["patient"] : [])
-    // Only this step needs the functions, so they are in it.
+    // Only this step needs the functions, so the step defines them.
     let ending = proxyMode.map {
       "\(Self.proxyRules)\nend_other_mode \(Shell.command([$0, name])) || return 1\n"
     }
@@ -205,7 +208,7 @@ extension Unit: HostResource {
 
   /// Whether a unit that was there before Kubewright may run again after a reset.
   ///
-  /// Those of a cluster that `kubewright adopt` took over would bring the node back into it, or
+  /// The units of a cluster that `kubewright adopt` took over would bring the node back into it, or
   /// start it without data.
   static func returns(_ entry: ManifestEntry) -> Bool { !adopted.contains(entry.id.name) }
 

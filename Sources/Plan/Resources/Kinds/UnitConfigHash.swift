@@ -2,21 +2,22 @@
 
 import Values
 
-/// A unit's stamp, with the notes that renewals have added to it.
+/// A unit's configuration hash, with the notes that renewals have added to it.
 ///
-/// A renewal knows only the credentials of a unit, so it cannot make a new stamp. It notes what they
-/// were when the stamp was made, and the stamp still tells whether any other file has changed. The
-/// text is `STAMP[+FILE:FINGERPRINT]...[+pending]`, with a digest of the file's id.
+/// A renewal knows only the credentials of a unit, so it cannot compute a new hash. It records the
+/// credentials' fingerprints from when the hash was computed, so the hash still shows whether any
+/// other file has changed. The text is `STAMP[+FILE:FINGERPRINT]...[+pending]`, with a digest of
+/// the file's id.
 package struct UnitConfigHash: Sendable, Equatable {
   private static let (unknown, pending) = ("unknown", "pending")
 
-  /// The stamp of the last start by `up`; nil if an interrupted one has removed it.
+  /// The configuration hash of the last start by `up`; nil if an interrupted run has removed it.
   let start: String?
   private var originals: [String: Digest] = [:]
   /// Whether the unit has yet to restart for new credentials.
   package var isPending = false
 
-  /// `text` is nil if the host has no stamp.
+  /// `text` is nil if the host has no configuration hash.
   package init(_ text: String?) {
     let words = (text ?? "").split(separator: "+").map(String.init)
     start = words.first == Self.unknown ? nil : words.first
@@ -32,7 +33,7 @@ package struct UnitConfigHash: Sendable, Equatable {
       .joined(separator: "+")
   }
 
-  /// Notes what the host has in the place of a file, unless an earlier renewal has done so.
+  /// Records the host's current version of a file, unless an earlier renewal has done so.
   package mutating func noteOriginal(of file: File, _ observed: Observation?) {
     guard original(of: file.id) == nil,
       let content = observed?["sha256"].flatMap({ Digest(hex: $0) })
@@ -53,10 +54,10 @@ package struct UnitConfigHash: Sendable, Equatable {
 }
 
 extension ApplyRequest {
-  /// The stamps that units have while their files change; nil for none.
+  /// The configuration hashes that units have while their files change; nil for none.
   ///
-  /// The script sets them before the first step, so that the next run restarts the units if this one
-  /// is interrupted.
+  /// The script sets them before the first step, so that the next run restarts the units if this
+  /// one is interrupted.
   package var interimStamps: [(unit: ResourceID, stamp: String?)] {
     let changed = Set(changes.map(\.id))
     let updated = Set(changes.filter { $0.action == .update }.map(\.id))

@@ -14,7 +14,7 @@ package struct UnpackedArchive: Sendable, Equatable {
   package var digest: Digest
   /// The directory in the archive that has the files: `opt/kata`, or `.` for all.
   package var top: String
-  /// The programs that it must have, relative to `folder`.
+  /// The binaries that the directory must contain, relative to `folder`.
   package var programs: [String]
   package var reason: String
 
@@ -63,7 +63,7 @@ extension UnpackedArchive: HostResource {
   package func change(from observed: Observation, in context: PlanContext) -> Change? {
     guard observed["stamp"] != nil else { return change(.create, "unpack \(archive)") }
     if replaces(observed) { return change(.update, "another release") }
-    // An update would drain the node, and pods cannot end without their programs.
+    // An update would drain the node, and pods cannot stop without their sandbox binaries.
     return observed["value"] == nil ? nil : change(.create, "unpack again: a program is missing")
   }
 

@@ -2,7 +2,8 @@
 
 import Values
 
-/// What the Amazon VPC CNI plugin leaves on a host, because `reset` stops it without a cleanup.
+/// The state that the Amazon VPC CNI plugin leaves on a host, because `reset` stops it without a
+/// cleanup.
 ///
 /// Names, priorities and forms are from aws/amazon-vpc-cni-k8s v1.7 to v1.23
 /// (pkg/networkutils/network.go, names.go, iptables_connmark.go and nftables_connmark.go,

@@ -44,7 +44,7 @@ package enum CacheTransfer {
       }
     }
 
-    /// curl's own words may contain the password of a proxy.
+    /// curl's error messages may contain the password of a proxy.
     ///
     /// Source: curl(1), EXIT CODES.
     private static let curlErrors = [
@@ -79,7 +79,7 @@ package enum CacheTransfer {
       let name: Digest = binary.member?.key ?? binary.digest
       files[file, default: []] += [name.hex, parts.count > 1 ? "\(parts[1])" : "-"]
     }
-    // No site may fill the disk. An archive may hold much more than its wanted members.
+    // A download must not fill the disk. An archive may hold much more than its wanted members.
     let blocks = ((binaries.map(\.size).max() ?? 0) + 256 << 20) / 512
     let downloads = files.sorted { $0.key < $1.key }.map {
       "download \($0.key) \(Shell.command($0.value)) &\n"
@@ -101,7 +101,7 @@ package enum CacheTransfer {
   /// A script whose output `Pieces` reads.
   package static let listPieces = functions + "list_pieces\n"
 
-  /// What a host has of earlier uploads, and whether it can decompress.
+  /// The pieces of earlier uploads on a host, and whether the host can decompress them.
   package struct Pieces: Sendable {
     private let names: Set<String>
 
@@ -129,7 +129,7 @@ package enum CacheTransfer {
   /// The exit code of `join` if the pieces give a file with another digest.
   package static let otherDigest: Int32 = 3
 
-  /// Returns a script that makes a binary of its uploaded pieces.
+  /// Returns a script that assembles a binary from its uploaded pieces.
   package static func join(_ pieces: [Digest], into binary: Digest, isCompressed: Bool) -> String {
     let names = pieces.map { "\(binary.hex).\($0.hex)" }
     return functions

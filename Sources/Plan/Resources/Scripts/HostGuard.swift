@@ -2,14 +2,15 @@
 
 package import Values
 
-/// What a script expects of the machine that it runs on.
+/// The identity that a script expects of the machine it runs on.
 ///
 /// An address may lead to another machine at any time, also between two scripts of a run.
 package struct HostGuard: Sendable, Equatable {
   package enum Machine: Sendable, Equatable {
     /// Any machine of the cluster will do.
     case any
-    /// The run has not probed it. If it has an identity, that must have this host name.
+    /// The run has not probed the machine. If the machine has an identity, it must have this host
+    /// name.
     case named(String)
     /// The probe has found no identity, and the run may give it this ID.
     case new(id: String)

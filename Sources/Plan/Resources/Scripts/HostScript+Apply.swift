@@ -46,7 +46,7 @@ extension HostScript {
     ).text
   }
 
-  /// Returns the statements that remove and write stamps.
+  /// Returns the statements that remove and write configuration hashes.
   private static func setting(_ stamps: [(unit: ResourceID, stamp: String?)]) -> String {
     let stale = stamps.filter { $0.stamp == nil }.map { Unit.stampFile(of: $0.unit.name) }
     var text = stale.isEmpty ? "" : "  rm -f \(Shell.command(stale)) || exit 1\n"

@@ -47,13 +47,13 @@ extension Resource {
   /// Whether the resource survives a reload.
   fileprivate func outlivesReload(keeping folder: String) -> Bool {
     switch self {
-    // They are in the directory, or below a link to it.
+    // These resources are in the directory, or below a link to it.
     case .file, .binary, .flashImage: true
     // A host that loses its root file system at every boot installs no packages.
     case .package, .keptPackages, .rpmKey: true
-    // It exists only in the manifest.
+    // A footprint exists only in the manifest.
     case .footprint: true
-    // Kubewright does not install it.
+    // Kubewright does not install this binary.
     case .program: true
     case .unpacked: false
     // The data has its owner since the service was taken over.

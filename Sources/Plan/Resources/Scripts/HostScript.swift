@@ -19,7 +19,8 @@ package enum HostScript {
   /// They lock the directory `$state`, and call `stop` if they cannot.
   package static var lockFunctions: String { Shell.library(PackageResources.lock_sh) }
 
-  /// The directory for the manifest, stamps and cached binaries; only root can read it.
+  /// The directory for the manifest, configuration hashes and cached binaries; only root can read
+  /// it.
   package static let stateFolder = "/var/lib/kubewright"
 
   /// The list of everything that Kubewright installed on the host.

@@ -35,7 +35,7 @@ extension StateLocation {
 }
 
 extension HostScript {
-  /// Returns a script that prints those of `digests` that the host's cache has, one in a line.
+  /// Returns a script that prints the `digests` that the host's cache has, one per line.
   ///
   /// A shared binary also counts if one of its names is installed.
   ///
@@ -63,7 +63,7 @@ extension HostScript {
       + searching + tests.joined() + "exit 0\n"
   }
 
-  /// Reads the output of a script that prints one digest in a line.
+  /// Reads the output of a script that prints one digest per line.
   package static func parse(digests output: String) -> Set<Digest> {
     Set(output.byteLines.compactMap { Digest(hex: $0) })
   }

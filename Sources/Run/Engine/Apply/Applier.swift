@@ -68,7 +68,8 @@ package struct Applier: Sendable {
   /// - Throws: `Failure`, `Failures` or `ApplicationFailures`; the next run continues where this one stopped.
   package func run(_ steps: [Step]) async throws {
     var noted = NotedHealth()
-    // Members of archives get their digests when they arrive, and the stamps of units need them.
+    // Members of archives get their digests when they arrive, and the configuration hashes of units
+    // need them.
     var states: [HostState] = observedState.hosts
     let lastWait = steps.lastIndex { $0.action == .wait(.nodesFollow) } ?? 0
     let turns: [Int: HostTurn] = HostTurn.all(in: steps)
@@ -95,7 +96,7 @@ package struct Applier: Sendable {
     }
   }
 
-  /// Hosts depend on the pod network, so its failure is not one of an application.
+  /// Hosts depend on the pod network, so its failure is not an application failure.
   private func classified(_ error: any Error) async -> any Error {
     let failures: [Failure] = Failures(in: error).failures
     guard !failures.isEmpty,
@@ -263,7 +264,8 @@ package struct Applier: Sendable {
     case .restore(let step): try await restorer.run(step, on: hosts)
     case .endRestore:
       try await restorer.end(on: hosts)
-      // Unless it was undone, it has brought the spec to the hosts. It takes back no reboot.
+      // Unless it was undone, the restore has applied the spec to the hosts. It does not undo a
+      // reboot.
       if let restore = observedState.restore, restore.phase != .stopped {
         try hostGate.forget(
           observedState.baselines.filter { $0.value.change != .reboot }.map(\.key)
@@ -366,7 +368,7 @@ package struct Applier: Sendable {
   }
 }
 
-/// Add-ons, manifests or charts have failed, and the work on hosts can go on without them.
+/// Add-ons, manifests or charts have failed, and the work on hosts can continue without them.
 package struct ApplicationFailures: Error {
   package let failures: [Failure]
 }

@@ -65,7 +65,8 @@ struct HostChanger: Sendable {
     try await tolerateFailedScripts(outcomes)
   }
 
-  /// A broken disk must not hold up other hosts; a change of its own host reports it again.
+  /// A broken disk must not hold up other hosts; the next change on that host reports the error
+  /// again.
   private func tolerateFailedScripts(_ outcomes: Fleet.Outcomes<Void>) async throws {
     let failures: [Failure] = outcomes.failures().sorted { $0.key < $1.key }.map(\.value)
     guard failures.allSatisfy({ $0.kind == .step || observedState.skipped[$0.host ?? ""] != nil })
@@ -223,7 +224,7 @@ struct HostChanger: Sendable {
   }
 }
 
-/// What a script has reported.
+/// The results that a script has reported.
 private actor Reports {
   private(set) var failure: StepEvent?
   private(set) var done: Set<ResourceID> = []

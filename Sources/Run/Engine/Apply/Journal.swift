@@ -11,7 +11,7 @@ import Foundation
 
 /// The log of all changes in the state directory, with one JSON object a line.
 ///
-/// It is for people: entries can be lost, and no decision may depend on them.
+/// The log is informational: entries can be lost, and no decision may depend on them.
 package actor Journal {
   package struct Entry: Sendable, Codable {
     /// Seconds since 1970.

@@ -5,13 +5,13 @@ import Planner
 import Spec
 
 extension ObservedCluster {
-  /// Stores how far a run has come, so that an interrupted one can continue.
+  /// Stores a run's progress, so that an interrupted one can continue.
   func record(_ milestone: Step.Milestone, _ hosts: [String], in state: StateDirectory) throws {
     switch milestone {
     case .agreed, .unchanged:
       try state.create()
       for (host, var facts) in observedState.facts {
-        // This run may change it, and only a probe can tell which machine a host is.
+        // This run may change the identity, and only a probe can tell which machine a host is.
         facts.identity = nil
         try state.record(facts, of: host)
       }
@@ -29,7 +29,7 @@ extension ObservedCluster {
     case .applied, .restored:
       try state.update { record in
         record.forgetChangedWorkers()
-        // These were about the data that the restore has replaced.
+        // These records described the data that the restore has replaced.
         if milestone == .restored { (record.pendingRollouts, record.replicas) = (nil, nil) }
       }
       if let etcd = observedState.etcd {

@@ -28,7 +28,7 @@ package struct ClusterClients: Sendable {
   private let simulated: SimulatedServers?
   private let pool = ClientPool()
 
-  /// Clients of a cluster whose keys are in `pki`.
+  /// Clients of a cluster whose credentials are in `pki`.
   package init(
     cluster: ClusterSpec,
     pki: PKIBundle,
@@ -62,7 +62,7 @@ package struct ClusterClients: Sendable {
     return clients
   }
 
-  /// The cluster's keys; nil if Amazon EKS keeps them.
+  /// The cluster's credentials; nil if Amazon EKS keeps them.
   package var pki: PKIBundle? {
     if case .certificates(let pki) = login { pki } else { nil }
   }
@@ -173,7 +173,7 @@ package struct ClusterClients: Sendable {
       )
   }
 
-  /// Returns those of the named nodes that have registered.
+  /// Returns the named nodes that have registered.
   ///
   /// On EKS it requests each node by name, because the credentials of a node may read only that
   /// node.

@@ -40,7 +40,7 @@ enum DirectPorts {
     let key = "\(address):\(port)"
     let known = accepting ?? Accepting()
     if known.ports.withLock({ $0.contains(key) }) { return .accepted }
-    // It blocks. On Linux, the global queue shares one thread per core with all tasks.
+    // The attempt blocks. On Linux, the global queue shares one thread per core with all tasks.
     let found: Answer = await withCheckedContinuation { caller in
       DispatchQueue(label: key).async {
         caller.resume(returning: Self.attempt(address, port: port))

@@ -23,7 +23,7 @@ extension Fleet.Member {
     Self(
       spec: spec,
       transport: GuardedTransport(inner: transport, expected: expected),
-      // A scripted host is made anew, with this transport.
+      // A scripted host is recreated, with this transport.
       access: access is ScriptedHost ? nil : access
     )
   }
@@ -42,7 +42,7 @@ extension StateReader {
     member.guarded(by: HostGuard(cluster: cluster.name, owner: owner, machine: .any))
   }
 
-  /// nil without a CA, or with a damaged one: the reading of the keys reports that.
+  /// nil without a CA, or with a damaged one: loading the credentials reports that.
   var owner: Digest? { cluster.manages(.keys) ? try? store.owner() : nil }
 }
 

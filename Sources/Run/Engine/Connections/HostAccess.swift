@@ -8,7 +8,7 @@ package import Spec
 package import Transport
 package import Values
 
-/// What a run asks of one host.
+/// The operations that a run performs on one host.
 ///
 /// `ScriptedHost` sends scripts. Simulated hosts answer by themselves.
 package protocol HostAccess: Sendable {
@@ -21,7 +21,7 @@ package protocol HostAccess: Sendable {
     _ connection: ConnectionCheck?
   ) async throws -> (found: [ResourceID: Observation], faults: [Failure])
 
-  /// Returns those of `binaries` that the host's cache lacks.
+  /// Returns the `binaries` that the host's cache lacks.
   ///
   /// `desired` has all resources of the host.
   func missing(_ binaries: [Binary], desired: [Resource]) async throws -> [Binary]
@@ -94,7 +94,7 @@ struct ScriptedHost: HostAccess {
       )
     }
     let probe: ProbeResult = try Probe.parse(result.standardOutput, asked: asked)
-    // Without its manifest and its data, the switch would pass for a new machine.
+    // Without its manifest and its data, the switch would look like a new machine.
     guard probe.facts.flash?.home != .unmountedImage else {
       throw Failure(
         .deadline,

@@ -6,7 +6,7 @@ import Transport
 package import Values
 
 extension Fleet.Member {
-  /// How long a script may run that copies or restores etcd's data.
+  /// The time limit of a script that copies or restores etcd's data.
   private static let deadline = Duration.seconds(900)
 
   /// Runs a script, and returns its output whatever its exit code.
@@ -18,7 +18,7 @@ extension Fleet.Member {
 
   /// Runs a script that must succeed, and returns its output.
   ///
-  /// `what` fails if the script does: `cannot restore etcd`.
+  /// `what` is the error text if the script fails: `cannot restore etcd`.
   /// - Throws: `Failure` (`step`) with the script's errors, and the errors of `Transport.run`.
   package func run(
     _ script: String,
@@ -34,7 +34,8 @@ extension Fleet.Member {
     return try output(of: result, or: what, remedy: remedy)
   }
 
-  /// The same under the host's lock, and only on the machine that is `expected`.
+  /// Runs a script that must succeed under the host's lock, and only on the machine that is
+  /// `expected`.
   package func run(
     _ script: String,
     under expected: HostGuard,

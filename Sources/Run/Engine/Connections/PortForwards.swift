@@ -36,8 +36,9 @@ package actor PortForwards {
 
   /// Whether this machine reaches a port without SSH.
   ///
-  /// A refusal usually shows that packets reach the host. But firewalls do not open etcd's port for
-  /// this machine: there, a refusal may be the firewall's, and this run may close an open port.
+  /// A refused connection usually shows that packets reach the host. But firewalls do not open
+  /// etcd's port for this machine: there, the firewall may be refusing it, and this run may close
+  /// an open port.
   private func reaches(_ address: String, port: Int) async -> Bool {
     let key = "\(address):\(port)"
     if let known = isDirect[key] { return known }

@@ -9,11 +9,11 @@ import Values
 /// `lastUpdated`. Source: pkg/proxy/healthcheck and pkg/proxy/metrics of Kubernetes.
 package enum ProxySync: Sendable, Equatable {
   case synced
-  /// It answers, but has not written its rules yet.
+  /// kube-proxy answers, but has not written its rules yet.
   case pending
-  /// It does not answer on its metrics port.
+  /// kube-proxy does not answer on its metrics port.
   case silent
-  /// The host has no program that could ask it.
+  /// The host has no tool to query kube-proxy.
   case unknown
 
   /// Returns the script that asks kube-proxy for its metrics.
@@ -38,10 +38,11 @@ package enum ProxySync: Sendable, Equatable {
       if let time = value("last_timestamp_seconds" + label) ?? value("last_timestamp_seconds") {
         return time > 0
       }
-      // The oldest only count attempts. The first gives up, with services or endpoints missing.
+      // The oldest releases only count attempts. The first attempt gives up because services or
+      // endpoints are missing.
       return (value("latency_microseconds_count") ?? 0) >= 2
     }
-    // That mode has no such metrics.
+    // The userspace mode has no such metrics.
     self = isSynced || network.proxyMode == .userspace ? .synced : .pending
   }
 }

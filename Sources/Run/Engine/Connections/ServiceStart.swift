@@ -10,10 +10,9 @@ import Foundation
 
 /// When a service of a host started, by the host's clock.
 package struct ServiceStart: Sendable, Equatable {
-  /// It did not start before this time, which has the form of a node's reports:
-  /// `2026-01-31T12:00:00Z`.
+  /// The earliest possible start time, in the format of a node's reports: `2026-01-31T12:00:00Z`.
   package var earliest: String
-  /// It had started by this time, which has the form of a lease: `2026-01-31T12:00:00.250000Z`.
+  /// The latest possible start time, in the format of a lease: `2026-01-31T12:00:00.250000Z`.
   package var latest: String
   package var age: Duration
 

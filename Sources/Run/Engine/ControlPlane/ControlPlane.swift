@@ -21,7 +21,7 @@ package protocol ControlPlane: Sendable {
   )
     async throws -> (ObservedState, any ControlPlane)
 
-  /// nil if the state directory does not keep them.
+  /// The cluster's credentials; nil if the state directory does not keep them.
   var keys: ObservedState.Keys? { get }
 
   var clients: ClusterClients { get }
@@ -35,7 +35,7 @@ package protocol ControlPlane: Sendable {
   func kubeconfig() throws -> Sensitive
 }
 
-/// What a host needs to join a control plane.
+/// The credentials that a host needs to join a control plane.
 package struct HostCredentials {
   var pki = PKIBundle()
   var eks: EKSMembership?
@@ -44,11 +44,11 @@ package struct HostCredentials {
   var isBoot = false
 }
 
-/// What a control plane is read from.
+/// The sources from which a control plane is read.
 package enum ControlPlaneSource: Sendable, Equatable {
   /// The state directory and the facts of hosts; missing credentials are drafted.
   case draft(Intent)
-  /// The running cluster too.
+  /// Like `draft`, and also the running cluster.
   case live(Intent)
 }
 

@@ -10,7 +10,8 @@ import Values
 
 /// A control plane in Amazon EKS, whose workers are the spec's hosts.
 ///
-/// EKS keeps its keys and runs etcd, pods get addresses of the VPC, and kubelets may skip minors.
+/// EKS manages the credentials and runs etcd, pods get addresses of the VPC, and kubelets may skip
+/// minors.
 struct EKSControlPlane: ControlPlane {
   let clients: ClusterClients
   private let membership: EKSMembership

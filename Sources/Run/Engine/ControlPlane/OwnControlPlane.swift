@@ -7,7 +7,7 @@ import Planner
 import Spec
 import Values
 
-/// A control plane on hosts of the spec, whose keys are in the state directory.
+/// A control plane on hosts of the spec, whose credentials are in the state directory.
 struct OwnControlPlane: ControlPlane {
   let clients: ClusterClients
   private let credentials: PKIOutcome

@@ -30,13 +30,13 @@ struct BinaryDelivery: Sendable {
   /// Below this many bytes, further uploads take less time than starting a relay.
   private static let worthCopying = 16 << 20
 
-  /// What hosts have downloaded, and what they still lack.
+  /// The binaries that hosts have downloaded, and those that are still missing.
   struct Downloads: Sendable {
     var arrived: Binaries = [:]
     var missing: Binaries
   }
 
-  /// Returns those of the binaries that the hosts' caches lack.
+  /// Returns the binaries that the hosts' caches lack.
   func missing(_ binaries: [String: [ResourceID]]) async throws -> Binaries {
     var wanted: Binaries = [:]
     for (host, ids) in binaries {
@@ -97,9 +97,9 @@ struct BinaryDelivery: Sendable {
     try await upload(missing)
   }
 
-  /// Uploads the binaries that no host has, as far as the link is fast.
+  /// Uploads the binaries that no host has, as long as the link is fast.
   ///
-  /// With `copy`, each goes once.
+  /// With `copy`, each binary is uploaded only once.
   private func uploadIfFast(_ before: Downloads) async throws -> Downloads {
     let copyable = Set(before.arrived.values.joined().map(\.digest))
     var wanted = before.missing.without(before.missing.mapValues { _ in copyable })
@@ -112,7 +112,8 @@ struct BinaryDelivery: Sendable {
     )
   }
 
-  /// Returns the host that passes each missing binary on: one that has it, or else one that needs it.
+  /// Returns the host that relays each missing binary: a host that has it, or else a host that
+  /// needs it.
   ///
   /// Members of etcd come last, because a busy network delays their heartbeats.
   private func sources(of missing: Binaries, having arrived: Binaries) -> Binaries {
@@ -209,10 +210,10 @@ extension Binary {
 }
 
 extension [Binary] {
-  /// The size of all of them in bytes.
+  /// The total size of the binaries in bytes.
   var size: Int { reduce(0) { $0 + $1.size } }
 
-  /// How long a transfer of all of them may take: at least 100 kB/s must arrive.
+  /// How long a transfer of all binaries may take: at least 100 kB/s must arrive.
   var deadline: Duration { .seconds(60 + size / 100_000) }
 }
 

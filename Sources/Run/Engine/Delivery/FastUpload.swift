@@ -25,7 +25,7 @@ struct FastUpload: Sendable {
   /// The seconds that a session may need to start.
   private static let headStart = 0.5
 
-  /// Returns what has arrived.
+  /// Returns the binaries that have arrived.
   /// - Throws: `Failures` if an upload fails.
   func send(_ wanted: BinaryDelivery.Binaries) async throws -> BinaryDelivery.Binaries {
     guard wanted.count <= Self.hostLimit else { return [:] }

@@ -67,7 +67,7 @@ actor PackedUpload {
     }
   }
 
-  /// `present` is nil for a binary that goes as it is.
+  /// `present` is nil for a binary that is uploaded unpacked.
   private func send(
     _ binary: Binary,
     to member: Fleet.Member,

@@ -13,7 +13,7 @@ struct RelayCopy: Sendable {
   let fleet: Fleet
   let events: EventSink
 
-  /// How long a relay may serve, even if the run goes on.
+  /// How long a relay may serve, even if the run continues.
   private static let lifetime = Duration.seconds(6 * 3600)
 
   /// Returns the digests that have arrived on each host.

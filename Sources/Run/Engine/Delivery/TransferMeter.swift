@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// How far binaries have come on their way to hosts.
+/// The progress of binary transfers to hosts.
 package struct TransferProgress: Sendable, Equatable {
   package enum Way: Sendable {
     case download
@@ -39,7 +39,7 @@ actor TransferMeter {
     await set((counts[host]?.finished ?? 0, bytes), of: host)
   }
 
-  /// A host may report any number.
+  /// Sets a host's count, which is untrusted and may be any number.
   private func set(_ count: (finished: Int, unfinished: Int), of host: String) async {
     let (total, before) = (totals[host] ?? 0, counts[host] ?? (0, 0))
     let finished = min(total, count.finished)

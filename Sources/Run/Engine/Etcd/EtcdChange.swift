@@ -64,7 +64,7 @@ package struct EtcdChange: Sendable {
       }
     case .free(.disarm):
       let fault = try await unlessDown { try await room(on: name)?.fault(on: name) }.flatMap(\.self)
-      // Even a little room lets the cluster work until somebody has made more.
+      // Even a little free space keeps the cluster working until the user provides more.
       do { try await free(.disarm, step, EtcdQuota.remedy) } catch let failure as Failure {
         throw fault ?? failure
       }

@@ -5,11 +5,11 @@ import ClusterAPI
 import Values
 
 extension ClusterClients {
-  /// A little more than lie between two checkpoints.
+  /// Slightly more than the number of log entries between two checkpoints.
   private static let mostEntries = 12_000
   private static let entriesAtOnce = 500
 
-  /// Makes the member on `host` leave those entries of its log behind that `wanted` cannot read.
+  /// Makes the member on `host` checkpoint past the log entries that `wanted` cannot read.
   ///
   /// A member that has run for some hours has done that already.
   /// - Throws: `Failure`; the member must keep its release then.

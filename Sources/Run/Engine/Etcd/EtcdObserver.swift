@@ -7,7 +7,7 @@ package import Planner
 package import Spec
 import Values
 
-/// Reads whose data the hosts have, and what etcd's members say.
+/// Reads which etcd cluster each host's data belongs to, and the status of the members.
 package struct EtcdObserver: Sendable {
   private let cluster: ClusterSpec
   private let state: StateDirectory
@@ -91,7 +91,7 @@ package struct EtcdObserver: Sendable {
     }
   }
 
-  /// Reads the identity on those of these hosts that have data or the role.
+  /// Reads the identity on the hosts that have data or the role.
   /// - Throws: `Failures` if one does not answer.
   package func disks(_ facts: [String: HostFacts]) async throws -> [String: EtcdDisk] {
     let members = cluster.hosts(with: .etcd).map(\.name)

@@ -15,7 +15,7 @@ struct APIReader: Sendable {
     var api = APIEvidence()
     /// By node name.
     var nodes: [String: Node] = [:]
-    /// What the API has not told, each with the reason.
+    /// The data that the API did not return, each with the reason.
     var unchecked: [String] = []
 
     /// Returns the items of an optional answer, and notes a missing one.

@@ -28,7 +28,7 @@ struct ChartCertificates: Sendable {
 
   /// Returns the first certificate of each release that is due.
   func expiries() async throws -> [Expiry] {
-    // A Secret without a key only lists whom to trust.
+    // A Secret without a key only lists trusted certificates.
     let secrets = try await members("Secret", "v1").filter { secret in
       Self.texts(secret).values.contains { $0.contains("PRIVATE KEY-----") }
         && !Self.certificates(secret).isEmpty
@@ -51,7 +51,7 @@ struct ChartCertificates: Sendable {
     return found
   }
 
-  /// Returns the CAs of presets that are too close to their end for a CronJob to sign with them.
+  /// Returns the CAs of presets that are too close to expiry for a CronJob to sign with them.
   func expiries(of presets: [Preset]) async throws -> [Expiry] {
     var found: [Expiry] = []
     for preset in presets {

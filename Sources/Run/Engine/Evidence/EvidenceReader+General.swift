@@ -7,7 +7,7 @@ import Planner
 import Spec
 import Values
 
-/// Adds the evidence that is about no certain part: checks, trials, logs and changes.
+/// Adds the evidence that is not specific to one part: checks, probes, logs and changes.
 extension EvidenceReader {
   /// Returns the facts of the hosts that answer in time.
   func probe(_ names: [String]? = nil) async throws -> [String: HostFacts] {
@@ -38,7 +38,7 @@ extension EvidenceReader {
     }
   }
 
-  /// With a known fault or a service that starts, the trials would only show consequences.
+  /// With a known fault or a starting service, the probes would only show consequences.
   func addTrials(to evidence: inout Evidence, _ clients: ClusterClients) async throws {
     guard var api = evidence.api.value else { return }
     let server: String? = evidence.hosts.first { $0.server.value != nil }?.name
@@ -64,9 +64,10 @@ extension EvidenceReader {
     evidence.api = .given(api)
   }
 
-  /// Finds out whether the machines run that do not answer, but have a Ready node.
+  /// Checks whether unreachable machines with a Ready node are still running.
   ///
-  /// A node stays Ready for most of a minute after its machine stops. Only a renewal proves more.
+  /// A node stays Ready for most of a minute after its machine stops. Only a lease renewal proves
+  /// that the machine runs.
   func addLeases(to evidence: inout Evidence, _ clients: ClusterClients) async throws {
     let hosts: [HostEvidence] = evidence.hosts
     let silent: [Int] = hosts.indices.filter {

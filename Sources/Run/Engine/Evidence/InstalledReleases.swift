@@ -3,7 +3,7 @@
 import Values
 
 extension Fleet.Member {
-  /// Returns the releases of the host's programs, by their names in the spec.
+  /// Returns the releases of the host's binaries, by their names in the spec.
   package func installedReleases() async throws -> [String: [String]] {
     let script: String = Shell.library(PackageResources.versions_sh) + "\ninstalled_releases\n"
     let text: String = try await output(of: script)

@@ -12,7 +12,7 @@ struct OutcomeReader: Sendable {
   let api: KubernetesAPI
   let limit: Duration
 
-  /// Returns the server's own error at a dry run; a policy that denies the pod is no fault.
+  /// Returns the server's own error at a dry run; a policy that denies the pod is not a fault.
   func podError() async throws -> String? {
     let pod: JSONValue = [
       "apiVersion": "v1", "kind": "Pod", "metadata": ["generateName": "kubewright-status-"],
@@ -28,7 +28,7 @@ struct OutcomeReader: Sendable {
         ],
       ],
     ]
-    // A mute webhook may have 30 s, so the server must give up before this client does.
+    // An unresponsive webhook may take 30 s, so the server must give up before this client does.
     let answer: Answer<JSONValue> = try await Answer(within: limit + .seconds(10)) {
       try await api.create(pod, in: "/api/v1/namespaces/default/pods?dryRun=All&timeout=8s")
     }
@@ -46,7 +46,7 @@ struct OutcomeReader: Sendable {
         && (edits + [metadata?["creationTimestamp"]]).allSatisfy { WaitingPod.isOld($0, at: now) }
     }
     guard !suspects.isEmpty else { return [] }
-    // Some edits, such as a new scale, leave no time.
+    // Some edits, such as a new scale, leave no timestamp.
     try await Task.sleep(for: .seconds(2))
     return try await Array(suspects.prefix(8)).concurrentMap { suspect -> String? in
       let names: [String] = ["namespace", "name"].map { suspect["metadata"]?[$0]?.string ?? "" }

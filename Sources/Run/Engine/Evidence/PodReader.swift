@@ -7,7 +7,7 @@ import Manifests
 import Spec
 import Values
 
-/// Reads the pods that fail for the cluster's sake.
+/// Reads the pods that fail because of a problem in the cluster.
 ///
 /// It never lists all pods: events and the status of workloads tell which ones to read.
 struct PodReader: Sendable {
@@ -51,7 +51,7 @@ struct PodReader: Sendable {
       .sorted { time($0, "lastTimestamp") > time($1, "lastTimestamp") }
     var found: Warnings = Warnings()
     for event in events where event["involvedObject"]?["kind"] == "Node" {
-      // Each start of a kubelet has some that come once.
+      // Each kubelet start emits some one-time warnings.
       guard time(event, "lastTimestamp") > recent,
         event["count"]?.integer ?? 1 > 1 || event["reason"] == "SystemOOM"
       else { continue }
@@ -86,7 +86,7 @@ struct PodReader: Sendable {
     return found
   }
 
-  /// Returns nil if the pod has got beyond the event.
+  /// Returns nil if the pod has progressed past the event.
   private func stuckPod(of event: JSONValue) async throws -> (node: String, pod: StuckPod)? {
     let (target, reason): (JSONValue?, String) = (
       event["involvedObject"], event["reason"]?.string ?? ""

@@ -6,7 +6,7 @@ import Findings
 import Spec
 import Values
 
-/// Tries whether workers and their pods reach DNS, the API's Service and the pods of other workers.
+/// Tests whether workers and their pods reach DNS, the API's Service and the pods of other workers.
 ///
 /// It starts no pod: the connections come from the network namespaces of pods that run.
 struct TrafficProber: Sendable {
@@ -155,7 +155,7 @@ struct TrafficProber: Sendable {
       + jobs.joined() + "wait\n" + Shell.command(["running"] + pods.map { "\($0.process)" }) + "\n"
   }
 
-  /// Returns one trial for each target, which works if all attempts at it do.
+  /// Returns one probe result for each target, which passes if all its attempts succeed.
   private static func trials(
     from name: String,
     _ attempts: [Attempt],

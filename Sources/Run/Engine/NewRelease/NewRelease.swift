@@ -10,10 +10,10 @@ struct NewRelease {
   let cluster: ClusterSpec
   let events: EventSink
 
-  /// Asks the programs of such a release whether they accept their flags and configuration files.
+  /// Asks the binaries of such a release whether they accept their flags and configuration files.
   ///
   /// Hosts get what the newest known minor needs.
-  /// - Throws: `Failures` (`preflight`) with each setting that a program refuses.
+  /// - Throws: `Failures` (`preflight`) with each setting that a binary rejects.
   func askPrograms(_ desired: [String: [StagedResource]]) async throws {
     let release = cluster.kubernetes.version
     let known = Catalog.standard.newest.minor
@@ -27,7 +27,7 @@ struct NewRelease {
         await events(.note("warning: \(name) does not run here, so its settings are not checked"))
         continue
       }
-      // Programs that are built without their tag report v0.0.0.
+      // Binaries that are built without their tag report v0.0.0.
       guard reported.minor == release.minor || reported == .unspecified else {
         throw Failure(
           .artifact,

@@ -2,14 +2,14 @@
 
 import Values
 
-/// Something that a program of Kubernetes does not accept.
+/// A setting that a Kubernetes binary rejects.
 package enum RejectedSetting: Sendable, Equatable {
   case unknown(Setting, successor: Setting?)
-  /// The program's own words, such as those about a value.
+  /// The binary's own error message, for example about a value.
   case other(String)
 
   package enum Setting: Sendable, Equatable, CustomStringConvertible {
-    /// Without its dashes.
+    /// A flag, without its dashes.
     case flag(String)
     /// A field of its configuration file; a dot separates levels.
     case field(String)
@@ -22,7 +22,7 @@ package enum RejectedSetting: Sendable, Equatable {
     }
   }
 
-  /// A sentence without its subject, the program.
+  /// A sentence without its subject, the binary.
   var what: String {
     switch self {
     case .unknown(let setting, _): TerminalText.escape("does not know \(setting)")

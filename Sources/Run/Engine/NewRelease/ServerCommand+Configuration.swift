@@ -4,7 +4,7 @@ import Catalog
 package import Components
 import Platform
 
-/// What the kubelet and kube-proxy say of their configuration files.
+/// Validates configuration files with the kubelet and kube-proxy binaries.
 ///
 /// Both only log an unknown field, and would run without that setting.
 extension ServerCommand {
@@ -22,7 +22,7 @@ extension ServerCommand {
       .filter { $0.hasPrefix("apiVersion:") || $0.hasPrefix("kind:") }.map { "\($0)\n" }.joined()
   }
 
-  /// Whether the program names a field that no release has; if not, its silence means nothing.
+  /// Whether the binary reports a field that no release has; if not, its silence means nothing.
   package func namesUnknownFields() async throws -> Bool {
     try await read(header + "kubewright: 1\n").unknown.contains("kubewright")
   }
@@ -30,7 +30,8 @@ extension ServerCommand {
   func refusedFields() async throws -> [RejectedSetting] {
     guard let configuration else { return [] }
     let found = try await read(configuration)
-    // What it also says without settings is about this machine, or about the way to stop it.
+    // Errors that also occur with an empty configuration come from this machine or from how the
+    // binary is stopped.
     let empty = try await read(header)
     var refusals: [RejectedSetting] = []
     for field in found.unknown where !empty.unknown.contains(field) {
@@ -40,10 +41,10 @@ extension ServerCommand {
     return errors.isEmpty ? refusals : refusals + [.other(errors.joined(separator: ", "))]
   }
 
-  /// Returns a field with a similar name on the same level, if the program accepts one.
+  /// Returns a field with a similar name on the same level, if the binary accepts one.
   ///
-  /// No program lists its fields. But Go keeps the tags of all structures in the binary, so these are
-  /// the candidates.
+  /// No binary lists its fields. But Go keeps the tags of all structures in the binary, so these
+  /// are the candidates.
   func successor(ofField field: String) async throws -> RejectedSetting.Setting? {
     guard configuration != nil, try await namesUnknownFields() else { return nil }
     var levels = field.split(separator: ".").map(String.init)
@@ -63,11 +64,12 @@ extension ServerCommand {
   /// A path that nobody can read or create.
   private static let nowhere = "/dev/null/kubewright"
 
-  /// Lets the program read and validate a configuration, and nothing more.
+  /// Lets the binary read and validate a configuration, and nothing more.
   private func read(_ text: String) async throws -> (unknown: [String], errors: [String]) {
     let answer: Answer
     if program == .kubelet {
-      // It has no flag to stop there. An invalid port stops it, and so would each of these paths.
+      // The binary has no flag to exit after validation. An invalid port stops it, and so would
+      // each of these paths.
       answer = try await run(
         ["--config=/dev/stdin"]
           + ["cert-dir", "root-dir", "kubeconfig"].map { "--\($0)=\(Self.nowhere)" },
@@ -79,7 +81,7 @@ extension ServerCommand {
     // Several errors come as `[one, another]`.
     let errors = (answer.error ?? "").replacing("error: ", with: "").replacing(" path=", with: ", ")
       .filter { $0 != "[" && $0 != "]" }.split(separator: ", ").map(String.init)
-    // Up to 1.22 at least, they name only the first one, and without its level.
+    // Up to 1.22 at least, the binaries name only the first unknown field, and without its level.
     return (answer.names(after: "unknown field ") + answer.names(after: "unknown field: "), errors)
   }
 }

@@ -5,9 +5,9 @@ package import Components
 import Platform
 package import Values
 
-/// What a program says of itself and of its flags on the operator's machine, where it never starts.
+/// Queries a binary's version and flags on the operator's machine, without starting its server.
 extension ServerCommand {
-  /// Returns the release that the program reports; nil if it does not run on this machine.
+  /// Returns the release that the binary reports; nil if it does not run on this machine.
   package func release() async throws -> KubernetesVersion? {
     do {
       return try await run(["--version"]).output.split(whereSeparator: \.isWhitespace)
@@ -17,7 +17,7 @@ extension ServerCommand {
     }
   }
 
-  /// Returns all flags and fields that the program refuses.
+  /// Returns all flags and fields that the binary rejects.
   /// - Throws: `Failure` if it does not run, or does not end.
   package func refusals() async throws -> [RejectedSetting] {
     try await refusedFlags() + refusedFields()
@@ -26,7 +26,7 @@ extension ServerCommand {
   /// The names of its flags, without dashes.
   var flags: [String] { arguments.map { String($0.dropFirst(2).prefix { $0 != "=" }) } }
 
-  /// With `--help`, the program only reads the other flags.
+  /// With `--help`, the binary only reads the other flags.
   private func refusedFlags() async throws -> [RejectedSetting] {
     var refusals: [RejectedSetting] = []
     var rest = self
@@ -39,7 +39,7 @@ extension ServerCommand {
       } else {
         refusals.append(.other(error))
       }
-      // It stops at the first one, so the others follow without it.
+      // The binary stops at the first rejected flag, so retry without that flag.
       let refused = unknown ?? answer.names(after: " for --").first
       guard let index = refused.flatMap(rest.flags.firstIndex) else { return refusals }
       rest.arguments.remove(at: index)
@@ -56,14 +56,14 @@ extension ServerCommand {
     return SimilarNames.to(flag, among: Set(shown).subtracting(flags)).first.map { .flag($0) }
   }
 
-  /// What a program has printed.
+  /// The output of a binary.
   struct Answer {
     var output: String
     /// The first lines of standard error, without the quotes that differ between releases.
     var log: [String]
     var exitCode: Int32
 
-    /// The line that says why the program failed; nil if it did not.
+    /// The line that says why the binary failed; nil if it did not.
     var error: String? {
       guard exitCode != 0 else { return nil }
       // `Error:`, or the letter of klog's levels.
@@ -85,7 +85,7 @@ extension ServerCommand {
     }
   }
 
-  /// - Throws: `Failure` if the program does not run, or does not end in a minute.
+  /// - Throws: `Failure` if the binary does not run, or does not end in a minute.
   func run(_ arguments: [String], input: String = "") async throws -> Answer {
     let answer = try await withDeadline(.seconds(60)) {
       var log: [String] = []

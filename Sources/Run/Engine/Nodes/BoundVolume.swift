@@ -9,7 +9,7 @@ struct BoundVolume: Sendable {
   private let name: String
   fileprivate let claim: String
   private let path: String?
-  /// A node must fit one of them.
+  /// The node selector terms, of which a node must match one.
   private let terms: [JSONValue]
 
   /// Returns nil for other volumes.

@@ -83,7 +83,7 @@ struct NodeDrain: Sendable {
     }
   }
 
-  /// Nodes that somebody else has cordoned stay so.
+  /// Uncordons the nodes, except those that somebody else cordoned.
   func uncordon(_ names: [String]) async throws {
     do {
       for node in try await clients.nodes(names) where node.isDrained {
@@ -124,7 +124,7 @@ struct NodeDrain: Sendable {
         for pod in pods {
           let remains: Bool = !pod.isLeaving && pinned.map(pod.needsNode) == true
           let why: String? = pod.isLeaving ? nil : try await api.evict(pod, isDryRun: remains)
-          // A budget protects nothing in a pod that crashes.
+          // A disruption budget does not protect a crashing pod.
           let isBroken: Bool = pod.isCrashing || isRebuild && !pod.isReady
           if let why, !isBroken, !tolerated.contains(pod.workload) {
             kept.append(Lag(name: pod.workload, text: "\(pod.title): \(why)"))
@@ -171,7 +171,7 @@ struct NodeDrain: Sendable {
     let limit = min(timeout, .seconds(60))
     let poll = Poll(until: "\(node) has released its volumes", timeout: limit, events)
     while true {
-      // After an error, nobody knows whether there are any.
+      // After an error, it is unknown whether volumes are in use.
       let volumes = try? await clients.withAnyAPI { try await $0.volumesInUse(on: node) }
       guard volumes != [], try await poll.again(volumes?.first ?? "") else { return }
     }

@@ -4,7 +4,7 @@ import Catalog
 import ClusterAPI
 import Values
 
-/// What happens to pods when their nodes are drained, one after the other.
+/// The effect on pods of draining their nodes one after the other.
 struct PodMoves: Sendable, Equatable {
   /// The pods that leave, by node.
   private(set) var leaving: [String: [NodePod]] = [:]
@@ -12,9 +12,9 @@ struct PodMoves: Sendable, Equatable {
 
   /// `nodes` are those to drain, and `ending` those of them that leave the cluster.
   ///
-  /// `room` is that of the nodes that stay, which may have `taints`; nil if others will join them.
-  /// `blocked` are pods whose disruption budget allows no eviction now, with the reason. The nodes
-  /// `cordoned` stay so, and only they serve the claims `bound`.
+  /// `room` is the capacity of the nodes that stay, which may have `taints`; nil if others will
+  /// join them. `blocked` are pods whose disruption budget allows no eviction now, with the reason.
+  /// The nodes `cordoned` stay cordoned, and only they serve the claims `bound`.
   init(
     of nodes: [String],
     ending: Set<String> = [],

@@ -15,10 +15,10 @@ package struct RevokedNodes: Sendable {
     (self.names, self.clients, self.events) = (names, clients, events)
   }
 
-  /// Taints the nodes, ends their rights, and deletes their pods.
+  /// Taints the nodes, revokes their permissions, and deletes their pods.
   ///
-  /// The Node objects stay as long as the certificates work. A kubelet could register a deleted node
-  /// again, but the plugin NodeRestriction keeps it from changing taints or deleting its node.
+  /// The Node objects stay as long as the certificates work. A kubelet could register a deleted
+  /// node again, but the plugin NodeRestriction keeps it from changing taints or deleting its node.
   package func isolate() async throws {
     let taints: [JSONValue] = ["NoSchedule", "NoExecute"].map {
       ["key": .string(Self.taint), "effect": .string($0)]

@@ -5,9 +5,10 @@ import Components
 import Findings
 import Values
 
-/// A worker keeps its rights as long as it has a node, so that its services work during a drain.
+/// A worker keeps its permissions as long as it has a node, so that its services work during a
+/// drain.
 extension KubernetesAPI {
-  /// Returns the nodes that exist, and that an earlier run has granted the rights of workers.
+  /// Returns the nodes that exist, and that an earlier run has granted the permissions of workers.
   func nodesWithRights() async throws -> [String] {
     let binding: JSONValue? = try await get(WorkerRights.bindingPath(WorkerRights.bindingNames[0]))
     let users: Set<String> = Set(
@@ -17,7 +18,7 @@ extension KubernetesAPI {
     return try await nodes().map(\.name).filter { users.contains(WorkerRights.user(of: $0)) }
   }
 
-  /// Comes before the deletion of a node, whose key could register it again.
+  /// Revokes a node's permissions before its deletion, because its key could register it again.
   func revokeRights(of node: String) async throws {
     for path in WorkerRights.bindingNames.map(WorkerRights.bindingPath) {
       guard let others = try await subjects(at: path, without: WorkerRights.user(of: node)) else {

@@ -13,7 +13,8 @@ extension SharedKeys {
     PathKind(at: "\(state.pki)/certs/kube-proxy.crt") != nil
   }
 
-  /// Stops earlier programs, whose runs and timers would install the revoked keys again.
+  /// Locks out earlier Kubewright versions, whose runs and timers would install the revoked keys
+  /// again.
   static func retire(in state: StateDirectory) throws {
     guard areIn(state), try state.read().usesNodeKeys == nil else { return }
     try state.update { $0.usesNodeKeys = true }
@@ -21,7 +22,8 @@ extension SharedKeys {
 }
 
 extension ObjectReader {
-  /// Returns the bindings without which a renewal would give services a key that has no rights.
+  /// Returns the bindings without which a renewal would give services a key that has no
+  /// permissions.
   func missingRights() async throws -> [ObjectChange] {
     let all: [ClusterObject] = WorkerRights.bindings(cluster)
     let missing: [ClusterObject]? = try await unlessDown {

@@ -24,12 +24,12 @@ extension ClusterSpec {
     )
   }
 
-  /// The projects whose programs Kubewright fetches for this cluster.
+  /// The projects whose binaries Kubewright fetches for this cluster.
   package var software: [Software] {
     artifactRequest(for: .amd64).software + (allCharts.isEmpty ? [] : [Software.helm])
   }
 
-  /// A warning for each release in the spec that nothing gets.
+  /// A warning for each release in the spec that is not installed anywhere.
   var idleVersionWarnings: [String] {
     let named: [Software] = Software.allCases.filter { artifacts.versions[$0.rawValue] != nil }
     return named.filter { !software.contains($0) }.map { idle -> String in

@@ -10,7 +10,7 @@ import Values
 /// Reads the releases, networks and nodes of a running cluster.
 ///
 /// API servers that do not answer are skipped, because this run may repair them. If none answers,
-/// the programs and files on the hosts count.
+/// the binaries and files on the hosts count.
 struct ClusterReader {
   private let cluster: ClusterSpec
   /// The facts of the hosts that belong to the cluster.
@@ -78,7 +78,7 @@ struct ClusterReader {
     }
   }
 
-  /// Returns what all API servers say alike, from the first one that answers.
+  /// Returns the state that all API servers share, from the first server that answers.
   private func overview() async throws -> RunningCluster? {
     for host in cluster.hosts(with: .controlPlane) {
       let found = try await withServer(on: host.name) { api in
@@ -119,7 +119,8 @@ struct ClusterReader {
     on host: String,
     _ ask: (KubernetesAPI) async throws -> Result?
   ) async throws -> Result? {
-    // The port of the spec may be a new one. It only counts if the host does not name its programs.
+    // The port of the spec may be a new one. That port is used only if the host does not name its
+    // listening processes.
     let ports = facts[host]?.listening ?? []
     let port =
       ports.first { $0.program == APIServer.name }

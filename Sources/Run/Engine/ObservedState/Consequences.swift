@@ -90,7 +90,7 @@ struct Consequences {
     return observedState.with(moves).adding(warnings: warnings + (pods?.warnings ?? []))
   }
 
-  /// Those of kubeadm's control plane become services.
+  /// Returns warnings about static pods; those of kubeadm's control plane become services.
   private func staticPodWarnings(_ plans: [HostPlan]) async throws -> [String] {
     var pods: [String] = []
     for plan in plans where plan.disruptions.contains(.staticPods) {

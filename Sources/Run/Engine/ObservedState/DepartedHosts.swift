@@ -14,11 +14,11 @@ import Values
 /// touch.
 struct DepartedHosts {
   let state: StateDirectory
-  /// The connections to them.
+  /// The connections to the departed hosts.
   let fleet: Fleet
   let clients: ClusterClients
 
-  /// Returns them with the nodes that the observed state has found to be lost.
+  /// Returns the departed hosts with the nodes that the observed state has found to be lost.
   func leaving(_ observedState: ObservedState) async throws -> ObservedState.Leaving {
     var leaving: ObservedState.Leaving = observedState.leaving ?? ObservedState.Leaving()
     let known = try state.formerHosts(in: observedState).filter { fleet[$0.name] != nil }
@@ -109,7 +109,7 @@ extension KnownHost {
 }
 
 extension StateDirectory {
-  /// Returns the departures of those of `hosts` that were probed.
+  /// Returns the departures of the `hosts` that were probed.
   func departures(of hosts: [HostSpec], _ probes: [String: ProbeResult]) throws -> [Departure] {
     // A damaged record must not keep a host from being reset.
     let recorded = (try? facts()) ?? [:]

@@ -165,7 +165,7 @@ extension Fleet.Member {
 }
 
 extension EKSMembership {
-  /// Whether it does not contradict the cluster, region and endpoint of the spec.
+  /// Whether the membership is consistent with the cluster, region and endpoint of the spec.
   func fits(_ spec: EKSSpec) -> Bool {
     (spec.cluster ?? cluster) == cluster && (spec.region ?? region) == region
       && (spec.endpoint ?? endpoint) == endpoint

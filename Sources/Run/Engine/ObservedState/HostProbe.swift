@@ -77,7 +77,7 @@ package struct HostProbe: Sendable {
 
   /// Returns the hosts on which a data directory has lost its file system.
   private func lostDisks(_ answers: Fleet.Outcomes<ProbeResult>) -> [String: Failure] {
-    // A run replaces a damaged record; until then, fstab still tells.
+    // A run replaces a damaged record; until then, fstab still lists the mounts.
     let recorded: [String: HostFacts] = (try? state.facts()) ?? [:]
     var losses: [String: Failure] = [:]
     for host in cluster.hosts {
@@ -112,9 +112,9 @@ package struct HostProbe: Sendable {
     } catch { return error as? Failure }
   }
 
-  /// Whether a host has been nothing else than a worker of this cluster.
+  /// Whether a host has been only a worker of this cluster.
   ///
-  /// One that loses another role may have the only copy of etcd's data.
+  /// A host that loses another role may have the only copy of etcd's data.
   private func isOnlyWorker(_ probe: ProbeResult) throws -> Bool {
     guard probe.facts.manifestCluster == cluster.name, !probe.facts.holdsEtcdData else {
       return false
@@ -162,14 +162,14 @@ package struct HostProbe: Sendable {
   private func findAdoptedData(of member: Fleet.Member, _ facts: inout HostFacts) async throws {
     let record = try state.etcd()
     if let found = facts.etcdData {
-      // Nobody else's data may get into the cluster, and no previous data of a host that was reset.
+      // Neither foreign data nor the previous data of a host that was reset may enter the cluster.
       if record.adoptedData(of: member.spec.name) != found { facts.etcdData = nil }
       return
     }
     guard facts.foreign.isEmpty, !facts.holdsEtcdData,
       let folder = record.adoptedData(of: member.spec.name)
     else { return }
-    // A switch may have it on flash already, and have lost the link to it.
+    // A switch may have the data on flash already, and have lost the link to it.
     let folders = [folder, "/mnt/flash/kubernetes\(folder)"]
     let answer = try await member.run(
       """

@@ -4,7 +4,7 @@ import Planner
 import Spec
 import Values
 
-/// What the programs and files of a host tell about its cluster, while the API cannot.
+/// The cluster settings that a host's binaries and files reveal while the API is down.
 struct Installation: Sendable, Equatable {
   var apiServer: KubernetesVersion?
   var etcd: KubernetesVersion?
@@ -40,12 +40,13 @@ extension RunningCluster {
       if host.roles.contains(.controlPlane) { releases[host.name] = found.apiServer }
       if host.roles.contains(.etcd), etcd[host.name] == nil { etcd[host.name] = found.etcd }
     }
-    // Other hosts are the last resort, because a restore may have left newer programs on them.
+    // Other hosts are the last resort, because a restore may have left newer binaries on them.
     if releases.isEmpty {
       let others = installed.compactMapValues { $0.apiServer ?? $0.kubelet }
       if let (host, release) = others.max(by: { ($0.value, $1.key) < ($1.value, $0.key) }) {
         releases[host] = release
-        // If only kubelets tell, the lost API servers may have had the next minor already.
+        // If only kubelets report a release, the lost API servers may have had the next minor
+        // already.
         movesControlPlane = installed.values.contains { $0.apiServer == release }
       }
     }

@@ -13,7 +13,7 @@ extension [String: HostFacts] {
   /// registration in AWS Systems Manager.
   package var nodeNames: [String: String] { compactMapValues(\.nodeName) }
 
-  /// Gives instances the private DNS name that EC2 told an earlier run.
+  /// Gives instances the private DNS name that EC2 reported to an earlier run.
   ///
   /// It lasts as long as the instance. The name in the metadata follows the VPC's DHCP options.
   mutating func keepNodeNames(of recorded: Self) {

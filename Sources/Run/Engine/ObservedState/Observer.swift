@@ -11,10 +11,11 @@ import Resources
 import Spec
 package import Values
 
-/// Reads the state directory, the hosts and the cluster into a `ObservedState`, and changes nothing.
+/// Reads the state directory, the hosts and the cluster into an `ObservedState`, and changes
+/// nothing.
 ///
-/// Each reading needs the earlier ones, so a `PreflightCheck` ends it early. Each host is contacted twice:
-/// a probe reads its facts, and an observation reads its resources.
+/// Each reading needs the earlier ones, so a `PreflightCheck` ends it early. Each host is contacted
+/// twice: a probe reads its facts, and an observation reads its resources.
 package struct Observer: Sendable {
   let stateReader: StateReader
   let intent: Intent
@@ -46,7 +47,8 @@ package struct Observer: Sendable {
       var rest: Self = self
       (rest.scope, rest.applicationFailures) = (.infrastructure, Failures(in: error).failures)
       let found: ObservedCluster = try await rest.observe([], [])
-      // Only a repair of the API may go on without a pod network that is among them.
+      // Only an API repair may continue if the pod network is among the failed manifests and
+      // charts.
       guard !cluster.needsPodNetwork || found.observedState.running?.nodes == nil else {
         throw error
       }
@@ -81,7 +83,8 @@ package struct Observer: Sendable {
         .checkUpgrade(from: running, through: observedState.route.map(\.kubernetes.version))
     }
     var objects: ObjectReader
-    // A node may not have reported its new release yet, so that a finished upgrade is on the route.
+    // A node may not have reported its new release yet, so that a finished upgrade is on the
+    // upgrade path.
     repeat {
       observedState = observedState.advanced()
       let members: MemberNaming = observedState.route.isEmpty ? naming : .content
@@ -150,7 +153,7 @@ package struct Observer: Sendable {
     try PreflightCheck.check(.resources, of: observedState, for: intent)
     let objects = try objectReader(observedState, [], [], controlPlane.clients)
     observedState = Renewal.narrowed(observedState)
-    // A recovered directory does not tell which keys the lost one had.
+    // A recovered state directory does not record which keys the lost directory had.
     if objects.spec.sharedKeys.wereIssued || observedState.recovery != nil,
       observedState.hasDifferences
     {
@@ -207,7 +210,7 @@ package struct Observer: Sendable {
     return try await resources(Dictionary(uniqueKeysWithValues: pairs), observedState)
   }
 
-  /// Reads the hosts that are to be reset, which works without keys and without the cluster.
+  /// Reads the hosts that are to be reset, which works without credentials and without the cluster.
   package func observe(leaving hosts: [String]) async throws -> ObservedCluster {
     var observedState = try records()
     let probes = try await stateReader.probe.all(hosts)
@@ -231,7 +234,7 @@ package struct Observer: Sendable {
     )
   }
 
-  /// Checks the keys of the state directory against the facts of hosts.
+  /// Checks the credentials of the state directory against the facts of hosts.
   package func checkKeys(with facts: [String: HostFacts]) async throws {
     let keys: ObservedState.Keys? = try await stateReader.recordedControlPlane().keys
     let blank = ObservedState(cluster, record: ObservedState.Record(folder: state.path))
@@ -342,7 +345,7 @@ package struct Observer: Sendable {
     return observedState.with(machines).adding(warnings: warnings)
   }
 
-  /// Returns what each host should have.
+  /// Returns the desired state of each host.
   private func desired(
     _ observedState: ObservedState,
     _ controlPlane: any ControlPlane,

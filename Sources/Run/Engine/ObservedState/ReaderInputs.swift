@@ -7,7 +7,7 @@ package import PKI
 package import Spec
 package import Values
 
-/// What an observed state takes from this machine.
+/// The inputs from this machine that are needed to observe a cluster.
 ///
 /// Simulations replace it, and leave the hosts and the cluster to their own transports.
 package struct ReaderInputs: Sendable {
@@ -19,14 +19,14 @@ package struct ReaderInputs: Sendable {
   package var newestPatch: (@Sendable (Minor) -> KubernetesVersion)?
   /// Returns the charts of a spec; nil to load them, and to render them with Helm.
   package var charts: (@Sendable (ClusterSpec) -> [Chart])?
-  /// Returns what a host should have.
+  /// Returns the desired state of a host.
   package var resources: @Sendable (HostContext) throws -> [StagedResource]
   /// The servers of the cluster; nil for real ones.
   package var servers: ClusterClients.SimulatedServers?
   /// Runs the command of `upgrade.between`; nil for the shell.
   package var shell: (@Sendable (String) async -> Void)?
 
-  /// Returns what is broken on a host; nil for the diagnosis.
+  /// Returns the faults of a host; nil to use the real diagnosis.
   package var faults: (@Sendable (String) async -> [HostFault])?
 
   /// The time that names a restore.

@@ -9,7 +9,7 @@ import Resources
 import Spec
 package import Values
 
-/// Gathers what the components of hosts are rendered from.
+/// Gathers the inputs for rendering the components of hosts.
 package struct Renderer: Sendable {
   let state: StateDirectory
   let artifacts: ArtifactStore
@@ -124,7 +124,8 @@ package struct Renderer: Sendable {
     var programs: [Architecture: [String: BinaryFile]] = [:]
     for architecture in Set(facts.values.map(\.architecture)) {
       var request = cluster.artifactRequest(for: architecture, facts: facts)
-      // The programs of a release that the catalog does not know are asked here for their flags.
+      // The binaries of a release that the catalog does not know run on this machine to validate
+      // their flags.
       let isKnown = request.version.minor <= Catalog.standard.newest.minor
       if cluster.artifacts.delivery == .download, isKnown { request.needs = .digests }
       let sources = cluster.artifacts.sources.map(ArtifactSource.init)

@@ -16,7 +16,8 @@ struct ServerObserver: Sendable {
 
   private var cluster: ClusterSpec { stateReader.cluster }
 
-  /// Returns the observed state with the servers, and with the course that the planner takes from there.
+  /// Returns the observed state with the servers, and with the upgrade path that the planner
+  /// derives from them.
   func observe(after hosts: ObservedState, hasExpiredCA: Bool) async throws -> ObservedState {
     let (state, fleet, events, facts) = (
       stateReader.state, stateReader.fleet, stateReader.events, hosts.facts
@@ -68,7 +69,8 @@ struct ServerObserver: Sendable {
       try await clients.withAPI(of: server) { api -> Bool in
         let denied: [Permission] = try await api.missing(of: needed)
         for path in denied.flatMap(\.builtInObjects) where try await api.get(path) == nil {
-          // An API server exits if a webhook keeps it from creating them, so this must succeed first.
+          // An API server exits if a webhook keeps it from creating the built-in roles, so this
+          // must succeed first.
           try await api.tryCreatingRoles()
           return true
         }
@@ -82,7 +84,7 @@ struct ServerObserver: Sendable {
     async throws
     -> ObservedState.Servers
   {
-    // Right after a restore, one API server runs, and it lists the nodes and servers of the past.
+    // Right after a restore, one API server runs, and it lists outdated nodes and servers.
     let isServed: Bool = found.running?.nodes != nil && intent != .startRestored
     let endpoint = try await EndpointCheck(cluster: observedState.working, fleet: stateReader.fleet)
       .warning(isServed ? clients : nil, facts: observedState.facts)
@@ -93,7 +95,7 @@ struct ServerObserver: Sendable {
     // The API lists a server's previous address until its lease ends.
     let former = Set(observedState.formerAddresses.values)
     servers.running?.apiServers.removeAll(where: former.contains)
-    // `DepartedHosts` looks at those that have left the spec.
+    // `DepartedHosts` looks at the hosts that have left the spec.
     var known = cluster
     known.hosts += stateReader.former.members.map(\.spec)
     for warning in [endpoint?.description].compactMap(\.self)

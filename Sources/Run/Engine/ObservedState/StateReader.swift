@@ -8,7 +8,8 @@ package import Planner
 package import Spec
 import Values
 
-/// What a reading has found: the observed state, and the keys and clients that steps need.
+/// The result of reading a cluster: the observed state, and the credentials and clients that steps
+/// need.
 package struct ObservedCluster: Sendable {
   package internal(set) var observedState: ObservedState
   let objects: ObjectReader
@@ -21,9 +22,9 @@ package struct ObservedCluster: Sendable {
   package var clients: ClusterClients { objects.clients }
 }
 
-/// Everything that a cluster is read with, and the ways to read it.
+/// The inputs and methods for reading a cluster.
 ///
-/// None of them changes anything.
+/// None of the methods changes anything.
 package struct StateReader: Sendable {
   let cluster: ClusterSpec
   package var state: StateDirectory
@@ -35,7 +36,7 @@ package struct StateReader: Sendable {
   package private(set) var artifactEvents: @Sendable (ArtifactEvent) async -> Void
   private let simulated: ReaderInputs?
   let followed = FollowedServers()
-  /// The workloads, as `NAMESPACE/NAME`, and the findings that may get worse in this run.
+  /// The workloads, as `NAMESPACE/NAME`, and the findings that may regress in this run.
   package var tolerated: Set<String> = []
 
   /// `inputs` is nil outside simulations.
@@ -68,7 +69,7 @@ package struct StateReader: Sendable {
     )
   }
 
-  /// The same without progress and notes.
+  /// The same reader without progress and notes.
   var silenced: Self {
     var silent: Self = self
     silent.events = { _ in }

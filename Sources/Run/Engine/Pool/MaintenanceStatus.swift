@@ -10,7 +10,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// What `kubewright maintain` tells all operators, in a ConfigMap.
+/// The status that `kubewright maintain` publishes in a ConfigMap for all operators.
 ///
 /// It changes too often for the shared state, and nothing breaks if it is lost.
 package struct MaintenanceStatus: Sendable {

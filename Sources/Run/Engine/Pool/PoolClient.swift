@@ -95,14 +95,14 @@ package struct PoolClient: Sendable {
     return Dictionary(pairs) { $1 }
   }
 
-  /// Returns those of `nodes` without which a volume would be lost.
+  /// Returns the `nodes` without which a volume would be lost.
   package func nodesWithVolumes(among nodes: [String]) async throws -> Set<String> {
     guard try await !clients.volumes(strandedWithout: Set(nodes)).isEmpty else { return [] }
     var found: Set<String> = []
     for node in nodes where try await !clients.volumes(strandedWithout: [node]).isEmpty {
       found.insert(node)
     }
-    // A volume that only these nodes share holds all of them.
+    // A volume that only these nodes share blocks the removal of all of them.
     let rest: Set<String> = Set(nodes).subtracting(found)
     return try await clients.volumes(strandedWithout: rest).isEmpty ? found : Set(nodes)
   }

@@ -77,7 +77,8 @@ struct Rebooter: Sendable {
           isTold = true
         }
       } catch let failure as Failure where [.unreachable, .deadline].contains(failure.kind) {
-        // Or its connection. If the host stays up, it is told again.
+        // The shutdown may also close the connection. If the host stays up, the reboot is requested
+        // again.
       }
       return "it shuts down"
     }

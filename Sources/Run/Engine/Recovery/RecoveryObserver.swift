@@ -97,7 +97,7 @@ package struct RecoveryObserver: Sendable {
     )
   }
 
-  /// Returns the nodes, which have the part of the record that no file has.
+  /// Returns the nodes, which supply the part of the record that the hosts' files lack.
   package func nodes(_ found: ObservedCluster) async throws -> RunningCluster {
     var running = RunningCluster()
     running.nodes = try await found.clients.withAnyAPI { try await $0.nodes() }

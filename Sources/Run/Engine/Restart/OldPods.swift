@@ -10,7 +10,7 @@ struct OldPods {
     case replaceable
     /// Its StatefulSet lacks a node for another pod.
     case stranded
-    /// The same, and it may depend on the API, which it still has.
+    /// Like `stranded`, and the pod may depend on the API, which it can still reach.
     case endangered
     case unowned
   }
@@ -100,7 +100,7 @@ struct OldPods {
     if stranded.contains(pod.controller?.uid ?? "") {
       return isRepair || isTolerated || !pod.mountsToken ? .stranded : .endangered
     }
-    // The rollout of a broken workload keeps its previous pods, which serve nobody.
+    // The rollout of a broken workload keeps its previous pods, which serve no traffic.
     if isTolerated || broken.contains(pod.workload) && !pod.works(at: .now()) { return .unowned }
     switch pod.controller?.kind {
     case "ReplicaSet", "DaemonSet", "StatefulSet": return .replaceable

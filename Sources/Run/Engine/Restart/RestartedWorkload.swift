@@ -3,21 +3,21 @@
 import ClusterAPI
 import Values
 
-/// A Deployment, DaemonSet or StatefulSet, and how far its restart has come.
+/// A Deployment, DaemonSet or StatefulSet, and the progress of its restart.
 @dynamicMemberLookup
 struct RestartedWorkload: Sendable {
   /// The annotation of restarted pods: when the restart began, and the CA or key that they get.
   ///
   /// On the workload itself, it says that the run cannot expect a complete rollout.
   static let annotation: String = "kubewright/restarted"
-  /// Beside that one: how many pods were ready before the restart.
+  /// A second annotation that records how many pods were ready before the restart.
   static let readyAnnotation: String = "kubewright/ready-before"
 
   private let workload: Workload
-  /// The annotation of itself, and that of its pods.
+  /// The restart annotations of the workload and of its pods.
   let mark: String?
   let podMark: String?
-  /// Why it does not replace all pods by itself.
+  /// Why the workload does not replace all pods by itself.
   var obstacle: String?
   private let readyBefore: Int?
   /// Whether its rollout may stop a pod before the successor is ready.

@@ -9,10 +9,10 @@ import Values
 
 /// Replaces all pods that a controller made, one workload at a time in each namespace.
 ///
-/// Programs in pods read the cluster's CA and their tokens when they start. Running it again
+/// Processes in pods read the cluster's CA and their tokens when they start. Running it again
 /// restarts nothing twice, and first waits for what the last run has restarted.
 package struct WorkloadRestart: Sendable {
-  /// What pods get by it.
+  /// The reason for restarting the pods.
   package enum Purpose: String, Sendable {
     case newCA = "trust the new CA"
     case newTokens = "have new tokens"
@@ -31,11 +31,11 @@ package struct WorkloadRestart: Sendable {
   private let purpose: Purpose
   private let timeout: Duration
   private let events: EventSink
-  /// The nodes that are down; their pods start anew when they return.
+  /// The nodes that are down; their pods restart when they return.
   package var absentNodes: Set<String> = []
   /// The workloads that need neither room in their budget nor a complete rollout.
   package var tolerated: Set<String> = []
-  /// Whether the run goes on although pods lose the API because their StatefulSet lacks a node.
+  /// Whether the run continues although pods lose the API because their StatefulSet lacks a node.
   package var isUrgent: Bool = false
   /// Whether workloads may lack pods just because they have not restarted.
   var isRepair: Bool = false
@@ -97,7 +97,8 @@ package struct WorkloadRestart: Sendable {
     {
       found[index].obstacle = "one of its pods has no working node"
     }
-    // What was broken at the start holds up nothing; what breaks on the way does.
+    // Workloads that were broken at the start do not block the run; workloads that break during it
+    // do.
     let excused: Set<String> = Set(
       found.filter {
         tolerated.contains($0.name) || $0.mark == mark || $0.podMark != mark && $0.missing != nil
@@ -107,14 +108,15 @@ package struct WorkloadRestart: Sendable {
     var left: [String] = []
     for workload in found where workload.obstacle != nil {
       left.append("\(workload.title) (\(workload.obstacle ?? ""))")
-      // Its own annotation restarts nothing, but tells the next run when this one began.
+      // The workload's own annotation restarts nothing, but tells the next run when this restart
+      // began.
       if workload.mark != mark { _ = try await patch(workload, own: mark, pods: nil) }
     }
     found.removeAll { $0.obstacle != nil }
     let earlier: [RestartedWorkload] = found.filter {
       $0.podMark == mark && !tolerated.contains($0.name)
     }
-    // Those without a ready pod have none to lose, so they need no turn.
+    // Workloads without a ready pod have none to lose, so they need no turn.
     func isIdle(_ workload: RestartedWorkload) -> Bool {
       workload.due(after: mark) == 0
         && (workload.podMark != mark || excused.contains(workload.path))
@@ -158,14 +160,15 @@ package struct WorkloadRestart: Sendable {
   /// Waits until proxies watch the API again; before, they would send requests to the previous pods.
   private func awaitClients() async throws {
     guard let serverAge else { return }
-    // For tokens, servers restart twice and kube-proxy does not, so it may make two long pauses.
+    // For a new token key, API servers restart twice and kube-proxy does not, so kube-proxy may
+    // back off twice.
     let pauses: Duration = ClientEvidence.backoff * (purpose == .newCA ? 1 : 2)
     let rest: Duration = min(pauses, timeout) - serverAge
     let poll: Poll = Poll(until: Step.Condition.nodesFollow.rawValue, timeout: rest, events)
     _ = try await poll.again("up to \(pauses.components.seconds) s", after: rest)
   }
 
-  /// Returns those whose restart the API refuses, with the reason.
+  /// Returns the workloads whose restart the API refuses, with the reason.
   private func restart(
     _ workloads: [RestartedWorkload],
     _ mark: String,
@@ -205,7 +208,7 @@ package struct WorkloadRestart: Sendable {
         return nil
       } catch let failure as Failure where failure.status != nil && failure.kind != .unauthenticated
       {
-        // With 404, it was deleted in between.
+        // A 404 means that the workload was deleted in the meantime.
         return failure.status == 404 ? nil : failure.why ?? failure.what
       }
     }
@@ -242,7 +245,7 @@ package struct WorkloadRestart: Sendable {
     }
   }
 
-  /// Returns those that are not complete, if they are `excused` and have lost no pod.
+  /// Returns the rollouts that are not complete, if they are `excused` and have lost no pod.
   private func awaitRollouts(
     of restarted: [RestartedWorkload],
     _ mark: String,

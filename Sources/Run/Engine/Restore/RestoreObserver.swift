@@ -32,7 +32,8 @@ package struct RestoreObserver: Sendable {
 
   /// Returns the hosts as a restore from `source` would change them, and that restore.
   ///
-  /// If it continues an interrupted one, it has the report of that one's proof.
+  /// If the restore continues an interrupted restore, the result includes the earlier validation
+  /// report.
   package func observe(_ source: RestoreSource, mayContinue: Bool) async throws
     -> (ObservedCluster, RestoreRecord, DataReport?)
   {
@@ -53,7 +54,7 @@ package struct RestoreObserver: Sendable {
       // That data may be on a disk that comes back, so no other data gets its ID.
       if earlier == nil { return try await observe(source, mayContinue: false) }
     }
-    // It fails if new nodes cannot resolve the endpoint.
+    // The check fails if new nodes cannot resolve the endpoint.
     _ = try await EndpointCheck(cluster: observedState.working, fleet: stateReader.fleet)
       .warning(nil, facts: observedState.facts)
     return (try await resources(of: observedState, for: record), record, earlier)
@@ -75,7 +76,7 @@ package struct RestoreObserver: Sendable {
     var found: ObservedCluster = try await observer.observeHosts(of: observedState)
     let unknown: [Binary] = found.observedState.newBinaries.values.joined().filter { !$0.isKnown }
     if !unknown.isEmpty {
-      // Only with their digests do later plans find them in the caches, and download nothing.
+      // Later plans need the digests to find the binaries in the caches and skip the downloads.
       _ = try await stateReader.artifacts.unpack(unknown, progress: stateReader.artifactEvents)
       found = try await observer.observeHosts(of: observedState)
     }
@@ -85,7 +86,7 @@ package struct RestoreObserver: Sendable {
     return found
   }
 
-  /// Reads only whose the hosts are: no fault of the spec may block the way back.
+  /// Reads only which cluster owns the hosts, so that no error in the spec can block the undo.
   package func observeForUndo() async throws -> ObservedCluster {
     let recorded: ObservedState = try observer.records()
     let answers = try await stateReader.probe.each()
@@ -106,10 +107,10 @@ package struct RestoreObserver: Sendable {
     )
   }
 
-  /// Returns the newest release of the API servers, if the restore changes their program.
+  /// Returns the newest release of the API servers, if the restore changes their binary.
   package func installedRelease(_ found: ObservedCluster) async throws -> KubernetesVersion? {
     let observedState: ObservedState = found.observedState
-    // After an unfinished restore, the programs say nothing about the data.
+    // After an unfinished restore, the binaries say nothing about the data.
     guard observedState.restore == nil,
       observedState.newBinaries.values.joined().contains(where: {
         $0.path.hasSuffix(APIServer.name)

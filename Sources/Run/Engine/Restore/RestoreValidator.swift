@@ -7,7 +7,7 @@ import Spec
 import Transport
 import Values
 
-/// Makes the data of a restore beside that of the running cluster, and has etcd read it.
+/// Creates the restored data next to the running cluster's data, and validates it with etcd.
 package struct RestoreValidator: Sendable {
   private let observedState: ObservedState
   private let record: RestoreRecord
@@ -59,7 +59,7 @@ package struct RestoreValidator: Sendable {
     return report
   }
 
-  /// Removes the new data, and `withBinaries` those that were sent, also in a cancelled run.
+  /// Removes the new data, and `withBinaries` the binaries that were sent, even in a cancelled run.
   package func discard(withBinaries: Bool) async {
     let sent: [String: [Binary]] =
       withBinaries && observedState.restore == nil ? observedState.newBinaries : [:]

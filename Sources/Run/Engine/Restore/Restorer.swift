@@ -22,7 +22,7 @@ struct Restorer: Sendable {
       try await run(work.rawValue, on: hosts) { scripts.script(work, arguments[$0] ?? []) }
     case .record(let restore, let etcd):
       let state: StateDirectory = stateReader.state
-      // The data names hosts of the past, which may run the original cluster.
+      // The data names previous hosts, which may run the original cluster.
       if restore?.phase == .serving {
         try state.forgetHosts(state.formerHosts(of: observedState.cluster).map(\.name))
         try state.recordHosts(of: observedState, at: .restored)

@@ -19,7 +19,7 @@ extension StateRecord {
     adoptedKubelets = Dictionary(hosts.map { ($0.name, AdoptedKubelet($0.kubelet)) }) { $1 }
   }
 
-  /// The names of those of `hosts` whose resource managers were edited since `adopt`.
+  /// The names of the `hosts` whose resource managers were edited since `adopt`.
   func editedKubelets(among hosts: [HostSpec]) -> [String] {
     hosts.filter { host in
       adoptedKubelets?[host.name].map { $0.managers != AdoptedKubelet(host.kubelet).managers }

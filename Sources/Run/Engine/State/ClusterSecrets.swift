@@ -93,7 +93,7 @@ package struct ClusterSecrets {
 }
 
 extension ClusterSpec {
-  /// Returns what a program on a host has printed, without the secrets that it may quote.
+  /// Returns the output of a process on a host, without the secrets that it may quote.
   package func redacting(_ log: String) -> String {
     Redactor(ClusterSecrets(of: self, state: nil).values).redact(log)
   }

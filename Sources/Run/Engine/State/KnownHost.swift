@@ -12,7 +12,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// What it takes to find a host after it has left the spec.
+/// The data needed to find a host after it has left the spec.
 package struct KnownHost: Sendable, Equatable, Codable {
   package var name: String
   package var ssh: SSHSpec
@@ -51,7 +51,7 @@ package struct KnownHost: Sendable, Equatable, Codable {
       return !observedState.facts.values.contains(where: facts.isSameSystem)
         && !observedState.cluster.hosts.contains(where: hasLogin)
     }
-    // `up` may be about to rename it.
+    // `up` may be about to rename the host.
     return identity == MachineIdentity(id: machine ?? identity.id, host: name)
       && !observedState.facts.values.contains { $0.identity == identity }
   }
@@ -74,10 +74,10 @@ package struct KnownHost: Sendable, Equatable, Codable {
   }
 }
 
-/// What the hosts of a reset are to the etcd on record.
+/// How the hosts of a reset relate to the recorded etcd cluster.
 package enum ResetReach: Sendable {
   case member
-  /// etcd has left them for other hosts, as in a restore.
+  /// etcd has moved from these hosts to other hosts, as in a restore.
   case formerMembers
   case noMember
 }
@@ -111,9 +111,10 @@ extension StateDirectory {
     try read().hosts.filter { !distrusted.contains($0.name) }
   }
 
-  /// Returns the logins of the hosts that have left the spec, as this machine can use them.
+  /// Returns the SSH settings of the hosts that have left the spec, as this machine can use them.
   ///
-  /// Another operator may have recorded a key that is not here. Then a key of the spec takes its place.
+  /// Another operator may have recorded a key that is not here. Then a key of the spec takes its
+  /// place.
   package func previousLogins(of cluster: ClusterSpec) throws -> [HostSpec] {
     let present: [SSHSpec] = cluster.hosts.compactMap(\.ssh)
     return try formerHosts(of: cluster).map { known in
@@ -152,16 +153,18 @@ extension StateDirectory {
     try update { $0.hosts = hosts }
   }
 
-  /// Those of the known hosts that have left the spec.
+  /// Returns the known hosts that have left the spec.
   ///
-  /// One whose `nodeIP` another host has was renamed or is gone: `ObservedState.displacedNodes` tells.
+  /// A host whose `nodeIP` another host has was renamed or is gone: `ObservedState.displacedNodes`
+  /// shows which.
   package func formerHosts(of cluster: ClusterSpec) throws -> [KnownHost] {
     try knownHosts().filter { known in
       !cluster.hosts.contains { $0.name == known.name || $0.nodeIP == known.nodeIP }
     }
   }
 
-  /// The same, but none if the run founds a cluster in another place: they serve the original.
+  /// Returns the hosts that have left the spec; none if the run bootstraps a cluster elsewhere,
+  /// because they serve the original.
   func formerHosts(in observedState: ObservedState) throws -> [KnownHost] {
     let isCopy: Bool =
       try observedState.etcd?.reusesKeys == true

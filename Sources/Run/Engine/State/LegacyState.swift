@@ -13,16 +13,17 @@ import Foundation
 
 /// The migration from format 0, in which a directory had one JSON file for each kind of record.
 ///
-/// Reading changes nothing. The first write makes `state.json`, and then retires the previous files.
-/// They count until that begins, so either program can continue after an interruption.
+/// Reading changes nothing. The first write makes `state.json`, and then retires the previous
+/// files. They count until that begins, so either Kubewright version can continue after an
+/// interruption.
 struct LegacyState {
   let path: String
 
-  /// What stays in the directory, because a program of format 0 would take missing files for a new
-  /// cluster.
+  /// The files that stay in the directory, because a Kubewright version with format 0 would mistake
+  /// missing files for a new cluster.
   ///
-  /// It cannot decode these, and prints the sentence as the bad value. They are recognized by their
-  /// bytes, so they must never change.
+  /// That version cannot decode these files, and prints the sentence as the bad value. They are
+  /// recognized by their bytes, so they must never change.
   private static let barriers = [
     ("hosts.json", #"[{"name": "", "ssh": {"address": ""}, "nodeIP": "\#(moved)"}]"# + "\n"),
     ("pod-subnets.json", #"{"": "\#(moved)"}"# + "\n"),

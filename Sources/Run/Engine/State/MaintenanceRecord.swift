@@ -9,7 +9,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// What `kubewright maintain` has done about patches and reboots.
+/// The record of the patches and reboots of `kubewright maintain`.
 package struct PatchRecord: Sendable, Equatable, Codable {
   package enum Phase: String, Sendable, Codable {
     case idle, upgrading, rebooting
@@ -18,11 +18,11 @@ package struct PatchRecord: Sendable, Equatable, Codable {
   }
 
   package var phase: Phase = .idle
-  /// The last release that it has begun to install.
+  /// The last release that the service has begun to install.
   package var release: KubernetesVersion?
   /// The digest of the spec from which the last run began.
   package var spec: Digest?
-  /// Why it has halted.
+  /// Why patching has halted.
   package var reason: String?
 
   package init() {}
@@ -62,7 +62,7 @@ extension StateDirectory {
   package func forgetMembers(_ names: [String], of cluster: ClusterSpec) throws {
     try update { record in
       record.set(outdatedHosts: cluster.hosts.map(\.name).filter { !names.contains($0) })
-      // Groups can lose thousands of members, so one is remembered until its subnet is reused.
+      // Groups can lose thousands of members, so a member is remembered until its subnet is reused.
       let subnets: Set<String> = Set(record.podSubnets.keys)
       let kept: [String: RemovedHost] = (record.removedHosts ?? [:]).filter {
         $0.value.group == nil || subnets.contains($0.key)

@@ -4,7 +4,7 @@ import Planner
 package import Spec
 import Values
 
-/// A `kubewright revoke` that has not come to its end.
+/// A `kubewright revoke` that has not finished.
 package struct RevocationRecord: Sendable, Equatable, Codable {
   /// Each stage changes the keys, and then brings the keys to the hosts.
   package enum Stage: String, Sendable, Codable, CaseIterable {
@@ -101,12 +101,12 @@ extension HostSpec {
 }
 
 extension StateDirectory {
-  /// Returns the hosts whose reports no run may believe, although their certificates still work.
+  /// Returns the hosts whose reports runs must not trust, although their certificates still work.
   package func revokedHosts(outside cluster: ClusterSpec) throws -> Set<String> {
     distrusted.union(try read().revocation?.hosts ?? []).subtracting(cluster.hosts.map(\.name))
   }
 
-  /// Records how far a revocation has come, and forgets the logins of its hosts.
+  /// Records a revocation's progress, and forgets the SSH settings of its hosts.
   package func record(revocation: RevocationRecord) throws {
     try update { record in
       record.revocation = revocation

@@ -10,7 +10,7 @@ package import FoundationEssentials
 package import Foundation
 #endif
 
-/// What this machine knows of the state that operators share on the control-plane hosts.
+/// This machine's record of the state that operators share on the control-plane hosts.
 package struct SharedRecord: Sendable, Codable {
   /// Counts the copies that anybody has stored.
   package var version: Int

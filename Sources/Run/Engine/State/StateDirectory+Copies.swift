@@ -12,10 +12,10 @@ import Foundation
 
 /// Backups and shared state contain a state directory, with the keys and the record.
 extension StateDirectory {
-  /// Its name in an archive.
+  /// The directory's name in an archive.
   ///
-  /// Format 0 had the files at the top. Its programs find no keys in a later archive, and so refuse
-  /// it before they change anything.
+  /// Format 0 had the files at the top. Kubewright versions with that format find no keys in a
+  /// later archive, and so refuse it before they change anything.
   package static let archiveName = "state"
 
   /// The state directory of an archive that was unpacked into `folder`.
@@ -24,7 +24,7 @@ extension StateDirectory {
     self.init(path: access(inner, F_OK) == 0 ? inner : folder)
   }
 
-  /// The directory of the spec that this one is beside.
+  /// The directory that contains the spec.
   package var specFolder: String {
     path.split(separator: "/", omittingEmptySubsequences: false).dropLast(2).joined(separator: "/")
   }
@@ -38,10 +38,11 @@ extension StateDirectory {
     try copy.update { $0 = record }
   }
 
-  /// Takes the keys and the record of an unpacked archive.
+  /// Installs the credentials and the record of an unpacked archive.
   package func install(_ copy: StateDirectory) throws { try install(copy.read(), keysOf: copy) }
 
-  /// The same for a backup: a cluster that is restored elsewhere must not find the original's hosts.
+  /// Installs the credentials and the record of a backup; a cluster that is restored elsewhere must
+  /// not find the original's hosts.
   ///
   /// So the known hosts gain only those of `specs` that may still have a previous API server.
   package func install(backup copy: StateDirectory, for specs: [HostSpec]) throws {

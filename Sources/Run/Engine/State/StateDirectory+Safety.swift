@@ -7,7 +7,7 @@ import Values
 
 /// The last backup that was made from a state directory.
 ///
-/// It is no part of the record, because a backup must not change shared state.
+/// It is not part of the record, because a backup must not change shared state.
 private struct BackupMark: Codable {
   static let file: String = "last-backup.json"
 

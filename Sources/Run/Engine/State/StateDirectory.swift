@@ -12,9 +12,11 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The directory `.kubewright/NAME/` beside the spec, which holds all state on the operator's machine.
+/// The directory `.kubewright/NAME/` beside the spec, which holds all state on the operator's
+/// machine.
 ///
-/// Its mode is 0700. The keys and the `StateRecord` count; facts and journal can be lost.
+/// Its mode is 0700. The credentials and the `StateRecord` are essential; facts and journal can be
+/// lost.
 package struct StateDirectory: Sendable {
   package let path: String
   package var records: any RecordStore
@@ -94,7 +96,7 @@ package struct StateDirectory: Sendable {
   // MARK: Records
 
   /// Returns the record, whatever its stored format.
-  /// - Throws: `Failure` (`state`) if it is damaged, or from a newer program.
+  /// - Throws: `Failure` (`state`) if it is damaged, or from a newer Kubewright version.
   package func read() throws -> StateRecord { try records.read() }
 
   /// Changes the record in one atomic write.

@@ -14,7 +14,7 @@ import Foundation
 ///
 /// Backups and shared state contain all of it.
 ///
-/// A new optional property needs no new format: a program refuses a record with a key that it does
+/// A new optional property needs no new format: Kubewright rejects a record with a key that it does
 /// not know. Any other change does, also in the types inside: a new required key, or another name,
 /// type or meaning. Then raise `format`, convert in `LegacyState`, and add a fixture.
 package struct StateRecord: Sendable, Equatable, Codable {
@@ -36,7 +36,7 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package var agreedSpec: String?
   /// The addresses that this spec leaves out, by host name; nil if it has them all.
   package var chosenAddresses: [String: ChosenAddress]?
-  /// The specs before it, the oldest first; nil if there were none.
+  /// The previous specs, the oldest first; nil if there were none.
   package var replacedSpecs: [ReplacedSpec]?
   /// The files that the spec named when `up` last changed something.
   package var agreedFiles: SavedPlan.KeyedDigest?
@@ -44,15 +44,17 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package var appliedCommit: AppliedCommit?
   /// Whether a run has changed the cluster, and its checks have not passed since.
   package var hasPendingChecks = false
-  /// nil while `etcd.snapshots.copy` is as an earlier Kubewright has installed it, without a trial.
+  /// nil while `etcd.snapshots.copy` is as an earlier Kubewright has installed it, without a test
+  /// run.
   package var triesCopy: Bool?
   /// nil unless an `up` has begun to change the cluster, and has not applied its last plan.
   package var unfinishedRun: UnfinishedRun?
-  /// The workers that runs have changed since the last one that came to its end, sorted.
+  /// The workers that runs have changed since the last complete run, sorted.
   ///
   /// If a change has broken one of them, the next run must not break another.
   package private(set) var changedWorkers: [String] = []
-  /// How each host was that a run has changed, until it is no worse than that; nil if there is none.
+  /// The health baseline of each changed host, until it passes its health check; nil if there is
+  /// none.
   package private(set) var baselines: [String: Baseline]?
   /// The ready pods before each drain, until they are back; nil if there is none.
   var replicas: [Replicas]?
@@ -68,7 +70,7 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package var reboot: RebootRecord?
   /// The last restore that was not undone; read it through `lastRestore`.
   package var restore: RestoreRecord?
-  /// The one before it, as long as `--undo` can bring that one's cluster back.
+  /// The previous restore, as long as `--undo` can bring its cluster back.
   private var formerRestore: RestoreRecord?
   /// nil unless a `state recover` is unfinished.
   package var recovery: RecoveryPhase?
@@ -84,12 +86,14 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package private(set) var outdatedHosts: [String]?
   /// nil until `kubewright maintain` has begun a patch or a reboot.
   package var patching: PatchRecord?
-  /// Set where workers once shared keys, so that the programs of that time refuse the record.
+  /// Set where workers once shared keys, so that the Kubewright versions of that time reject the
+  /// record.
   package var usesNodeKeys: Bool?
 
   package init() {}
 
-  /// nil also if a reset or another operator has replaced the cluster that it has made.
+  /// The last restore; nil if there is none, or if a reset or another operator has replaced its
+  /// cluster.
   package var lastRestore: RestoreRecord? {
     etcd.isFormed && restore?.id == etcd.identity.id ? restore : nil
   }
@@ -108,14 +112,14 @@ package struct StateRecord: Sendable, Equatable, Codable {
     return last
   }
 
-  /// Records how far a restore has come; nil means that it was undone.
+  /// Records a restore's progress; nil means that it was undone.
   mutating func set(restore next: RestoreRecord?, etcd: EtcdRecord) {
     let former: RestoreRecord? = endedRestore ?? formerRestore
     formerRestore = next?.phase == .stopped ? former : nil
     (restore, self.etcd) = (next ?? former, etcd)
   }
 
-  /// For the record of a backup, whose restore nobody can continue or undo.
+  /// Ends the restore in a backup's record, where it can be neither continued nor undone.
   mutating func endRestore() { (restore, formerRestore) = (endedRestore, nil) }
 
   package mutating func add(changedWorkers names: some Sequence<String>) {
@@ -154,14 +158,15 @@ package struct AppliedCommit: Sendable, Equatable, Codable {
   }
 }
 
-/// An `up` that has not come to its end.
+/// An `up` that has not finished.
 package struct UnfinishedRun: Sendable, Equatable, Codable {
   /// The release of the spec, if the run is an upgrade.
   package let upgrade: KubernetesVersion?
   /// The hosts on which a step or a wait has failed; empty if it has named none.
   package var failedHosts: [String]?
 
-  /// Whether it has begun to change etcd or an API server; nil if an earlier program has recorded it.
+  /// Whether the run has begun to change etcd or an API server; nil if an earlier Kubewright
+  /// version has recorded it.
   package var hasChangedServers: Bool?
 
   /// `previous` is the run that this one continues or replaces.
@@ -173,7 +178,7 @@ package struct UnfinishedRun: Sendable, Equatable, Codable {
 }
 
 extension StateRecord {
-  /// The format that this program writes.
+  /// The format that this Kubewright version writes.
   package static let format = 1
 
   private struct Header: Decodable {

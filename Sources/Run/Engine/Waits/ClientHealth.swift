@@ -102,7 +102,7 @@ struct ClientHealth {
 }
 
 extension Fleet {
-  /// Returns when the API servers started, for the hosts that tell.
+  /// Returns when the API servers started, for the hosts that report it.
   func apiStarts(on hosts: [String]) async throws -> [String: ServiceStart] {
     let answers = try await each(of: hosts) {
       try await $0.access.start(of: APIServer.name)

@@ -11,7 +11,7 @@ struct DaemonPod: Sendable {
   let start: String
   /// nil if it is ready.
   let problem: String?
-  /// Whether it is ready, and not just between two crashes.
+  /// Whether the pod is ready, and not just between two crashes.
   let works: Bool
 
   /// Returns nil for other pods.

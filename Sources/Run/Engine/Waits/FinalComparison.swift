@@ -32,7 +32,8 @@ package struct FinalComparison: Sendable {
     return Replicas(of: pods, among: pods)
   }
 
-  /// Waits until the pods are ready that were so `before`; returns the workloads for which they are not.
+  /// Waits until the pods that were ready `before` are ready again; returns the workloads whose
+  /// pods are not.
   ///
   /// The run has its own wait for the workloads that `plans` change.
   package func regressions(since before: Replicas?, after plans: [ClusterPlan] = []) async throws
@@ -44,7 +45,7 @@ package struct FinalComparison: Sendable {
       changed.compactMap(WorkloadIdentity.init).map(\.name)
     )
     var last: (lags: [Lag], rest: Replicas)?
-    // Longer waiting finds no node for a pod.
+    // Waiting longer does not help a pod that no node fits.
     for (limit, needsNodes) in [(timeout, false), (min(timeout, .seconds(20)), true)] {
       let loop = WorkloadWait(timeout: limit, events: stateReader.events)
       let stall: WorkloadWait.Stall? = try await loop.stall(until: "what was ready is ready") {

@@ -11,7 +11,7 @@ import Values
 package struct HealthCheck: Sendable {
   package let clients: ClusterClients
   package let events: EventSink
-  /// The time limit of one gate.
+  /// The time limit of one health check.
   package let timeout: Duration
   /// How long EKS may reject the operator: a new access entry takes effect after some seconds.
   package let grace: Duration
@@ -22,10 +22,10 @@ package struct HealthCheck: Sendable {
   /// Whether the user installs the pod network after `up`, so that nodes need not be Ready.
   package let awaitsNetwork: Bool
 
-  /// The workloads, as `NAMESPACE/NAME`, and the findings that no wait is for.
+  /// The workloads, as `NAMESPACE/NAME`, and the findings that the waits ignore.
   package var tolerated: Set<String> = []
 
-  /// The time limit of a gate unless the user sets one.
+  /// The time limit of a health check unless the user sets one.
   package static let defaultTimeout = Duration.seconds(180)
 
   package init(
@@ -218,6 +218,6 @@ package struct HealthCheck: Sendable {
 }
 
 extension [String] {
-  /// These reasons to wait as one; nil if there are none.
+  /// The reasons to wait, joined into one text; nil if there are none.
   var reason: String? { isEmpty ? nil : joined(separator: "; ") }
 }

@@ -10,14 +10,14 @@ struct HostComparison {
   let tolerated: Set<String>
   /// How long a container that has started must stay ready: many crash after some seconds.
   let settling: Duration
-  /// Since when each DaemonSet has been as it is.
+  /// When each DaemonSet entered its current state.
   private var seen: [String: (start: String?, since: Duration)] = [:]
 
   init(_ baseline: Baseline, tolerated: Set<String>, settling: Duration) {
     (self.baseline, self.tolerated, self.settling) = (baseline, tolerated, settling)
   }
 
-  /// Those that must be ready again.
+  /// The DaemonSets that must be ready again.
   var daemonSets: [String] { baseline.daemonSets.keys.filter { !tolerated.contains($0) }.sorted() }
 
   /// `lacking` are the DaemonSets that want more pods than they have; the others may have left.
@@ -52,7 +52,7 @@ struct HostComparison {
     var known: Set<String> = Set(baseline.brokenParts)
     return faults.compactMap { fault -> Lag? in
       let isNew: Bool = !known.contains(fault.part) && !tolerated.contains(fault.rule)
-      // What a fault explains is no second harm.
+      // The consequences of a fault do not count as further regressions.
       known.formUnion(fault.parts)
       return isNew ? Lag(name: fault.rule, text: fault.what) : nil
     }

@@ -7,16 +7,16 @@ import Spec
 import Transport
 import Values
 
-/// Lets the next host follow only if this one is no worse than before it changed.
+/// Lets the next host change only if this host has no regression.
 struct HostHealthCheck {
   let gate: HealthCheck
   let stateReader: StateReader
 
   private var state: StateDirectory { stateReader.state }
 
-  /// Records how hosts are, unless an earlier run has.
+  /// Records the health baselines of hosts, unless an earlier run has.
   ///
-  /// What cannot be read holds up nothing, because this run may be what repairs the API.
+  /// Unreadable state does not block the run, because this run may repair the API.
   func note(_ hosts: [String], before change: Baseline.Change) async throws {
     let known: [String: Baseline] = try state.read().baselines ?? [:]
     let new: [String] = hosts.filter { known[$0] == nil }
@@ -69,8 +69,8 @@ struct HostHealthCheck {
     }
   }
 
-  /// Waits until hosts are no worse than their baselines, and then forgets these.
-  /// - Throws: `Failure` (`deadline`) with what is worse, and the ways on and back.
+  /// Waits until hosts have no regression against their baselines, and then drops the baselines.
+  /// - Throws: `Failure` (`deadline`) with the regressions, and how to continue or roll back.
   func pass(_ hosts: [String]) async throws {
     let baselines: [String: Baseline] = try state.read().baselines ?? [:]
     var open: [String: HostComparison] = baselines.filter { hosts.contains($0.key) }.mapValues {

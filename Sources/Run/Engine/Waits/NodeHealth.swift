@@ -18,7 +18,7 @@ struct NodeHealth {
     "\(hosts.joined(separator: ", ")) \(hosts.count == 1 ? "is" : "are")"
   }
 
-  /// Waits until the nodes are Ready that an unfinished run has changed.
+  /// Waits until the nodes that an unfinished run changed are Ready.
   func awaitRecovery(of hosts: [String]) async throws {
     let awaitsNetwork = gate.awaitsNetwork || health.observedState.bringsNetwork
     func problems(_ nodes: [String: NodeStatus]) -> [(host: String, text: String)] {

@@ -8,7 +8,8 @@ import Values
 /// waits for them too.
 struct ReplicaHealthCheck {
   enum Moment {
-    /// Hosts are about to lose their pods. Their own earlier counts wait: this may be the repair.
+    /// Hosts are about to lose their pods. Their earlier counts are checked later, because this may
+    /// be the repair.
     case before
     case after
   }
@@ -40,7 +41,7 @@ struct ReplicaHealthCheck {
     return hosts.filter { nodes[$0]?.isSchedulable != true }
   }
 
-  /// Only a repair, or an operator of EKS, who may lack access, goes on without a count.
+  /// Only a repair, or an operator of EKS, who may lack access, continues without a count.
   static func count(on hosts: [String], isRepair: Bool, _ gate: HealthCheck) async throws
     -> Replicas?
   {

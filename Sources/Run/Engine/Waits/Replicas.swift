@@ -8,10 +8,10 @@ import Values
 /// A pod with a local volume starts only when its node is uncordoned. If the next node followed at
 /// once, a workload without a disruption budget would lose its next pod before that.
 package struct Replicas: Sendable, Equatable, Codable {
-  /// A pod that fails after so many seconds has another cause.
+  /// A pod that fails after this many seconds has another cause.
   private static let lifetime: Int64 = 24 * 3600
 
-  /// Empty for the counts of a whole run, which hold up no drain.
+  /// Empty for the counts of a whole run, which do not block a drain.
   let hosts: [String]
   /// In seconds since 1970.
   private let counted: Int64
@@ -95,7 +95,8 @@ package struct Replicas: Sendable, Equatable, Codable {
     return (found.map(\.lag), rest)
   }
 
-  /// Only they tell whether a pod that is gone should come back; an operator of EKS may get none.
+  /// Only the owners show whether a pod that is gone should come back; an operator of EKS may get
+  /// none.
   private func owners(_ clients: ClusterClients) async throws -> [Workload] {
     do {
       return try await clients.withAnyAPI { api in

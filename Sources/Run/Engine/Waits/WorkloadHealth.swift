@@ -8,7 +8,7 @@ import Planner
 import Spec
 import Values
 
-/// What was ready before hosts changed, by node name.
+/// The nodes and pods that were ready before hosts changed, by node name.
 struct NotedHealth {
   var nodes: Set<String> = []
   var pods: [String: [NodePod]] = [:]
@@ -30,7 +30,8 @@ struct NotedHealth {
     return start
   }
 
-  /// Hands the pods of DaemonSets over to the gate; returns those whose status may be outdated.
+  /// Hands the pods of DaemonSets over to the health check; returns those whose status may be
+  /// outdated.
   mutating func takeDaemonPods(on nodes: [String]) -> [NodePod] {
     func isDaemon(_ pod: NodePod) -> Bool { pod.isBound && !pod.isStatic }
     let taken: [NodePod] = nodes.filter(restarted.contains).flatMap { pods[$0] ?? [] }
@@ -68,7 +69,7 @@ struct WorkloadHealth {
     try await wait(for: ready, since: start, isForReadiness: true)
   }
 
-  /// Waits only until their new kubelets have reported pods, whether these are ready or not.
+  /// Waits only until the restarted kubelets have reported the pods, ready or not.
   func awaitReports(of ready: [NodePod], since start: Duration) async throws {
     try await wait(for: ready, since: start, isForReadiness: false)
   }
@@ -98,8 +99,9 @@ struct WorkloadHealth {
     }
   }
 
-  /// Waits for the workloads that runs have changed and for the cluster's own; warns of the others.
-  /// - Returns: false if the first may not run, because a worker is left out.
+  /// Waits for the workloads that runs have changed and for the cluster's own workloads; warns
+  /// about the others.
+  /// - Returns: false if the awaited workloads may not run, because a worker is left out.
   /// - Throws: `Failure` (`deadline`) with the pod, its problem and a remedy.
   func awaitRollouts(of objects: ObjectReader, changed: Set<String>) async throws -> Bool {
     guard try await !gate.lacksNetwork(observedState.workers) else {
@@ -108,7 +110,8 @@ struct WorkloadHealth {
         ? " for hybrid nodes in the cluster, such as Cilium"
         : ", by hand or in spec.charts (network.cni.type is none)"
       await gate.events(.note("the nodes become Ready after you install a pod network\(how)"))
-      // Workloads cannot run before, and the predecessors of none do.
+      // No workload can run without a pod network, so no predecessor of a workload is running
+      // either.
       return true
     }
     // All workers may have been left out.

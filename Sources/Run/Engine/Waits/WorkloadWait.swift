@@ -5,13 +5,13 @@ import Values
 
 /// Something that a run waits for.
 struct Lag: Sendable, Equatable {
-  /// What `--tolerate` takes: `NAMESPACE/NAME` of a workload, or the name of a finding.
+  /// The value for `--tolerate`: `NAMESPACE/NAME` of a workload, or the name of a finding.
   let name: String
   let text: String
 }
 
 extension [Lag] {
-  /// The options with which a run goes on without them.
+  /// The options that let a run continue without waiting for these items.
   var options: String {
     TerminalText.escape(
       Set(map(\.name)).sorted().prefix(20).map { "--tolerate \($0)" }.joined(separator: " ")
@@ -21,16 +21,16 @@ extension [Lag] {
 
 /// The one loop that waits for workloads; its rule says which of them lag.
 struct WorkloadWait: Sendable {
-  /// What a rule finds at one time.
+  /// The result of one evaluation of a rule.
   struct Look {
     var lags: [Lag]
-    /// The time limit begins again whenever it is higher than before.
+    /// A progress count; the time limit restarts whenever it reaches a new high.
     var progress: Int = 0
     /// A problem that waiting does not solve.
     var lastingProblem: String?
   }
 
-  /// A wait that has ended in vain.
+  /// A wait that ended without success.
   struct Stall {
     var failure: Failure
     /// Empty if the rule could not read the cluster.
@@ -83,7 +83,7 @@ struct WorkloadWait: Sendable {
     }
   }
 
-  /// Like `stall`, for waits that a run cannot go on without.
+  /// Like `stall`, for waits that a run cannot continue without.
   /// - Throws: `Failure` (`deadline`) with `remedy`, and the options that accept the lags.
   func until(_ what: String, remedy: Remedy, _ rule: () async throws -> [Lag]) async throws {
     guard var stall = try await stall(until: what, { Look(lags: try await rule()) }) else { return }

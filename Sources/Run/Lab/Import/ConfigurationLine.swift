@@ -8,7 +8,7 @@ struct ConfigurationLine {
     var column: Int
   }
 
-  /// From 1.
+  /// The line number, starting at 1.
   let number: Int
   let words: [Word]
 

@@ -29,7 +29,7 @@ struct SwitchConfiguration: Sendable, Equatable {
     var vrf: String?
     var isPointToPoint = false
     var ospfCost: Int?
-    /// In seconds, like the next; nil for the protocol's defaults, 10 and 40.
+    /// The interval in seconds, like the next property; nil for the protocol's defaults, 10 and 40.
     var ospfHelloInterval: Int?
     var ospfDeadInterval: Int?
   }

@@ -44,7 +44,7 @@ struct MachineBoot: Sendable, Equatable {
 struct MachinePace: Sendable, Equatable {
   /// How long it may take to boot or reboot, until its sshd answers.
   var boot: Duration
-  /// How many seconds its sshd may take to greet, before it counts as not answering.
+  /// How many seconds its sshd may take to send its banner, before it counts as not answering.
   var greeting: Int
   /// The pause between two attempts to log in.
   var pause: Duration

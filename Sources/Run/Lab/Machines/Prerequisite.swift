@@ -15,7 +15,7 @@ package struct MissingPrerequisite: Sendable, Equatable, CustomStringConvertible
   }
 }
 
-/// What a lab needs on this machine.
+/// The prerequisites of a lab on this machine.
 enum Prerequisites {
   private static let commands = [
     ("ip", "iproute2"), ("unshare", "util-linux"), ("nsenter", "util-linux"),
@@ -90,7 +90,7 @@ enum Prerequisites {
 }
 
 extension Architecture {
-  /// Whether this machine's processor runs such programs.
+  /// Whether this machine's processor runs binaries of this architecture.
   var runsHere: Bool {
     #if arch(x86_64)
     self == .amd64 || self == .x86

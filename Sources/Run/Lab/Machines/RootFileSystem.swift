@@ -6,7 +6,7 @@ import Values
 /// The recipe of a root file system, which machines with the same userland share and never change.
 struct RootFileSystem: Sendable, Equatable {
   let userland: Userland
-  /// Those of its packages that apt adds afterwards.
+  /// The packages that apt adds afterwards.
   ///
   /// debootstrap resolves neither virtual packages nor alternatives.
   var additions: [String] = []
@@ -21,8 +21,8 @@ struct RootFileSystem: Sendable, Equatable {
   /// A higher number makes labs create their root file systems again.
   private static let recipeVersion = 1
 
-  /// What a machine needs on top of a minimal system: an init, sshd, and the commands that
-  /// Kubewright uses.
+  /// The packages that a machine needs on top of a minimal system: an init, sshd, and the commands
+  /// that Kubewright uses.
   private static let basePackages = [
     "ca-certificates", "curl", "dbus", "iproute2", "iputils-ping", "kmod", "openssh-server",
     "procps", "systemd", "systemd-sysv",
@@ -42,18 +42,18 @@ struct RootFileSystem: Sendable, Equatable {
     return "\(userland.release)-\(userland.debianArchitecture)-\(digest)"
   }
 
-  /// The file that tells the kernel how to emulate the system's programs (binfmt.d(5)); nil if
-  /// this machine runs them itself.
+  /// The file that tells the kernel how to emulate the system's binaries (binfmt.d(5)); nil if this
+  /// machine runs them itself.
   var foreignFormat: String? {
     if userland.architecture.runsHere { return nil }
     return "/usr/lib/binfmt.d/qemu-\(userland.architecture == .arm64 ? "aarch64" : "x86_64").conf"
   }
 
-  /// `sh -c SCRIPT sh FORMAT COMMAND...`: runs a command that starts programs of another
+  /// `sh -c SCRIPT sh FORMAT COMMAND...`: runs a command that starts binaries of another
   /// architecture.
   static let foreign = Shell.library(PackageResources.foreign_sh) + "\n"
 
-  /// The words before a command that runs the system's programs.
+  /// The command prefix for running the system's binaries.
   ///
   /// With its own mount and process namespaces, it leaves no mounts or processes if it is killed.
   var isolation: [String] {

@@ -47,7 +47,8 @@ struct RootFileSystemCache: Sendable {
     } body: {
       if TextFile.exists(path) { return }
       try await step(what, progress) {
-        // The programs of a killed build may still be writing, so each build has its own directory.
+        // The processes of a killed build may still be writing, so each build has its own
+        // directory.
         let removal = LocalCommand("sh", "-c", #"rm -rf --one-file-system "$0".new*"#, path)
         _ = try await removal.outcome()
         let target = "\(path).new-\(UInt32.random(in: 0...UInt32.max))"

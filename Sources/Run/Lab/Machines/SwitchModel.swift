@@ -16,7 +16,7 @@ enum SwitchModel: Sendable {
   /// Source: the mounts in aristanetworks/goarista's netns tests.
   static let flashGroup: Int = 88
 
-  /// Returns nil if the machine is no switch.
+  /// Returns nil if the machine is not a switch.
   init?(of machine: Machine) {
     guard machine.system == .eos else { return nil }
     self = machine.userland.architecture == .x86 ? .of2018 : .current

@@ -11,7 +11,7 @@ import Foundation
 
 /// The layout of a lab's directory.
 struct LabDirectory: Sendable, Equatable {
-  /// Absolute.
+  /// The absolute path.
   let path: String
 
   /// - Parameter directory: absolute, or relative to the working directory. Symbolic links are
@@ -58,7 +58,7 @@ struct LabDirectory: Sendable, Equatable {
 
 /// The layout of a machine's directory: its disk, its scripts and the record of its process.
 struct MachineDirectory: Sendable, Equatable {
-  /// Absolute.
+  /// The absolute path.
   let path: String
 
   /// A link to the shared root file system, the lower layer of the machine's overlay.

@@ -22,9 +22,9 @@ package struct LabHostStatus: Sendable, Equatable, Encodable {
     case running
     /// Its init runs, but its sshd does not answer: it is booting or shutting down.
     case starting
-    /// It has files, but no process.
+    /// The host has files, but no process.
     case stopped
-    /// It was never started, or the lab was removed.
+    /// The host was never started, or the lab was removed.
     case absent
   }
 

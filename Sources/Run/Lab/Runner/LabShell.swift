@@ -57,7 +57,7 @@ struct LabShell: Sendable, Equatable {
 }
 
 extension LocalCommand {
-  /// Runs it and returns its standard output.
+  /// Runs the command and returns its standard output.
   /// - Throws: `Failure` (`step`) with its last lines of output if its exit code is not 0.
   @discardableResult
   func run(_ what: String, host: String? = nil, input: String = "") async throws -> String {

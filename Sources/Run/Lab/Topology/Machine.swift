@@ -13,7 +13,7 @@ package struct Machine: Sendable, Equatable {
     case eos
     /// A host on which nothing runs but sshd, so that hundreds fit on one machine.
     ///
-    /// A stand-in for `systemctl` records which units would run.
+    /// A stub of `systemctl` records which units would run.
     case sshd
     /// A virtual machine with its own kernel: `admin` logs in and has sudo, and no container
     /// runtime is installed.
@@ -36,9 +36,9 @@ package struct Machine: Sendable, Equatable {
   package var ospf: OSPF?
   /// The VRF of a switch's management interface and sshd; nil for the default VRF.
   package var managementVRF: String?
-  /// Whether it forwards packets after a boot.
+  /// Whether the machine forwards packets after a boot.
   package var isRouter = false
-  /// Whether it has the kubewright binary, the topology's directory and the cache.
+  /// Whether the machine has the kubewright binary, the topology's directory and the cache.
   package var isOperator = false
   /// Its fields in the cluster's spec, from the topology file; nil if it is not a host of the
   /// cluster.
@@ -101,7 +101,7 @@ package struct OSPF: Sendable, Equatable {
     package var name: String
     package var isPointToPoint: Bool
     package var cost: Int?
-    /// In seconds, like the next; nil for the protocol's default.
+    /// The interval in seconds, like the next property; nil for the protocol's default.
     package var helloInterval: Int?
     package var deadInterval: Int?
   }

@@ -37,12 +37,12 @@ package struct Userland: Sendable, Hashable {
   /// Packages in addition to those of every machine.
   package var packages = Userland.defaultPackages
 
-  /// What a Kubernetes node needs in addition to a minimal system.
+  /// The packages that a Kubernetes node needs in addition to a minimal system.
   package static let defaultPackages = [
     "conntrack", "containerd", "ethtool", "haproxy", "iptables", "ipset", "runc", "socat",
   ]
 
-  /// What a switch has: routing protocols, Docker, and a login that is not root.
+  /// The packages of a switch: routing protocols, Docker, and a login that is not root.
   package static let switchPackages = [
     "conntrack", "docker.io", "ethtool", "frr", "iptables", "ipset", "socat", "sudo",
   ]

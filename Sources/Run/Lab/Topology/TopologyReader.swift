@@ -100,7 +100,7 @@ struct TopologyReader {
     return userland
   }
 
-  /// Reads what the userland of all hosts and that of one host have alike.
+  /// Reads the settings that the shared userland and a single host's userland have in common.
   private mutating func readSystem(_ fields: [String: Entry], into userland: inout Userland) {
     if let entry = fields["distribution"],
       let parsed = document.oneOf(Self.distributions, entry, what: "a distribution")

@@ -12,7 +12,8 @@ struct VirtualMachine: MachineKind {
   /// The memory in bytes that it has if the topology sets none.
   static let standardMemory = 2 << 30
 
-  /// What a small server has in addition to every machine of a lab, without the kernel.
+  /// The packages that a small server has in addition to every machine of a lab, without the
+  /// kernel.
   private static let serverPackages = [
     "apparmor", "initramfs-tools", "netbase", "sudo", "systemd-resolved", "systemd-timesyncd",
     "udev", "zstd",
@@ -31,7 +32,7 @@ struct VirtualMachine: MachineKind {
     return nil
   }
 
-  /// The topology's packages are not in it: the machine's repository offers them.
+  /// The root file system, without the topology's packages, which the machine's repository offers.
   var rootFileSystem: RootFileSystem {
     var userland = machine.userland
     userland.packages = Self.serverPackages + ["linux-image-cloud-\(userland.debianArchitecture)"]
@@ -46,7 +47,8 @@ struct VirtualMachine: MachineKind {
     )
   }
 
-  /// It always has what a node needs, because the machine has no other source of packages.
+  /// The repository always has the packages that a node needs, because the machine has no other
+  /// source of packages.
   var repository: PackageRepository {
     PackageRepository(
       system: rootFileSystem,

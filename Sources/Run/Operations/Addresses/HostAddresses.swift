@@ -16,9 +16,9 @@ package enum AddressLookup: Sendable, Equatable {
   case recorded
   /// Like `recorded`, but a new host gets the IP address of its login.
   case assumed
-  /// It asks all hosts, which may be new machines with the previous names.
+  /// Asks all hosts, which may be new machines with the previous names.
   ///
-  /// The unpacked backup in this directory stands in for a lost state directory.
+  /// The unpacked backup in this directory is the fallback for a lost state directory.
   case restoring(backup: String?)
   /// The command needs no addresses, and cannot plan or render.
   case unneeded
@@ -34,7 +34,7 @@ struct HostAddresses: Sendable {
   private(set) var spec: ClusterSpec
   /// nil if the file has all addresses.
   private(set) var chosen: [String: ChosenAddress]?
-  /// For the plan.
+  /// The warnings for the plan.
   private(set) var warnings: [String] = []
 
   /// - Throws: `Failure` or `Failures` if an address is unknown, or does not fit the spec.
@@ -106,7 +106,7 @@ struct HostAddresses: Sendable {
         let source = ChosenAddress.Source(ssh: host.ssh, interface: nil)
         known[host.name] = ChosenAddress(host.nodeIPs, from: source)
       }
-      // These lack the second IP family.
+      // These records lack the second IP family.
       for host in record.hosts where known[host.name] == nil {
         known[host.name] = ChosenAddress(PerFamily(host.nodeIP), from: nil)
       }

@@ -22,7 +22,7 @@ package struct AdoptOperation: Sendable {
   private let state: StateDirectory
   private let events: EventSink
 
-  /// `file` is the path of the new spec, beside which come the files that it names.
+  /// `file` is the path of the new spec, next to which the files that it names are written.
   package init(name: String, file: String, fleet: Fleet, events: @escaping EventSink) {
     self.name = name
     folder = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""

@@ -13,14 +13,14 @@ import Foundation
 
 /// How the API servers of an existing cluster encrypt secrets.
 struct AdoptedEncryption: Sendable {
-  /// The one with which they write.
+  /// The provider that the API servers encrypt with.
   private(set) var provider = EncryptionProvider.identity
-  /// The one with which they write comes first.
+  /// The encryption keys, starting with the key used for writing.
   private(set) var keys: [EncryptionKey] = []
-  /// What Kubewright's own configuration cannot express.
+  /// The settings that Kubewright's own configuration cannot express.
   private(set) var faults: [String] = []
 
-  /// Reads their configuration; nil stands for none.
+  /// Reads the API servers' encryption configuration; nil stands for none.
   init(_ configuration: Sensitive?) {
     guard let configuration else { return }
     let entries = ManifestReader.document(configuration.revealText())?["resources"]?.array ?? []
@@ -41,8 +41,7 @@ struct AdoptedEncryption: Sendable {
     }
   }
 
-  /// All ciphers of Kubewright's configuration share the keys, so a name can only stand for one of
-  /// them.
+  /// All ciphers of Kubewright's configuration share the keys, so a name can only refer to one key.
   private mutating func add(_ key: JSONValue, of provider: EncryptionProvider) {
     let name = key["name"]?.string ?? ""
     let secret = key["secret"]?.string ?? ""

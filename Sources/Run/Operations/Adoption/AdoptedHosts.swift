@@ -78,8 +78,8 @@ struct AdoptedHosts {
     return spec
   }
 
-  /// Returns a control plane without a kubelet, which is no node; nil if the host has no API server
-  /// that others know.
+  /// Returns a control plane without a kubelet, which is not a node; nil if the host has no API
+  /// server that others know.
   private func controlPlane(on host: ExistingHost, _ network: NetworkSpec) -> HostSpec? {
     let announced = (cluster.answer("api-servers")?["items"]?[0]?["subsets"]?.array ?? [])
       .flatMap { $0["addresses"]?.array ?? [] }

@@ -5,7 +5,7 @@ import PKI
 import Spec
 import Values
 
-/// The keys of an existing cluster, which the state directory gets.
+/// The credentials of an existing cluster, which the state directory gets.
 struct AdoptedKeys {
   let cluster: ExistingCluster
 
@@ -41,7 +41,7 @@ struct AdoptedKeys {
       )
     }
     var authorities = [AuthorityName.cluster: try credential("ca")]
-    // Without one, etcd has no TLS yet.
+    // Without an etcd CA, etcd has no TLS yet.
     if !cluster.isByHand || cluster.first.files["etcd/ca.crt"] != nil {
       authorities[.etcd] =
         cluster.first.files["etcd/ca.crt"] == cluster.first.files["ca.crt"]

@@ -5,7 +5,8 @@ import Facts
 import Spec
 import Values
 
-/// What a spec cannot express, or what would harm the cluster if Kubewright took it over.
+/// Finds settings that a spec cannot express, or that would break the cluster if Kubewright adopted
+/// it.
 struct AdoptionFaults {
   let cluster: ExistingCluster
 
@@ -79,7 +80,7 @@ struct AdoptionFaults {
 }
 
 extension Failure {
-  /// Returns what prevents an adoption; `host` is nil for the whole cluster.
+  /// Returns an error that prevents an adoption; `host` is nil for the whole cluster.
   static func obstacle(_ host: ExistingHost?, _ what: String, _ remedy: String) -> Failure {
     Failure(.preflight, host: host?.facts.hostname, what, remedy: remedy)
   }

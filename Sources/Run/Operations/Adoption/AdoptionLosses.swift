@@ -10,7 +10,8 @@ import Values
 struct AdoptionLosses {
   let cluster: ExistingCluster
 
-  /// What the cluster and its clients have now, and will not have any more; and what stays unsafe.
+  /// Returns warnings about features that the cluster and its clients will lose, and settings that
+  /// stay unsafe.
   func all(_ spec: ClusterSpec) -> [String] {
     var losses: [String] = expiringPods + networkLosses(spec)
     let withCRIO: [String] = spec.hosts.filter { $0.runtime.engine == .crio }.map(\.name)
@@ -67,7 +68,8 @@ struct AdoptionLosses {
     return losses
   }
 
-  /// What changes for the pods of a network that the control plane has not known, and for proxies.
+  /// Returns warnings about changes for proxies, and for pods in a network that the control plane
+  /// did not know.
   private func networkLosses(_ spec: ClusterSpec) -> [String] {
     let pools: [CIDR] = ExistingNetwork(cluster: cluster).pools
     let narrowed: [String] = zip(pools, spec.network.podCIDRs.all).filter {
@@ -117,7 +119,7 @@ struct AdoptionLosses {
     let parts = path.split(separator: "/")
     guard parts.starts(with: ["etc", "kubernetes"]) else { return false }
     guard parts.count > 2 else { return true }
-    // CAs last for ten years. People's own files are their concern.
+    // CAs last for ten years. Users are responsible for their own files.
     return parts[2] == "pki"
       ? parts.last?.hasSuffix("ca.crt") != true : files.contains(String(parts[2]))
   }

@@ -7,8 +7,8 @@ import PKI
 import Spec
 import Values
 
-/// What prevents previous and new control planes from working together while `up` replaces one host
-/// after the other.
+/// Finds problems that prevent previous and new control planes from working together while `up`
+/// replaces one host after the other.
 struct ControlPlaneFaults {
   let cluster: ExistingCluster
 
@@ -80,8 +80,8 @@ struct ControlPlaneFaults {
 
   /// The spec has one value for all control planes.
   ///
-  /// Root on any node can say that it is one. Only a real one has the key of service accounts, which
-  /// `up` would give it.
+  /// Root on any node can claim to be a control plane. Only a real control plane has the service
+  /// account key, which `up` would give to the node.
   private func differences(_ host: ExistingHost) -> [Failure] {
     guard host.flags(of: "kube-apiserver") != nil else { return [] }
     var others: [String] = []
@@ -116,7 +116,7 @@ struct ControlPlaneFaults {
 
   /// Returns an error for a member of etcd that no API server uses.
   ///
-  /// Root on any node can start one, and `up` would give it the cluster's data.
+  /// Root on any node can start a member, and `up` would give it the cluster's data.
   private func memberFault(_ host: ExistingHost, _ node: HostSpec) -> Failure? {
     guard host.flags(of: "etcd") != nil, host.flags(of: "kube-apiserver") == nil else { return nil }
     let servers = cluster.hosts.flatMap { host in

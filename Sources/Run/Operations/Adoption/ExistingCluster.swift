@@ -12,7 +12,7 @@ import Values
 package struct ExistingCluster: Sendable {
   package typealias Host = ExistingHost
 
-  /// The programs of a control plane.
+  /// The components of a control plane.
   static let programs = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"]
 
   let name: String
@@ -100,7 +100,7 @@ package struct ExistingCluster: Sendable {
     )
   }
 
-  // MARK: What the API says
+  // MARK: API responses
 
   var version: KubernetesVersion? {
     answer("version")?["gitVersion"]?.string.flatMap(KubernetesVersion.reported)

@@ -6,7 +6,7 @@ import Manifests
 package import Spec
 import Values
 
-/// A host of a cluster that somebody else has made, with the programs that run there.
+/// A host of a cluster that somebody else has made, with the components that run there.
 package struct ExistingHost: Sendable {
   let ssh: SSHSpec?
   let facts: HostFacts
@@ -20,7 +20,7 @@ package struct ExistingHost: Sendable {
     for name in Self.all { programs[name] = read(name) }
   }
 
-  /// Returns a program that runs as a service or in a pod; nil if the host does not have it.
+  /// Returns a component that runs as a service or in a pod; nil if the host does not have it.
   func flags(of program: String) -> RunningProgram? { programs[program] }
 
   func isService(_ program: String) -> Bool { files["service:\(program)"] != nil }

@@ -5,7 +5,7 @@ import Facts
 import Spec
 import Values
 
-/// What prevents an adoption in the networks of a cluster.
+/// Finds network problems that prevent an adoption.
 struct NetworkFaults {
   let cluster: ExistingCluster
 

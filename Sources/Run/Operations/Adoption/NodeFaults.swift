@@ -7,7 +7,7 @@ import Facts
 import Spec
 import Values
 
-/// What prevents an adoption in a node's address or container runtime.
+/// Finds problems with a node's address or container runtime that prevent an adoption.
 struct NodeFaults {
   let cluster: ExistingCluster
 
@@ -86,7 +86,7 @@ struct NodeFaults {
     )
   }
 
-  /// The same for a kubelet that uses Docker itself.
+  /// Returns the non-default CNI flags of a kubelet that uses Docker directly.
   private static func pluginFlags(of kubelet: RunningProgram?) -> [String] {
     [
       ("cni-bin-dir", "/opt/cni/bin"), ("cni-conf-dir", "/etc/cni/net.d"),

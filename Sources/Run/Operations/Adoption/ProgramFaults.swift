@@ -4,7 +4,8 @@ import Conversion
 import Facts
 import Values
 
-/// What prevents an adoption in the static pods, files and units that start the programs.
+/// Finds problems that prevent an adoption in the static pods, files and units that start the
+/// components.
 struct ProgramFaults {
   let cluster: ExistingCluster
 
@@ -53,7 +54,7 @@ struct ProgramFaults {
     }
   }
 
-  /// What a service that somebody wrote by hand has, and Kubewright's would not have.
+  /// Returns errors for settings of a handwritten service that Kubewright's service would lack.
   private func serviceFaults(_ host: ExistingHost) -> [Failure] {
     var faults: [Failure] = []
     for program in ExistingCluster.programs + ["kubelet", "kube-proxy"] {

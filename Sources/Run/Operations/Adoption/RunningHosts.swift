@@ -7,7 +7,7 @@ import Facts
 import Spec
 import Values
 
-/// What runs on the hosts, as the conversion takes it.
+/// The components that run on the hosts, as input for the conversion.
 struct RunningHosts {
   let cluster: ExistingCluster
 
@@ -18,7 +18,7 @@ struct RunningHosts {
     let shared: JSONValue? = cluster.configMap("kube-proxy", "config.conf")
     return zip(cluster.hosts, spec.hosts).map { host, own in
       var running: RunningHost = RunningHost()
-      // Root on any host can say that it runs a server.
+      // Root on any host can claim to run a server.
       running.programs = ExistingCluster.programs.compactMap(host.flags).filter {
         own.roles.contains($0.name == "etcd" ? .etcd : .controlPlane)
       }
@@ -46,7 +46,8 @@ struct RunningHosts {
     }
   }
 
-  /// Returns the labels that people or installers have set; controllers go on to set theirs.
+  /// Returns the labels that people or installers have set; controllers keep setting their own
+  /// labels.
   private static func labels(of node: JSONValue) -> [String: String] {
     let people: [String] = [
       "kubectl", "kubeadm", "kubelet", "OpenAPI-Generator", "Terraform", "HashiCorp", "k9s",
@@ -62,7 +63,7 @@ struct RunningHosts {
     }
   }
 
-  /// Returns those that do not only show a passing state.
+  /// Returns the node's taints, except those that only reflect a temporary state.
   private static func taints(of node: JSONValue) -> [String] {
     let passing: [String] = [
       "node.kubernetes.io/", "node.cloudprovider.kubernetes.io/", "node.cilium.io/",

@@ -9,7 +9,7 @@ import PKI
 import Spec
 import Values
 
-/// The spec of an existing cluster, without the settings of its programs.
+/// The spec of an existing cluster, without the settings of its components.
 struct SpecOutline {
   let cluster: ExistingCluster
 
@@ -21,7 +21,7 @@ struct SpecOutline {
       name: cluster.name,
       kubernetes: KubernetesSpec(version: version),
       controlPlane: ControlPlaneSpec(),
-      // Turning it on would need new keys on all API servers first.
+      // Enabling encryption would need new keys on all API servers first.
       secretsEncryption: SecretsEncryptionSpec(provider: cluster.encryption.provider),
       hosts: []
     )

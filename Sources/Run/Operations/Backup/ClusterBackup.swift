@@ -33,7 +33,7 @@ package struct ClusterBackup: Sendable {
     try file.write(archive, passphrase: passphrase)
   }
 
-  /// Unpacks it into the new directory `folder`.
+  /// Unpacks the backup into the new directory `folder`.
   /// - Throws: `Failure` (`invalidInput`) if the passphrase is wrong, or the file is damaged.
   package func unpack(into folder: String, passphrase: Sensitive) async throws {
     let archive = "\(folder)/backup.tar.gz"
@@ -59,7 +59,7 @@ package struct ClusterBackup: Sendable {
   }
 
   /// Unpacks the archive of a backup or of a shared state, and removes it.
-  /// - Throws: `Failure` if it has no state, or one that this program cannot read.
+  /// - Throws: `Failure` if it has no state, or one that this Kubewright version cannot read.
   static func unpack(_ archive: String, into folder: String) async throws {
     try await tar(["-xzf", archive, "--no-same-owner", "-C", folder])
     try? FileManager.default.removeItem(atPath: archive)
@@ -70,8 +70,8 @@ package struct ClusterBackup: Sendable {
     }
   }
 
-  /// Gives a new machine the keys of a running cluster, from an unpacked archive.
-  /// - Throws: `Failure` (`state`) if the state directory has keys already.
+  /// Gives a new machine the credentials of a running cluster, from an unpacked archive.
+  /// - Throws: `Failure` (`state`) if the state directory has credentials already.
   package static func bringKeys(
     from folder: String,
     to state: StateDirectory,

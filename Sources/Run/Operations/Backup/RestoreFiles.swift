@@ -25,7 +25,7 @@ package struct RestoreFiles: Sendable {
   /// Counts only if `encrypted` has no data.
   private let snapshot: String
 
-  /// Checks for what people name by mistake, before they are asked for a passphrase.
+  /// Checks for commonly mistaken paths before the user is asked for a passphrase.
   /// - Throws: `Failure` (`invalidInput`) if the encrypted file is missing.
   package init(_ path: String) throws {
     try Self.require(path, remedy: "name a backup, or a snapshot that etcd.snapshots.copy has sent")

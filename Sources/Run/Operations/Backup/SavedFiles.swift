@@ -45,7 +45,7 @@ package struct SavedFiles {
 
   /// Copies the files into the backup; returns a warning for each that cannot be read.
   ///
-  /// That is no error, because a scheduled backup may run where the secrets are not.
+  /// That is not an error, because a scheduled backup may run where the secrets are not.
   func save(preferring earlier: SavedFiles? = nil) throws -> [String] {
     try FileManager.default.createDirectory(
       atPath: "\(folder)/\(Self.name)",
@@ -69,7 +69,7 @@ package struct SavedFiles {
       guard access(target.path, F_OK) != 0,
         let bytes = FileManager.default.contents(atPath: copy(path))
       else { return nil }
-      // A backup does not get to write anywhere on this machine.
+      // A backup must not be able to write to arbitrary paths on this machine.
       guard !path.hasPrefix("/"), !path.hasPrefix("~/"), !path.split(separator: "/").contains("..")
       else { return "\(path) is missing; the backup has it in its directory \(Self.name)" }
       try FileManager.default.createDirectory(
@@ -101,8 +101,8 @@ extension SavedFiles {
     return warnings
   }
 
-  /// Keeps the files of an archive for its next versions, because a timer's checkout may lack them,
-  /// and an operator's may have edits that nobody has applied.
+  /// Keeps an archive's files for later versions, because a timer's checkout may lack them and an
+  /// operator's checkout may have unapplied edits.
   static func keep(from folder: String, in state: StateDirectory) throws {
     forget(in: state)
     guard access("\(folder)/\(name)", F_OK) == 0 else { return }

@@ -10,7 +10,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// A directory that only this user can read, for secrets on their way.
+/// A directory that only this user can read, for temporary secrets.
 package enum SecretDirectory {
   /// Runs `body` with the absolute path of an empty directory, and removes it.
   ///
@@ -31,7 +31,7 @@ package enum SecretDirectory {
     guard isNew || errno == EEXIST else {
       throw failure(parent, remedy: "make the spec's directory writable")
     }
-    // It stays if `body` has made a state directory there.
+    // The parent directory stays if `body` has made a state directory there.
     defer { if isNew { rmdir(parent) } }
     var prefix = ".work-"
     if access(parent, W_OK) != 0 {

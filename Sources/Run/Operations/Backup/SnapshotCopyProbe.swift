@@ -11,7 +11,7 @@ import Verify
 
 /// Tries `etcd.snapshots.copy` on the members' hosts where it has not worked yet.
 ///
-/// The hosts remember a success, so the next `up` of any operator repeats a failed trial.
+/// The hosts remember a success, so the next `up` of any operator repeats a failed test.
 struct SnapshotCopyProbe: Sendable {
   let session: ClusterSession
   let timeout: Duration
@@ -38,7 +38,7 @@ struct SnapshotCopyProbe: Sendable {
   private func shareState(with hosts: [String], _ observedState: ObservedState) async throws {
     guard session.cluster.etcd.snapshots.copiesState else { return }
     guard var record = try session.state.shared() else {
-      // These were down when a recovery ended the sharing, and would go on sending that state.
+      // These hosts were down when a recovery ended the sharing, and would keep sending that state.
       let late: [String] = hosts.filter {
         observedState.facts[$0]?.sharedState ?? .max < observedState.sharedVersion
       }

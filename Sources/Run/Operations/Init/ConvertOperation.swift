@@ -131,7 +131,8 @@ package struct ConvertOperation: Sendable {
     return found?[.type] as? FileAttributeType == .typeRegular
   }
 
-  /// Returns the paths in a directory that are not hidden, outer ones first; nil if it is no directory.
+  /// Returns the paths in a directory that are not hidden, outer ones first; nil if the path is not
+  /// a directory.
   private static func names(in folder: String) throws -> [String]? {
     func entries(_ path: String) -> [String]? {
       // The final dot fails for everything but a directory, or a link to one.

@@ -16,7 +16,7 @@ struct PrivateNetwork {
 
   static func isPublic(_ address: IPAddress) -> Bool { !ranges.contains { $0.contains(address) } }
 
-  /// Returns the smallest one; nil if there is none, or only one host.
+  /// Returns the smallest shared network; nil if there is none, or only one host.
   ///
   /// `known` has the subnets and the routes' targets of each host. Routes count, because some
   /// providers give each host a /32.

@@ -7,7 +7,7 @@ import Planner
 import Spec
 import Values
 
-/// What plans and `status` say about open groups and the unattended service.
+/// Reports on open groups and the unattended service for plans and `status`.
 extension ClusterSession {
   func maintenanceEvidence() async throws -> MaintenanceEvidence {
     let clients: ClusterClients = try await stateReader.recordedControlPlane().clients

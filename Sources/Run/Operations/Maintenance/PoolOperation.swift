@@ -227,6 +227,6 @@ package struct PoolOperation: Sendable {
 }
 
 extension HostSpec {
-  /// The same as that of its announcement.
+  /// The host's title, which matches the title of its announcement.
   fileprivate var title: String { "\(name) at \(nodeIP)" }
 }

@@ -8,10 +8,10 @@ import Resources
 import Spec
 import Values
 
-/// Takes a running cluster back whose state directory is lost, with the spec and SSH alone.
+/// Regains control of a running cluster whose state directory is lost, using only the spec and SSH.
 ///
-/// It is a rotation of all CAs. The lost ones can sign nothing, so the servers first learn the new
-/// ones in a step that needs no API, and hosts keep their certificates until pods trust both.
+/// Recovery rotates all CAs. The lost CAs cannot sign anything, so the servers first trust the new
+/// CAs in a step that needs no API. Hosts keep their certificates until pods trust both sets.
 package struct RecoverOperation: Sendable {
   private let session: ClusterSession
   private let timeout: Duration
@@ -30,7 +30,7 @@ package struct RecoverOperation: Sendable {
   package func run(agrees: (RecoveryPlan) async throws -> Bool) async throws -> (
     advice: String, leftOut: LeftOut
   )? {
-    // No plan has more than credentials and this command, so none needs another question.
+    // No plan has more than credentials and this command, so none needs another confirmation.
     var agreement: Agreement = .procedure
     if let command = session.cluster.upgrade.between.command { agreement.add(command: command) }
     var steps = RotationSteps(session, timeout: timeout, agreement: agreement) { _ in false }
@@ -51,7 +51,7 @@ package struct RecoverOperation: Sendable {
         try await takeOver(surviving, observedState)
         try await regainAccess(observedState)
       } else if !observedState.outage.hosts(with: .etcd).isEmpty {
-        // It throws if a silent host's member works.
+        // Throws if an unreachable host's etcd member is working.
         _ = try await observer.servers(of: observedState)
       }
       let ready: Replicas? = try await steps.readyPods()
@@ -85,7 +85,7 @@ package struct RecoverOperation: Sendable {
   private func takeOver(_ surviving: SurvivingCluster, _ observedState: ObservedState) async throws
   {
     try session.createState()
-    // First, because it keeps other commands from using incomplete keys.
+    // This comes first, because it keeps other commands from using incomplete keys.
     try state.update(surviving.complete)
     try store.takeOver(surviving.keys)
     try store.save(try await store.draft(cluster: session.cluster))
@@ -155,7 +155,8 @@ package struct RecoverOperation: Sendable {
     }
     if try state.read().recovery == .trusting {
       try await rollOut("give all hosts the new CAs") {}
-      // Only now do the controllers surely run, which notice the nodes that are down.
+      // Only now are the controllers certain to be running, and they detect the nodes that are
+      // down.
       try await steps.requireOwnNodes()
       let cluster: ClusterSpec = session.cluster
       let servers: [String] = cluster.hosts(with: .controlPlane).map(\.name)

@@ -4,7 +4,7 @@ import Planner
 import Spec
 import Values
 
-/// What `state recover` tells the user before it asks, and at its end.
+/// The text that `state recover` shows before the confirmation prompt and at the end.
 package struct RecoveryPlan: Sendable {
   let cluster: ClusterSpec
   let phase: RecoveryPhase
@@ -83,7 +83,7 @@ package struct RecoveryPlan: Sendable {
     ]
   }
 
-  /// What is left to do after the recovery.
+  /// The user's remaining tasks after the recovery.
   package var advice: String {
     let own: [String] =
       cluster.pki.userAuthorities == nil

@@ -30,8 +30,8 @@ struct SurvivingCluster: Sendable {
     }
     var authorities: [AuthorityName: [String]] = [:]
     for name in AuthorityName.allCases {
-      // During a rotation, some trust one more CA than others. An interrupted recovery has taken
-      // expired CAs from only some.
+      // During a rotation, some servers trust one more CA than others. An interrupted recovery has
+      // taken expired CAs from only some servers.
       let all: [Set<String>] = try Self.agreed(
         on: SurvivingFiles.path(of: name),
         by: witnesses,
@@ -140,12 +140,12 @@ struct SurvivingCluster: Sendable {
     sharedVersions.values.contains { $0 > observedState.sharedVersion }
   }
 
-  /// Adds what runs need in order to leave running members alone, and dead ones out.
+  /// Adds the records that runs need to leave running members unchanged and skip dead members.
   func complete(_ record: inout StateRecord) {
     let members: [HostSpec] = observedState.cluster.hosts(with: .etcd)
     if !record.etcd.isFormed { record.etcd = record.etcd.after(.serve) }
     for host in members {
-      // Without its data, a member that nobody could read must not begin a cluster.
+      // Without its data, a member that could not be read must not bootstrap a cluster.
       var joined: EtcdInitialCluster = .founding(members)
       joined.state = .existing
       record.etcd.initialClusters[host.name] =

@@ -46,13 +46,13 @@ package struct RestoreInput: Sendable {
     return (file, Int(size ?? 0))
   }
 
-  /// Returns the release that has last used the data, if a record tells.
+  /// Returns the release that has last used the data, if recorded.
   func release(_ record: RestoreRecord) throws -> KubernetesVersion? {
     if case .member = source { record.former.release } else { try copy?.etcd().release }
   }
 
-  /// Returns what reads the hosts before the user has agreed: a new machine uses the backup's keys
-  /// where they are.
+  /// Returns the reader for use before the user confirms; a new machine reads the backup's
+  /// credentials in place.
   func stateReader(in session: ClusterSession) throws -> StateReader {
     guard let copy, !session.state.hasAuthorities else { return session.stateReader }
     // Previous addresses show an endpoint that leads nowhere; other hosts may run the original.

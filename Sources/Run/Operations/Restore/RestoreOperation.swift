@@ -7,9 +7,10 @@ import Spec
 import Values
 import Verify
 
-/// Replaces a cluster's data, on the same hosts or on new ones: prove, ask, prepare, switch, finish.
+/// Replaces a cluster's data, on the same hosts or on new ones: validate, confirm, prepare, switch,
+/// finish.
 ///
-/// Pods on living hosts run on.
+/// Pods on surviving hosts keep running.
 package struct RestoreOperation: Sendable {
   private struct Proposal {
     let plan: ClusterPlan
@@ -23,7 +24,7 @@ package struct RestoreOperation: Sendable {
   private let timeout: Duration
   private let mayContinue: Bool
 
-  /// Without `mayContinue`, it begins anew although the last restore had the same source.
+  /// Without `mayContinue`, the restore starts over even if the last restore had the same source.
   package init(
     _ session: ClusterSession,
     from input: RestoreInput,
@@ -34,7 +35,7 @@ package struct RestoreOperation: Sendable {
     (self.timeout, self.mayContinue) = (timeout, mayContinue)
   }
 
-  /// Proves the data, passes the plan to `show`, and leaves nothing behind.
+  /// Validates the data, passes the plan to `show`, and leaves nothing behind.
   package func dryRun(show: @escaping @Sendable (ClusterPlan) async -> Void) async throws {
     try await session.exclusively(createsState: false) {
       _ = try await propose(isDryRun: true) {
@@ -195,7 +196,7 @@ package struct RestoreOperation: Sendable {
     switch try await apply(.finishRestore, verifies: verifies) {
     case .declined: return .declined
     case .applied(let plan, let checks, let left), .unchanged(let plan, let checks, let left):
-      // People repeat a command that has failed, and that must discard no write.
+      // Users repeat a failed command, and doing so must not discard any write.
       if left.reasons.isEmpty, checks.allSatisfy(\.passed) {
         try session.state.update { $0.restore?.phase = .ended }
         await session.events(

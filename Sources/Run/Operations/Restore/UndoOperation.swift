@@ -14,7 +14,7 @@ package struct UndoOperation: Sendable {
     (self.session, self.timeout) = (session, timeout)
   }
 
-  /// Takes the steps, unless `agrees` throws.
+  /// Runs the steps, unless `agrees` throws.
   /// - Throws: `Failure` or `Failures`; running it again continues.
   package func run(agrees: ([Step]) async throws -> Void) async throws {
     try await session.exclusively(createsState: false) {

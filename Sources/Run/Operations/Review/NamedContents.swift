@@ -75,7 +75,8 @@ struct NamedContents: Sendable, Equatable {
 }
 
 extension SavedPlan.KeyedDigest {
-  /// Returns it as a saved plan may show it: the first `up` records a seal before there is a key.
+  /// Returns the digest as a saved plan may show it: the first `up` records a seal before there is
+  /// a key.
   func hidden(by key: Sensitive?) -> Self {
     guard method == .scrypt, let key else { return self }
     return Self(

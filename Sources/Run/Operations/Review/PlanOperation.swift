@@ -24,7 +24,7 @@ package struct PlanOperation: Sendable {
     try await annotated(makePlan(naming: .archive))
   }
 
-  /// Adds what only the record of earlier runs can tell.
+  /// Adds the information that only the record of earlier runs has.
   private func annotated(_ plain: ClusterPlan) async throws -> ClusterPlan {
     let history: SpecHistory = SpecHistory(session: session)
     var plan: ClusterPlan = try await history.warningOfOldCheckout(in: history.warning(in: plain))

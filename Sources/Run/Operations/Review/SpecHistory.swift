@@ -15,7 +15,8 @@ struct SpecHistory {
 
   /// Records that the user has agreed to the session's spec, with the addresses of its hosts.
   ///
-  /// A plan for the infrastructure has not applied the rest, so it counts only if the hosts are others.
+  /// A plan for the infrastructure has not applied the rest, so it counts only if the hosts have
+  /// changed.
   func record(after scope: PlanScope = .everything) throws {
     guard let text = session.specText else { return }
     let (known, chosen) = (try session.state.read(), session.addresses.chosen)

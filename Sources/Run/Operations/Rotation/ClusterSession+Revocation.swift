@@ -8,7 +8,8 @@ import Spec
 import Values
 
 extension ClusterSession {
-  /// Finds out what the holders have, from the record; the hosts themselves are never asked.
+  /// Finds out which credentials the holders have, from the record; the hosts themselves are never
+  /// asked.
   /// - Throws: `Failure` for an unknown host, and if the keys cannot be replaced now.
   func revocation(of hosts: [String], includesOperator: Bool) async throws -> Revocation {
     let (record, store): (StateRecord, any CredentialStore) = (try state.read(), stateReader.store)

@@ -57,7 +57,7 @@ struct Revocation: Sendable {
       + (Catalog.standard.has(.boundTokens, at: cluster.kubernetes.version.minor) ? [.tokens] : [])
   }
 
-  /// A stage is on record before it changes a key, so the phases of the keys tell what is left of it.
+  /// A stage is recorded before it changes a key, so the keys' phases show its remaining work.
   var steps: [RotationStep] {
     let stages: [RevocationRecord.Stage] = RevocationRecord.Stage.allCases
     let hosts: [String] = record.hosts

@@ -8,10 +8,10 @@ import Spec
 package import Values
 import Verify
 
-/// Plans a rotation, asks once, and takes its steps; an interrupted run continues.
+/// Plans a rotation, asks once, and runs its steps; an interrupted run continues.
 package struct RotationOperation: Sendable {
   package struct Result: Sendable {
-    /// That of the last update of the hosts, with what the final comparison has found.
+    /// The outcome of the last update of the hosts, with what the final comparison has found.
     package let outcome: ApplyOperation.Outcome
     /// How many secrets a new key encrypts.
     package let secrets: Int

@@ -22,13 +22,14 @@ package enum Rotation: Sendable, Equatable {
 enum RotationStep: Sendable, Equatable {
   enum RollOut: Sendable {
     case usual
-    /// Nothing differs. Later, nobody could tell a broken host from one that rejects the new CA.
+    /// Checks that nothing differs. Later, a broken host would look like a host that rejects the
+    /// new CA.
     case check
-    /// Workers that lack it would lose the API with the next step.
+    /// Workers that miss this rollout would lose the API with the next step.
     case toAllWorkers
     /// No plan was possible before, so the user sees this one.
     case afterAsking
-    /// It ends with the checks, and may leave out a server.
+    /// The rollout ends with the checks, and may leave out a server.
     case renewal
   }
 
@@ -49,7 +50,8 @@ enum RotationStep: Sendable, Equatable {
   case isolateNodes([String])
   case deleteNodes([String])
 
-  /// It has no default, so that every new step must say what it does.
+  /// The step's impact and description; the switch has no default, so every new step must declare
+  /// them.
   var effect: (impact: Impact, words: String) {
     func names(_ all: [AuthorityName]) -> String { all.map(\.rawValue).joined(separator: ", ") }
     return switch self {
@@ -98,7 +100,8 @@ enum RotationStep: Sendable, Equatable {
 
 /// The steps that are left of a rotation.
 ///
-/// First everything accepts both credentials, then the new one is used, and then the old one goes.
+/// First everything accepts both credentials, then the new one is used, and then the old one is
+/// removed.
 package struct RotationPlan: Sendable {
   let rotation: Rotation
   let cluster: ClusterSpec
@@ -140,7 +143,8 @@ package struct RotationPlan: Sendable {
     switch rotation {
     case .authority(let name):
       if !dead.isEmpty {
-        // Those of one cluster usually expire together, and then nothing works that could be kept.
+        // The CAs of one cluster usually expire together, and then nothing works that could be
+        // kept.
         steps +=
           expired.isEmpty ? [.rollOut(.usual)] : [.replaceExpired(expired), .rollOut(.afterAsking)]
         if dead.contains(.cluster) { steps.append(.restartWorkloads(.newCA, isRepair: true)) }
@@ -184,7 +188,8 @@ package struct RotationPlan: Sendable {
 
   var restartsWorkloads: Bool { steps.contains { $0.effect.impact == .restartsWorkloads } }
 
-  /// The plans of later steps can be made only on the way, and may do this without another question.
+  /// The effects that need no further confirmation, because later steps can be planned only as the
+  /// rotation proceeds.
   var agreement: Agreement {
     var agreement: Agreement = .procedure
     if let pending { agreement.add(pending) }
@@ -203,7 +208,7 @@ package struct RotationPlan: Sendable {
     )
   }
 
-  /// What only the user can replace; empty for a rotation.
+  /// The credentials that only the user can replace; empty for a rotation.
   package var manualSteps: String {
     guard let lines = revocation?.manualSteps else { return "" }
     return (["Only you can replace these"] + lines.map { "  * \($0)" }).joined(separator: "\n")

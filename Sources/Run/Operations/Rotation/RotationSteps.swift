@@ -17,7 +17,7 @@ struct RotationSteps: Sendable {
   private let allowsLosses: Bool
   /// The hosts that the user has agreed to leave out.
   var absent: Set<String> = []
-  /// The hosts outside the spec whose nodes hold up nothing.
+  /// The hosts outside the spec whose nodes do not block the rotation.
   var revoked: [String] = []
 
   var store: any CredentialStore { session.stateReader.store }
@@ -122,7 +122,7 @@ struct RotationSteps: Sendable {
   func requireOwnServers() async throws {
     let clients = try await clients()
     let own = Set(reached.flatMap(\.nodeIPs.all))
-    // One that has just stopped stays in the list until its lease ends.
+    // A server that has just stopped stays in the list until its lease ends.
     let limit = min(timeout, .seconds(45))
     let poll = Poll(until: "all API servers are in the spec", timeout: limit, session.events)
     while true {
@@ -223,7 +223,7 @@ struct RotationSteps: Sendable {
     try await restart.run()
   }
 
-  /// Brings them to the hosts; it compares no manifest and no chart.
+  /// Rolls out the credentials to the hosts, without comparing manifests or charts.
   /// - Throws: `Failure` or `Failures`, also if a host was left out that must not be.
   func rollOut(_ kind: RotationStep.RollOut, for intent: Intent = .up) async throws
     -> ApplyOperation.Outcome

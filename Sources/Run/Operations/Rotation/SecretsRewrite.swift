@@ -66,7 +66,7 @@ struct SecretsRewrite: Sendable {
         _ = try await api.replace(secret, at: path)
         return
       } catch let failure as Failure where failure.status == 409 {
-        // Somebody changed it in between.
+        // The Secret changed in the meantime.
         continue
       }
     }

@@ -20,7 +20,7 @@ struct StoredTokens: Sendable {
     self.timeout = timeout
   }
 
-  /// Gives all of them tokens that the present key has signed.
+  /// Gives every token Secret a token signed by the current key.
   ///
   /// The controller manager writes a new one where it is missing.
   /// - Throws: `Failure` (`deadline`) if it does not.
@@ -59,7 +59,8 @@ struct StoredTokens: Sendable {
     }
   }
 
-  /// Removes the token of a secret; if somebody changes it at the same time, the next look tells.
+  /// Removes the token of a secret; if somebody changes it at the same time, the next poll detects
+  /// that.
   private func replace(_ secret: StoredToken, _ key: String, _ api: KubernetesAPI) async throws {
     let patch: JSONValue = [
       "metadata": ["annotations": .object([Self.mark: .string(key)])], "data": ["token": .null],
@@ -67,7 +68,7 @@ struct StoredTokens: Sendable {
     do {
       _ = try await api.merge(patch, into: secret.path)
     } catch let failure as Failure where failure.status == 404 {
-      // It was deleted in between.
+      // The Secret was deleted in between.
     }
   }
 

@@ -19,7 +19,7 @@ actor OperatorLock {
   /// Asks the previous control planes, of which a dead one takes an SSH timeout.
   private var asking: Task<Void, Never>?
   private var countsFormerHosts: Bool = false
-  /// Why the run has lost the lock for good.
+  /// Why the run has lost the lock permanently.
   private var loss: (any Error)?
 
   private init(_ session: ClusterSession) throws {
@@ -83,7 +83,7 @@ actor OperatorLock {
     }
   }
 
-  /// Whether no other set of `voters` can be enough at the same time; the first one breaks a tie.
+  /// Whether no other set of `voters` can be enough at the same time; the first voter breaks a tie.
   static func isEnough(_ held: Set<String>, of voters: [String]) -> Bool {
     let twice: Int = 2 * voters.count { held.contains($0) }
     return twice > voters.count || twice == voters.count && held.isSuperset(of: voters.prefix(1))
@@ -93,7 +93,8 @@ actor OperatorLock {
     countsFormerHosts = !readsFirst
     _ = try await take(within: patience, attempts: 5)
     guard readsFirst else { return await nameFormerHosts() }
-    // They get one attempt: a plan must not come from the time of another operator's run.
+    // Previous control planes get one attempt: a plan must not come from the time of another
+    // operator's run.
     let former: [HostHold] = holds.filter { !voters.contains($0.key) }.map(\.value)
     asking = Task {
       await withTaskGroup(of: Void.self) { group in
@@ -126,7 +127,7 @@ actor OperatorLock {
     if let loss { throw loss }
     do {
       if writes { try await awaitFormerHosts() }
-      // It outlasts a new run that has got some of the hosts.
+      // The retries outlast a new run that has locked some of the hosts.
       guard let version = try await take(within: patience, attempts: 10) else { return }
       try await SharedState(session).settle()
       try session.state.requireNewest(version)

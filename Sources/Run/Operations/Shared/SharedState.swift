@@ -108,7 +108,7 @@ package struct SharedState: Sendable {
   /// - Throws: `Failure` (`state`) if somebody else has stored one since.
   package func push() async throws { try await push(sparing: SilentHosts()) }
 
-  /// The same, and asks `silent` hosts only if no other one answers.
+  /// Stores a new version, and contacts `silent` hosts only if no other one answers.
   func push(sparing silent: SilentHosts) async throws {
     try await state.confirmLock()
     try await settle()

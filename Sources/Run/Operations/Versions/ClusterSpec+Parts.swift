@@ -7,7 +7,7 @@ import Spec
 import Values
 
 extension ClusterSpec {
-  /// The programs, add-ons and presets that the cluster gets from Kubewright.
+  /// The binaries, add-ons and presets that the cluster gets from Kubewright.
   var versionedParts: [VersionedPart] {
     let binaries: [VersionedPart] = software.map { part(of: $0) }
     // EKS provides its own CoreDNS.

@@ -6,7 +6,7 @@ import Values
 /// One row of `versions`; its releases have no leading v.
 package struct ComponentVersion: Encodable, Sendable {
   package let name: String
-  /// Empty if nobody has told.
+  /// The installed releases; empty if none was reported.
   package let installed: [String]
   package let spec: String
   package let newestPatch: String

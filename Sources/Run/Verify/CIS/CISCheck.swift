@@ -8,7 +8,7 @@ import Values
 package struct CISCheck: Sendable, Equatable, Encodable {
   package enum Verdict: String, Sendable, Encodable {
     case pass, fail
-    /// The host does not answer, or the program does not run.
+    /// The host does not answer, or the component does not run.
     case unknown
   }
 

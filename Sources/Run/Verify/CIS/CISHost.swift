@@ -3,7 +3,7 @@
 import Values
 import YAML
 
-/// What the script `cis.sh` has found on a host.
+/// The results of the script `cis.sh` on a host.
 struct CISHost: Sendable {
   struct Path: Sendable {
     let mode: String
@@ -15,7 +15,7 @@ struct CISHost: Sendable {
   /// By their labels.
   private(set) var paths: [String: [Path]] = [:]
   private(set) var provider: String?
-  /// By program, and then by name.
+  /// The flags, by component and then by name.
   private var flags: [String: [String: [String]]] = [:]
   private var configurations: [String: JSONValue] = [:]
 

@@ -6,7 +6,7 @@ import Values
 enum EtcdDamaged: HostRule {
   static let name = "etcd-damaged"
 
-  /// etcd has no exit code for damage, so these errors of bbolt and of its log stand for one.
+  /// etcd has no exit code for damage, so these errors of bbolt and of its log identify it.
   private static let errors =
     KnownError.ofDatabase + [
       "crc mismatch", "snapshot file doesn't exist",
@@ -15,7 +15,7 @@ enum EtcdDamaged: HostRule {
 
   static func isDamaged(_ host: HostEvidence, in evidence: Evidence) -> Bool {
     if let member = host.member.value {
-      // The alarm does not tell: that of etcd 3.4.23 names no member.
+      // The alarm does not identify the damaged member: in etcd 3.4.23 it names none.
       guard let hash = member.hash, let majority = evidence.majorityHash else { return false }
       return hash != majority
     }

@@ -54,7 +54,7 @@ enum ClockWrong: Rule {
     forget(&rest.api)
     if abs(skew) > 86_400 { rest.expiries = [] }
     let answering: [String] = evidence.hosts.filter { $0.sample != nil }.map(\.name)
-    // With one host, nothing tells which of the two is wrong.
+    // With one host, it is unknown which of the two clocks is wrong.
     let only: String? = answering.count == 1 ? answering.first : nil
     var finding: Finding = Finding(
       errors.isEmpty ? .advice : .broken,

@@ -22,7 +22,7 @@ enum DiskMissing: Rule {
       )
       guard let failure = disks.loss ?? disks.lateMount else { return nil }
       var finding = Finding(failure, about: .host(host.name))
-      // These would recommend `up`, which leaves the host out.
+      // These findings would recommend `up`, which leaves the host out.
       finding.explains = [.machine(host.name, what: HostDrift.name), .link(host.name)]
       return finding
     }

@@ -2,7 +2,7 @@
 
 import Values
 
-/// A check that `up` makes before it changes a host fails there.
+/// A preflight check of `up` fails on a host.
 enum HostConflicts: HostRule {
   static let name: String = "host-conflict"
 

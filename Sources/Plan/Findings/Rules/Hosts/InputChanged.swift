@@ -4,7 +4,7 @@ import Facts
 import Spec
 import Values
 
-/// A part runs with something that has changed since its start.
+/// A component is running with an input that has changed since it started.
 enum InputChanged: HostRule {
   static let name: String = "input-changed"
 

@@ -34,7 +34,7 @@ enum ServiceStarting: HostRule {
     }
   }
 
-  /// Whether a program that runs has yet to do its first work.
+  /// Whether a running component has yet to do its first work.
   private static func isAwaited(_ program: String, on host: HostEvidence, in evidence: Evidence)
     -> Bool
   {

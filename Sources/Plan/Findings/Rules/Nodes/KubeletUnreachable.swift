@@ -2,7 +2,7 @@
 
 import Values
 
-/// `kubectl logs` and `exec` need the way from the API server to the kubelet.
+/// `kubectl logs` and `exec` need a connection from the API server to the kubelet.
 enum KubeletUnreachable: HostRule {
   static let name = "kubelet-unreachable"
 

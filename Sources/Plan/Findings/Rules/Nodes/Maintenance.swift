@@ -45,7 +45,7 @@ enum MaintenanceStopped: Rule {
   }
 }
 
-/// A machine is not admitted to an open group, or a member that is gone waits for a person.
+/// A machine is not admitted to an open group, or a member that is gone waits for manual action.
 enum MachineWaiting: Rule {
   static let name: String = "machine-waiting"
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A kubelet evicts pods, and takes no new ones.
+/// A kubelet evicts pods, and accepts no new pods.
 enum NodePressure: HostRule {
   static let name = "node-pressure"
   static let memoryRemedy =
     "give the host more memory, or limit what `ps aux --sort=-rss | head` shows there"
 
-  /// By the kubelet's own conditions.
+  /// The remedies, keyed by the kubelet's conditions.
   static let remedies = [
     "MemoryPressure": memoryRemedy,
     "DiskPressure": "free space on the disks of the kubelet and the container runtime",

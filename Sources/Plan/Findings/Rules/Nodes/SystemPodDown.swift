@@ -2,7 +2,7 @@
 
 import Values
 
-/// A pod of the cluster's own DaemonSets fails that needs no pod network, and may provide it.
+/// A system DaemonSet pod fails that does not need the pod network and may provide it.
 enum AgentDown: HostRule {
   static let name: String = "node-agent-down"
 

@@ -9,9 +9,9 @@ extension ClusterClients {
 
   /// Begins to replace the pods of the cluster's DNS; returns whether it has any.
   ///
-  /// After a restore, the running ones answer from the previous data. client-go waits up to a minute
-  /// before it connects again, and as long again before it reads everything anew.
-  /// Source: tools/cache/reflector.go of client-go v0.34.1.
+  /// After a restore, the running pods answer from the previous data. client-go waits up to a
+  /// minute before it connects again, and as long again before it rereads everything. Source:
+  /// tools/cache/reflector.go of client-go v0.34.1.
   package func restartDNS(_ dns: DNSSpec) async throws -> Bool {
     guard dns.type != DNSType.none else { return false }
     // The same annotation as that of `kubectl rollout restart`.

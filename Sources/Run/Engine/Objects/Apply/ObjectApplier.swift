@@ -11,7 +11,7 @@ import Values
 struct ObjectApplier: Sendable {
   let reader: ObjectReader
 
-  /// Takes a step of the plan; the gate's time limit is for each hook and rollout.
+  /// Runs a step of the plan; the health check's time limit is for each hook and rollout.
   func run(_ step: ObjectStep, _ gate: HealthCheck, events: @escaping EventSink) async throws {
     try await reader.clients.withAnyAPI { api in
       try await ObjectRun(

@@ -10,7 +10,7 @@ import Resources
 import Spec
 import Values
 
-/// Takes one step in the API, with the objects that were rendered for its plan.
+/// Runs one step in the API, with the objects that were rendered for its plan.
 struct ObjectRun: Sendable {
   let desired: DesiredObjects
   /// Whether the plan was made without the API, so that the next one can show what it has missed.
@@ -72,7 +72,7 @@ struct ObjectRun: Sendable {
       }
       try await application(found.prerequisites).apply(pending, api)
       for done in pending { left[done.object.identity] = nil }
-      // The charts of the next plan may bring what the others need.
+      // The charts of the next plan may bring what the other objects need.
       guard let fault = found.faults.first, !isBlind || desired.releases.isEmpty else { return }
       guard found.lacksKinds, try await poll.again(fault.what, after: .seconds(2)) else {
         throw Failures(found.faults)
@@ -87,7 +87,7 @@ struct ObjectRun: Sendable {
       let removal = found.removals.first {
         $0.change.identity == shown.identity && $0.change.action == shown.action
       }
-      // A dependent of several objects goes with whichever is deleted last.
+      // A dependent of several objects is deleted with whichever is deleted last.
       var covered = shown
       covered.losses = listed.flatMap(\.losses)
       guard let removal, try removal.change.isCovered(by: covered, isBlind: isBlind) else {

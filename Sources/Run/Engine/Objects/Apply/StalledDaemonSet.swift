@@ -10,7 +10,7 @@ struct StalledDaemonSet {
   private var most: Int = 0
   private var last: [NodePod] = []
 
-  /// Evicts one old pod if the others are ready and at rest; returns whether all are new and ready.
+  /// Evicts one old pod if the others are ready and stable; returns whether all are new and ready.
   ///
   /// `pods` are those on the nodes that work.
   mutating func advance(_ pods: [(pod: NodePod, isNew: Bool)], _ api: KubernetesAPI) async throws

@@ -77,7 +77,7 @@ struct ComparisonReader: Sendable {
     served.expect(objects)
     let (resources, isSupported) = (served, try await supportsDryRuns)
     async let unwanted = members(scope, resources)
-    // A large definition of a kind keeps an API server busy for a second.
+    // A large CustomResourceDefinition keeps an API server busy for a second.
     let results = try await objects.concurrentMap(limit: KubernetesAPI.requestLimit) {
       1 + $0.content.encoded.count / 16_384
     } _: { object -> (outcome: ObjectDryRun.Outcome, warnings: [String]) in

@@ -26,7 +26,7 @@ package struct ObjectReader: Sendable {
   private var comparisonWarnings: [String] = []
   /// Whether the plan was made without the API.
   private(set) var isBlind = false
-  /// Whether the API may have nodes that are no workers of the spec.
+  /// Whether the API may have nodes that are not workers in the spec.
   var mayHaveOtherNodes: Bool = false
 
   /// `SpecObjects` explains the arguments.
@@ -164,7 +164,8 @@ package struct ObjectReader: Sendable {
   /// The objects of the pod network, as far as the spec brings it.
   var network: [APIObject] { ((manifests ?? []) + releases.flatMap(\.objects)).filter(isNetwork) }
 
-  /// Without a preset, only the host's network tells its agents from other workloads.
+  /// Without a preset, only host networking distinguishes the pod network's agents from other
+  /// workloads.
   private func isNetwork(_ object: APIObject) -> Bool {
     if let preset = releases.first(where: \.isPodNetwork) {
       return object.release == preset.spec.release
@@ -203,7 +204,7 @@ package struct ObjectReader: Sendable {
       .releases(on: api)
   }
 
-  /// Puts `releases` among the other objects; `minor` is nil if the API has that of the spec.
+  /// Puts `releases` among the other objects; `minor` is nil if the API runs the spec's minor.
   func desired(_ releases: [Release], _ api: KubernetesAPI?, at minor: Minor? = nil)
     async throws -> DesiredObjects
   {

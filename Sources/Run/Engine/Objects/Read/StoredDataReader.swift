@@ -41,7 +41,7 @@ struct StoredDataReader {
       else { return .gone }
       return .live(APIObject(live, reason: ""))
     } catch let failure as Failure where failure.isServerError {
-      // The run goes on: it may be what removes or repairs the webhook of this kind.
+      // The run continues, because it may remove or repair the webhook of this kind.
       return .unreadable
     }
   }

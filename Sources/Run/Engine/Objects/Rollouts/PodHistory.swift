@@ -5,13 +5,13 @@ import Values
 
 /// The problems of pods during one wait, and whether more waiting can help.
 struct PodHistory {
-  /// Those of the last look, the worst first.
+  /// The problems from the last poll, worst first.
   private(set) var problems: [PodProblem] = []
   /// When each pod first had a lasting problem.
   private var firstSeen: [String: Duration] = [:]
-  /// How often each container of each pod had restarted at the first look.
+  /// How often each container of each pod had restarted at the first poll.
   private var formerRestarts: [String: [String: Int]] = [:]
-  /// The highest value of each count, so that pods which come and go are no progress.
+  /// The highest value of each count, so that pods which come and go do not count as progress.
   private var records: [String: Int] = [:]
   /// When the rollout last got further, or a node was still creating one of its pods.
   private var lastActivity: Duration?
@@ -24,7 +24,7 @@ struct PodHistory {
   /// In that time, a kubelet starts a new container five times.
   private static let crashTimeout = Duration.seconds(90)
 
-  /// How many looks have found the rollout further than ever before.
+  /// How many polls have found new progress in the rollout.
   private(set) var progress = 0
 
   /// `counts` has numbers that grow during the rollout.
@@ -42,7 +42,7 @@ struct PodHistory {
       guard let problem = PodProblem(pod), problem.isLasting else { continue }
       firstSeen[problem.pod] = firstSeen[problem.pod] ?? now
     }
-    // Every pod is created at some time, so that explains least.
+    // Every pod passes through the creation state, so that state is the least informative.
     func rank(_ problem: PodProblem) -> Int {
       guard problem.isLasting else { return problem.kind == .creating ? 3 : 2 }
       return firstSeen[problem.pod] == nil ? 1 : 0

@@ -16,7 +16,7 @@ struct RefusedPods: Sendable {
     "ReplicaSet": "apps", "StatefulSet": "apps", "DaemonSet": "apps", "Job": "batch",
   ]
 
-  /// Returns those of a namespace; none if the API does not tell.
+  /// Returns the affected workloads of a namespace; none if the API does not report them.
   static func all(in namespace: String, _ api: KubernetesAPI) async -> [Self] {
     let place = "namespaces/\(namespace)"
     let events = try? await api.list("/api/v1/\(place)/events?fieldSelector=reason%3DFailedCreate")

@@ -15,11 +15,11 @@ struct RolloutWatch {
   private let workloads: [APIObject]
   private let skippedNodes: Set<String>
   private let loop: WorkloadWait
-  /// What the logs of their pods may contain.
+  /// The secrets that the pods' logs may contain.
   private let secrets: [Sensitive]
   private var history = PodHistory()
   private var latest = Rollouts()
-  /// No rollout waits for its pods there.
+  /// The nodes whose pods no rollout waits for.
   var leavingNodes: Set<String> = []
 
   var isEmpty: Bool { workloads.isEmpty }
@@ -138,7 +138,7 @@ extension KubernetesAPI {
     switch problem.kind {
     case .image: isWanted = { $0["message"]?.string?.hasPrefix("Failed to pull image") == true }
     case .creating:
-      // It has a node now.
+      // The pod has a node now.
       isWanted = { $0["type"]?.string == "Warning" && $0["reason"]?.string != "FailedScheduling" }
     default: return nil
     }

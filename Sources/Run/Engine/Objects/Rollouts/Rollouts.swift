@@ -6,9 +6,9 @@ import Values
 
 /// The rollouts of some workloads at one moment.
 struct Rollouts: Sendable {
-  /// Why they are not complete.
+  /// Why the rollouts are not complete.
   private(set) var unfinished: [Lag] = []
-  /// The pods of those that are not complete.
+  /// The pods of the incomplete rollouts.
   private(set) var pods: [JSONValue] = []
   /// The identity of the workload of each of those pods, by `NAMESPACE/NAME`.
   private(set) var owners: [String: String] = [:]
@@ -71,7 +71,8 @@ struct Rollouts: Sendable {
 
   /// The chart of a pod network may have only an operator, which starts the network's pods later.
   private mutating func addNetwork(_ api: KubernetesAPI) async throws {
-    // A few nodes tell enough, and all of a large cluster would be too many for each look.
+    // A few nodes are enough; reading all nodes of a large cluster at each poll would cost too
+    // much.
     let items = try await api.get("/api/v1/nodes?limit=20")?["items"]?.array ?? []
     let nodes = items.map { NodeStatus($0) }
     guard !nodes.contains(where: \.ready), let node = nodes.first(where: \.lacksNetwork) else {
