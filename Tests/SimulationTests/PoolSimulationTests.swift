@@ -27,7 +27,7 @@ import Values
     #expect(result.violations.isEmpty, "\(result.log.joined(separator: "\n"))")
   }
 
-  @Test(arguments: UInt64(1)...4) func randomSequencesBreakNoInvariant(seed: UInt64) async {
+  @Test(arguments: UInt64(1)...8) func randomSequencesBreakNoInvariant(seed: UInt64) async {
     for finding in await Simulation.explorePool(seed: seed).findings { Issue.record("\(finding)") }
   }
 
@@ -121,8 +121,9 @@ import Values
     }
   }
 
-  @Test func aLiveMemberGetsItsDeletedNodeBack() async {
-    await story(members: 1) { await $0.take([.deleteNode("m1")]) }
+  @Test(arguments: [false, true]) func aLiveMemberGetsItsDeletedNodeBack(reboots: Bool) async {
+    let reboot: [PoolStep] = reboots ? [.powerOff("m1"), .powerOn("m1")] : []
+    await story(members: 1) { await $0.take([.deleteNode("m1")] + reboot) }
   }
 
   // MARK: Other commands

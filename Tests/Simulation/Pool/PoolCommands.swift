@@ -43,31 +43,36 @@ struct PoolCommands {
   /// Runs `up --yes`, and returns the changes in its plans; nil if it fails.
   func up() async -> [String]? {
     await attempt("up") { session in
-      let pool = PoolOperation(session, timeout: Self.timeout, connect: owner.world.connect)
-      var changes: [String] = []
-      do {
-        if pool.isReady {
-          try await pool.run { plan in
-            changes += plan.lines
-            return true
-          }
-        }
-      } catch {
-        await report(error, of: "up")
-        changes.append("\(error)")
-      }
-      let outcome = try await pool.withMembers { session in
+      var early: [String]?
+      do { early = try await changeMembers(session) } catch { await report(error, of: "up") }
+      return try await pool(session).withMembers { current in
         let approval = Approval(allowsLosses: true) { _ in true }
-        return try await ApplyOperation(
-          session,
+        let outcome = try await ApplyOperation(
+          current,
           timeout: Self.timeout,
           verifies: false,
           approval: approval
         ).run()
+        let changes = if let early { early } else { try await changeMembers(current) ?? [] }
+        guard case .applied(let plan, _, _) = outcome else { return changes }
+        return changes + [PlanText.render(plan, .brief)]
       }
-      if case .applied(let plan, _, _) = outcome { changes.append(PlanText.render(plan, .brief)) }
-      return changes
     }
+  }
+
+  private func pool(_ session: ClusterSession) -> PoolOperation {
+    PoolOperation(session, timeout: Self.timeout, connect: owner.world.connect)
+  }
+
+  /// Returns the lines of the plan; nil if the spec has not been applied.
+  private func changeMembers(_ session: ClusterSession) async throws -> [String]? {
+    guard pool(session).isReady else { return nil }
+    var lines: [String] = []
+    try await pool(session).run { plan in
+      lines = plan.lines
+      return true
+    }
+    return lines
   }
 
   func reset(_ hosts: [String]) async -> [String]? {

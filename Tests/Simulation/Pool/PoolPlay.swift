@@ -5,8 +5,8 @@ import Values
 
 /// A sequence in progress, in which the service, an operator and machines act at the same time.
 package actor PoolPlay {
-  private let world: World
-  private var commands: PoolCommands
+  let world: World
+  private(set) var commands: PoolCommands
   private var service: (task: Task<Void, Never>, fuse: Fuse)?
   private var runningCommands = 0
   /// The token in the launch template.

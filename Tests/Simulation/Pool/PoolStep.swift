@@ -41,7 +41,7 @@ package enum PoolStep: Sendable, Equatable {
     for _ in 0..<8 {
       if draw.number(1...4) == 1 { steps.append(.startService(killedBefore: draw.number(1...30))) }
       steps += draw.event()
-      if draw.number(1...5) == 1 { steps.append(.startUp) }
+      if draw.number(1...5) == 1 { steps += [.wait(seconds: 1), .startUp] }
       steps.append(.wait(seconds: draw.one(of: [1, 3, 30, 33, 60, 240])))
     }
     return steps
@@ -68,9 +68,25 @@ private struct Draw {
     return .launch(machine.name, at: machine.address, hostname: hostname, defect: defect)
   }
 
+  /// A join takes seconds, so other events seldom hit one.
+  private mutating func disturbedJoin() -> [PoolStep] {
+    let previous = one(of: machines).name
+    let arrival = launch()
+    let name = "m\(machines.count)"
+    let start: PoolStep = one(of: [.startUp, .startService(killedBefore: number(5...40))])
+    let fault: PoolStep = one(of: [
+      .powerOff(name), .terminate(name), .partition([name]), .deleteNode(name), .powerOn(previous),
+      .powerOff("d"), .startUp, .startService(),
+    ])
+    return [
+      .powerOff(previous), .deleteNode(previous), arrival, .wait(seconds: 1), start,
+      .wait(seconds: number(1...9)), fault,
+    ]
+  }
+
   mutating func event() -> [PoolStep] {
     let (name, address) = one(of: machines)
-    switch number(0...17) {
+    switch number(0...21) {
     case 0, 1: return (0..<number(1...2)).map { _ in launch() }
     case 2, 3: return [launch(defect: one(of: PoolStep.Defect.allCases)), launch()]
     case 4: return [launch(at: address, hostname: one(of: [name, nil]))]
@@ -92,6 +108,7 @@ private struct Draw {
     case 13: return [.partition(machines.map(\.name).filter { _ in number(0...1) == 0 })]
     case 14: return [.localVolume(name), one(of: [.powerOff(name), .terminate(name)])]
     case 15: return [.setDefect(name, .rejectsLogin), .stopKubelet(name)]
+    case 16...19: return disturbedJoin()
     default:
       let dead = servers.count > 1 ? one(of: servers) : "d"
       return servers.map(PoolStep.powerOn) + [.powerOff(dead), launch()]

@@ -117,6 +117,7 @@ extension World {
     if let name = names.first(where: { pool?.condition(of: $0)["status"] != "True" }) {
       return "\(name) is not Ready"
     }
+    if let name = names.first(where: { subnets[$0] == "" }) { return "\(name) has no pod subnet" }
     if let name = closedNodes.first { return "\(name) is cordoned" }
     let binding = objects[WorkerRights.bindingPath(WorkerRights.bindingNames[0])]
     let users = (binding?["subjects"]?.array ?? []).compactMap { $0["name"]?.string }.sorted()
